@@ -1,17 +1,17 @@
 /**
  * The test runner: each `test/**` file runs in a process of its own, since uvu alone would run all in one, without
  * time-outs.
- * `node dist/test/run.js [--all] [--seconds N] [--retry] [part of a path]...` runs the files whose path contains a
- * part. Without a part it leaves out the long files, unless `--all` is given. A part that matches none is a failure.
- * `--seconds`: no file begins after that time. This is a failure for all files but the long ones, which are left out.
- * `--retry`: up to five files that failed run once more by themselves, even after `--seconds`, and that result counts.
- * Both are printed. It is for machines whose other work can make a test miss its deadline.
+ * `node dist/test/run.js [--all] [part of a path]...` runs the files whose path contains a part. Without a part it
+ * leaves out the long files, unless `--all` is given. A part that matches none is a failure.
+ * A test that lacks a program prints a line that begins with `skipped:`. The run ends with these lines, and each is a
+ * failure where the variable `CI` is set.
  * The last line is always `N passed, N failed`. The exit code is 1 when a test failed or none ran.
- * The opening comment of a file says what it needs, with the reason. `@alone` means the machine to itself, since it
- * measures time or memory. `@long` means more time than `npm test` has.
+ * The opening comment of a file says what it needs, with the reason. `@long` means more time than `npm test` has, and
+ * `@proof` more than CI has: such a file runs only by its whole name.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
+import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import { killTestProcesses, runTestFile, summarizeFailure } from './support/test-process.js';
 import type { TestReport } from './support/test-process.js';
@@ -22,14 +22,13 @@ const sources = new URL('../../test/', import.meta.url);
 /** More files at once would only slow each other down, and miss their deadlines. */
 const filesAtOnce = availableParallelism();
 /** Ends a file that hangs. On an idle machine, every file should take less than a tenth of this. */
-const timeoutMs = 300_000;
-/** If more files failed, the machine was not the reason. */
-const MOST_RETRIES = 5;
+const timeoutMs = 900_000;
+const isCi = !['', '0', 'false'].includes(process.env['CI'] ?? '');
 
 interface TestFile {
   /** The path of the source below `test`. `dist` may still hold the output of a deleted test. */
   readonly path: string;
-  readonly isAlone: boolean;
+  readonly isProof: boolean;
   readonly isLong: boolean;
 }
 
@@ -37,67 +36,41 @@ function findTestFiles(): TestFile[] {
   const paths = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.test.ts'));
   return paths.sort().map((path) => {
     const [opening = ''] = readFileSync(new URL(path, sources), 'utf8').split('*/', 1);
-    return { path, isAlone: / @alone\b/.test(opening), isLong: / @long\b/.test(opening) };
+    return { path, isProof: / @proof\b/.test(opening), isLong: / @long\b/.test(opening) };
   });
 }
 
-/** Begins with another file each day, so that the last ones are not always those that no time is left for. */
-function inTurn(files: readonly TestFile[]): TestFile[] {
-  const first = Math.floor(Date.now() / 86_400_000) % Math.max(files.length, 1);
-  return [...files.slice(first), ...files.slice(0, first)];
-}
-
 const startedAt = performance.now();
-const { values: limits, positionals: filters } = parseArgs({
+const { values, positionals: filters } = parseArgs({
   allowPositionals: true,
-  options: {
-    all: { type: 'boolean', default: false },
-    retry: { type: 'boolean', default: false },
-    seconds: { type: 'string', default: 'Infinity' },
-  },
+  options: { all: { type: 'boolean', default: false } },
 });
-const limitMs = Number(limits.seconds) * 1_000;
-if (!(limitMs > 0)) throw new TypeError(`--seconds takes a number above 0, not ${limits.seconds}`);
-const isOver = (): boolean => performance.now() - startedAt > limitMs;
 
-const missed: TestFile[] = [];
-/** The last report of each file that ran. */
-const reports = new Map<TestFile, TestReport>();
+const reports = new Map<string, TestReport>();
 
-function print({ path }: TestFile, report: TestReport): void {
+async function runFile({ path }: TestFile): Promise<void> {
+  const report = await runTestFile(new URL(path.replace(/\.ts$/, '.js'), compiledTests).pathname, timeoutMs);
+  reports.set(path, report);
   const summary = `test/${path}  ${report.passed} passed, ${report.elapsedMs} ms`;
-  if (report.failed === 0) {
-    console.log(`ok    ${summary}`);
-    for (const line of report.output.split('\n')) if (line.startsWith('skipped:')) console.log(`      ${line}`);
-    return;
-  }
-  console.log(`FAIL  ${summary}, ${report.failed} failed${report.problem === undefined ? '' : `: ${report.problem}`}`);
-  console.log(report.output.trimEnd());
+  const problem = report.problem === undefined ? '' : `: ${report.problem}`;
+  if (report.failed === 0) console.log(`ok    ${summary}`);
+  else console.log(`FAIL  ${summary}, ${report.failed} failed${problem}\n${report.output.trimEnd()}`);
 }
 
-async function runOne(file: TestFile): Promise<void> {
-  const compiled = new URL(file.path.replace(/\.ts$/, '.js'), compiledTests);
-  const report = await runTestFile(compiled.pathname, timeoutMs);
-  reports.set(file, report);
-  print(file, report);
-}
-
-async function runAll(files: readonly TestFile[], atOnce: number): Promise<void> {
-  const queue = [...files];
+/** The long files begin first, so that the short ones keep all cores busy until the end. */
+async function runAll(files: readonly TestFile[]): Promise<void> {
+  const queue = files.toSorted((one, other) => Number(other.isLong) - Number(one.isLong));
   const work = async (): Promise<void> => {
-    for (let file = queue.shift(); file !== undefined; file = queue.shift()) {
-      if (isOver()) missed.push(file);
-      else await runOne(file);
-    }
+    for (let file = queue.shift(); file !== undefined; file = queue.shift()) await runFile(file);
   };
-  await Promise.all(Array.from({ length: atOnce }, work));
+  await Promise.all(Array.from({ length: filesAtOnce }, work));
 }
 
-const listFailures = (): [TestFile, TestReport][] => [...reports].filter(([, { failed }]) => failed > 0);
-
-function printFailures(title: string): void {
-  const texts = listFailures().map(([{ path }, report]) => `FAIL  test/${path}\n${summarizeFailure(report)}`);
-  if (texts.length > 0) console.log(`\n${title}:\n\n${texts.join('\n\n')}\n`);
+/** The reasons may follow uvu's dots on the same line. */
+function listSkipped(path: string, { output, skipped }: TestReport): string[] {
+  return (
+    output.match(/\bskipped: .*/g) ?? (skipped > 0 ? [`skipped: ${skipped} of test/${path}, without a reason`] : [])
+  );
 }
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -108,38 +81,27 @@ for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
 }
 
 const allFiles = findTestFiles();
-const matches = (file: TestFile, filter: string): boolean => `test/${file.path}`.includes(filter);
+const matches = ({ path, isProof }: TestFile, filter: string): boolean =>
+  `test/${path}`.includes(filter) && (!isProof || filter.includes(basename(path, '.test.ts')));
+const isUsual = ({ isLong, isProof }: TestFile): boolean => !isProof && (values.all || !isLong);
 const files = allFiles.filter((file) =>
-  filters.length === 0 ? limits.all || !file.isLong : filters.some((filter) => matches(file, filter)),
+  filters.length === 0 ? isUsual(file) : filters.some((filter) => matches(file, filter)),
 );
-const short = files.filter(({ isLong }) => !isLong);
-const long = inTurn(files.filter(({ isLong }) => isLong));
-const isAlone = (file: TestFile): boolean => file.isAlone;
-await runAll(short.filter(isAlone), 1);
-await runAll(
-  [...short, ...long].filter((file) => !isAlone(file)),
-  filesAtOnce,
-);
-await runAll(long.filter(isAlone), 1);
-if (limits.retry && listFailures().length <= MOST_RETRIES) {
-  printFailures('What failed, and now runs once more by itself');
-  for (const [file] of listFailures()) await runOne(file);
-}
+await runAll(files);
 
-printFailures('What failed, once more');
+for (const [path, report] of reports) {
+  if (report.failed > 0) console.log(`\nFAIL  test/${path}\n${summarizeFailure(report)}`);
+}
 const unmatched = filters.filter((filter) => !files.some((file) => matches(file, filter)));
 for (const filter of unmatched) console.log(`FAIL  no test file matches ${filter}`);
 const longFiles = allFiles.filter(({ isLong }) => isLong).length;
-if (filters.length === 0 && !limits.all) console.log(`left out: ${longFiles} long files, which npm test -- --all runs`);
-for (const { path, isLong } of missed) {
-  console.log(`${isLong ? 'left out:' : 'FAIL '} test/${path}: it did not begin within ${limits.seconds} s`);
-}
+if (filters.length === 0 && !values.all) console.log(`left out: ${longFiles} long files, which npm test -- --all runs`);
+const skipped = new Set([...reports].flatMap(([path, report]) => listSkipped(path, report)));
+for (const line of skipped) console.log(isCi ? `FAIL  nothing may be left out in CI, but it ${line}` : line);
 const sum = (member: 'passed' | 'failed' | 'skipped'): number =>
   [...reports.values()].reduce((total, report) => total + report[member], 0);
-const failed = sum('failed') + missed.filter(({ isLong }) => !isLong).length + unmatched.length;
+const failed = sum('failed') + (isCi ? skipped.size : 0) + unmatched.length;
 const elapsedSeconds = ((performance.now() - startedAt) / 1000).toFixed(1);
-console.log(
-  `\nNode ${process.version}, files: ${reports.size}, skipped: ${sum('skipped')}, seconds: ${elapsedSeconds}`,
-);
+console.log(`\nNode ${process.version}, files: ${reports.size}, seconds: ${elapsedSeconds}`);
 console.log(`${sum('passed')} passed, ${failed} failed`);
 process.exitCode = failed > 0 || sum('passed') + sum('skipped') === 0 ? 1 : 0;

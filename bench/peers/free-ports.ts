@@ -1,11 +1,38 @@
-/** Free ports on loopback. All are held at once, so that none is returned twice, and then released. */
+/**
+ * Free ports on loopback, for programs that must know theirs before they start. They lie below the range from which the
+ * system gives ports to outgoing connections, one of which could take such a port while its program is down.
+ */
 import { once } from 'node:events';
-import { createServer, type AddressInfo } from 'node:net';
+import { createServer } from 'node:net';
+
+const FIRST_PORT = 10_000;
+const BLOCKS = 200;
+const BLOCK_PORTS = 100;
+
+/** The rest of a block. This process listens on the block's first port, so that no other one takes the block. */
+const reserved: number[] = [];
+
+async function tryPort(port: number, then: 'keep' | 'release'): Promise<boolean> {
+  const server = createServer().listen(port, '127.0.0.1').unref();
+  const isFree = await once(server, 'listening').then(Boolean, () => false);
+  if (isFree && then === 'release') await once(server.close(), 'close');
+  return isFree;
+}
+
+async function reserveBlock(): Promise<number[]> {
+  for (let block = 0; block < BLOCKS; block += 1) {
+    const first = FIRST_PORT + ((process.pid + block) % BLOCKS) * BLOCK_PORTS;
+    if (await tryPort(first, 'keep')) return Array.from({ length: BLOCK_PORTS - 1 }, (_, place) => first + 1 + place);
+  }
+  throw new Error('there are no free ports');
+}
 
 export async function findFreePorts(count: number): Promise<number[]> {
-  const holders = Array.from({ length: count }, () => createServer().listen(0, '127.0.0.1'));
-  await Promise.all(holders.map((holder) => once(holder, 'listening')));
-  const ports = holders.map((holder) => (holder.address() as AddressInfo).port);
-  await Promise.all(holders.map((holder) => new Promise((closed) => holder.close(closed))));
+  const ports: number[] = [];
+  while (ports.length < count) {
+    const port = reserved.pop();
+    if (port === undefined) reserved.push(...(await reserveBlock()));
+    else if (await tryPort(port, 'release')) ports.push(port);
+  }
   return ports;
 }

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommand, startCommand } from '../support/command.js';
-import { testRealTopics } from '../support/real-topics.js';
+import { MANY_TOPICS } from '../support/many-topics.js';
 import { assertFailure, summaryOf, writeTopics } from './command-runs.js';
 
 const test = suite('command');
@@ -109,13 +109,11 @@ test('--check as text: tables, then the summary; FORCE_COLOR adds colours to a p
   assert.match(stdout, /\u001b\[/);
 });
 
-testRealTopics(test, "--check on a real company's topics", (path) => {
-  test('--check on the topics of a real company: 118 topics, 1643 partitions, equal', async () => {
-    const summary = summaryOf(await runCommand(['up', '--check', '--topics', path, '-o', 'json']));
-    assert.is(summary.topics, 118);
-    assert.is(summary.partitions, 1643);
-    assert.is(summary.equal, true);
-  });
+test('--check on the topics of a large file: 118 topics, 1643 partitions, equal', async () => {
+  const summary = summaryOf(await runCommand(['up', '--check', '--topics', MANY_TOPICS, '-o', 'json']));
+  assert.is(summary.topics, 118);
+  assert.is(summary.partitions, 1643);
+  assert.is(summary.equal, true);
 });
 
 for (const [signal, code] of [

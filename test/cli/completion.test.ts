@@ -36,7 +36,7 @@ for (const shell of shells) {
     const text = script(shell);
     const answers = proposedBy(shell, text, [...expected.map(([line]) => line), 'conclave topic ']);
     if (answers === null) {
-      console.log(`skipped: completion in ${shell}: there is no ${shell}`);
+      console.log(`skipped: completion in ${shell}: there is no ${shell} (apt-get install ${shell})`);
       return;
     }
     const verbs = answers.pop()?.filter((word) => !word.startsWith('-'));

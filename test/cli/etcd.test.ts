@@ -12,7 +12,7 @@ import { runCommand, startCommand, type CommandResult, type RunningCommand } fro
 import { withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd-cluster.js';
-import { testRealTopics } from '../support/real-topics.js';
+import { MANY_TOPICS as TOPICS_FILE } from '../support/many-topics.js';
 import { ask, type Answer } from '../support/service.js';
 import { onEtcd } from '../support/stores-in-etcd.js';
 
@@ -238,10 +238,8 @@ async function thereAndBack(etcd: EtcdCluster, path: string, from: string, to: s
   assert.is(checked.exitCode, 0, checked.stderr);
 }
 
-testRealTopics(test, 'the 118 real topics to etcd and back, with one hash', (path) => {
-  withEtcd('the 118 real topics to etcd and back, with one hash', (etcd) =>
-    withDataDir((parent) => thereAndBack(etcd, path, `${parent}/from`, `${parent}/to`)),
-  );
-});
+withEtcd('the 118 topics to etcd and back, with one hash', (etcd) =>
+  withDataDir((parent) => thereAndBack(etcd, TOPICS_FILE, `${parent}/from`, `${parent}/to`)),
+);
 
 test.run();

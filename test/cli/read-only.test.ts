@@ -14,7 +14,7 @@ const test = suite('read-only folders');
 /** Permissions do not bind root, so the test uses a read-only mount for it. */
 const isRoot = process.getuid?.() === 0;
 const canTest = !isRoot || spawnSync('unshare', ['--mount', 'true']).status === 0;
-if (!canTest) console.log('skipped: read-only folders: unshare makes no mount namespace here');
+if (!canTest) console.log('skipped: read-only folders: unshare makes no mount namespace here (run as another user)');
 
 function runReadOnly(dataDir: string, words: readonly string[]): ReturnType<typeof spawnSync> {
   const command = [process.execPath, mainFile, ...words];

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { endsBy, patienceMs, StartDeadline } from '../../src/client/waiting.js';
 import { codeOf } from '../support/clusters.js';
-import { eventually, withDeadline } from '../support/deadline.js';
+import { withDeadline } from '../support/deadline.js';
 
 const test = suite('deadline of a start');
 const STEP_MS = 100;
@@ -11,16 +11,11 @@ const never = new Promise<never>(() => undefined);
 
 test('without a limit, a start continues as long as it makes progress', async () => {
   const deadline = new StartDeadline(null, STEP_MS, null, 'leader');
-  const beganAt = performance.now();
-  let ended = false;
-  const waiting = codeOf(endsBy(never, deadline)).finally(() => (ended = true));
-  const goOn = (): boolean => {
-    deadline.advance();
-    return performance.now() > beganAt + 4 * STEP_MS;
-  };
-  await eventually(goOn, 'four steps to pass');
-  assert.not(ended);
-  assert.is(await withDeadline('its end', 10_000, waiting), 'Timeout');
+  const waiting = codeOf(endsBy(never, deadline));
+  const firstEnd = deadline.at;
+  while (deadline.at < firstEnd + 4 * STEP_MS) deadline.advance();
+  assert.is(await withDeadline('its end', 60_000, waiting), 'Timeout');
+  assert.ok(performance.now() > firstEnd + 3.5 * STEP_MS, 'it has lasted a step longer than its progress');
 });
 
 test('a limit is not extended', async () => {

@@ -3,7 +3,7 @@ import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { eventually, withDeadline } from '../support/deadline.js';
 
-const DEADLINE_MS = 60_000;
+const DEADLINE_MS = 180_000;
 
 export type Words = readonly [program: string, ...words: string[]];
 

@@ -30,7 +30,7 @@ interface Target extends AsyncDisposable {
 
 async function startTarget(): Promise<Target> {
   const jars = await findKafkaJars().catch((reason: unknown) => {
-    console.log(`the target is another Conclave cluster: ${String(reason)}`);
+    console.log(`skipped: Apache Kafka as the target of a migration, which Conclave replaces: ${String(reason)}`);
     return null;
   });
   if (jars !== null) return startKafka({ jars, count: 1, flags: SHORT_RUN });

@@ -16,7 +16,6 @@ import { tryClient } from './try-client.js';
 const test = suite('Kafka clients with TLS and passwords');
 test.after.each(endAll);
 
-const DEADLINE_MS = 140_000;
 const SCRAM_MODULE = 'org.apache.kafka.common.security.scram.ScramLoginModule';
 /** The settings of a client that trusts `caFile` and logs in with SCRAM. */
 const SETTINGS: Readonly<Record<string, (caFile: string) => readonly string[]>> = {
@@ -48,7 +47,7 @@ for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
       else await tryClient(cluster, client, 'secured');
     };
     try {
-      await withCluster(name, { brokers, proposalTimeoutMs: 30_000 }, tryWithSettings, DEADLINE_MS);
+      await withCluster(name, { brokers, proposalTimeoutMs: 30_000 }, tryWithSettings);
     } finally {
       rmSync(folder, { recursive: true });
     }

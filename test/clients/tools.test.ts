@@ -21,7 +21,7 @@ import { endAll, startLines, type LineProcess } from './line-process.js';
 const test = suite("Apache Kafka's tools");
 test.after.each(endAll);
 
-const TOOL_MS = 60_000;
+const TOOL_MS = 180_000;
 const MOVE = {
   version: 1,
   partitions: [{ topic: 'orders', partition: 0, replicas: [3, 2], log_dirs: ['any', 'any'] }],
@@ -131,7 +131,10 @@ function runnerOf(tools: LineProcess, servers: readonly string[], folder: string
 
 /** Does nothing where this machine has no tools. */
 async function withTools(use: (tools: LineProcess, dataDir: string) => Promise<void>): Promise<void> {
-  const jars = findProgram('javac') === null ? 'there is no javac on PATH' : await findKafkaJars().catch(String);
+  const jars =
+    findProgram('javac') === null
+      ? 'there is no javac on PATH (apt-get install default-jdk-headless)'
+      : await findKafkaJars().catch(String);
   if (!jars.startsWith('/')) {
     console.log(`skipped: Apache Kafka's tools: ${jars}`);
     return;

@@ -15,7 +15,7 @@ import {
 } from '../../src/index.js';
 import { must } from '../../src/assert.js';
 import { eventually } from '../support/deadline.js';
-import { testRealTopics } from '../support/real-topics.js';
+import { MANY_TOPICS } from '../support/many-topics.js';
 import { codeOf, equalState, leaderAndFollowers, withCluster } from '../support/clusters.js';
 
 const test = suite('cluster: broker lifecycle');
@@ -84,21 +84,19 @@ test('a broker that falls silent is fenced, and its leaderships move; the others
     await fallsSilent(store, brokers, ['t']);
   }));
 
-testRealTopics(test, 'a broker of a real company falls silent', (path) => {
-  test('a silent broker is fenced among all topics of a real company, and its leaderships move', () =>
-    withCluster('real topics', options, async (cluster) => {
-      const store = cluster.store();
-      const brokers = await register(store, 6);
-      await Promise.all(brokers.map(({ id }) => store.updateBroker(id, { rack: `rack-${Math.ceil(id / 2)}` })));
-      const topics = await readKafkaTopics(readFileSync(path, 'utf8'));
-      for (const { name, partitions, replicationFactor = 3 } of topics) {
-        await store.createTopic(name, { partitions, replicationFactor });
-      }
-      const names = topics.map(({ name }) => name);
-      const { moved, tookMs } = await fallsSilent(store, brokers, names);
-      console.log(`${moved} leaderships moved after ${(tookMs / SESSION_MS).toFixed(2)} sessions`);
-    }));
-});
+test('a silent broker is fenced among all topics of a large file, and its leaderships move', () =>
+  withCluster('topics', options, async (cluster) => {
+    const store = cluster.store();
+    const brokers = await register(store, 6);
+    await Promise.all(brokers.map(({ id }) => store.updateBroker(id, { rack: `rack-${Math.ceil(id / 2)}` })));
+    const topics = await readKafkaTopics(readFileSync(MANY_TOPICS, 'utf8'));
+    for (const { name, partitions, replicationFactor = 3 } of topics) {
+      await store.createTopic(name, { partitions, replicationFactor });
+    }
+    const names = topics.map(({ name }) => name);
+    const { moved, tookMs } = await fallsSilent(store, brokers, names);
+    console.log(`${moved} leaderships moved after ${(tookMs / SESSION_MS).toFixed(2)} sessions`);
+  }));
 
 test('a broker that never sends heartbeats keeps its status', () =>
   withCluster('quiet', options, async (cluster) => {

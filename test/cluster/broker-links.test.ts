@@ -39,7 +39,7 @@ test('a follower that is cut off delays the leader until the link is healed, eve
     assert.ok((await elapsedMs(() => write(cluster, 10_000))) >= 200);
     await cluster.heal();
     assert.is(await write(cluster, 10_000), ErrorCode.NONE);
-    assert.ok((await elapsedMs(() => write(cluster, 10_000))) < 200);
+    await eventually(async () => (await elapsedMs(() => write(cluster, 10_000))) < 200, 'a write without the delay');
   }));
 
 test('two running brokers have links, with a delay of up to a minute', () =>

@@ -9,7 +9,8 @@ import { Container, hasContainers } from '../support/container.js';
 import { withDataDir } from '../support/data-dirs.js';
 
 const test = suite('containers');
-if (!hasContainers) console.log('skipped: containers on one volume: unshare makes no PID namespace here');
+if (!hasContainers)
+  console.log('skipped: containers on one volume: unshare makes no PID namespace here (run as root on Linux)');
 const inContainers = (name: string, body: () => Promise<void>): void => {
   if (hasContainers) test(name, body);
   else test.skip(name, body);

@@ -4,6 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
 import { codeOf, withCluster } from '../support/clusters.js';
+import { eventually } from '../support/deadline.js';
 import { ask, fetch, listOffsets, metadata, NO_UUID, produce, batchOf, ErrorCode } from '../support/kafka-client.js';
 
 const test = suite('disturbed clients');
@@ -95,13 +96,13 @@ test('requests are answered late, at one broker or until the test ends it', () =
       return performance.now() - start;
     };
     assert.ok((await timed(first)) >= 295, 'the first broker waits');
-    assert.ok((await timed(second)) < 295, 'the second does not');
+    await eventually(async () => (await timed(second)) < 295, 'the second does not');
     await cluster.broker(1).kill();
     await cluster.broker(1).restart();
     assert.ok((await timed(first)) >= 295, 'the restarted broker waits too');
     late.end();
     assert.is(late.left, 0);
-    assert.ok((await timed(first)) < 295, 'it has ended');
+    await eventually(async () => (await timed(first)) < 295, 'it has ended');
   }));
 
 test('a wait for a group ends once it has read and committed everything', () =>

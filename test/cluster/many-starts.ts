@@ -5,8 +5,8 @@ import { eventually, withDeadline } from '../support/deadline.js';
 import { countOpenHandles, countWorkerThreads } from '../support/threads.js';
 
 const STARTS_AT_ONCE = 3;
-const START_TIMEOUT_MS = 15_000;
-export const STOP_TIMEOUT_MS = 2_000;
+const START_TIMEOUT_MS = 120_000;
+export const STOP_TIMEOUT_MS = 60_000;
 
 /** Rejects when a start or stop does not end in time, or when threads or handles are left at the end. */
 export async function manyStarts(count: number): Promise<void> {

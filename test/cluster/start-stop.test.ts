@@ -1,6 +1,5 @@
 /**
  * Clusters start reliably, stop from any state, and leave no resources behind.
- * @alone It measures how long a stop takes.
  * @long It starts dozens of clusters.
  */
 import { suite } from 'uvu';
@@ -48,9 +47,9 @@ test('a start that cannot end in time is a Timeout', async () => {
   await eventually(() => countWorkerThreads() === 0, 'no thread left');
 });
 
-test('a stop takes up to two seconds during an election, with half the nodes dead, and with nodes paused', async () => {
+test('a stop waits for no call: during an election, with half the nodes dead, and with nodes paused', async () => {
   for (const state of ['election', 'half dead', 'paused'] as const) {
-    const cluster = await startCluster({ nodes: 4 });
+    const cluster = await startCluster({ nodes: 4, proposalTimeoutMs: 600_000 });
     const { leader, followers } = await leaderAndFollowers(cluster);
     const [first = 0, second = 0] = followers;
     if (state === 'election') await cluster.node(leader).kill();

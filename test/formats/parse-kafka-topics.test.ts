@@ -5,7 +5,7 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import { ClusterError, type RequestedTopic } from '../../src/index.js';
 import { parseKafkaTopics } from '../../src/formats/parse-kafka-topics.js';
-import { testRealTopics } from '../support/real-topics.js';
+import { MANY_TOPICS } from '../support/many-topics.js';
 import { readProjectFile, repositoryRoot } from '../support/repository.js';
 
 const test = suite('parse kafka topics');
@@ -235,15 +235,13 @@ test('the sample that the package ships', () => {
   assert.ok(manifest.files.includes('src/cli/sample-topics.yaml'), 'is part of the package');
 });
 
-testRealTopics(test, 'the topics of a real company', (path) => {
-  test('the topics of a real company: 118, with 1643 partitions', () => {
-    const topics = parseKafkaTopics(readFileSync(path, 'utf8'));
-    assert.is(topics.length, 118);
-    assert.is(
-      topics.reduce((sum, topic) => sum + topic.partitions, 0),
-      1643,
-    );
-  });
+test('the topics of a large file: 118, with 1643 partitions', () => {
+  const topics = parseKafkaTopics(readFileSync(MANY_TOPICS, 'utf8'));
+  assert.is(topics.length, 118);
+  assert.is(
+    topics.reduce((sum, topic) => sum + topic.partitions, 0),
+    1643,
+  );
 });
 
 test('numbers and flags keep their text, and what is not a KafkaTopic of Strimzi is named', () => {

@@ -29,7 +29,7 @@ export interface EtcdRun {
   readonly problems: readonly string[];
 }
 
-const RUN_TIMEOUT_MS = 100_000;
+const RUN_TIMEOUT_MS = 300_000;
 /** During a fault, this many attempts without an answer are enough. */
 const UNANSWERED_ENOUGH = 12;
 

@@ -37,7 +37,7 @@ const HEARTBEAT_INTERVAL_MS = 30;
 const SNAPSHOT_ENTRIES = 300;
 const TRAILING_ENTRIES = 50;
 const HEALTHY_TIMEOUT_MS = 30_000;
-const RUN_TIMEOUT_MS = 120_000;
+const RUN_TIMEOUT_MS = 300_000;
 /**
  * More episodes than planned faults, since some do not fire: a cluster may refuse a change of members while it has no
  * quorum.

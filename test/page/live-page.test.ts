@@ -16,7 +16,8 @@ import { withService } from '../support/service.js';
 
 const test = suite('live page');
 const executable = findChromium();
-if (executable === null) console.log('skipped: the live page in a browser: there is no chromium on PATH');
+if (executable === null)
+  console.log('skipped: the live page in a browser: no chromium (apt-get install chromium-headless-shell)');
 const inBrowser = (name: string, body: () => Promise<void>): void => {
   if (executable === null) test.skip(name, body);
   else test(name, body);

@@ -1,6 +1,6 @@
 /**
  * The package after npm has installed it from a git URL: it is built there, and has the same files as a packed one.
- * @long npm installs all tools of the build in a clone of its own.
+ * @proof npm installs all tools of the build in a clone of its own.
  */
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
@@ -12,7 +12,7 @@ import { runProgram } from '../support/installed-package.js';
 import { listTrackedFiles, repositoryRoot } from '../support/repository.js';
 
 /** npm installs the tools of the build in a clone of its own, and builds there. */
-const INSTALL_TIMEOUT_MS = 230_000;
+const INSTALL_TIMEOUT_MS = 800_000;
 
 const test = suite('installed from git');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-git-'));

@@ -128,7 +128,7 @@ test('the page of the service shows requests', () => {
 });
 
 const hasCurl = spawnSync('curl', ['--version']).status === 0;
-if (!hasCurl) console.log('skipped: the requests of the page of the service: curl is not installed');
+if (!hasCurl) console.log('skipped: the requests of the page of the service: no curl (apt-get install curl)');
 
 for (const line of hasCurl ? requests : []) {
   test(line, () => {

@@ -24,10 +24,10 @@ import type { TestReport } from '../support/test-process.js';
 const folder = mkdtempSync(join(tmpdir(), 'conclave-runner-'));
 const opening = `import { suite } from '${import.meta.resolve('uvu')}';\nconst sample = suite('sample');\n`;
 
-function runSample(code: string, timeoutMs = 30_000): Promise<TestReport> {
+function runSample(code: string, watchdog?: AbortSignal): Promise<TestReport> {
   const file = join(folder, 'sample.mjs');
   writeFileSync(file, opening + code);
-  return runTestFile(file, timeoutMs);
+  return runTestFile(file, 120_000, watchdog);
 }
 
 const isAlive = (processId: number): boolean => {
@@ -108,13 +108,18 @@ runner('a test that never settles is a failure', async () => {
 });
 
 runner('a file that does not end is killed with all that it started, and named as a leak', async () => {
-  const report = await runSample(
+  const [done, watchdog] = [join(folder, 'done'), new AbortController()];
+  const running = runSample(
     `import { spawn } from 'node:child_process';
+     import { writeFileSync } from 'node:fs';
      const child = spawn(process.execPath, ['-e', 'setInterval(() => {}, 1000)']);
      console.log('child', child.pid);
-     sample('a', () => {}); sample.run();`,
-    2_000,
+     sample('a', () => { setImmediate(() => writeFileSync(${JSON.stringify(done)}, '')); }); sample.run();`,
+    watchdog.signal,
   );
+  await eventually(() => existsSync(done), 'the end of its tests');
+  watchdog.abort();
+  const report = await running;
   assert.equal([report.passed, report.failed], [1, 1]);
   assert.match(report.problem ?? '', 'is left');
   const child = Number(/^child (\d+)$/m.exec(report.output)?.[1]);
@@ -130,19 +135,7 @@ async function failureOf(program: string, ...words: string[]): Promise<string> {
   return (failed as Error).message.trimEnd();
 }
 
-runner('a file that no time was left for is a failure', async () => {
-  const output = await failureOf('run.js', '--seconds', '1e-9', 'project/runner');
-  assert.match(output, 'FAIL  test/project/runner.test.ts: it did not begin within 1e-9 s');
-  assert.match(output, /\n0 passed, 1 failed$/);
-});
-
-runner('a long file that no time was left for is named, and is no failure', async () => {
-  const output = await failureOf('run.js', '--seconds', '1e-9', 'cli/bench');
-  assert.match(output, 'left out: test/cli/bench.test.ts: it did not begin within 1e-9 s');
-  assert.match(output, /\n0 passed, 0 failed$/);
-});
-
-runner('with --retry, a file that failed runs once more even if the time is over, and that result counts', async () => {
+runner('what was left out is named at the end, and fails the run in CI', async () => {
   const [tests, built] = [join(folder, 'test'), join(folder, 'dist/test')];
   for (const path of [tests, built]) mkdirSync(path, { recursive: true });
   const compiled = new URL('../', import.meta.url);
@@ -150,20 +143,11 @@ runner('with --retry, a file that failed runs once more even if the time is over
   symlinkSync(fileURLToPath(new URL('support', compiled)), join(built, 'support'));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(tests, 'once.test.ts'), '');
-  const code = `import { existsSync, writeFileSync } from 'node:fs';
-    sample('a', async () => {
-      if (existsSync('x')) return;
-      writeFileSync('x', '');
-      await new Promise((resolve) => setTimeout(resolve, 150));
-      throw new Error('first');
-    });
-    sample.run();`;
+  const code = `sample('a', () => {}); sample('b', () => console.log('skipped: b: install it')); sample.run();`;
   writeFileSync(join(built, 'once.test.js'), opening + code);
-  const { stdout } = await runProgram(folder, process.execPath, [join(built, 'run.js'), '--retry', '--seconds', '0.1']);
-  assert.match(
-    stdout,
-    /^FAIL {2}test\/once[^]*runs once more[^]*first[^]*^ok {4}test\/once[^]*\n1 passed, 0 failed\n$/m,
-  );
+  const run = (variable: string) => runProgram(folder, 'env', [variable, process.execPath, join(built, 'run.js')]);
+  assert.match((await run('CI=')).stdout, /\nskipped: b: install it\n\n.*\n2 passed, 0 failed\n$/);
+  assert.match(await run('CI=true').then(() => '', String), /\nFAIL .* b: install it\n\n.*\n2 passed, 1 failed\n$/);
 });
 
 runner('a part of a path that no file has is a failure', async () => {
@@ -171,12 +155,6 @@ runner('a part of a path that no file has is a failure', async () => {
     await failureOf('run.js', 'project/nothing'),
     /no test file matches project\/nothing\n[^]*\n0 passed, 1 failed$/,
   );
-});
-
-runner('a gate of the proof that no time was left for is named, and a proof without any gate fails', async () => {
-  const output = await failureOf('proof/main.js', '--minutes', '1e-9', '--only', 'anchors');
-  assert.match(output, /^0 passed, 0 failed$/m);
-  assert.match(output, 'left out: anchors: it did not begin within 1e-9 minutes');
 });
 
 runner.run();

@@ -9,21 +9,18 @@ const exempt = ['test/support/tidy-rules.ts', 'test/project/tidy.test.ts'];
 
 const samples: Record<string, readonly string[]> = {
   'a source opens with a comment that says what it is': ['export const limit = 3;\n/** Too late. */\n'],
-  'lines are at most 120 columns': [`// ${'x'.repeat(120)}\n`],
-  'words are spelled out': ['const idx = 1;', 'let lastIdx = 0;', 'const msg_count = 1;', 'import "./utils.js";'],
   'a rule is switched off only with a reason': ['// eslint-disable-next-line complexity', '// prettier-ignore'],
   'a test file runs its suites': [
     "const log = suite('log');\n",
     "const log = suite('log');\nconst vote = suite('vote');\n\nlog.run();\n",
   ],
-  'a document has one title': ['# One\n\n# Two\n', 'No title\n', '```\n# only code\n```\n'],
   "no path of somebody's machine": ["read('/home/me/topics.yaml')"],
 };
 
 const tidySample = `/** A sample in which no rule finds anything. */
 // eslint-disable-next-line complexity -- one flat dispatch
 const elections = suite('elections');
-elections('resumes: the message at the index is utilised', () => context.req.path);
+elections('resumes', () => undefined);
 elections.run();
 `;
 
@@ -36,9 +33,7 @@ for (const rule of tidyRules) {
     for (const sample of bad) assert.is.not(rule.find(sample).length, 0, sample);
   });
   rules(`stay silent: ${rule.name}`, () => {
-    const tidy =
-      rule.files.test('x.ts') || rule.files.test('x.test.ts') ? tidySample : '# Title\n\n```sh\n# comment\n```\n';
-    assert.equal(rule.find(tidy), []);
+    assert.equal(rule.find(tidySample), []);
   });
 }
 

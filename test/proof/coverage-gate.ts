@@ -1,5 +1,5 @@
 /**
- * G17: the code that the tests execute, and the mutations that they notice. For every change, it measures the core's
+ * G17: the code that the tests execute, and the mutations that they notice. It measures the core's
  * coverage and a sample of its mutants. The long run covers every folder, with the threads, and tries every mutant.
  */
 import { measureCoverage, type FolderCoverage } from '../coverage/measure.js';
@@ -38,11 +38,8 @@ function reachedText(folders: readonly FolderCoverage[]): string {
   return texts.join('; ');
 }
 
-async function mutationRow({ long, share, progress, tell }: GateOptions): Promise<GateRow> {
-  const report = await runMutation(
-    { sample: long ? Infinity : Math.ceil(SAMPLE * share), random: createRandom(SEED) },
-    progress,
-  );
+async function mutationRow({ long, progress, tell }: GateOptions): Promise<GateRow> {
+  const report = await runMutation({ sample: long ? Infinity : SAMPLE, random: createRandom(SEED) }, progress);
   for (const name of report.unexplained) tell(`survived: ${name}`);
   const isSound = report.score >= MIN_SCORE && report.unexplained.length + (long ? report.open.length : 0) === 0;
   return {
@@ -55,6 +52,5 @@ async function mutationRow({ long, share, progress, tell }: GateOptions): Promis
       `${report.unexplained.length} not listed, ${report.open.length} not explained yet`,
     anchor: 'none states a mutation score',
     passed: isSound && (long || report.tried >= SAMPLE),
-    isShort: isSound,
   };
 }

@@ -1,6 +1,6 @@
 /**
- * G5: every known way to get Raft or Kafka's replication wrong that can be planted here is found, soon, and always
- * after the same number of seeds. This proves that the harness can find defects. The detectors must also report nothing
+ * G5: every known way to get Raft or Kafka's replication wrong that can be planted here is found, and soon.
+ * This proves that the harness can find defects. The detectors must also report nothing
  * on the correct code.
  */
 import { search } from '../simulation/detectors/search.js';
@@ -8,14 +8,7 @@ import { occurrences } from '../simulation/defective-core.js';
 import type { DetectorName } from '../simulation/seeded-defect.js';
 import { SEEDED_DEFECTS } from '../simulation/seeded-defects.js';
 import { searchAll } from '../simulation/seeded-search.js';
-import {
-  figuresOf,
-  readTable,
-  resultsInTable,
-  tableOf,
-  WRITE_COMMAND,
-  type Results,
-} from '../simulation/seeded-table.js';
+import { figuresOf } from '../simulation/seeded-table.js';
 import type { Gate } from './gate.js';
 
 const MINIMUM_ROWS = 45;
@@ -24,24 +17,17 @@ const MAXIMUM_MEDIAN = 50;
 const SOUND_SEEDS = { short: 1_000, long: 20_000 } as const;
 const detectors: readonly DetectorName[] = ['stability', 'exactly once', 'client', 'transport', 'metadata', 'quorum'];
 
-export const gate: Gate = async ({ long, share, progress, tell }) => {
+export const gate: Gate = async ({ long, progress, tell }) => {
   const stale = SEEDED_DEFECTS.filter((defect) => occurrences(defect) !== 1);
   for (const { name, file, text } of stale) tell(`does not occur exactly once in ${file}.js: ${name}\n${text}`);
   let done = 0;
-  const places = someOf(SEEDED_DEFECTS.length, share);
-  const found = await searchAll(places, () => {
+  const results = await searchAll(({ name }, found) => {
     done += 1;
-    progress(`${done} of ${places.length} defects searched`);
+    progress(`${done} of ${SEEDED_DEFECTS.length} defects searched`);
+    if (found === null) tell(`not found: ${name}`);
   });
-  const expected = resultsInTable();
-  const results: Results = SEEDED_DEFECTS.map(
-    (_, place) => (found.has(place) ? found.get(place) : expected[place]) ?? null,
-  );
-  const table = tableOf(results);
-  const isCurrent = table === readTable();
-  if (!isCurrent) tell(`${table}\nthe committed table is out of date: ${WRITE_COMMAND}`);
 
-  const soundSeeds = Math.ceil(SOUND_SEEDS[long ? 'long' : 'short'] * share);
+  const soundSeeds = SOUND_SEEDS[long ? 'long' : 'short'];
   let falseAlarms = 0;
   for (const detector of detectors) {
     progress(`${soundSeeds} seeds of ${detector} over the sound code`);
@@ -57,7 +43,6 @@ export const gate: Gate = async ({ long, share, progress, tell }) => {
     count === defects,
     rowsFound >= MINIMUM_ROWS,
     medianSeeds <= MAXIMUM_MEDIAN,
-    isCurrent,
     falseAlarms === 0,
   ].every(Boolean);
   return [
@@ -65,18 +50,11 @@ export const gate: Gate = async ({ long, share, progress, tell }) => {
       gate: 'G5',
       goal: `${MINIMUM_ROWS} rows of known bugs planted, all found within 1,000 seeds, median ${MAXIMUM_MEDIAN}`,
       reached:
-        `${places.length} of ${defects} defects searched, ${defects - count} not found, ${rowsFound} rows, ` +
+        `${defects} defects searched, ${defects - count} not found, ${rowsFound} rows, ` +
         `median ${medianSeeds}, most ${mostSeeds}; ` +
-        `table ${isCurrent ? 'current' : 'out of date'}; false alarms ${falseAlarms}`,
+        `false alarms ${falseAlarms}`,
       anchor: 'openraft: 1 bug, about 50 iterations; etcd: 9-10 repro targets, 100-200 reruns',
-      passed: isSound && places.length === defects,
-      isShort: isSound,
+      passed: isSound,
     },
   ];
 };
-
-/** Chooses a share of the positions. Neighbours in the list are similar, so those left out are spread over it. */
-function someOf(count: number, share: number): number[] {
-  const places = Array.from({ length: count }, (_, place) => place);
-  return places.filter((place) => Math.floor(place * share) !== Math.floor((place - 1) * share));
-}

@@ -13,11 +13,11 @@ const AIMED_STATES = { gate: 2_000_000, long: 50_000_000 };
 /** The limit for each scenario. Most end before it, within their bounds. */
 const MAXIMUM_STATES = { gate: 1_000_000, long: 10_000_000 };
 
-export const gate: Gate = async ({ long, share, progress, tell }) => {
+export const gate: Gate = async ({ long, progress, tell }) => {
   const size = long ? 'long' : 'gate';
   const startedAt = performance.now();
   const results = await exploreAll({
-    maximumStates: Math.ceil(MAXIMUM_STATES[size] * share),
+    maximumStates: MAXIMUM_STATES[size],
     progress,
     found: (result) => {
       tell(describe(result));
@@ -46,7 +46,6 @@ export const gate: Gate = async ({ long, share, progress, tell }) => {
         `a hash hid a state with a chance below ${sum(results, (result) => result.collisionBound).toExponential(0)}`,
       anchor: 'etcd: TLC on a TLA+ specification, not on the code',
       passed: isSound && states >= AIMED_STATES[size],
-      isShort: isSound && share < 1,
     },
   ];
 };

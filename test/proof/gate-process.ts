@@ -14,12 +14,11 @@ function say(message: GateMessage): Promise<void> {
   return new Promise((resolve) => process.send?.(message, undefined, undefined, () => resolve()));
 }
 
-const [, , address = '', length, share] = process.argv;
+const [, , address = '', length] = process.argv;
 try {
   const { gate } = (await import(address)) as { readonly gate: Gate };
   const rows = await gate({
     long: length === 'long',
-    share: Number(share),
     progress: (line) => void say({ kind: 'progress', line }),
     tell: (line) => void say({ kind: 'tell', line }),
   });

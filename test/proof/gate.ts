@@ -15,15 +15,11 @@ export interface GateRow {
   /** The best published result of an established system for the same kind of work, with the system's name. */
   readonly anchor: string;
   readonly passed: boolean;
-  /** The time was up before the count was reached, but nothing was wrong. It is reported, and is not a failure. */
-  readonly isShort?: boolean;
 }
 
 export interface GateOptions {
-  /** The goals of the long run, instead of those for every change. */
+  /** The goals of the long run, instead of the usual ones. */
   readonly long: boolean;
-  /** The share of the counts for which there is time; 1 is all of them. A gate reports the rest as missed. */
-  readonly share: number;
   /** Shows the progress in one short line, which replaces the last one. */
   readonly progress: (line: string) => void;
   /** Prints a whole line that helps to find the cause, such as a failing seed with the command that replays it. */

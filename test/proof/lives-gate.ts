@@ -15,35 +15,31 @@ export const gate: Gate = async (options) => {
 };
 
 /** A start or a stop that does not end in time throws, and so fails the whole gate. */
-async function startAndStop({ long, share }: GateOptions): Promise<GateRow> {
+async function startAndStop({ long }: GateOptions): Promise<GateRow> {
   const starts = long ? 3000 : 100;
-  const made = Math.ceil(starts * share);
-  await manyStarts(made);
+  await manyStarts(starts);
   return {
     gate: 'G16',
     goal: `${starts} clusters of three nodes started and stopped: each elects a leader, no thread or handle is left`,
-    reached: `${made} of ${starts}, nothing left`,
+    reached: `${starts} clusters, nothing left`,
     anchor: 'none states one',
-    passed: made === starts,
-    isShort: true,
+    passed: true,
   };
 }
 
-async function manyRestarts({ long, share }: GateOptions): Promise<GateRow> {
+async function manyRestarts({ long }: GateOptions): Promise<GateRow> {
   const cycles = long ? 5000 : 200;
-  const made = Math.ceil(cycles * share);
-  const { before, after } = await restartCycles(made);
+  const { before, after } = await restartCycles(cycles);
   const growth = after.bytes / before.bytes - 1;
   const isSound = before.threads === after.threads && before.handles === after.handles && growth < 0.05;
   return {
     gate: 'G16',
     goal: `one node killed and restarted ${cycles} times: as many threads and handles, memory within 5 %`,
     reached:
-      `${made} times: threads ${before.threads} and ${after.threads}, ` +
+      `${cycles} times: threads ${before.threads} and ${after.threads}, ` +
       `handles ${before.handles ?? 0} and ${after.handles ?? 0}, ` +
       `memory ${(100 * growth).toFixed(1)} %`,
     anchor: 'none states one',
-    passed: isSound && made === cycles,
-    isShort: isSound,
+    passed: isSound,
   };
 }

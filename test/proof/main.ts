@@ -1,10 +1,8 @@
 /**
- * The proof: `node dist/test/proof/main.js [--only NAME[,NAME]] [--long] [--minutes N] [-o json]`. Runs the gates of
+ * The proof: `node dist/test/proof/main.js [--only NAME[,NAME]] [--long] [-o json]`. Runs the gates of
  * this folder one after another and prints one table: gate, goal, result, and the best published result of an
- * established system for the same kind of work. If the minutes are too few for all counts, each gate gets the same
- * share of its own. A count that was not reached is reported as missed, and is not a failure. A gate that no time was
- * left for is named. The last line is `N passed, N failed`. The exit code is 1 when a gate failed or none ran, and 2
- * for wrong usage.
+ * established system for the same kind of work. A gate that misses its count fails.
+ * The last line is `N passed, N failed`. The exit code is 1 when a gate failed or none ran, and 2 for wrong usage.
  */
 import { availableParallelism, cpus } from 'node:os';
 import { parseArgs } from 'node:util';
@@ -21,14 +19,9 @@ interface GatePlan {
 }
 
 /** A gate that takes this many times its usual time hangs, and is ended. */
-const PATIENCE = { often: 5, long: 200 };
+const PATIENCE = { often: 10, long: 200 };
 
-/**
- * The shortest first, so that as many kinds of proof as possible have run when time runs out, and the last one ends
- * soon.
- */
 const GATES: readonly GatePlan[] = [
-  { name: 'anchors', minutes: 0.2 },
   { name: 'coverage', minutes: 1.5 },
   { name: 'exploration', minutes: 3.5 },
   { name: 'malformed', minutes: 6 },
@@ -39,14 +32,13 @@ const GATES: readonly GatePlan[] = [
   { name: 'storage', minutes: 4.5 },
   { name: 'threads', minutes: 3 },
   { name: 'swarm', minutes: 6 },
+  { name: 'platforms', minutes: 10 },
 ];
 
 interface Settings {
   readonly gates: readonly GatePlan[];
   readonly long: boolean;
   readonly json: boolean;
-  /** No gate begins later than this. */
-  readonly totalMs: number;
 }
 
 function readSettings(): Settings {
@@ -55,7 +47,6 @@ function readSettings(): Settings {
       only: { type: 'string', multiple: true },
       long: { type: 'boolean', default: false },
       output: { type: 'string', short: 'o', default: 'table' },
-      minutes: { type: 'string', default: 'Infinity' },
     },
   });
   const only = values.only?.flatMap((names) => names.split(','));
@@ -66,10 +57,8 @@ function readSettings(): Settings {
   if (values.output !== 'table' && values.output !== 'json') {
     throw new TypeError(`--output takes table or json, not ${values.output}`);
   }
-  const totalMs = Number(values.minutes) * 60_000;
-  if (!(totalMs > 0)) throw new TypeError(`--minutes takes a number above 0, not ${values.minutes}`);
   const runs = ({ name }: GatePlan): boolean => only?.includes(name) ?? true;
-  return { gates: GATES.filter(runs), long: values.long, json: values.output === 'json', totalMs };
+  return { gates: GATES.filter(runs), long: values.long, json: values.output === 'json' };
 }
 
 /** On a terminal, shows one line that is overwritten; elsewhere nothing. */
@@ -82,45 +71,26 @@ function tell(line: string): void {
   console.error(line);
 }
 
-async function runAll({ gates, long, totalMs }: Settings): Promise<GateRow[]> {
+async function runAll({ gates, long }: Settings): Promise<GateRow[]> {
   const rows: GateRow[] = [];
-  const begunAt = performance.now();
-  let plannedMs = 0;
-  for (const [place, { name, minutes }] of gates.entries()) {
+  for (const { name, minutes } of gates) {
     const startedAt = performance.now();
-    const spentMs = startedAt - begunAt;
-    if (spentMs > totalMs) {
-      tell(`left out: ${name}: it did not begin within ${totalMs / 60_000} minutes`);
-      continue;
-    }
     const progress = (line: string): void => showProgress(`${name}: ${line}`);
     progress('starts');
-    const aheadMs = 60_000 * gates.slice(place).reduce((sum, gate) => sum + gate.minutes, 0);
-    const slowness = plannedMs === 0 ? 1 : spentMs / plannedMs;
-    const share = Math.min(1, (totalMs - spentMs) / (aheadMs * slowness));
-    plannedMs += 60_000 * minutes * share;
     const limitMs = 60_000 * minutes * (long ? PATIENCE.long : PATIENCE.often);
-    const reached = await runGate({ name, limitMs, long, share, progress, tell });
+    const reached = await runGate({ name, limitMs, long, progress, tell });
     rows.push(...reached);
-    const verdicts = reached.map(verdictOf);
-    const worst = (['failed', 'missed'] as const).find((verdict) => verdicts.includes(verdict)) ?? 'ok';
+    const worst = reached.every(({ passed }) => passed) ? 'ok' : 'failed';
     tell(`${worst.padEnd(6)} ${name} in ${Math.round((performance.now() - startedAt) / 1000)} s`);
   }
   return rows;
-}
-
-type Verdict = 'ok' | 'missed' | 'failed';
-
-function verdictOf({ passed, isShort }: GateRow): Verdict {
-  if (passed) return 'ok';
-  return isShort === true ? 'missed' : 'failed';
 }
 
 const COLUMN_WIDTHS = [9, 40, 50, 8, 42];
 
 function printTable(rows: readonly GateRow[]): void {
   const lines = rows.flatMap((row) =>
-    linesOf([row.gate, row.goal, row.reached, verdictOf(row), row.anchor].map((text) => text.split(' '))),
+    linesOf([row.gate, row.goal, row.reached, row.passed ? 'ok' : 'failed', row.anchor].map((text) => text.split(' '))),
   );
   const headings = [['GATE'], ['GOAL'], ['REACHED'], [''], ['ELSEWHERE']] as const;
   console.log(table(headings, lines, coloursFor(process.stdout, process.env)));
@@ -168,8 +138,8 @@ for (const [signal, exitCode] of [
 const settings = settingsOrExit();
 const startedAt = new Date();
 const rows = await runAll(settings);
-const count = (verdict: Verdict): number => rows.filter((row) => verdictOf(row) === verdict).length;
-const [passed, missed, failed] = [count('ok'), count('missed'), count('failed')];
+const passed = rows.filter((row) => row.passed).length;
+const failed = rows.length - passed;
 const run = {
   startedAt: startedAt.toISOString(),
   minutes: Number(((Date.now() - startedAt.getTime()) / 60_000).toFixed(1)),
@@ -186,7 +156,6 @@ else {
       .map(([name, value]) => `${name} ${String(value)}`)
       .join(' · '),
   );
-  if (missed > 0) console.log(`${missed} short of its count: nothing was wrong, and the time was up`);
-  console.log(`${passed + missed} passed, ${failed} failed`);
+  console.log(`${passed} passed, ${failed} failed`);
 }
-process.exitCode = failed === 0 && passed + missed > 0 ? 0 : 1;
+process.exitCode = failed === 0 && passed > 0 ? 0 : 1;

@@ -8,12 +8,9 @@ import type { Gate } from './gate.js';
 const MIB = 1024 * 1024;
 const SEED = 1;
 
-export const gate: Gate = async ({ long, share, progress, tell }) => {
+export const gate: Gate = async ({ long, progress, tell }) => {
   const inputs = long ? 50_000_000 : 2_000_000;
-  const result = await tryInputs(
-    { inputs: Math.ceil(inputs * share), seed: long ? Date.now() % 1_000_000 : SEED },
-    progress,
-  );
+  const result = await tryInputs({ inputs: inputs, seed: SEED }, progress);
   for (const { kind, seed, number, problem } of result.failures) {
     tell(`${kind} ${number}: ${problem}`);
     tell(`  again: node dist/test/malformed/replay.js ${kind} ${seed} ${number}`);
@@ -29,7 +26,6 @@ export const gate: Gate = async ({ long, share, progress, tell }) => {
         `${result.failures.length} failures, ${(result.extraBytes / MIB).toFixed(0)} MiB more`,
       anchor: 'etcd: 3 fuzz functions, on the validation of requests',
       passed: isSound && result.inputs >= inputs,
-      isShort: isSound && share < 1,
     },
   ];
 };

@@ -19,12 +19,12 @@ export function killGates(): void {
 }
 
 /** Returns the gate's rows. If it ended without any, returns a single one with the reason. */
-export async function runGate({ name, limitMs, long, share, progress, tell }: GateRun): Promise<readonly GateRow[]> {
+export async function runGate({ name, limitMs, long, progress, tell }: GateRun): Promise<readonly GateRow[]> {
   const program = fileURLToPath(new URL('gate-process.js', import.meta.url));
   const gate = new URL(`${name}-gate.js`, import.meta.url).href;
   // The gate has its own process group, so that everything it starts ends with it. Its own output is not part of the
   // table.
-  const child = fork(program, [gate, long ? 'long' : 'short', String(share)], {
+  const child = fork(program, [gate, long ? 'long' : 'short'], {
     detached: true,
     execArgv: ['--enable-source-maps'],
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],

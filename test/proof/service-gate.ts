@@ -9,7 +9,7 @@ import type { Gate } from './gate.js';
 const MIB = 1024 * 1024;
 const MAX_EXTRA_MIB = 64;
 
-export const gate: Gate = async ({ long, share, progress, tell }) => {
+export const gate: Gate = async ({ long, progress, tell }) => {
   const requests = long ? 1_000_000 : 100_000;
   const cluster = await startCluster({ nodes: 3 });
   try {
@@ -19,11 +19,7 @@ export const gate: Gate = async ({ long, share, progress, tell }) => {
     const before = await store.metadata();
     await sendMalformed(cluster, { requests: 2_000, seed: 7 });
     const usedBytes = await heldBytes();
-    const { failures, statuses } = await sendMalformed(
-      cluster,
-      { requests: Math.ceil(requests * share), seed: 1 },
-      progress,
-    );
+    const { failures, statuses } = await sendMalformed(cluster, { requests: requests, seed: 1 }, progress);
     const extraMib = ((await heldBytes()) - usedBytes) / MIB;
     for (const failure of failures) tell(failure);
     const isUnharmed = isDeepStrictEqual(await store.metadata(), before) && (await cluster.status()).healthy;
@@ -38,8 +34,7 @@ export const gate: Gate = async ({ long, share, progress, tell }) => {
           `${failures.length} failures, cluster ${isUnharmed ? 'as it was' : 'HARMED'}, ` +
           `${extraMib.toFixed(0)} MiB more; ${answered.join(', ')}`,
         anchor: 'none states one',
-        passed: isSound && share === 1,
-        isShort: isSound,
+        passed: isSound,
       },
     ];
   } finally {

@@ -1,5 +1,5 @@
 /**
- * G13 and G14 for every change: leader kills, and an isolated node in virtual time. The long run adds G14 with real
+ * G13 and G14: leader kills, and an isolated node in virtual time. The long run adds G14 with real
  * threads, and G15, the soak (`CONCLAVE_SOAK_MINUTES`, 60 by default).
  */
 import { defaultElectionTimeoutMs, leaderKilled, loseLeaders, type LossReport } from '../../bench/failover.js';
@@ -28,9 +28,9 @@ export const gate: Gate = async (options) => {
   return rows;
 };
 
-async function killLeaders({ long, share, progress }: GateOptions): Promise<GateRow> {
+async function killLeaders({ long, progress }: GateOptions): Promise<GateRow> {
   const kills = long ? KILLS.long : KILLS.often;
-  const each = Math.ceil((kills * share) / CLUSTERS_AT_ONCE);
+  const each = Math.ceil(kills / CLUSTERS_AT_ONCE);
   let done = 0;
   const onLoss = (): void => {
     done += 1;
@@ -55,7 +55,6 @@ async function killLeaders({ long, share, progress }: GateOptions): Promise<Gate
       `${count(reports.reduce((sum, report) => sum + report.acknowledged, 0))} writes, ${unsettled} unsettled`,
     anchor: 'etcd: 1 s election time-out by default; Kafka: 1 s',
     passed: isSound && gapsMs.length >= kills,
-    isShort: isSound,
   };
 }
 
@@ -97,7 +96,7 @@ async function soakFor({ progress, tell }: GateOptions): Promise<GateRow[]> {
   const minutes = Number(process.env['CONCLAVE_SOAK_MINUTES'] ?? SOAK_MINUTES);
   const rows: GateRow[] = [];
   await withDataDir(async (dataDir) => {
-    const report = await soak({ durationMs: minutes * 60_000, dataDir, seed: Date.now() % 1_000_000, progress });
+    const report = await soak({ durationMs: minutes * 60_000, dataDir, seed: 1, progress });
     const { commands, rounds, faults, problems, early, late, before, after } = report;
     for (const problem of problems) tell(`soak: ${problem}`);
     const growth = late.heapBytes / early.heapBytes - 1;

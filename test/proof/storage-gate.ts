@@ -61,22 +61,20 @@ async function everyDiskCall({ long, tell }: GateOptions): Promise<GateRow> {
   };
 }
 
-async function killedUnderLoad({ long, share }: GateOptions): Promise<GateRow> {
+async function killedUnderLoad({ long }: GateOptions): Promise<GateRow> {
   const rounds = long ? 100 : 5;
   const kills = long ? 1000 : 50;
-  const [roundsMade, killsMade] = [Math.ceil(rounds * share), Math.ceil(kills * share)];
   let acknowledged = 0;
-  for (const nodes of [1, 3, 5]) acknowledged += await killAllUnderLoad(nodes, roundsMade);
-  acknowledged += await killProcessUnderLoad(killsMade);
-  const isSound = acknowledged > killsMade * 20;
+  for (const nodes of [1, 3, 5]) acknowledged += await killAllUnderLoad(nodes, rounds);
+  acknowledged += await killProcessUnderLoad(kills);
+  const isSound = acknowledged > kills * 20;
   return {
     gate: 'G11',
     goal:
       `all of 1, 3, 5 nodes killed at once ${rounds} times each, the process ${kills} times, under load: ` +
       'nothing acknowledged is missing',
-    reached: `${roundsMade} and ${killsMade} times: ${acknowledged} acknowledged, 0 missing`,
+    reached: `${rounds} and ${kills} times: ${acknowledged} acknowledged, 0 missing`,
     anchor: 'Kafka: all killed, in simulation; etcd: one process a time',
-    passed: isSound && share === 1,
-    isShort: isSound,
+    passed: isSound,
   };
 }

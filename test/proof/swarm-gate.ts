@@ -1,6 +1,6 @@
 /**
  * Swarm simulation (G1, G2, G3, G4, G7): whole clusters under random faults on a virtual clock, with the shipped core,
- * log and state machines. It runs until the goals are reached or the time is up, and then reports the counts.
+ * log and state machines. It runs until the goals are reached.
  */
 import { replayCommand } from '../../src/simulation/command/replay.js';
 import { runSwarm } from '../../src/simulation/command/threads.js';
@@ -11,8 +11,8 @@ import { checksRun, type Totals } from '../../src/simulation/totals.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';
 
 const GOALS = {
-  change: { seeds: 5_000, events: 100e6, minutes: 6, from: 1 },
-  long: { seeds: 100_000, events: 2e9, minutes: 300, from: 1_000_000 },
+  change: { seeds: 5_000, events: 100e6, from: 1 },
+  long: { seeds: 100_000, events: 2e9, from: 1_000_000 },
 } as const;
 const THREADS = 2;
 const REPEAT_ONE_IN = 10;
@@ -21,29 +21,25 @@ const MINIMUM_SHARE = 0.01;
 const MINIMUM_INVARIANTS = 25;
 const MOST_FAILURES = 3;
 const STEPS_TOLD = 40;
-/** Time reserved for the last seeds, and for shrinking a failing one. */
-const RESERVE_MS = 10_000;
+const SHRINKING_MS = 60_000;
 
 export const gate: Gate = async (options) => {
-  const { long, share } = options;
+  const { long } = options;
   const goal = long ? GOALS.long : GOALS.change;
   const startedMs = performance.now();
-  const deadlineMs = startedMs + goal.minutes * share * 60_000 - RESERVE_MS;
   const totals = await runSwarm({
     from: goal.from,
     nodes: null,
     threads: THREADS,
     repeatOneIn: REPEAT_ONE_IN,
     goesOn: ({ counted, events, failures }) =>
-      (counted < goal.seeds || events < goal.events) &&
-      failures.length < MOST_FAILURES &&
-      performance.now() < deadlineMs,
+      (counted < goal.seeds || events < goal.events) && failures.length < MOST_FAILURES,
     onResult: ({ counted, events }) => {
       const seconds = (performance.now() - startedMs) / 1000;
       options.progress(`${counted} seeds, ${millions(events)} M events, ${Math.round(events / seconds)} a second`);
     },
   });
-  tellFailures(totals, options, deadlineMs + RESERVE_MS);
+  tellFailures(totals, options, performance.now() + SHRINKING_MS);
   return rows(totals, goal);
 };
 
@@ -74,7 +70,6 @@ function rows(totals: Totals, goal: { readonly seeds: number; readonly events: n
       reached: `${counted.toLocaleString('en')} seeds, ${millions(events)} M events, ${failures.length} violations`,
       anchor: 'Kafka KRaft: 700 simulations; openraft: 5 x 10,000 steps',
       passed: none && counted >= goal.seeds && events >= goal.events,
-      isShort: none,
     },
     {
       gate: 'G2',

@@ -12,12 +12,10 @@ import type { Gate, GateOptions, GateRow } from './gate.js';
 interface Goal {
   readonly runs: number;
   readonly operations: number;
-  /** No run begins later than this. The remaining ones are reported as missed. */
-  readonly limitMs: number;
 }
 
-const EVERY_CHANGE: Goal = { runs: 60, operations: 2_000, limitMs: 170_000 };
-const LONG_RUN: Goal = { runs: 1_002, operations: 5_000, limitMs: Number.POSITIVE_INFINITY };
+const USUAL_RUN: Goal = { runs: 60, operations: 2_000 };
+const LONG_RUN: Goal = { runs: 1_002, operations: 5_000 };
 /** Requests more operations than needed, since calls that certainly had no effect are not in the history. */
 const SPARE_OPERATIONS = 1.1;
 /** Most of a run is spent waiting for elections and restarts. */
@@ -61,14 +59,13 @@ class Tally {
 }
 
 export const gate: Gate = async (options) => {
-  const goal = options.long ? LONG_RUN : EVERY_CHANGE;
-  const seeds = seedsToRun(options.long, goal.runs);
+  const goal = options.long ? LONG_RUN : USUAL_RUN;
+  const seeds = seedsToRun(goal.runs);
   const tally = new Tally();
   const queue = [...seeds];
   const startedAt = performance.now();
   const work = async (): Promise<void> => {
     for (let seed = queue.shift(); seed !== undefined; seed = queue.shift()) {
-      if (performance.now() - startedAt > goal.limitMs * options.share) return;
       await runSeed(seed, goal, tally, options);
       options.progress(`${tally.runs} of ${seeds.length} runs, ${tally.operations.toLocaleString('en-US')} operations`);
     }
@@ -78,11 +75,10 @@ export const gate: Gate = async (options) => {
   return [rowOf(tally, seeds.length, goal, performance.now() - startedAt)];
 };
 
-function seedsToRun(long: boolean, runs: number): number[] {
+function seedsToRun(runs: number): number[] {
   const given = process.env['CONCLAVE_SEEDS'];
   if (given !== undefined) return given.split(',').map(Number);
-  const first = long ? Date.now() % SEED_STRIDE : 1;
-  return Array.from({ length: runs }, (_, number) => first + number);
+  return Array.from({ length: runs }, (_, number) => 1 + number);
 }
 
 async function runSeed(first: number, goal: Goal, tally: Tally, { long, tell }: GateOptions): Promise<void> {
@@ -140,6 +136,5 @@ function rowOf(tally: Tally, wanted: number, goal: Goal, elapsedMs: number): Gat
       `${missed} not found; ${Math.round(elapsedMs / 1000)} s`,
     anchor: 'etcd robustness: 2-3 s around one failpoint, 1 or 3 nodes, time-out verdicts possible',
     passed: isSound && runs >= wanted,
-    isShort: isSound,
   };
 }

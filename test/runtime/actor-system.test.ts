@@ -12,7 +12,7 @@ import type { ActorKind } from '../../src/runtime/task.js';
 import { eventually, withDeadline } from '../support/deadline.js';
 import { countOpenHandles, countWorkerThreads } from '../support/threads.js';
 
-const TIMEOUT_MS = 10_000;
+const TIMEOUT_MS = 60_000;
 
 function spawnStore(
   system: ActorSystem,

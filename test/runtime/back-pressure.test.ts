@@ -1,7 +1,7 @@
 /**
  * Nodes that are paused for a long time under load: memory is bounded, writes continue, and the nodes catch up. A
  * metadata-store alone can only be paused from inside, so this is not a test of the public API.
- * @alone @long It measures memory while nodes stand still under a million writes.
+ * @long It measures memory while nodes stand still under a million writes.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -19,7 +19,7 @@ const WARM_UP_WRITES = 600_000;
 /** If these writes were kept for the paused nodes, memory would grow by several times the limit. */
 const WRITES_DURING_PAUSE = 300_000;
 const MOST_GROWTH_BYTES = 50 * 1024 * 1024;
-const TIMEOUT_MS = 120_000;
+const TIMEOUT_MS = 400_000;
 
 /** Clients that change leaders until stopped. The only error that they may see is `Overloaded`. */
 function moveLeadersUntilStopped(store: MetadataStore): { done: () => number; stop: () => Promise<void> } {

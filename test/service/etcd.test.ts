@@ -96,7 +96,7 @@ withEtcd('pictures have no nodes and links, but where the log is', (etcd) =>
 
 const title = 'the page shows its metadata, and the engine in place of a ring';
 if (executable === null) {
-  console.log('skipped: the live page of a store in etcd: there is no chromium on PATH');
+  console.log('skipped: the live page of a store in etcd: no chromium (apt-get install chromium-headless-shell)');
   test.skip(title);
 } else {
   withEtcd(title, (etcd) =>

@@ -45,7 +45,7 @@ export function occurrences({ file, text }: SeededDefect): number {
 }
 
 /** Null if the defect is not found within 1,000 seeds. The copy exists only during the search. */
-export async function searchDefect(defect: SeededDefect): Promise<Found | null> {
+export async function searchDefect(defect: SeededDefect, recordedSeed?: number): Promise<Found | null> {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-defect-'));
   try {
     copyInto(folder);
@@ -53,7 +53,13 @@ export async function searchDefect(defect: SeededDefect): Promise<Found | null> 
     const url = pathToFileURL(join(folder, 'test/simulation/detectors/search.js'));
     const copy = (await import(url.href)) as { readonly search: typeof search };
     const { detector = 'simulation', nodes, durability } = defect;
-    return await copy.search({ detector, maximumSeeds: MAXIMUM_SEEDS, nodes, durability } satisfies Search);
+    return await copy.search({
+      detector,
+      maximumSeeds: MAXIMUM_SEEDS,
+      recordedSeed,
+      nodes,
+      durability,
+    } satisfies Search);
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

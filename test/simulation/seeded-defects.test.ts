@@ -1,10 +1,10 @@
 /**
- * The list of planted defects matches the code, and the committed table matches the list. `npm run proof` searches for
- * all of them.
+ * Every planted defect is found, by its recorded seed or else by a search. The table of these seeds matches the list.
+ * @long Each defect is planted into its own copy of the code.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { occurrences } from './defective-core.js';
+import { occurrences, searchDefect } from './defective-core.js';
 import { SEEDED_DEFECTS } from './seeded-defects.js';
 import { ROWS, ROWS_NOT_PLANTED } from './seeded-rows.js';
 import { readTable, resultsInTable, tableOf, WRITE_COMMAND } from './seeded-table.js';
@@ -27,5 +27,10 @@ test('the committed table lists all defects, each found', () => {
   SEEDED_DEFECTS.forEach(({ name }, place) => assert.ok(results[place], `${name}: ${WRITE_COMMAND}`));
   assert.is(readTable(), tableOf(results), WRITE_COMMAND);
 });
+
+const recorded = resultsInTable();
+for (const [place, defect] of SEEDED_DEFECTS.entries()) {
+  test(`found: ${defect.name}`, async () => assert.ok(await searchDefect(defect, recorded[place]?.seeds)));
+}
 
 test.run();

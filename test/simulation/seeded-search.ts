@@ -1,25 +1,26 @@
-/** Searches for many defects in two threads. Each search has its own copy of the code. */
+/** Searches for all defects in two threads. Each search has its own copy of the code. */
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import type { Found } from './detectors/search.js';
+import type { SeededDefect } from './seeded-defect.js';
+import { SEEDED_DEFECTS } from './seeded-defects.js';
 
 const THREADS = 2;
 
-/** The results by position. `told` is called with each as soon as it is known. */
+/** The results in the order of `SEEDED_DEFECTS`. `onResult` is called with each as soon as it is known. */
 export async function searchAll(
-  places: readonly number[],
-  told: (place: number, found: Found | null) => void = () => undefined,
-): Promise<Map<number, Found | null>> {
-  const queue = [...places];
-  const results = new Map<number, Found | null>();
+  onResult: (defect: SeededDefect, found: Found | null) => void,
+): Promise<(Found | null)[]> {
+  const queue = SEEDED_DEFECTS.entries();
+  const results: (Found | null)[] = [];
   const work = async (): Promise<void> => {
     const worker = new Worker(new URL('./seeded-worker.js', import.meta.url));
     try {
-      for (let place = queue.shift(); place !== undefined; place = queue.shift()) {
+      for (const [place, defect] of queue) {
         worker.postMessage(place);
         const [found] = (await once(worker, 'message')) as [Found | null];
-        results.set(place, found);
-        told(place, found);
+        results[place] = found;
+        onResult(defect, found);
       }
     } finally {
       await worker.terminate();

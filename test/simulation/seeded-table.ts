@@ -1,7 +1,6 @@
 /**
  * The table of planted defects: the row in the list of known bugs that each stands for, the number of seeds until it
- * was found, and the check that found it. Every run gives the same table, so the committed one is either exact or out
- * of date.
+ * was found, and the check that found it. The tests try the recorded seed first, and search only if it misses.
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

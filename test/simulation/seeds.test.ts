@@ -1,6 +1,7 @@
 /**
  * Simulated clusters of 1 to 7 nodes, as in the swarm: some here, and thousands in `npm run proof`. Every property
  * holds after every event of every seed.
+ * @long It simulates 300 clusters.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -11,7 +12,7 @@ import { simulateSeed } from '../../src/simulation/seed.js';
 import { counts, type SimulationResult } from '../../src/simulation/simulation.js';
 import { addResult, checksRun, createTotals } from '../../src/simulation/totals.js';
 
-const SEEDS = 60;
+const SEEDS = 300;
 const SAMPLE_STRIDE = 15;
 
 const test = suite('simulation');

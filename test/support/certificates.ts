@@ -16,7 +16,7 @@ export interface Certificates {
 /** Null without openssl. The tests that need it are then reported as skipped. */
 export function opensslProgram(what: string): string | null {
   const program = findProgram('openssl');
-  if (program === null) console.log(`skipped: ${what}: there is no openssl on PATH`);
+  if (program === null) console.log(`skipped: ${what}: there is no openssl on PATH (apt-get install openssl)`);
   return program;
 }
 

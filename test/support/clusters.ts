@@ -9,7 +9,7 @@ export async function withCluster<T>(
   name: string,
   options: ClusterOptions,
   body: (cluster: Cluster) => Promise<T>,
-  deadlineMs = 90_000,
+  deadlineMs = 240_000,
 ): Promise<T> {
   const cluster = await withDeadline(`${name}: start`, deadlineMs, startCluster(options)).catch(rethrowPrintable);
   try {

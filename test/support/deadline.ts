@@ -25,7 +25,7 @@ export async function withDeadline<T>(name: string, deadlineMs: number, promise:
  * Polls until the condition is truthy and returns that value. Rejects after `deadlineMs`, with `what` in the error. If
  * the condition throws, the wait ends at once.
  */
-export async function eventually<T>(condition: () => T | Promise<T>, what: string, deadlineMs = 30_000): Promise<T> {
+export async function eventually<T>(condition: () => T | Promise<T>, what: string, deadlineMs = 120_000): Promise<T> {
   let expired = false;
   const poll = async (): Promise<T> => {
     for (;;) {

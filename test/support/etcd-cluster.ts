@@ -163,7 +163,7 @@ async function findLeader(members: readonly EtcdMember[]): Promise<EtcdMember> {
 /** A read succeeds, so there is a leader. This read needs no user, even if etcd has users. */
 async function serves(endpoint: string): Promise<boolean> {
   try {
-    return (await fetch(`${endpoint}/health?exclude=NOSPACE`, { signal: AbortSignal.timeout(1_000) })).ok;
+    return (await fetch(`${endpoint}/health?exclude=NOSPACE`, { signal: AbortSignal.timeout(10_000) })).ok;
   } catch {
     return false;
   }

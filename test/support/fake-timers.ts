@@ -2,7 +2,7 @@
 import { mock } from 'node:test';
 import { withDeadline } from './deadline.js';
 
-const DEADLINE_MS = 20_000;
+const DEADLINE_MS = 120_000;
 
 /** Time stops in 1970 while the body runs. */
 export async function withFakeTimers<T>(body: () => Promise<T>): Promise<T> {

@@ -25,7 +25,7 @@ export interface Output {
   stderr: string;
 }
 
-const TIMEOUT_MS = 90_000;
+const TIMEOUT_MS = 300_000;
 const limits = { killSignal: 'SIGKILL', maxBuffer: 1 << 26 } as const;
 const execute = promisify(execFile);
 

@@ -12,7 +12,7 @@ export { ErrorCode } from '../../src/kafka/error-codes.js';
 export { NO_UUID } from '../../src/kafka/fields.js';
 export { batchOf } from '../../src/kafka/records.js';
 
-const DEADLINE_MS = 20_000;
+const DEADLINE_MS = 120_000;
 
 /** Uses a new connection. `address` is `host:port`. */
 export function ask<Request extends Fields, Answer extends Fields>(

@@ -2,13 +2,10 @@
  * Apache Kafka from its published jars: its own clients and tools, and a broker to compare with. Maven downloads them
  * once, into a cache outside the project.
  */
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
-import { dirname, join } from 'node:path';
+import { basename } from 'node:path';
 import { javaArguments, KAFKA_VERSION, kafkaJarsFolder, SHORT_RUN } from '../../bench/kafka/jars.js';
 import { findProgram } from '../../bench/peers/availability.js';
-import { runProgram } from './installed-package.js';
-
-const DOWNLOAD_MS = 180_000;
+import { download } from './downloads.js';
 
 type Artifact = readonly [group: string, name: string, version: string];
 
@@ -40,21 +37,16 @@ export function findStreamsJars(): Promise<string> {
 }
 
 async function findJars(folder: string, artifacts: readonly Artifact[]): Promise<string> {
-  if (findProgram('java') === null) throw new Error('there is no java on PATH');
-  if (existsSync(folder)) return folder;
-  if (findProgram('mvn') === null) throw new Error('there is no mvn on PATH, which brings the jars of Apache Kafka');
-  mkdirSync(dirname(folder), { recursive: true });
-  const made = mkdtempSync(`${folder}-`);
-  try {
-    writeFileSync(join(made, 'pom.xml'), projectOf(artifacts));
-    const words = ['--batch-mode', '--quiet', 'dependency:copy-dependencies', '-DoutputDirectory=jars'];
-    await runProgram(made, 'mvn', words, DOWNLOAD_MS);
-    // The folder appears complete or not at all, even for processes that look at the same time.
-    if (!existsSync(folder)) renameSync(join(made, 'jars'), folder);
-    return folder;
-  } finally {
-    rmSync(made, { recursive: true });
-  }
+  if (findProgram('java') === null) throw new Error('there is no java on PATH (apt-get install default-jdk-headless)');
+  const command = [
+    'mvn',
+    '--batch-mode',
+    '--quiet',
+    '--update-snapshots',
+    'dependency:copy-dependencies',
+    '-DoutputDirectory=.',
+  ] as const;
+  return download(basename(folder), command, { 'pom.xml': projectOf(artifacts) });
 }
 
 /** The command that runs one of Apache Kafka's own tools. */

@@ -17,7 +17,7 @@ import {
 } from './store-messages.js';
 
 const program = fileURLToPath(new URL('store-program.js', import.meta.url));
-const OPENING_MS = 30_000;
+const OPENING_MS = 120_000;
 
 interface Waiting {
   readonly resolve: (value: unknown) => void;

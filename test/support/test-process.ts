@@ -41,9 +41,14 @@ export function killTestProcesses(): void {
   for (const group of liveGroups) killGroup(group);
 }
 
-export async function runTestFile(file: string, timeoutMs: number): Promise<TestReport> {
+/** `watchdog` ends the file. Only the test of this function needs to give one. */
+export async function runTestFile(
+  file: string,
+  timeoutMs: number,
+  watchdog = AbortSignal.timeout(timeoutMs),
+): Promise<TestReport> {
   const startedAt = performance.now();
-  const { output, ending } = await execute(file, timeoutMs);
+  const { output, ending } = await execute(file, watchdog);
   const totals = readTotals(output);
   const problem = findProblem(totals, ending, timeoutMs);
   const report = { ...totals, output, elapsedMs: Math.round(performance.now() - startedAt) };
@@ -51,7 +56,7 @@ export async function runTestFile(file: string, timeoutMs: number): Promise<Test
   return { ...report, failed: Math.max(totals.failed, 1), problem };
 }
 
-function execute(file: string, timeoutMs: number): Promise<{ output: string; ending: Ending }> {
+function execute(file: string, watchdog: AbortSignal): Promise<{ output: string; ending: Ending }> {
   // Node reads additional certificates at each start, which takes it three times as long. `runProgram` returns them.
   const { FORCE_COLOR: _, NODE_EXTRA_CA_CERTS: certificates, ...environment } = process.env;
   if (certificates !== undefined) environment[CERTIFICATES] = certificates;
@@ -69,18 +74,13 @@ function execute(file: string, timeoutMs: number): Promise<{ output: string; end
 
     const chunks: Buffer[] = [];
     for (const stream of [child.stdout, child.stderr]) stream.on('data', (chunk: Buffer) => chunks.push(chunk));
-    let timedOut = false;
-    const watchdog = setTimeout(() => {
-      timedOut = true;
-      killGroup(group);
-    }, timeoutMs);
+    watchdog.onabort = () => child.kill('SIGKILL');
     child.on('exit', () => {
-      clearTimeout(watchdog);
       killGroup(group); // a leftover process would keep the pipes open for ever
       liveGroups.delete(group);
     });
     child.on('close', (exitCode, signal) => {
-      resolve({ output: Buffer.concat(chunks).toString(), ending: { exitCode, signal, timedOut } });
+      resolve({ output: Buffer.concat(chunks).toString(), ending: { exitCode, signal, timedOut: watchdog.aborted } });
     });
   });
 }

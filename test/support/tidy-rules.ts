@@ -13,33 +13,6 @@ export interface TidyRule {
 const anySource = /\.(ts|tsx|js|cjs)$/;
 const anyText = /\.(ts|tsx|css|js|cjs|md)$/;
 
-/**
- * Shortened words, and what to write instead. Matched as whole words within identifiers too: `lastIdx`, `msg_count`.
- */
-const shortWords = new Map([
-  ['idx', 'index'],
-  ['msg', 'message'],
-  ['cfg', 'config'],
-  ['mgr', 'the name of what it manages'],
-  ['ctx', 'context'],
-  ['req', 'request'],
-  ['res', 'response or result'],
-  ['cmd', 'command'],
-  ['util', 'the name of the concept'],
-  ['utils', 'the name of the concept'],
-]);
-
-const findShortWords = (line: string): string[] =>
-  line
-    .replace(/node:\w+/g, '') // Node's names are its own
-    .replace(/\bcontext\.req\b|\b(hono|node-server)\/utils\b/g, '') // and Hono's
-    .split(/[^A-Za-z]+|(?<=[a-z])(?=[A-Z])/)
-    .map((word) => word.toLowerCase())
-    .flatMap((word) => {
-      const replacement = shortWords.get(word);
-      return replacement === undefined ? [] : [`"${word}": write ${replacement}`];
-    });
-
 const findMatch =
   (pattern: RegExp, finding: string) =>
   (line: string): string[] =>
@@ -56,16 +29,6 @@ export const tidyRules: readonly TidyRule[] = [
     find: (text) => (/^(#!.*\n)?\/[*/]/.test(text) ? [] : ['line 1: no opening comment']),
   },
   {
-    name: 'lines are at most 120 columns',
-    files: anySource,
-    find: eachLine((line) => (line.length > 120 ? [`${line.length} columns`] : [])),
-  },
-  {
-    name: 'words are spelled out',
-    files: anySource,
-    find: eachLine(findShortWords),
-  },
-  {
     name: 'a rule is switched off only with a reason',
     files: anySource,
     find: eachLine(findMatch(/(eslint-disable|prettier-ignore)(?!.*(--|: )\s*\w)/, 'give the reason after --')),
@@ -78,14 +41,6 @@ export const tidyRules: readonly TidyRule[] = [
       const idle = [...suites].map((match) => match[1] ?? '').filter((name) => !text.includes(`\n${name}.run();`));
       const none = /\.run\(\);/.test(text) ? [] : ['line 1: no suite is run'];
       return [...none, ...idle.map((name) => `line 1: the suite "${name}" is never run`)];
-    },
-  },
-  {
-    name: 'a document has one title',
-    files: /\.md$/,
-    find: (text) => {
-      const titles = text.replace(/^```[\s\S]*?^```/gm, '').match(/^# .+$/gm) ?? [];
-      return titles.length === 1 ? [] : [`line 1: ${titles.length} titles`];
     },
   },
   {

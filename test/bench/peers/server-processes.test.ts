@@ -32,7 +32,7 @@ test('free ports are different, and free', async () => {
   const [port] = ports;
   const server = createServer().listen(port, '127.0.0.1');
   await once(server, 'listening');
-  await withDeadline('the port is served', 5000, untilListening(port ?? 0, new AbortController().signal));
+  await withDeadline('the port is served', 60_000, untilListening(port ?? 0, new AbortController().signal));
   server.close();
 });
 

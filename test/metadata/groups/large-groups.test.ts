@@ -1,12 +1,13 @@
 /**
  * The cost of a large group. The test does everything that a node does for it: the metadata, the delayed answers and
- * the controller. Measures time: @alone
+ * the controller.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createController } from '../../../src/controller/controller.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { ReadDesk } from '../../../src/state-machine/read-desk.js';
+import { assertGrowth } from '../../support/work.js';
 import { encodeJson } from '../metadata-tester.js';
 
 const test = suite('large groups');
@@ -63,10 +64,9 @@ function createNode() {
   };
 }
 
-/** Members join one after the other, sync and leave. Returns the time in ms of this process alone. */
-function live(count: number): number {
+/** Members join one after the other, sync and leave. */
+function live(count: number): void {
   const node = createNode();
-  const began = process.cpuUsage();
   const join = (memberId: string): string => {
     const joined = node.write('join_group', { ...JOINING, memberId }) as { memberId: string };
     node.hold({ type: 'await_join', groupId, memberId: joined.memberId });
@@ -84,16 +84,13 @@ function live(count: number): number {
   assert.is(node.answered(), 2 * (count - 1));
   for (const memberId of [leader, ...others]) node.write('leave_group', { groupId, memberId });
   assert.ok(node.asked() <= 4 * count, `${node.asked()} questions of ${count} members`);
-  const { user, system } = process.cpuUsage(began);
-  return (user + system) / 1000;
 }
 
-test('four times the members cost four times as much, not sixteen times', () => {
-  live(1_000);
-  const times = Array.from({ length: 3 }, () => ({ few: live(1_000), many: live(4_000) }));
-  const few = Math.min(...times.map((time) => time.few));
-  const many = Math.min(...times.map((time) => time.many));
-  assert.ok(many < 8 * few, `1,000 members took ${few} ms, 4,000 members ${many} ms`);
-});
+test('four times the members cost four times as much, not sixteen times', () =>
+  assertGrowth(
+    () => live(1_000),
+    () => live(4_000),
+    8,
+  ));
 
 test.run();

@@ -10,6 +10,8 @@ import type { FileDurability } from '../../../src/storage/storage.js';
 export interface Search {
   readonly detector: DetectorName;
   readonly maximumSeeds: number;
+  /** The seed that found the defect before, which is tried first. */
+  readonly recordedSeed?: number | undefined;
   readonly nodes?: number | undefined;
   readonly durability?: FileDurability | undefined;
 }
@@ -33,41 +35,49 @@ interface Simulated {
 /** Throws where a property does not hold. */
 type TrySeed = (seed: number) => void | Promise<void>;
 
-export async function search({ detector, maximumSeeds, nodes, durability }: Search): Promise<Found | null> {
+export async function search({
+  detector,
+  maximumSeeds,
+  recordedSeed,
+  nodes,
+  durability,
+}: Search): Promise<Found | null> {
+  const seeds = Array.from({ length: maximumSeeds }, (_, place) => place + 1);
+  if (recordedSeed !== undefined) seeds.unshift(recordedSeed);
   switch (detector) {
     case 'simulation':
-      return searchSeeds(await simulation({ nodes }), maximumSeeds);
+      return searchSeeds(await simulation({ nodes }), seeds);
     case 'control plane':
-      return searchSeeds(await controlPlane(nodes), maximumSeeds);
+      return searchSeeds(await controlPlane(nodes), seeds);
     case 'every disk call':
       return crashEverywhere(durability, maximumSeeds);
     case 'stability':
-      return searchSeeds((await import('./stability.js')).disturb, maximumSeeds);
+      return searchSeeds((await import('./stability.js')).disturb, seeds);
     case 'exactly once':
-      return searchSeeds((await import('./exactly-once.js')).repeatWrites, maximumSeeds);
+      return searchSeeds((await import('./exactly-once.js')).repeatWrites, seeds);
     case 'client':
-      return searchSeeds((await import('./client.js')).write, maximumSeeds);
+      return searchSeeds((await import('./client.js')).write, seeds);
     case 'transport':
-      return searchSeeds((await import('./transport.js')).carry, maximumSeeds);
+      return searchSeeds((await import('./transport.js')).carry, seeds);
     case 'metadata':
-      return searchSeeds((await import('./metadata.js')).operate, maximumSeeds);
+      return searchSeeds((await import('./metadata.js')).operate, seeds);
     case 'quorum':
-      return searchSeeds((await import('./quorum.js')).countByHand, maximumSeeds);
+      return searchSeeds((await import('./quorum.js')).countByHand, seeds);
     case 'brokers': {
       const { simulateReplication } = await import('../../../src/simulation/replication/replication.js');
       return searchSeeds((seed) => {
         throwFailure(simulateReplication({ seed }).failure);
-      }, maximumSeeds);
+      }, seeds);
     }
     case 'etcd log': {
       const { shareLog } = await import('./etcd-log.js');
-      return searchSeeds((seed) => void shareLog(seed), maximumSeeds);
+      return searchSeeds((seed) => void shareLog(seed), seeds);
     }
   }
 }
 
-async function searchSeeds(trySeed: TrySeed, maximumSeeds: number): Promise<Found | null> {
-  for (let seed = 1; seed <= maximumSeeds; seed += 1) {
+async function searchSeeds(trySeed: TrySeed, seeds: readonly number[]): Promise<Found | null> {
+  for (const seed of seeds) {
     try {
       await trySeed(seed);
     } catch (error) {

@@ -7,8 +7,6 @@ import * as assert from 'uvu/assert';
 import { ClusterError } from '../../../src/errors.js';
 import { lockFolder } from '../../../src/storage/folder-lock.js';
 
-/** An owner that cannot be looked up is observed for at least this long. */
-const WATCH_MS = 3_000;
 export const onLinux = fs.existsSync('/proc/self/stat');
 
 /** Each test gets an empty folder. */
@@ -38,9 +36,7 @@ export async function assertInUse(folder: string): Promise<void> {
 
 /** Takes the lock of a dead owner without observing it first. */
 export async function assertFreeAtOnce(folder: string): Promise<void> {
-  const startedAt = performance.now();
-  (await lockFolder(folder)).release();
-  assert.ok(performance.now() - startedAt < WATCH_MS, 'nobody was watched');
+  (await lockFolder(folder, () => assert.unreachable('the owner was watched'))).release();
   assert.equal(readdirSync(folder), []);
 }
 

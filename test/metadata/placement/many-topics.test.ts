@@ -1,5 +1,5 @@
 /**
- * The topics of a real company on six brokers in three racks. Each strategy places them under many seeds, and preferred
+ * The topics of a large file on six brokers in three racks. Each strategy places them under many seeds, and preferred
  * replicas lead again after every broker was away.
  */
 import { readFileSync } from 'node:fs';
@@ -8,13 +8,13 @@ import * as assert from 'uvu/assert';
 import { balanceLeaders } from '../../../src/controller/elections.js';
 import { parseKafkaTopics, type RequestedTopic } from '../../../src/formats/parse-kafka-topics.js';
 import type { Operation, Strategy } from '../../../src/metadata/model.js';
-import { testRealTopics } from '../../support/real-topics.js';
+import { MANY_TOPICS } from '../../support/many-topics.js';
 import type { MetadataTester } from '../metadata-tester.js';
 import { encodeJson } from '../metadata-tester.js';
 import { countsOf, createCluster, inRacks, rangeOf, usableOf } from './clusters.js';
 import { flawOf } from './flaws.js';
 
-const test = suite('real topics');
+const test = suite('topics');
 
 const SEEDS = [0, 1, 2, 3, 4, 5, 6, 7, 8, 9];
 const gibibyte = 1024 ** 3;
@@ -64,53 +64,51 @@ function balance(tester: MetadataTester): number {
   }
 }
 
-testRealTopics(test, 'the topics of a real company', (path) => {
-  const topics = parseKafkaTopics(readFileSync(path, 'utf8'));
+const topics = parseKafkaTopics(readFileSync(MANY_TOPICS, 'utf8'));
 
-  test('striped: no two replicas in a rack; leader counts differ by at most 1 in a topic of up to 6 partitions', () => {
-    const spreads: string[] = [];
-    for (const seed of SEEDS) {
-      const tester = place(topics, 'striped', seed);
-      assert.is(tester.ask('balance', {}).sharingRack, 0);
-      for (const { name, partitions } of topics) {
-        const led = new Map([1, 2, 3, 4, 5, 6].map((id) => [id, 0]));
-        for (const { leader, replicas } of tester.ask('list_partitions', { topic: name })) {
-          assert.is(flawOf(replicas, 3, usableOf(tester)), undefined, `${name}: ${replicas.join()}`);
-          led.set(leader, (led.get(leader) ?? 0) + 1);
-        }
-        if (partitions <= 6) assert.ok(rangeOf([...led.values()]) <= 1, `${name}: ${[...led.values()].join()}`);
+test('striped: no two replicas in a rack; leader counts differ by at most 1 in a topic of up to 6 partitions', () => {
+  const spreads: string[] = [];
+  for (const seed of SEEDS) {
+    const tester = place(topics, 'striped', seed);
+    assert.is(tester.ask('balance', {}).sharingRack, 0);
+    for (const { name, partitions } of topics) {
+      const led = new Map([1, 2, 3, 4, 5, 6].map((id) => [id, 0]));
+      for (const { leader, replicas } of tester.ask('list_partitions', { topic: name })) {
+        assert.is(flawOf(replicas, 3, usableOf(tester)), undefined, `${name}: ${replicas.join()}`);
+        led.set(leader, (led.get(leader) ?? 0) + 1);
       }
-      const { leaders, replicas } = countsOf(tester);
-      spreads.push(`leaders ${Math.min(...leaders)} to ${Math.max(...leaders)}, replicas ${rangeOf(replicas)} apart`);
+      if (partitions <= 6) assert.ok(rangeOf([...led.values()]) <= 1, `${name}: ${[...led.values()].join()}`);
     }
-    console.log(`striped, ${topics.length} topics, one line a seed:\n  ${spreads.join('\n  ')}`);
-  });
+    const { leaders, replicas } = countsOf(tester);
+    spreads.push(`leaders ${Math.min(...leaders)} to ${Math.max(...leaders)}, replicas ${rangeOf(replicas)} apart`);
+  }
+  console.log(`striped, ${topics.length} topics, one line a seed:\n  ${spreads.join('\n  ')}`);
+});
 
-  test('by resources: no two replicas in a rack; leader counts differ by at most 2 over all topics', () => {
-    for (const seed of SEEDS) {
-      const tester = place(topics, 'resource', seed);
-      const { sharingRack, perBroker } = tester.ask('balance', {});
-      assert.is(sharingRack, 0);
-      const { leaders, replicas } = perBroker;
-      assert.ok(leaders.max - leaders.min <= 2, `leaders ${leaders.min} to ${leaders.max}`);
-      assert.ok(replicas.max - replicas.min <= 2, `replicas ${replicas.min} to ${replicas.max}`);
-    }
-  });
+test('by resources: no two replicas in a rack; leader counts differ by at most 2 over all topics', () => {
+  for (const seed of SEEDS) {
+    const tester = place(topics, 'resource', seed);
+    const { sharingRack, perBroker } = tester.ask('balance', {});
+    assert.is(sharingRack, 0);
+    const { leaders, replicas } = perBroker;
+    assert.ok(leaders.max - leaders.min <= 2, `leaders ${leaders.min} to ${leaders.max}`);
+    assert.ok(replicas.max - replicas.min <= 2, `replicas ${replicas.min} to ${replicas.max}`);
+  }
+});
 
-  test('by resources, after every broker was away: leader counts again differ by at most 2 over all topics', () => {
-    const tester = place(topics, 'resource', 0);
-    const placed = countsOf(tester).leaders;
-    for (const id of [1, 2, 3, 4, 5, 6]) sendAway(tester, topics, id);
-    const moved = countsOf(tester).leaders;
-    assert.ok(rangeOf(moved) > 100, `leaders ${moved.join()}`);
-    const passes = balance(tester);
-    const { leaders } = countsOf(tester);
-    assert.equal(leaders, placed, 'the preferred replicas lead');
-    assert.ok(rangeOf(leaders) <= 2, `leaders ${leaders.join()}`);
-    console.log(
-      `leaders ${moved.join(', ')} of brokers 1 to 6; after balancing (passes: ${passes}) ${leaders.join(', ')}`,
-    );
-  });
+test('by resources, after every broker was away: leader counts again differ by at most 2 over all topics', () => {
+  const tester = place(topics, 'resource', 0);
+  const placed = countsOf(tester).leaders;
+  for (const id of [1, 2, 3, 4, 5, 6]) sendAway(tester, topics, id);
+  const moved = countsOf(tester).leaders;
+  assert.ok(rangeOf(moved) > 100, `leaders ${moved.join()}`);
+  const passes = balance(tester);
+  const { leaders } = countsOf(tester);
+  assert.equal(leaders, placed, 'the preferred replicas lead');
+  assert.ok(rangeOf(leaders) <= 2, `leaders ${leaders.join()}`);
+  console.log(
+    `leaders ${moved.join(', ')} of brokers 1 to 6; after balancing (passes: ${passes}) ${leaders.join(', ')}`,
+  );
 });
 
 test.run();

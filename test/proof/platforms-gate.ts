@@ -1,0 +1,27 @@
+/** The tests whose preparation takes too long for CI: on a current etcd, on Node 22, and of an install from git. */
+import { spawnSync } from 'node:child_process';
+import { delimiter, dirname } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { buildWithGo } from '../support/downloads.js';
+import type { Gate, GateRow } from './gate.js';
+
+/** Debian's etcd is past its end of life. Supported releases differ in their permissions, alarms and responses. */
+const ETCD = { module: 'go.etcd.io/etcd/server/v3', version: 'v3.6.17' };
+
+export const gate: Gate = async ({ progress, tell }) => {
+  progress('etcd is being built');
+  const etcd = await buildWithGo('etcd', ETCD);
+  const env = { ...process.env, CI: 'true', PATH: [dirname(etcd), process.env['PATH']].join(delimiter) };
+  const run = (goal: string, runner: string, ...words: string[]): GateRow => {
+    progress(goal);
+    const script = fileURLToPath(new URL(runner, import.meta.url));
+    const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...words], { env, encoding: 'utf8' });
+    if (status !== 0) tell(stdout + stderr);
+    return { gate: 'G18', goal, reached: stdout.trim().split('\n').at(-1) ?? '', anchor: '', passed: status === 0 };
+  };
+  return [
+    run(`the engine on etcd ${ETCD.version}`, '../run.js', 'engine-contract/etcd', 'engine/access', 'engine/outages'),
+    run('a part of the suite on Node 22', '../nodes/run.js', '22'),
+    run('an install from git', '../run.js', 'project/installed-from-git'),
+  ];
+};

@@ -1,0 +1,70 @@
+/**
+ * Programs that the tests install from package registries, at exact versions and once, into a cache outside the
+ * project. Each function rejects with the reason if its program is not available.
+ */
+import { createHash } from 'node:crypto';
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { kafkaJarsFolder } from '../../bench/kafka/jars.js';
+import { findProgram } from '../../bench/peers/availability.js';
+import { runProgram } from './installed-package.js';
+
+const CACHE = dirname(kafkaJarsFolder());
+const ATTEMPT_MS = 600_000;
+const DEBIAN_PACKAGES = { mvn: 'maven', go: 'golang-go', python3: 'python3-pip', npm: 'npm' };
+/** The latest version of each supported line except the oldest, on which everything else runs. */
+export const NODE_VERSIONS: Readonly<Record<string, string>> = { 22: '22.23.3', 24: '24.21.0' };
+
+/** Returns the folder `name` of the cache. If it is missing, the command fills it, starting from `files`. */
+export async function download(
+  name: string,
+  [program, ...words]: readonly [keyof typeof DEBIAN_PACKAGES, ...string[]],
+  files: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  const folder = join(CACHE, name);
+  if (existsSync(folder)) return folder;
+  if (findProgram(program) === null) {
+    throw new Error(`there is no ${program} on PATH (apt-get install ${DEBIAN_PACKAGES[program]})`);
+  }
+  mkdirSync(CACHE, { recursive: true });
+  const made = mkdtempSync(`${folder}-`);
+  try {
+    for (const [file, text] of Object.entries(files)) writeFileSync(join(made, file), text);
+    const attempt = (): Promise<unknown> => runProgram(made, program, words, ATTEMPT_MS);
+    await attempt().catch(attempt).catch(attempt);
+    // The folder appears complete or not at all, even for processes that look at the same time.
+    if (!existsSync(folder)) renameSync(made, folder);
+    return folder;
+  } finally {
+    rmSync(made, { recursive: true, force: true });
+  }
+}
+
+/** Returns the folder that contains `node_modules`. */
+export function installWithNpm(nameAndVersion: string): Promise<string> {
+  const flags = ['--no-save', '--no-audit', '--no-fund', '--ignore-scripts', '--loglevel=error'];
+  return download(nameAndVersion.replace('/', '-'), ['npm', 'install', '--prefix', '.', ...flags, nameAndVersion]);
+}
+
+/** Returns the program of a line such as `24`, or of an exact version. */
+export async function installNode(version: string): Promise<string> {
+  const name = `node-${process.platform}-${process.arch}`;
+  return join(
+    await installWithNpm(`${name}@${NODE_VERSIONS[version] ?? version}`),
+    'node_modules',
+    name,
+    'bin',
+    'node',
+  );
+}
+
+/** Returns the program built from `source`, or from the module itself. `go install` refuses modules with `replace`. */
+export async function buildWithGo(
+  name: string,
+  { module, version }: { readonly module: string; readonly version: string },
+  source = '',
+): Promise<string> {
+  const files = { 'go.mod': `module program\n\ngo 1.26\n\nrequire ${module} ${version}\n`, 'main.go': source };
+  const folder = `${name}-${version}-${createHash('sha256').update(source).digest('hex').slice(0, 8)}`;
+  return join(await download(folder, ['go', 'build', '-mod=mod', '-o', name, source ? '.' : module], files), name);
+}
