@@ -93,6 +93,7 @@ class BrokerActor implements BrokerControl {
     this.#broker = new Broker(options, memory === null ? createNodeDisk() : createSharedDisk(memory), {
       now: () => performance.now(),
       unixMs: () => Date.now(),
+      log: context.log,
       sendToBroker: (id, message) => {
         this.#sendToBroker(id, message);
       },

@@ -57,6 +57,7 @@ export interface BrokerShell {
   now(): number;
   unixMs(): number;
   sendToBroker(id: number, message: PeerMessage): void;
+  log(level: 'warn' | 'error', message: string, fields: Readonly<Record<string, unknown>>): void;
   /** Calls the metadata store. */
   readonly callStore: CallStore;
 }
@@ -147,6 +148,11 @@ export class Broker {
     let led = 0;
     for (const { leadership } of this.#replicas.values()) if (leadership !== null) led += 1;
     return led;
+  }
+
+  /** What is wrong with its storage, and which messages were lost, in sentences for the status. */
+  get problems(): readonly string[] {
+    return this.hasRoom(1) ? [] : ['its memory for messages is full'];
   }
 
   /** The epoch of its registration. 0: it is not registered yet. */

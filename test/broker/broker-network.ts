@@ -81,6 +81,7 @@ export class BrokerNetwork {
     const inbox: (() => void)[] = [];
     const broker = new Broker({ ...options, ...automatic }, createSharedDisk(memory), {
       now: () => this.now,
+      log: () => undefined,
       unixMs: () => this.now,
       sendToBroker: (to, message) => {
         this.#send(id, to, message);

@@ -34,6 +34,7 @@ export function startLife(world: BrokerWorld, seat: Seat): void {
   const broker = new Broker({ id: seat.id, incarnationId: String(world.lives), ...CLUSTER }, seat.disk, {
     now: () => world.queue.nowMs,
     unixMs: () => Math.floor(world.queue.nowMs),
+    log: (_level, message) => tell(world, () => `broker ${seat.id}: ${message}`),
     sendToBroker: (id, message) => {
       sendToBroker(world, life, id, message);
     },
