@@ -3,21 +3,25 @@
  * to other brokers, and the client requests that wait for something. Every input is one call. After it, `flush` sends
  * what is ready.
  */
+import type { ErrorValue } from '../errors.js';
 import { ErrorCode } from '../kafka/error-codes.js';
 import type { TopicRecord } from '../metadata/image.js';
 import { changedPartitionsOf, listPartitionsOf } from '../metadata/image.js';
 import type { TopicInfo } from '../metadata/model.js';
+import type { AlterIsr } from '../metadata/operations.js';
 import { topicIdOf } from '../metadata/topic-id.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
 import type { Disk } from '../storage/disk.js';
 import type { AuthorizationConfig } from './access-rules.js';
 import { ClientQuotas } from './client-quotas.js';
+import type { Candidate } from './comparison.js';
 import { Deadlines } from './deadlines.js';
 import { FollowerSession } from './follower-session.js';
 import { Following } from './following.js';
+import { abortHanging } from './hanging-transactions.js';
 import type { Registrations } from './leadership.js';
 import { LogCleaner } from './log-cleaner.js';
-import { PartitionLog } from './partition-log.js';
+import { LogFolder } from './log-folder.js';
 import { partitionKey, stateOf, type PartitionState } from './partition-state.js';
 import type { FetchedPartition, PartitionKey, PeerEndTransaction, PeerMessage } from './peer-messages.js';
 import { Replica } from './replica.js';
@@ -25,12 +29,15 @@ import type { CallStore } from './store-calls.js';
 import { ReplicationThrottle } from './replication-throttle.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
+import { UnprovenLeaders } from './unproven-leaders.js';
 
 /** How often ISRs are checked, and idle followers learn how far the log is committed. */
 const LOOK_EVERY_MS = 500;
 const PRODUCER_IDS_PER_EPOCH = 2 ** 20;
 /** Then the broker that ends the transaction has asked again. */
 const MOST_COMMIT_WAIT_MS = 10_000;
+/** How long a starting broker keeps its clients waiting, so that it can lead all its partitions when it responds. */
+const MAX_COMPARING_MS = 2_500;
 
 export interface BrokerOptions {
   readonly id: number;
@@ -65,6 +72,9 @@ export interface BrokerShell {
 /** Called when it may be able to continue. Returns true when it is done. */
 export type Waiting = () => boolean;
 
+/** Why a log is opened: its partition has come to the broker, the broker has started, or the disk has failed. */
+type Origin = 'new' | 'stored' | 'again';
+
 interface Peer {
   readonly following: Following;
   session: FollowerSession;
@@ -73,7 +83,7 @@ interface Peer {
 export class Broker {
   readonly options: BrokerOptions;
   readonly shell: BrokerShell;
-  readonly #disk: Disk;
+  readonly logs: LogFolder;
   readonly deadlines = new Deadlines();
   /** Counts the messages that Kafka clients have written and read. */
   readonly traffic = new Traffic();
@@ -89,8 +99,14 @@ export class Broker {
    * connect to them.
    */
   readonly runningIds: Set<number>;
-  readonly #cleaner = new LogCleaner();
+  readonly #cleaner: LogCleaner;
+  readonly #unproven = new UnprovenLeaders(this);
+  /** Partitions whose logs the disk has failed to open. */
+  readonly #unopened = new Map<PartitionKey, PartitionState>();
+  /** Followed partitions whose last messages the disk has refused. They are fetched again at the next check. */
+  readonly #stalled = new Set<Replica>();
   readonly #replicas = new Map<PartitionKey, Replica>();
+  readonly #newLeaders = new Set<Replica>();
   readonly #peers = new Map<number, Peer>();
   /** Requests that wait for new messages, by partition. */
   readonly #readers = new Map<PartitionKey, Set<Waiting>>();
@@ -101,8 +117,6 @@ export class Broker {
   /** Topic names by id. Newer clients identify topics only by id. */
   readonly #topicNames = new Map<string, string>();
   #imageIndex = -1;
-  /** The size of all logs, updated at each check. */
-  #logBytes = 0;
   #nextLookAt = 0;
   #producerIds = 0;
   /** For each question, the brokers that have not answered yet. */
@@ -120,9 +134,10 @@ export class Broker {
 
   constructor(options: BrokerOptions, disk: Disk, shell: BrokerShell) {
     this.options = options;
-    this.#disk = disk;
+    this.logs = new LogFolder(options, disk, shell);
+    this.#cleaner = new LogCleaner(this.logs);
     this.shell = shell;
-    this.logsId = nameLogs(disk, options);
+    this.logsId = this.logs.id;
     this.runningIds = new Set([options.id]);
     this.#throttle = new ReplicationThrottle(options.id, () => this.#image);
   }
@@ -144,6 +159,10 @@ export class Broker {
     return this.#replicas.get(partitionKey(topicIdOf(topic), partition));
   }
 
+  isUnopened(topic: Readonly<TopicInfo>, partition: number): boolean {
+    return this.#unopened.has(partitionKey(topicIdOf(topic), partition));
+  }
+
   get partitionsLed(): number {
     let led = 0;
     for (const { leadership } of this.#replicas.values()) if (leadership !== null) led += 1;
@@ -152,7 +171,7 @@ export class Broker {
 
   /** What is wrong with its storage, and which messages were lost, in sentences for the status. */
   get problems(): readonly string[] {
-    return this.hasRoom(1) ? [] : ['its memory for messages is full'];
+    return this.logs.problems;
   }
 
   /** The epoch of its registration. 0: it is not registered yet. */
@@ -168,8 +187,9 @@ export class Broker {
     this.#image = image;
     this.#imageIndex = index;
     if (this.#brokerEpoch > 0) {
-      this.#learnTopics(before);
+      this.#learnTopics(before, 'new');
       if (image.brokers !== before.brokers && this.#takesOver(before)) this.transactionEnds.resumeAll();
+      if (image.brokers !== before.brokers) for (const key of this.#unproven.keys) this.#moved.add(key);
     }
     this.#lookAgain();
   }
@@ -189,10 +209,14 @@ export class Broker {
   register(brokerEpoch: number, done: () => void): void {
     const registered = (): void => {
       this.#brokerEpoch = brokerEpoch;
-      this.#learnTopics(ViewImage.empty);
-      this.#removeStrayLogs();
-      this.transactionEnds.resumeAll();
-      done();
+      this.#learnTopics(ViewImage.empty, 'stored');
+      this.logs.keepOnly([...Array.from(this.#replicas.values(), ({ state }) => state), ...this.#unopened.values()]);
+      for (const key of this.#unproven.keys) this.#unproven.compare(key, this.shell.now());
+      const serve = (): void => {
+        this.transactionEnds.resumeAll();
+        done();
+      };
+      this.awaitImage(() => this.#unproven.isEmpty, serve, MAX_COMPARING_MS);
     };
     const isKnown = (): boolean => (this.#image.brokers.get(this.options.id)?.brokerEpoch ?? 0) >= brokerEpoch;
     this.awaitImage(isKnown, registered);
@@ -210,6 +234,7 @@ export class Broker {
     switch (message.kind) {
       case 'fetch':
         this.#peer(id).session.ask(message, this.shell.now());
+        if (!this.#unproven.isEmpty) for (const { key } of message.followed) this.#moved.add(key);
         return;
       case 'fetched':
         this.#follow(id, message.partitions);
@@ -245,7 +270,8 @@ export class Broker {
       const replica = record === undefined ? undefined : this.replicaOf(record.info, place.partition);
       const leadership = replica?.leadership ?? null;
       if (replica === undefined || leadership === null) continue;
-      leadership.endTransaction({ commits, number }, writer, this.shell.unixMs());
+      this.logs.attempt(replica, () => leadership.endTransaction({ commits, number }, writer, this.shell.unixMs()));
+      if (!replica.log.transactions.hasEnded(writer.producerId, number)) continue;
       this.#moved.add(replica.state.key);
       const deadline = this.shell.now() + MOST_COMMIT_WAIT_MS;
       leadership.whenCommitted(replica.log.endOffset - 1, this.deadlines, deadline, (error) => {
@@ -268,19 +294,22 @@ export class Broker {
       const replica = this.#replicas.get(partition.key);
       // Questions under another epoch have been repeated since.
       if (replica?.state.leader !== id || replica.state.leaderEpoch !== partition.leaderEpoch) continue;
-      replica.follow(partition);
-      following.answered(partition.key);
+      const { isDamaged, log } = replica;
+      const { bytes } = log;
+      this.#stalled.add(replica);
+      this.logs.attempt(replica, () => {
+        replica.follow(partition);
+        if (isDamaged && replica.isWhole) this.logs.report(replica.state, null);
+        this.#stalled.delete(replica);
+        this.grew(replica, log.bytes - bytes);
+        following.answered(partition.key);
+      });
     }
   }
 
-  /** Whether the logs may grow by this many bytes. Acknowledged messages are never deleted to make space. */
-  hasRoom(bytes: number): boolean {
-    return this.#logBytes + bytes <= this.options.maxLogBytes;
-  }
-
-  /** A client has written this many bytes to the partition. */
+  /** The partition's log has grown by this many bytes, or shrunk. */
   grew({ state }: Replica, bytes: number): void {
-    this.#logBytes += bytes;
+    this.logs.grew(state, bytes);
     this.#moved.add(state.key);
   }
 
@@ -358,14 +387,15 @@ export class Broker {
     const now = this.shell.now();
     this.deadlines.endDue(now);
     const isLook = now >= this.#nextLookAt;
-    if (isLook) this.#nextLookAt = now + LOOK_EVERY_MS;
+    if (isLook) this.#lookAtLogs(now);
     this.#tellOfMoved(now);
     if (this.#brokerEpoch > 0 && now >= this.#nextBeatAt) {
       this.#nextBeatAt = now + this.options.heartbeatEveryMs;
       const beat = { brokerId: this.options.id, brokerEpoch: this.#brokerEpoch };
       this.shell.callStore('heartbeat', [beat], () => undefined);
     }
-    if (isLook) this.#lookAtLogs(now);
+    // A leader counts on what a fetch reports, so the checkpoint comes first.
+    this.logs.writeCheckpoints();
     for (const [id, { following, session }] of this.#peers) {
       if (isLook) session.tellHighWatermarks();
       const answer = session.takeAnswer(now);
@@ -379,36 +409,50 @@ export class Broker {
 
   close(): void {
     this.#cleaner.close();
+    this.logs.close();
     for (const { log } of this.#replicas.values()) log.close();
   }
 
   #lookAtLogs(now: number): void {
-    let bytes = 0;
-    for (const replica of this.#replicas.values()) {
-      this.#reportIsr(replica, now);
-      replica.log.expire(replica.state, this.shell.unixMs(), replica.highWatermark);
-      bytes += replica.log.bytes;
+    this.#nextLookAt = now + LOOK_EVERY_MS;
+    for (const key of this.logs.broken) {
+      const replica = this.#replicas.get(key);
+      if (replica === undefined) continue;
+      this.#close(replica);
+      this.#unopened.set(key, replica.state);
     }
-    this.#logBytes = bytes;
+    for (const state of this.#unopened.values()) this.#open(state, 'again');
+    for (const { state } of this.#stalled) this.#peers.get(state.leader)?.following.answered(state.key);
+    this.#stalled.clear();
+    for (const key of this.#unproven.keys) this.#moved.add(key);
+    for (const replica of this.#replicas.values()) this.#reportIsr(replica, now);
+    abortHanging(this, this.#newLeaders);
+    this.logs.expire(this.#replicas.values());
     this.#cleaner.choose(this.#replicas.values(), this.shell.unixMs());
   }
 
+  /** A request that waits for many partitions is woken once, since it then reads all of them. */
   #tellOfMoved(now: number): void {
+    const isComparing = !this.#unproven.isEmpty;
+    const woken = new Set<Waiting>();
     for (const key of this.#moved) {
       this.#moved.delete(key);
+      for (const waiting of this.#readers.get(key) ?? []) woken.add(waiting);
       const replica = this.#replicas.get(key);
-      if (replica !== undefined && replica.leadership !== null) {
-        for (const { session } of this.#peers.values()) session.look(key, now);
-        this.#reportIsr(replica, now);
-      }
-      for (const waiting of this.#readers.get(key) ?? []) waiting();
+      if (replica === undefined) continue;
+      this.#unproven.compare(key, now);
+      if (replica.leadership !== null) for (const { session } of this.#peers.values()) session.look(key, now);
+      this.#reportIsr(replica, now);
+      this.logs.note(replica);
     }
+    for (const waiting of woken) waiting();
+    if (isComparing) this.#lookAgain();
   }
 
   // ------------------------------------------------------------ partitions
 
   /** `before`: the previous image. */
-  #learnTopics(before: ViewImage): void {
+  #learnTopics(before: ViewImage, origin: Origin): void {
     for (const [place, bucket] of this.#image.topics.entries()) {
       const known = before.topics[place];
       if (bucket === known) continue;
@@ -416,93 +460,111 @@ export class Broker {
         const next = bucket.get(name);
         if (next === undefined || topicIdOf(next.info) !== topicIdOf(record.info)) this.#drop(record);
       }
-      for (const [name, record] of bucket) if (known?.get(name) !== record) this.#learnTopic(record, known?.get(name));
+      for (const [name, record] of bucket)
+        if (known?.get(name) !== record) this.#learnTopic(record, known?.get(name), origin);
     }
   }
 
   /** `before`: the previous record of the topic. */
-  #learnTopic(record: TopicRecord, before: TopicRecord | undefined): void {
+  #learnTopic(record: TopicRecord, before: TopicRecord | undefined, origin: Origin): void {
     this.#topicNames.set(topicIdOf(record.info), record.info.name);
     const own = this.options.id;
     const now = this.shell.now();
     for (const info of changedPartitionsOf(record, before)) {
       const state = stateOf(record.info, info);
       const known = this.#replicas.get(state.key);
-      if (!info.replicas.includes(own)) {
-        if (known !== undefined) this.#remove(known);
-      } else if (known === undefined) this.#begin(this.#open(state));
+      if (!info.replicas.includes(own)) this.#remove(state);
+      else if (this.#unopened.has(state.key)) this.#unopened.set(state.key, state);
+      else if (known === undefined) this.#open(state, origin);
       else if (known.learn(state, now)) this.#begin(known);
-      else if (known.leadership !== null) this.#moved.add(state.key);
+      else if (state.leader === own) this.#moved.add(state.key);
     }
   }
 
   /** The replica has another leader than before, or is new on this broker. */
-  #begin(replica: Replica): void {
+  #begin(replica: Replica, needsNewEpoch = false): void {
     const { state } = replica;
     this.#replicas.set(state.key, replica);
     for (const { following } of this.#peers.values()) following.leave(state.key);
-    if (replica.leadership === null && state.leader !== 0) this.#peer(state.leader).following.follow(replica);
+    this.#unproven.delete(state.key);
+    if (state.leader === this.options.id) {
+      this.#newLeaders.add(replica);
+      if (!replica.isWhole) this.#unproven.add(replica, needsNewEpoch);
+    } else if (state.leader !== 0) this.#peer(state.leader).following.follow(replica);
     this.#moved.add(state.key);
   }
 
   #drop(record: TopicRecord): void {
     this.#topicNames.delete(topicIdOf(record.info));
-    for (const info of listPartitionsOf(record)) {
-      const replica = this.#replicas.get(stateOf(record.info, info).key);
-      if (replica !== undefined) this.#remove(replica);
-    }
+    for (const info of listPartitionsOf(record)) this.#remove(stateOf(record.info, info));
   }
 
-  #remove(replica: Replica): void {
+  #remove(state: PartitionState): void {
+    const replica = this.#replicas.get(state.key);
+    if (replica !== undefined) this.#close(replica);
+    if (replica !== undefined || this.#unopened.delete(state.key)) this.logs.remove(state);
+  }
+
+  #close(replica: Replica): void {
     const { state, log } = replica;
     replica.end();
     log.close();
-    this.#disk.remove(this.#folderOf(state));
     this.#replicas.delete(state.key);
+    this.#newLeaders.delete(replica);
+    this.#unproven.delete(state.key);
     for (const { following } of this.#peers.values()) following.leave(state.key);
-    for (const waiting of this.#readers.get(state.key) ?? []) waiting();
+    this.grew(replica, -log.bytes);
   }
 
-  /** Deletes the logs of topics that were deleted or moved away while this broker was down. */
-  #removeStrayLogs(): void {
-    const { folder } = this.options;
-    const known = new Set(Array.from(this.#replicas.values(), ({ state }) => this.#folderOf(state)));
-    for (const name of this.#disk.list(folder)) {
-      if (!known.has(`${folder}/${name}`) && !LOGS_NAME.test(name)) this.#disk.remove(`${folder}/${name}`);
+  #open(state: PartitionState, origin: Origin): void {
+    const { key } = state;
+    const moved = (): void => void this.#moved.add(key);
+    const willShrink = (): void => {
+      const replica = this.#replicas.get(key);
+      if (replica !== undefined) this.logs.note(replica, true);
+      moved();
+    };
+    const opened = this.logs.attempt({ state }, () => this.logs.open(state, willShrink));
+    if (opened === undefined) {
+      this.#unopened.set(key, state);
+      return;
     }
-  }
-
-  #open(state: PartitionState): Replica {
-    const log = new PartitionLog(this.#disk, this.#folderOf(state));
-    const moved = (): void => void this.#moved.add(state.key);
-    return new Replica({ brokerId: this.options.id, log, moved }, state, this.shell.now());
-  }
-
-  /** The name contains the topic's id, so a later topic of the same name gets a new log. */
-  #folderOf({ topic, partition, topicId }: PartitionState): string {
-    return `${this.options.folder}/${topic}-${partition}.${topicId}`;
+    this.#unopened.delete(key);
+    const terms = { brokerId: this.options.id, moved, isNew: origin === 'new', ...opened };
+    this.#begin(new Replica(terms, state, this.shell.now()), origin === 'again');
   }
 
   #reportIsr({ state, leadership }: Replica, now: number): void {
     const report = leadership?.takeIsrReport(now, this.#registrations) ?? null;
     if (report === null || leadership === null) return;
+    this.alterIsr(state, { isr: report.isr, isrEpochs: report.isrEpochs }, (code) =>
+      leadership.reportFailed(report, code),
+    );
+  }
+
+  alterIsr(
+    state: PartitionState,
+    change: Pick<AlterIsr, 'isr' | 'isrEpochs' | 'successor'>,
+    failed: (code: ErrorValue['code']) => void,
+  ): void {
     const { topic, partition, storedLeaderEpoch: leaderEpoch, partitionEpoch } = state;
-    const given = {
-      brokerId: this.options.id,
-      brokerEpoch: this.#brokerEpoch,
-      topic,
-      partition,
-      leaderEpoch,
-      partitionEpoch,
-      isr: report.isr,
-      isrEpochs: report.isrEpochs,
-    };
-    this.shell.callStore('alterIsr', [given], (answer) => {
-      if ('error' in answer) leadership.reportFailed(report, answer.error.code);
-    });
+    const sender = { brokerId: this.options.id, brokerEpoch: this.#brokerEpoch };
+    this.shell.callStore(
+      'alterIsr',
+      [{ ...sender, topic, partition, leaderEpoch, partitionEpoch, ...change }],
+      (answer) => {
+        if ('error' in answer) failed(answer.error.code);
+      },
+    );
   }
 
   // ------------------------------------------------------------ other brokers
+
+  /** The logs of the live followers that wait for this broker to lead the partition. */
+  followersOf({ key, leaderEpoch, replicas }: PartitionState): Candidate[] {
+    const described = replicas.flatMap((id) => this.#peers.get(id)?.session.candidate(key, leaderEpoch) ?? []);
+    return described.filter(this.#registrations.isAlive);
+  }
 
   #peer(id: number): Peer {
     const known = this.#peers.get(id);
@@ -513,20 +575,10 @@ export class Broker {
   }
 
   #openSession(id: number): FollowerSession {
-    return new FollowerSession(id, (key) => this.#replicas.get(key), this.#throttle);
+    return new FollowerSession(id, {
+      replicaOf: (key) => this.#replicas.get(key),
+      throttle: this.#throttle,
+      logs: this.logs,
+    });
   }
-}
-
-const LOGS_NAME = /^logs\.(.+)$/;
-
-/** The logs are named by an empty file in their folder, which exists completely or not at all. */
-function nameLogs(disk: Disk, { folder, incarnationId }: BrokerOptions): string {
-  for (const name of disk.list(folder)) {
-    const [, known] = LOGS_NAME.exec(name) ?? [];
-    if (known !== undefined) return known;
-  }
-  disk.makeFolder(folder);
-  disk.open(`${folder}/logs.${incarnationId}`, 'create').close();
-  disk.syncFolder(folder);
-  return incarnationId;
 }

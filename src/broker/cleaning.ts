@@ -119,7 +119,7 @@ class SegmentsCopy {
     if (this.#lost !== null) this.add(this.#lost, emptyBatch(this.#lost));
     this.#copy.sync();
     this.#log.replace(this.replaced, this.#copy);
-    this.#log.transactions.forgetMarkers(removedMarkers);
+    this.#log.transactions.forgetMarkers(removedMarkers, this.#copy.baseOffset, this.#copy.endOffset);
     this.#isFinished = true;
   }
 

@@ -1,4 +1,6 @@
 /** The partitions that one other broker follows here, and what has changed for it since the last answer. */
+import type { Candidate } from './comparison.js';
+import type { LogFolder } from './log-folder.js';
 import type { EpochEnd } from './partition-log.js';
 import type { FetchedPartition, FollowedPartition, PartitionKey, PeerFetch, PeerFetched } from './peer-messages.js';
 import type { Replica } from './replica.js';
@@ -8,20 +10,26 @@ const MOST_PARTITION_BYTES = 1024 * 1024;
 const MOST_BYTES = 8 * 1024 * 1024;
 const NOTHING = new Uint8Array(0);
 
-type Told = Pick<FetchedPartition, 'highWatermark' | 'logStartOffset'>;
+/** What a session needs from its broker. */
+export interface SessionTerms {
+  readonly replicaOf: (key: PartitionKey) => Replica | undefined;
+  readonly throttle: ReplicationThrottle;
+  readonly logs: LogFolder;
+}
 
 export class FollowerSession {
   readonly #brokerId: number;
   readonly #replicaOf: (key: PartitionKey) => Replica | undefined;
   readonly #throttle: ReplicationThrottle;
+  readonly #logs: LogFolder;
   /** The partitions that were requested and not answered since. */
   readonly #asked = new Map<PartitionKey, FollowedPartition>();
   readonly #news = new Set<PartitionKey>();
-  readonly #told = new Map<PartitionKey, Told>();
   #brokerEpoch = 0;
   #isWaiting = false;
 
-  constructor(brokerId: number, replicaOf: (key: PartitionKey) => Replica | undefined, throttle: ReplicationThrottle) {
+  constructor(brokerId: number, { replicaOf, throttle, logs }: SessionTerms) {
+    this.#logs = logs;
     this.#throttle = throttle;
     this.#brokerId = brokerId;
     this.#replicaOf = replicaOf;
@@ -29,15 +37,18 @@ export class FollowerSession {
 
   ask({ brokerEpoch, followed, left }: PeerFetch, now: number): void {
     this.#brokerEpoch = brokerEpoch;
-    for (const key of left) {
-      this.#asked.delete(key);
-      this.#told.delete(key);
-    }
+    for (const key of left) this.#asked.delete(key);
     for (const partition of followed) {
       this.#asked.set(partition.key, partition);
       this.look(partition.key, now);
     }
     this.#isWaiting = true;
+  }
+
+  /** The follower's log, if it has an open request under this epoch. */
+  candidate(key: PartitionKey, leaderEpoch: number): Candidate | undefined {
+    const asked = this.#asked.get(key);
+    return asked?.leaderEpoch === leaderEpoch ? { ...asked, id: this.#brokerId, epoch: this.#brokerEpoch } : undefined;
   }
 
   /**
@@ -49,19 +60,20 @@ export class FollowerSession {
     const replica = this.#replicaOf(key);
     if (asked === undefined || replica?.leadership?.epoch !== asked.leaderEpoch) return;
     const { log, leadership } = replica;
-    if (divergence(replica, asked) === null && asked.offset >= log.startOffset) {
+    leadership.hearStart(this.#brokerId, asked.startOffset);
+    if (asked.condition === 'damaged') leadership.hearDamage(this.#brokerId);
+    else if (divergence(replica, asked) === null && asked.offset >= log.startOffset) {
       leadership.hear({ id: this.#brokerId, epoch: this.#brokerEpoch }, asked.offset, now);
-      const isShorter = log.startOffset > (this.#told.get(key)?.logStartOffset ?? log.startOffset);
-      if (asked.offset >= log.endOffset && !isShorter) return;
+      if (asked.offset >= log.endOffset && asked.startOffset >= log.startOffset && asked.condition === 'whole') return;
     }
     this.#news.add(key);
   }
 
   /** Followers learn the committed offset with their next records. If there are none, this sends it separately. */
   tellHighWatermarks(): void {
-    for (const key of this.#asked.keys()) {
+    for (const [key, { highWatermark }] of this.#asked) {
       const replica = this.#replicaOf(key);
-      if (replica?.leadership && replica.highWatermark > (this.#told.get(key)?.highWatermark ?? 0)) this.#news.add(key);
+      if (replica?.leadership && replica.highWatermark > highWatermark) this.#news.add(key);
     }
   }
 
@@ -77,14 +89,13 @@ export class FollowerSession {
       const asked = this.#asked.get(key);
       const replica = this.#replicaOf(key);
       if (asked === undefined || replica?.leadership?.epoch !== asked.leaderEpoch) continue;
-      if (!this.#throttle.mayCopy(replica.state, this.#brokerId, now)) {
+      const partition = this.#read(replica, asked, now);
+      if (partition === undefined) {
         held.push(key);
         continue;
       }
-      const partition = answerTo(replica, asked);
       this.#throttle.count(replica.state, this.#brokerId, { bytes: partition.records.length, now });
       this.#asked.delete(key);
-      this.#told.set(key, toldBy(partition));
       bytes += partition.records.length;
       partitions.push(partition);
     }
@@ -93,17 +104,21 @@ export class FollowerSession {
     this.#isWaiting = false;
     return { kind: 'fetched', partitions };
   }
-}
 
-/** While its log still differs, a follower ignores the high watermark. */
-function toldBy({ diverging, highWatermark, logStartOffset }: FetchedPartition): Told {
-  return { highWatermark: diverging === undefined ? highWatermark : 0, logStartOffset };
+  /** Undefined: the follower must wait for the throttle or the disk. */
+  #read(replica: Replica, asked: FollowedPartition, now: number): FetchedPartition | undefined {
+    if (!this.#throttle.mayCopy(replica.state, this.#brokerId, now)) return undefined;
+    return this.#logs.attempt(replica, () => answerTo(replica, asked));
+  }
 }
 
 function answerTo(replica: Replica, asked: FollowedPartition): FetchedPartition {
   const { log, highWatermark } = replica;
   const { key, leaderEpoch, offset } = asked;
-  const answer = { key, leaderEpoch, offset, highWatermark, logStartOffset: log.startOffset };
+  // The follower will delete its damaged segments, which may hold what this log has lost unnoticed.
+  if (asked.condition === 'damaged') log.verify();
+  const usual = { key, leaderEpoch, offset, highWatermark, logStartOffset: log.startOffset };
+  const answer = asked.condition === 'whole' ? usual : { ...usual, wholeAt: log.endOffset };
   const diverging = divergence(replica, asked);
   if (diverging !== null) return { ...answer, records: NOTHING, diverging };
   const records = offset < log.startOffset ? NOTHING : log.read(offset, MOST_PARTITION_BYTES, Infinity);
@@ -112,7 +127,7 @@ function answerTo(replica: Replica, asked: FollowedPartition): FetchedPartition 
 
 /** Null: the leader's log continues the follower's. */
 function divergence({ log }: Replica, { offset, lastEpoch }: FollowedPartition): EpochEnd | null {
-  if (lastEpoch === -1) return null;
+  if (lastEpoch === -1) return offset > log.endOffset ? { epoch: -1, endOffset: log.endOffset } : null;
   const end = log.endOf(lastEpoch);
   return end.epoch < lastEpoch || end.endOffset < offset ? end : null;
 }

@@ -41,8 +41,7 @@ export class Following {
     for (const key of this.#changed) {
       const replica = this.#replicas.get(key);
       if (replica === undefined) continue;
-      const { log, state } = replica;
-      followed.push({ key, leaderEpoch: state.leaderEpoch, offset: log.endOffset, lastEpoch: log.lastEpoch });
+      followed.push(replica.position);
     }
     const question: PeerFetch = { kind: 'fetch', brokerEpoch, followed, left: [...this.#left] };
     this.#changed.clear();

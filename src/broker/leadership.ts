@@ -17,7 +17,7 @@ import {
 } from '../kafka/record-batch.js';
 import { findUnkeyed } from '../kafka/stored-records.js';
 import type { Deadlines } from './deadlines.js';
-import type { PartitionLog } from './partition-log.js';
+import type { EpochEnd, PartitionLog } from './partition-log.js';
 import type { PartitionState } from './partition-state.js';
 
 /** A follower that has not caught up for this long leaves the ISR. Kafka's `replica.lag.time.max.ms`. */
@@ -53,8 +53,25 @@ interface Follower {
   brokerEpoch: number;
   /** -1: it has not sent a request under this epoch. */
   endOffset: number;
+  startOffset: number;
+  /** The last time at which the leader's log had nothing that the follower lacks now. */
   caughtUpAt: number;
+  /** An end of the leader's log for the follower to reach, and a time at which the log ended there. */
+  goalOffset: number;
+  goalAt: number;
+  /** It is not in the ISR, but keeps up. The commit waits for it, or steady writes would keep it out for ever. */
+  isJoining: boolean;
 }
+
+const UNHEARD: Readonly<Follower> = {
+  brokerEpoch: 0,
+  endOffset: -1,
+  startOffset: -1,
+  caughtUpAt: -Infinity,
+  goalOffset: 0,
+  goalAt: -Infinity,
+  isJoining: false,
+};
 
 export interface AppendTerms {
   readonly acks: number;
@@ -128,14 +145,32 @@ export class Leadership {
     return new Map(Array.from(this.#followers, ([id, { endOffset }]) => [id, endOffset]));
   }
 
+  /** Where an epoch ends, for clients. As in Kafka, that is also known for epochs in which nothing was written. */
+  endOf(epoch: number): EpochEnd {
+    if (epoch < 0 || epoch > this.epoch) return { epoch: -1, endOffset: -1 };
+    const end = this.#log.endOf(epoch);
+    const endOffset = this.#log.latestEndOf(epoch);
+    return epoch === this.epoch || end.epoch === -1 || endOffset > end.endOffset ? { epoch, endOffset } : end;
+  }
+
+  /** The offset before which no running replica has messages. */
+  lowWatermark(isRunning: (id: number) => boolean): number {
+    const starts = Array.from(this.#followers, ([id, { startOffset }]) => (isRunning(id) ? startOffset : Infinity));
+    return Math.min(this.#log.startOffset, ...starts);
+  }
+
   /** The set of replicas has changed under the same leader. */
   update(state: PartitionState, now: number): void {
     if (state.partitionEpoch > this.#state.partitionEpoch) this.#report = null;
+    const { isr } = this.#state;
     this.#state = state;
     for (const id of this.#followers.keys()) if (!state.replicas.includes(id)) this.#followers.delete(id);
     for (const id of state.replicas) {
-      if (id !== this.#brokerId && !this.#followers.has(id))
-        this.#followers.set(id, { brokerEpoch: 0, endOffset: -1, caughtUpAt: now });
+      if (id === this.#brokerId) continue;
+      const follower = this.#followers.get(id) ?? { ...UNHEARD };
+      const hasEntered = state.isr.includes(id) && !(this.#followers.has(id) && isr.includes(id));
+      if (hasEntered) follower.caughtUpAt = now;
+      this.#followers.set(id, follower);
     }
     this.#advance();
   }
@@ -211,11 +246,38 @@ export class Leadership {
     const follower = this.#followers.get(id);
     if (follower === undefined) return;
     const isNews = follower.brokerEpoch !== epoch || follower.endOffset !== endOffset;
+    const isInSync = this.#state.isr.includes(id);
+    if (!isInSync && follower.brokerEpoch !== epoch) forgetProgress(follower);
+    this.#renewIdle(follower, now);
     follower.brokerEpoch = epoch;
     follower.endOffset = endOffset;
-    if (endOffset >= this.#log.endOffset) follower.caughtUpAt = now;
+    const hasReached = endOffset >= follower.goalOffset;
+    if (hasReached) follower.caughtUpAt = Math.max(follower.caughtUpAt, follower.goalAt);
+    // A follower outside the ISR must reach its goal with one fetch, so that the commit waits only briefly for it.
+    if (hasReached || (isNews && !isInSync)) [follower.goalOffset, follower.goalAt] = [this.#log.endOffset, now];
     this.#advance();
-    if (isNews && !this.#state.isr.includes(id)) this.#moved();
+    if (isNews && !isInSync) this.#moved();
+  }
+
+  /** A follower that has everything sends no request. It stays caught up until the turn in which the log grows. */
+  #renewIdle(follower: Follower, now: number): void {
+    if (follower.endOffset < follower.goalOffset) return;
+    [follower.caughtUpAt, follower.goalOffset, follower.goalAt] = [now, this.#log.endOffset, now];
+  }
+
+  hearStart(id: number, startOffset: number): void {
+    const follower = this.#followers.get(id);
+    if (follower === undefined || follower.startOffset === startOffset) return;
+    follower.startOffset = startOffset;
+    this.#moved();
+  }
+
+  /** The follower has lost messages, and leaves the ISR until it has copied them again. */
+  hearDamage(id: number): void {
+    const follower = this.#followers.get(id);
+    if (follower === undefined) return;
+    if (follower.caughtUpAt > -Infinity) this.#moved();
+    forgetProgress(follower);
   }
 
   /**
@@ -223,6 +285,7 @@ export class Leadership {
    * start of this epoch, and leave after lagging for too long. Null: nothing has changed, or a report is in flight.
    */
   takeIsrReport(now: number, { isAlive, epochOf }: Registrations): IsrReport | null {
+    this.#watchFollowers(now, isAlive);
     if (this.#report?.isOpen === true) return null;
     // If the outcome of the last report is unknown, it is repeated before any other. If it is in force, the repetition
     // is refused.
@@ -252,13 +315,22 @@ export class Leadership {
     this.#waits.clear();
   }
 
+  #watchFollowers(now: number, isAlive: (broker: Registration) => boolean): void {
+    for (const [id, follower] of this.#followers) {
+      this.#renewIdle(follower, now);
+      const wasJoining = follower.isJoining;
+      follower.isJoining =
+        !this.#state.isr.includes(id) && keepsUp(follower, now) && isAlive({ id, epoch: follower.brokerEpoch });
+      if (wasJoining && !follower.isJoining) this.#advance();
+    }
+  }
+
   #wantedIsr(now: number, isAlive: (broker: Registration) => boolean): readonly number[] {
     const { replicas, isr } = this.#state;
     return replicas.filter((id) => {
       const follower = this.#followers.get(id);
       if (follower === undefined) return true; // the leader itself
-      const hasAll = follower.endOffset >= this.#log.endOffset;
-      if (isr.includes(id)) return hasAll || now - follower.caughtUpAt <= REPLICA_LAG_MS;
+      if (isr.includes(id)) return keepsUp(follower, now);
       const isPastStart = follower.endOffset >= Math.max(this.#highWatermark, this.startOffset);
       return isPastStart && isAlive({ id, epoch: follower.brokerEpoch });
     });
@@ -266,10 +338,12 @@ export class Leadership {
 
   #advance(): void {
     const { isr, minInsyncReplicas } = this.#state;
-    if (isr.length < Math.min(minInsyncReplicas, this.#state.replicas.length)) return;
+    if (isr.length < minInsyncReplicas) return;
     const members = new Set([...isr, ...(this.#report?.isr ?? [])]);
     let committed = this.#log.endOffset;
-    for (const id of members) committed = Math.min(committed, this.#followers.get(id)?.endOffset ?? committed);
+    for (const [id, { endOffset, isJoining }] of this.#followers) {
+      if (isJoining || members.has(id)) committed = Math.min(committed, endOffset);
+    }
     if (committed <= this.#highWatermark) return;
     this.#highWatermark = committed;
     this.#moved();
@@ -284,6 +358,14 @@ export class Leadership {
     const { isr, minInsyncReplicas } = this.#state;
     return isr.length < minInsyncReplicas ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : ErrorCode.NONE;
   }
+}
+
+function keepsUp({ caughtUpAt }: Follower, now: number): boolean {
+  return now - caughtUpAt <= REPLICA_LAG_MS;
+}
+
+function forgetProgress(follower: Follower): void {
+  Object.assign(follower, UNHEARD, { startOffset: follower.startOffset });
 }
 
 /** Null: the topic accepts the batch. */

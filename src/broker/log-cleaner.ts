@@ -1,33 +1,41 @@
 /** Chooses which log of a broker is compacted next, and does it step by step. */
-import { ClusterError } from '../errors.js';
 import { cleanLog } from './cleaning.js';
 import { compactionEnd, type CompactionTerms } from './compaction.js';
-import type { PartitionLog } from './partition-log.js';
+import type { LogFolder } from './log-folder.js';
 import type { Replica } from './replica.js';
 
 /** Between two steps, the broker serves its clients. */
 const PAUSE_MS = 1;
+const RETRY_AFTER_MS = 60_000;
 
 interface Cleaning {
-  readonly log: PartitionLog;
+  readonly replica: Replica;
+  readonly unixMs: number;
   readonly steps: ReturnType<typeof cleanLog>;
 }
 
 export class LogCleaner {
-  /** A disk has failed to store their compacted copies. They stay as they are until the next start. */
-  readonly #failed = new WeakSet<PartitionLog>();
+  readonly #logs: Pick<LogFolder, 'attempt'>;
+  /** When a compaction began that has failed. */
+  readonly #failedAt = new WeakMap<Replica, number>();
   #current: Cleaning | null = null;
   #nextStepAt = 0;
+
+  constructor(logs: Pick<LogFolder, 'attempt'>) {
+    this.#logs = logs;
+  }
 
   /** Does nothing while a log is being compacted. */
   choose(replicas: Iterable<Replica>, unixMs: number): void {
     if (this.#current !== null) return;
-    for (const { log, state, stableEnd } of replicas) {
-      if (state.compaction === null || this.#failed.has(log)) continue;
+    for (const replica of replicas) {
+      const { log, state, stableEnd, isWhole } = replica;
+      if (state.compaction === null || !isWhole) continue;
+      if (unixMs < (this.#failedAt.get(replica) ?? -Infinity) + RETRY_AFTER_MS) continue;
       const terms: CompactionTerms = { ...state.compaction, unixMs, stableEnd, cleanedTo: log.compactedTo };
       const end = compactionEnd(log.closedSegments, terms);
       if (end === null) continue;
-      this.#current = { log, steps: cleanLog(log, terms, { end, segmentBytes: state.segmentBytes }) };
+      this.#current = { replica, unixMs, steps: cleanLog(log, terms, { end, segmentBytes: state.segmentBytes }) };
       return;
     }
   }
@@ -37,21 +45,20 @@ export class LogCleaner {
     if (this.#current === null) return Infinity;
     if (now < this.#nextStepAt) return this.#nextStepAt;
     this.#nextStepAt = now + PAUSE_MS;
-    return this.#step(this.#current) ? Infinity : this.#nextStepAt;
+    this.#step(this.#current);
+    return this.#nextStepAt;
   }
 
-  /** Returns true after the last step. */
-  #step({ log, steps }: Cleaning): boolean {
-    try {
-      const { done, value } = steps.next();
-      if (done !== true) return false;
-      if (typeof value === 'number') log.compactedTo = value;
-    } catch (error) {
-      if (!(error instanceof ClusterError && error.code === 'StorageFailed')) throw error;
-      this.#failed.add(log);
-    }
+  #step(cleaning: Cleaning): void {
+    const { replica, unixMs, steps } = cleaning;
     this.#current = null;
-    return true;
+    this.#failedAt.set(replica, unixMs);
+    this.#logs.attempt(replica, () => {
+      const { done, value } = steps.next();
+      if (done !== true) this.#current = cleaning;
+      else if (typeof value === 'number') replica.log.compactedTo = value;
+      this.#failedAt.delete(replica);
+    });
   }
 
   close(): void {

@@ -4,6 +4,7 @@
  */
 import { must } from '../assert.js';
 import type { BatchHeader, Marker } from '../kafka/record-batch.js';
+import { countBefore } from './binary-search.js';
 
 export interface AbortedTransaction {
   readonly producerId: number;
@@ -13,14 +14,20 @@ export interface AbortedTransaction {
 interface Ended extends AbortedTransaction {
   /** The offset of the marker that ends it. */
   readonly lastOffset: number;
-  readonly isAborted: boolean;
+}
+
+interface Aborted extends Ended {
+  /** Neither this transaction nor one that was aborted later begins before this offset, so a search can end here. */
+  lowestOffset: number;
 }
 
 export class LogTransactions {
   /** By producer: the first offset of its open transaction. */
   readonly #open = new Map<number, number>();
-  /** By the offset of their markers. Committed ones are only kept until everybody in sync has the marker. */
+  /** Sorted by their markers, and kept until all in-sync replicas have these. */
   #ended: Ended[] = [];
+  /** Sorted by their markers. */
+  #aborted: Aborted[] = [];
   /** By producer: the number of the last transaction that has a marker. */
   readonly #lastNumbers = new Map<number, number>();
 
@@ -35,7 +42,11 @@ export class LogTransactions {
 
   /** Whether the log already has the outcome of this transaction. */
   hasEnded(producerId: number, number: number): boolean {
-    return number <= (this.#lastNumbers.get(producerId) ?? 0);
+    return number <= this.lastNumberOf(producerId);
+  }
+
+  lastNumberOf(producerId: number): number {
+    return this.#lastNumbers.get(producerId) ?? 0;
   }
 
   /** `marker`: null for batches with messages. */
@@ -48,7 +59,14 @@ export class LogTransactions {
     const firstOffset = this.#open.get(producerId);
     if (firstOffset === undefined) return;
     this.#open.delete(producerId);
-    this.#ended.push({ producerId, firstOffset, lastOffset: baseOffset, isAborted: !marker.commits });
+    this.#ended.push({ producerId, firstOffset, lastOffset: baseOffset });
+    if (marker.commits) return;
+    for (let place = this.#aborted.length - 1; place >= 0; place -= 1) {
+      const earlier = must(this.#aborted[place], 'an aborted transaction');
+      if (earlier.lowestOffset <= firstOffset) break;
+      earlier.lowestOffset = firstOffset;
+    }
+    this.#aborted.push({ producerId, firstOffset, lastOffset: baseOffset, lowestOffset: firstOffset });
   }
 
   /** The end of the messages whose outcome is known and committed: Kafka's last stable offset. */
@@ -65,36 +83,43 @@ export class LogTransactions {
 
   /** The aborted transactions with messages in this range. Readers skip their messages up to the marker. */
   abortedWithin(from: number, to: number): AbortedTransaction[] {
-    const overlapping = this.#ended.filter((each) => {
-      return each.isAborted && each.lastOffset >= from && each.firstOffset < to;
-    });
+    const end = countBefore(this.#aborted, ({ lowestOffset }) => lowestOffset < to);
+    const overlapping = this.#aborted
+      .slice(endedBefore(this.#aborted, from), end)
+      .filter(({ firstOffset }) => firstOffset < to);
     return overlapping.map(({ producerId, firstOffset }) => ({ producerId, firstOffset }));
   }
 
   /** Whether the batch belongs to a transaction that was aborted. */
   isAborted({ producerId, baseOffset, isTransactional }: BatchHeader): boolean {
-    if (!isTransactional) return false;
-    return this.#ended.some((each) => {
-      const isWithin = each.firstOffset <= baseOffset && baseOffset < each.lastOffset;
-      return each.isAborted && each.producerId === producerId && isWithin;
-    });
+    return (
+      isTransactional &&
+      this.abortedWithin(baseOffset + 1, baseOffset + 1).some((each) => each.producerId === producerId)
+    );
   }
 
-  /** The log no longer has the markers at these offsets, nor any message of their transactions. */
-  forgetMarkers(offsets: ReadonlySet<number>): void {
-    this.#ended = this.#ended.filter(({ lastOffset }) => !offsets.has(lastOffset));
+  /** Between `from` and `to`, the log no longer has these markers, nor any message of their transactions. */
+  forgetMarkers(offsets: ReadonlySet<number>, from: number, to: number): void {
+    const [start, end] = [endedBefore(this.#aborted, from), endedBefore(this.#aborted, to)];
+    const kept = this.#aborted.slice(start, end).filter(({ lastOffset }) => !offsets.has(lastOffset));
+    for (const [place, aborted] of kept.entries()) this.#aborted[start + place] = aborted;
+    this.#aborted.splice(start + kept.length, end - start - kept.length);
   }
 
   /** Forgets what no reader needs any more. */
   forget(startOffset: number, highWatermark: number): void {
-    const isNeeded = ({ lastOffset, isAborted }: Ended): boolean =>
-      lastOffset >= highWatermark || (isAborted && lastOffset >= startOffset);
-    if (!this.#ended.every(isNeeded)) this.#ended = this.#ended.filter(isNeeded);
+    this.#ended.splice(0, endedBefore(this.#ended, highWatermark));
+    this.#aborted.splice(0, endedBefore(this.#aborted, startOffset));
   }
 
   forgetAll(): void {
     this.#open.clear();
     this.#lastNumbers.clear();
     this.#ended = [];
+    this.#aborted = [];
   }
+}
+
+function endedBefore(transactions: readonly Ended[], offset: number): number {
+  return countBefore(transactions, ({ lastOffset }) => lastOffset < offset);
 }

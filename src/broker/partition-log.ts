@@ -1,18 +1,22 @@
 /**
- * The log of one partition on one broker: its segments, its leader epochs and its producers. When it is opened, an
- * incomplete end left by a crash is removed.
+ * The log of one partition on one broker: its segments, its leader epochs and its producers. Each segment begins
+ * where the one before ends, so that a missing file is noticed.
  */
 import { must } from '../assert.js';
 import { readHeader, readMarker, type BatchHeader } from '../kafka/record-batch.js';
 import { findTimeIn, type PlaceInTime } from '../kafka/stored-records.js';
-import type { Disk } from '../storage/disk.js';
+import { closingOnFailure, type Disk } from '../storage/disk.js';
+import { countBefore } from './binary-search.js';
+import { COPY, findDamage, openSegments, rescueSegments, type Damage, type Opening } from './log-recovery.js';
 import { LogTransactions } from './log-transactions.js';
 import { Producers } from './producers.js';
-import { baseOffsetIn, offsetName, Segment } from './segment.js';
+import { isIntact, offsetName, Segment } from './segment.js';
 
 export interface EpochStart {
   readonly epoch: number;
+  /** The epoch begins between these two offsets, which differ where compaction has removed the batches between. */
   readonly startOffset: number;
+  readonly firstOffset: number;
 }
 
 export interface EpochEnd {
@@ -21,20 +25,24 @@ export interface EpochEnd {
   readonly endOffset: number;
 }
 
-/** From the topic's settings. Below 0: unlimited. */
-export interface Retention {
-  readonly retentionMs: number;
-  readonly retentionBytes: number;
-}
-
 /** A segment is full at this size, or this long after its first batch, by the topic's settings. */
 export interface Rolling {
   readonly segmentBytes: number;
   readonly segmentMs: number;
 }
 
-/** The end of a file's name, while it is a copy that is not complete. */
-const COPY = 'cleaned';
+export interface LogOptions extends Opening {
+  /** Called before the log loses messages on purpose, so that a crash in the middle is not taken for damage. */
+  readonly willShrink: () => void;
+}
+
+const NO_CHECKPOINT: LogOptions = {
+  expected: null,
+  isCompacted: true,
+  verifiesAll: false,
+  willShrink: () => undefined,
+};
+
 /**
  * Marks are empty files whose names contain an offset. 'start': where the log begins, if that is after the start of its
  * first segment. 'compacted': the end of what was compacted.
@@ -53,28 +61,75 @@ export class PartitionLog {
   #endOffset = 0;
   #compactedTo = 0;
   #removals = 0;
+  #bytes = 0;
+  readonly #marks: Record<Mark, readonly string[]>;
+  readonly #options: LogOptions;
+  #damage: Damage | null = null;
+  #isHalfChanged = false;
 
-  constructor(disk: Disk, folder: string) {
+  constructor(disk: Disk, folder: string, options = NO_CHECKPOINT) {
     this.#disk = disk;
     this.#folder = folder;
+    this.#options = options;
     const names = disk.list(folder);
-    const found = names
-      .map((name) => ({ name, baseOffset: baseOffsetIn(name) }))
-      .filter((each): each is { name: string; baseOffset: number } => each.baseOffset !== null);
-    for (const [place, { name, baseOffset }] of found.entries()) {
-      const segment = Segment.open(disk, `${folder}/${name}`, baseOffset, place === found.length - 1);
-      // A crash can leave segments whose compacted copy is part of an earlier one.
-      if (baseOffset < (this.#segments.at(-1)?.endOffset ?? 0)) this.#remove(segment);
-      else this.#segments.push(segment);
-    }
+    const marks = (mark: Mark): string[] => names.filter((name) => MARK.exec(name)?.[2] === mark);
+    this.#marks = { start: marks('start'), compacted: marks('compacted') };
     for (const name of names) if (name.endsWith(`.${COPY}`)) disk.remove(`${folder}/${name}`);
-    this.#startOffset = Math.max(this.#segments[0]?.baseOffset ?? 0, markIn(names, 'start'));
-    this.#endOffset = this.#segments.at(-1)?.baseOffset ?? this.#startOffset;
+    closingOnFailure(this, () => {
+      if (names.length > 0) openSegments(disk, folder, options, this.#segments);
+      this.#startOffset = Math.max(this.#segments[0]?.baseOffset ?? 0, this.#markOf('start'));
+      this.#damage = findDamage(this.#segments, this.#startOffset, options.expected);
+      this.#endOffset = this.#startOffset;
+      if (this.#damage === null) this.#load();
+    });
+  }
+
+  #load(): void {
     this.#countAll();
-    const compactedTo = markIn(names, 'compacted');
     // A power failure may have taken messages that were compacted. Others will be in their place.
-    if (compactedTo <= this.#endOffset) this.#compactedTo = compactedTo;
-    else this.#setMark('compacted', null);
+    if (this.#markOf('compacted') > this.#endOffset) this.#setMark('compacted', null);
+    this.#compactedTo = this.#markOf('compacted');
+    // Messages that were deleted stay so, even if a mark is missing.
+    const start = Math.max(this.#startOffset, this.#options.expected?.startOffset ?? 0);
+    if (start > this.#endOffset) this.startAnew(start);
+    else this.deleteBefore(start);
+  }
+
+  /** What was found when the log was opened. Until `discardDamage` or `rescue`, it counts as empty and stays untouched. */
+  get damage(): Damage | null {
+    return this.#damage;
+  }
+
+  /** The disk failed in the middle of a change, so the log must be opened again. */
+  get isHalfChanged(): boolean {
+    return this.#isHalfChanged;
+  }
+
+  /** Deletes everything from the first damaged segment on, since a leader has it. */
+  discardDamage(): void {
+    const { wholeSegments } = must(this.#damage, 'damage');
+    this.#shrink(() => {
+      if (wholeSegments === 0) this.startAnew(0);
+      while (this.#segments.length > wholeSegments) this.#dropLast();
+      this.#load();
+      this.#damage = null;
+    });
+  }
+
+  /** Keeps every batch that can be read, since no replica has more. */
+  rescue(): void {
+    this.#shrink(() => {
+      rescueSegments(this.#disk, this.#folder, this.#segments, this.#options.expected);
+      for (const segment of this.#segments.splice(0)) segment.close();
+      openSegments(this.#disk, this.#folder, this.#options, this.#segments);
+      this.#load();
+      this.#damage = null;
+    });
+  }
+
+  /** Throws `CorruptLog` if a segment is damaged. */
+  verify(): void {
+    for (const segment of this.#segments) segment.verify();
   }
 
   get startOffset(): number {
@@ -106,6 +161,10 @@ export class PartitionLog {
     return this.#epochs.at(-1)?.epoch ?? -1;
   }
 
+  get segments(): readonly Segment[] {
+    return this.#segments;
+  }
+
   /** All segments but the newest, which is being written. */
   get closedSegments(): readonly Segment[] {
     return this.#segments.slice(0, -1);
@@ -117,12 +176,12 @@ export class PartitionLog {
   }
 
   get bytes(): number {
-    return this.#segments.reduce((sum, segment) => sum + segment.bytes, 0);
+    return this.#bytes;
   }
 
   /** The latest timestamp. -1: the log is empty. */
   get maxTimestamp(): number {
-    return Math.max(-1, ...this.#segments.map((segment) => segment.maxTimestamp));
+    return this.#segments.reduce((latest, { maxTimestamp }) => Math.max(latest, maxTimestamp), -1);
   }
 
   /** Appends one batch that already contains its offset: see `placeBatch`. */
@@ -141,16 +200,27 @@ export class PartitionLog {
       const segment = must(this.#segments[place], 'a segment');
       const found = segment.find(offset, maxBytes, limit);
       if (found !== null) return segment.read(found.position, found.length);
+      if (segment.endOffset >= limit) break;
     }
     return new Uint8Array(0);
   }
 
   /** Returns where an epoch ends in this log, for followers whose log may have diverged (KIP-101). */
   endOf(epoch: number): EpochEnd {
-    const after = this.#epochs.findIndex((each) => each.epoch > epoch);
-    const next = after === -1 ? undefined : this.#epochs[after];
-    const own = this.#epochs[(after === -1 ? this.#epochs.length : after) - 1];
+    const after = countBefore(this.#epochs, (each) => each.epoch <= epoch);
+    const [own, next] = [this.#epochs[after - 1], this.#epochs[after]];
     return { epoch: own?.epoch ?? -1, endOffset: next?.startOffset ?? this.#endOffset };
+  }
+
+  /** The latest offset at which an epoch can end. A consumer may have read messages of it that are compacted now. */
+  latestEndOf(epoch: number): number {
+    return this.#epochs[countBefore(this.#epochs, (each) => each.epoch <= epoch)]?.firstOffset ?? this.#endOffset;
+  }
+
+  /** The leader epoch in which the message at this offset was written. Undefined: the log ends before it. */
+  epochAt(offset: number): number | undefined {
+    const after = countBefore(this.#epochs, ({ startOffset }) => startOffset <= offset);
+    return offset < this.#endOffset ? this.#epochs[Math.max(0, after - 1)]?.epoch : undefined;
   }
 
   /** Finds the first record with this timestamp or a later one. */
@@ -169,27 +239,29 @@ export class PartitionLog {
   /** Deletes everything from this offset on, including the batch that contains it. */
   truncateTo(offset: number): void {
     if (offset >= this.#endOffset) return;
-    if (offset < this.#compactedTo) this.compactedTo = 0;
-    while (this.#segments.length > 1 && must(this.#segments.at(-1), 'a segment').baseOffset >= offset) this.#dropLast();
-    const last = must(this.#segments.at(-1), 'a segment');
-    for (const batch of last.batchesFrom(offset)) {
-      last.truncate(batch.position);
-      break;
-    }
-    this.#forgetAll();
-    this.#endOffset = must(this.#segments[0], 'a segment').baseOffset;
-    this.#countAll();
-    if (this.#startOffset > this.#endOffset) this.startAnew(this.#endOffset);
+    this.#shrink(() => {
+      if (offset < this.#compactedTo) this.compactedTo = 0;
+      while (this.#segments.length > 1 && must(this.#segments.at(-1), 'a segment').baseOffset >= offset)
+        this.#dropLast();
+      const last = this.#segments.at(-1);
+      const [batch] = last?.batchesFrom(offset) ?? [];
+      if (batch !== undefined) last?.truncate(batch.position);
+      this.#forgetAll();
+      this.#countAll();
+      const end = Math.min(offset, this.#endOffset);
+      if (this.#startOffset > end) this.startAnew(end);
+    });
   }
 
   /** Empties the log, which then begins at this offset, since its leader has nothing older. */
   startAnew(offset: number): void {
-    this.compactedTo = 0;
-    while (this.#segments.length > 0) this.#dropLast();
-    this.#forgetAll();
-    this.#startOffset = offset;
-    this.#endOffset = offset;
-    this.#markStart();
+    this.#shrink(() => {
+      this.compactedTo = 0;
+      while (this.#segments.length > 0) this.#dropLast();
+      this.#forgetAll();
+      [this.#startOffset, this.#endOffset, this.#bytes] = [offset, offset, 0];
+      this.#setMark('start', offset === 0 ? null : offset);
+    });
   }
 
   /**
@@ -198,45 +270,61 @@ export class PartitionLog {
    */
   deleteBefore(offset: number): void {
     if (offset <= this.#startOffset) return;
-    for (let next = this.#segments[1]; next !== undefined && next.baseOffset <= offset; next = this.#segments[1]) {
-      this.#dropFirst();
-    }
-    this.#startOffset = offset;
-    this.#markStart();
+    this.#shrink(() => {
+      const count = countBefore(this.#segments, ({ endOffset }) => endOffset <= offset);
+      const needsMark = offset !== this.#segments[count]?.baseOffset;
+      if (needsMark) this.#setMark('start', offset);
+      this.#startOffset = offset;
+      this.#removals += count;
+      for (const segment of this.#segments.splice(0, count)) {
+        this.#bytes -= segment.bytes;
+        this.#remove(segment);
+      }
+      if (!needsMark) this.#setMark('start', null);
+    });
   }
 
-  #markStart(): void {
-    const isNeeded = this.#startOffset !== (this.#segments[0]?.baseOffset ?? 0);
-    this.#setMark('start', isNeeded ? this.#startOffset : null);
+  /** Frees the deleted messages of the first segment by copying the others, if that frees a quarter of it. */
+  trim(): void {
+    const [first] = this.#segments;
+    const [kept] = first?.batchesFrom(this.#startOffset) ?? [];
+    if (first === undefined || kept === undefined || 4 * kept.position < first.bytes) return;
+    first.verify();
+    this.#removals += 1;
+    const copy = this.createCopy(first);
+    closingOnFailure({ close: () => this.discardCopy(copy) }, () => {
+      for (const batch of first.batchesFrom(this.#startOffset))
+        copy.append(first.read(batch.position, batch.bytes), batch);
+      copy.sync();
+    });
+    this.replace([first], copy);
   }
 
-  /**
-   * Removes the old mark first. A crash in between may make the log begin too early, but never too late, and may cause
-   * a compaction that is not needed.
-   */
+  #shrink(change: () => void): void {
+    this.#options.willShrink();
+    this.#change(change);
+  }
+
+  #change(change: () => void): void {
+    const wasHalfChanged = this.#isHalfChanged;
+    this.#isHalfChanged = true;
+    change();
+    this.#isHalfChanged = wasHalfChanged;
+  }
+
+  /** Returns 0 without such a mark, and the lower one if a crash has left two. */
+  #markOf(mark: Mark): number {
+    return Number.parseInt(this.#marks[mark][0] ?? '0', 10);
+  }
+
   #setMark(mark: Mark, offset: number | null): void {
-    for (const name of this.#disk.list(this.#folder)) {
-      if (MARK.exec(name)?.[2] === mark) this.#disk.remove(`${this.#folder}/${name}`);
+    const names = offset === null ? [] : [`${offsetName(offset)}.${mark}`];
+    for (const name of names) {
+      this.#disk.makeFolder(this.#folder);
+      this.#disk.open(`${this.#folder}/${name}`, 'create').close();
     }
-    if (offset === null) return;
-    this.#disk.makeFolder(this.#folder);
-    this.#disk.open(`${this.#folder}/${offsetName(offset)}.${mark}`, 'create').close();
-  }
-
-  /**
-   * Deletes old messages by the topic's settings: whole segments only, never the one being written, and nothing that
-   * may be uncommitted. As in Kafka, the age of a segment is that of its latest message.
-   */
-  expire({ retentionMs, retentionBytes }: Retention, unixMs: number, highWatermark: number): void {
-    this.transactions.forget(this.#startOffset, highWatermark);
-    for (let [segment, next] = this.#segments; segment !== undefined && next !== undefined;) {
-      const isOld = retentionMs >= 0 && unixMs - segment.maxTimestamp > retentionMs;
-      const isTooMuch = retentionBytes >= 0 && this.bytes - segment.bytes >= retentionBytes;
-      if (next.baseOffset > highWatermark || !(isOld || isTooMuch)) return;
-      this.#dropFirst();
-      this.#startOffset = Math.max(this.#startOffset, next.baseOffset);
-      [segment, next] = this.#segments;
-    }
+    for (const name of this.#marks[mark]) if (!names.includes(name)) this.#disk.remove(`${this.#folder}/${name}`);
+    this.#marks[mark] = names;
   }
 
   /** Creates a new file that will replace this segment, and perhaps those after it. */
@@ -244,19 +332,24 @@ export class PartitionLog {
     return Segment.create(this.#disk, this.#folder, baseOffset, COPY);
   }
 
+  /** Leaves the file if it has already taken the place of a segment. */
   discardCopy(copy: Segment): void {
-    this.#remove(copy);
+    if (copy.path.endsWith(COPY)) this.#remove(copy);
   }
 
   /** Puts a synced copy in the place of closed segments, which must follow each other. */
   replace(segments: readonly Segment[], copy: Segment): void {
     const [first, ...merged] = segments;
-    const { path } = must(first, 'a segment');
-    copy.rename(this.#disk, path);
-    this.#disk.syncFolder(this.#folder);
-    first?.close();
-    for (const segment of merged) this.#remove(segment);
-    this.#segments.splice(this.#segments.indexOf(must(first, 'a segment')), segments.length, copy);
+    const { path, baseOffset } = must(first, 'a segment');
+    this.#change(() => {
+      copy.rename(this.#disk, path);
+      this.#disk.syncFolder(this.#folder);
+      first?.close();
+      for (const segment of merged) this.#remove(segment);
+    });
+    this.#segments.splice(this.#placeOf(baseOffset), segments.length, copy);
+    this.#bytes += copy.bytes - segments.reduce((sum, { bytes }) => sum + bytes, 0);
+    copy.heldSinceMs = segments.at(-1)?.heldSinceMs ?? null;
   }
 
   close(): void {
@@ -271,9 +364,15 @@ export class PartitionLog {
   }
 
   #countAll(): void {
+    this.#endOffset = this.#segments[0]?.baseOffset ?? this.#startOffset;
+    this.#bytes = 0;
     for (const segment of this.#segments) {
       for (const batch of segment.batchesFrom(0)) {
-        this.#count(batch, () => segment.read(batch.position, batch.bytes));
+        this.#count(batch, () => {
+          const bytes = segment.read(batch.position, batch.bytes);
+          if (!isIntact(bytes)) segment.verify();
+          return bytes;
+        });
       }
     }
   }
@@ -283,32 +382,26 @@ export class PartitionLog {
     if (batch.leaderEpoch > this.lastEpoch) {
       // Its first messages may have been compacted away, but not the end of the epoch before.
       const startOffset = this.#epochs.length === 0 ? batch.baseOffset : this.#endOffset;
-      this.#epochs.push({ epoch: batch.leaderEpoch, startOffset });
+      this.#epochs.push({ epoch: batch.leaderEpoch, startOffset, firstOffset: batch.baseOffset });
     }
     this.producers.remember(batch);
     if (batch.isTransactional) this.transactions.count(batch, batch.isControl ? readMarker(read()) : null);
     this.#endOffset = batch.lastOffset + 1;
+    this.#bytes += batch.bytes;
   }
 
   #placeOf(offset: number): number {
-    const after = this.#segments.findIndex(({ baseOffset }) => baseOffset > offset);
-    return Math.max(0, (after === -1 ? this.#segments.length : after) - 1);
+    return Math.max(0, countBefore(this.#segments, ({ baseOffset }) => baseOffset <= offset) - 1);
   }
 
-  #segmentFor({ baseOffset, bytes, maxTimestamp }: BatchHeader, { segmentBytes, segmentMs }: Rolling): Segment {
+  #segmentFor({ bytes, maxTimestamp }: BatchHeader, { segmentBytes, segmentMs }: Rolling): Segment {
     const last = this.#segments.at(-1);
     const isYoung = last !== undefined && maxTimestamp - last.firstTimestamp <= segmentMs;
-    if (isYoung && last.bytes + bytes <= segmentBytes) return last;
+    if (isYoung && (last.bytes === 0 || last.bytes + bytes <= segmentBytes)) return last;
     if (last === undefined) this.#disk.makeFolder(this.#folder);
-    // The first segment shows after a restart where the log begins. Compaction may have removed the first batches.
-    const next = Segment.create(this.#disk, this.#folder, last === undefined ? this.#startOffset : baseOffset);
+    const next = Segment.create(this.#disk, this.#folder, this.#endOffset);
     this.#segments.push(next);
     return next;
-  }
-
-  #dropFirst(): void {
-    this.#removals += 1;
-    this.#remove(must(this.#segments.shift(), 'a segment'));
   }
 
   #dropLast(): void {
@@ -320,9 +413,4 @@ export class PartitionLog {
     segment.close();
     this.#disk.remove(segment.path);
   }
-}
-
-/** Returns 0 without such a mark. */
-function markIn(names: readonly string[], mark: Mark): number {
-  return Number.parseInt(names.find((name) => MARK.exec(name)?.[2] === mark) ?? '0', 10);
 }

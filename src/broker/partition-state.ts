@@ -32,6 +32,7 @@ export interface PartitionState {
   readonly partitionEpoch: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
+  /** As in Kafka, never more than the number of replicas. */
   readonly minInsyncReplicas: number;
   readonly maxMessageBytes: number;
   readonly segmentBytes: number;
@@ -75,7 +76,7 @@ export function stateOf(topic: Readonly<TopicInfo>, info: Readonly<PartitionInfo
     partitionEpoch: info.partitionEpoch,
     replicas: info.replicas,
     isr: info.isr,
-    minInsyncReplicas: config.minInsyncReplicas,
+    minInsyncReplicas: Math.min(config.minInsyncReplicas, info.replicas.length),
     maxMessageBytes: Number(config.extra['max.message.bytes'] ?? MAX_MESSAGE_BYTES),
     segmentBytes: config.segmentBytes,
     // Messages of the newest segment are never compacted, so it must not outlast their longest wait.

@@ -12,13 +12,23 @@ import type { ProducerEpoch, TransactionPartition } from '../metadata/transactio
  */
 export type PartitionKey = string;
 
-export interface FollowedPartition {
-  readonly key: PartitionKey;
-  readonly leaderEpoch: number;
-  /** The end of the follower's log. */
+export interface LogPosition {
+  /** The end of the log. */
   readonly offset: number;
   /** The epoch of the last batch in it. -1: the log is empty. */
   readonly lastEpoch: number;
+  readonly startOffset: number;
+  /** Above the end if the log has lost committed messages. */
+  readonly highWatermark: number;
+  /** 'unproven': the log was read from files in which no damage shows, and was not compared with another one yet. */
+  readonly condition: 'whole' | 'unproven' | 'damaged';
+  /** The number of offsets before the end that cannot be read. */
+  readonly holes: number;
+}
+
+export interface FollowedPartition extends LogPosition {
+  readonly key: PartitionKey;
+  readonly leaderEpoch: number;
 }
 
 export interface PeerFetch {
@@ -38,6 +48,8 @@ export interface FetchedPartition {
   readonly offset: number;
   readonly highWatermark: number;
   readonly logStartOffset: number;
+  /** The end of the leader's log, for a follower that is not whole until it has reached it. */
+  readonly wholeAt?: number;
   /** Complete batches that follow the requested offset. */
   readonly records: Uint8Array;
   /**

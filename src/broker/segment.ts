@@ -1,16 +1,20 @@
 /**
  * One file of a partition's log, in the format of Apache Kafka: record batches one after another, named by the offset
  * of the first. The index is kept in memory and rebuilt when the file is opened. It is sparse, except at the end of the
- * file, where most reads happen: there it contains every batch.
+ * file, where most reads happen: there it contains every batch. The checksums of a file that an earlier run has
+ * written are verified once, before its messages are first read. Reads throw `CorruptLog` if it is damaged.
  */
-import { must } from '../assert.js';
+import { ClusterError } from '../errors.js';
 import { HEADER_BYTES, hasRightChecksum, readHeader, type BatchHeader } from '../kafka/record-batch.js';
 import type { Disk, DiskFile } from '../storage/disk.js';
+import { countBefore } from './binary-search.js';
 
 const INDEX_EVERY_BYTES = 4_096;
 /** How much is read first to find a batch. Little, since most are near. */
 const FIRST_SCAN_BYTES = 8_192;
 const MOST_SCAN_BYTES = 1024 * 1024;
+export const MAGIC_AT = 16;
+export const MAGIC = 2;
 const NAME = /^(\d{20})\.log$/;
 
 interface IndexEntry {
@@ -41,10 +45,25 @@ export function baseOffsetIn(name: string): number | null {
   return digits === undefined ? null : Number(digits);
 }
 
+/** The checksum covers neither the offset nor the epoch of a batch, so only their order shows that they have changed. */
+export function mayFollow(
+  batch: BatchHeader,
+  { endOffset, lastEpoch }: Pick<Segment, 'endOffset' | 'lastEpoch'>,
+): boolean {
+  return batch.baseOffset >= endOffset && batch.leaderEpoch >= lastEpoch;
+}
+
+export function isIntact(batch: Uint8Array): boolean {
+  return batch[MAGIC_AT] === MAGIC && hasRightChecksum(batch);
+}
+
 export class Segment {
   readonly baseOffset: number;
-  #path: string;
-  readonly #file: DiskFile;
+  /** Since when this run has held it unchanged, in Unix ms. Null: retention has not looked at it since. */
+  heldSinceMs: number | null = null;
+  #file: DiskFile;
+  #isVerified = true;
+  #lastEpoch = -1;
   #index: IndexEntry[] = [];
   /** The number of entries that stay. Later ones belong to the last few batches. */
   #kept = 0;
@@ -56,7 +75,6 @@ export class Segment {
   private constructor(baseOffset: number, file: DiskFile) {
     this.baseOffset = baseOffset;
     this.#endOffset = baseOffset;
-    this.#path = file.path;
     this.#file = file;
   }
 
@@ -64,17 +82,41 @@ export class Segment {
     return new Segment(baseOffset, disk.open(`${folder}/${offsetName(baseOffset)}.${ending}`, 'create'));
   }
 
-  /** `isLast`: removes an incomplete end that a crash has left. */
-  static open(disk: Disk, path: string, baseOffset: number, isLast: boolean): Segment {
+  /** The segment ends before the first batch that is incomplete, out of order or, with `verify`, damaged. */
+  static open(disk: Disk, path: string, baseOffset: number, verify: boolean): Segment {
     const segment = new Segment(baseOffset, disk.open(path, 'write'));
-    const size = segment.#file.size();
-    for (const batch of segment.#scan(0, size, isLast)) segment.#count(batch);
-    if (segment.#bytes < size) segment.#file.truncate(segment.#bytes);
+    segment.#isVerified = verify;
+    for (const batch of segment.#scan(0, segment.fileBytes(), verify)) {
+      if (!mayFollow(batch, segment)) break;
+      segment.#count(batch);
+    }
     return segment;
   }
 
+  /** More than `bytes` if a part of the file could not be read as batches. */
+  fileBytes(): number {
+    return this.#file.size();
+  }
+
+  verify(): void {
+    if (this.#isVerified) return;
+    let end = 0;
+    for (const { position, bytes } of this.#scan(0, this.#bytes, true)) end = position + bytes;
+    if (end < this.#bytes) throw this.#damageAt(end);
+    this.#isVerified = true;
+  }
+
+  #damageAt(position: number): ClusterError {
+    return new ClusterError('CorruptLog', `${this.path} is damaged at byte ${position}`, { file: this.path });
+  }
+
+  /** The leader epoch of its last batch. -1: the segment is empty. */
+  get lastEpoch(): number {
+    return this.#lastEpoch;
+  }
+
   get path(): string {
-    return this.#path;
+    return this.#file.path;
   }
 
   /** The offset of the next record. */
@@ -96,7 +138,13 @@ export class Segment {
   }
 
   append(batch: Uint8Array, header: BatchHeader): void {
-    this.#file.write([batch], this.#bytes);
+    try {
+      this.#file.write([batch], this.#bytes);
+    } catch (error) {
+      this.#file.truncate(this.#bytes); // a full disk takes a part of the batch
+      throw error;
+    }
+    this.heldSinceMs = null;
     this.#count({ ...header, position: this.#bytes });
   }
 
@@ -105,6 +153,8 @@ export class Segment {
    * Null: there is none. The index usually answers without reading the file.
    */
   find(offset: number, maxBytes: number, limit: number): Extent | null {
+    if (offset >= Math.min(limit, this.#endOffset)) return null;
+    this.verify();
     const start = this.#positionOf(offset);
     if (start === null) return null;
     const most = start + maxBytes;
@@ -142,15 +192,17 @@ export class Segment {
 
   /** The batches that have a record of this timestamp or a later one. */
   *batchesSince(timestamp: number): Generator<StoredBatch, void, void> {
-    const after = this.#index.findIndex((entry) => entry.maxTimestamp >= timestamp);
-    const entry = this.#index[(after === -1 ? this.#index.length : after) - 1];
+    this.verify();
+    const entry = this.#lastEntry((each) => each.maxTimestamp < timestamp);
     for (const batch of this.#scan(entry?.position ?? 0, this.#bytes, false)) {
       if (batch.maxTimestamp >= timestamp && batch.count > 0) yield batch;
     }
   }
 
   read(position: number, length: number): Uint8Array {
-    return this.#file.read(position, length);
+    const bytes = this.#file.read(position, length);
+    if (bytes.length < length) throw this.#damageAt(position + bytes.length);
+    return bytes;
   }
 
   /** Returns complete batches from the one with this offset on: as many as fit, but at least one. Empty at the end. */
@@ -165,8 +217,9 @@ export class Segment {
 
   /** Replaces the file of that name. */
   rename(disk: Disk, path: string): void {
-    disk.rename(this.#path, path);
-    this.#path = path;
+    disk.rename(this.path, path);
+    this.#file.close();
+    this.#file = disk.open(path, 'write');
   }
 
   /** Deletes everything from this position on. */
@@ -176,6 +229,7 @@ export class Segment {
     this.#endOffset = this.baseOffset;
     this.#index = [];
     this.#kept = 0;
+    this.#lastEpoch = -1;
     this.#maxTimestamp = -1;
     this.#firstTimestamp = Number.POSITIVE_INFINITY;
     for (const batch of this.#scan(0, position, false)) this.#count(batch);
@@ -189,18 +243,11 @@ export class Segment {
     return this.#lastEntry((entry) => entry.offset <= offset);
   }
 
-  /** `isBefore` must hold for all entries up to one, and for none after it. */
   #lastEntry(isBefore: (entry: IndexEntry) => boolean): IndexEntry | undefined {
-    let [low, high] = [0, this.#index.length];
-    while (low < high) {
-      const middle = (low + high) >>> 1;
-      if (isBefore(must(this.#index[middle], 'entry'))) low = middle + 1;
-      else high = middle;
-    }
-    return this.#index[low - 1];
+    return this.#index[countBefore(this.#index, isBefore) - 1];
   }
 
-  #count({ baseOffset, lastOffset, position, bytes, maxTimestamp }: StoredBatch): void {
+  #count({ baseOffset, lastOffset, position, bytes, maxTimestamp, leaderEpoch }: StoredBatch): void {
     const last = this.#index[this.#kept - 1];
     if (last === undefined || position - last.position >= INDEX_EVERY_BYTES) {
       this.#index.length = this.#kept;
@@ -210,6 +257,7 @@ export class Segment {
     if (position === 0) this.#firstTimestamp = maxTimestamp;
     this.#bytes = position + bytes;
     this.#endOffset = lastOffset + 1;
+    this.#lastEpoch = leaderEpoch;
     this.#maxTimestamp = Math.max(this.#maxTimestamp, maxTimestamp);
   }
 
@@ -223,13 +271,15 @@ export class Segment {
       if (header !== null && (header.bytes < HEADER_BYTES || end > to)) return;
       if (header === null || (verify && end > start + chunk.length)) {
         start = position;
-        chunk = this.#file.read(start, Math.min(to - start, Math.max(length, end - start)));
+        chunk = this.read(start, Math.min(to - start, Math.max(length, end - start)));
         length = Math.min(2 * length, MOST_SCAN_BYTES);
         continue;
       }
-      if (verify && !hasRightChecksum(chunk.subarray(position - start, end - start))) return;
+      if (verify && !isIntact(chunk.subarray(position - start, end - start))) return;
       yield { ...header, position };
       position = end;
+      // Only the headers of large batches are read.
+      if (header.bytes > FIRST_SCAN_BYTES) length = HEADER_BYTES;
     }
   }
 }

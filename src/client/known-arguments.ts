@@ -222,6 +222,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
       partitionEpoch: null,
       isr: null,
       isrEpochs: null,
+      successor: null,
     },
     PARTITION_RECORD,
   ),

@@ -14,6 +14,8 @@ export interface ChangeContext {
   readonly election: Election;
   readonly brokers: BrokerStates;
   readonly timestamp: number;
+  /** The replica that the present leader has chosen to lead in a new epoch. */
+  readonly successor?: number | undefined;
 }
 
 export interface PartitionTarget extends Assignment {
@@ -36,21 +38,18 @@ export interface RenewedReplica {
 export function changeAndElect(
   current: PartitionInfo,
   target: PartitionTarget,
-  { election, brokers, timestamp }: ChangeContext,
+  { election, brokers, timestamp, successor }: ChangeContext,
 ): PartitionInfo {
   const { replicas, isr, addingReplicas, removingReplicas } = completed(target);
-  const { leader, unclean } = electLeader(election, { leader: current.leader, replicas, isr }, brokers);
-  const leaves = (id: number): boolean => !replicas.includes(id);
+  const { leader, unclean } = electLeader(election, { leader: successor ?? current.leader, replicas, isr }, brokers);
   const { renewed } = target;
   const epochGrows =
-    leader !== current.leader ||
-    (renewed !== undefined && leader === renewed.id) ||
-    (replicas !== current.replicas && current.replicas.some(leaves));
+    leader !== current.leader || leader === (successor ?? renewed?.id) || losesReplica(current, replicas);
   const parts = {
     leader,
     leaderEpoch: current.leaderEpoch + (epochGrows ? 1 : 0),
     replicas,
-    isr: unclean ? [leader] : isr.length === 0 && renewed?.hasLostLog !== true ? current.isr : isr,
+    isr: unclean ? [leader] : neverEmpty(isr, current, renewed),
     offlineReplicas: target.offlineReplicas ?? current.offlineReplicas,
     addingReplicas,
     removingReplicas,
@@ -60,4 +59,12 @@ export function changeAndElect(
     parts.offlineReplicas = replicas.filter(isOffline);
   }
   return revisePartition(current, parts, timestamp);
+}
+
+function losesReplica(current: PartitionInfo, replicas: readonly number[]): boolean {
+  return replicas !== current.replicas && current.replicas.some((id) => !replicas.includes(id));
+}
+
+function neverEmpty(isr: number[], current: PartitionInfo, renewed: RenewedReplica | undefined): number[] {
+  return isr.length === 0 && renewed?.hasLostLog !== true ? current.isr : isr;
 }

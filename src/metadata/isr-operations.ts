@@ -31,6 +31,7 @@ export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: O
     partitionEpoch: input.integer('partitionEpoch', 0, Number.MAX_SAFE_INTEGER),
     isr,
     ...readIsrEpochs(draft, input, isr),
+    ...(draft.rules >= 10 && input.has('successor') ? { successor: input.integer('successor', 1, MAX_BROKER_ID) } : {}),
   };
   if (input.problem !== undefined) return malformed(input.problem);
   const stale = checkBrokerEpoch(draft, report);
@@ -40,7 +41,12 @@ export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: O
   const { record, partition } = found.value;
   const refusal = checkReport(partition, report) ?? checkEligible(draft, report);
   if (refusal !== undefined) return refusal;
-  const context = { election: electionOf(record.info.config), brokers: brokerStates(draft), timestamp };
+  const context = {
+    election: electionOf(record.info.config),
+    brokers: brokerStates(draft),
+    timestamp,
+    successor: report.successor,
+  };
   const next = changeAndElect(partition, withIsr(partition, isr), context);
   if (next === partition) return { value: partition };
   writePartitions(draft, [next]);
@@ -64,7 +70,10 @@ function checkBrokerEpoch(image: ReadableImage, { brokerId, brokerEpoch }: Alter
   return rejected('StaleEpoch', `broker ${brokerId} has epoch ${broker.brokerEpoch}, not ${brokerEpoch}`);
 }
 
-function checkReport(partition: PartitionInfo, { brokerId, leaderEpoch, partitionEpoch, isr }: AlterIsr): Refusal {
+function checkReport(
+  partition: PartitionInfo,
+  { brokerId, leaderEpoch, partitionEpoch, isr, successor = brokerId }: AlterIsr,
+): Refusal {
   if (leaderEpoch !== partition.leaderEpoch || partitionEpoch > partition.partitionEpoch) {
     return staleEpoch(partition);
   }
@@ -74,7 +83,7 @@ function checkReport(partition: PartitionInfo, { brokerId, leaderEpoch, partitio
   if (partitionEpoch !== partition.partitionEpoch) return staleEpoch(partition);
   const stray = checkSubset(isr, partition.replicas, 'isr');
   if (stray !== undefined) return rejected('InvalidArgument', stray.error.message);
-  return isr.includes(brokerId) ? undefined : rejected('InvalidArgument', `the leader ${brokerId} is not in its ISR`);
+  return isr.includes(successor) ? undefined : rejected('InvalidArgument', `the leader ${successor} is not in its ISR`);
 }
 
 function staleEpoch({ leaderEpoch, partitionEpoch }: PartitionInfo): Refusal {

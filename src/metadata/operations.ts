@@ -188,6 +188,8 @@ export interface AlterIsr {
    * registered again since then is not in sync (KIP-903): IneligibleReplica.
    */
   isrEpochs?: readonly number[];
+  /** A member of `isr` that leads in a new epoch, since its log is the best. The present leader may then leave `isr`. */
+  successor?: number;
 }
 /**
  * 'preferred': the first replica becomes leader if it is in sync and alive. 'unclean': partitions without a leader get

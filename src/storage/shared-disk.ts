@@ -11,9 +11,9 @@
  */
 import { must } from '../assert.js';
 import { ClusterError } from '../errors.js';
-import type { Disk, DiskFile } from './disk.js';
+import { closingOnFailure, type Disk, type DiskFile } from './disk.js';
 
-const BLOCK_BYTES = 256 * 1024;
+const BLOCK_BYTES = 32 * 1024;
 /** Reserved address space, not memory: blocks that are never written use none. V8 allows no more than this. */
 const MOST_BYTES = 4 * 1024 ** 3;
 /**
@@ -23,7 +23,9 @@ const MOST_BYTES = 4 * 1024 ** 3;
 const COUNTERS_BYTES = 16;
 /** Each file with content has a block of its own. */
 const MOST_FILES = MOST_BYTES / BLOCK_BYTES;
-const TABLE_BYTES = 2 * 1024 * 1024;
+const TABLE_BYTES = 16 * 1024 * 1024;
+/** A table counts as full once it has doubled and grown by this much, so that few files touch little memory. */
+const SPARE_TABLE_BYTES = 256 * 1024;
 const SIZES_AT = COUNTERS_BYTES + 2 * TABLE_BYTES;
 const FIRST_BLOCK = Math.ceil((SIZES_AT + MOST_FILES * BigInt64Array.BYTES_PER_ELEMENT) / BLOCK_BYTES);
 const LEAST_FILL_BYTES = 1_024;
@@ -72,9 +74,12 @@ class SharedDisk implements Disk {
   /** Up to where `#files` and `#freshBlock` follow the table: its counter, and a length. */
   #known = { turn: 0, length: 0 };
   readonly #files = new Map<string, FileRecord>();
+  /** The names in each folder that contains a file. The top folder is ''. */
+  readonly #folders = new Map<string, Set<string>>();
+  #fullTableBytes = SPARE_TABLE_BYTES;
   readonly #places = new Map<number, FileRecord>();
-  /** Places that no file has. Null: not searched for yet. */
-  #freePlaces: number[] | null = null;
+  /** Some of the places that no file has. */
+  #freePlaces: number[] = [];
   #freshBlock = FIRST_BLOCK;
   /** Blocks that were used before and belong to no file now. Null: not searched for yet. */
   #holes: number[] | null = null;
@@ -97,9 +102,9 @@ class SharedDisk implements Disk {
       if (mode !== 'create') throw failure('open', path, 'ENOENT');
       record = { path, place: this.#freePlace(path), blocks: [] };
       Atomics.store(this.#sizes, record.place, 0n);
-      this.#files.set(path, record);
-      this.#places.set(record.place, record);
-      this.#save([record]);
+      this.#name(record, path);
+      const created = record;
+      closingOnFailure({ close: () => this.#forget(created) }, () => this.#save([created]));
     } else if (mode === 'create') this.resize(record, 0);
     this.#open.set(record, (this.#open.get(record) ?? 0) + 1);
     return new SharedFile(this, path, record);
@@ -107,9 +112,7 @@ class SharedDisk implements Disk {
 
   list(folder: string): readonly string[] {
     this.#load();
-    const prefix = `${folder}/`;
-    const inside = [...this.#files.keys()].filter((path) => path.startsWith(prefix));
-    return [...new Set(inside.map((path) => path.slice(prefix.length).split('/', 1)[0] ?? ''))].sort();
+    return [...(this.#folders.get(folder) ?? [])].sort();
   }
 
   rename(from: string, to: string): void {
@@ -119,17 +122,19 @@ class SharedDisk implements Disk {
     if (from === to) return;
     const replaced = this.#files.get(to);
     if (replaced !== undefined) this.#drop(replaced);
-    this.#files.delete(from);
-    this.#files.set(to, record);
-    record.path = to;
+    this.#forget(record);
+    this.#name(record, to);
     this.#save(replaced === undefined ? [record] : [replaced, record]);
   }
 
   remove(path: string): void {
     this.#load();
-    this.#removeAll(
-      [...this.#files.values()].filter((each) => each.path === path || each.path?.startsWith(`${path}/`)),
-    );
+    this.#removeAll(this.#filesAt(path));
+  }
+
+  #filesAt(path: string): FileRecord[] {
+    const file = this.#files.get(path);
+    return file ? [file] : [...(this.#folders.get(path) ?? [])].flatMap((name) => this.#filesAt(`${path}/${name}`));
   }
 
   clear(): void {
@@ -145,7 +150,7 @@ class SharedDisk implements Disk {
   /** A removed file keeps its blocks until it is closed. */
   #drop(record: FileRecord): void {
     this.#forget(record);
-    if (!this.#open.has(record)) this.#holes?.push(...record.blocks);
+    if (!this.#open.has(record)) this.#release(record.blocks);
   }
 
   makeFolder(): void {
@@ -167,43 +172,51 @@ class SharedDisk implements Disk {
     return Math.min(Number(Atomics.load(this.#sizes, place)), blocks.length * BLOCK_BYTES);
   }
 
-  /** Fills the new part with zeros up to `written`, where the caller's data begins. */
-  resize(record: FileRecord, size: number, written = size): void {
-    const { blocks, place } = record;
+  resize(record: FileRecord, size: number): void {
     const before = this.sizeOf(record);
+    if (size > before) this.#reserve(record, size, size);
+    Atomics.store(this.#sizes, record.place, BigInt(size));
     const count = Math.ceil(size / BLOCK_BYTES);
-    const setSize = (): unknown => Atomics.store(this.#sizes, place, BigInt(size));
-    if (size < before) setSize();
-    if (written > before && before % BLOCK_BYTES > 0) this.#clearGap(record, before, written);
-    if (count > blocks.length) {
-      // A long file grows by several blocks at a time, since each change writes all of them to the table.
-      blocks.push(...this.#allocate(count - blocks.length + Math.floor(blocks.length / GROWTH)));
-      if (record.path !== null) this.#save([record]);
-    } else if (size < before && count < blocks.length) {
-      this.#holes?.push(...blocks.splice(count));
-      if (record.path !== null) this.#save([record]);
-    }
-    if (size > before) setSize();
-  }
-
-  /** Only the block in which the file ended can hold old bytes. Those after it are new. */
-  #clearGap({ blocks }: FileRecord, from: number, to: number): void {
-    const { start, room } = placeOf(blocks, from);
-    this.#bytes.fill(0, start, start + Math.min(room, to - from));
+    if (size >= before || count >= record.blocks.length) return;
+    this.#release(record.blocks.splice(count));
+    if (record.path !== null) this.#save([record]);
   }
 
   /**
-   * Writes from the last block to the first, one step each. A thread that is killed in between has written no beginning
-   * without its end.
+   * Gives the file the blocks for this size, with zeros from its end up to `zerosTo`. The rest of a block stays as it
+   * is, since a page takes memory once it is written.
    */
-  write({ blocks }: FileRecord, parts: readonly Uint8Array[], offset: number): void {
+  #reserve(record: FileRecord, size: number, zerosTo: number): void {
+    const [end, freshAt] = [this.sizeOf(record), this.#freshBlock * BLOCK_BYTES];
+    const missing = Math.ceil(size / BLOCK_BYTES) - record.blocks.length;
+    if (missing > 0) {
+      // A long file grows by several blocks at a time, since each change writes all of them to the table.
+      record.blocks = record.blocks.concat(this.#allocate(missing + Math.floor(record.blocks.length / GROWTH)));
+      if (record.path !== null) this.#save([record]);
+    }
+    for (let at = end; at < zerosTo;) {
+      const { start, room } = placeOf(record.blocks, at);
+      if (start < freshAt) this.#bytes.fill(0, start, start + Math.min(room, zerosTo - at));
+      at += room;
+    }
+  }
+
+  /**
+   * Writes from the last block to the first, one step each, and then the size. A thread that is killed in between has
+   * written no beginning without its end.
+   */
+  write(record: FileRecord, parts: readonly Uint8Array[], offset: number): void {
     const [first] = parts;
     const whole = parts.length === 1 && first !== undefined ? first : this.#join(parts);
+    const size = offset + whole.length;
+    const grows = size > this.sizeOf(record);
+    if (grows) this.#reserve(record, size, offset);
     for (let end = whole.length; end > 0;) {
       const from = Math.max(0, end - 1 - ((offset + end - 1) % BLOCK_BYTES));
-      copy(whole.subarray(from, end), this.#bytes, placeOf(blocks, offset + from).start);
+      copy(whole.subarray(from, end), this.#bytes, placeOf(record.blocks, offset + from).start);
       end = from;
     }
+    if (grows) Atomics.store(this.#sizes, record.place, BigInt(size));
   }
 
   #join(parts: readonly Uint8Array[]): Uint8Array {
@@ -232,7 +245,7 @@ class SharedDisk implements Disk {
     if (left > 0) this.#open.set(record, left);
     else {
       this.#open.delete(record);
-      if (record.path === null) this.#holes?.push(...record.blocks);
+      if (record.path === null) this.#release(record.blocks);
     }
   }
 
@@ -240,17 +253,20 @@ class SharedDisk implements Disk {
 
   #allocate(count: number): number[] {
     this.#holes ??= this.#findHoles();
-    const found = this.#holes.splice(0, count);
-    for (const block of found) this.#bytes.fill(0, block * BLOCK_BYTES, (block + 1) * BLOCK_BYTES);
+    const bytes = (this.#freshBlock + Math.max(0, count - this.#holes.length)) * BLOCK_BYTES;
+    if (bytes > MOST_BYTES) throw failure('write', 'memory', 'ENOSPC');
+    const found = this.#holes.splice(-count);
     while (found.length < count) {
       found.push(this.#freshBlock);
       this.#freshBlock += 1;
     }
-    const bytes = this.#freshBlock * BLOCK_BYTES;
-    if (bytes > MOST_BYTES) throw failure('write', 'memory', 'ENOSPC');
     if (bytes > this.#memory.byteLength) this.#memory.grow(bytes);
     this.#view();
     return found;
+  }
+
+  #release(blocks: readonly number[]): void {
+    for (const block of blocks) this.#holes?.push(block);
   }
 
   #findHoles(): number[] {
@@ -261,9 +277,10 @@ class SharedDisk implements Disk {
   }
 
   #freePlace(path: string): number {
-    if (this.#freePlaces === null || this.#freePlaces.length === 0) {
+    if (this.#freePlaces.length === 0) {
       const taken = new Set([...this.#places.keys(), ...Array.from(this.#open.keys(), ({ place }) => place)]);
-      const all = Array.from({ length: MOST_FILES }, (_, place) => MOST_FILES - 1 - place);
+      const length = Math.min(MOST_FILES, 2 * taken.size + 1);
+      const all = Array.from({ length }, (_, place) => length - 1 - place);
       this.#freePlaces = all.filter((place) => !taken.has(place));
     }
     const free = this.#freePlaces.pop();
@@ -271,8 +288,24 @@ class SharedDisk implements Disk {
     return free;
   }
 
+  #name(record: FileRecord, path: string): void {
+    record.path = path;
+    this.#files.set(path, record);
+    this.#places.set(record.place, record);
+    for (const [folder, name] of stepsUp(path))
+      this.#folders.set(folder, (this.#folders.get(folder) ?? new Set<string>()).add(name));
+  }
+
   #forget(record: FileRecord): void {
-    if (record.path !== null && this.#files.get(record.path) === record) this.#files.delete(record.path);
+    if (record.path !== null && this.#files.get(record.path) === record) {
+      this.#files.delete(record.path);
+      for (const [folder, name] of stepsUp(record.path)) {
+        const names = must(this.#folders.get(folder), 'the folder of a file');
+        names.delete(name);
+        if (names.size > 0) break;
+        this.#folders.delete(folder);
+      }
+    }
     this.#places.delete(record.place);
     record.path = null;
   }
@@ -299,7 +332,7 @@ class SharedDisk implements Disk {
       for (const record of this.#places.values()) if (isWhole && !places.has(record.place)) this.#forget(record);
       this.#known = { turn, length };
       this.#holes = null;
-      this.#freePlaces = null;
+      this.#freePlaces = [];
       return;
     }
   }
@@ -310,10 +343,8 @@ class SharedDisk implements Disk {
     const record = this.#places.get(place) ?? { path, place, blocks: [] };
     this.#forget(record);
     if (path === null) return place;
-    record.path = path;
     record.blocks = [...blocks];
-    this.#files.set(path, record);
-    this.#places.set(place, record);
+    this.#name(record, path);
     return place;
   }
 
@@ -322,7 +353,7 @@ class SharedDisk implements Disk {
     if (changed.length === 0) return;
     const { turn, length } = this.#known;
     const text = this.#linesOf(changed);
-    if (length + text.length > TABLE_BYTES) {
+    if (length + text.length > this.#fullTableBytes) {
       this.#saveAll();
       return;
     }
@@ -332,8 +363,10 @@ class SharedDisk implements Disk {
   }
 
   #saveAll(): void {
-    const text = this.#linesOf([...this.#places.values()]);
+    // Even a table without files must say which blocks were used.
+    const text = this.#linesOf([{ place: -1, path: null, blocks: [] }, ...this.#places.values()]);
     if (text.length > TABLE_BYTES) throw failure('write', 'memory', 'ENOSPC');
+    this.#fullTableBytes = Math.min(TABLE_BYTES, 2 * text.length + SPARE_TABLE_BYTES);
     const turn = (this.#known.turn + 1) | 0;
     this.#bytes.set(text, COUNTERS_BYTES + (turn & 1) * TABLE_BYTES);
     Atomics.store(this.#counters, 1 + (turn & 1), text.length);
@@ -368,9 +401,6 @@ class SharedFile implements DiskFile {
   }
 
   write(parts: readonly Uint8Array[], offset: number): void {
-    let end = offset;
-    for (const part of parts) end += part.length;
-    if (end > this.size()) this.#disk.resize(this.#record, end, offset);
     this.#disk.write(this.#record, parts, offset);
   }
 
@@ -401,6 +431,14 @@ class SharedFile implements DiskFile {
 function copy(from: Uint8Array, into: Buffer, at: number): void {
   if (from.length < LEAST_FILL_BYTES) into.set(from, at);
   else into.fill(from, at, at + from.length);
+}
+
+/** Each folder above a file, beginning with its own, and the name in it that leads to the file. */
+function stepsUp(path: string): (readonly [folder: string, name: string])[] {
+  return path
+    .split('/')
+    .map((name, depth, names) => [names.slice(0, depth).join('/'), name] as const)
+    .reverse();
 }
 
 /** The offset of a file's byte in the memory, and how many bytes follow it in the same block. */

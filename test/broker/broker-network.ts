@@ -19,7 +19,7 @@ import type { AlterIsr } from '../../src/metadata/operations.js';
 import { stepsToImage } from '../../src/metadata/watching/image-steps.js';
 import { ViewDraft } from '../../src/metadata/watching/view-draft.js';
 import { ViewImage } from '../../src/metadata/watching/view-image.js';
-import { createSharedDisk, createSharedMemory } from '../../src/storage/shared-disk.js';
+import { FaultyDisk } from '../../src/simulation/faulty-disk.js';
 import { contentOf } from './text-batch.js';
 import { createTester, type MetadataTester } from '../metadata/metadata-tester.js';
 
@@ -48,7 +48,9 @@ export class BrokerNetwork {
   readonly metadata: MetadataTester = createTester();
   readonly lives = new Map<number, Life>();
   now = 1_000;
-  readonly #memories = new Map<number, SharedArrayBuffer>();
+  /** For brokers that start from now on. */
+  maxLogBytes = 1e9;
+  readonly #disks = new Map<number, FaultyDisk>();
   #image = ViewImage.empty;
   #incarnations = 0;
   readonly #authorization: AuthorizationConfig | null;
@@ -61,15 +63,13 @@ export class BrokerNetwork {
 
   /** Starts a new life of the broker, with the logs of the one before. */
   start(id: number): void {
-    const memory = this.#memories.get(id) ?? createSharedMemory();
-    this.#memories.set(id, memory);
     const options = {
       id,
       clusterId: 'c',
       folder: 'logs',
       incarnationId: 'i',
       heartbeatEveryMs: 1_000,
-      maxLogBytes: 1e9,
+      maxLogBytes: this.maxLogBytes,
     };
     const automatic = {
       autoCreateTopics: false,
@@ -79,7 +79,7 @@ export class BrokerNetwork {
       authorization: this.#authorization,
     };
     const inbox: (() => void)[] = [];
-    const broker = new Broker({ ...options, ...automatic }, createSharedDisk(memory), {
+    const broker = new Broker({ ...options, ...automatic }, this.disk(id), {
       now: () => this.now,
       log: () => undefined,
       unixMs: () => this.now,
@@ -87,6 +87,9 @@ export class BrokerNetwork {
         this.#send(id, to, message);
       },
       callStore: (method, [given], done) => {
+        if (method === 'query' && (given as { type: string }).type === 'list_transactions') {
+          this.#deliver(id, () => done({ value: this.metadata.machine.query(given) } as never));
+        }
         if (method !== 'alterIsr' && method !== 'propose') return;
         this.#deliver(id, () => {
           const answer =
@@ -101,7 +104,13 @@ export class BrokerNetwork {
     this.lives.set(id, { broker, inbox });
     this.#incarnations += 1;
     const incarnationId = String(this.#incarnations);
-    this.metadata.accept('register_broker', { id, addr: `broker-${id}:9092`, incarnationId });
+    this.metadata.accept('register_broker', {
+      id,
+      addr: `broker-${id}:9092`,
+      incarnationId,
+      logsId: broker.logsId,
+      takesOver: true,
+    });
     broker.register(this.metadata.index, () => undefined);
     this.publish();
     for (const other of this.lives.keys()) {
@@ -118,19 +127,43 @@ export class BrokerNetwork {
     this.publish();
   }
 
+  disk(id: number): FaultyDisk {
+    const disk = this.#disks.get(id) ?? new FaultyDisk();
+    this.#disks.set(id, disk);
+    return disk;
+  }
+
+  /** Ends all brokers without fencing any, as the end of the process does, and starts them after `meanwhile`. */
+  restartAll(meanwhile: () => void = () => undefined): void {
+    const ids = [...this.lives.keys()];
+    this.lives.clear();
+    meanwhile();
+    for (const id of ids) this.start(id);
+    this.settle();
+  }
+
+  broker(id: number): Broker {
+    return must(this.lives.get(id), 'a running broker').broker;
+  }
+
   /** Deletes the logs of a broker that does not run. */
   wipe(id: number): void {
-    this.#memories.delete(id);
+    this.#disks.delete(id);
   }
 
   /** The folders of the broker's logs, without the file that lists them. */
   logs(id: number): readonly string[] {
-    const names = createSharedDisk(must(this.#memories.get(id), 'a memory')).list('logs');
+    const names = this.disk(id).list('logs');
     return names.filter((name) => !name.startsWith('logs.'));
   }
 
-  createTopic(name: string, replicationFactor: number, minInsyncReplicas = 1): void {
-    this.metadata.accept('create_topic', { name, partitions: 1, replicationFactor, config: { minInsyncReplicas } });
+  createTopic(name: string, replicationFactor: number, minInsyncReplicas = 1, config = {}): void {
+    this.metadata.accept('create_topic', {
+      name,
+      partitions: 1,
+      replicationFactor,
+      config: { minInsyncReplicas, ...config },
+    });
     this.publish();
   }
 

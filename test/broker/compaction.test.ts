@@ -114,8 +114,8 @@ test('what was compacted is not compacted again after a restart, unless messages
   const disk = newDisk();
   const isDue = (log: PartitionLog): boolean => {
     const { stableEnd, unixMs, cleanedTo: _, ...compaction } = TERMS;
-    const replica = { log, stableEnd, state: { compaction, segmentBytes: 2_000 } } as unknown as Replica;
-    const cleaner = new LogCleaner();
+    const replica = { log, isWhole: true, stableEnd, state: { compaction, segmentBytes: 2_000 } } as unknown as Replica;
+    const cleaner = new LogCleaner({ attempt: (_owner, use) => use() });
     cleaner.choose([replica], unixMs);
     let now = 0;
     for (let next = cleaner.work(now); next < Infinity; next = cleaner.work(now)) now = next;

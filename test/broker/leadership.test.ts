@@ -90,4 +90,34 @@ test('a follower that has caught up is checked at once, and again until it is in
   assert.is(moves, 1);
 });
 
+/** Writes once a second for a minute. The follower always reports the end of the second before. */
+function followSteadily(isr: number[]) {
+  const log = new PartitionLog(createSharedDisk(createSharedMemory()), 'logs/t-0');
+  const leadership = new Leadership(
+    { brokerId: 1, log, highWatermark: 0, moved: () => undefined },
+    { ...state, isr },
+    0,
+  );
+  const writeAt = (second: number, heard: number) => {
+    leadership.append(makeBatch('a'), { acks: 1, unixMs: 0, transaction: null });
+    leadership.hear(follower, heard, 1_000 * second);
+    return leadership.takeIsrReport(1_000 * second, registrations(true))?.isr ?? [];
+  };
+  return { leadership, writeAt, reported: Array.from({ length: 60 }, (_, second) => writeAt(second, second)).flat() };
+}
+
+test('a follower that is always one fetch behind stays in the ISR, or enters it', () => {
+  assert.equal(followSteadily([1, 2]).reported, []);
+  assert.equal(followSteadily([1]).reported, [1, 2]);
+});
+
+test('after a long silence, a follower has 30 seconds for the next message', () => {
+  const { leadership, writeAt } = followSteadily([1, 2]);
+  leadership.hear(follower, 60, 60_000);
+  assert.equal(
+    [1_000, 1_030, 1_031].map((second) => writeAt(second, 60)),
+    [[], [], [1]],
+  );
+});
+
 test.run();

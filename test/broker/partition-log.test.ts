@@ -4,11 +4,14 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import { PartitionLog } from '../../src/broker/partition-log.js';
+import { expire } from '../../src/broker/retention.js';
 import { createRandom, drawInteger } from '../../src/random.js';
 import { placeBatch, readHeader } from '../../src/kafka/record-batch.js';
 import { createSharedDisk, createSharedMemory } from '../../src/storage/shared-disk.js';
 import type { Disk } from '../../src/storage/disk.js';
 import { makeBatch } from '../../src/kafka/records.js';
+import { FaultyDisk } from '../../src/simulation/faulty-disk.js';
+import { batchesOf } from '../../src/simulation/replication/batches.js';
 import { contentOf } from './text-batch.js';
 
 const test = suite('partition log');
@@ -153,7 +156,7 @@ test('truncating inside a batch removes the whole batch, and the state of produc
   assert.equal([2, 4, 6].map(judge), ['repeated', 'new', 'outOfOrder']);
 });
 
-test('old segments are deleted by age and by size, but never the last one or uncommitted messages', () => {
+test('old segments are deleted by age and by size, but neither a last one that is new here nor uncommitted messages', () => {
   const fill = (): PartitionLog => {
     const log = new PartitionLog(newDisk(), FOLDER);
     for (let place = 0; place < 9; place += 1) write(log, { content: String(place), timestamp: 1_000 * place });
@@ -162,7 +165,7 @@ test('old segments are deleted by age and by size, but never the last one or unc
   const forever = { retentionMs: -1, retentionBytes: -1 };
   const startAfter = (retention: Partial<typeof forever>, highWatermark = 9): number => {
     const log = fill();
-    log.expire({ ...forever, ...retention }, 10_000, highWatermark);
+    expire(log, { ...ROLLING, ...forever, ...retention }, { unixMs: 10_000, highWatermark, isFull: false });
     assert.equal(read(log, log.startOffset)[0], String(log.startOffset));
     return log.startOffset;
   };
@@ -172,6 +175,77 @@ test('old segments are deleted by age and by size, but never the last one or unc
   assert.is(startAfter({ retentionMs: 0 }, 4), 3);
   assert.is(startAfter({ retentionBytes: 0 }), 6);
   assert.is(startAfter({ retentionBytes: 2 * 3 * 62 }), 3);
+});
+
+const HOUR = { retentionMs: 3_600_000, retentionBytes: -1, segmentMs: 3_600_000 };
+const YEAR_MS = 365 * 86_400_000;
+
+test('messages with old timestamps or none stay until the broker has held them for the retention time', () => {
+  for (const timestamps of [[1], [-1, -1, -1, -1], [1, YEAR_MS / 2, YEAR_MS]]) {
+    const disk = newDisk();
+    write(new PartitionLog(disk, FOLDER), ...timestamps.map((timestamp) => ({ content: 'a', timestamp })));
+    const log = new PartitionLog(disk, FOLDER);
+    const startAfter = (ms: number): number => {
+      expire(log, HOUR, { unixMs: YEAR_MS + ms, highWatermark: log.endOffset, isFull: false });
+      return log.startOffset;
+    };
+    assert.equal([0, 3_600_000, 3_600_001].map(startAfter), [0, 0, timestamps.length]);
+    assert.equal([log.bytes, new PartitionLog(disk, FOLDER).endOffset], [0, timestamps.length]);
+  }
+});
+
+test('a full broker frees what is expired, too much or deleted, even within one segment', () => {
+  const cases = [
+    [HOUR, 0],
+    [{ ...HOUR, retentionMs: -1, retentionBytes: 1 }, 0],
+    [{ ...HOUR, retentionMs: -1 }, 2],
+  ] as const;
+  for (const [retention, deleted] of cases) {
+    const disk = newDisk();
+    const log = new PartitionLog(disk, FOLDER);
+    write(log, { content: 'a' }, { content: 'b' }, { content: 'c', timestamp: 9_000 });
+    const { bytes } = log;
+    log.deleteBefore(deleted);
+    expire(log, retention, { unixMs: 3_605_000, highWatermark: 3, isFull: true });
+    for (const each of [log, new PartitionLog(disk, FOLDER)])
+      assert.equal([each.startOffset, each.bytes, read(each, 2)], [2, bytes / 3, ['c']]);
+  }
+});
+
+test('whichever bit changes, the log is known as damaged, and a rescue keeps only what was written', () => {
+  const contents = ['a', 'b', 'c', 'd', 'e'];
+  const whole = new FaultyDisk();
+  const written = new PartitionLog(whole, FOLDER);
+  write(written, ...contents.map((content) => ({ content, epoch: 0 })));
+  const options = { expected: written, isCompacted: false, verifiesAll: true, willShrink: () => undefined };
+  for (const segment of written.segments) {
+    segment.sync();
+    for (let bit = 0; bit < 8 * segment.bytes; bit += 1) {
+      const disk = whole.copy();
+      disk.flipBit(segment.path, bit);
+      const log = new PartitionLog(disk, FOLDER, options);
+      const where = `bit ${bit} of ${segment.path}`;
+      assert.ok(log.damage, where);
+      log.rescue();
+      const again = new PartitionLog(disk, FOLDER, { ...options, expected: log });
+      const kept = [...batchesOf(again, 0, Infinity)];
+      assert.ok(again.damage === null && kept.length >= 3, where);
+      for (const { batch, baseOffset } of kept) assert.is(contentOf(batch), contents[baseOffset], where);
+    }
+  }
+});
+
+test('an older segment is verified when it is first read, and only then', () => {
+  const disk = new FaultyDisk();
+  write(new PartitionLog(disk, FOLDER), ...['a', 'b', 'c', 'd'].map((content) => ({ content })));
+  const log = new PartitionLog(disk, FOLDER);
+  const countReads = (): number => {
+    let reads = 0;
+    disk.interfere = () => ((reads += 1), null);
+    read(log, 0);
+    return reads;
+  };
+  assert.equal([countReads(), countReads()], [2, 1]);
 });
 
 test('after its beginning was deleted, the log begins there for good, even in the middle of a batch', () => {
@@ -190,9 +264,9 @@ test('after its beginning was deleted, the log begins there for good, even in th
   log.deleteBefore(6);
   assert.equal(ends(), [6, 10, 1], 'the name of the segment is enough');
   log.deleteBefore(10);
-  assert.equal([log.isEmpty, ends()], [true, [10, 10, 2]]);
+  assert.equal([log.isEmpty, ends()], [true, [10, 10, 1]]);
   log.truncateTo(7);
-  assert.equal([log.startOffset, log.endOffset, ends()], [6, 6, [6, 6, 1]]);
+  assert.equal([log.startOffset, log.endOffset, ends()], [7, 7, [7, 7, 1]]);
 });
 
 test('a lookup by time finds the first message that reaches it', () => {

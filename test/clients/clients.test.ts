@@ -4,9 +4,11 @@
  * @long It starts some fifty programs, and fetches those that are missing.
  */
 import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { must } from '../../src/assert.js';
 import { startCluster, type Cluster } from '../../src/index.js';
-import { CLIENTS } from './clients.js';
-import { endAll } from './line-process.js';
+import { CLIENTS, fromPypi } from './clients.js';
+import { endAll, startLines } from './line-process.js';
 import { tryClient } from './try-client.js';
 
 const test = suite('Kafka clients');
@@ -27,5 +29,20 @@ for (const [place, [name, find]] of Object.entries(CLIENTS).entries()) {
     else await tryClient(cluster, client, `client-${place}`);
   });
 }
+
+test('a current librdkafka that waits on an empty partition gets every message after a failover', async () => {
+  const script = await fromPypi('confluent-kafka').catch(String);
+  if (typeof script === 'string') {
+    console.log(`skipped: confluent-kafka: ${script}`);
+    return;
+  }
+  await cluster.store().createTopic('idle', { partitions: 1, replicationFactor: 3 });
+  await cluster.topic('idle').messages();
+  const consumer = startLines([...script, cluster.bootstrapServers.join(), 'follow', 'idle']);
+  await consumer.haveCome(1);
+  await cluster.broker(must(await cluster.store().getPartition('idle', 0), 'a partition').leader).kill();
+  await cluster.topic('idle').send(['first', 'last']);
+  assert.equal(await consumer.end(), ['waiting', 'first', 'last']);
+});
 
 test.run();

@@ -55,7 +55,7 @@ function fromDebian(module: string, script: string, debianPackage: string): Find
 const PYPI_VERSIONS = { 'confluent-kafka': '2.16.2', 'kafka-python': '3.0.13' };
 
 /** The command that runs the script of this client with its current release. */
-async function fromPypi(name: keyof typeof PYPI_VERSIONS): Promise<Words> {
+export async function fromPypi(name: keyof typeof PYPI_VERSIONS): Promise<Words> {
   const { stdout } = await runProgram(scripts, 'python3', ['-c', 'import sys; print(sys.implementation.cache_tag)']);
   const command = ['python3', '-m', 'pip', 'install', '--target', '.', `${name}==${PYPI_VERSIONS[name]}`] as const;
   const folder = await download(`${name}-${PYPI_VERSIONS[name]}-${stdout.trim()}`, command);

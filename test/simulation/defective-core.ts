@@ -1,56 +1,43 @@
-/** A temporary copy of the compiled code and of the detectors, with one defect planted. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+/**
+ * Plants one defect into a temporary copy of its module. The modules that import it, directly or not, are copied too.
+ * All others are shared between defects, and so loaded and optimised only once.
+ */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { dirname, join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { assert } from '../../src/assert.js';
 import type { Found, search, Search } from './detectors/search.js';
 import type { SeededDefect } from './seeded-defect.js';
 
-/**
- * Folders with defects, and those that the detectors import. The single files of `src`, which all folders use, are
- * copied too.
- */
-const COPIED = [
-  'src/raft',
-  'src/storage',
-  'src/state-machine',
-  'src/simulation',
-  'src/metadata',
-  'src/broker',
-  'src/kafka',
-  'src/controller',
-  'src/client',
-  'src/engine',
-  'src/metrics',
-  'src/transport',
-  'test/simulation/detectors',
-  'test/simulation/every-disk-call.js',
-  'test/simulation/recovered-node.js',
-  'test/simulation/storage-run.js',
-  'test/raft/support/network.js',
-  'test/metadata',
-];
+const ENTRY = 'test/simulation/detectors/search.js';
+const IMPORT = /(?<=(?:from |import\(?\s*)')\.[^']+\.js/g;
 const MAXIMUM_SEEDS = 1000;
 const compiled = fileURLToPath(new URL('../../', import.meta.url));
 
-function copied(): string[] {
-  const files = readdirSync(join(compiled, 'src')).filter((name) => name.endsWith('.js'));
-  return [...files.map((name) => `src/${name}`), ...COPIED];
+const read = (path: string): string => readFileSync(join(compiled, path), 'utf8');
+
+/** By path: the modules that import it. */
+const importers = new Map<string, string[]>([[ENTRY, []]]);
+for (const path of importers.keys()) {
+  for (const name of read(path).match(IMPORT) ?? []) {
+    const imported = join(dirname(path), name);
+    importers.set(imported, [...(importers.get(imported) ?? []), path]);
+  }
 }
 
 /** How often the defect's text occurs in the compiled file. It must be exactly once. */
 export function occurrences({ file, text }: SeededDefect): number {
-  return readFileSync(join(compiled, 'src', `${file}.js`), 'utf8').split(text).length - 1;
+  return read(`src/${file}.js`).split(text).length - 1;
 }
 
 /** Null if the defect is not found within 1,000 seeds. The copy exists only during the search. */
 export async function searchDefect(defect: SeededDefect, recordedSeed?: number): Promise<Found | null> {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-defect-'));
   try {
-    copyInto(folder);
+    copyInto(folder, `src/${defect.file}.js`);
     plant(join(folder, 'src', `${defect.file}.js`), defect);
-    const url = pathToFileURL(join(folder, 'test/simulation/detectors/search.js'));
+    const url = pathToFileURL(join(folder, ENTRY));
     const copy = (await import(url.href)) as { readonly search: typeof search };
     const { detector = 'simulation', nodes, durability } = defect;
     return await copy.search({
@@ -65,14 +52,18 @@ export async function searchDefect(defect: SeededDefect, recordedSeed?: number):
   }
 }
 
-function copyInto(folder: string): void {
+function copyInto(folder: string, defective: string): void {
   writeFileSync(join(folder, 'package.json'), '{"type":"module"}');
   symlinkSync(join(compiled, '..', 'node_modules'), join(folder, 'node_modules'));
-  for (const name of copied()) {
-    cpSync(join(compiled, name), join(folder, name), {
-      recursive: true,
-      filter: (path) => !/\.(map|d\.ts)$/.test(path),
-    });
+  const copied = new Set([defective]);
+  for (const path of copied) for (const importer of importers.get(path) ?? []) copied.add(importer);
+  for (const path of copied) {
+    const redirect = (name: string): string => {
+      const imported = join(dirname(path), name);
+      return copied.has(imported) ? name : pathToFileURL(join(compiled, imported)).href;
+    };
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), read(path).replace(IMPORT, redirect));
   }
 }
 

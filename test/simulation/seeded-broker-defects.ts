@@ -65,24 +65,24 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
     row: 85,
     name: 'a high watermark stands still when the ISR has shrunk (KAFKA-13091)',
     file: 'broker/leadership',
-    text: `                this.#followers.set(id, { brokerEpoch: 0, endOffset: -1, caughtUpAt: now });
+    text: `            this.#followers.set(id, follower);
         }
         this.#advance();`,
-    replacement: `                this.#followers.set(id, { brokerEpoch: 0, endOffset: -1, caughtUpAt: now });
+    replacement: `            this.#followers.set(id, follower);
         }`,
   },
   {
     row: 85,
     name: 'a high watermark is raised before the log is truncated (KAFKA-14704)',
     file: 'broker/replica',
-    text: 'this.#highWatermark = Math.min(known, this.log.endOffset);',
-    replacement: 'this.#highWatermark = highWatermark;',
+    text: 'Math.min(known, this.log.endOffset)',
+    replacement: 'highWatermark',
   },
   {
     row: 85,
     name: 'a high watermark advances below min.insync.replicas (KAFKA-15583)',
     file: 'broker/leadership',
-    text: `        if (isr.length < Math.min(minInsyncReplicas, this.#state.replicas.length))
+    text: `        if (isr.length < minInsyncReplicas)
             return;`,
     replacement: '',
   },
@@ -90,25 +90,22 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
     row: 86,
     name: 'producers are remembered with what was truncated (KAFKA-12153)',
     file: 'broker/partition-log',
-    text: `        this.#forgetAll();
-        this.#endOffset = must(`,
-    replacement: `        this.#epochs = [];
-        this.transactions.forgetAll();
-        this.#endOffset = must(`,
+    text: 'this.producers.forgetAll();',
+    replacement: '',
   },
   {
     row: 86,
     name: 'all producers are forgotten with what was truncated',
     file: 'broker/partition-log',
-    text: 'if (this.#startOffset > this.#endOffset)',
-    replacement: 'this.producers.forgetAll(); if (this.#startOffset > this.#endOffset)',
+    text: 'if (this.#startOffset > end)',
+    replacement: 'this.producers.forgetAll(); if (this.#startOffset > end)',
   },
   {
     row: 87,
     name: 'the log of a topic that was deleted meanwhile stays (KAFKA-14616)',
     file: 'broker/broker',
-    text: 'this.#removeStrayLogs();',
-    replacement: '',
+    text: 'this.logs.keepOnly(',
+    replacement: 'void (',
   },
   {
     row: 84,
@@ -121,7 +118,7 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
     row: 85,
     name: 'a follower takes the high watermark of its leader while their logs still differ',
     file: 'broker/replica',
-    text: 'diverging === undefined ? highWatermark : this.#highWatermark',
+    text: 'diverging === undefined ? Math.max(highWatermark, this.#highWatermark) : this.#highWatermark',
     replacement: 'highWatermark',
   },
   {
@@ -179,6 +176,97 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
     file: 'broker/compaction',
     text: 'offset < (this.#latest.get(nameOf(key)) ?? 0)',
     replacement: 'offset <= (this.#latest.get(nameOf(key)) ?? -1)',
+  },
+  {
+    row: 91,
+    name: 'an idle follower has not caught up since its last fetch',
+    file: 'broker/leadership',
+    text: '[now, this.#log.endOffset, now];',
+    replacement: '[follower.caughtUpAt, this.#log.endOffset, follower.goalAt];',
+  },
+  {
+    row: 91,
+    name: 'a follower has caught up only with the very last message',
+    file: 'broker/leadership',
+    text: 'const hasReached = endOffset >= follower.goalOffset;',
+    replacement: 'const hasReached = endOffset >= this.#log.endOffset; follower.goalOffset = this.#log.endOffset;',
+  },
+  {
+    row: 85,
+    name: 'the high watermark is not stored',
+    file: 'broker/replica',
+    text: 'Math.min(checkpoint.highWatermark, log.endOffset)',
+    replacement: '0',
+  },
+  {
+    row: 92,
+    name: 'the epochs of an empty partition are unknown',
+    file: 'broker/leadership',
+    text: ' || end.epoch === -1',
+    replacement: '',
+  },
+  {
+    row: 92,
+    name: 'an epoch ends for consumers where compaction has removed its messages',
+    file: 'broker/leadership',
+    text: 'this.#log.latestEndOf(epoch)',
+    replacement: 'end.endOffset',
+  },
+  {
+    row: 92,
+    name: 'DeleteRecords does not wait for followers',
+    file: 'broker/clients/logs',
+    text: 'leadership.lowWatermark(isRunning)',
+    replacement: 'startOffset',
+  },
+  {
+    row: 93,
+    name: 'a damaged leader truncates its whole followers',
+    file: 'broker/unproven-leaders',
+    text: 'best.id === options.id && !unproven.needsNewEpoch',
+    replacement: 'true',
+  },
+  {
+    row: 93,
+    name: 'a damaged leader does not wait for replicas that are down',
+    file: 'broker/comparison',
+    text: 'proven.length === 0 && !allowsLoss',
+    replacement: 'false',
+  },
+  {
+    row: 93,
+    name: 'a log that is cut short or restored from an older copy counts as whole',
+    file: 'broker/log-folder',
+    text: 'expected: checkpoint.bounds',
+    replacement: 'expected: null',
+  },
+  {
+    row: 93,
+    name: 'the checksums of older segments are never verified',
+    file: 'broker/segment',
+    text: 'segment.#isVerified = verify;',
+    replacement: '',
+  },
+  {
+    row: 93,
+    name: 'a missing segment leaves a hole that nobody notices',
+    file: 'broker/log-recovery',
+    text: 'segment.endOffset === next.baseOffset',
+    replacement: 'true',
+  },
+  {
+    row: 93,
+    name: 'a replica forgets its damage when it restarts',
+    file: 'broker/log-folder',
+    text: 'isDamaged || this.broken.has(state.key)',
+    replacement: 'false',
+  },
+  {
+    row: 93,
+    name: 'a damaged follower counts as whole before it has copied everything',
+    file: 'broker/replica',
+    text: 'isConfirmed && this.log.endOffset >= wholeAt',
+    replacement: 'isConfirmed',
   },
 ];
 

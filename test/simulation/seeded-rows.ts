@@ -95,6 +95,9 @@ export const ROWS: readonly string[] = [
   'a transaction is seen in part, or never ends',
   'compaction removes a message that still counts',
   'two members of a group read the same partition, or a fenced one goes on',
+  'a healthy follower leaves the ISR',
+  'a new leader contradicts what clients have heard from the old one',
+  'a damaged log is taken for a whole one',
 ];
 
 /** The reasons why these rows have no defect. */

@@ -5,14 +5,14 @@
 import { must } from '../../assert.js';
 import type { AnswerOf, RequestOf } from '../../kafka/api.js';
 import type { fetch } from '../../kafka/apis/records.js';
-import { ErrorCode } from '../../kafka/error-codes.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/error-codes.js';
 import { batchesIn, countRecords, endOfBatches, readHeader } from '../../kafka/record-batch.js';
 import type { Broker } from '../broker.js';
-import type { PartitionLog } from '../partition-log.js';
+import type { EpochEnd, PartitionLog } from '../partition-log.js';
 import { READ_RATE } from '../changing-settings.js';
 import type { Exchange } from './exchange.js';
 import { READ_COMMITTED } from './offsets.js';
-import { findLed, type NamedTopic } from './topics.js';
+import { findLed, type Led, type NamedTopic } from './topics.js';
 
 type Asked = RequestOf<typeof fetch>;
 type AskedPartition = Asked['topics'][number]['partitions'][number];
@@ -97,28 +97,36 @@ function readPartition(
   asked: AskedPartition,
   { room, isCommitted }: { readonly room: number; readonly isCommitted: boolean },
 ): PartitionAnswer {
-  const { partition, currentLeaderEpoch, fetchOffset, lastFetchedEpoch, partitionMaxBytes } = asked;
+  const { partition, currentLeaderEpoch, fetchOffset, partitionMaxBytes } = asked;
   const led = findLed(broker, topic, partition, currentLeaderEpoch);
   const nothing = { partitionIndex: partition, highWatermark: -1, records: NOTHING };
   if (typeof led === 'number') return { ...nothing, errorCode: led };
   const { log, highWatermark } = led.replica;
-  const isOutside = fetchOffset < log.startOffset || fetchOffset > log.endOffset;
-  // The client has read messages of a later epoch, which can only come from another log.
-  if (isOutside || lastFetchedEpoch > led.leadership.epoch) {
-    return { ...nothing, errorCode: ErrorCode.OFFSET_OUT_OF_RANGE };
-  }
+  const diverging = checkPosition(led, asked);
+  if (typeof diverging === 'number') return { ...nothing, errorCode: diverging };
   const { stableEnd } = led.replica;
   const state = { highWatermark, lastStableOffset: stableEnd, logStartOffset: log.startOffset };
-  const end = lastFetchedEpoch === -1 ? null : log.endOf(lastFetchedEpoch);
-  if (end !== null && (end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset)) {
-    return { ...nothing, ...state, errorCode: ErrorCode.NONE, divergingEpoch: end };
-  }
+  if (diverging !== null) return { ...nothing, ...state, errorCode: ErrorCode.NONE, divergingEpoch: diverging };
   const limit = isCommitted ? stableEnd : highWatermark;
-  const records = room <= 0 ? NOTHING : readMessages(log, fetchOffset, Math.min(room, partitionMaxBytes), limit);
+  const readLog = (): Uint8Array => readMessages(log, fetchOffset, Math.min(room, partitionMaxBytes), limit);
+  const records = room <= 0 || fetchOffset >= limit ? NOTHING : broker.logs.attempt(led.replica, readLog);
+  if (records === undefined) return { ...nothing, errorCode: broker.logs.errorOf(led.replica) };
   const answer = { partitionIndex: partition, errorCode: ErrorCode.NONE, ...state, records };
   if (!isCommitted) return answer;
   const abortedTransactions = log.transactions.abortedWithin(fetchOffset, endOfBatches(records, fetchOffset));
   return { ...answer, abortedTransactions };
+}
+
+/** Returns an error, or where the log departs from what the client has read, or null if the client may read on. */
+function checkPosition(
+  { replica: { log }, leadership }: Led,
+  { fetchOffset, lastFetchedEpoch }: AskedPartition,
+): ErrorNumber | EpochEnd | null {
+  // Messages of a later epoch can only have come from another log.
+  if (fetchOffset < log.startOffset || lastFetchedEpoch > leadership.epoch) return ErrorCode.OFFSET_OUT_OF_RANGE;
+  const end = lastFetchedEpoch < 0 ? null : leadership.endOf(lastFetchedEpoch);
+  if (end !== null && (end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset)) return end;
+  return fetchOffset > log.endOffset ? ErrorCode.OFFSET_OUT_OF_RANGE : null;
 }
 
 /**

@@ -43,22 +43,37 @@ export function answerDescribeLogDirs({
 /** Kafka's value for "everything committed". */
 const ALL = -1;
 
-/** Running followers learn the new start at once, and others after their restart. */
+type DeleteResponse = AnswerOf<typeof deleteRecords>;
+type Deleted = Omit<DeleteResponse['topics'][number]['partitions'][number], 'partitionIndex'>;
+
+/** Responds once every running replica has deleted the messages, so that they do not return with the next leader. */
 export function answerDeleteRecords({
   broker,
   asked,
   answer,
-}: Exchange<RequestOf<typeof deleteRecords>, AnswerOf<typeof deleteRecords>>): void {
+}: Exchange<RequestOf<typeof deleteRecords>, DeleteResponse>): void {
+  const deadline = broker.shell.now() + asked.timeoutMs;
+  let open = 1;
+  const finishOne = (): void => {
+    open -= 1;
+    if (open === 0) answer({ topics });
+  };
   const topics = asked.topics.map(({ name, partitions }) => ({
     name,
     partitions: partitions.map(({ partitionIndex, offset }) => {
       const led = findLed(broker, { name, topicId: NO_UUID }, partitionIndex);
       const errorCode = typeof led === 'number' ? led : deleteBefore(broker, led, offset);
-      const isDone = typeof led !== 'number' && errorCode === ErrorCode.NONE;
-      return { partitionIndex, errorCode, lowWatermark: isDone ? led.replica.log.startOffset : -1 };
+      const result = { partitionIndex, errorCode, lowWatermark: -1 };
+      if (typeof led === 'number' || errorCode !== ErrorCode.NONE) return result;
+      open += 1;
+      awaitFollowers(broker, led, deadline, (deleted) => {
+        Object.assign(result, deleted);
+        finishOne();
+      });
+      return result;
     }),
   }));
-  answer({ topics });
+  finishOne();
 }
 
 function deleteBefore(broker: Broker, { replica }: Led, asked: number): ErrorNumber {
@@ -66,8 +81,34 @@ function deleteBefore(broker: Broker, { replica }: Led, asked: number): ErrorNum
   if (!state.deletes) return ErrorCode.POLICY_VIOLATION;
   const offset = asked === ALL ? highWatermark : asked;
   if (offset < 0 || offset > highWatermark) return ErrorCode.OFFSET_OUT_OF_RANGE;
-  const { bytes } = log;
-  log.deleteBefore(offset);
-  broker.grew(replica, log.bytes - bytes);
-  return ErrorCode.NONE;
+  const remove = (): ErrorNumber => {
+    const { bytes } = log;
+    log.deleteBefore(offset);
+    broker.grew(replica, log.bytes - bytes);
+    return ErrorCode.NONE;
+  };
+  return broker.logs.attempt(replica, remove) ?? ErrorCode.KAFKA_STORAGE_ERROR;
+}
+
+function awaitFollowers(
+  broker: Broker,
+  { replica, leadership }: Led,
+  deadline: number,
+  done: (deleted: Deleted) => void,
+): void {
+  const [keys, { startOffset }] = [[replica.state.key], replica.log];
+  const isRunning = (id: number): boolean =>
+    broker.runningIds.has(id) && broker.image.brokers.get(id)?.status === 'alive';
+  const look = (isDue = false): boolean => {
+    const lowWatermark = leadership.lowWatermark(isRunning);
+    if (replica.leadership !== leadership) done({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, lowWatermark: -1 });
+    else if (lowWatermark >= startOffset) done({ errorCode: ErrorCode.NONE, lowWatermark });
+    else if (isDue) done({ errorCode: ErrorCode.REQUEST_TIMED_OUT, lowWatermark });
+    else return false;
+    broker.stopAwaiting(keys, look);
+    stopClock();
+    return true;
+  };
+  const stopClock = broker.deadlines.add(deadline, () => look(true));
+  if (!look()) broker.awaitMessages(keys, look);
 }

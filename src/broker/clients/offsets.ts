@@ -33,7 +33,8 @@ export function answerListOffsets(exchange: Exchange<RequestOf<typeof listOffset
     const isKnown = timestamp >= 0 || header.version >= (SINCE[timestamp] ?? Infinity);
     if (!isKnown) return { partitionIndex, errorCode: ErrorCode.UNSUPPORTED_VERSION };
     const end = asked.isolationLevel === READ_COMMITTED ? led.replica.stableEnd : led.replica.highWatermark;
-    return { partitionIndex, ...placeOf(led, { timestamp, end }, header.version) };
+    const place = broker.logs.attempt(led.replica, () => placeOf(led, { timestamp, end }, header.version));
+    return { partitionIndex, ...(place ?? { errorCode: broker.logs.errorOf(led.replica) }) };
   };
   const topics = new Map<string, Map<number, ListedPartition>>();
   for (const { name, partitions } of asked.topics) {
@@ -62,18 +63,19 @@ function placeOf(
     errorCode: ErrorCode.NONE,
     timestamp: time,
     offset,
-    leaderEpoch: leadership.epoch,
+    leaderEpoch: timestamp === LATEST ? leadership.epoch : (log.epochAt(offset) ?? leadership.epoch),
     oldStyleOffsets: [offset],
   });
   if (timestamp === EARLIEST || timestamp === EARLIEST_LOCAL) return at(log.startOffset);
   if (timestamp < LARGEST_TIMESTAMP) return NOWHERE;
+  const found =
+    timestamp === LATEST ? null : log.findTime(timestamp === LARGEST_TIMESTAMP ? log.maxTimestamp : timestamp);
+  if (found !== null && found.offset < end) return at(found.offset, found.timestamp);
   if (!leadership.knowsItsEnd) {
     const isNew = version >= KNOWS_OFFSET_NOT_AVAILABLE;
     return { errorCode: isNew ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE };
   }
-  if (timestamp === LATEST) return at(end);
-  const found = log.findTime(timestamp === LARGEST_TIMESTAMP ? log.maxTimestamp : timestamp);
-  return found === null || found.offset >= end ? NOWHERE : at(found.offset, found.timestamp);
+  return timestamp === LATEST ? at(end) : NOWHERE;
 }
 
 /** Null: another broker leads the partition, or this one does not know the end of the committed messages yet. */
@@ -94,10 +96,7 @@ export function answerOffsetForLeaderEpoch(
     partitions: partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) => {
       const led = findLed(broker, { name: topic, topicId: NO_UUID }, partition, currentLeaderEpoch);
       if (typeof led === 'number') return { errorCode: led, partition, leaderEpoch: -1, endOffset: -1 };
-      if (leaderEpoch < 0 || leaderEpoch > led.leadership.epoch) {
-        return { errorCode: ErrorCode.NONE, partition, leaderEpoch: -1, endOffset: -1 };
-      }
-      const { epoch, endOffset } = led.replica.log.endOf(leaderEpoch);
+      const { epoch, endOffset } = led.leadership.endOf(leaderEpoch);
       return { errorCode: ErrorCode.NONE, partition, leaderEpoch: epoch, endOffset };
     }),
   }));

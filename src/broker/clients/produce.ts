@@ -142,9 +142,12 @@ function append(
   if (typeof led === 'number') return led;
   const { replica, leadership } = led;
   if (records === null || records.length === 0) return ErrorCode.INVALID_RECORD;
-  if (!broker.hasRoom(records.length)) return ErrorCode.KAFKA_STORAGE_ERROR;
+  if (!broker.logs.hasRoom(records.length)) return ErrorCode.KAFKA_STORAGE_ERROR;
   const { endOffset } = replica.log;
-  const appended = leadership.append(records, { acks, unixMs: broker.shell.unixMs(), transaction });
+  const appended =
+    broker.logs.attempt(replica, () =>
+      leadership.append(records, { acks, unixMs: broker.shell.unixMs(), transaction }),
+    ) ?? ErrorCode.KAFKA_STORAGE_ERROR;
   if (typeof appended === 'number' || appended === 'unconfirmed') return appended;
   const messages = replica.log.endOffset - endOffset;
   // A repeated batch is already in the log, and is not counted again.

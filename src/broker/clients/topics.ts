@@ -28,13 +28,15 @@ export function findLed(broker: Broker, topic: NamedTopic, partition: number, le
     return isNamed ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.UNKNOWN_TOPIC_ID;
   }
   if (partition < 0 || partition >= record.info.numPartitions) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-  return checkEpoch(broker.replicaOf(record.info, partition), leaderEpoch);
+  const replica = broker.replicaOf(record.info, partition);
+  if (replica !== undefined) return checkEpoch(replica, leaderEpoch);
+  return broker.isUnopened(record.info, partition) ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NOT_LEADER_OR_FOLLOWER;
 }
 
-function checkEpoch(replica: Replica | undefined, leaderEpoch: number): Led | ErrorNumber {
-  const leadership = replica?.leadership ?? null;
-  if (replica === undefined || leadership === null) return ErrorCode.NOT_LEADER_OR_FOLLOWER;
-  if (leaderEpoch > leadership.epoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
-  if (leaderEpoch !== -1 && leaderEpoch < leadership.epoch) return ErrorCode.FENCED_LEADER_EPOCH;
-  return { replica, leadership };
+/** As in Kafka, a follower checks the epoch too. */
+function checkEpoch(replica: Replica, leaderEpoch: number): Led | ErrorNumber {
+  const { leadership, state } = replica;
+  if (leaderEpoch > state.leaderEpoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
+  if (leaderEpoch !== -1 && leaderEpoch < state.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
+  return leadership === null ? ErrorCode.NOT_LEADER_OR_FOLLOWER : { replica, leadership };
 }

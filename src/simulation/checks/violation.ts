@@ -66,6 +66,10 @@ export const INVARIANTS = [
   'last message of a key stays',
   'deleted key stays deleted',
   'no log outlives its topic',
+  'healthy follower stays in sync',
+  'high watermark survives a restart',
+  'consumer keeps its position',
+  'deleted on all replicas',
   'liveness of brokers',
   // The end of a run.
   'liveness of a majority',

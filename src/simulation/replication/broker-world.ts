@@ -33,6 +33,10 @@ export interface Life {
 export interface Seat {
   readonly id: number;
   disk: FaultyDisk;
+  /** The high watermarks of the partitions that it led at the end of its last turn. */
+  readonly highWatermarks: Map<PartitionKey, number>;
+  /** Older copies of its partitions' folders, by path. */
+  readonly backups: Map<string, ReturnType<FaultyDisk['copyFolder']>>;
   /** Null: the broker is not running. */
   life: Life | null;
   /** The cluster has not learned yet that the last life has ended. */
@@ -48,4 +52,10 @@ export interface BrokerWorld extends Stage {
   readonly metadata: SimulatedMetadata;
   readonly ledgers: Map<PartitionKey, Ledger>;
   lives: number;
+  /** The one broker whose files may be damaged in this run. Null: none has been chosen yet. */
+  victim: Seat | null;
+}
+
+export function isQuiet({ plan: { quiet }, queue }: BrokerWorld): boolean {
+  return quiet !== null && queue.nowMs >= quiet.fromMs && queue.nowMs < quiet.toMs;
 }

@@ -1,7 +1,7 @@
 /** Simulated consumers. Each reads one partition from its beginning, and sometimes asks for its end. */
 import { partitionKey } from '../../broker/partition-state.js';
 import type { PartitionKey } from '../../broker/peer-messages.js';
-import { fetch, listOffsets } from '../../kafka/apis/records.js';
+import { fetch, listOffsets, offsetForLeaderEpoch } from '../../kafka/apis/records.js';
 import type { AbortedTransaction } from '../../broker/log-transactions.js';
 import { ErrorCode } from '../../kafka/error-codes.js';
 import { drawChance, drawInteger } from '../../random.js';
@@ -9,7 +9,7 @@ import { repeat, type Action } from '../actions.js';
 import { demand } from '../checks/violation.js';
 import { happened } from '../world.js';
 import { messagesIn, splitBatches, type PlacedBatch } from './batches.js';
-import type { BrokerWorld } from './broker-world.js';
+import { isQuiet, type BrokerWorld } from './broker-world.js';
 import { ask, connect, isOver, type Connection, type Target } from './clients.js';
 import { mayBeGone } from './last-messages.js';
 import { deleteRetentionOf } from './plan.js';
@@ -21,6 +21,8 @@ export interface Consumer {
   readonly visible: Set<string> | null;
   connection: Connection | null;
   offset: number;
+  /** The leader epoch of the last batch that it has read. -1: there was none. */
+  epoch: number;
   /** Null: no request is pending. */
   askedAtMs: number | null;
   /** The end that was last reported to it. */
@@ -33,13 +35,13 @@ const MOST_BYTES = 1_000;
 const MAX_WAIT_MS = 500;
 
 export function createConsumer(target: Target, visible: Set<string> | null): Consumer {
-  return { target, visible, connection: null, offset: 0, askedAtMs: null, latest: 0 };
+  return { target, visible, connection: null, offset: 0, epoch: -1, askedAtMs: null, latest: 0 };
 }
 
 export function startConsumers(world: BrokerWorld, consumers: readonly Consumer[]): void {
   repeat(world, 'consumers', world.plan.consumeEveryMs / consumers.length, (action) => {
     const consumer = consumers[drawInteger(action.random, 0, consumers.length)];
-    if (consumer !== undefined) act(world, consumer, action);
+    if (consumer !== undefined && !isQuiet(world)) act(world, consumer, action);
     return true;
   });
 }
@@ -49,11 +51,32 @@ function act(world: BrokerWorld, consumer: Consumer, { random }: Action): void {
   if (last !== null && askedAtMs !== null && !isOver(world, last, askedAtMs)) return;
   const next = connect(world, random, target, last);
   if (next === null) return;
-  if (next.topicId !== last?.topicId) [consumer.offset, consumer.latest] = [0, 0];
+  if (next.topicId !== last?.topicId) [consumer.offset, consumer.latest, consumer.epoch] = [0, 0, -1];
   consumer.connection = next;
   consumer.askedAtMs = world.queue.nowMs;
-  if (drawChance(random, END_RATE)) askForEnd(world, consumer, next);
+  if (last !== null && next.leaderEpoch > last.leaderEpoch) validate(world, consumer, next, last.leaderEpoch);
+  else if (drawChance(random, END_RATE)) askForEnd(world, consumer, next);
   else read(world, consumer, next);
+}
+
+/** Asks a new leader whether the log was truncated. Before its first message, it knows only the last leader's epoch. */
+function validate(world: BrokerWorld, consumer: Consumer, connection: Connection, lastLeaderEpoch: number): void {
+  const {
+    target: { topic, partition },
+    offset,
+    epoch,
+  } = consumer;
+  const partitions = [
+    { partition, currentLeaderEpoch: connection.leaderEpoch, leaderEpoch: epoch === -1 ? lastLeaderEpoch : epoch },
+  ];
+  ask(world, connection, { api: offsetForLeaderEpoch, message: { topics: [{ topic, partitions }] } }, ({ topics }) => {
+    const { errorCode, leaderEpoch = -1, endOffset = -1 } = topics[0]?.partitions[0] ?? {};
+    if (consumer.connection === connection) consumer.askedAtMs = null;
+    if (errorCode !== ErrorCode.NONE || world.plan.faultWeights.recreateTopic > 0) return;
+    const describe = (): string =>
+      `${topic}-${partition}: at ${offset}, it hears that epoch ${leaderEpoch} ends at ${endOffset}`;
+    demand(leaderEpoch >= 0 && endOffset >= offset, 'consumer keeps its position', describe);
+  });
 }
 
 function read(world: BrokerWorld, consumer: Consumer, connection: Connection): void {
@@ -64,7 +87,7 @@ function read(world: BrokerWorld, consumer: Consumer, connection: Connection): v
       partition: target.partition,
       currentLeaderEpoch: leaderEpoch,
       fetchOffset: offset,
-      lastFetchedEpoch: -1,
+      lastFetchedEpoch: consumer.epoch,
       partitionMaxBytes: MOST_BYTES,
     },
   ];
@@ -87,6 +110,7 @@ function read(world: BrokerWorld, consumer: Consumer, connection: Connection): v
       'read message stays',
       () => `${key}: a consumer has read up to offset ${offset}, which is out of range now`,
     );
+    demand(!answer.divergingEpoch, 'consumer keeps its position', () => `${key}: the log diverges before ${offset}`);
     const batches = [...splitBatches(answer.records ?? new Uint8Array(0))];
     const aborted = new Set(answer.abortedTransactions);
     for (const placed of batches) {
@@ -114,6 +138,7 @@ function follow(world: BrokerWorld, consumer: Consumer, key: PartitionKey, place
     () => `${key}: a reader of committed transactions gets offset ${lastOffset} too early`,
   );
   consumer.offset = lastOffset + 1;
+  consumer.epoch = placed.leaderEpoch;
 }
 
 /** A reader of a compacted topic may miss a message only if its key has a later one. */

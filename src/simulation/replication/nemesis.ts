@@ -6,7 +6,8 @@ import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { changesDisk, FaultyDisk } from '../faulty-disk.js';
 import { happened } from '../world.js';
-import type { BrokerWorld, Life, Seat } from './broker-world.js';
+import { isQuiet, type BrokerWorld, type Life, type Seat } from './broker-world.js';
+import { backUpFiles, damageFiles } from './damage.js';
 import { cutLink, linkAgain } from './links.js';
 import { startLife } from './lives.js';
 import { BROKER_FAULTS, drawDelayMs, type BrokerFault } from './plan.js';
@@ -27,10 +28,11 @@ export function startBrokerNemesis(world: BrokerWorld): void {
     const { random } = action;
     const fault = drawFault(world, random);
     const seat = world.seats[drawInteger(random, 0, world.seats.length)];
-    if (seat === undefined) return true;
+    if (seat === undefined || isQuiet(world) || world.plan.isCalm) return true;
     happened(world, fault, seat.id, 0);
     noteAction(world, action, () => `${fault} at broker ${seat.id}`);
     strike(world, fault, seat, random);
+    if (world.plan.faultWeights.damage > 0 && seat.disk.interfere === null) backUpFiles(seat);
     return true;
   });
 }
@@ -76,6 +78,14 @@ function strike(world: BrokerWorld, fault: BrokerFault, seat: Seat, random: Rand
       endLife(world, seat);
       startLater(world, seat, random, fault === 'wipe');
       return;
+    case 'damage':
+      endLife(world, seat);
+      damageFiles(world, seat, random);
+      startLater(world, seat, random, false);
+      return;
+    case 'restartAll':
+      restartAll(world, seat, random);
+      return;
     case 'killAtDiskCall':
       killAtDiskCall(seat, random);
       startLater(world, seat, random, false);
@@ -110,10 +120,25 @@ function startLater(world: BrokerWorld, seat: Seat, random: Random, isWiped: boo
   afterFault(world, seat, random, () => {
     if (seat.life !== null) seat.disk.interfere = null;
     else if (!seat.isEnding) {
-      if (isWiped && !isLastInSync(world, seat)) seat.disk = new FaultyDisk();
+      if (isWiped && world.victim === null && !isLastInSync(world, seat)) {
+        seat.disk = new FaultyDisk();
+        seat.highWatermarks.clear();
+      }
       startLife(world, seat);
     } else startLater(world, seat, random, isWiped);
   });
+}
+
+/** As when the process ends, no broker is fenced, and each leader leads again. */
+function restartAll(world: BrokerWorld, damaged: Seat, random: Random): void {
+  countFault(world.faults, 'allBrokersRestarted');
+  const running = world.seats.filter(({ life }) => life !== null);
+  for (const seat of running) {
+    seat.life = null;
+    seat.disk.endProcess();
+  }
+  if (world.plan.faultWeights.damage > 0) damageFiles(world, damaged, random);
+  for (const seat of running) startLife(world, seat);
 }
 
 function isFenced({ metadata }: BrokerWorld, id: number): boolean {

@@ -5,6 +5,8 @@ export const BROKER_FAULTS = [
   'kill',
   'killAtDiskCall',
   'wipe',
+  'damage',
+  'restartAll',
   'pause',
   'slowBroker',
   'cutLink',
@@ -46,6 +48,10 @@ export interface ReplicationPlan {
   readonly faultLengthMs: number;
   readonly faultWeights: Readonly<Record<BrokerFault, number>>;
   readonly durationMs: number;
+  /** A time without clients or new faults, longer than a follower may lag. Null: there is none. */
+  readonly quiet: { readonly fromMs: number; readonly toMs: number } | null;
+  /** Links are slow, but nothing fails, so every follower must stay in sync. */
+  readonly isCalm: boolean;
 }
 
 const MOST_BROKERS = 5;
@@ -56,7 +62,26 @@ const SEGMENT_BYTES = { from: 200, to: 1_500 } as const;
 /** Long runs write more slowly. Their faults matter more, and each batch costs time on every replica. */
 const MOST_BATCHES = 400;
 
+const CALM_RATE = 0.1;
+const QUIET_RATE = 0.3;
+const QUIET_MS = 35_000;
+
 export function drawReplicationPlan(random: Random): ReplicationPlan {
+  const plan = drawChance(random, CALM_RATE) ? drawCalmPlan(random) : drawFaultyPlan(random);
+  if (!drawChance(random, QUIET_RATE)) return plan;
+  const fromMs = drawFraction(random) * plan.durationMs;
+  return { ...plan, quiet: { fromMs, toMs: fromMs + QUIET_MS }, durationMs: plan.durationMs + QUIET_MS };
+}
+
+/** A fetch ends with its segment, so a follower keeps up over a slow link only if segments are large. */
+function drawCalmPlan(random: Random): ReplicationPlan {
+  const plan = drawFaultyPlan(random);
+  const topics = plan.topics.map((topic) => ({ ...topic, config: { ...topic.config, segmentBytes: 1_000_000 } }));
+  const steady = { durationMs: 45_000, produceEveryMs: 60, transactors: 0 };
+  return { ...plan, ...steady, topics, linkMs: drawFraction(random) * 1_000, heldRate: 0, isCalm: true };
+}
+
+function drawFaultyPlan(random: Random): ReplicationPlan {
   const brokers = drawInteger(random, 2, MOST_BROKERS + 1);
   const faultWeights = {} as Record<BrokerFault, number>;
   for (const fault of BROKER_FAULTS) faultWeights[fault] = drawChance(random, 0.5) ? drawFraction(random) : 0;
@@ -79,6 +104,8 @@ export function drawReplicationPlan(random: Random): ReplicationPlan {
     faultLengthMs: 20 + drawFraction(random) ** 2 * 10_000,
     faultWeights,
     durationMs,
+    quiet: null,
+    isCalm: false,
   };
 }
 

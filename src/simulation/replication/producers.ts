@@ -11,7 +11,7 @@ import { demand } from '../checks/violation.js';
 import { happened, tell } from '../world.js';
 import { batchOf, type KeyedMessage } from '../../kafka/records.js';
 import { drawMessages } from './batches.js';
-import type { BrokerWorld } from './broker-world.js';
+import { isQuiet, type BrokerWorld } from './broker-world.js';
 import { ask, connect, drawTarget, isOver, type Connection, type Target } from './clients.js';
 import { partitionKey } from '../../broker/partition-state.js';
 import { ledgerOf } from './watch.js';
@@ -68,7 +68,7 @@ export function createProducer(world: BrokerWorld, random: Random, id: number): 
 export function startProducers(world: BrokerWorld, producers: readonly Producer[]): void {
   repeat(world, 'producers', world.plan.produceEveryMs, (action) => {
     const producer = producers[drawInteger(action.random, 0, producers.length)];
-    if (producer !== undefined) act(world, producer, action);
+    if (producer !== undefined && !isQuiet(world)) act(world, producer, action);
     return true;
   });
 }

@@ -4,6 +4,7 @@
  * elsewhere.
  */
 import { must } from '../../assert.js';
+import { deleteRecords } from '../../kafka/apis/records.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 import { randomOf } from '../actions.js';
 import {
@@ -16,8 +17,9 @@ import {
 import { EMPTY_DIGEST } from '../digest.js';
 import { createEventQueue, happenNext } from '../event-queue.js';
 import { FaultyDisk } from '../faulty-disk.js';
-import type { FaultCounts } from '../faults.js';
+import { countFault, type FaultCounts } from '../faults.js';
 import type { BrokerWorld, Seat } from './broker-world.js';
+import { ask, connect } from './clients.js';
 import { createConsumer, startConsumers, type Consumer } from './consumers.js';
 import { linkAgain } from './links.js';
 import { LOG_FOLDER, publish, startLife } from './lives.js';
@@ -75,6 +77,7 @@ export function simulateReplication(options: ReplicationOptions): ReplicationRes
     start(cast);
     while (world.queue.nowMs < world.plan.durationMs && happenNext(world.queue));
     runPeace(cast);
+    deleteAll(world);
   } catch (error) {
     failure = describeFailure(error);
   }
@@ -91,6 +94,8 @@ function createCast(options: ReplicationOptions): Cast {
   const seats = Array.from({ length: plan.brokers }, (_, place): Seat => ({
     id: place + 1,
     disk: new FaultyDisk(),
+    highWatermarks: new Map(),
+    backups: new Map(),
     life: null,
     isEnding: false,
     slowFactor: 1,
@@ -104,6 +109,7 @@ function createCast(options: ReplicationOptions): Cast {
     metadata: new SimulatedMetadata(() => queue.nowMs),
     ledgers: new Map(),
     lives: 0,
+    victim: null,
     faults: {},
     actions: { seed, only, taken },
     events: 0,
@@ -137,6 +143,7 @@ function start({ world, producers, consumers, transactors }: Cast): void {
   startConsumers(world, consumers);
   startTransactors(world, transactors);
   startBrokerNemesis(world);
+  if (plan.quiet !== null) countFault(world.faults, 'quietPartitions');
 }
 
 function runPeace(cast: Cast): void {
@@ -156,6 +163,33 @@ function runPeace(cast: Cast): void {
   checkFolders(world);
   // Messages of a deleted topic are gone.
   if (world.plan.faultWeights.recreateTopic === 0) checkTransactions(world, cast.transactors, cast.visible);
+}
+
+/** Deletes all messages. They must be gone from every replica when the leader responds. */
+function deleteAll(world: BrokerWorld): void {
+  const open = new Set<PartitionInfo>();
+  for (const info of world.metadata.partitions()) {
+    const connection = connect(world, world.random, info, null);
+    if (connection === null) continue;
+    // Consumers have read up to here.
+    const { endOffset: offset } = ledgerOf(world, keyOf(world, info));
+    const message = {
+      topics: [{ name: info.topic, partitions: [{ partitionIndex: info.partition, offset }] }],
+      timeoutMs: PEACE_MS,
+    };
+    open.add(info);
+    ask(world, connection, { api: deleteRecords, message }, ({ topics }) => {
+      open.delete(info);
+      const starts = info.replicas.map((id) => replicaOf(world, id, info)?.log.startOffset ?? 0);
+      const { lowWatermark = -1 } = topics[0]?.partitions[0] ?? {};
+      demand(
+        Math.min(...starts) >= lowWatermark,
+        'deleted on all replicas',
+        () => `${info.topic} begins at ${starts.join()}`,
+      );
+    });
+  }
+  while (open.size > 0 && happenNext(world.queue));
 }
 
 function healAll(world: BrokerWorld): void {

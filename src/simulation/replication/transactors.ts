@@ -16,7 +16,7 @@ import { noteAction, repeat, type Action } from '../actions.js';
 import { demand } from '../checks/violation.js';
 import { happened, tell } from '../world.js';
 import { drawMessages } from './batches.js';
-import type { BrokerWorld } from './broker-world.js';
+import { isQuiet, type BrokerWorld } from './broker-world.js';
 import { ask, connect, connectToAny, drawTarget, isOver, type Connection, type Target } from './clients.js';
 import { deleteRetentionOf } from './plan.js';
 
@@ -74,7 +74,7 @@ export function startTransactors(world: BrokerWorld, transactors: readonly Trans
   if (transactors.length === 0) return;
   repeat(world, 'transactors', world.plan.produceEveryMs / 2, (action) => {
     const transactor = transactors[drawInteger(action.random, 0, transactors.length)];
-    if (transactor !== undefined) act(world, transactor, action);
+    if (transactor !== undefined && !isQuiet(world)) act(world, transactor, action);
     return true;
   });
 }

@@ -15,15 +15,15 @@ import { watchReplicas } from './watch.js';
 export function deliver(world: BrokerWorld, life: Life, input: () => void): void {
   if (life.seat.life !== life) return;
   if (life.waiting === null) {
-    take(world, life, input);
+    take(world, life, 'input', input);
     if (!life.isFlushDue) flushSoon(world, life);
   } else life.waiting.push(input);
 }
 
-function take(world: BrokerWorld, life: Life, input: () => void): void {
+function take(world: BrokerWorld, life: Life, kind: 'input' | 'flush', input: () => void): void {
   try {
     input();
-    watchReplicas(world, life);
+    watchReplicas(world, life, kind === 'flush');
   } catch (error) {
     if (!(error instanceof DiskCrash)) throw error;
     countFault(world.faults, 'brokerKilledAtDiskCall');
@@ -42,7 +42,7 @@ function flushSoon(world: BrokerWorld, life: Life): void {
 
 function flush(world: BrokerWorld, life: Life): void {
   if (life.seat.life !== life || life.waiting !== null) return;
-  take(world, life, () => {
+  take(world, life, 'flush', () => {
     const wakesAtMs = life.broker.flush();
     if (wakesAtMs === life.wakesAtMs) return;
     life.wakesAtMs = wakesAtMs;

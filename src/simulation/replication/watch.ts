@@ -9,7 +9,7 @@ import { topicIdOf } from '../../metadata/topic-id.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import { demand } from '../checks/violation.js';
 import { batchesOf } from './batches.js';
-import type { BrokerWorld, Life } from './broker-world.js';
+import type { BrokerWorld, Life, Seat } from './broker-world.js';
 import { checkCompacted } from './compacted.js';
 import { Ledger } from './ledger.js';
 
@@ -33,14 +33,38 @@ export function ledgerOf({ ledgers }: BrokerWorld, key: PartitionKey): Ledger {
   return known;
 }
 
-export function watchReplicas(world: BrokerWorld, life: Life): void {
+export function watchReplicas(world: BrokerWorld, life: Life, hasFlushed: boolean): void {
   const { broker } = life;
   for (const info of broker.image.listTopics()) {
     for (let partition = 0; partition < info.numPartitions; partition += 1) {
       const replica = broker.replicaOf(info, partition);
-      if (replica !== undefined) watch(world, life, replica);
+      if (replica === undefined || isKnownAsDamaged(world, life.seat, replica)) continue;
+      if (!seenOf.has(replica.log)) checkRestored(life.seat, replica);
+      watch(world, life, replica);
+      if (replica.leadership === null) life.seat.highWatermarks.delete(replica.state.key);
+      else if (hasFlushed) life.seat.highWatermarks.set(replica.state.key, replica.highWatermark);
     }
   }
+}
+
+/** The broker reads each segment here, as for a consumer. Only files that were damaged may count as damaged. */
+function isKnownAsDamaged(world: BrokerWorld, seat: Seat, replica: Replica): boolean {
+  const { log, state, isDamaged } = replica;
+  if (seat !== world.victim) return false;
+  const { logs } = must(seat.life, 'the life of a replica').broker;
+  if (!seenOf.has(log)) logs.attempt(replica, () => log.segments.map((each) => each.readFrom(0, 1)));
+  if (!isDamaged && !logs.broken.has(state.key)) return false;
+  seat.highWatermarks.delete(state.key);
+  return true;
+}
+
+function checkRestored({ id, highWatermarks }: Seat, { state, highWatermark, log }: Replica): void {
+  const before = Math.min(highWatermarks.get(state.key) ?? 0, log.endOffset);
+  demand(
+    highWatermark >= before,
+    'high watermark survives a restart',
+    () => `${state.key}: broker ${id} has ${highWatermark} after ${before}`,
+  );
 }
 
 function watch(world: BrokerWorld, life: Life, replica: Replica): void {
@@ -120,12 +144,17 @@ function checkAgrees(world: BrokerWorld, { log, state }: Replica, id: number, to
   checkCompacted(compacted, ledger.lastMessages.within(from, to));
 }
 
-/** Every replica in sync may become leader at any time, so it must have everything that is committed. */
+/** A replica in sync may lead at any time, so it must have everything that is committed, or know of its damage. */
 export function checkInSync(world: BrokerWorld): void {
   for (const info of world.metadata.partitions()) {
+    if (world.plan.isCalm) {
+      const describe = (): string => `${info.topic}-${info.partition} has the ISR ${info.isr.join()} without any fault`;
+      demand(info.isr.length === info.replicas.length, 'healthy follower stays in sync', describe);
+    }
     for (const id of info.isr) {
       const replica = replicaOf(world, id, info);
-      if (replica !== undefined) checkAgrees(world, replica, id, ledgerOf(world, keyOf(world, info)).endOffset);
+      if (replica === undefined || isKnownAsDamaged(world, must(world.seats[id - 1], 'a broker'), replica)) continue;
+      checkAgrees(world, replica, id, ledgerOf(world, keyOf(world, info)).endOffset);
     }
   }
 }

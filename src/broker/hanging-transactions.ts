@@ -1,0 +1,44 @@
+/**
+ * Aborts transactions that are open in a log although the metadata have ended them. Their markers were lost to damage
+ * or to an unclean election, and readers of committed messages would wait for them for ever. Their outcome is unknown
+ * by then, and some of their messages may be lost too.
+ */
+import type { DescribedTransaction } from '../metadata/transactions/queries.js';
+import type { Broker } from './broker.js';
+import type { Replica } from './replica.js';
+
+/** `newLeaders`: the replicas that were elected. They leave the set, unless they must be checked again. */
+export function abortHanging(broker: Broker, newLeaders: Set<Replica>): void {
+  const open = [...newLeaders].flatMap((replica) => {
+    const { log, leadership } = replica;
+    if (leadership === null) return [];
+    return log.producers.describe().flatMap(({ producerId, epoch: producerEpoch }) => {
+      const start = log.transactions.startOf(producerId) ?? Infinity;
+      return start < leadership.startOffset
+        ? { replica, leadership, start, writer: { producerId, producerEpoch } }
+        : [];
+    });
+  });
+  for (const replica of newLeaders) if (replica.isWhole) newLeaders.delete(replica);
+  if (open.length === 0) return;
+  broker.shell.callStore('query', [{ type: 'list_transactions' }], (answer) => {
+    if ('error' in answer) {
+      for (const { replica } of open) newLeaders.add(replica);
+      return;
+    }
+    const running = new Set((answer.value.value as DescribedTransaction[]).flatMap(runningPlaces));
+    for (const { replica, leadership, start, writer } of open) {
+      const { state, log } = replica;
+      if (replica.leadership !== leadership || log.transactions.startOf(writer.producerId) !== start) continue;
+      if (running.has(`${writer.producerId} ${state.topic} ${state.partition}`)) continue;
+      const marker = { commits: false, number: log.transactions.lastNumberOf(writer.producerId) + 1 };
+      broker.logs.attempt(replica, () => leadership.endTransaction(marker, writer, broker.shell.unixMs()));
+      broker.grew(replica, 0);
+    }
+  });
+}
+
+function runningPlaces(transaction: DescribedTransaction): string[] {
+  const { producerId } = transaction.ending?.writer ?? transaction;
+  return transaction.partitions.map(({ topic, partition }) => `${producerId} ${topic} ${partition}`);
+}
