@@ -149,8 +149,7 @@ export class Leadership {
   endOf(epoch: number): EpochEnd {
     if (epoch < 0 || epoch > this.epoch) return { epoch: -1, endOffset: -1 };
     const end = this.#log.endOf(epoch);
-    const endOffset = this.#log.latestEndOf(epoch);
-    return epoch === this.epoch || end.epoch === -1 || endOffset > end.endOffset ? { epoch, endOffset } : end;
+    return epoch === this.epoch || end.epoch === -1 ? { epoch, endOffset: end.endOffset } : end;
   }
 
   /** The offset before which no running replica has messages. */

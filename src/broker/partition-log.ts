@@ -14,9 +14,7 @@ import { isIntact, offsetName, Segment } from './segment.js';
 
 export interface EpochStart {
   readonly epoch: number;
-  /** The epoch begins between these two offsets, which differ where compaction has removed the batches between. */
   readonly startOffset: number;
-  readonly firstOffset: number;
 }
 
 export interface EpochEnd {
@@ -212,11 +210,6 @@ export class PartitionLog {
     return { epoch: own?.epoch ?? -1, endOffset: next?.startOffset ?? this.#endOffset };
   }
 
-  /** The latest offset at which an epoch can end. A consumer may have read messages of it that are compacted now. */
-  latestEndOf(epoch: number): number {
-    return this.#epochs[countBefore(this.#epochs, (each) => each.epoch <= epoch)]?.firstOffset ?? this.#endOffset;
-  }
-
   /** The leader epoch in which the message at this offset was written. Undefined: the log ends before it. */
   epochAt(offset: number): number | undefined {
     const after = countBefore(this.#epochs, ({ startOffset }) => startOffset <= offset);
@@ -382,7 +375,7 @@ export class PartitionLog {
     if (batch.leaderEpoch > this.lastEpoch) {
       // Its first messages may have been compacted away, but not the end of the epoch before.
       const startOffset = this.#epochs.length === 0 ? batch.baseOffset : this.#endOffset;
-      this.#epochs.push({ epoch: batch.leaderEpoch, startOffset, firstOffset: batch.baseOffset });
+      this.#epochs.push({ epoch: batch.leaderEpoch, startOffset });
     }
     this.producers.remember(batch);
     if (batch.isTransactional) this.transactions.count(batch, batch.isControl ? readMarker(read()) : null);

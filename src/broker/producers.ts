@@ -84,9 +84,9 @@ export class Producers {
     });
   }
 
-  /** Whether this is the last batch of its producer, from which its next sequence number follows. */
+  /** Whether its producer may still repeat this batch, so that the log must know it after a restart. */
   isLast({ producerId, lastOffset }: BatchHeader): boolean {
-    return this.#known.get(producerId)?.batches.at(-1)?.lastOffset === lastOffset;
+    return this.#known.get(producerId)?.batches.some((batch) => batch.lastOffset === lastOffset) === true;
   }
 
   forgetAll(): void {

@@ -163,6 +163,17 @@ test('compaction is due by the part that is new, or by age, and leaves out what 
   assert.is(due({ cleanedTo: 11, minDirtyRatio: 0, maxLagMs: 0 }), null);
 });
 
+test('each batch that a producer may repeat stays known', () => {
+  const disk = newDisk();
+  const log = new PartitionLog(disk, FOLDER);
+  const sent = [0, 1, 2, 3, 4].map((baseSequence) => ({ producerId: 7, producerEpoch: 0, baseSequence }));
+  for (const sender of sent) write(log, ['a=1'], sender);
+  closeSegment(log);
+  compact(log);
+  const { producers } = new PartitionLog(disk, FOLDER);
+  for (const sender of sent) assert.is(producers.judge(must(readHeader(batchOf(['a'], sender)), 'a header')).kind, 'repeated');
+});
+
 test('the sequence numbers of producers and the ends of leader epochs stay known', () => {
   const disk = newDisk();
   const log = new PartitionLog(disk, FOLDER);

@@ -36,6 +36,15 @@ test('an accepted report sets the ISR, and leaves the leader epoch unchanged', (
   assert.equal([shrunk.isr, shrunk.leaderEpoch, shrunk.partitionEpoch], [[2], 3, 4]);
 });
 
+test('a successor leads in a new epoch, even if it is the leader itself, and must be in the reported ISR', () => {
+  const tester = withTopic();
+  assert.is(tester.reject('alter_isr', report(tester, [2], { successor: 3 })), 'InvalidArgument');
+  for (const epoch of [4, 5]) {
+    const { leader, leaderEpoch, isr } = tester.accept('alter_isr', report(tester, [1, 3], { successor: 3 })) as PartitionInfo;
+    assert.equal([leader, leaderEpoch, isr], [3, epoch, [1, 3]]);
+  }
+});
+
 test('a report that matches the present state changes nothing', () => {
   const tester = withTopic();
   const before = tester.ask('get_partition', PLACE);

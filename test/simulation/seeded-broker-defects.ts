@@ -207,13 +207,6 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
   },
   {
     row: 92,
-    name: 'an epoch ends for consumers where compaction has removed its messages',
-    file: 'broker/leadership',
-    text: 'this.#log.latestEndOf(epoch)',
-    replacement: 'end.endOffset',
-  },
-  {
-    row: 92,
     name: 'DeleteRecords does not wait for followers',
     file: 'broker/clients/logs',
     text: 'leadership.lowWatermark(isRunning)',

@@ -105,4 +105,15 @@ test('a log in etcd: every answer and the state are as they were', () => {
   assertSame(replayBatches(program, fixture.keys), fixture.replayed);
 });
 
+test('the folders and the log in etcd of commit 6713551, with rules 9, replay as they did', async () => {
+  const { keys: stored, replayed } = readEtcdFixture('6713551');
+  assertSame(replayBatches(program, stored), replayed);
+  for (const fixture of [1, 3].map((nodes) => readFolderFixture('6713551', nodes))) {
+    await withDataDir(async (dataDir) => {
+      restoreFiles(fixture.files, dataDir);
+      assertSame(await replayFolder(program, dataDir), fixture.replayed);
+    });
+  }
+});
+
 test.run();

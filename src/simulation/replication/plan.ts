@@ -62,7 +62,7 @@ const SEGMENT_BYTES = { from: 200, to: 1_500 } as const;
 /** Long runs write more slowly. Their faults matter more, and each batch costs time on every replica. */
 const MOST_BATCHES = 400;
 
-const CALM_RATE = 0.1;
+const CALM_RATE = 0.06;
 const QUIET_RATE = 0.3;
 const QUIET_MS = 35_000;
 
@@ -86,6 +86,8 @@ function drawFaultyPlan(random: Random): ReplicationPlan {
   const faultWeights = {} as Record<BrokerFault, number>;
   for (const fault of BROKER_FAULTS) faultWeights[fault] = drawChance(random, 0.5) ? drawFraction(random) : 0;
   faultWeights.kill += 0.1;
+  // A restart of all brokers ends every race that other faults have begun.
+  faultWeights.restartAll /= 4;
   const durationMs = 5_000 + drawFraction(random) ** 2 * 60_000;
   const linkMs = 0.1 + drawFraction(random) ** 2 * 100;
   return {
