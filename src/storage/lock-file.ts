@@ -79,9 +79,9 @@ export function ownerName(text: string): string {
 
 /**
  * Throws `DataDirInUse` once another process holds the lock or the lock is gone, and `StorageFailed` if that cannot be
- * determined.
+ * determined. Returns the identity of the lock file.
  */
-export function keepLock({ path, token }: HeldLock): void {
+export function keepLock({ path, token }: HeldLock): string {
   try {
     // A lock that another process wrote is a different file, so this beat cannot end up in it.
     const file = fs.openSync(path, 'r+');
@@ -89,6 +89,7 @@ export function keepLock({ path, token }: HeldLock): void {
       const text = fs.readFileSync(file, 'utf8');
       if (!text.includes(token)) throw lost(path, `${ownerName(text)} has taken it over`);
       fs.writeSync(file, beat(), BEAT_OFFSET);
+      return fileId(fs.fstatSync(file));
     } finally {
       fs.closeSync(file);
     }
@@ -106,12 +107,24 @@ export function keepLock({ path, token }: HeldLock): void {
  */
 export function lockKeeper(lock: HeldLock): () => void {
   let lookedAt = Number.NEGATIVE_INFINITY;
+  let file: string | null = null;
   return () => {
     const at = now();
     if (Math.abs(at - lookedAt) < LOOK_AGAIN_MS) return;
-    keepLock(lock);
+    try {
+      file = keepLock(lock);
+    } catch (error) {
+      if (!lacksDescriptors(error)) throw error;
+      // A takeover replaces the file, which can be seen without a descriptor.
+      const found = fs.statSync(lock.path, { throwIfNoEntry: false });
+      if (found === undefined || fileId(found) !== file) throw error;
+    }
     lookedAt = at;
   };
+}
+
+function lacksDescriptors(error: unknown): boolean {
+  return error instanceof ClusterError && ['EMFILE', 'ENFILE'].includes(String(error.details['cause']));
 }
 
 function lost(path: string, reason: string): ClusterError {
