@@ -29,6 +29,8 @@ interface Ending {
   readonly transactionalId: string;
   readonly question: number;
   readonly number: number;
+  /** After a reset of the cluster, another producer uses the same transactional id and numbers. */
+  readonly producerId: number;
   /** Partitions whose log may lack the outcome, by `partitionId`. */
   readonly open: Map<string, TransactionPartition>;
   isCompleting: boolean;
@@ -58,14 +60,24 @@ export class TransactionEnds {
       return;
     }
     const known = this.#endings.get(transactionalId);
-    if (known?.number === ending.number) {
+    if (known !== undefined && isSame(known, ending)) {
       known.done.push(done);
       return;
     }
     this.#lastQuestion += 1;
-    const { number, partitions } = ending;
+    const { number, producerId, partitions } = ending;
     const open = new Map(partitions.map((each) => [partitionId(each.topic, each.partition), each]));
-    const next = { transactionalId, question: this.#lastQuestion, number, open, isCompleting: false, done: [done] };
+    // The earlier transaction is over, but its requests still need their responses.
+    const waiting = [...(known?.done.splice(0) ?? []), done];
+    const next = {
+      transactionalId,
+      question: this.#lastQuestion,
+      number,
+      producerId,
+      open,
+      isCompleting: false,
+      done: waiting,
+    };
     this.#endings.set(transactionalId, next);
     this.#ask(next, ending);
   }
@@ -166,7 +178,7 @@ export class TransactionEnds {
       if (this.#endings.get(ending.transactionalId) !== ending) return;
       const { transaction } = found ?? {};
       if (found === null) this.#askLater(ending);
-      else if (transaction?.number !== ending.number || transaction.ending === undefined) this.#finished(ending);
+      else if (transaction?.ending === undefined || !isSame(ending, transaction.ending)) this.#finished(ending);
       else {
         const exists = new Set(
           transaction.ending.partitions.map(({ topic, partition }) => partitionId(topic, partition)),
@@ -191,6 +203,10 @@ export class TransactionEnds {
 
   #finished(ending: Ending): void {
     if (this.#endings.get(ending.transactionalId) === ending) this.#endings.delete(ending.transactionalId);
-    for (const each of ending.done) each();
+    for (const each of ending.done.splice(0)) each();
   }
+}
+
+function isSame(known: Ending, { number, producerId }: EndingTransaction): boolean {
+  return known.number === number && known.producerId === producerId;
 }

@@ -282,6 +282,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     changes: shape<OperationData['alter_settings']['changes'][number]>({ setting: null, value: null }),
   }),
   clear_settings: shape<OperationData['clear_settings']>({}),
+  reset_metadata: shape<OperationData['reset_metadata']>({ brokers: shape<{ brokerId: number }>({ brokerId: null }) }),
   init_producer: shape<OperationData['init_producer']>({
     transactionalId: null,
     timeoutMs: null,

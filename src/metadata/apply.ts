@@ -38,6 +38,7 @@ import { alterReassignments } from './reassignment-operations.js';
 import { beginAfterRecovery, uniqueIndex } from './recovery.js';
 import { ReplicaIndex } from './replica-index.js';
 import { followReplicas } from './replication-factor.js';
+import { resetMetadata } from './reset.js';
 import { alterSettings, clearSettings } from './resource-settings.js';
 import { alterTopicConfigs, updateTopic } from './topic-config-operations.js';
 import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
@@ -70,6 +71,7 @@ const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   begin_after_recovery: sinceRules(5, beginAfterRecovery),
   alter_settings: sinceRules(9, alterSettings),
   clear_settings: sinceRules(9, clearSettings),
+  reset_metadata: sinceRules(10, resetMetadata),
   ...GROUP_HANDLERS,
   ...TRANSACTION_HANDLERS,
 };

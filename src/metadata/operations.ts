@@ -7,6 +7,7 @@
  * TopicNotFound or PartitionNotFound.
  */
 import type { GroupOperationData } from './groups/operations.js';
+import type { ResetMetadata } from './reset.js';
 import type { AlterSettings } from './resource-settings.js';
 import type { TransactionOperationData } from './transactions/operations.js';
 import type {
@@ -246,6 +247,7 @@ export interface OperationData extends GroupOperationData, TransactionOperationD
   begin_after_recovery: object;
   alter_settings: AlterSettings;
   clear_settings: object;
+  reset_metadata: ResetMetadata;
 }
 
 export type OperationType = keyof OperationData;

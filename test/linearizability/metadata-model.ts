@@ -98,6 +98,7 @@ function keyOfOperation({ type, data }: AnyOperation | OffsetOperation): string 
     case 'begin_after_recovery':
     case 'alter_settings':
     case 'clear_settings':
+    case 'reset_metadata':
     case 'init_producer':
     case 'add_to_transaction':
     case 'add_offsets_to_transaction':

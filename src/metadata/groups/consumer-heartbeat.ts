@@ -72,6 +72,9 @@ function hear(
   timestamp: number,
 ): OperationAnswer<Heard> {
   const group = beat.memberEpoch === 0 ? groupToJoin(image, known, beat.groupId, timestamp) : known;
+  // A reset deletes groups that have members. Clients join again after this error, but give up after GroupNotFound.
+  if (group === undefined && beat.memberEpoch > 0 && image.rules >= 10)
+    return unknownMember(beat.groupId, beat.memberId);
   if (group === undefined || !isConsumerGroup(group)) return groupNotFound(beat.groupId);
   const before = findMember(group, beat);
   const refusal = refuseBeat(group, beat, before);

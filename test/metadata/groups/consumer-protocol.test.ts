@@ -117,7 +117,7 @@ test('members at another epoch are refused, unless they have missed the last ans
   assert.is(beat('nobody', 1), 'UnknownMember');
   assert.is(
     metadata.reject('consumer_group_heartbeat', { groupId: 'other', memberId: 'one', memberEpoch: 1 }),
-    'GroupNotFound',
+    'UnknownMember',
   );
   member.follow({ topics: ['orders', 'none'] });
   assert.is(member.epoch, 3);

@@ -30,6 +30,9 @@ const BEGINNING = [
   { type: 'create_topic', data: { name: 'none', partitions: 2, replicationFactor: 1, assignment: 'none' } },
 ];
 
+/** A reset creates no record, and would remove those that later operations need. */
+const DRAWN = OPERATION_TYPES.filter((type) => type !== 'reset_metadata');
+
 test('every reader accepts the results of operations at their limits', async () => {
   const accepted = new Map<string, number>();
   for (let seed = 1; seed <= HISTORIES; seed += 1) {
@@ -49,7 +52,7 @@ test('every reader accepts the results of operations at their limits', async () 
     state.applyRuns([{ firstIndex: 1, term: 1, ...packPayloads([opening(1)]) }]);
     for (const operation of BEGINNING) assert.ok('value' in apply(JSON.stringify(operation)));
     for (let step = 1; step <= STEPS; step += 1) {
-      const type = OPERATION_TYPES[drawInteger(random, 0, OPERATION_TYPES.length)] ?? '';
+      const type = DRAWN[drawInteger(random, 0, DRAWN.length)] ?? '';
       for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
         const command = drawOperation(machine, type, knownValues(machine, random), random);
         if (Buffer.byteLength(command) > clientLimits.maxOperationBytes || 'error' in apply(command)) continue;
@@ -62,7 +65,7 @@ test('every reader accepts the results of operations at their limits', async () 
       }
     }
   }
-  assert.equal([...accepted.keys()].sort(), [...OPERATION_TYPES].sort(), 'every operation was accepted');
+  assert.equal([...accepted.keys()].sort(), [...DRAWN].sort(), 'every operation was accepted');
 });
 
 test.run();

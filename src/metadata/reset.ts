@@ -1,0 +1,32 @@
+/**
+ * `reset_metadata`: removes all topics, groups, transactions and settings. It is one operation, so that no client can
+ * join or commit in the middle. Members and producers from before are unknown afterwards, which fences them.
+ */
+import { malformed, type OperationAnswer } from './answer.js';
+import { compareCodeUnits } from './code-units.js';
+import { listGroups, removeGroup } from './groups/group-image.js';
+import { removeBroker, removeTopic } from './image-draft.js';
+import { eachTopicRecord, listBrokers, type ImageDraft } from './image.js';
+import type { InputReader } from './input-reader.js';
+import { MAX_BROKER_ID, MAX_BROKERS_PER_OPERATION } from './limits.js';
+import { clearSettings } from './resource-settings.js';
+import { eachTransaction } from './transactions/transaction-image.js';
+
+/** Answer: null. */
+export interface ResetMetadata {
+  /** The brokers that stay registered. Default: all. */
+  brokers?: readonly { brokerId: number }[];
+}
+
+export function resetMetadata(draft: ImageDraft, input: InputReader): OperationAnswer {
+  const readId = (broker: InputReader): number => broker.integer('brokerId', 1, MAX_BROKER_ID);
+  const kept = input.has('brokers') ? new Set(input.readers('brokers', MAX_BROKERS_PER_OPERATION).map(readId)) : null;
+  if (input.problem !== undefined) return malformed(input.problem);
+  for (const { transactionalId } of [...eachTransaction(draft)]) draft.changedTransactions.set(transactionalId, null);
+  for (const group of listGroups(draft)) removeGroup(draft, group);
+  // Watchers must see the same order on every node.
+  const topics = [...eachTopicRecord(draft)].sort((one, other) => compareCodeUnits(one.info.name, other.info.name));
+  for (const topic of topics) removeTopic(draft, topic);
+  for (const broker of listBrokers(draft)) if (kept?.has(broker.id) === false) removeBroker(draft, broker);
+  return clearSettings(draft);
+}
