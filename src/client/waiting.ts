@@ -4,7 +4,7 @@
  */
 import { readCallArguments, unreadable, type Wait } from './options.js';
 import { ClusterError } from '../errors.js';
-import { clearTimeout, performance, setTimeout } from '../real-time.js';
+import { clearTimeout, performance, setImmediate, setTimeout } from '../real-time.js';
 
 const LOOK_AGAIN_MS = 10;
 
@@ -92,14 +92,19 @@ export function endsBy<T>(promise: Promise<T>, deadline: Deadline): Promise<T> {
       reject(overdue(deadline));
     };
     // The deadline may have been extended in the meantime.
-    const wake = (): void => {
+    const check = (): void => {
+      if (isSettled) return;
       if (remainingMs(deadline) === 0) end();
       else timeout = setTimeout(wake, remainingMs(deadline));
     };
+    // A response that arrived while this thread was blocked must win, so the ports are polled first.
+    const wake = (): void => void setImmediate(check);
+    let isSettled = false;
     let timeout = setTimeout(wake, remainingMs(deadline));
     if (signal?.aborted === true) end();
     signal?.addEventListener('abort', end, { once: true });
     void promise.then(resolve, reject).finally(() => {
+      isSettled = true;
       clearTimeout(timeout);
       signal?.removeEventListener('abort', end);
     });

@@ -5,7 +5,7 @@
 import { MessageChannel, type MessagePort, type Transferable } from 'node:worker_threads';
 import { transfer, wrap, type Remote, type Endpoint } from 'comlink';
 import { ClusterError } from '../errors.js';
-import { clearTimeout, setTimeout } from '../real-time.js';
+import { clearTimeout, setImmediate, setTimeout } from '../real-time.js';
 import { endError } from './end-error.js';
 import { forwardRecords, type HostLogger } from './logger.js';
 import type { ActorControl, ActorEnd, ActorKind, ActorTask } from './task.js';
@@ -234,10 +234,12 @@ function unlessEnded(ended: Promise<ActorEnd>): UnlessEnded {
         settled();
         reject(new ClusterError('Stopped', `${what}: the actor has ended (${end.kind})`));
       };
-      const timeout = setTimeout(() => {
+      const expire = (): void => {
         settled();
         reject(new ClusterError('Timeout', `${what}: no answer within ${timeoutMs} ms`));
-      }, timeoutMs);
+      };
+      // A response that arrived while this thread was blocked must win, so the ports are polled first.
+      const timeout = setTimeout(() => setImmediate(expire), timeoutMs);
       if (known !== null) {
         tell(known);
         return;
