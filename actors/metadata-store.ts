@@ -1,11 +1,11 @@
 /**
  * The thread of one node's metadata store: applies what its raft-node commits, answers writes and reads directly to the
- * host, and writes snapshots slice by slice between other messages. The state machine and the exactly-once table are
- * pure (`src/metadata`, `src/state-machine`).
+ * host and the brokers, and writes snapshots slice by slice between other messages. The state machine and the
+ * exactly-once table are pure (`src/metadata`, `src/state-machine`).
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { EngineToStore, StoreToEngine } from '../src/engine/engine.js';
-import type { HostToStore, StateStoreConfig, StateStoreControl, StoreToHost } from '../src/messages.js';
+import type { EngineToStore, ReadBatch, StoreToEngine } from '../src/engine/engine.js';
+import type { HostToStore, NodeToStore, StateStoreConfig, StateStoreControl, StoreToHost } from '../src/messages.js';
 import { unreachable } from '../src/assert.js';
 import { ClusterError } from '../src/errors.js';
 import { buffersToMove } from '../src/messages.js';
@@ -17,7 +17,7 @@ import type { SnapshotWrite } from '../src/raft/messages.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import { packAnswers } from '../src/state-machine/answer-runs.js';
+import { packAnswers, type AnswerRun } from '../src/state-machine/answer-runs.js';
 import { ControllerSeat } from '../src/state-machine/controller-seat.js';
 import { createReplicatedState, type ReplicatedState } from '../src/state-machine/exactly-once.js';
 import type { HostedController, Moment } from '../src/state-machine/hosted-controller.js';
@@ -46,9 +46,20 @@ export default function metadataStore(task: ActorTask): Promise<ActorOutcome> {
   );
 }
 
+/** The host or a broker. */
+interface Client {
+  readonly port: MessagePort;
+  readonly post: (message: StoreToHost) => void;
+  readonly reads: ReadDesk;
+}
+
 class StateStore implements StateStoreControl {
   readonly #context: ActorContext<StateStoreConfig>;
-  readonly #host: MessagePort;
+  readonly #host: Client;
+  /** By the life of their threads. */
+  readonly #brokers = new Map<number, Client>();
+  /** The sessions of brokers. All others belong to the host. */
+  readonly #sessions = new Map<string, Client>();
   readonly #node: MessagePort;
   readonly #machine: HostedStateMachine;
   readonly #state: ReplicatedState;
@@ -70,7 +81,7 @@ class StateStore implements StateStoreControl {
   readonly #publisher: Publisher | null;
   /** Chunks of the snapshot being received. */
   #received: Uint8Array[] = [];
-  readonly #reads: ReadDesk;
+  readonly #desks = new Set<ReadDesk>();
   /** Answers reads from other processes for the controller here. */
   readonly #forwarded: ReadDesk;
   /** The size of applied entries that were not requested again yet. */
@@ -78,7 +89,6 @@ class StateStore implements StateStoreControl {
 
   constructor(context: ActorContext<StateStoreConfig>, { machine, controller, pendingRules, publish }: Hosted) {
     this.#context = context;
-    this.#host = context.port('host');
     this.#node = context.port('node');
     this.#machine = machine;
     this.#seat = controller === null ? null : new ControllerSeat(controller, pendingRules);
@@ -99,27 +109,14 @@ class StateStore implements StateStoreControl {
         this.#postNode({ kind: 'snapshotDurable', index });
       },
     });
-    this.#publisher = publish(this.#state.appliedIndex, (message) => {
-      this.#postHost(message);
-    });
-    this.#node.on('message', (message: EngineToStore) => {
+    this.#host = this.#serve(context.port('host'));
+    this.#publisher = publish(this.#state.appliedIndex, this.#host.post);
+    this.#node.on('message', (message: NodeToStore) => {
       this.#orEnd(() => {
         this.#receiveFromNode(message);
       });
     });
-    this.#reads = this.#openDesk(this.#host, {
-      answer: (request) => machine.queryInPieces?.(request) ?? null,
-      post: (message) => {
-        this.#postHost(message);
-      },
-    });
     this.#forwarded = this.#openDesk(this.#node);
-    this.#host.on('message', (message: HostToStore) => {
-      if (message.kind === 'query') this.#reads.answerLocal(message.batch);
-      else if (message.kind === 'forget') this.#reads.forget(message.reads);
-      else if (message.kind === 'more') this.#reads.continue(message.read);
-      else this.#publisher?.receive(message);
-    });
     this.#postNode({ kind: 'pull', bytes: PULL_WINDOW_BYTES, appliedIndex: this.#state.appliedIndex });
   }
 
@@ -148,21 +145,36 @@ class StateStore implements StateStoreControl {
   }
 
   stop(): void {
-    for (const desk of [this.#reads, this.#forwarded]) desk.stop();
+    for (const desk of this.#desks) desk.stop();
     this.#deadlines.close();
     this.#snapshots.stop();
+    for (const { port } of this.#brokers.values()) port.close();
   }
 
-  #receiveFromNode(message: EngineToStore): void {
+  #receiveFromNode(message: NodeToStore): void {
     switch (message.kind) {
       case 'committed':
         this.#apply(message);
         return;
       case 'reads':
+        this.#read(this.#host.reads, message);
+        return;
       case 'forwardedReads':
-        this.#seat?.hear(message.batch.requests, this.#moment());
-        (message.kind === 'reads' ? this.#reads : this.#forwarded).wait(message.index, message.batch);
-        this.#control();
+        this.#read(this.#forwarded, message);
+        return;
+      case 'brokerReads':
+        this.#read(this.#brokers.get(message.broker)?.reads, message);
+        return;
+      case 'brokerSession': {
+        const broker = this.#brokers.get(message.broker);
+        if (broker !== undefined) this.#sessions.set(message.session, broker);
+        return;
+      }
+      case 'attachBroker':
+        this.#brokers.set(message.broker, this.#serve(message.port));
+        return;
+      case 'detachBroker':
+        this.#detachBroker(message.broker);
         return;
       case 'leadership':
         if (this.#seat?.learn(message.leadership, this.#moment()) === true) this.#askAgain();
@@ -183,8 +195,7 @@ class StateStore implements StateStoreControl {
     const answers = this.#state.applyRuns(runs);
     // Must come before the answers, so that views have reached their index when they arrive.
     this.#publisher?.applied(this.#state.appliedIndex);
-    if (answer && answers.length > 0)
-      this.#postHost({ kind: 'answers', runs: packAnswers(answers, this.#machine.toPosted) });
+    if (answer && answers.length > 0) this.#postAnswers(packAnswers(answers, this.#machine.toPosted));
     const bytes = runs.reduce((sum, run) => sum + payloadBytes(run), 0);
     this.#consumedBytes += bytes;
     if (this.#consumedBytes >= PULL_AGAIN_BYTES) {
@@ -192,8 +203,53 @@ class StateStore implements StateStoreControl {
       this.#consumedBytes = 0;
     }
     this.#snapshots.applied(bytes);
-    for (const desk of [this.#reads, this.#forwarded]) desk.applied();
+    for (const desk of this.#desks) desk.applied();
     this.#control();
+  }
+
+  // ------------------------------------------------------------ clients
+
+  #serve(port: MessagePort): Client {
+    const post = (message: StoreToHost): void => {
+      port.postMessage(message, buffersToMove(packedIn(message)));
+    };
+    const reads = this.#openDesk(port, { answer: (request) => this.#machine.queryInPieces?.(request) ?? null, post });
+    port.on('message', (message: HostToStore) => {
+      if (message.kind === 'query') reads.answerLocal(message.batch);
+      else if (message.kind === 'forget') reads.forget(message.reads);
+      else if (message.kind === 'more') reads.continue(message.read);
+      else this.#publisher?.receive(message, post);
+    });
+    return { port, post, reads };
+  }
+
+  #detachBroker(life: number): void {
+    const broker = this.#brokers.get(life);
+    if (broker === undefined) return;
+    this.#brokers.delete(life);
+    this.#desks.delete(broker.reads);
+    this.#publisher?.unsubscribeAll(broker.post);
+    for (const [session, client] of this.#sessions) if (client === broker) this.#sessions.delete(session);
+    broker.port.removeAllListeners('message').close();
+  }
+
+  /** `desk` undefined: the broker has ended, and its last heartbeat must not unfence it. */
+  #read(desk: ReadDesk | undefined, { index, batch }: { readonly index: number; readonly batch: ReadBatch }): void {
+    if (desk === undefined) return;
+    this.#seat?.hear(batch.requests, this.#moment());
+    desk.wait(index, batch);
+    this.#control();
+  }
+
+  #postAnswers(all: readonly AnswerRun[]): void {
+    const byClient = new Map<Client, AnswerRun[]>();
+    for (const run of all) {
+      const client = this.#sessions.get(run.session) ?? this.#host;
+      const runs = byClient.get(client);
+      if (runs === undefined) byClient.set(client, [run]);
+      else runs.push(run);
+    }
+    for (const [{ post }, runs] of byClient) post({ kind: 'answers', runs });
   }
 
   // ------------------------------------------------------------ the controller
@@ -235,12 +291,12 @@ class StateStore implements StateStoreControl {
   }
 
   #askAgain(): void {
-    for (const desk of [this.#reads, this.#forwarded]) desk.askAgain();
+    for (const desk of this.#desks) desk.askAgain();
   }
 
   /** Sends the answers to `asker`. */
   #openDesk(asker: MessagePort, inPieces?: ReadDeskOptions['inPieces']): ReadDesk {
-    return new ReadDesk({
+    const desk = new ReadDesk({
       ...(inPieces === undefined ? {} : { inPieces }),
       machine: this.#machine,
       answerControl: (request) => this.#seat?.answer(request, this.#moment()),
@@ -249,6 +305,8 @@ class StateStore implements StateStoreControl {
         asker.postMessage(message);
       },
     });
+    this.#desks.add(desk);
+    return desk;
   }
 
   /** Storage that has failed once cannot be trusted. */
@@ -259,10 +317,6 @@ class StateStore implements StateStoreControl {
       if (!(error instanceof ClusterError)) throw error;
       this.#context.fail(error);
     }
-  }
-
-  #postHost(message: StoreToHost): void {
-    this.#host.postMessage(message, buffersToMove(packedIn(message)));
   }
 
   #postNode(message: StoreToEngine): void {

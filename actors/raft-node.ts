@@ -3,13 +3,22 @@
  * performs the turn's effects in the order that `performTurn` yields. It makes no protocol decisions.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { EngineToStore, HostToEngine, ReadBatch, StoreToEngine } from '../src/engine/engine.js';
-import type { LinkToNode, LogExcerpt, NodeToHost, RaftNodeConfig, RaftNodeControl } from '../src/messages.js';
+import type { ReadBatch, StoreToEngine } from '../src/engine/engine.js';
+import type {
+  ClientToNode,
+  HostToNode,
+  LinkToNode,
+  LogExcerpt,
+  NodeToHost,
+  NodeToStore,
+  RaftNodeConfig,
+  RaftNodeControl,
+} from '../src/messages.js';
 import { must, unreachable } from '../src/assert.js';
 import { ClusterError } from '../src/errors.js';
 import { RaftNodeMeters, type RaftNodeMetrics } from '../src/metrics/raft-node-meters.js';
 import { createRandom } from '../src/random.js';
-import type { EntryRun } from '../src/raft/entries.js';
+import { payloadAt, type EntryRun, type PackedPayloads } from '../src/raft/entries.js';
 import type {
   Input,
   MembershipChange,
@@ -27,6 +36,7 @@ import { performTurn, type TurnEffect } from '../src/raft/turn.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
+import { openEnvelope } from '../src/state-machine/envelope.js';
 import { diskOf } from '../src/storage/node-memory.js';
 import { openStorage } from '../src/storage/open-storage.js';
 import type { LogStorage } from '../src/storage/storage.js';
@@ -51,6 +61,13 @@ interface PeerLink {
   readonly endpoint: Endpoint;
 }
 
+interface AttachedBroker {
+  readonly life: number;
+  readonly port: MessagePort;
+  /** The session of its latest write. */
+  session: string;
+}
+
 class RaftNode implements RaftNodeControl {
   readonly #context: ActorContext<RaftNodeConfig>;
   readonly #host: MessagePort;
@@ -65,11 +82,15 @@ class RaftNode implements RaftNodeControl {
     this.#scheduleTurn();
   });
   readonly #links = new Map<number, PeerLink>();
+  /** By life. */
+  readonly #brokers = new Map<number, AttachedBroker>();
+  /** The latest report, for brokers that are attached later. */
+  #leadership: NodeToHost | null = null;
   /**
    * The requests that the core is working on, by the id that the core knows. It sees a whole batch of reads as one
    * read.
    */
-  readonly #reads = new Map<number, ReadBatch>();
+  readonly #reads = new Map<number, { readonly batch: ReadBatch; readonly broker: AttachedBroker | null }>();
   readonly #requests = new Map<number, (refused: RefusalReason | null) => void>();
   #lastId = 0;
   /** The last term in which this life led. Its store posts the results of that term's entries. */
@@ -93,7 +114,7 @@ class RaftNode implements RaftNodeControl {
     this.#raft = createRaft({ self: config.hello.member, stored, limits: config.limits });
     this.#firstLogIndex = firstLogIndex(this.#raft.log);
     this.#pace = new Pace(config, createRandom(config.seed));
-    this.#host.on('message', (message: HostToEngine) => {
+    this.#host.on('message', (message: HostToNode) => {
       this.#receiveFromHost(message);
     });
     this.#store.on('message', (message: StoreToEngine) => {
@@ -166,18 +187,48 @@ class RaftNode implements RaftNodeControl {
     this.#deadlines.close();
     this.#storage.close();
     for (const link of this.#links.values()) link.port.close();
+    for (const { port } of this.#brokers.values()) port.close();
   }
 
   // ------------------------------------------------------------ inputs
 
-  #receiveFromHost(message: HostToEngine): void {
+  #receiveFromHost(message: HostToNode): void {
+    if (message.kind === 'attachBroker') this.#attachBroker(message.broker, message.nodePort, message.storePort);
+    else if (message.kind === 'detachBroker') {
+      this.#brokers.get(message.broker)?.port.close();
+      this.#brokers.delete(message.broker);
+      this.#postStore(message);
+    } else this.#receiveFromClient(message, null);
+  }
+
+  #attachBroker(life: number, port: MessagePort, storePort: MessagePort): void {
+    const broker: AttachedBroker = { life, port, session: '' };
+    this.#brokers.set(life, broker);
+    this.#store.postMessage({ kind: 'attachBroker', broker: life, port: storePort } satisfies NodeToStore, [storePort]);
+    port.on('message', (message: ClientToNode) => {
+      this.#receiveFromClient(message, broker);
+    });
+    if (this.#leadership !== null) this.#postClient(broker, this.#leadership);
+  }
+
+  /** `broker` null: the client is the host. */
+  #receiveFromClient(message: ClientToNode, broker: AttachedBroker | null): void {
     if (message.kind === 'propose') {
+      if (broker !== null) this.#reportSessions(broker, message.payloads);
       this.#enqueue(message);
-      return;
+    } else if (message.kind === 'read') {
+      this.#lastId += 1;
+      this.#reads.set(this.#lastId, { batch: message.batch, broker });
+      this.#enqueue({ kind: 'read', id: this.#lastId });
+    } else this.#postClient(broker, { kind: 'status', status: this.status() });
+  }
+
+  #reportSessions(broker: AttachedBroker, payloads: PackedPayloads): void {
+    for (let place = 0; place < payloads.count; place += 1) {
+      const { session } = must(openEnvelope(payloadAt(payloads, place)), 'an envelope');
+      if (session !== broker.session) this.#postStore({ kind: 'brokerSession', broker: broker.life, session });
+      broker.session = session;
     }
-    this.#lastId += 1;
-    this.#reads.set(this.#lastId, message.batch);
-    this.#enqueue({ kind: 'read', id: this.#lastId });
   }
 
   #request(input: (id: number) => Input): Promise<RefusalReason | null> {
@@ -272,11 +323,7 @@ class RaftNode implements RaftNodeControl {
         for (const write of effect.snapshotWrites) this.#postStore({ kind: 'snapshotWrite', write });
         return;
       case 'leadership':
-        if (effect.leadership.role === 'leader') this.#ledTerm = effect.leadership.term;
-        this.#meters.learned(effect.leadership);
-        this.#context.log('info', 'leadership', { ...effect.leadership });
-        this.#postHost(effect);
-        this.#postStore(effect);
+        this.#announce(effect);
         return;
       case 'configuration':
         this.#postHost(effect);
@@ -286,6 +333,17 @@ class RaftNode implements RaftNodeControl {
     }
   }
 
+  #announce(report: Extract<TurnEffect, { kind: 'leadership' }>): void {
+    const { leadership } = report;
+    if (leadership.role === 'leader') this.#ledTerm = leadership.term;
+    this.#meters.learned(leadership);
+    this.#context.log('info', 'leadership', { ...leadership });
+    this.#leadership = report;
+    for (const broker of this.#brokers.values()) this.#postClient(broker, report);
+    this.#postHost(report);
+    this.#postStore(report);
+  }
+
   #performTimer(command: TimerCommand): void {
     const delayMs = this.#pace.delayMs(command);
     if (delayMs === null) this.#deadlines.stop(command.timer);
@@ -293,14 +351,17 @@ class RaftNode implements RaftNodeControl {
   }
 
   #answerReads(answers: readonly ReadAnswer[]): void {
-    const refused: number[] = [];
     for (const { id, index } of answers) {
-      const batch = must(this.#reads.get(id), `read ${id}`);
+      const { batch, broker } = must(this.#reads.get(id), `read ${id}`);
       this.#reads.delete(id);
-      if (index === null) refused.push(batch.id);
-      else this.#postStore({ kind: 'reads', index, batch });
+      if (index === null) this.#postClient(broker, { kind: 'readsRefused', batches: [batch.id] });
+      else if (broker === null) this.#postStore({ kind: 'reads', index, batch });
+      else this.#postStore({ kind: 'brokerReads', broker: broker.life, index, batch });
     }
-    if (refused.length > 0) this.#postHost({ kind: 'readsRefused', batches: refused });
+  }
+
+  #postClient(broker: AttachedBroker | null, message: NodeToHost): void {
+    (broker?.port ?? this.#host).postMessage(message);
   }
 
   #postHost(message: NodeToHost): void {
@@ -318,7 +379,7 @@ class RaftNode implements RaftNodeControl {
     if (runs.length > 0 && !this.#stopped) this.#store.postMessage({ kind: 'committed', runs, answer: false });
   };
 
-  #postStore(message: EngineToStore): void {
+  #postStore(message: NodeToStore): void {
     this.#postCollected();
     this.#store.postMessage(message);
   }

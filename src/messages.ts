@@ -8,6 +8,8 @@ import type { MessagePort } from 'node:worker_threads';
 import type {
   EngineControl,
   EngineToHost,
+  EngineToStore,
+  HostToEngine,
   AnsweredReads,
   ParkedRead,
   PostedPiece,
@@ -40,12 +42,38 @@ export function buffersToMove(bytes: readonly ArrayBufferView[]): ArrayBuffer[] 
 
 // ---------------------------------------------------------------- host and raft-node
 
-/** The opposite direction is `HostToEngine`. */
+/** A client of a node is the host or a broker. Each has its own ports, which carry the same messages. */
+export type ClientToNode = HostToEngine | { readonly kind: 'status' };
+
+/** `broker`: the life of a broker's thread. */
+export type HostToNode =
+  | ClientToNode
+  | {
+      readonly kind: 'attachBroker';
+      readonly broker: number;
+      readonly nodePort: MessagePort;
+      readonly storePort: MessagePort;
+    }
+  /** Reads of this broker that are still unanswered are dropped, before any later message of the host has an effect. */
+  | { readonly kind: 'detachBroker'; readonly broker: number };
+
 export type NodeToHost =
   | EngineToHost
+  | { readonly kind: 'status'; readonly status: RaftStatus }
   | { readonly kind: 'configuration'; readonly configuration: Configuration }
   /** The link to that node's current incarnation was connected, or has been lost. */
   | { readonly kind: 'peer'; readonly peer: Member; readonly connected: boolean };
+
+// ---------------------------------------------------------------- raft-node and metadata-store
+
+/** A broker's port reaches the store through the node, so that it arrives before the broker's reads and writes. */
+export type NodeToStore =
+  | EngineToStore
+  | { readonly kind: 'attachBroker'; readonly broker: number; readonly port: MessagePort }
+  | { readonly kind: 'detachBroker'; readonly broker: number }
+  /** The results of this session's writes go to that broker. */
+  | { readonly kind: 'brokerSession'; readonly broker: number; readonly session: string }
+  | { readonly kind: 'brokerReads'; readonly broker: number; readonly index: number; readonly batch: ReadBatch };
 
 // ---------------------------------------------------------------- host and metadata-store
 

@@ -6,7 +6,7 @@ import { receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import type { Read, ReadLane, ReadLink } from './reads.js';
 import type { SubscriptionLink } from './subscriptions.js';
 import type { HostToEngine, ParkedRead, ReadBatch } from '../engine/engine.js';
-import { buffersToMove, type HostToStore, type NodeToHost, type StoreToHost } from '../messages.js';
+import { buffersToMove, type ClientToNode, type HostToStore, type NodeToHost, type StoreToHost } from '../messages.js';
 
 type Leadership = Extract<NodeToHost, { readonly kind: 'leadership' }>['leadership'];
 
@@ -75,6 +75,10 @@ export class AttachedNode implements ReadLink, SubscriptionLink {
     else this.#postToNode({ kind: 'read', batch, toController });
   }
 
+  requestStatus(): void {
+    this.#postToNode({ kind: 'status' });
+  }
+
   forgetReads(reads: readonly ParkedRead[]): void {
     this.#storePort.postMessage({ kind: 'forget', reads } satisfies HostToStore);
   }
@@ -102,12 +106,12 @@ export class AttachedNode implements ReadLink, SubscriptionLink {
     this.#storePort.close();
   }
 
-  #postToNode(message: HostToEngine): void {
+  #postToNode(message: ClientToNode): void {
     this.#nodePort.postMessage(message, message.kind === 'propose' ? buffersToMove([message.payloads.data]) : []);
   }
 }
 
-type NewsKind = 'leadership' | 'configuration' | 'peer';
+type NewsKind = 'leadership' | 'configuration' | 'peer' | 'status';
 type News<Kind extends NewsKind = NewsKind> = Extract<NodeToHost, { readonly kind: Kind }>;
 type Listener<Kind extends NewsKind> = (id: number, news: News<Kind>) => void;
 
@@ -117,6 +121,7 @@ export class NodeNews {
     leadership: [],
     configuration: [],
     peer: [],
+    status: [],
   };
 
   on<Kind extends NewsKind>(kind: Kind, listener: Listener<Kind>): void {

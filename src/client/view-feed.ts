@@ -35,6 +35,8 @@ export class ViewFeed implements SubscriptionOwner {
   readonly nodeId: number | null;
   readonly to = 'image';
   readonly window = watchLimits.windowMessages;
+  /** Called with each complete image. */
+  onImage: (image: ViewImage, index: number) => void = () => undefined;
   readonly #host: ViewFeedHost;
   readonly #subscription: Subscription;
   readonly #waits = new Set<IndexWait>();
@@ -78,6 +80,7 @@ export class ViewFeed implements SubscriptionOwner {
       this.#image = this.#draft.finish();
       this.#index = message.index;
       this.#draft = null;
+      this.onImage(this.#image, this.#index);
       for (const wait of this.#waits) if (wait.index <= this.#index) this.#settle(wait).resolve();
     }
     this.#subscription.giveBack(1);

@@ -13,18 +13,18 @@ import { keepChange, sizeOfChange } from './kept-change.js';
 import { watchLimits } from './limits.js';
 import type { Published, Subscriber } from './subscriber.js';
 
+/** Sends a message to one thread, and identifies that thread. */
+type Post = (message: StoreToSubscriber) => void;
+
 export class Publisher implements Published {
   readonly ring: ChangeRing<KeptChange>;
   readonly #machine: Pick<MetadataMachine, 'image' | 'takeChanges'>;
-  readonly #post: (message: StoreToSubscriber) => void;
-  readonly #subscribers = new Map<number, Subscriber>();
+  readonly #post: Post;
+  /** Each thread numbers its own subscriptions. */
+  readonly #threads = new Map<Post, Map<number, Subscriber>>();
   #appliedIndex: number;
 
-  constructor(
-    machine: Pick<MetadataMachine, 'image' | 'takeChanges'>,
-    appliedIndex: number,
-    post: (message: StoreToSubscriber) => void,
-  ) {
+  constructor(machine: Pick<MetadataMachine, 'image' | 'takeChanges'>, appliedIndex: number, post: Post) {
     const { maxKeptChanges, maxKeptRecords } = watchLimits;
     this.ring = new ChangeRing({ maxChanges: maxKeptChanges, maxRecords: maxKeptRecords }, sizeOfChange, appliedIndex);
     this.#machine = machine;
@@ -45,7 +45,9 @@ export class Publisher implements Published {
     const changes = this.#machine.takeChanges();
     for (const change of changes) this.ring.push(change.index, keepChange(change));
     this.#appliedIndex = index;
-    for (const subscriber of this.#subscribers.values()) subscriber.changed(changes);
+    for (const subscribers of this.#threads.values()) {
+      for (const subscriber of subscribers.values()) subscriber.changed(changes);
+    }
     this.#postAll();
   }
 
@@ -53,48 +55,60 @@ export class Publisher implements Published {
   restored(index: number): void {
     this.ring.restart(index);
     this.#appliedIndex = index;
-    for (const subscriber of this.#subscribers.values()) subscriber.restored();
+    for (const subscribers of this.#threads.values()) {
+      for (const subscriber of subscribers.values()) subscriber.restored();
+    }
     this.#postAll();
   }
 
-  receive(message: SubscriberToStore): void {
+  /** `post`: reaches the sender. Default: the host. */
+  receive(message: SubscriberToStore, post: Post = this.#post): void {
+    const subscribers = this.#threads.get(post) ?? new Map<number, Subscriber>();
+    this.#threads.set(post, subscribers);
     const { subscription } = message;
     switch (message.kind) {
       case 'subscribe':
-        this.#subscribers.set(
+        subscribers.set(
           subscription,
           message.to === 'image' ? new ImageSubscriber(this, message) : new ChangeSubscriber(this, message),
         );
         break;
       case 'credit': {
         // Undefined: the subscription ended while the credit was in flight.
-        const subscriber = this.#subscribers.get(subscription);
+        const subscriber = subscribers.get(subscription);
         if (subscriber !== undefined) subscriber.credit += message.messages;
         break;
       }
       case 'unsubscribe':
-        this.#subscribers.delete(subscription);
+        subscribers.delete(subscription);
     }
     this.#postAll();
   }
 
+  /** The thread has ended. */
+  unsubscribeAll(post: Post): void {
+    this.#threads.delete(post);
+  }
+
   #postAll(): void {
-    for (const [subscription, subscriber] of this.#subscribers) {
-      const error = subscriber.ending();
-      if (error === null) this.#postTo(subscriber);
-      else {
-        this.#subscribers.delete(subscription);
-        this.#post({ kind: 'unsubscribed', subscription, error });
+    for (const [post, subscribers] of this.#threads) {
+      for (const [subscription, subscriber] of subscribers) {
+        const error = subscriber.ending();
+        if (error === null) this.#postTo(subscriber, post);
+        else {
+          subscribers.delete(subscription);
+          post({ kind: 'unsubscribed', subscription, error });
+        }
       }
     }
   }
 
-  #postTo(subscriber: Subscriber): void {
+  #postTo(subscriber: Subscriber, post: Post): void {
     while (subscriber.credit > 0) {
       const message = subscriber.next();
       if (message === null) return;
       subscriber.credit -= 1;
-      this.#post(message);
+      post(message);
     }
   }
 }
