@@ -88,7 +88,12 @@ const folders = [
   only({
     name: 'client-knows-no-protocol',
     from: '^src/client/',
-    may: ['^src/(metadata|state-machine|runtime)/', '^src/metrics/histogram\\.ts$', vocabulary],
+    may: [
+      '^src/(metadata|state-machine|runtime)/',
+      '^src/metrics/histogram\\.ts$',
+      '^src/broker/store-calls\\.ts$',
+      vocabulary,
+    ],
     comment: 'The client speaks operations and results; it follows a leader without knowing how one is elected.',
   }),
   only({
@@ -135,12 +140,11 @@ const folders = [
     from: '^src/broker/',
     may: [
       '^src/(kafka|metadata)/',
-      '^src/storage/disk\\.ts$',
+      '^src/storage/(disk|lock-file)\\.ts$',
       '^src/client/(metadata-store|group-calls)\\.ts$',
       '^src/metrics/thread-meter\\.ts$',
     ],
-    comment:
-      'It runs in a thread and in the simulator alike. Of client and metrics it knows types that cross to the host.',
+    comment: 'It runs in a thread and in the simulator alike. Of client, lock and metrics it knows only types.',
   }),
   only({
     name: 'offline-knows-what-is-stored',
@@ -202,8 +206,11 @@ const folders = [
   only({
     name: 'actors-are-shells',
     from: '^actors/',
-    may: ['^src/(raft|metadata|controller|state-machine|storage|transport|runtime|metrics|engine|broker|kafka)/'],
-    comment: 'A shell has its own folders and the runtime; client, cluster and command live in the host thread.',
+    may: [
+      '^src/(raft|metadata|controller|state-machine|storage|transport|runtime|metrics|engine|broker|kafka)/',
+      '^src/client/broker-store\\.ts$',
+    ],
+    comment: 'A shell has its own folders and the runtime, and a broker its client. The rest lives in the host thread.',
   }),
   {
     name: 'metadata-store-runs-no-raft',

@@ -1,46 +1,49 @@
 /**
- * The thread of one broker: the sockets of its clients, its ports to the other brokers and the host, and a timer.
+ * The thread of one broker: the sockets of its clients, its ports to the other brokers and the nodes, and a timer.
  * `src/broker` contains the logic.
  */
 import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/assert.js';
-import type { Client } from '../src/broker/access-rules.js';
 import { Broker } from '../src/broker/broker.js';
-import { answerClient } from '../src/broker/clients/answer-client.js';
-import { ClientConnection, type AnswerFrame } from '../src/broker/clients/connection.js';
+import { answerClient, type ReceivedRequest } from '../src/broker/clients/answer-client.js';
+import { ClientConnection, type AnswerFrame, type ClientSocket } from '../src/broker/clients/connection.js';
+import { ConsumerRequests } from '../src/broker/clients/consumer-requests.js';
 import { DisturbedClients } from '../src/broker/clients/disturbance.js';
 import { findLogEnd } from '../src/broker/clients/offsets.js';
+import { findProduceError, wantsResponse } from '../src/broker/clients/produce.js';
 import { SaslSession } from '../src/broker/clients/sasl-session.js';
 import { SaslUsers } from '../src/broker/clients/sasl-users.js';
 import { CopyRecords } from '../src/broker/copy-records.js';
+import { ExceptionGuard } from '../src/broker/exception-guard.js';
 import { findScramKeys } from '../src/broker/clients/scram-credentials.js';
 import type { ScramMechanism } from '../src/kafka/scram-proof.js';
 import type {
   BrokerConfig,
   BrokerControl,
   BrokerCounts,
-  BrokerToHost,
   ClientRequest,
+  ConsumerActivity,
   CopiedMessage,
   Disturbance,
-  HostToBroker,
   LogEnd,
   NamedPartition,
+  NodePorts,
 } from '../src/broker/host-messages.js';
 import type { PeerMessage } from '../src/broker/peer-messages.js';
 import type { StoreAnswer, StoreCall } from '../src/broker/store-calls.js';
+import { BrokerStore } from '../src/client/broker-store.js';
 import { ClusterError } from '../src/errors.js';
 import { MalformedMessage } from '../src/kafka/bytes.js';
 import { readRequest, writeAnswer } from '../src/kafka/frames.js';
-import { readSteps } from '../src/metadata/watching/posted-image.js';
-import { ViewDraft } from '../src/metadata/watching/view-draft.js';
 import { ThreadMeter } from '../src/metrics/thread-meter.js';
+import { createRandom } from '../src/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
-import { SocketServer } from '../src/runtime/socket-server.js';
+import { readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
+import { lockKeeper } from '../src/storage/lock-file.js';
 import { createNodeDisk } from '../src/storage/node-disk.js';
 import { createSharedDisk } from '../src/storage/shared-disk.js';
 
@@ -49,6 +52,8 @@ const AUTHENTICATION_TIMEOUT_MS = 10_000;
 /** Kafka's default of `connection.failed.authentication.delay.ms`. It slows down clients that guess passwords. */
 const REFUSAL_DELAY_MS = 100;
 const SALT_BYTES = 16;
+/** The pause after a turn that threw. */
+const FLUSH_RETRY_MS = 100;
 
 interface PeerPort {
   readonly port: MessagePort;
@@ -66,7 +71,12 @@ export default function broker(task: ActorTask): Promise<ActorOutcome> {
 
 class BrokerActor implements BrokerControl {
   readonly #context: ActorContext<BrokerConfig>;
-  readonly #host: MessagePort;
+  readonly #store: BrokerStore;
+  readonly #guard = new ExceptionGuard((error) => {
+    this.#report(error);
+  });
+  /** Null: there is no data folder. */
+  readonly #keepLock: (() => void) | null;
   readonly #broker: Broker;
   readonly #server: SocketServer;
   /** Null: clients need no password. */
@@ -74,23 +84,26 @@ class BrokerActor implements BrokerControl {
   readonly #brokers = new Map<number, PeerPort>();
   readonly #clients = new DisturbedClients();
   readonly #copies: CopyRecords;
-  readonly #calls = new Map<number, (answer: StoreAnswer) => void>();
+  readonly #consumers: ConsumerRequests;
   readonly #deadlines = createDeadlines<'flush'>(() => {
     setImmediate(() => {
       if (this.#deadlines.takeDue() !== null) this.#flush();
     });
   });
   readonly #thread = new ThreadMeter();
-  /** Begins with the clients that wait until this broker is registered, and so knows all users. */
+  /** Begins with the clients that wait until this broker knows its topics and users. */
   readonly #beginnings: (() => void)[] = [];
-  #lastCall = 0;
-  #draft: ViewDraft | null = null;
+  #isServing = false;
+  /** Counts the resets of the cluster. */
+  #resets = 0;
   #isFlushing = false;
 
   constructor(context: ActorContext<BrokerConfig>) {
     this.#context = context;
-    const { options, memory, listen, tls, sasl } = context.config;
-    this.#broker = new Broker(options, memory === null ? createNodeDisk() : createSharedDisk(memory), {
+    const { options, memory, lock, listen, tls, sasl, proposalTimeoutMs, seed } = context.config;
+    this.#keepLock = lock === null ? null : lockKeeper(lock);
+    const disk = memory === null ? createNodeDisk({ lock: must(lock, 'a lock') }) : createSharedDisk(memory);
+    this.#broker = new Broker(options, disk, {
       now: () => performance.now(),
       unixMs: () => Date.now(),
       log: context.log,
@@ -102,10 +115,13 @@ class BrokerActor implements BrokerControl {
       },
     });
     this.#copies = new CopyRecords(this.#broker);
-    this.#host = context.port('host');
-    this.#host.on('message', (message: HostToBroker) => {
-      this.#hearHost(message);
-      this.#flushSoon();
+    this.#consumers = new ConsumerRequests(this.#broker);
+    this.#broker.deadlines.guard = (callback) => this.#guard.bind(callback);
+    this.#store = new BrokerStore({ proposalTimeoutMs, random: createRandom(seed) }, (image, index) => {
+      this.#input(() => this.#broker.learn(image, index));
+    });
+    context.port('host').on('message', ({ id, life, nodePort, storePort }: NodePorts) => {
+      this.#store.attachNode(id, life, nodePort, storePort);
     });
     const sources = {
       randomBytes: () => randomBytes(SALT_BYTES),
@@ -116,7 +132,14 @@ class BrokerActor implements BrokerControl {
       ...listen,
       tls,
       serve: (socket) => {
-        this.#serve(socket);
+        socket.on('error', () => undefined); // the close event follows
+        // A socket for IPv6 shows an IPv4 address in this form.
+        const host = (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
+        if (this.#isServing) this.#serve(socket, host);
+        else this.#beginnings.push(() => this.#serve(socket, host));
+      },
+      acceptFailed: ({ message }) => {
+        context.log('warn', 'connection not accepted', { reason: message });
       },
       refused: (socket, reason) => {
         this.#logClosed(socket, reason);
@@ -139,31 +162,54 @@ class BrokerActor implements BrokerControl {
     return { port: this.#server.port, logsId: this.#broker.logsId };
   }
 
-  forget(topicIds: readonly string[]): Promise<void> {
+  register(brokerEpoch: number): Promise<void> {
     return new Promise((resolve) => {
-      const isKnown = (topicId: string): boolean => this.#broker.findTopicById(topicId) !== undefined;
-      this.#broker.awaitImage(() => !topicIds.some(isKnown), resolve);
+      const registered = (): void => {
+        this.#isServing = true;
+        resolve();
+        for (const begin of this.#beginnings.splice(0)) setImmediate(begin);
+        this.#flushSoon();
+      };
+      this.#input(() => this.#broker.register(brokerEpoch, registered));
     });
   }
 
-  register(brokerEpoch: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.#broker.register(brokerEpoch, () => {
-        resolve();
-        for (const begin of this.#beginnings.splice(0)) begin();
-        this.#flushSoon();
-      });
+  prepareReset(): Promise<boolean> {
+    this.#resets += 1;
+    this.#input(() => this.#clients.endDelays());
+    for (const joins of this.#broker.gatheredJoins.values()) for (const join of joins.splice(0)) this.#input(join);
+    return this.#store.drain(this.#broker.options.id);
+  }
+
+  async completeReset(index: number): Promise<void> {
+    await new Promise<void>((resolve) => {
+      this.#broker.awaitImage(() => this.#broker.imageIndex >= index, resolve);
     });
+    for (const part of [this.#broker.traffic, this.#broker.quotas, this.#consumers]) part.reset();
+  }
+
+  problems(): readonly string[] {
+    return this.#broker.problems;
+  }
+
+  consumerActivity(): ConsumerActivity {
+    return this.#consumers.describe();
   }
 
   exchange(frame: Uint8Array): Promise<Uint8Array> {
-    return new Promise((resolve) => {
-      const request = readRequest(frame);
-      answerClient(this.#broker, request, (message) => {
-        const [, ...chunks] = writeAnswer(request, must(message, 'an answer'));
-        resolve(new Uint8Array(Buffer.concat(chunks)));
-      });
-      this.#flushSoon();
+    return new Promise((resolve, reject) => {
+      const fail = (): void => reject(new Error('the broker could not handle the request'));
+      const handle = (): void => {
+        const request = readRequest(frame);
+        const respond = (message: object | null): void => {
+          const [, ...chunks] = writeAnswer(request, must(message, 'an answer'));
+          resolve(new Uint8Array(Buffer.concat(chunks)));
+        };
+        this.#flushSoon();
+        answerClient(this.#broker, request, this.#guard.bind(respond));
+      };
+      // The image with the host's last write may still wait in another port.
+      setImmediate(() => this.#guard.run(fail, handle));
     });
   }
 
@@ -181,11 +227,9 @@ class BrokerActor implements BrokerControl {
     if (port === null) return;
     this.#brokers.set(id, { port, delayMs });
     port.on('message', (message: PeerMessage) => {
-      this.#broker.hearBroker(id, message);
-      this.#flushSoon();
+      this.#input(() => this.#broker.hearBroker(id, message));
     });
-    this.#broker.meet(id);
-    this.#flushSoon();
+    this.#input(() => this.#broker.meet(id));
   }
 
   metrics(): BrokerCounts {
@@ -206,45 +250,39 @@ class BrokerActor implements BrokerControl {
   }
 
   stop(): void {
-    this.#deadlines.close();
-    this.#server.close();
-    for (const { port } of this.#brokers.values()) port.close();
+    this.#disconnect();
     this.#broker.close();
   }
 
-  // ------------------------------------------------------------ the host
-
-  #hearHost(message: HostToBroker): void {
-    switch (message.kind) {
-      case 'moved':
-        this.#draft = null;
-        return;
-      case 'answer': {
-        const done = this.#calls.get(message.call);
-        this.#calls.delete(message.call);
-        done?.(message.answer);
-        return;
-      }
-      case 'image': {
-        this.#draft ??= new ViewDraft(this.#broker.image, message.whole);
-        for (const step of readSteps(message.steps)) this.#draft.take(step);
-        this.#post({ kind: 'taken' });
-        if (!message.last) return;
-        const image = this.#draft.finish();
-        this.#draft = null;
-        this.#broker.learn(image, message.index);
-      }
-    }
+  /** Nothing runs afterwards, and no response leaves. */
+  #disconnect(): void {
+    this.#guard.close();
+    this.#deadlines.close();
+    this.#server.close();
+    this.#store.close();
+    for (const { port } of this.#brokers.values()) port.close();
   }
+
+  /** A broker ends only if it cannot start, or has lost its data folder. */
+  #report(error: unknown): void {
+    if (!this.#isServing || (error instanceof ClusterError && error.code === 'DataDirInUse')) {
+      this.#disconnect();
+      this.#context.fail(error);
+    } else this.#context.log('error', 'unexpected exception', { error: error instanceof Error ? error.stack : error });
+  }
+
+  // ------------------------------------------------------------ other threads
 
   #callStore(request: StoreCall, done: (answer: StoreAnswer) => void): void {
-    this.#lastCall += 1;
-    this.#calls.set(this.#lastCall, done);
-    this.#post({ kind: 'call', call: this.#lastCall, request });
-  }
-
-  #post(message: BrokerToHost): void {
-    this.#host.postMessage(message);
+    const answered = (answer: StoreAnswer): void => {
+      this.#flushSoon();
+      done(answer);
+    };
+    const failed = (error: unknown): void => {
+      this.#report(error);
+      answered({ error: { code: 'OutcomeUnknown', message: String(error) } });
+    };
+    this.#store.call(request).then(this.#guard.bind(answered), this.#guard.bind(failed));
   }
 
   #sendToBroker(id: number, message: PeerMessage): void {
@@ -256,68 +294,76 @@ class BrokerActor implements BrokerControl {
 
   // ------------------------------------------------------------ clients
 
-  #serve(socket: Socket): void {
-    socket.on('error', () => undefined); // the close event follows
-    // A socket for IPv6 shows an IPv4 address in this form.
-    const host = (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
+  #serve(socket: Socket, host: string): void {
+    /** The number of resets before the socket closed. Later ones discard the requests that it has left. */
+    let resetsAtClose = Number.POSITIVE_INFINITY;
+    const close = (reason: string): void => {
+      connection.abandon();
+      this.#logClosed(socket, reason);
+      socket.destroy();
+    };
+    const fail = (): void => close('the broker could not handle a request');
+    const run = (work: () => void): void => {
+      if (this.#resets <= resetsAtClose) this.#guard.run(fail, work);
+    };
     const answerFrame: AnswerFrame = (frame, answer) => {
-      const user = session?.user ?? 'ANONYMOUS';
-      this.#answerFrame({ principal: `User:${user}`, host }, frame, answer);
+      const client = { principal: `User:${session?.user ?? 'ANONYMOUS'}`, host };
+      this.#handle(socket, { ...readRequest(frame), client }, answer, close);
     };
     const session = this.#users === null ? null : new SaslSession(this.#users, answerFrame);
-    const refuse = (reason: string, lastAnswer: readonly Uint8Array[]): void => {
-      this.#logClosed(socket, reason);
-      const end = (): void => {
-        for (const chunk of lastAnswer) socket.write(chunk);
-        if (lastAnswer.length === 0) socket.destroy();
-        else socket.destroySoon();
-      };
-      if (session?.isComplete === false) setTimeout(end, REFUSAL_DELAY_MS);
-      else end();
+    const connection = new ClientConnection(this.#wrap(socket, session, run), answerFrame, session);
+    const demandPassword = (): void => {
+      if (session?.isComplete === false) close('the client has not authenticated in time');
     };
-    const connection = new ClientConnection(
-      {
-        send(chunks, taken) {
-          if (socket.destroyed) return;
-          socket.cork();
-          for (const chunk of chunks) socket.write(chunk);
-          socket.uncork();
-          if (socket.writableNeedDrain) socket.once('drain', taken);
-          else taken();
-        },
-        pause: () => socket.pause(),
-        resume: () => socket.resume(),
-        refuse,
-        later: setImmediate,
-      },
-      answerFrame,
-      session,
-    );
-    const begin = (): void => {
-      socket.on('data', (chunk: Buffer) => {
-        connection.receive(chunk);
-      });
-    };
-    if (session === null || this.#broker.brokerEpoch > 0) begin();
-    else this.#beginnings.push(begin);
-    if (session === null) return;
-    const timer = setTimeout(() => {
-      if (session.isComplete) return;
-      this.#logClosed(socket, 'the client has not authenticated in time');
-      socket.destroy();
-    }, AUTHENTICATION_TIMEOUT_MS);
+    const timer = session === null ? undefined : setTimeout(demandPassword, AUTHENTICATION_TIMEOUT_MS);
     socket.on('close', () => {
       clearTimeout(timer);
+      resetsAtClose = this.#resets;
+      this.#consumers.closed(socket);
     });
+    readChunks(socket, (chunk) => run(() => connection.receive(chunk)));
   }
 
-  #answerFrame(client: Client, frame: Uint8Array, answer: Parameters<AnswerFrame>[1]): void {
-    const request = { ...readRequest(frame), client };
-    const isServed = this.#clients.answer(this.#broker, request, (message) => {
-      answer(message === null ? [] : writeAnswer(request, message));
-    });
-    if (!isServed) throw new MalformedMessage(`${request.api.name} is not served here`);
+  #wrap(socket: Socket, session: SaslSession | null, run: (work: () => void) => void): ClientSocket {
+    return {
+      send: (chunks, taken) => writeChunks(socket, chunks, taken),
+      pause: () => socket.pause(),
+      resume: () => socket.resume(),
+      later: (work) => setImmediate(run, work),
+      refuse: (reason, lastAnswer) => {
+        this.#logClosed(socket, reason);
+        const end = (): void => {
+          for (const chunk of lastAnswer) socket.write(chunk);
+          if (lastAnswer.length === 0) socket.destroy();
+          else socket.destroySoon();
+        };
+        if (session?.isComplete === false) setTimeout(end, REFUSAL_DELAY_MS);
+        else end();
+      },
+    };
+  }
+
+  #handle(
+    socket: Socket,
+    request: ReceivedRequest,
+    send: Parameters<AnswerFrame>[1],
+    close: (reason: string) => void,
+  ): void {
+    const respond = (response: object | null): void => {
+      if (!socket.destroyed) this.#consumers.responded(socket, request);
+      if (wantsResponse(request)) {
+        send(writeAnswer(request, must(response, 'a response')));
+        return;
+      }
+      // As in Kafka, an error closes the connection, since the client learns of it in no other way.
+      const error = findProduceError(response);
+      if (error === null) send([]);
+      else close(error);
+    };
     this.#flushSoon();
+    if (!socket.destroyed) this.#consumers.received(socket, request);
+    const isServed = this.#clients.answer(this.#broker, request, this.#guard.bind(respond));
+    if (!isServed) throw new MalformedMessage(`${request.api.name} is not served here`);
   }
 
   #logClosed(socket: Socket, reason: string): void {
@@ -325,6 +371,12 @@ class BrokerActor implements BrokerControl {
   }
 
   // ------------------------------------------------------------ turns
+
+  /** For work that belongs to no connection. */
+  #input(work: () => void): void {
+    this.#guard.run(null, work);
+    this.#flushSoon();
+  }
 
   /** Everything that has arrived by now belongs to one turn. */
   #flushSoon(): void {
@@ -337,8 +389,26 @@ class BrokerActor implements BrokerControl {
 
   #flush(): void {
     this.#isFlushing = false;
-    this.#deadlines.start('flush', this.#broker.flush() - performance.now());
-    this.#copies.look(performance.now());
+    this.#guard.run(null, () => {
+      let nextAt = performance.now() + FLUSH_RETRY_MS;
+      try {
+        this.#renewLock();
+        nextAt = this.#broker.flush();
+        this.#copies.look(performance.now());
+      } finally {
+        this.#deadlines.start('flush', nextAt - performance.now());
+      }
+    });
+  }
+
+  /** An idle broker renews the lock too, since the host's thread may be blocked. */
+  #renewLock(): void {
+    try {
+      this.#keepLock?.();
+    } catch (error) {
+      // The failure may be temporary. If not, the next access to the folder reports it.
+      if (!(error instanceof ClusterError) || error.code !== 'StorageFailed') throw error;
+    }
   }
 }
 

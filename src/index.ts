@@ -8,6 +8,7 @@ export type {
   BrokerHandle,
   BrokerLinkHandle,
   Cluster,
+  ConsumersWait,
   LinkHandle,
   LogEntry,
   NodeHandle,

@@ -12,6 +12,10 @@ export class ClientQuotas {
   /** By setting and client id, for clients with a limit. */
   readonly #paces = new Map<string, Pace>();
 
+  reset(): void {
+    this.#paces.clear();
+  }
+
   /** Counts the bytes, and returns the client's pause in ms. */
   charge(
     image: ViewImage,

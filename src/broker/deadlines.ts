@@ -8,10 +8,12 @@ export class Deadlines {
   readonly #open = new Set<Deadline>();
   /** A lower bound, since that deadline may have been cancelled. */
   earliest = Number.POSITIVE_INFINITY;
+  /** Wraps each callback when it is added. The thread uses this to charge an exception to the request that waits. */
+  guard: (callback: () => void) => () => void = (callback) => callback;
 
   /** Returns a function that cancels the deadline. */
   add(at: number, passed: () => void): () => void {
-    const deadline = { at, passed };
+    const deadline = { at, passed: this.guard(passed) };
     this.#open.add(deadline);
     this.earliest = Math.min(this.earliest, at);
     return () => this.#open.delete(deadline);

@@ -1,21 +1,18 @@
 /** The messages between a broker's thread and the host. All of them survive structured clone. */
 import type { MessagePort } from 'node:worker_threads';
-import type { StoreToSubscriber } from '../messages.js';
 import type { ThreadUsage } from '../metrics/thread-meter.js';
+import type { HeldLock } from '../storage/lock-file.js';
 import type { BrokerOptions } from './broker.js';
 import type { SaslConfig } from './clients/sasl-users.js';
-import type { StoreAnswer, StoreCall } from './store-calls.js';
 import type { BrokerTraffic } from './traffic.js';
 
-export type HostToBroker =
-  | Extract<StoreToSubscriber, { kind: 'image' }>
-  /** A partly received image will be sent again from the beginning. */
-  | { readonly kind: 'moved' }
-  | { readonly kind: 'answer'; readonly call: number; readonly answer: StoreAnswer };
-
-export type BrokerToHost =
-  /** A slice of an image was processed. */
-  { readonly kind: 'taken' } | { readonly kind: 'call'; readonly call: number; readonly request: StoreCall };
+/** The broker's own ports to a new life of a node. */
+export interface NodePorts {
+  readonly id: number;
+  readonly life: number;
+  readonly nodePort: MessagePort;
+  readonly storePort: MessagePort;
+}
 
 /** Certificates and keys as PEM texts. */
 export interface BrokerTls {
@@ -36,6 +33,12 @@ export interface BrokerConfig {
   readonly sasl: SaslConfig | null;
   /** The memory for its logs. Null: they are in the folder given in its options. */
   readonly memory: SharedArrayBuffer | null;
+  /** The lock of the data folder. Null: there is no folder. */
+  readonly lock: HeldLock | null;
+  /** The timeout of calls to the metadata store. */
+  readonly proposalTimeoutMs: number;
+  /** Seeds the placement of the topics that it creates. */
+  readonly seed: number;
 }
 
 export interface NamedPartition {
@@ -95,13 +98,33 @@ export interface LogEnd extends NamedPartition {
   readonly side?: 'start';
 }
 
+/** The latest requests of the consumers that are connected to one broker. Times are in Unix ms. */
+export interface ConsumerActivity {
+  /** When members received their assignments. */
+  readonly syncs: readonly { readonly memberId: string; readonly generation: number; readonly at: number }[];
+  /** One for each connection. `partitions`: the ids of those that it requested at a valid offset. */
+  readonly fetches: readonly {
+    readonly clientId: string;
+    readonly partitions: readonly string[];
+    readonly at: number;
+  }[];
+}
+
 export interface BrokerControl {
   /** `port`: the port that it listens on. */
   hello(): { readonly port: number; readonly logsId: string };
   /** Resolves once the broker knows the metadata up to this index, which is also the epoch of its registration. */
   register(brokerEpoch: number): Promise<void>;
-  /** Resolves once the broker has learned that the topics with these ids are deleted. */
-  forget(topicIds: readonly string[]): Promise<void>;
+  /**
+   * Begins the requests that are held back, so that none takes effect after a reset. Resolves with true once their
+   * writes to the metadata are applied, and with false if there is no quorum.
+   */
+  prepareReset(): Promise<boolean>;
+  /** Resolves once the broker knows the metadata up to the index of the reset, and has cleared its counters. */
+  completeReset(index: number): Promise<void>;
+  /** Sentences for the status. */
+  problems(): readonly string[];
+  consumerActivity(): ConsumerActivity;
   /**
    * Sets the link to another broker, replacing the previous one. Null: the link is cut. `delayMs` applies to everything
    * sent.

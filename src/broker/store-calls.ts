@@ -1,4 +1,4 @@
-/** The calls of a broker to the metadata store, as plain data, since they cross threads. */
+/** The calls of a broker to the metadata store, as plain data. */
 import type { GroupApi } from '../client/group-calls.js';
 import type { MetadataStore } from '../client/metadata-store.js';
 import type { ErrorValue } from '../errors.js';
@@ -21,7 +21,7 @@ type OfStore = Pick<
 export interface QuorumNode {
   readonly id: number;
   readonly isVoter: boolean;
-  /** Null: the node is stopped or paused. */
+  /** Null: the leader does not reach the node. */
   readonly lastLogIndex: number | null;
 }
 

@@ -3,7 +3,7 @@
  * clients stays idle.
  */
 
-/** Counted since the broker started. Copies between brokers do not count. */
+/** Counted since the broker started or the cluster was reset. Copies between brokers do not count. */
 export interface BrokerTraffic {
   readonly messagesIn: number;
   readonly bytesIn: number;
@@ -36,8 +36,13 @@ export class Flow {
 }
 
 export class Traffic {
-  readonly written = new Flow();
-  readonly read = new Flow();
+  written = new Flow();
+  read = new Flow();
+
+  reset(): void {
+    this.written = new Flow();
+    this.read = new Flow();
+  }
 
   report(now: number): BrokerTraffic {
     const { written, read } = this;

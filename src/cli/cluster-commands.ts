@@ -26,7 +26,7 @@ interface Status {
 }
 
 /** The leader is a node, or a process if etcd orders the entries. */
-type Health = Pick<ClusterStatus, 'healthy' | 'metadata'> & { reasons: readonly HealthProblem[] } & (
+type Health = Pick<ClusterStatus, 'healthy' | 'metadata' | 'brokerProblems'> & { reasons: readonly HealthProblem[] } & (
     Pick<ClusterStatus, 'leader'> | (Pick<EtcdStatus, 'engine' | 'controller' | 'writer'> & ToldRefusals)
   );
 
@@ -92,6 +92,7 @@ export function clusterCommands(ask: AskRemote): Command[] {
 function statusAnswer(url: string, answer: Status): Answer {
   const { version, upMs, readOnly, status, brokers = [], groups = [] } = answer;
   const { metadata, problems } = status;
+  const brokerProblems = 'engine' in status ? [] : (status.brokerProblems ?? []);
   return {
     json: answer,
     text: (style) =>
@@ -102,6 +103,7 @@ function statusAnswer(url: string, answer: Status): Answer {
           ...leadFacts(status),
           ['metadata', metadata === null ? 'unknown' : countsText(metadata)],
           ...(metadata?.problems ?? []).map(({ detail }) => ['', detail] as const),
+          ...brokerProblems.map((line, place) => [place === 0 ? 'brokers' : '', line] as const),
         ]),
         'engine' in status ? '' : listing(NODE_COLUMNS, status.nodes, style),
         brokers.length === 0 ? '' : listing(RUNNING_BROKER_COLUMNS, brokers, style),
@@ -123,7 +125,7 @@ function leaderName(answer: Health): string | null {
 }
 
 function healthAnswer(answer: Health): Answer {
-  const { healthy, reasons, metadata } = answer;
+  const { healthy, reasons, metadata, brokerProblems = [] } = answer;
   const refused = ('engine' in answer && answer.refused) || [];
   return {
     json: answer,
@@ -134,6 +136,7 @@ function healthAnswer(answer: Health): Answer {
       return [
         `${colour(healthy ? 'healthy' : 'unhealthy')}, ${by}`,
         ...[...reasons, ...refused, ...(metadata?.problems ?? [])].map(({ detail }) => printable(`! ${detail}`)),
+        ...brokerProblems.map((line) => printable(`! ${line}`)),
       ].join('\n');
     },
     exitCode: healthy ? ExitCode.ok : ExitCode.unhealthy,

@@ -148,10 +148,11 @@ function lagOf(groups: LiveState['groups']): number | null {
   return groups.reduce<number | null>((sum, { lag }) => (sum === null || lag === null ? null : sum + lag), 0);
 }
 
-function troubleLines({ problems, metadata }: ClusterStatus, colours: Colours): string[] {
+function troubleLines({ problems, metadata, brokerProblems = [] }: ClusterStatus, colours: Colours): string[] {
   return [
     ...problems.map((problem) => colours.red(printable(`! ${problem}`))),
     ...(metadata?.problems ?? []).map(({ detail }) => colours.yellow(printable(`! ${detail}`))),
+    ...brokerProblems.map((line) => colours.yellow(printable(`! ${line}`))),
   ];
 }
 

@@ -1,6 +1,7 @@
 /**
  * The host's connection to every node: owns the data ports to their raft-nodes and metadata-stores, knows the leader,
  * and sends writes and reads there. It never relays messages between actors. One router serves all stores of a cluster.
+ * The thread of each broker has a router of its own.
  */
 import type { MessagePort } from 'node:worker_threads';
 import { toClusterError, type ClusterError, type ErrorValue } from '../errors.js';
@@ -16,7 +17,6 @@ import type { CallArguments } from './options.js';
 import { Proposals } from './proposals.js';
 import { Reads } from './reads.js';
 import type { Read, ReadLane, ReadLink } from './reads.js';
-import { ImageRelay, type ImageReceiver } from './image-relay.js';
 import { Subscriptions } from './subscriptions.js';
 import { Views } from './view-feed.js';
 import { Watches } from './watches.js';
@@ -174,9 +174,9 @@ export class Router {
     return this.read(nodeId, ANY_QUERY, read, (index) => index) as Promise<number>;
   }
 
-  /** For an image in another thread. */
-  relayImage(receiver: ImageReceiver): ImageRelay {
-    return new ImageRelay(this.#subscriptions, receiver);
+  /** The leader responds through `news`. Does nothing while there is none. */
+  requestLeaderStatus(): void {
+    this.#leaderLink?.requestStatus();
   }
 
   /** The error for calls that were not sent, or have no effect. */
@@ -246,6 +246,7 @@ export class Router {
         return;
       case 'configuration':
       case 'peer':
+      case 'status':
         this.news.tell(link.id, message);
         return;
       case 'readsRefused':

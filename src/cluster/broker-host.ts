@@ -8,25 +8,25 @@ import { must } from '../assert.js';
 import type {
   BrokerConfig,
   BrokerControl,
-  BrokerToHost,
   ClientRequest,
   Disturbance,
-  HostToBroker,
+  ConsumerActivity,
   CopiedMessage,
   NamedPartition,
 } from '../broker/host-messages.js';
-import type { Quorum, StoreAnswer, StoreCall } from '../broker/store-calls.js';
 import type { MetadataStore } from '../client/metadata-store.js';
-import type { Router } from '../client/router.js';
 import { MAX_DELAY_MS } from '../client/start-options.js';
-import { ClusterError, toErrorValue } from '../errors.js';
+import { ClusterError } from '../errors.js';
+import { NO_RESOURCES } from '../metadata/broker-operations.js';
 import { nextLife, type Actor, type ActorSystem } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
+import type { ActorEnd } from '../runtime/task.js';
 import { createNodeDisk } from '../storage/node-disk.js';
 import { createSharedDisk } from '../storage/shared-disk.js';
 import type { BrokerLinkFaults } from './broker-links.js';
 import type { ClientDisturbances } from './disturbed-requests.js';
 import type { BrokerMetrics } from './metrics.js';
+import type { NodeHost } from './node-host.js';
 
 /** Longer than any request of the host waits at a broker. */
 const EXCHANGE_TIMEOUT_MS = 35_000;
@@ -38,9 +38,8 @@ type HostedBrokerConfig = Omit<BrokerConfig, 'options'> & {
 
 export interface BrokerHostOptions {
   readonly system: ActorSystem;
-  readonly router: Router;
+  readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly store: MetadataStore;
-  readonly describeQuorum: () => Promise<Quorum>;
   readonly config: HostedBrokerConfig;
   readonly rack: string;
   readonly callTimeoutMs: number;
@@ -54,6 +53,8 @@ export class BrokerHost {
   readonly id: number;
   readonly #options: BrokerHostOptions;
   #actor: Actor<BrokerControl> | null = null;
+  /** Carries the ports of nodes to the thread, and closes with it. */
+  #channel: MessagePort | null = null;
   #port: number;
   #incarnationId = '';
   #logsId = '';
@@ -61,6 +62,15 @@ export class BrokerHost {
   /** It accepts connections, and can be linked to other brokers. */
   #isReady = false;
   #isRegistered = false;
+  /** 0: the registration of this life has not succeeded yet. */
+  #brokerEpoch = 0;
+  #isLaunching = false;
+  /** It knows the metadata, and responds to clients. */
+  #hasJoined = false;
+  /** What it last reported, or why it has ended. */
+  #problems: readonly string[] = [];
+  /** Each rejects a request of the host that has no response yet. */
+  readonly #exchanges = new Set<(error: ClusterError) => void>();
   /** Another broker tried to connect while this one was paused. */
   #hasMissedLinks = false;
   /** Settles once the cluster knows that the previous life has ended. */
@@ -77,12 +87,34 @@ export class BrokerHost {
   }
 
   get isRunning(): boolean {
-    return this.#actor !== null;
+    return this.#actor !== null || this.#isLaunching;
+  }
+
+  get isServing(): boolean {
+    return this.#hasJoined && this.#state === 'running';
+  }
+
+  /** Starts and registers the broker. If that fails, the broker is down, so that it can be launched again. */
+  async launch(): Promise<void> {
+    this.#isLaunching = true;
+    try {
+      await this.start();
+      await this.register();
+    } catch (error) {
+      if (this.#actor !== null) {
+        await this.#actor.kill();
+        this.#state = 'failed';
+        this.#problems = [`it could not start: ${(error as Error).message}`];
+      }
+      throw error;
+    } finally {
+      this.#isLaunching = false;
+    }
   }
 
   /** Starts the thread, which then accepts connections. `register` makes it a broker of the cluster. */
   async start(): Promise<void> {
-    const { system, router, config } = this.#options;
+    const { system, nodes, config } = this.#options;
     await this.#fenced; // otherwise the end of the previous life would fence this one
     this.#incarnationId = randomUUID();
     const options = { ...config.options, incarnationId: this.#incarnationId };
@@ -96,48 +128,38 @@ export class BrokerHost {
     });
     this.#actor = actor;
     this.#state = 'running';
-    const post = (message: HostToBroker): void => {
-      channel.port1.postMessage(message);
-    };
-    const relay = router.relayImage({
-      moved: () => {
-        post({ kind: 'moved' });
-      },
-      received: post,
-    });
-    let heartbeat = Promise.resolve();
-    channel.port1.on('message', (message: BrokerToHost) => {
-      if (message.kind === 'taken') {
-        relay.taken();
-        return;
-      }
-      const answered = this.#answer(message.request).then((answer) =>
-        post({ kind: 'answer', call: message.call, answer }),
-      );
-      if (message.request.method === 'heartbeat') heartbeat = answered;
-    });
+    this.#problems = [];
+    this.#brokerEpoch = 0;
+    this.#channel = channel.port1;
+    for (const node of nodes.values()) this.attachNode(node);
+    // A port reports that it has closed only while it has a listener for messages.
+    channel.port1.on('message', () => undefined);
     system.hold(channel.port1);
     const silent = new Promise<void>((resolve) => {
       channel.port1.once('close', resolve);
     });
-    void actor.ended.then(({ kind }) => {
-      relay.close();
+    void actor.ended.then((end) => {
       channel.port1.close();
-      if (this.#actor !== actor) return;
       this.#actor = null;
-      this.#state = kind === 'crashed' ? 'failed' : kind;
-      this.#isReady = false;
+      this.#state = end.kind === 'crashed' ? 'failed' : end.kind;
+      this.#problems = [describeEnd(end)];
     });
-    // A heartbeat that is answered after the fence would end it.
-    this.#fenced = this.#fence(silent.then(() => heartbeat));
+    this.#fenced = silent.then(() => this.#fence(actor.life));
     const { port, logsId } = await actor.call('hello', [], MAX_DELAY_MS).catch(async () => {
       throw endError(`broker ${this.id}`, await actor.ended);
     });
     this.#port = port;
     this.#logsId = logsId;
-    this.#isReady = true;
+    this.#isReady = this.#channel === channel.port1;
     await this.#options.disturbances.restore(this);
     this.#connectAll();
+  }
+
+  /** Gives the thread its own ports to the current life of this node. */
+  attachNode(node: NodeHost): void {
+    if (this.#actor === null || this.#channel === null) return;
+    const ports = node.attachBroker(this.#actor.life);
+    if (ports !== null) this.#channel.postMessage(ports, [ports.nodePort, ports.storePort]);
   }
 
   /**
@@ -148,21 +170,66 @@ export class BrokerHost {
     const { store, rack } = this.#options;
     const { id, address: addr } = this;
     const [incarnationId, logsId] = [this.#incarnationId, this.#logsId];
+    const actor = this.#running();
+    const ended = async (): Promise<never> => {
+      throw endError(`broker ${id}`, await actor.ended);
+    };
+    if (!this.#isReady) await ended();
     this.#isRegistered = true;
     const { brokerEpoch } = await store.registerBroker({ id, addr, rack, incarnationId, logsId, takesOver: true });
+    this.#brokerEpoch = brokerEpoch;
     // It first reads its messages, which can take minutes after a crash. The start has a deadline of its own.
-    await this.#actor?.call('register', [brokerEpoch], MAX_DELAY_MS);
+    await actor.call('register', [brokerEpoch], MAX_DELAY_MS).catch(ended);
+    this.#hasJoined = this.#isReady;
   }
 
   /** Deletes the messages, so that the next life begins without any. */
   wipe(): void {
-    const { memory, options } = this.#options.config;
-    const disk = memory === null ? createNodeDisk() : createSharedDisk(memory);
+    const { memory, lock, options } = this.#options.config;
+    const disk = memory === null ? createNodeDisk({ lock: must(lock, 'a lock') }) : createSharedDisk(memory);
     disk.remove(options.folder);
   }
 
-  async forget(topicIds: readonly string[]): Promise<void> {
-    await this.#actor?.call('forget', [topicIds], this.#options.callTimeoutMs);
+  /** Undoes what was done to its record in the metadata. Returns false if the broker needs a new life for that. */
+  async restoreRegistration(): Promise<boolean> {
+    if (!this.isServing) return false;
+    const { store, rack } = this.#options;
+    try {
+      await Promise.all([
+        // After a pause its session may be about to end.
+        store.heartbeat({ brokerId: this.id, brokerEpoch: this.#brokerEpoch, resources: NO_RESOURCES }),
+        store.updateBroker(this.id, { addr: this.address, rack, status: 'alive', resources: NO_RESOURCES }),
+      ]);
+      return true;
+    } catch (error) {
+      if (error instanceof ClusterError && ['BrokerNotFound', 'StaleEpoch'].includes(error.code)) return false;
+      throw error;
+    }
+  }
+
+  async prepareReset(): Promise<void> {
+    const isDrained = await this.#running().call('prepareReset', [], this.#options.callTimeoutMs);
+    if (!isDrained) throw new ClusterError('Timeout', `broker ${this.id} does not reach the metadata`);
+  }
+
+  async completeReset(index: number): Promise<void> {
+    await this.#running().call('completeReset', [index], this.#options.callTimeoutMs);
+  }
+
+  /** Lines for the status. A broker that does not respond keeps its last ones. */
+  async problems(timeoutMs: number): Promise<string[]> {
+    const reported = await this.#serving()
+      ?.call('problems', [], timeoutMs)
+      .catch(() => undefined);
+    if (reported !== undefined && this.isServing) this.#problems = reported;
+    return this.#problems.map((problem) => `broker ${this.id}: ${problem}`);
+  }
+
+  async consumerActivity(timeoutMs: number): Promise<ConsumerActivity> {
+    const activity = await this.#serving()
+      ?.call('consumerActivity', [], timeoutMs)
+      .catch(() => null);
+    return activity ?? { syncs: [], fetches: [] };
   }
 
   /** Like kill -9. */
@@ -173,10 +240,11 @@ export class BrokerHost {
   }
 
   async stop(): Promise<void> {
-    if (this.#actor === null) return;
+    const actor = this.#actor;
+    if (actor === null) return;
     await this.#options.store.updateBroker(this.id, { status: 'draining' });
     await this.#options.disturbances.collect(this);
-    await this.#actor.stop(this.#options.callTimeoutMs);
+    await actor.stop(this.#options.callTimeoutMs);
     await this.#fenced;
   }
 
@@ -185,17 +253,35 @@ export class BrokerHost {
    * thread could acknowledge writes until then. It runs no code while it releases its memory, which takes longer. If
    * the whole cluster ends, the call fails and is ignored.
    */
-  async #fence(silent: Promise<void>): Promise<void> {
-    await silent;
+  async #fence(life: number): Promise<void> {
+    const { nodes, store } = this.#options;
+    this.#channel = null;
+    this.#isReady = false;
+    this.#hasJoined = false;
+    // A heartbeat that is answered after the fence would end it.
+    for (const node of nodes.values()) node.detachBroker(life);
     // A thread that never registered must not remove the broker from its ISRs.
     if (!this.#isRegistered) return;
     this.#isRegistered = false;
-    await this.#options.store.updateBroker(this.id, { status: 'unreachable' }).catch(() => undefined);
+    try {
+      await store.updateBroker(this.id, { status: 'unreachable' });
+      // If it was fenced before, the controller may be about to unfence it. This heartbeat waits for that step.
+      const { fenced } = await store.heartbeat({
+        brokerId: this.id,
+        brokerEpoch: this.#brokerEpoch,
+        shuttingDown: true,
+      });
+      if (!fenced) await store.updateBroker(this.id, { status: 'unreachable' });
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error;
+    }
   }
 
   async pause(): Promise<void> {
     const actor = this.#running();
     this.#state = 'paused';
+    // Another broker may be able to respond.
+    for (const reject of this.#exchanges) reject(new ClusterError('Timeout', `broker ${this.id} is paused`));
     await actor.pause(this.#options.callTimeoutMs);
   }
 
@@ -226,9 +312,15 @@ export class BrokerHost {
 
   /** Asks the broker as a Kafka client would, but inside the process. Rejects if the broker does not answer. */
   async exchange(request: Uint8Array): Promise<Uint8Array> {
-    const actor = this.#answering();
-    if (actor === null) throw new ClusterError('Stopped', `broker ${this.id} is ${this.#state}`);
-    return actor.call('exchange', [request], EXCHANGE_TIMEOUT_MS);
+    const actor = this.#serving();
+    if (actor === null) throw new ClusterError('Stopped', `broker ${this.id} does not serve clients now`);
+    return new Promise((resolve, reject) => {
+      this.#exchanges.add(reject);
+      void actor
+        .call('exchange', [request], EXCHANGE_TIMEOUT_MS)
+        .then(resolve, reject)
+        .finally(() => this.#exchanges.delete(reject));
+    });
   }
 
   async recordCopies(place: NamedPartition): Promise<void> {
@@ -261,6 +353,10 @@ export class BrokerHost {
     return this.#state === 'running' ? this.#actor : null;
   }
 
+  #serving(): Actor<BrokerControl> | null {
+    return this.isServing ? this.#actor : null;
+  }
+
   #running(): Actor<BrokerControl> {
     if (this.#actor === null) throw new ClusterError('Stopped', `broker ${this.id} is stopped`);
     return this.#actor;
@@ -288,31 +384,9 @@ export class BrokerHost {
     );
     if (attached !== true) port?.close();
   }
-
-  async #answer(call: StoreCall): Promise<StoreAnswer> {
-    try {
-      return { value: withPlainErrors(await this.#ask(call)) };
-    } catch (error) {
-      if (error instanceof ClusterError) return { error: toErrorValue(error) };
-      throw error;
-    }
-  }
-
-  #ask({ method, parameters }: StoreCall): Promise<unknown> {
-    const { store, describeQuorum } = this.#options;
-    if (method === 'describeQuorum') return describeQuorum();
-    const [, ofGroups] = /^groups\.(.+)$/.exec(method) ?? [];
-    const [target, name] = ofGroups === undefined ? [store, method] : [store.groups, ofGroups];
-    const call = (target as unknown as Record<string, (...given: readonly unknown[]) => Promise<unknown>>)[name];
-    return must(call, method).apply(target, [...parameters]);
-  }
 }
 
-/** An error loses its code if it is posted as it is. Answers may contain errors of single topics. */
-function withPlainErrors(value: unknown): unknown {
-  if (!Array.isArray(value)) return value;
-  return value.map((each: unknown) => {
-    const { error } = (each ?? {}) as { readonly error?: unknown };
-    return error instanceof ClusterError ? { ...(each as object), error: toErrorValue(error) } : each;
-  });
+function describeEnd(end: ActorEnd): string {
+  if (end.kind === 'failed') return `it ended with ${end.error.code}: ${end.error.message}`;
+  return end.kind === 'crashed' ? `it crashed: ${end.message}` : `it was ${end.kind}`;
 }

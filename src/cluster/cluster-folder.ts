@@ -24,6 +24,7 @@ import {
 import { corruptLog } from '../storage/corrupt-log.js';
 import type { Disk } from '../storage/disk.js';
 import { lockFolder, type FolderLock } from '../storage/folder-lock.js';
+import type { HeldLock } from '../storage/lock-file.js';
 import { createLogFiles } from '../storage/log-files.js';
 import { createNodeDisk } from '../storage/node-disk.js';
 import type { NodeFiles } from '../storage/storage.js';
@@ -124,6 +125,11 @@ export class ClusterFolder implements ClusterStorage {
     return this.#parts.lock.lost;
   }
 
+  get lock(): HeldLock {
+    const { path, token } = this.#parts.lock;
+    return { path, token };
+  }
+
   get clusterId(): string {
     return this.#file.clusterId;
   }
@@ -174,10 +180,9 @@ export class ClusterFolder implements ClusterStorage {
   }
 
   filesOf(member: Member): NodeFiles {
-    const { dataDir, durability, lock } = this.#parts;
+    const { dataDir, durability } = this.#parts;
     const identity = { clusterId: this.clusterId, member };
-    const held = { path: lock.path, token: lock.token };
-    return { folder: nodeFolder(dataDir, member.id), lock: held, identity, durability, memory: null };
+    return { folder: nodeFolder(dataDir, member.id), lock: this.lock, identity, durability, memory: null };
   }
 
   close(): void {

@@ -15,7 +15,7 @@ import { createActorSystem, type Actor, type ActorSystem } from '../runtime/acto
 import type { HostLogger } from '../runtime/logger.js';
 import type { ClusterStorage } from './cluster-storage.js';
 import { EventFeed, eventLog } from './events.js';
-import { gatherQuorum, gatherStatus, STATUS_TIMEOUT_MS, type StatusSources } from './gather.js';
+import { gatherStatus, STATUS_TIMEOUT_MS, type StatusSources } from './gather.js';
 import { HealthMonitor } from './health-monitor.js';
 import { LinkTable } from './link-table.js';
 import { MembershipView, NO_MEMBERS } from './membership-view.js';
@@ -71,11 +71,11 @@ export class ClusterHost {
     const metadata = options.stateMachine === null ? new MetadataCalls(this.router, null) : null;
     this.brokers = new RunningBrokers({
       system: this.system,
-      router: this.router,
+      nodes: this.nodes,
       clusterId: this.clusterId,
       options,
       store: createMetadataStore(this.router),
-      describeQuorum: () => gatherQuorum(this.sources),
+      lock: storage.lock,
     });
     this.events.onEvent = eventLog(logger, () => this.router.leader()?.term);
     this.sources = { router: this.router, nodes: this.nodes, links: this.links, brokers: this.brokers, metadata };
@@ -148,7 +148,7 @@ export class ClusterHost {
 
   #createNode(id: number): NodeHost {
     this.links.connect(id);
-    const node = new NodeHost({
+    const node: NodeHost = new NodeHost({
       id,
       clusterId: this.clusterId,
       system: this.system,
@@ -158,6 +158,7 @@ export class ClusterHost {
         this.router.attachNode(id, life.hello.life, nodePort, storePort);
         for (const port of [nodePort, storePort]) this.system.hold(port);
         this.links.attach(id, life);
+        this.brokers.attachNode(node);
         if (!this.#mayRest) this.#tellOfRest(life);
         this.events.emit('node', { node: id, change: 'started' });
       },

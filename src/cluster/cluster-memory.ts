@@ -11,6 +11,7 @@ import type { ClusterStorage } from './cluster-storage.js';
 
 export class ClusterMemory implements ClusterStorage {
   readonly isNew = true;
+  readonly lock = null;
   readonly lost = new Promise<never>(() => undefined);
   readonly clusterId = randomUUID();
   readonly bootstrap: Configuration;

@@ -1,10 +1,13 @@
 /** The storage of a cluster's nodes as the host uses it, in a data folder or in memory. Types only. */
 import type { ClusterError } from '../errors.js';
 import type { Configuration, Member } from '../raft/messages.js';
+import type { HeldLock } from '../storage/lock-file.js';
 import type { NodeFiles } from '../storage/storage.js';
 
 export interface ClusterStorage {
   readonly clusterId: string;
+  /** Null: there is no data folder. */
+  readonly lock: HeldLock | null;
   /** Settles if another process has taken over the data folder. */
   readonly lost: Promise<ClusterError>;
   /** This start created the cluster. */

@@ -62,6 +62,11 @@ export interface Cluster extends AsyncDisposable {
    */
   waitForGroup(groupId: string, options?: GroupWait): Promise<void>;
   /**
+   * Resolves once the consumers of the group have joined and taken their position in every partition, so that they get
+   * all messages sent afterwards. Topics that do not exist are created. The default timeout is 30 s.
+   */
+  waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void>;
+  /**
    * Answers the next requests of Kafka clients with an error, or late. For instance,
    * `{ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: 2 }` refuses the next two writes.
    */
@@ -77,8 +82,9 @@ export interface Cluster extends AsyncDisposable {
   /** Restores every link of nodes and of brokers, and clears their faults. */
   heal(): Promise<void>;
   /**
-   * For use between tests: heals all links, restarts dead nodes and brokers, and deletes all topics and groups.
-   * Members, addresses and connections stay. Resolves once every broker has applied the changes.
+   * For use between tests: heals all links, brings back all nodes and brokers, and deletes all topics, groups,
+   * transactions and settings in one step. Members, addresses and connections stay. Resolves once every broker has
+   * applied the changes. Rejects if a majority of the nodes has lost its logs.
    */
   reset(): Promise<void>;
   /** Adds a node as a learner, and resolves once it is promoted to a voter. */
@@ -92,6 +98,13 @@ export interface Cluster extends AsyncDisposable {
   unref(): void;
   /** May be called more than once. Afterwards no thread, port, timer or file handle is left. */
   stop(): Promise<void>;
+}
+
+export interface ConsumersWait extends Wait {
+  /** Default: the topics to which the members subscribe. */
+  topics?: readonly string[];
+  /** The group must have at least this many members. Default: 1. */
+  members?: number;
 }
 
 export interface AddedBroker {

@@ -49,6 +49,8 @@ interface Entry extends Disturbance {
 export class ClientDisturbances {
   readonly #brokers: () => readonly DisturbedBroker[];
   #entries: readonly Entry[] = [];
+  /** Counts the calls of `end`, which also apply to faults that are still being read. */
+  #ends = 0;
   /** What each running record has collected. */
   readonly #records = new Set<ClientRequest[]>();
 
@@ -57,7 +59,9 @@ export class ClientDisturbances {
   }
 
   async disturb(given: RequestFault): Promise<DisturbedRequests> {
+    const ends = this.#ends;
     const entry = await readFault(given);
+    if (ends !== this.#ends) Atomics.store(entry.left, 0, 0);
     this.#entries = [...this.#entries.filter(({ left }) => Atomics.load(left, 0) > 0), entry];
     await this.#applyAll();
     return {
@@ -106,6 +110,7 @@ export class ClientDisturbances {
 
   /** Ends all disturbances. Records go on. */
   end(): void {
+    this.#ends += 1;
     for (const { left } of this.#entries) Atomics.store(left, 0, 0);
   }
 

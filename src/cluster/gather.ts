@@ -2,7 +2,6 @@
  * Asks all threads at the same time for the status or the metrics of a cluster. A silent thread delays the result by a
  * limited time.
  */
-import type { Quorum } from '../broker/store-calls.js';
 import type { MetadataCalls } from '../client/metadata-calls.js';
 import type { Router } from '../client/router.js';
 import type { LinkTable } from './link-table.js';
@@ -12,7 +11,6 @@ import type { NodeHost } from './node-host.js';
 import { processMetrics } from './process-metrics.js';
 import { judge, type ClusterStatus } from './status.js';
 import type { MetadataHealth } from '../metadata/health.js';
-import { Date } from '../real-time.js';
 
 /** How long the host waits for the answer of an actor. */
 export const STATUS_TIMEOUT_MS = 1_000;
@@ -28,13 +26,16 @@ export interface StatusSources {
 
 export async function gatherStatus(sources: StatusSources): Promise<ClusterStatus> {
   const { router, nodes: hosts, links } = sources;
-  const [nodes, linkStatuses, metadata] = await Promise.all([
+  const [nodes, linkStatuses, metadata, brokerProblems] = await Promise.all([
     Promise.all([...hosts.values()].map((node) => node.status(STATUS_TIMEOUT_MS))),
     Promise.all(links.all().map((link) => link.status())),
     metadataHealth(sources),
+    // Callers that leave out the metadata only need to know whether the nodes are healthy.
+    sources.metadata === null ? [] : sources.brokers.problems(),
   ]);
   const failures = new Map([...hosts.values()].map((node) => [node.id, node.crash ?? `it was ${node.stopReason}`]));
-  return judge({ leader: router.leader(), nodes, links: linkStatuses, failures, metadata });
+  const status = judge({ leader: router.leader(), nodes, links: linkStatuses, failures, metadata });
+  return brokerProblems.length === 0 ? status : { ...status, brokerProblems };
 }
 
 /** Asks the leader, unless it is known not to answer. If it ends in the meantime, any other node is asked. */
@@ -43,20 +44,6 @@ async function metadataHealth({ router, nodes, metadata }: StatusSources): Promi
   if (metadata === null || leader === null || nodes.get(leader.id)?.paused === true) return null;
   const options = { consistency: 'local', timeoutMs: STATUS_TIMEOUT_MS };
   return metadata.read<MetadataHealth>('health', () => ({}), options).catch(() => null);
-}
-
-export async function gatherQuorum({ router, nodes: hosts }: StatusSources): Promise<Quorum> {
-  const nodes = await Promise.all([...hosts.values()].map((node) => node.status(STATUS_TIMEOUT_MS)));
-  const leader = router.leader();
-  return {
-    leader: leader?.id ?? null,
-    term: leader?.term ?? 0,
-    commitIndex: Math.max(0, ...nodes.map(({ commitIndex }) => commitIndex)),
-    nodes: nodes.map(({ id, voter, role, paused, lastLogIndex }) => {
-      return { id, isVoter: voter, lastLogIndex: role === 'stopped' || paused ? null : lastLogIndex };
-    }),
-    askedAt: Date.now(),
-  };
 }
 
 export async function gatherMetrics(sources: StatusSources, withMetadata: boolean): Promise<ClusterMetrics> {

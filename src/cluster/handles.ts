@@ -27,8 +27,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
     kill: () => node.kill('killed'),
     async stop() {
       if (node.life === null) return;
-      await handOver(host, node);
-      await node.kill('stopped');
+      await node.stop(() => handOver(host, node));
     },
     async restart(given) {
       const deadline = callerDeadline(given, stepMs(options.files), `restart of node ${node.id}`, ['wipe']);

@@ -6,8 +6,15 @@
 import { randomUUID } from 'node:crypto';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { assert } from '../assert.js';
+import type { NodePorts } from '../broker/host-messages.js';
 import { ClusterError, toClusterError, type ErrorCode } from '../errors.js';
-import { PROTOCOL_VERSION, type Hello, type StateStoreControl, type RaftNodeControl } from '../messages.js';
+import {
+  PROTOCOL_VERSION,
+  type Hello,
+  type HostToNode,
+  type StateStoreControl,
+  type RaftNodeControl,
+} from '../messages.js';
 import type { RaftLimits } from '../raft/limits.js';
 import type { Configuration, Member } from '../raft/messages.js';
 import type { RaftStatus } from '../raft/status.js';
@@ -24,6 +31,8 @@ export interface NodeLife {
   readonly hello: Hello;
   readonly raft: Actor<RaftNodeControl>;
   readonly store: Actor<StateStoreControl>;
+  /** The host's data port to the raft-node. */
+  readonly port: MessagePort;
   /** Settles once both threads have ended. */
   readonly ended: Promise<ActorEnd>;
 }
@@ -82,6 +91,11 @@ export class NodeHost {
 
   get paused(): boolean {
     return this.#paused;
+  }
+
+  /** Its threads are being ended, or were ended, on purpose. */
+  get isEnding(): boolean {
+    return this.#endingAs !== null;
   }
 
   get stopReason(): NonNullable<NodeStatus['stopReason']> {
@@ -148,7 +162,7 @@ export class NodeHost {
       },
       ports: { host: hostNode.port2, store: nodeStore.port1 },
     });
-    const life: NodeLife = { hello, raft, store, ended: oneFate([raft, store]) };
+    const life: NodeLife = { hello, raft, store, port: hostNode.port1, ended: oneFate([raft, store]) };
     this.#life = life;
     this.#paused = false;
     this.#endingAs = null;
@@ -178,6 +192,19 @@ export class NodeHost {
     }
   }
 
+  /** Returns the ports for this life of a broker. Null: the node is down. */
+  attachBroker(broker: number): NodePorts | null {
+    if (this.#life === null) return null;
+    const [node, store] = [new MessageChannel(), new MessageChannel()];
+    const message: HostToNode = { kind: 'attachBroker', broker, nodePort: node.port2, storePort: store.port2 };
+    this.#life.port.postMessage(message, [node.port2, store.port2]);
+    return { id: this.id, life: this.#life.hello.life, nodePort: node.port1, storePort: store.port1 };
+  }
+
+  detachBroker(broker: number): void {
+    this.#life?.port.postMessage({ kind: 'detachBroker', broker } satisfies HostToNode);
+  }
+
   /** From now on the node's storage has this identity. */
   become(member: Member): void {
     if (member.incarnation !== this.#member.incarnation) this.#lastKnown = NEVER_SEEN;
@@ -191,6 +218,14 @@ export class NodeHost {
     this.#refusal = error;
   }
 
+  /** Ends the current life after `handOver`, unless it has ended by then. */
+  async stop(handOver: () => Promise<void>): Promise<void> {
+    const life = this.#life;
+    this.#endingAs ??= 'stopped';
+    await handOver();
+    if (this.#life === life) await this.kill('stopped');
+  }
+
   async kill(reason: 'killed' | 'stopped'): Promise<void> {
     const life = this.#life;
     if (life === null) return;
@@ -201,9 +236,10 @@ export class NodeHost {
 
   async pause(timeoutMs: number): Promise<void> {
     const life = this.running();
-    await this.status(timeoutMs);
+    const known = this.status(timeoutMs);
+    // Set at once, so that a `resume` that follows cannot come too early. The threads report their status first.
     this.#paused = true;
-    await Promise.all([life.raft.pause(timeoutMs), life.store.pause(timeoutMs)]);
+    await Promise.all([known, life.raft.pause(timeoutMs), life.store.pause(timeoutMs)]);
   }
 
   resume(): void {

@@ -11,9 +11,8 @@ import type { KafkaClient } from '../kafka-client/client.js';
 import { collectMessages, type Selection } from '../kafka-client/collecting.js';
 import { findEnd, findStart, readPartition } from '../kafka-client/reading.js';
 import { choosePartition, sendMessages } from '../kafka-client/sending.js';
-import { topicsIn } from '../metadata/groups/server-assignment.js';
-import { NEWEST_RULES } from '../rules.js';
-import { withClient, type OwnBrokers } from './own-client.js';
+import { subscriptionOf } from '../metadata/groups/readers.js';
+import { waitWithClient, withClient, type OwnBrokers } from './own-client.js';
 import { readMessage, readSelection, SELECTION, shownMessage } from './topic-messages.js';
 import type { GroupWait, MessageOptions, TopicMessage, TracedMessage } from './topic-messages.js';
 
@@ -78,13 +77,7 @@ export async function waitForGroup(
 ): Promise<void> {
   const { topics } = readOptions(options, ['topics']) as { readonly topics?: readonly string[] };
   const deadline = callerDeadline(options, terms.timeoutMs, `group ${groupId} without unread messages`, ['topics']);
-  await withClient(terms, deadline, 'Timeout', async (client) => {
-    for (;;) {
-      const missing = await findUnread(client, groups, groupId, topics);
-      if (missing === null) return;
-      await client.pause(missing);
-    }
-  });
+  await waitWithClient(terms, deadline, (client) => findUnread(client, groups, groupId, topics));
 }
 
 /** Returns what the group has not read yet. Null: nothing. */
@@ -96,10 +89,7 @@ async function findUnread(
 ): Promise<string | null> {
   const [group, offsets] = await Promise.all([groups.describe(groupId), groups.fetchOffsets(groupId)]);
   if (group === undefined) return 'there is no such group';
-  const subscribed =
-    group.subscribed?.map(({ name }) => name) ??
-    group.members.flatMap(({ metadata }) => topicsIn(metadata, group.protocol, NEWEST_RULES) ?? []);
-  const topics = new Set(wantedTopics ?? [...subscribed, ...offsets.map(({ topic }) => topic)]);
+  const topics = new Set(wantedTopics ?? [...subscriptionOf(group), ...offsets.map(({ topic }) => topic)]);
   if (topics.size === 0) return 'it has no topics yet';
   const committed = new Map(offsets.map(({ topic, partition, offset }) => [`${topic} ${partition}`, offset]));
   for (const topic of topics) {

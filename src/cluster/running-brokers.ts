@@ -1,15 +1,14 @@
 /** The brokers that run in this process: those from the cluster's start, and those added since. */
 import { join } from 'node:path';
-import type { CopiedMessage, NamedPartition } from '../broker/host-messages.js';
-import type { Quorum } from '../broker/store-calls.js';
+import type { ConsumerActivity, CopiedMessage, NamedPartition } from '../broker/host-messages.js';
 import type { MetadataStore } from '../client/metadata-store.js';
 import { readFlag, readOptions, type Wait } from '../client/options.js';
-import type { Router } from '../client/router.js';
 import { integer, textOption } from '../client/start-options.js';
 import { callerDeadline, endsBy } from '../client/waiting.js';
 import { ClusterError } from '../errors.js';
 import { MAX_BROKER_ID } from '../metadata/limits.js';
 import type { ActorSystem } from '../runtime/actor-system.js';
+import type { HeldLock } from '../storage/lock-file.js';
 import { createSharedMemory } from '../storage/shared-disk.js';
 import { BrokerHost } from './broker-host.js';
 import { MAX_PORT, MAX_RUNNING_BROKERS } from './broker-options.js';
@@ -18,6 +17,7 @@ import { BrokerLinks } from './broker-links.js';
 import type { AddedBroker, BrokerHandle, BrokerLinkHandle } from './cluster.js';
 import { ClientDisturbances } from './disturbed-requests.js';
 import type { BrokerMetrics } from './metrics.js';
+import type { NodeHost } from './node-host.js';
 import type { ResolvedOptions } from './options.js';
 
 /** The limit for the messages that one broker keeps in memory. */
@@ -27,17 +27,19 @@ const ANSWER_TIMEOUT_MS = 1_000;
 
 export interface RunningBrokersTerms {
   readonly system: ActorSystem;
-  readonly router: Router;
+  readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly clusterId: string;
   readonly options: ResolvedOptions;
   readonly store: MetadataStore;
-  readonly describeQuorum: () => Promise<Quorum>;
+  readonly lock: HeldLock | null;
 }
 
 export class RunningBrokers {
   readonly #hosts = new Map<number, BrokerHost>();
   readonly #links = new BrokerLinks();
   readonly disturbances = new ClientDisturbances(() => [...this.#hosts.values()]);
+  /** The starts and stops in progress. */
+  readonly #transitions = new Set<Promise<unknown>>();
   readonly #terms: RunningBrokersTerms;
 
   constructor(terms: RunningBrokersTerms) {
@@ -68,7 +70,26 @@ export class RunningBrokers {
     await Promise.all(this.#each((host) => host.register()));
   }
 
-  async add(given?: AddedBroker): Promise<BrokerHandle> {
+  /** A new life of this node has started. */
+  attachNode(node: NodeHost): void {
+    for (const host of this.#hosts.values()) host.attachNode(node);
+  }
+
+  /** Lines for the status, sorted by broker. */
+  async problems(): Promise<string[]> {
+    return (await Promise.all(this.ids.map((id) => this.#hostOf(id).problems(ANSWER_TIMEOUT_MS)))).flat();
+  }
+
+  async consumerActivity(): Promise<ConsumerActivity> {
+    const all = await Promise.all(this.#each((host) => host.consumerActivity(ANSWER_TIMEOUT_MS)));
+    return { syncs: all.flatMap(({ syncs }) => syncs), fetches: all.flatMap(({ fetches }) => fetches) };
+  }
+
+  add(given?: AddedBroker): Promise<BrokerHandle> {
+    return this.#track(this.#add(given));
+  }
+
+  async #add(given?: AddedBroker): Promise<BrokerHandle> {
     const options = readOptions(given, ['id', 'port', 'rack']);
     const rack = textOption(options['rack'], 'rack');
     const known = (await this.#terms.store.listBrokers()).map(({ id }) => id);
@@ -80,8 +101,7 @@ export class RunningBrokers {
     }
     const host = this.#create(id, { port, rack });
     try {
-      await host.start();
-      await host.register();
+      await host.launch();
     } catch (error) {
       this.#hosts.delete(id);
       await host.kill();
@@ -118,9 +138,9 @@ export class RunningBrokers {
     return told.find((copies) => copies !== null) ?? null;
   }
 
-  /** Asks a broker as a Kafka client would. `id` null: any running one. */
+  /** Asks a broker as a Kafka client would. `id` null: any that serves clients. */
   async exchange(id: number | null, request: Uint8Array): Promise<Uint8Array> {
-    const host = id === null ? this.#each((each) => each).find(({ isRunning }) => isRunning) : this.#hosts.get(id);
+    const host = id === null ? this.#each((each) => each).find(({ isServing }) => isServing) : this.#hosts.get(id);
     if (host === undefined) throw new ClusterError('BrokerNotFound', 'no broker runs here');
     return host.exchange(request);
   }
@@ -140,8 +160,8 @@ export class RunningBrokers {
       get address() {
         return host.address;
       },
-      kill: () => host.kill(),
-      stop: () => host.stop(),
+      kill: () => this.#track(host.kill()),
+      stop: () => this.#track(host.stop()),
       restart: (options) => this.#restart(host, options),
       metrics: () => host.metrics(ANSWER_TIMEOUT_MS),
       pause: () => host.pause(),
@@ -152,15 +172,38 @@ export class RunningBrokers {
     };
   }
 
-  /** Restarts all brokers that are down, and waits until every broker has learned that these topics are deleted. */
-  async reset(topicIds: readonly string[]): Promise<void> {
+  /** Brings every broker back, empties the metadata, and waits until all brokers know that. Needs a quorum. */
+  async reset(): Promise<void> {
     this.disturbances.end();
-    const restart = async (host: BrokerHost): Promise<void> => {
-      if (host.isRunning) host.resume();
-      else await this.#restart(host);
-      await host.forget(topicIds);
+    for (const host of this.#hosts.values()) host.resume();
+    await Promise.allSettled(this.#transitions);
+    const hosts = [...this.#hosts.values()];
+    const restored = await Promise.all(hosts.map((host) => host.restoreRegistration()));
+    const broken = hosts.filter((_, place) => restored[place] !== true);
+    // Without topics a broker starts at once, whatever state its files were in.
+    if (broken.length > 0) await this.#resetMetadata();
+    const replace = async (host: BrokerHost): Promise<void> => {
+      await host.kill();
+      await this.#restart(host, { wipe: true });
     };
-    await Promise.all(this.#each(restart));
+    await Promise.all(broken.map((host) => this.#track(replace(host))));
+    await Promise.all(hosts.map((host) => host.prepareReset()));
+    const { index } = await this.#resetMetadata();
+    await Promise.all(hosts.map((host) => host.completeReset(index)));
+  }
+
+  /**
+   * A broker that is only a record would get replicas of the next topics, which no client could reach. Where no broker
+   * runs, the records are the members of the cluster, and stay.
+   */
+  #resetMetadata(): Promise<{ index: number }> {
+    const data = this.#hosts.size === 0 ? {} : { brokers: this.ids.map((brokerId) => ({ brokerId })) };
+    return this.#terms.store.propose({ type: 'reset_metadata', data });
+  }
+
+  #track<Result>(transition: Promise<Result>): Promise<Result> {
+    this.#transitions.add(transition);
+    return transition.finally(() => this.#transitions.delete(transition));
   }
 
   async #restart(host: BrokerHost, options?: Wait & { wipe?: boolean }): Promise<void> {
@@ -169,10 +212,7 @@ export class RunningBrokers {
     const isWiped = readFlag(options, 'wipe');
     if (host.isRunning) throw new ClusterError('InvalidArgument', `broker ${id} is running; kill or stop it first`);
     if (isWiped) host.wipe();
-    await endsBy(
-      host.start().then(() => host.register()),
-      deadline,
-    );
+    await endsBy(this.#track(host.launch()), deadline);
   }
 
   #hostOf(id: number): BrokerHost {
@@ -187,7 +227,7 @@ export class RunningBrokers {
   }
 
   #create(id: number, given: { readonly port: number | undefined; readonly rack: string | undefined }): BrokerHost {
-    const { system, router, clusterId, options, store, describeQuorum } = this.#terms;
+    const { system, nodes, clusterId, options, store, lock } = this.#terms;
     const {
       host: address,
       tls,
@@ -201,9 +241,8 @@ export class RunningBrokers {
     const { files, brokerSessionTimeoutMs, proposalTimeoutMs } = options;
     const host = new BrokerHost({
       system,
-      router,
+      nodes,
       store,
-      describeQuorum,
       rack: given.rack ?? '',
       callTimeoutMs: proposalTimeoutMs,
       others: () => this.#hosts.values(),
@@ -213,6 +252,9 @@ export class RunningBrokers {
         listen: { host: address, port: given.port ?? 0 },
         tls,
         sasl,
+        lock,
+        proposalTimeoutMs,
+        seed: (options.seed + id) >>> 0,
         memory: files === null ? createSharedMemory() : null,
         options: {
           id,

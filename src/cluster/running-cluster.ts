@@ -9,12 +9,12 @@ import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, 
 import { createProposer, type Proposer } from '../client/proposer.js';
 import { ClusterError } from '../errors.js';
 import type { ClusterHost } from './cluster-host.js';
-import { clearMetadata } from './clear-metadata.js';
 import type {
   AddedBroker,
   BrokerHandle,
   BrokerLinkHandle,
   Cluster,
+  ConsumersWait,
   LinkHandle,
   NodeHandle,
   TopicHandle,
@@ -26,6 +26,7 @@ import { createLinkHandle, createNodeHandle } from './handles.js';
 import { dismiss, enlist } from './membership.js';
 import type { ClusterMetrics } from './metrics.js';
 import { MAX_NODES } from './options.js';
+import { resetCluster } from './reset.js';
 import type { ClusterStatus } from './status.js';
 import type { MessageTerms } from './own-messages.js';
 import { createTopicHandle } from './topic-handle.js';
@@ -37,6 +38,8 @@ export class RunningCluster implements Cluster {
   readonly #proposer: Proposer;
   /** Only one membership change at a time is allowed. */
   #changingMembers = false;
+  /** Resets run one after the other. Never rejects. */
+  #lastReset: Promise<void> = Promise.resolve();
 
   constructor(host: ClusterHost) {
     this.#host = host;
@@ -91,13 +94,10 @@ export class RunningCluster implements Cluster {
   }
 
   async reset(): Promise<void> {
-    await this.heal();
-    for (const node of this.#host.nodes.values()) {
-      if (node.life === null) await this.node(node.id).restart();
-      else if (node.paused) await this.node(node.id).resume();
-    }
-    await this.#host.brokers.reset(await clearMetadata(this.store()));
-    await this.waitForHealthy();
+    this.#checkMetadata();
+    const reset = this.#lastReset.then(() => resetCluster(this, this.#host));
+    this.#lastReset = reset.catch(() => undefined);
+    await reset;
   }
 
   store(options?: { node?: number }): MetadataStore {
@@ -145,6 +145,11 @@ export class RunningCluster implements Cluster {
   async waitForGroup(groupId: string, options?: GroupWait): Promise<void> {
     const { waitForGroup } = await import('./own-messages.js');
     return waitForGroup(this.#messageTerms, this.store(), groupId, options);
+  }
+
+  async waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void> {
+    const { waitForConsumers } = await import('./consumer-positions.js');
+    return waitForConsumers(this.#messageTerms, this.store(), groupId, options);
   }
 
   disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {

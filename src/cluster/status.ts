@@ -46,6 +46,11 @@ export interface ClusterStatus {
    * state machine is your own.
    */
   metadata: MetadataHealth | null;
+  /**
+   * One readable line for each broker that has ended, with the cause, and for each failure, damage or loss in a broker's
+   * storage. They do not make the cluster unhealthy. Absent if there are none.
+   */
+  brokerProblems?: string[];
   nodes: NodeStatus[];
   links: LinkStatus[];
 }

@@ -20,7 +20,7 @@ import type { OperationContext, OperationHandler } from './operation-handler.js'
 
 const STATUSES: readonly BrokerStatus[] = ['alive', 'dead', 'draining', 'unreachable'];
 
-const NO_RESOURCES: Readonly<BrokerResources> = {
+export const NO_RESOURCES: Readonly<BrokerResources> = {
   diskTotalBytes: 0,
   diskUsedBytes: 0,
   diskAvailableBytes: 0,

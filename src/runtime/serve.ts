@@ -17,7 +17,7 @@ export interface ActorContext<Config> {
   /** A port of the task, by name. It is closed when the actor ends. */
   port(name: string): MessagePort;
   /** Ends the actor with this error at once, without calling its `stop`. The caller must do nothing more. */
-  fail(error: ClusterError): void;
+  fail(error: unknown): void;
 }
 
 /** The control methods of one actor. `stop` closes its own ports, timers and files. */
@@ -58,12 +58,17 @@ export async function serveActor<Config>(
 }
 
 function serveControl(port: MessagePort, control: Control, stopped: () => void): void {
+  let isStopped = false;
   const served: ActorControl = {
     call: (method, parameters) => {
+      // Its files are closed. The host rejects the call once the thread has ended.
+      if (isStopped) return new Promise(() => undefined);
       const methods = control as unknown as Record<string, (...parameters: readonly unknown[]) => unknown>;
       return must(methods[method], method).apply(control, [...parameters]);
     },
     stop: () => {
+      if (isStopped) return;
+      isStopped = true;
       control.stop();
       // Lets the answer to this call leave before its port closes.
       setImmediate(stopped);

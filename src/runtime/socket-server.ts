@@ -15,6 +15,8 @@ export interface SocketServerOptions {
   readonly serve: (socket: Socket) => void;
   /** A TLS handshake has failed. The client is disconnected. */
   readonly refused: (socket: Socket, reason: string) => void;
+  /** A connection could not be accepted, for instance for lack of file descriptors. The server goes on. */
+  readonly acceptFailed: (error: Error) => void;
 }
 
 export class SocketServer {
@@ -40,6 +42,7 @@ export class SocketServer {
     });
     this.#server.listen(port, host);
     await once(this.#server, 'listening');
+    this.#server.on('error', this.#options.acceptFailed);
   }
 
   /** Disconnects all clients. */
@@ -59,6 +62,35 @@ export class SocketServer {
     });
     return server;
   }
+}
+
+/** Calls `taken` once the socket has room for more, or has closed. A closed socket discards the chunks. */
+export function writeChunks(socket: Socket, chunks: readonly Uint8Array[], taken: () => void): void {
+  if (socket.writable) {
+    socket.cork();
+    for (const chunk of chunks) socket.write(chunk);
+    socket.uncork();
+  }
+  const done = (): void => {
+    socket.off('drain', done).off('close', done);
+    taken();
+  };
+  if (socket.writableNeedDrain) socket.on('drain', done).on('close', done);
+  else taken();
+}
+
+/** Also delivers the bytes that a paused socket still holds when its connection is reset. */
+export function readChunks(socket: Socket, receive: (chunk: Uint8Array) => void): void {
+  const readRest = (): void => {
+    socket.off('data', receive);
+    while (socket.readableLength > 0) {
+      const chunk = socket.read() as Buffer | null;
+      if (chunk === null) return;
+      receive(chunk);
+    }
+  };
+  if (socket.destroyed) readRest();
+  else socket.on('data', receive).on('close', readRest);
 }
 
 /** `reason`: what OpenSSL says, such as "tlsv1 alert unknown ca" if the client does not trust the certificate. */

@@ -100,7 +100,8 @@ function addStatusRoutes(app: App, { served, store, options, longAnswers, starte
 /** Includes the current leader: a node, or a process. */
 function healthOf(status: ServedStatus): object {
   const { healthy, reasons, metadata } = status;
-  if (!isEtcd(status)) return { healthy, leader: status.leader, reasons, metadata };
+  if (!isEtcd(status))
+    return { healthy, leader: status.leader, reasons, metadata, brokerProblems: status.brokerProblems };
   const { engine, controller, writer, refused } = status;
   return { healthy, engine, controller, writer, reasons, refused, metadata };
 }

@@ -78,6 +78,7 @@ const types = [
   'ConsumerHeartbeat',
   'ConsumerHeartbeatAnswer',
   'ConsumerMember',
+  'ConsumersWait',
   'CopiedMessage',
   'DirectionReport',
   'DisturbedRequests',

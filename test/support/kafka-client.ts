@@ -8,7 +8,9 @@ export * from '../../src/kafka/apis/administration.js';
 export * from '../../src/kafka/apis/cluster.js';
 export * from '../../src/kafka/apis/groups.js';
 export * from '../../src/kafka/apis/records.js';
+export * from '../../src/kafka/apis/transactions.js';
 export { ErrorCode } from '../../src/kafka/error-codes.js';
+export { writeRequest } from '../../src/kafka/frames.js';
 export { NO_UUID } from '../../src/kafka/fields.js';
 export { batchOf } from '../../src/kafka/records.js';
 

@@ -12,7 +12,7 @@ const MOST_BYTES_AHEAD = 1024 * 1024;
 const MOST_BYTES_TO_AUTHENTICATE = 524_288;
 
 export interface ClientSocket {
-  /** `taken` is called once, when the client has read enough to make space for more. */
+  /** `taken` is called once, when the client has read enough to make space for more, or has disconnected. */
   send(chunks: readonly Uint8Array[], taken: () => void): void;
   pause(): void;
   resume(): void;
@@ -47,6 +47,7 @@ export class ClientConnection {
   readonly #frames = new FrameAssembler({ reusesMemory: true });
   readonly #authentication: Authentication | null;
   #isBusy = false;
+  #isAbandoned = false;
 
   /** `authentication`: null if clients need no password. */
   constructor(socket: ClientSocket, answerFrame: AnswerFrame, authentication: Authentication | null = null) {
@@ -55,12 +56,19 @@ export class ClientConnection {
     this.#authentication = authentication;
   }
 
+  /** No further request begins, including those that have arrived. */
+  abandon(): void {
+    this.#isAbandoned = true;
+  }
+
   receive(chunk: Uint8Array): void {
+    if (this.#isAbandoned) return;
     this.#frames.add(chunk);
     this.#goOn();
   }
 
   #goOn(): void {
+    if (this.#isAbandoned) return;
     try {
       const authentication = this.#authentication?.isComplete === false ? this.#authentication : null;
       const mostBytes = authentication === null ? undefined : MOST_BYTES_TO_AUTHENTICATE;
@@ -82,8 +90,7 @@ export class ClientConnection {
   }
 
   #refuse(error: unknown): void {
-    // Whatever the client still sends is not answered.
-    this.#isBusy = true;
+    this.abandon();
     if (error instanceof ClientRefused) this.#socket.refuse(error.message, error.lastAnswer);
     else if (error instanceof MalformedMessage) this.#socket.refuse(error.message, []);
     else throw error;

@@ -2,10 +2,10 @@
  * Disturbs the requests of clients on purpose, for tests: the next ones of an API, a topic or a partition are answered
  * with an error, or late. Also keeps a record of all requests and answers while a test wants one.
  */
-import { produce } from '../../kafka/apis/records.js';
 import type { Broker } from '../broker.js';
 import type { ClientRequest, Disturbance } from '../host-messages.js';
 import { answerClient, type ReceivedRequest } from './answer-client.js';
+import { wantsResponse } from './produce.js';
 import { listsPartition, refuse, type IsChosen } from './refuse.js';
 import { findTopic } from './topics.js';
 
@@ -16,6 +16,8 @@ export class DisturbedClients {
   #disturbances: readonly Disturbance[] = [];
   /** Null: nobody wants a record. */
   #record: ClientRequest[] | null = null;
+  /** Each begins a request that is being delayed. */
+  readonly #delayed = new Set<() => void>();
 
   disturb(disturbances: readonly Disturbance[], isRecording: boolean): void {
     this.#disturbances = disturbances;
@@ -34,18 +36,35 @@ export class DisturbedClients {
     if (found === undefined) return answerClient(broker, request, respond);
     const begin = (): boolean => answerDisturbed(broker, request, found, respond);
     if (found.delayMs === 0) return begin();
-    broker.deadlines.add(broker.shell.now() + found.delayMs, begin);
+    const release = broker.deadlines.guard(() => {
+      cancel();
+      this.#delayed.delete(release);
+      begin();
+    });
+    const cancel = broker.deadlines.add(broker.shell.now() + found.delayMs, release);
+    this.#delayed.add(release);
     return true;
+  }
+
+  /** Begins all delayed requests now. */
+  endDelays(): void {
+    for (const release of this.#delayed) release();
   }
 
   #recorded(
     broker: Broker,
-    { header: { version, clientId }, api, message }: ReceivedRequest,
+    received: ReceivedRequest,
     answer: (answer: object | null) => void,
   ): (answer: object | null) => void {
+    const {
+      header: { version, clientId },
+      api,
+      message,
+    } = received;
     const asked = { at: broker.shell.unixMs(), broker: broker.options.id, api: api.name, version, clientId };
     return (answered) => {
-      const { request, answer: response } = plain({ request: message, answer: answered }) as Exchanged;
+      const sent = wantsResponse(received) ? answered : null;
+      const { request, answer: response } = plain({ request: message, answer: sent }) as Exchanged;
       this.#record?.push({ ...asked, request, answer: response });
       if ((this.#record?.length ?? 0) > MOST_REQUESTS) this.#record?.shift();
       answer(answered);
@@ -86,8 +105,7 @@ function answerDisturbed(
   const asked = request.message ?? {};
   const { rest, complete } = refuse(request.api, asked, errorCode, chosenBy(broker, disturbance));
   const respond = (answered: object | null): void => {
-    const wantsNone = request.api.key === produce.key && (asked as { readonly acks: number }).acks === 0;
-    answer(wantsNone ? null : complete(answered));
+    answer(complete(answered));
   };
   if (rest !== null) return answerClient(broker, { ...request, message: rest }, respond);
   respond(null);

@@ -1,8 +1,9 @@
 /** Produce: appends a batch to each partition, and answers once as many replicas have it as the client requested. */
 import type { AnswerOf, RequestOf } from '../../kafka/api.js';
-import type { produce } from '../../kafka/apis/records.js';
+import { produce } from '../../kafka/apis/records.js';
 import { must } from '../../assert.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/error-codes.js';
+import type { Request } from '../../kafka/frames.js';
 import { readHeader } from '../../kafka/record-batch.js';
 import { findUnkeyed } from '../../kafka/stored-records.js';
 import type { Broker } from '../broker.js';
@@ -40,7 +41,7 @@ export function answerProduce(exchange: Exchange<RequestOf<typeof produce>, Answ
   }));
   let open = topicData.reduce((sum, { partitionData }) => sum + partitionData.length, 0);
   const answerIfDone = (): void => {
-    if (open === 0) answer(acks === NO_ANSWER ? null : { responses, throttleTimeMs: pauseOf(exchange) });
+    if (open === 0) answer({ responses, throttleTimeMs: pauseOf(exchange) });
   };
   answerIfDone();
   for (const [place, topic] of topicData.entries()) {
@@ -52,6 +53,21 @@ export function answerProduce(exchange: Exchange<RequestOf<typeof produce>, Answ
       });
     }
   }
+}
+
+/** With `acks=0` the response is not sent. */
+export function wantsResponse({ api, message }: Request): boolean {
+  return api.key !== produce.key || (message as RequestOf<typeof produce>).acks !== NO_ANSWER;
+}
+
+/** Describes the first error of a response to Produce. `response` null: the client may not write at all. */
+export function findProduceError(response: object | null): string | null {
+  if (response === null) return 'a write with acks=0 was not authorized';
+  const partitions = (response as Answer).responses.flatMap(({ partitionResponses }) => partitionResponses);
+  const failed = partitions.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
+  if (failed === undefined) return null;
+  const name = Object.entries(ErrorCode).find(([, code]) => code === failed.errorCode)?.[0];
+  return `a write with acks=0 failed with ${name ?? `error ${failed.errorCode}`}`;
 }
 
 /** How long the client should pause, since it writes more than it may. */

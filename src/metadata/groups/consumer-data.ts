@@ -40,15 +40,18 @@ export function readSubscription(metadata: string): Subscription | null {
   });
 }
 
-/** Null: it cannot be read, or an assignor of the client has added data that only this assignor understands. */
-export function readAssignment(assignment: string): Assignment | null {
+/**
+ * Null: it cannot be read, or an assignor of the client has added data that only this assignor understands.
+ * `ignoresUserData`: such data does not matter to the caller.
+ */
+export function readAssignment(assignment: string, { ignoresUserData = false } = {}): Assignment | null {
   if (assignment === '') return {};
   const json = partitionsInJson(assignment);
   if (json !== null) return json;
   return readBytes(assignment, (reader) => {
     reader.int16();
     const partitions = readPartitions(reader);
-    return reader.isAtEnd || reader.bytes() === 0 ? partitions : null;
+    return ignoresUserData || reader.isAtEnd || reader.bytes() === 0 ? partitions : null;
   });
 }
 
