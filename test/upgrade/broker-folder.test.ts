@@ -1,0 +1,67 @@
+/** A data folder with three brokers that commit 6713551 wrote opens whole. `write-broker-folder.ts` shows its content. */
+import fs from 'node:fs';
+import { gunzipSync } from 'node:zlib';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Cluster } from '../../src/index.js';
+import { withCluster } from '../support/clusters.js';
+import { withDataDir } from '../support/data-dirs.js';
+import { eventually } from '../support/deadline.js';
+import { ask, initProducerId } from '../support/kafka-client.js';
+import { repositoryRoot } from '../support/repository.js';
+import { restoreFiles, type FolderFixture } from './fixture.js';
+
+const test = suite('a data folder with brokers');
+
+const FIXTURE = new URL('test/upgrade/brokers-6713551.json.gz', repositoryRoot);
+const NUMBERS = Array.from({ length: 20 }, (_, number) => number);
+const WAIT = { timeoutMs: 120_000 };
+
+async function checkMessages(cluster: Cluster): Promise<void> {
+  const read = async (topic: string, atLeast: number): Promise<string[]> =>
+    (await cluster.topic(topic).messages({ ...WAIT, atLeast })).map(({ offset, value }) => `${offset} ${value ?? ''}`);
+  const all = NUMBERS.map((number) => `${number} v${number}`);
+  assert.equal(await read('defaults', 20), all, 'although they are older than retention.ms');
+  assert.equal(await read('trimmed', 13), all.slice(7));
+  assert.equal(await read('prices', 4), [...all.slice(17), `20 ${'x'.repeat(220)}`]);
+  assert.equal(await read('payments', 3), ['0 commit 0', '4 commit 2', '7 after the open one']);
+  const orders = await cluster.topic('orders').messages({ ...WAIT, atLeast: 20 });
+  assert.equal(
+    orders
+      .sort((one, other) => one.timestamp - other.timestamp)
+      .map(({ partition, offset, key, value, timestamp, headers }) => [
+        partition,
+        offset,
+        key,
+        value,
+        timestamp,
+        headers['number'],
+      ]),
+    NUMBERS.map((at) => [at % 2, Math.floor(at / 2), `k${at % 3}`, `v${at}`, 1_700_000_000_000 + at, String(at)]),
+  );
+}
+
+test('its messages, transactions and offsets are all there, and it takes more', () =>
+  withDataDir(async (dataDir) => {
+    restoreFiles(JSON.parse(gunzipSync(fs.readFileSync(FIXTURE)).toString()) as FolderFixture['files'], dataDir);
+    await withCluster('old folder', { nodes: 3, brokers: 3, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {
+      // The open transaction may have timed out. If not, its next producer aborts it.
+      const producer = { transactionalId: 'payer', transactionTimeoutMs: 60_000 };
+      await eventually(
+        async () => (await ask(cluster.bootstrapServers[0], initProducerId, producer)).errorCode === 0,
+        'a producer',
+      );
+      // Old offsets expire ten minutes after a start at the earliest, which is after the deadline of this test.
+      const offsetsOf = async (groupId: string): Promise<unknown> =>
+        (await cluster.store().groups.fetchOffsets(groupId)).map(
+          ({ partition, offset, metadata }) => `${partition} ${offset} ${metadata}`,
+        );
+      assert.equal(await offsetsOf('readers'), ['0 4 note', '1 5 note']);
+      assert.equal(await offsetsOf('payers'), ['0 2 ']);
+      await checkMessages(cluster);
+      const [sent] = await cluster.topic('trimmed').send(['new'], WAIT);
+      assert.is(sent?.offset, 20);
+    });
+  }));
+
+test.run();

@@ -1,0 +1,59 @@
+/**
+ * Writes the fixture of `broker-folder.test.ts` with the build of an earlier commit:
+ *
+ *     node dist/test/upgrade/write-broker-folder.js BUILT_CLONE FIXTURE_FILE
+ */
+import fs from 'node:fs';
+import { resolve } from 'node:path';
+import { pathToFileURL } from 'node:url';
+import { gzipSync } from 'node:zlib';
+import kafkajs from 'kafkajs';
+import type { startCluster } from '../../src/index.js';
+import { withDataDir } from '../support/data-dirs.js';
+import { eventually } from '../support/deadline.js';
+import { keepFiles } from './fixture.js';
+
+const [clone = '', file = ''] = process.argv.slice(2);
+const old = (await import(pathToFileURL(resolve(clone, 'dist/library/index.js')).href)) as {
+  startCluster: typeof startCluster;
+};
+
+await withDataDir(async (dataDir) => {
+  const cluster = await old.startCluster({ nodes: 3, brokers: 3, dataDir, proposalTimeoutMs: 60_000 });
+  const create = (name: string, config: object, partitions = 1): Promise<unknown> =>
+    cluster.store().createTopic(name, { partitions, replicationFactor: 3, config });
+  const small = { segmentBytes: 300, retentionMs: -1 };
+  await create('orders', small, 2);
+  await create('trimmed', small);
+  await create('payments', small);
+  await create('prices', { ...small, extra: { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0' } });
+  await create('defaults', {});
+  for (let number = 0; number < 20; number += 1) {
+    const message = { key: `k${number % 3}`, value: `v${number}`, timestamp: 1_700_000_000_000 + number };
+    await cluster.topic('orders').send({ ...message, partition: number % 2, headers: { number: String(number) } });
+    for (const topic of ['trimmed', 'prices', 'defaults']) await cluster.topic(topic).send(message);
+  }
+  await cluster.topic('prices').send({ key: 'last', value: 'x'.repeat(220) });
+  await eventually(async () => (await cluster.topic('prices').messages()).length === 4, 'compaction');
+
+  const kafka = new kafkajs.Kafka({ brokers: [...cluster.bootstrapServers], logLevel: kafkajs.logLevel.NOTHING });
+  const admin = kafka.admin();
+  const producer = kafka.producer({ transactionalId: 'payer', maxInFlightRequests: 1, transactionTimeout: 900_000 });
+  await Promise.all([admin.connect(), producer.connect()]);
+  await admin.fetchTopicOffsets('trimmed'); // kafkajs needs the metadata of the topic for the next call
+  await admin.deleteTopicRecords({ topic: 'trimmed', partitions: [{ partition: 0, offset: '7' }] });
+  const offsets = [0, 1].map((partition) => ({ topic: 'orders', partition, offset: 4 + partition, metadata: 'note' }));
+  await cluster.store().groups.commitOffsets({ groupId: 'readers', offsets });
+  for (const [place, outcome] of (['commit', 'abort', 'commit', 'open'] as const).entries()) {
+    const transaction = await producer.transaction();
+    const messages = [{ value: `${outcome} ${place}` }];
+    await transaction.send({ topic: 'payments', messages, compression: kafkajs.CompressionTypes.GZIP });
+    const topics = [{ topic: 'orders', partitions: [{ partition: 0, offset: String(place) }] }];
+    await transaction.sendOffsets({ consumerGroupId: 'payers', topics });
+    if (outcome !== 'open') await transaction[outcome]();
+  }
+  await cluster.topic('payments').send('after the open one');
+  await Promise.all([admin.disconnect(), producer.disconnect()]);
+  await cluster.stop();
+  fs.writeFileSync(file, gzipSync(JSON.stringify(keepFiles(dataDir)), { level: 9 }));
+});
