@@ -2,6 +2,7 @@
  * `commit_offsets` and `delete_offsets` by the rules of Kafka's OffsetCommit and OffsetDelete. A member commits at its
  * generation. Anyone else can commit only while the group has no members.
  */
+import { NEWEST_RULES } from '../../rules.js';
 import type { OperationAnswer } from '../answer.js';
 import { malformed, rejected } from '../answer.js';
 import type { Refusal } from '../assignment.js';
@@ -111,7 +112,7 @@ function putOffsets(draft: ImageDraft, group: Group, committed: readonly Committ
 
 function readOffsets(input: InputReader, rules: number, committedAt: number): CommittedOffset[] {
   return input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map((each) => ({
-    ...readOffset(each),
+    ...readOffset(each, rules),
     ...(rules >= 5 ? readLeaderEpoch(each) : {}),
     committedAt,
   }));
@@ -124,12 +125,15 @@ function readCommitter(input: InputReader): Committer {
   };
 }
 
-/** Invalid if the input has a problem. */
-export function readOffset(input: InputReader): Omit<CommittedOffset, 'committedAt' | 'leaderEpoch'> {
+/** Invalid if the input has a problem. Negative offsets mean something to clients: kafkajs commits -2 for "earliest". */
+export function readOffset(
+  input: InputReader,
+  rules = NEWEST_RULES,
+): Omit<CommittedOffset, 'committedAt' | 'leaderEpoch'> {
   const wanted = `a text of at most ${MAX_OFFSET_METADATA_LENGTH} characters`;
   return {
     ...readPartition(input),
-    offset: input.integer('offset', 0, Number.MAX_SAFE_INTEGER),
+    offset: input.integer('offset', rules >= 10 ? Number.MIN_SAFE_INTEGER : 0, Number.MAX_SAFE_INTEGER),
     metadata: input.has('metadata')
       ? input.text('metadata', wanted, (text) => text.length <= MAX_OFFSET_METADATA_LENGTH)
       : '',

@@ -128,7 +128,7 @@ commit('a commit of nothing changes nothing, and makes no group', () => {
 commit('notes of more than 4,096 characters, and offsets that are none, are refused', () => {
   const { metadata } = createGroupTester();
   const one = { topic: 'orders', partition: 0, offset: 0 };
-  for (const change of [{ metadata: 'x'.repeat(4_097) }, { offset: -1 }, { offset: 0.5 }, { partition: -1 }]) {
+  for (const change of [{ metadata: 'x'.repeat(4_097) }, { offset: -(2 ** 53) }, { offset: 0.5 }, { partition: -1 }]) {
     const bad = [{ ...one, ...change }];
     assert.is(metadata.reject('commit_offsets', { groupId: GROUP, offsets: bad }), 'InvalidArgument');
   }
