@@ -3,7 +3,6 @@
  * aborted transactions, and markers of transactions without messages. The rules are those of Kafka's log cleaner.
  */
 import { must } from '../assert.js';
-import { MalformedMessage } from '../kafka/bytes.js';
 import {
   emptyBatch,
   HEADER_BYTES,
@@ -12,7 +11,7 @@ import {
   rewriteBatch,
   type BatchHeader,
 } from '../kafka/record-batch.js';
-import { keepRecords, readStoredRecords, type StoredRecord } from '../kafka/stored-records.js';
+import { keepRecords, openValidRecords, type StoredRecord } from '../kafka/stored-records.js';
 import type { PartitionLog } from './partition-log.js';
 import type { CompactionSettings } from './partition-state.js';
 import type { Segment } from './segment.js';
@@ -69,15 +68,16 @@ export class Compaction {
     this.#terms = terms;
   }
 
-  /** Returns false once the memory for keys is full. This batch and later ones then stay as they are. */
+  /** Returns false once the memory for keys is full. The remaining messages then stay as they are. */
   compare(batch: Uint8Array): boolean {
     const header = must(readHeader(batch), 'a batch');
-    if (this.#keyBytes > MOST_KEY_BYTES) {
-      this.#comparedTo = header.baseOffset;
-      return false;
-    }
     if (header.isControl || this.#log.transactions.isAborted(header)) return true;
-    for (const { key, offset } of readRecords(batch) ?? []) {
+    for (const { key, offset } of openValidRecords(batch)?.((at) => at >= this.#terms.cleanedTo) ?? []) {
+      if (this.#keyBytes > MOST_KEY_BYTES) {
+        // The producer wrote the offsets of the records, so they may lie outside their batch.
+        this.#comparedTo = Math.max(header.baseOffset, Math.min(offset, header.lastOffset));
+        return false;
+      }
       if (key === null) continue;
       const name = nameOf(key);
       if (!this.#latest.has(name)) this.#keyBytes += key.length + ENTRY_BYTES;
@@ -96,13 +96,22 @@ export class Compaction {
   #cleanMessages(batch: Uint8Array, header: BatchHeader): Uint8Array | null {
     if (header.isTransactional) this.#inTransaction.add(header.producerId);
     if (this.#log.transactions.isAborted(header)) return null;
-    const records = readRecords(batch);
-    if (records === null) return batch;
-    const kept = records.filter((record) => this.#isKept(record, header));
-    if (kept.length === 0) return null;
-    const isFirstSight = header.deleteHorizonMs === null && kept.some(({ value }) => value === null);
-    if (kept.length === records.length && !isFirstSight) return batch;
-    return keepRecords(batch, kept, isFirstSight ? this.#newHorizon : header.deleteHorizonMs);
+    const scan = openValidRecords(batch);
+    // Records that are damaged, or compressed in an unknown way, stay as they are.
+    if (scan === null) return batch;
+    let [count, hasTombstone] = [0, false];
+    for (const { value } of this.#kept(scan(), header)) {
+      count += 1;
+      hasTombstone ||= value === null;
+    }
+    if (count === 0) return null;
+    const isFirstSight = header.deleteHorizonMs === null && hasTombstone;
+    if (count === header.count && !isFirstSight) return batch;
+    return keepRecords(batch, this.#kept(scan(), header), isFirstSight ? this.#newHorizon : header.deleteHorizonMs);
+  }
+
+  *#kept(records: Iterable<StoredRecord>, header: BatchHeader): Generator<StoredRecord, void, void> {
+    for (const record of records) if (this.#isKept(record, header)) yield record;
   }
 
   #isKept({ key, offset, value }: StoredRecord, { deleteHorizonMs }: BatchHeader): boolean {
@@ -142,16 +151,6 @@ export class Compaction {
   /** The end of what was compacted, for the next time. */
   cleanedTo(end: number): number {
     return Math.min(end, this.#comparedTo);
-  }
-}
-
-/** Null: they are damaged, or compressed in an unknown way. Such a batch stays as it is. */
-function readRecords(batch: Uint8Array): StoredRecord[] | null {
-  try {
-    return readStoredRecords(batch);
-  } catch (error) {
-    if (error instanceof MalformedMessage) return null;
-    throw error;
   }
 }
 

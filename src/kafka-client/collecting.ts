@@ -84,7 +84,7 @@ class Reader {
     }
     this.#next ??= await this.#findFirst(end);
     for await (const messages of readPartition(this.#client, this.#place, this.#next, end)) {
-      this.messages.push(...this.#matching(messages));
+      this.messages.push(...this.#matching(messages, (limit ?? Infinity) - this.messages.length));
       if (limit !== null && this.messages.length >= limit) break;
     }
     this.#next = Math.max(this.#next, end);
@@ -93,13 +93,17 @@ class Reader {
   /** Reads the last messages. The outcomes of transactions have offsets too, so a longer part may be needed. */
   async #readBack(end: number, count: number): Promise<void> {
     const first = await this.#findFirst(end);
-    for (let length = count; ; length *= 4) {
+    this.#room.bytes += bytesOf(this.messages.splice(0));
+    for (let length = count, to = end; to > first && this.messages.length < count; length *= 4) {
       const from = Math.max(first, end - length);
-      this.messages = [];
-      for await (const messages of readPartition(this.#client, this.#place, from, end)) {
-        this.messages.push(...this.#matching(messages));
+      const missing = count - this.messages.length;
+      const earlier: ReadMessage[] = [];
+      for await (const messages of readPartition(this.#client, this.#place, from, to)) {
+        earlier.push(...this.#matching(messages));
+        if (earlier.length > 2 * missing) this.#room.bytes += bytesOf(earlier.splice(0, earlier.length - missing));
       }
-      if (from === first || this.messages.length >= count) return;
+      this.messages = earlier.concat(this.messages);
+      to = from;
     }
   }
 
@@ -110,16 +114,22 @@ class Reader {
     return Math.max(start, offset ?? 0, timed === -1 ? end : timed);
   }
 
-  #matching(messages: readonly ReadMessage[]): ReadMessage[] {
+  #matching(messages: readonly ReadMessage[], limit = Infinity): ReadMessage[] {
     const { key, time } = this.#selection;
-    const matching = messages.filter(
-      (message) =>
-        (key === null || (message.key !== null && Buffer.compare(message.key, key) === 0)) &&
-        (time === null || message.timestamp >= time),
-    );
-    for (const { key: ownKey, value } of matching) this.#room.bytes -= (ownKey?.length ?? 0) + (value?.length ?? 0);
+    const matching = messages
+      .filter(
+        (message) =>
+          (key === null || (message.key !== null && Buffer.compare(message.key, key) === 0)) &&
+          (time === null || message.timestamp >= time),
+      )
+      .slice(0, limit);
+    this.#room.bytes -= bytesOf(matching);
     if (this.#room.bytes >= 0) return matching;
     const advice = 'select fewer with partition, offset, time, key, limit or last';
     throw new KafkaError('MESSAGE_TOO_LARGE', `the messages have more than ${MOST_BYTES} bytes; ${advice}`);
   }
+}
+
+function bytesOf(messages: readonly ReadMessage[]): number {
+  return messages.reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0);
 }

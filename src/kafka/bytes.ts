@@ -9,15 +9,24 @@ export class MalformedMessage extends Error {
 }
 
 const TWO_TO_32 = 2 ** 32;
+const TWO_TO_63 = 2 ** 63;
 /** Larger values are not copied into the message, but kept as separate chunks. */
 const LEAST_CHUNK_BYTES = 4_096;
 const FIRST_BYTES = 256;
 
+/** Limits what a message may be decoded into. Both methods throw `MalformedMessage` beyond the limit. */
+export interface ReadBudget {
+  spendItems(count: number): void;
+  spendBytes(count: number): void;
+}
+
 export class ByteReader {
+  readonly budget: ReadBudget | null;
   readonly #bytes: Buffer;
   #at: number;
 
-  constructor(bytes: Uint8Array, at = 0) {
+  constructor(bytes: Uint8Array, at = 0, budget: ReadBudget | null = null) {
+    this.budget = budget;
     this.#bytes = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.byteLength);
     this.#at = at;
   }
@@ -103,6 +112,10 @@ export class ByteReader {
     return this.#bytes.subarray(at, at + length);
   }
 
+  skip(length: number): void {
+    this.#take(length);
+  }
+
   #take(length: number): number {
     const at = this.#at;
     if (length < 0 || length > this.#bytes.length - at) {
@@ -142,8 +155,11 @@ export class ByteWriter {
 
   int64(value: number): void {
     const at = this.#take(8);
-    this.#buffer.writeInt32BE(Math.floor(value / TWO_TO_32), at);
-    this.#buffer.writeUInt32BE(value >>> 0, at + 4);
+    // Reading rounds the largest int64 up to 2^63, and the timestamp of a record is a sum that can exceed the range.
+    const bounded = Math.max(-TWO_TO_63, value);
+    const isLargest = value >= TWO_TO_63;
+    this.#buffer.writeInt32BE(isLargest ? 0x7fff_ffff : Math.floor(bounded / TWO_TO_32), at);
+    this.#buffer.writeUInt32BE(isLargest ? 0xffff_ffff : bounded >>> 0, at + 4);
   }
 
   float64(value: number): void {
@@ -165,7 +181,7 @@ export class ByteWriter {
 
   /** See `ByteReader.signedVarint`. */
   signedVarint(value: number): void {
-    this.unsignedVarint(value < 0 ? -2 * value - 1 : 2 * value);
+    this.unsignedVarint(zigzag(value));
   }
 
   /** The caller passes the length in bytes. */
@@ -217,4 +233,12 @@ function lengthOfVarint(value: number): number {
   let length = 1;
   for (let bound = 0x80; value >= bound; bound *= 0x80) length += 1;
   return length;
+}
+
+function zigzag(value: number): number {
+  return value < 0 ? -2 * value - 1 : 2 * value;
+}
+
+export function lengthOfSignedVarint(value: number): number {
+  return lengthOfVarint(zigzag(value));
 }

@@ -59,9 +59,10 @@ function structure(members: Fields, version: number, flexible: boolean): Codec<R
 
 function readTags(from: ByteReader, tags: ReadonlyMap<number, Place>, message: Record<string, unknown>): void {
   for (let left = from.unsignedVarint(); left > 0; left -= 1) {
+    from.budget?.spendItems(1);
     const place = tags.get(from.unsignedVarint());
     const value = from.bytes(from.unsignedVarint());
-    if (place !== undefined) message[place.name] = place.codec.read(new ByteReader(value));
+    if (place !== undefined) message[place.name] = place.codec.read(new ByteReader(value, 0, from.budget));
   }
 }
 
@@ -145,6 +146,7 @@ function list(item: Codec, nullable: boolean, flexible: boolean): Codec<readonly
       if (count < 0) return nullOr(nullable, []);
       // Each item takes at least one byte, so a larger count would reserve memory for nothing.
       if (count > from.left) throw new MalformedMessage(`${count} items are said to be in ${from.left} bytes`);
+      from.budget?.spendItems(count);
       const items: unknown[] = [];
       for (let number = 0; number < count; number += 1) items.push(item.read(from));
       return items;
@@ -198,18 +200,26 @@ function scalar(type: ScalarType, nullable: boolean, flexible: boolean): Codec {
   }
 }
 
+/** The protocol's limit, also in versions whose lengths could express more. */
+const MAX_TEXT_BYTES = 32_767;
+
 function textCodec(length: Length, nullable: boolean): Codec<string | null> {
   return {
     read: (from) => {
       const size = length.read(from);
+      if (size > MAX_TEXT_BYTES) throw new MalformedMessage(`a string may have at most ${MAX_TEXT_BYTES} bytes`);
+      if (size > 0) from.budget?.spendBytes(size);
       if (size >= 0) return from.text(size);
       if (!nullable) throw new MalformedMessage('a text is null where one is wanted');
       return null;
     },
     write: (to, value) => {
       const size = value === null ? -1 : Buffer.byteLength(value);
-      length.write(to, size);
-      if (value !== null) to.text(value, size);
+      length.write(to, Math.min(size, MAX_TEXT_BYTES));
+      if (value === null) return;
+      // A response may quote a string of the request in a sentence, or with three bytes for each invalid one.
+      if (size > MAX_TEXT_BYTES) to.bytes(Buffer.from(value).subarray(0, MAX_TEXT_BYTES));
+      else to.text(value, size);
     },
   };
 }
@@ -218,6 +228,8 @@ function bytesCodec(length: Length, nullable: boolean): Codec<Uint8Array | null>
   return {
     read: (from) => {
       const size = length.read(from);
+      // Only record batches are nullable. They stay outside the heap, while other bytes are stored as text.
+      if (!nullable && size > 0) from.budget?.spendBytes(size);
       return size < 0 ? nullOr(nullable, new Uint8Array(0)) : from.bytes(size);
     },
     write: (to, value) => {

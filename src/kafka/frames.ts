@@ -2,11 +2,13 @@
  * The frames of a connection. Each has a length, a header and a message. The header of a request names the API and the
  * version of the message.
  */
-import type { Api } from './api.js';
+import type { Api, RequestOf } from './api.js';
 import { APIS } from './api-table.js';
 import { apiVersions } from './apis/cluster.js';
+import { produce } from './apis/records.js';
 import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
 import type { Draft, Fields, Message } from './fields.js';
+import { checkBatches, checkEntries, RequestBudget } from './request-limits.js';
 
 export interface RequestHeader {
   readonly apiKey: number;
@@ -26,7 +28,7 @@ class UnknownApi extends MalformedMessage {}
 
 /** The frame without its length. Unknown versions of ApiVersions are read as version 0 (KIP-511). */
 export function readRequest(frame: Uint8Array): Request {
-  const from = new ByteReader(frame);
+  const from = new ByteReader(frame, 0, new RequestBudget());
   const apiKey = from.int16();
   const version = from.int16();
   const correlationId = from.int32();
@@ -38,11 +40,15 @@ export function readRequest(frame: Uint8Array): Request {
   const header = { apiKey, version, correlationId, clientId: length < 0 ? null : from.text(length) };
   if (!isKnown) return { header, api, message: null };
   if (version >= api.flexibleFrom) skipTags(from);
-  return { header, api, message: api.request(version).read(from) };
+  const message = api.request(version).read(from);
+  checkEntries(message);
+  if (apiKey === produce.key) checkBatches(message as RequestOf<typeof produce>);
+  return { header, api, message };
 }
 
 function skipTags(from: ByteReader): void {
   for (let left = from.unsignedVarint(); left > 0; left -= 1) {
+    from.budget?.spendItems(1);
     from.unsignedVarint();
     from.bytes(from.unsignedVarint());
   }
@@ -54,7 +60,7 @@ function skipTags(from: ByteReader): void {
  */
 export function writeAnswer({ header, api }: Request, answer: object): readonly Uint8Array[] {
   const to = new ByteWriter();
-  const version = header.version > api.newest ? 0 : header.version;
+  const version = header.version < 0 || header.version > api.newest ? 0 : header.version;
   to.int32(header.correlationId);
   if (version >= api.flexibleFrom && api !== apiVersions) to.unsignedVarint(0);
   api.answer(version).write(to, answer as never);

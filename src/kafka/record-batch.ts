@@ -20,6 +20,8 @@ const PRODUCER_EPOCH = 51;
 const BASE_SEQUENCE = 53;
 const COUNT = 57;
 export const HEADER_BYTES = 61;
+/** The limit for new batches. It is the largest `batch.num.messages` that librdkafka allows. */
+export const MAX_BATCH_RECORDS = 1_000_000;
 /** The base offset and the length field, which the length does not include. */
 const PREFIX_BYTES = 12;
 
@@ -96,7 +98,7 @@ export function countRecords(batches: Uint8Array): number {
 export function* batchesIn(batches: Uint8Array): Generator<Uint8Array, void, void> {
   for (let at = 0; ;) {
     const end = at + (readHeader(batches, at)?.bytes ?? Infinity);
-    if (end > batches.length) return;
+    if (end > batches.length || end < at + HEADER_BYTES) return;
     yield batches.subarray(at, end);
     at = end;
   }
@@ -120,7 +122,7 @@ export function faultOf(bytes: Uint8Array): BatchFault | null {
   if (!hasRightChecksum(bytes)) return 'corrupt';
   const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
   const fits = header.count > 0 && header.count === view.getInt32(LAST_OFFSET_DELTA) + 1;
-  return header.isControl || !fits ? 'invalid' : null;
+  return header.isControl || !fits || header.count > MAX_BATCH_RECORDS ? 'invalid' : null;
 }
 
 /** The bytes must be a complete batch. */
@@ -141,6 +143,12 @@ export function stampBatch(bytes: Uint8Array, timestamp: number): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
   view.setInt16(ATTRIBUTES, view.getInt16(ATTRIBUTES) | LOG_APPEND_TIME);
   for (const place of [BASE_TIMESTAMP, MAX_TIMESTAMP]) setInt64(view, place, timestamp);
+  view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
+}
+
+export function setMaxTimestamp(bytes: Uint8Array, timestamp: number): void {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
+  setInt64(view, MAX_TIMESTAMP, timestamp);
   view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
 }
 

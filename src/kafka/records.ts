@@ -2,7 +2,7 @@
 import { ByteWriter } from './bytes.js';
 import { crc32c } from './crc32c.js';
 import { batchesIn, HEADER_BYTES, TRANSACTIONAL } from './record-batch.js';
-import { readStoredRecords, type StoredRecord } from './stored-records.js';
+import { openRecords, type StoredRecord } from './stored-records.js';
 
 export interface BatchOptions {
   readonly count?: number;
@@ -85,5 +85,5 @@ function writeField(to: ByteWriter, field: string | Uint8Array | null): void {
 
 /** Reads complete batches, one after another, as a broker returns them. */
 export function* readRecords(batches: Uint8Array): Generator<StoredRecord, void, void> {
-  for (const batch of batchesIn(batches)) yield* readStoredRecords(batch);
+  for (const batch of batchesIn(batches)) yield* openRecords(batch)();
 }
