@@ -17,6 +17,7 @@ import {
 import { askEach } from './ask-each.js';
 import { storeSettings, type Outcome } from './change-settings.js';
 import type { Exchange } from './exchange.js';
+import { groupBy } from './repeated-entries.js';
 
 type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
 
@@ -34,16 +35,12 @@ export function answerDescribeAcls({ broker, asked, answer }: Answered<typeof de
     answer({ ...DISABLED, resources: [] });
     return;
   }
-  const resources = new Map<string, AccessRule[]>();
-  for (const rule of accessRulesIn(broker.image)) {
-    if (!passesFilter(rule, asked)) continue;
-    const key = `${rule.resourceType} ${rule.patternType} ${rule.resourceName}`;
-    resources.set(key, [...(resources.get(key) ?? []), rule]);
-  }
+  const rules = accessRulesIn(broker.image).filter((rule) => passesFilter(rule, asked));
+  const resources = groupBy(rules, (rule) => `${rule.resourceType} ${rule.patternType} ${rule.resourceName}`);
   answer({
     errorCode: ErrorCode.NONE,
     resources: Array.from(resources.values(), (acls) => {
-      const { resourceType = 0, resourceName = '', patternType = 0 } = acls[0] ?? {};
+      const { resourceType, resourceName, patternType } = acls[0];
       return { resourceType, resourceName, patternType, acls };
     }),
   });
@@ -83,13 +80,16 @@ type Filter = RequestOf<typeof deleteAcls>['filters'][number];
 type Deleted = AnswerOf<typeof deleteAcls>['filterResults'][number];
 
 export function answerDeleteAcls({ broker, asked, answer }: Answered<typeof deleteAcls>): void {
+  // A rule is removed and reported once, under the first filter that matches it.
+  const left = new Set(accessRulesIn(broker.image));
   const remove = (filter: Filter, done: (deleted: Deleted) => void): void => {
     const fault = broker.options.authorization === null ? DISABLED : faultOfFilter(filter);
     if (fault !== null) {
       done({ ...fault, matchingAcls: [] });
       return;
     }
-    const rules = accessRulesIn(broker.image).filter((rule) => passesFilter(rule, filter));
+    const rules = [...left].filter((rule) => passesFilter(rule, filter));
+    for (const rule of rules) left.delete(rule);
     const removeRule = (rule: AccessRule, removed: (outcome: Outcome) => void): void => {
       storeSettings(broker, changeOfRule(rule, false), removed);
     };

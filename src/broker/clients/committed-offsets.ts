@@ -3,10 +3,11 @@ import type { AnswerOf, RequestOf } from '../../kafka/api.js';
 import type { offsetCommit, offsetDelete, offsetFetch } from '../../kafka/apis/groups.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/error-codes.js';
 import { NO_UUID } from '../../kafka/fields.js';
+import type { CommittedOffset } from '../../metadata/groups/offsets.js';
 import type { RefusedOffset } from '../../metadata/groups/operations.js';
 import type { GroupQueryValue } from '../../metadata/groups/queries.js';
 import { MAX_OFFSET_METADATA_LENGTH } from '../../metadata/limits.js';
-import type { TopicInfo } from '../../metadata/model.js';
+import { partitionId, type TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { TransactionPartition } from '../../metadata/transactions/transaction.js';
 import type { Broker } from '../broker.js';
@@ -14,6 +15,8 @@ import { askEach } from './ask-each.js';
 import type { Exchange } from './exchange.js';
 import { askAsMember, askGroups, type Told } from './groups.js';
 import { findTopic, type NamedTopic } from './topics.js';
+import { indexByPartition } from './partition-index.js';
+import { groupBy, mergeTopics, onceEach } from './repeated-entries.js';
 
 type Committed = GroupQueryValue['fetch_offsets'];
 type FetchAnswer = AnswerOf<typeof offsetFetch>;
@@ -30,34 +33,9 @@ export function answerOffsetCommit(
 ): void {
   const { broker, asked, answer, header } = exchange;
   const { groupId, memberId, generationIdOrMemberEpoch: generation } = asked;
-  // As in Kafka, each partition has its own result, and a missing one does not stop the others from being committed.
-  const known = asked.topics.map((topic) => findTopic(broker, topic)?.info);
-  const offsets = asked.topics.flatMap(({ partitions }, place) => {
-    const info = known[place];
-    if (info === undefined) return [];
-    const good = partitions.filter((partition) => refuseOffset(partition, info) === undefined);
-    return good.map(({ partitionIndex, committedOffset, committedMetadata, committedLeaderEpoch }) => ({
-      topic: info.name,
-      partition: partitionIndex,
-      offset: committedOffset,
-      metadata: committedMetadata ?? '',
-      ...(committedLeaderEpoch < 0 ? {} : { leaderEpoch: committedLeaderEpoch }),
-    }));
-  });
+  const { offsets, resultsOf } = readCommit(broker, asked.topics);
   const done = (errorCode: ErrorNumber, refused: readonly RefusedOffset[] = []): void => {
-    const errorOf = (partition: Committing, info?: TopicInfo): ErrorNumber => {
-      const isGone = refused.some((each) => each.topic === info?.name && each.partition === partition.partitionIndex);
-      return refuseOffset(partition, info) ?? (isGone ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode);
-    };
-    const topics = asked.topics.map(({ name, topicId, partitions }, place) => ({
-      name,
-      topicId,
-      partitions: partitions.map((partition) => ({
-        partitionIndex: partition.partitionIndex,
-        errorCode: errorOf(partition, known[place]),
-      })),
-    }));
-    answer({ topics });
+    answer({ topics: resultsOf(errorCode, refused) });
   };
   if (offsets.length === 0) {
     done(ErrorCode.NONE);
@@ -75,14 +53,60 @@ export function answerOffsetCommit(
   });
 }
 
-type Committing = RequestOf<typeof offsetCommit>['topics'][number]['partitions'][number];
+type Committing = Omit<RequestOf<typeof offsetCommit>['topics'][number]['partitions'][number], 'commitTimestamp'>;
+
+interface Commit {
+  /** The offsets that can be stored, one for each partition. */
+  readonly offsets: readonly Omit<CommittedOffset, 'committedAt'>[];
+  /** Turns the answer of the store into a result for each partition of the request. */
+  readonly resultsOf: (
+    error: ErrorNumber,
+    refused: readonly RefusedOffset[],
+  ) => AnswerOf<typeof offsetCommit>['topics'];
+}
+
+/** As in Kafka, each partition has its own result, and a missing one does not stop the others from being committed. */
+export function readCommit(
+  broker: Broker,
+  topics: readonly (NamedTopic & { readonly partitions: readonly Committing[] })[],
+): Commit {
+  const known = topics.map((topic) => findTopic(broker, topic)?.info);
+  const offsets = topics.flatMap(({ partitions }, place) => {
+    const info = known[place];
+    if (info === undefined) return [];
+    const good = partitions.filter((partition) => refuseOffset(partition, info) === undefined);
+    return good.map(({ partitionIndex, committedOffset, committedMetadata, committedLeaderEpoch }) => ({
+      topic: info.name,
+      partition: partitionIndex,
+      offset: committedOffset,
+      metadata: committedMetadata ?? '',
+      ...(committedLeaderEpoch < 0 ? {} : { leaderEpoch: committedLeaderEpoch }),
+    }));
+  });
+  const resultsOf: Commit['resultsOf'] = (errorCode, refused) => {
+    const findRefused = indexByPartition(refused);
+    const errorOf = (partition: Committing, info?: TopicInfo): ErrorNumber => {
+      const isGone = findRefused(info?.name ?? '', partition.partitionIndex) !== undefined;
+      return refuseOffset(partition, info) ?? (isGone ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode);
+    };
+    return topics.map(({ name, topicId, partitions }, place) => ({
+      name,
+      topicId,
+      partitions: partitions.map((partition) => ({
+        partitionIndex: partition.partitionIndex,
+        errorCode: errorOf(partition, known[place]),
+      })),
+    }));
+  };
+  return { offsets: onceEach(offsets, ({ topic, partition }) => partitionId(topic, partition)), resultsOf };
+}
 
 function refuseOffset(
   { partitionIndex, committedOffset, committedMetadata }: Committing,
   topic?: TopicInfo,
 ): ErrorNumber | undefined {
-  if (partitionIndex >= (topic?.numPartitions ?? 0)) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-  if (committedOffset < 0) return ErrorCode.OFFSET_OUT_OF_RANGE;
+  if (partitionIndex < 0 || partitionIndex >= (topic?.numPartitions ?? 0)) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  if (!Number.isSafeInteger(committedOffset)) return ErrorCode.OFFSET_OUT_OF_RANGE;
   const isTooLong = (committedMetadata ?? '').length > MAX_OFFSET_METADATA_LENGTH;
   return isTooLong ? ErrorCode.OFFSET_METADATA_TOO_LARGE : undefined;
 }
@@ -107,7 +131,7 @@ export function answerOffsetFetch({
   header,
 }: Exchange<RequestOf<typeof offsetFetch>, FetchAnswer>): void {
   const byName = asked.topics?.map((topic) => ({ ...topic, topicId: NO_UUID })) ?? null;
-  const wanted = header.version >= 8 ? asked.groups : [{ groupId: asked.groupId, topics: byName }];
+  const wanted = header.version >= 8 ? mergeGroups(asked.groups) : [{ groupId: asked.groupId, topics: byName }];
   const ask = (group: AskedGroup, fetched: (group: FetchedGroup) => void): void => {
     const { groupId, topics } = group;
     checkMember(broker, group, (refusal) => {
@@ -134,6 +158,13 @@ export function answerOffsetFetch({
   });
 }
 
+function mergeGroups(groups: readonly AskedGroup[]): AskedGroup[] {
+  return Array.from(groupBy(groups, ({ groupId }) => groupId).values(), (same) => ({
+    ...same[0],
+    topics: same.some(({ topics }) => topics === null) ? null : same.flatMap(({ topics }) => topics ?? []),
+  }));
+}
+
 /** The partitions whose offsets depend on an open transaction. Null: the metadata did not answer. */
 function readPending(
   broker: Broker,
@@ -148,11 +179,10 @@ function readPending(
 /** An open transaction may still change these offsets, so the client asks again. */
 function markUnstable(topics: FetchedTopic[], pending: readonly TransactionPartition[]): FetchedTopic[] {
   if (pending.length === 0) return topics;
-  const isOpen = (topic: string, partition: number): boolean =>
-    pending.some((each) => each.topic === topic && each.partition === partition);
+  const findOpen = indexByPartition(pending);
   return topics.map((topic) => ({
     ...topic,
-    partitions: topic.partitions.map((found) => (isOpen(topic.name, found.partitionIndex) ? unstable(found) : found)),
+    partitions: topic.partitions.map((found) => (findOpen(topic.name, found.partitionIndex) ? unstable(found) : found)),
   }));
 }
 
@@ -184,17 +214,16 @@ function checkMember(
 
 /** `asked`: null means all committed offsets. */
 function topicsOf(broker: Broker, asked: readonly AskedTopic[] | null, committed: Committed): FetchedTopic[] {
-  const all = [...new Set(committed.map(({ topic }) => topic))].map((name) => ({
-    name,
-    topicId: NO_UUID,
-    partitionIndexes: committed.filter(({ topic }) => topic === name).map(({ partition }) => partition),
-  }));
-  return (asked ?? all).map((topic) => {
+  const findCommitted = indexByPartition(committed);
+  const wanted =
+    asked ??
+    committed.map(({ topic, partition }) => ({ name: topic, topicId: NO_UUID, partitionIndexes: [partition] }));
+  return mergeTopics(wanted).map((topic) => {
     const info = findTopic(broker, topic)?.info;
     const name = info?.name ?? topic.name;
     const errorCode = info === undefined && topic.topicId !== NO_UUID ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.NONE;
     const partitions = topic.partitionIndexes.map((partitionIndex) => {
-      const found = committed.find((each) => each.topic === name && each.partition === partitionIndex);
+      const found = findCommitted(name, partitionIndex);
       return {
         partitionIndex,
         committedOffset: found?.offset ?? -1,
@@ -217,7 +246,9 @@ export function answerOffsetDelete({
   const { groupId } = asked;
   type Topic = (typeof asked.topics)[number];
   const remove = ({ name, partitions }: Topic, removed: (error: ErrorNumber) => void): void => {
-    const offsets = partitions.map(({ partitionIndex }) => ({ topic: name, partition: partitionIndex }));
+    const numbers = [...new Set(partitions.map(({ partitionIndex }) => partitionIndex))];
+    const known = numbers.filter((partition) => broker.image.findPartition(name, partition) !== undefined);
+    const offsets = known.map((partition) => ({ topic: name, partition }));
     askGroups(broker, 'deleteOffsets', [{ groupId, offsets }], removed);
   };
   askEach(asked.topics, remove, (errors) => {
@@ -231,7 +262,7 @@ export function answerOffsetDelete({
       const count = findTopic(broker, { name, topicId: NO_UUID })?.info.numPartitions ?? 0;
       const isRead = errors[place] === ErrorCode.NON_EMPTY_GROUP;
       const errorOf = (partition: number): ErrorNumber => {
-        if (partition >= count) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+        if (partition < 0 || partition >= count) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
         return isRead ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE;
       };
       return {

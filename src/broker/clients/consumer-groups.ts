@@ -128,7 +128,7 @@ export function answerConsumerGroupDescribe({
     });
   };
   const authorizedOperations = allowedOn('group', asked.includeAuthorizedOperations);
-  askEach(asked.groupIds, ask, (groups) => {
+  askEach([...new Set(asked.groupIds)], ask, (groups) => {
     answer({ groups: groups.map((group) => (group.errorCode ? group : { ...group, authorizedOperations })) });
   });
 }

@@ -5,6 +5,7 @@ import { ErrorCode } from '../../kafka/error-codes.js';
 import type { Broker } from '../broker.js';
 import type { PartitionLog } from '../partition-log.js';
 import type { Exchange } from './exchange.js';
+import { mergeTopics } from './repeated-entries.js';
 
 type Answer = AnswerOf<typeof describeProducers>;
 type DescribedPartition = Answer['topics'][number]['partitions'][number];
@@ -17,7 +18,7 @@ export function answerDescribeProducers({
   asked,
   answer,
 }: Exchange<RequestOf<typeof describeProducers>, Answer>): void {
-  const topics = asked.topics.map(({ name, partitionIndexes }) => ({
+  const topics = mergeTopics(asked.topics).map(({ name, partitionIndexes }) => ({
     name,
     partitions: partitionIndexes.map((partitionIndex) => describe(broker, name, partitionIndex)),
   }));

@@ -18,14 +18,14 @@ export function answerDescribeQuorum({
   broker.shell.callStore('describeQuorum', [], (answered) => {
     const quorum = 'error' in answered ? null : answered.value;
     const leader = quorum?.leader ?? null;
+    const described = quorum === null || leader === null ? null : describe(quorum, leader);
     const topics = asked.topics.map(({ topicName, partitions }) => ({
       topicName,
       partitions: partitions.map(({ partitionIndex }): Partition => {
         const isMetadata = topicName === CLUSTER_METADATA_TOPIC && partitionIndex === 0;
         if (!isMetadata) return { ...NOBODY, partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
-        if (quorum === null || leader === null)
-          return { ...NOBODY, partitionIndex, errorCode: ErrorCode.LEADER_NOT_AVAILABLE };
-        return { partitionIndex, errorCode: ErrorCode.NONE, ...describe(quorum, leader) };
+        if (described === null) return { ...NOBODY, partitionIndex, errorCode: ErrorCode.LEADER_NOT_AVAILABLE };
+        return { partitionIndex, errorCode: ErrorCode.NONE, ...described };
       }),
     }));
     const nodes = quorum?.nodes.map(({ id }) => ({ nodeId: id, listeners: [] })) ?? [];

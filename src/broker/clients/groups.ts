@@ -169,27 +169,36 @@ type Leaving = Pick<RequestOf<typeof leaveGroup>['members'][number], 'memberId' 
 export function answerLeaveGroup({ broker, asked, answer, header }: Answered<typeof leaveGroup>): void {
   const { groupId } = asked;
   const leaving = header.version >= 3 ? asked.members : [{ memberId: asked.memberId, groupInstanceId: null }];
+  const instances = new Map<string | null, string>();
   const leave = ({ memberId, groupInstanceId }: Leaving, left: (errorCode: ErrorNumber) => void): void => {
-    const member = { groupId, memberId, groupInstanceId };
-    if (memberId !== '' || groupInstanceId === null) {
-      const ask = (told: Told<unknown>): void => {
-        askGroups(broker, 'leave', [{ groupId, memberId }], told);
-      };
-      askAsMember(broker, member, ask, left);
+    const current = instances.get(groupInstanceId);
+    const id = memberId === '' && groupInstanceId !== null ? current : memberId;
+    if (id === undefined) {
+      left(ErrorCode.UNKNOWN_MEMBER_ID);
       return;
     }
-    findInstance(broker, member, (found) => {
-      if (found === undefined) left(ErrorCode.UNKNOWN_MEMBER_ID);
-      else askGroups(broker, 'leave', [{ groupId, memberId: found.memberId }], left);
+    askGroups(broker, 'leave', [{ groupId, memberId: id }], (error) => {
+      const isReplaced = error === ErrorCode.UNKNOWN_MEMBER_ID && current !== undefined && current !== id;
+      left(isReplaced ? ErrorCode.FENCED_INSTANCE_ID : error);
     });
   };
-  askEach(leaving, leave, (errors) => {
+  const finish = (errors: readonly ErrorNumber[]): void => {
     const members = leaving.map(({ memberId, groupInstanceId }, place) => ({
       memberId,
       groupInstanceId,
       errorCode: errors[place] ?? ErrorCode.NONE,
     }));
     answer({ errorCode: header.version >= 3 ? ErrorCode.NONE : (errors[0] ?? ErrorCode.NONE), members });
+  };
+  if (leaving.every(({ groupInstanceId }) => groupInstanceId === null)) {
+    askEach(leaving, leave, finish);
+    return;
+  }
+  askGroups(broker, 'describe', [groupId], (_, group) => {
+    for (const { instanceId, memberId } of group?.members ?? []) {
+      if (instanceId !== undefined) instances.set(instanceId, memberId);
+    }
+    askEach(leaving, leave, finish);
   });
 }
 
@@ -203,6 +212,7 @@ const STATES: Readonly<Record<GroupState, string>> = {
 };
 
 export function answerListGroups({ broker, asked, answer }: Answered<typeof listGroups>): void {
+  const [hasState, hasType] = [filterOf(asked.statesFilter), filterOf(asked.typesFilter)];
   askGroups(broker, 'list', [], (errorCode, found) => {
     const groups = (found ?? [])
       .filter(({ groupId }) => isListedBy(broker, groupId))
@@ -212,16 +222,15 @@ export function answerListGroups({ broker, asked, answer }: Answered<typeof list
         groupState: STATES[state],
         groupType: type ?? 'classic',
       }))
-      .filter(
-        ({ groupState, groupType }) => passes(asked.statesFilter, groupState) && passes(asked.typesFilter, groupType),
-      );
+      .filter(({ groupState, groupType }) => hasState(groupState) && hasType(groupType));
     answer({ errorCode, groups });
   });
 }
 
 /** As in Kafka, upper and lower case are the same, and an empty filter lets everything pass. */
-function passes(filter: readonly string[], value: string): boolean {
-  return filter.length === 0 || filter.some((each) => each.toLowerCase() === value.toLowerCase());
+function filterOf(values: readonly string[]): (value: string) => boolean {
+  const wanted = new Set(values.map((each) => each.toLowerCase()));
+  return (value) => wanted.size === 0 || wanted.has(value.toLowerCase());
 }
 
 type DescribedGroup = AnswerOf<typeof describeGroups>['groups'][number];
@@ -239,7 +248,7 @@ export function answerDescribeGroups({ broker, asked, answer, header }: Answered
     });
   };
   const authorizedOperations = allowedOn('group', asked.includeAuthorizedOperations);
-  askEach(asked.groups, ask, (groups) => {
+  askEach([...new Set(asked.groups)], ask, (groups) => {
     answer({ groups: groups.map((group) => (group.errorCode ? group : { ...group, authorizedOperations })) });
   });
 }

@@ -15,6 +15,8 @@ import { kafkaEpochOf } from '../partition-state.js';
 import { allowedOn } from './allowed-operations.js';
 import type { Exchange } from './exchange.js';
 import { findTopic } from './topics.js';
+import { PartitionReservation } from './partition-limits.js';
+import { onceEach } from './repeated-entries.js';
 
 type Asked = RequestOf<typeof metadata>;
 type Answer = AnswerOf<typeof metadata>;
@@ -22,12 +24,13 @@ type TopicAnswer = Answer['topics'][number];
 type AskedTopic = NonNullable<Asked['topics']>[number];
 
 const MOST_WAIT_MS = 5_000;
+const MAX_AUTO_CREATED_TOPICS = 2_000;
 
 export function answerMetadata({ broker, header, asked, answer }: Exchange<Asked, Answer>): void {
   const { topics, allowAutoTopicCreation } = asked;
-  const wanted = topics === null || (header.version === 0 && topics.length === 0) ? null : topics;
+  const wanted = topics === null || (header.version === 0 && topics.length === 0) ? null : onceEach(topics, keyOf);
   const missing = (wanted ?? []).filter(
-    ({ name, topicId }) => topicId === NO_UUID && name !== null && !isKnown(broker, name),
+    ({ name, topicId }) => topicId === NO_UUID && name !== null && TOPIC_NAME.test(name) && !isKnown(broker, name),
   );
   const tell = (): void => {
     answer(clusterAs(broker, wanted, asked));
@@ -41,11 +44,19 @@ export function answerMetadata({ broker, header, asked, answer }: Exchange<Asked
 }
 
 /** Answers only once this broker knows the topics and their leaders, so that the client need not ask again. */
-function createTopics(broker: Broker, names: readonly string[], done: () => void): void {
+function createTopics(broker: Broker, names: readonly string[], respond: () => void): void {
   const { defaultPartitions: partitions } = broker.options;
   const replicationFactor = usualReplicationFactor(broker);
-  const topics = names.map((name) => ({ name, partitions, replicationFactor }));
+  const reservation = new PartitionReservation(broker);
+  // The others are reported as unknown, so the client asks for them again.
+  const admitted = names.slice(0, MAX_AUTO_CREATED_TOPICS).filter(() => reservation.take(partitions) === null);
+  const topics = admitted.map((name) => ({ name, partitions, replicationFactor }));
+  const done = (): void => {
+    reservation.release();
+    respond();
+  };
   broker.shell.callStore('createTopics', [topics], (answered) => {
+    reservation.noteOutcome(answered);
     if ('error' in answered) {
       done();
       return;
@@ -83,7 +94,7 @@ export function addressOf({ addr }: Readonly<BrokerInfo>): Address {
 
 function clusterAs(broker: Broker, wanted: readonly AskedTopic[] | null, asked: Asked): Answer {
   const brokers = runningBrokers(broker);
-  const topics = wanted === null ? everyTopic(broker) : onceEach(wanted).map((topic) => answerFor(broker, topic));
+  const topics = wanted === null ? everyTopic(broker) : wanted.map((topic) => answerFor(broker, topic));
   const topicAuthorizedOperations = allowedOn('topic', asked.includeTopicAuthorizedOperations);
   return {
     brokers: brokers.map((info) => ({
@@ -99,8 +110,8 @@ function clusterAs(broker: Broker, wanted: readonly AskedTopic[] | null, asked: 
   };
 }
 
-function onceEach(topics: readonly AskedTopic[]): AskedTopic[] {
-  return [...new Map(topics.map((topic) => [`${topic.topicId} ${topic.name ?? ''}`, topic])).values()];
+function keyOf({ topicId, name }: AskedTopic): string {
+  return topicId === NO_UUID ? `name ${name ?? ''}` : topicId;
 }
 
 function everyTopic(broker: Broker): TopicAnswer[] {

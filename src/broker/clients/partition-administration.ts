@@ -1,4 +1,5 @@
 /** Elections and reassignments requested by clients. A response waits until every running broker knows the change. */
+import { must } from '../../assert.js';
 import type { AnswerOf, RequestOf } from '../../kafka/api.js';
 import type {
   alterPartitionReassignments,
@@ -13,6 +14,7 @@ import type { Broker } from '../broker.js';
 import { askEach } from './ask-each.js';
 import type { Exchange } from './exchange.js';
 import { errorNumberOf } from './topic-administration.js';
+import { indexByPartition } from './partition-index.js';
 
 type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
 
@@ -40,15 +42,15 @@ export function answerElectLeaders({ broker, asked, answer }: Answered<typeof el
   const known = wanted.flatMap(({ topic, partitions }) =>
     partitions.flatMap((partition) => broker.image.findPartition(topic, partition) ?? []),
   );
-  const places = known.map(({ topic, partition }) => ({ topic, partition }));
+  const places = [...new Set(known)].map(({ topic, partition }) => ({ topic, partition }));
   broker.shell.callStore('electLeaders', [kind, places, { timeoutMs: Math.max(1, timeoutMs) }], (answered) => {
     const elected = 'error' in answered ? [] : answered.value;
+    const [findKnown, findElected] = [indexByPartition(known), indexByPartition(elected)];
     const errorOf = (topic: string, partition: number): ErrorNumber => {
-      const isThis = (each: PartitionInfo): boolean => each.topic === topic && each.partition === partition;
-      const before = known.find(isThis);
+      const before = findKnown(topic, partition);
       if (before === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
       if ('error' in answered) return errorNumberOf(answered.error);
-      if (elected.some(isThis)) return ErrorCode.NONE;
+      if (findElected(topic, partition) !== undefined) return ErrorCode.NONE;
       return isDue(before) ? noCandidate : ErrorCode.ELECTION_NOT_NEEDED;
     };
     const replicaElectionResults = wanted.map(({ topic, partitions }) => ({
@@ -120,13 +122,13 @@ export function answerAlterPartitionReassignments({
   };
   // One call for each partition, so that a refused move does not stop the others.
   askEach(wanted, reassign, (results) => {
-    const answers = results.map(({ errorCode, errorMessage }, place) => ({
-      topic: wanted[place]?.topic,
-      result: { partitionIndex: wanted[place]?.partition ?? -1, errorCode, errorMessage },
-    }));
-    const responses = topics.map(({ name }) => ({
+    const inOrder = results.values();
+    const responses = topics.map(({ name, partitions }) => ({
       name,
-      partitions: answers.filter(({ topic }) => topic === name).map(({ result }) => result),
+      partitions: partitions.map(({ partitionIndex }) => {
+        const { errorCode, errorMessage } = must(inOrder.next().value, 'a result for each partition');
+        return { partitionIndex, errorCode, errorMessage };
+      }),
     }));
     const changed = results.flatMap(({ partition }) => partition ?? []);
     const finish = (): void => {

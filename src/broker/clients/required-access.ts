@@ -290,6 +290,8 @@ each(
   (errorCode, { groupId }) => ({ errorCode, groupId, topics: [] }),
 );
 told(groups.offsetFetch, (answer, access, asked) => {
+  const namedTopics = new Map(asked.groups.map(({ groupId, topics }) => [groupId, topics]));
+  for (const { groupId, topics } of asked.groups) if (topics === null) namedTopics.set(groupId, null);
   // Topics that the client has not named are left out, since it must not learn of them.
   const shown = (topics: ToldOffsets, named: AskedOffsets): ToldOffsets =>
     topics.flatMap((topic) => {
@@ -306,7 +308,7 @@ told(groups.offsetFetch, (answer, access, asked) => {
       asked.topics,
     ),
     groups: answer.groups.map((group) => {
-      const topics = asked.groups.find(({ groupId }) => groupId === group.groupId)?.topics ?? null;
+      const topics = namedTopics.get(group.groupId) ?? null;
       return { ...group, topics: shown(group.topics, topics) };
     }),
   };

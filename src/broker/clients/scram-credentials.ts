@@ -21,6 +21,7 @@ import {
   type ScramKeys,
   type ScramMechanism,
 } from '../../kafka/scram-proof.js';
+import { groupBy } from './repeated-entries.js';
 
 type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
 
@@ -59,10 +60,10 @@ export function answerDescribeUserScramCredentials({
   asked,
   answer,
 }: Answered<typeof describeUserScramCredentials>): void {
-  const named = (asked.users ?? []).map(({ name }) => name);
+  const named = groupBy(asked.users ?? [], ({ name }) => name);
   const known = [...image.settings.values()].filter(({ kind }) => kind === 'user').map(({ name }) => name);
   const describe = (user: string): Described => {
-    if (named.indexOf(user) !== named.lastIndexOf(user)) {
+    if ((named.get(user)?.length ?? 0) > 1) {
       const errorMessage = `user ${user} is listed twice`;
       return { user, errorCode: ErrorCode.DUPLICATE_RESOURCE, errorMessage, credentialInfos: [] };
     }
@@ -74,7 +75,7 @@ export function answerDescribeUserScramCredentials({
     const errorMessage = `there is no user ${user} with a password that was set by a tool`;
     return { user, errorCode: ErrorCode.RESOURCE_NOT_FOUND, errorMessage, credentialInfos };
   };
-  const results = [...new Set(named.length === 0 ? known : named)].map(describe);
+  const results = (named.size === 0 ? known : [...named.keys()]).map(describe);
   answer({ errorCode: ErrorCode.NONE, results });
 }
 
@@ -98,13 +99,13 @@ export function answerAlterUserScramCredentials({
     ...asked.deletions.map(({ name, mechanism }) => ({ user: name, mechanism: mechanismOf(mechanism), given: null })),
     ...asked.upsertions.map((given) => ({ user: given.name, mechanism: mechanismOf(given.mechanism), given })),
   ];
-  const alter = (user: string, done: (altered: Altered) => void): void => {
-    const [change, ...others] = changes.filter((each) => each.user === user) as [Change, ...Change[]];
+  const alter = ([change, ...others]: readonly [Change, ...Change[]], done: (altered: Altered) => void): void => {
+    const { user } = change;
     const fault = faultOf(broker.image, change) ?? (others.length === 0 ? null : TWICE);
     if (fault !== null) done({ user, errorCode: fault[0], errorMessage: fault[1] });
     else storeSettings(broker, settingsOf(change), (outcome) => done({ user, ...outcome }));
   };
-  askEach<string, Altered>([...new Set(changes.map(({ user }) => user))], alter, (results) => {
+  askEach([...groupBy(changes, ({ user }) => user).values()], alter, (results) => {
     answer({ results });
   });
 }

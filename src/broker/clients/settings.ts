@@ -20,6 +20,7 @@ import { settingsOfGroup } from './group-settings.js';
 import { errorOfName } from './metadata.js';
 import { DOCUMENTATION } from './setting-documentation.js';
 import { errorNumberOf } from './topic-administration.js';
+import { onceEach } from './repeated-entries.js';
 
 type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
 type Described = AnswerOf<typeof describeConfigs>['results'][number];
@@ -34,7 +35,8 @@ const NO_SETTINGS = 'only topics, brokers and groups have settings';
 const OPERATIONS = ['set', 'delete', 'append', 'subtract'] as const;
 
 export function answerDescribeConfigs({ broker, asked, answer }: Answered<typeof describeConfigs>): void {
-  answer({ results: asked.resources.map((resource) => describe(broker, resource, asked)) });
+  const resources = onceEach(asked.resources, (resource) => JSON.stringify(resource));
+  answer({ results: resources.map((resource) => describe(broker, resource, asked)) });
 }
 
 type AskedResource = RequestOf<typeof describeConfigs>['resources'][number];
@@ -56,14 +58,21 @@ function describe(broker: Broker, asked: AskedResource, { includeSynonyms, inclu
   if (resourceType !== TOPIC) return { ...resource, errorCode: ErrorCode.INVALID_REQUEST, errorMessage: NO_SETTINGS };
   const info = broker.image.findTopic(resourceName)?.info;
   if (info === undefined) return { ...resource, errorCode: errorOfName(resourceName) };
-  const configs = settingsOf(info.config)
-    .filter(({ name }) => configurationKeys?.includes(name) ?? true)
-    .map((each) => ({
-      ...each,
-      synonyms: includeSynonyms ? synonymsOf(each) : [],
-      ...(includeDocumentation ? { documentation: DOCUMENTATION[each.name] ?? null } : {}),
-    }));
-  return { ...resource, errorCode: ErrorCode.NONE, configs };
+  return {
+    resourceType,
+    resourceName,
+    errorCode: ErrorCode.NONE,
+    // The list is made while the response is written, since those of all topics together would not fit into the heap.
+    get configs() {
+      return settingsOf(info.config)
+        .filter(({ name }) => configurationKeys?.includes(name) ?? true)
+        .map((each) => ({
+          ...each,
+          synonyms: includeSynonyms ? synonymsOf(each) : [],
+          ...(includeDocumentation ? { documentation: DOCUMENTATION[each.name] ?? null } : {}),
+        }));
+    },
+  };
 }
 
 export function answerIncrementalAlterConfigs(exchange: Answered<typeof incrementalAlterConfigs>): void {
@@ -178,8 +187,8 @@ export function answerListConfigResources(exchange: Answered<typeof listConfigRe
       .filter(({ kind }) => kind === 'group')
       .map(({ name: resourceName }) => ({ resourceType: GROUP, resourceName })),
   ];
-  const { resourceTypes } = asked;
+  const types = new Set(asked.resourceTypes);
   const isWanted = ({ resourceType }: { readonly resourceType: number }): boolean =>
-    resourceTypes.length === 0 || resourceTypes.includes(resourceType);
+    types.size === 0 || types.has(resourceType);
   answer({ errorCode: ErrorCode.NONE, configResources: known.filter(isWanted) });
 }

@@ -15,6 +15,8 @@ import { settingsOf } from './described-settings.js';
 import type { Exchange } from './exchange.js';
 import { usualReplicationFactor } from './metadata.js';
 import { findTopic } from './topics.js';
+import { PartitionReservation } from './partition-limits.js';
+import { groupBy } from './repeated-entries.js';
 
 type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
 
@@ -42,27 +44,33 @@ const AS_CONFIGURED = -1;
 export function answerCreateTopics({ broker, asked, answer }: Answered<typeof createTopics>): void {
   const results = new Map<string, CreatedTopic>();
   const wanted: ({ name: string } & NewTopic)[] = [];
-  const topics = new Map(asked.topics.map((topic) => [topic.name, topic]));
-  for (const topic of topics.values()) {
-    const fault = faultOf(topic, asked.topics);
+  const topics = groupBy(asked.topics, ({ name }) => name);
+  const reservation = new PartitionReservation(broker);
+  for (const [topic, repeated] of topics.values()) {
+    const fault = faultOf(topic, repeated !== undefined);
     if (fault !== null) {
       results.set(topic.name, refused(topic.name, ...fault));
       continue;
     }
     try {
-      wanted.push(newTopicOf(topic, broker));
+      const isNew = broker.image.findTopic(topic.name) === undefined;
+      const excess = isNew ? reservation.take(partitionsOf(topic, broker)) : null;
+      if (excess === null) wanted.push(newTopicOf(topic, broker));
+      else results.set(topic.name, refused(topic.name, ErrorCode.INVALID_PARTITIONS, excess));
     } catch (error) {
       if (!(error instanceof ClusterError)) throw error;
       results.set(topic.name, refused(topic.name, ErrorCode.INVALID_CONFIG, error.message));
     }
   }
   const finish = (): void => {
+    reservation.release();
     answer({
       topics: [...topics.keys()].map((name) => results.get(name) ?? refused(name, ErrorCode.INVALID_REQUEST, '')),
     });
   };
   const { timeoutMs, validateOnly } = asked;
   broker.shell.callStore('createTopics', [wanted, { timeoutMs: Math.max(1, timeoutMs), validateOnly }], (answered) => {
+    reservation.noteOutcome(answered);
     if ('error' in answered) {
       const { error } = answered;
       for (const { name } of wanted) results.set(name, refused(name, errorNumberOf(error), error.message));
@@ -80,11 +88,9 @@ export function answerCreateTopics({ broker, asked, answer }: Answered<typeof cr
 }
 
 /** Checks for requests that the cluster would accept but Kafka refuses. */
-function faultOf(topic: AskedTopic, all: readonly AskedTopic[]): [ErrorNumber, string] | null {
+function faultOf(topic: AskedTopic, isRepeated: boolean): [ErrorNumber, string] | null {
   const { name, numPartitions, replicationFactor, assignments, configs } = topic;
-  if (all.some((other) => other !== topic && other.name === name)) {
-    return [ErrorCode.INVALID_REQUEST, 'the topic is listed twice'];
-  }
+  if (isRepeated) return [ErrorCode.INVALID_REQUEST, 'the topic is listed twice'];
   if (name === CLUSTER_METADATA_TOPIC) return [ErrorCode.INVALID_REQUEST, `topic ${name} cannot be created`];
   const isCounted = numPartitions !== AS_CONFIGURED || replicationFactor !== AS_CONFIGURED;
   if (assignments.length > 0 && isCounted) {
@@ -104,17 +110,19 @@ function nameErrorOf({ code, message }: ErrorValue): ErrorNumber {
   return /\bpartitions\b/.test(message) ? ErrorCode.INVALID_PARTITIONS : ErrorCode.INVALID_CONFIG;
 }
 
+function partitionsOf({ numPartitions, assignments }: AskedTopic, { options }: Broker): number {
+  return assignments.length || (numPartitions === AS_CONFIGURED ? options.defaultPartitions : numPartitions);
+}
+
 /** Throws `InvalidArgument` for unknown settings. */
-function newTopicOf(
-  { name, numPartitions, replicationFactor, assignments, configs }: AskedTopic,
-  broker: Broker,
-): { name: string } & NewTopic {
+function newTopicOf(topic: AskedTopic, broker: Broker): { name: string } & NewTopic {
+  const { name, replicationFactor, assignments, configs } = topic;
   const config = topicConfigOf(configs.flatMap(({ name: key, value }) => (value === null ? [] : [[key, value]])));
   if (assignments.length === 0) {
     return {
       name,
       config,
-      partitions: numPartitions === AS_CONFIGURED ? broker.options.defaultPartitions : numPartitions,
+      partitions: partitionsOf(topic, broker),
       replicationFactor: replicationFactor === AS_CONFIGURED ? usualReplicationFactor(broker) : replicationFactor,
     };
   }
@@ -172,15 +180,19 @@ type Grown = AnswerOf<typeof createPartitions>['results'][number];
 
 export function answerCreatePartitions({ broker, asked, answer }: Answered<typeof createPartitions>): void {
   const { topics, validateOnly, timeoutMs } = asked;
+  const reservation = new PartitionReservation(broker);
   const grow = ({ name, count, assignments }: AskedGrowth, done: (grown: Grown) => void): void => {
     const present = broker.image.findTopic(name)?.info.numPartitions;
+    const excess = reservation.take(count - (present ?? count));
     if (present === undefined) done({ name, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION });
     else if (count <= present) done({ name, errorCode: ErrorCode.INVALID_PARTITIONS });
+    else if (excess !== null) done({ name, errorCode: ErrorCode.INVALID_PARTITIONS, errorMessage: excess });
     else if (validateOnly) done({ name, errorCode: ErrorCode.NONE });
     else {
       const assignment = assignments?.map(({ brokerIds }) => brokerIds);
       const data = { topic: name, total: count, ...(assignment === undefined ? {} : { assignment }) };
       broker.shell.callStore('propose', [{ type: 'add_partitions', data }], (answered) => {
+        reservation.noteOutcome(answered);
         done({ name, ...outcomeOf(answered) });
       });
     }
@@ -191,7 +203,10 @@ export function answerCreatePartitions({ broker, asked, answer }: Answered<typeo
       (broker.image.findTopic(name)?.info.numPartitions ?? count) >= count;
     broker.whenAllKnow(
       () => grown.every(isGrown),
-      () => answer({ results }),
+      () => {
+        reservation.release();
+        answer({ results });
+      },
       timeoutMs,
     );
   });

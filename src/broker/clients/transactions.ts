@@ -14,7 +14,9 @@ import type {
   txnOffsetCommit,
 } from '../../kafka/apis/transactions.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/error-codes.js';
-import { MAX_TRANSACTION_TIMEOUT_MS } from '../../metadata/limits.js';
+import { NO_UUID } from '../../kafka/fields.js';
+import type { RequestHeader } from '../../kafka/frames.js';
+import { MAX_TRANSACTION_TIMEOUT_MS, MAX_TRANSACTIONAL_ID_LENGTH } from '../../metadata/limits.js';
 import type {
   BegunTransaction,
   TransactionOperationData,
@@ -23,8 +25,11 @@ import type {
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import type { ProducerEpoch, TransactionPartition, TransactionState } from '../../metadata/transactions/transaction.js';
 import type { Broker } from '../broker.js';
+import { readCommit } from './committed-offsets.js';
 import type { Exchange } from './exchange.js';
 import { isListedBy } from './groups.js';
+import { indexByPartition, type PartitionIndex } from './partition-index.js';
+import { groupBy } from './repeated-entries.js';
 
 type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
 
@@ -91,7 +96,9 @@ export function answerAddPartitionsToTxn(exchange: Answered<typeof addPartitions
   const { asked, answer } = exchange;
   const { topics, ...producer } = asked;
   const { image } = exchange.broker;
-  const partitions = topics.flatMap((each) => each.partitions.map((partition) => ({ topic: each.name, partition })));
+  const partitions = topics.flatMap((each) =>
+    [...new Set(each.partitions)].map((partition) => ({ topic: each.name, partition })),
+  );
   const done = (error: ErrorNumber): void => {
     const errorOf = (topic: string, partition: number): ErrorNumber => {
       if (error !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) return error;
@@ -136,29 +143,17 @@ export function answerAddOffsetsToTxn(exchange: Answered<typeof addOffsetsToTxn>
 export function answerTxnOffsetCommit(exchange: Answered<typeof txnOffsetCommit>): void {
   const { asked, answer, broker } = exchange;
   const { transactionalId, producerId, producerEpoch, groupId, memberId, generationId: generation, topics } = asked;
-  const offsets = topics.flatMap(({ name, partitions }) =>
-    partitions.map(({ partitionIndex, committedOffset, committedLeaderEpoch, committedMetadata }) => ({
-      topic: name,
-      partition: partitionIndex,
-      offset: committedOffset,
-      metadata: committedMetadata ?? '',
-      ...(committedLeaderEpoch < 0 ? {} : { leaderEpoch: committedLeaderEpoch }),
-    })),
-  );
+  const named = topics.map((topic) => ({ ...topic, topicId: NO_UUID }));
+  const { offsets, resultsOf } = readCommit(broker, named);
+  if (offsets.length === 0) {
+    answer({ topics: resultsOf(ErrorCode.NONE, []) });
+    return;
+  }
   const data = { transactionalId, producerId, producerEpoch, groupId, memberId, generation, offsets };
   propose(exchange, { type: 'add_offsets_to_transaction', data }, (error, refused) => {
     // It may have begun the transaction.
     if (error === ErrorCode.NONE) broker.transactionEnds.watchOnce(transactionalId);
-    const isRefused = (topic: string, partition: number): boolean =>
-      (refused ?? []).some((each) => each.topic === topic && each.partition === partition);
-    const results = topics.map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map(({ partitionIndex }) => ({
-        partitionIndex,
-        errorCode: isRefused(name, partitionIndex) ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : error,
-      })),
-    }));
-    answer({ topics: results });
+    answer({ topics: resultsOf(error, refused ?? []) });
   });
 }
 
@@ -200,6 +195,12 @@ export function confirmPartition(
   place: TransactionPartition,
   done: (result: { readonly number: number } | ErrorNumber) => void,
 ): void {
+  // The store would refuse such an id too, but only after receiving a copy for each partition. A character may take two
+  // code units.
+  if (producer.transactionalId.length > 2 * MAX_TRANSACTIONAL_ID_LENGTH) {
+    done(ErrorCode.INVALID_REQUEST);
+    return;
+  }
   if (exchange.header.version >= LEADER_ADDS) {
     add(exchange, producer, [place], (error, begun) => {
       done(begun ?? error);
@@ -207,18 +208,40 @@ export function confirmPartition(
     return;
   }
   const { transactionalId, producerId, producerEpoch } = producer;
-  exchange.broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (answer) => {
-    if ('error' in answer) {
+  readTransaction(exchange, transactionalId, (found, findPartition) => {
+    if (found === 'failed') {
       done(ErrorCode.NOT_ENOUGH_REPLICAS); // makes every client repeat the request
       return;
     }
-    const found = answer.value.value as DescribedTransaction | undefined;
     if (found?.producerId !== producerId) done(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
     else if (found.producerEpoch !== producerEpoch) done(ErrorCode.INVALID_PRODUCER_EPOCH);
     else {
-      const has = found.partitions.some((each) => each.topic === place.topic && each.partition === place.partition);
+      const has = findPartition(place.topic, place.partition) !== undefined;
       done(found.state === 'Ongoing' && has ? { number: found.number } : ErrorCode.INVALID_TXN_STATE);
     }
+  });
+}
+
+type TransactionReader = (found: DescribedTransaction | undefined | 'failed', findPartition: PartitionIndex) => void;
+
+/** The partitions of each Produce request that wait for the description of its transaction. */
+const waitingReaders = new WeakMap<RequestHeader, TransactionReader[]>();
+
+/** The description lists every partition of the transaction, so all partitions of a request share one query. */
+function readTransaction(
+  { broker, header }: Pick<Exchange<unknown, never>, 'broker' | 'header'>,
+  transactionalId: string,
+  read: TransactionReader,
+): void {
+  const readers = waitingReaders.get(header) ?? [];
+  readers.push(read);
+  if (readers.length > 1) return;
+  waitingReaders.set(header, readers);
+  broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (answer) => {
+    waitingReaders.delete(header);
+    const found = 'error' in answer ? 'failed' : (answer.value.value as DescribedTransaction | undefined);
+    const findPartition = indexByPartition(typeof found === 'object' ? found.partitions : []);
+    for (const reader of readers) reader(found, findPartition);
   });
 }
 
@@ -235,14 +258,15 @@ const STATES: Readonly<Record<TransactionState, string>> = {
 /** Clients ask all brokers, so each lists only those that they would find at it. */
 export function answerListTransactions({ broker, asked, answer }: Answered<typeof listTransactions>): void {
   const { stateFilters, producerIdFilters, durationFilter } = asked;
+  const [states, producers] = [new Set(stateFilters), new Set(producerIdFilters)];
   const known = new Set(Object.values(STATES));
   const unknownStateFilters = stateFilters.filter((state) => !known.has(state));
   readTransactions(broker, (errorCode, found) => {
     const now = broker.shell.unixMs();
     const own = found.filter(({ transactionalId }) => isListedBy(broker, transactionalId));
     const wanted = own.filter(({ state, producerId, startedAt }) => {
-      const isState = stateFilters.length === 0 || stateFilters.includes(STATES[state]);
-      const isProducer = producerIdFilters.length === 0 || producerIdFilters.includes(producerId);
+      const isState = stateFilters.length === 0 || states.has(STATES[state]);
+      const isProducer = producerIdFilters.length === 0 || producers.has(producerId);
       return isState && isProducer && (durationFilter < 0 || now - startedAt > durationFilter);
     });
     const transactionStates = wanted.map(({ transactionalId, producerId, state }) => {
@@ -254,8 +278,9 @@ export function answerListTransactions({ broker, asked, answer }: Answered<typeo
 
 export function answerDescribeTransactions({ broker, asked, answer }: Answered<typeof describeTransactions>): void {
   readTransactions(broker, (error, found) => {
-    const transactionStates = asked.transactionalIds.map((transactionalId) => {
-      const transaction = found.find((each) => each.transactionalId === transactionalId);
+    const byId = new Map(found.map((each) => [each.transactionalId, each]));
+    const transactionStates = [...new Set(asked.transactionalIds)].map((transactionalId) => {
+      const transaction = byId.get(transactionalId);
       if (transaction !== undefined) return describe(transaction);
       const errorCode = error === ErrorCode.NONE ? ErrorCode.TRANSACTIONAL_ID_NOT_FOUND : error;
       return { ...NO_TRANSACTION, errorCode, transactionalId };
@@ -277,8 +302,7 @@ const NO_TRANSACTION = {
 
 function describe(transaction: DescribedTransaction): TransactionAnswer {
   const { transactionalId, state, timeoutMs, startedAt, producerId, producerEpoch, partitions } = transaction;
-  const byTopic = new Map<string, number[]>();
-  for (const { topic, partition } of partitions) byTopic.set(topic, [...(byTopic.get(topic) ?? []), partition]);
+  const byTopic = groupBy(partitions, ({ topic }) => topic);
   return {
     errorCode: ErrorCode.NONE,
     transactionalId,
@@ -287,7 +311,7 @@ function describe(transaction: DescribedTransaction): TransactionAnswer {
     transactionStartTimeMs: state === 'Ongoing' ? startedAt : -1,
     producerId,
     producerEpoch,
-    topics: Array.from(byTopic, ([topic, numbers]) => ({ topic, partitions: numbers })),
+    topics: Array.from(byTopic, ([topic, own]) => ({ topic, partitions: own.map(({ partition }) => partition) })),
   };
 }
 

@@ -1,0 +1,35 @@
+/** Joins the entries of a request that name the same thing, so that repeating a name does not multiply the response. */
+
+/** The keys are in the order in which they first appear. */
+export function groupBy<Entry>(
+  entries: readonly Entry[],
+  keyOf: (entry: Entry) => string,
+): Map<string, [Entry, ...Entry[]]> {
+  const groups = new Map<string, [Entry, ...Entry[]]>();
+  for (const entry of entries) {
+    const key = keyOf(entry);
+    const group = groups.get(key);
+    if (group === undefined) groups.set(key, [entry]);
+    else group.push(entry);
+  }
+  return groups;
+}
+
+/** Keeps the last entry with each key. */
+export function onceEach<Entry>(entries: readonly Entry[], keyOf: (entry: Entry) => string): Entry[] {
+  return [...new Map(entries.map((entry) => [keyOf(entry), entry])).values()];
+}
+
+interface ListedTopic {
+  readonly name: string;
+  readonly topicId?: string;
+  readonly partitionIndexes: readonly number[];
+}
+
+/** Lists each topic once, with each of its partitions once. */
+export function mergeTopics<Topic extends ListedTopic>(topics: readonly Topic[]): Topic[] {
+  return Array.from(groupBy(topics, ({ name, topicId = '' }) => topicId + name).values(), (same) => ({
+    ...same[0],
+    partitionIndexes: [...new Set(same.flatMap(({ partitionIndexes }) => partitionIndexes))],
+  }));
+}
