@@ -31,6 +31,8 @@ interface TopicReport {
 interface Report {
   readonly dryRun: boolean;
   readonly topics: readonly TopicReport[];
+  /** The settings and messages that are missing in the target. */
+  readonly omissions: readonly string[];
   /** Those that this run has copied. */
   readonly messages: number;
   readonly bytes: number;
@@ -109,16 +111,21 @@ async function copy(
   const startedAtMs = performance.now();
   const plan = await planMigration(clusters, request.topics);
   progress.stop();
-  for (const line of plan.remarks) remark(stderr, line);
+  for (const line of [...plan.remarks, ...plan.omissions]) remark(stderr, line);
   refuse(plan, terminal);
   const topics = plan.topics.map(topicReport);
-  const report = { dryRun: request.dryRun, topics, messages: 0, bytes: 0, durationMs: 0 };
+  const report = { dryRun: request.dryRun, topics, omissions: plan.omissions, messages: 0, bytes: 0, durationMs: 0 };
+  const exitCode = plan.omissions.length === 0 ? ExitCode.ok : ExitCode.failure;
   if (request.dryRun) {
     print({ ...report, groups: { migrated: [], refused: [] } }, request, terminal);
-    return ExitCode.ok;
+    return exitCode;
   }
   const onProgress = showCounts(progress, topics);
-  const { counts, groups } = await migrate({ ...clusters, signal: interrupt, onProgress }, plan.topics);
+  const onRemark = (line: string): void => {
+    progress.stop();
+    remark(stderr, line);
+  };
+  const { counts, groups } = await migrate({ ...clusters, signal: interrupt, onProgress, onRemark }, plan.topics);
   if (groups === null) return stopped(progress, terminal);
   progress.stop();
   const { messages, bytes } = counts;
@@ -126,7 +133,7 @@ async function copy(
   print({ ...report, messages, bytes, durationMs, groups }, request, terminal);
   for (const { group, reason } of groups.refused)
     remark(stderr, `the offsets of group ${group} are missing: ${reason}`);
-  return groups.refused.length === 0 ? ExitCode.ok : ExitCode.failure;
+  return groups.refused.length === 0 ? exitCode : ExitCode.failure;
 }
 
 /** Prints a line for each refusal, and throws the last one. */

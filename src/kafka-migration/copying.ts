@@ -1,8 +1,8 @@
 /** Copies the messages of a partition to another cluster, in their order and without those of aborted transactions. */
 import { compressGzip, GZIP, UNCOMPRESSED } from '../kafka/compression.js';
-import { HEADER_BYTES, resentBatch, rewriteBatch, type BatchHeader } from '../kafka/record-batch.js';
+import { HEADER_BYTES, MAX_BATCH_RECORDS, resentBatch, rewriteBatch, type BatchHeader } from '../kafka/record-batch.js';
 import { batchOf, type BatchOptions } from '../kafka/records.js';
-import { readStoredRecords } from '../kafka/stored-records.js';
+import { openValidRecords } from '../kafka/stored-records.js';
 import { KafkaError, type KafkaClient, type Place } from '../kafka-client/client.js';
 import { readBatches, readMessage, type ReadBatch, type ReadMessage } from '../kafka-client/reading.js';
 import { createBatchWriter, inBatches, type BatchMaker, type Producer } from '../kafka-client/writing.js';
@@ -10,6 +10,11 @@ import type { Position } from './positions.js';
 
 /** Smaller batches are joined, since each needs a request of its own. */
 const LEAST_BATCH_BYTES = 64 * 1024;
+/** These bound the memory for joined messages, which may be far larger than their compressed batches. */
+const MAX_JOINED_MESSAGES = 20_000;
+const MAX_UNPACKED_BYTES = 4 * 1024 * 1024;
+/** The leader of a partition may learn of a lifted limit later than the broker that changed it. */
+const MAX_RETRIES = 20;
 
 export interface Copying {
   readonly source: KafkaClient;
@@ -18,6 +23,8 @@ export interface Copying {
   /** Ends the work after the present request. */
   readonly signal: AbortSignal;
   readonly onWritten: (messages: number, bytes: number) => void;
+  /** Lifts the limits of a topic in the target that cause this error of Kafka. False: none could be lifted. */
+  readonly lift: (topic: string, code: string) => Promise<boolean>;
 }
 
 /**
@@ -49,6 +56,7 @@ class Copier {
   readonly #write: ReturnType<typeof createBatchWriter>;
   #joined: ReadMessage[] = [];
   #joinedBytes = 0;
+  #unpackedBytes = 0;
   #isCompressed = false;
 
   constructor(copying: Copying, place: Place, position: Position) {
@@ -59,29 +67,40 @@ class Copier {
   }
 
   async take({ header, batch }: ReadBatch): Promise<void> {
-    if (header.bytes >= LEAST_BATCH_BYTES && this.#canSend(header)) {
+    const scan = header.bytes >= LEAST_BATCH_BYTES && this.#canSend(header) ? null : openValidRecords(batch);
+    // The target may be able to read a batch that is too large to unpack here.
+    if (scan === null) {
       await this.flush();
+      if (!this.#canSend(header)) {
+        const { topic, partition } = this.#place;
+        const where = `offset ${header.baseOffset} of partition ${partition} of topic ${topic}`;
+        throw new KafkaError('CORRUPT_MESSAGE', `the batch at ${where} cannot be read`);
+      }
       await this.#send(header.count, header.bytes, header.lastOffset, (sender) => resentBatch(batch, sender));
       return;
     }
     const from = this.#position.source;
-    const records = readStoredRecords(batch).filter(({ offset }) => offset >= from);
-    for (const record of records) this.#joined.push(readMessage(this.#place, record));
+    for (const record of scan((offset) => offset >= from)) {
+      this.#joined.push(readMessage(this.#place, record));
+      this.#unpackedBytes += record.content.length;
+      this.#isCompressed ||= header.compression !== UNCOMPRESSED;
+      if (this.#joined.length >= MAX_JOINED_MESSAGES || this.#unpackedBytes >= MAX_UNPACKED_BYTES) await this.flush();
+    }
     this.#joinedBytes += header.bytes;
-    this.#isCompressed ||= header.compression !== UNCOMPRESSED;
     if (this.#joinedBytes >= LEAST_BATCH_BYTES) await this.flush();
   }
 
   /** Whether producers may send such a batch. Compaction leaves others. */
   #canSend({ baseOffset, lastOffset, count, hasAppendTime, deleteHorizonMs }: BatchHeader): boolean {
     const isWhole = baseOffset >= this.#position.source && count === lastOffset - baseOffset + 1;
-    return isWhole && !hasAppendTime && deleteHorizonMs === null;
+    return isWhole && count <= MAX_BATCH_RECORDS && !hasAppendTime && deleteHorizonMs === null;
   }
 
   async flush(): Promise<void> {
     const [joined, isCompressed] = [this.#joined, this.#isCompressed];
     this.#joined = [];
     this.#joinedBytes = 0;
+    this.#unpackedBytes = 0;
     this.#isCompressed = false;
     for (const messages of inBatches(joined)) {
       const [first, last] = [messages[0], messages.at(-1)];
@@ -91,10 +110,23 @@ class Copier {
     }
   }
 
+  async #writeLifting(count: number, make: BatchMaker): Promise<number> {
+    const { lift, target } = this.#copying;
+    for (let retries = 0; ; retries += 1) {
+      try {
+        return await this.#write(count, make);
+      } catch (error) {
+        if (!(error instanceof KafkaError) || retries === MAX_RETRIES) throw error;
+        if (!(await lift(this.#place.topic, error.code))) throw error;
+        await target.pause(error.message);
+      }
+    }
+  }
+
   async #send(count: number, bytes: number, lastOffset: number, make: BatchMaker): Promise<void> {
     const { signal, onWritten } = this.#copying;
     if (signal.aborted) return;
-    const offset = await this.#write(count, make);
+    const offset = await this.#writeLifting(count, make);
     const { topic, partition } = this.#place;
     if (offset !== this.#position.target) {
       const reason = `another program writes to partition ${partition} of topic ${topic} in the target`;

@@ -38,7 +38,7 @@ export async function migrateGroups(clusters: Clusters, topics: readonly Planned
   }
   const committed = new Map<string, CommittedOffset[]>();
   for (const name of names.filter((each) => each !== NOTES_GROUP)) {
-    const offsets = (await readOffsets(source, name)).filter((each) => each.offset >= 0 && copied.has(noteKey(each)));
+    const offsets = (await readOffsets(source, name)).filter((each) => copied.has(noteKey(each)));
     if (offsets.length > 0) committed.set(name, offsets);
   }
   const find = await translateAll(clusters, copied, [...committed.values()].flat());
@@ -60,6 +60,7 @@ async function translateAll(
 ): Promise<(committed: CommittedOffset) => number> {
   const wanted = new Map<string, Set<number>>();
   for (const each of offsets) {
+    if (each.offset < 0) continue;
     const key = noteKey(each);
     wanted.set(key, (wanted.get(key) ?? new Set()).add(each.offset));
   }
@@ -68,7 +69,8 @@ async function translateAll(
     const place = copied.get(key);
     if (place !== undefined) found.set(key, await translate(clusters, place, [...own]));
   });
-  return (each) => found.get(noteKey(each))?.get(each.offset) ?? 0;
+  // A negative offset names no message, and means the same in both clusters.
+  return (each) => (each.offset < 0 ? each.offset : (found.get(noteKey(each))?.get(each.offset) ?? 0));
 }
 
 /** Offsets that are further in the target stay, since the group already reads there. Null: they are committed. */
@@ -78,7 +80,10 @@ async function commit(
   offsets: readonly CommittedOffset[],
 ): Promise<string | null> {
   const present = new Map((await readOffsets(target, group)).map((each) => [noteKey(each), each.offset]));
-  const missing = offsets.filter((each) => each.offset > (present.get(noteKey(each)) ?? -1));
+  const missing = offsets.filter((each) => {
+    const there = present.get(noteKey(each)) ?? -Infinity;
+    return there < 0 ? each.offset !== there : each.offset > there;
+  });
   if (missing.length === 0) return null;
   try {
     await commitOffsets(target, group, missing);

@@ -3,16 +3,19 @@
  * at any time, and a later run continues.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
+import { must } from '../assert.js';
 import { KafkaError, type KafkaClient } from '../kafka-client/client.js';
 import { createProducer } from '../kafka-client/writing.js';
 import type { Clusters } from './continuing.js';
-import { copyPartition } from './copying.js';
+import { copyPartition, type Copying } from './copying.js';
 import { migrateGroups, type GroupsReport } from './groups.js';
 import { inParallel } from './in-parallel.js';
 import { splitSettings } from './later-settings.js';
 import { PARTITIONS_AT_ONCE, type PlannedPartition, type PlannedTopic } from './plan.js';
 import { writeNotes, type Note } from './positions.js';
-import { alterSettings, createTopic, topicsOf } from './topics.js';
+import { rangeText } from './source-warnings.js';
+import { TargetSettings } from './target-settings.js';
+import { createTopic, readSettings, topicsOf } from './topics.js';
 
 export interface Counts {
   /** Those copied by this run. */
@@ -26,6 +29,7 @@ export interface Run extends Clusters {
   /** The work stops after the present requests, and what was copied is noted. */
   readonly signal: AbortSignal;
   readonly onProgress: (counts: Readonly<Counts>) => void;
+  readonly onRemark: (line: string) => void;
 }
 
 const BETWEEN_NOTES_MS = 1_000;
@@ -50,18 +54,43 @@ export async function migrate(
     for (const [place, { partition }] of moved.entries()) noted.set(partition, notes[place]?.position.source ?? 0);
   };
   await note(); // a later run recognises the topics, whatever happens from here on
-  await copyAll(
-    run,
-    all.map(({ partition }) => partition),
-    counts,
-    note,
-  );
-  if (run.signal.aborted) return { counts, groups: null };
-  for (const { topic, settings } of topics) {
-    const refusal = await alterSettings(run.target, topic.name, splitSettings(settings).late);
-    if (refusal !== null) throw new KafkaError(refusal.code, `the settings of topic ${topic.name}: ${refusal.reason}`);
+  const settings = await prepareSettings(run, topics);
+  const lift: Copying['lift'] = (topic, code) => must(settings.get(topic), 'a planned topic').lift(code);
+  const partitions = all.map(({ partition }) => partition);
+  const finish = async (): Promise<void> => {
+    for (const each of settings.values()) await each.finish();
+  };
+  try {
+    await copyAll({ ...run, lift }, partitions, counts, note);
+  } catch (error) {
+    if (run.signal.aborted) throw error;
+    for (const { place, position, end } of partitions) {
+      if (position.source < end) run.onRemark(`${rangeText(place, position.source, end)} are not copied`);
+    }
+    run.onRemark('the offsets of consumer groups are not copied');
+    await finish().catch(() => run.onRemark('the topics do not have their final settings yet'));
+    throw error;
   }
+  if (run.signal.aborted) return { counts, groups: null };
+  await finish();
   return { counts, groups: await migrateGroups(run, topics) };
+}
+
+async function prepareSettings(
+  { source, target, onRemark }: Run,
+  planned: readonly PlannedTopic[],
+): Promise<ReadonlyMap<string, TargetSettings>> {
+  const topics = planned.map(({ topic }) => topic);
+  const [here, there] = await Promise.all([readSettings(source, topics), readSettings(target, topics)]);
+  const brokers = (await target.describe()).brokers.map(({ nodeId }) => nodeId);
+  const prepared = new Map<string, TargetSettings>();
+  for (const { topic, settings } of planned) {
+    const own = new TargetSettings(target, brokers, topic, settings);
+    const remarks = await own.prepare(must(here.get(topic.name), 'settings'), must(there.get(topic.name), 'settings'));
+    for (const line of remarks) onRemark(line);
+    prepared.set(topic.name, own);
+  }
+  return prepared;
 }
 
 /** Returns the ids of the topics in the target, by their names. */
@@ -71,11 +100,9 @@ async function createMissing(
 ): Promise<ReadonlyMap<string, string>> {
   const { controllerId } = await target.describe();
   for (const { topic, targetId, settings } of topics) {
-    const { early, late } = splitSettings(settings);
-    const refusal =
-      targetId === null
-        ? await createTopic(target, controllerId, { topic, settings: early, validateOnly: false })
-        : await alterSettings(target, topic.name, new Map([...late.keys()].map((name) => [name, null])));
+    if (targetId !== null) continue;
+    const { early } = splitSettings(settings);
+    const refusal = await createTopic(target, controllerId, { topic, settings: early, validateOnly: false });
     if (refusal !== null) throw new KafkaError(refusal.code, `topic ${topic.name}: ${refusal.reason}`);
   }
   for (;;) {
@@ -87,7 +114,7 @@ async function createMissing(
 }
 
 async function copyAll(
-  run: Run,
+  run: Run & Pick<Copying, 'lift'>,
   partitions: readonly PlannedPartition[],
   counts: Counts,
   note: () => Promise<void>,

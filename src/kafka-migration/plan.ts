@@ -1,16 +1,19 @@
 /** Compares both clusters before anything is written, and finds what is missing in the target and what prevents it. */
+import { must } from '../assert.js';
 import { KafkaError, type ClusterDescription, type Place } from '../kafka-client/client.js';
 import { findEnd, findStart } from '../kafka-client/reading.js';
 import { findRemaining, type Clusters, type Remaining } from './continuing.js';
 import { inParallel } from './in-parallel.js';
-import { splitSettings } from './later-settings.js';
 import { noteKey, readNotes, type Note, type Position } from './positions.js';
+import { findHeldBack, findOverdue } from './source-warnings.js';
 import {
   alterSettings,
   createTopic,
   hasCompaction,
   readSettings,
+  REFUSES_SETTING,
   topicsOf,
+  type Refusal,
   type Settings,
   type Topic,
 } from './topics.js';
@@ -37,6 +40,8 @@ export interface Plan {
   readonly topics: readonly PlannedTopic[];
   /** What will differ in the target. */
   readonly remarks: readonly string[];
+  /** The settings and messages that will be missing in the target. The rest is copied, and the command fails. */
+  readonly omissions: readonly string[];
   /** What prevents the migration. */
   readonly refusals: readonly string[];
 }
@@ -55,6 +60,7 @@ interface Comparison extends Clusters {
   readonly existing: ReadonlyMap<string, Topic>;
   readonly notes: ReadonlyMap<string, Note>;
   readonly remarks: string[];
+  readonly omissions: string[];
   readonly refusals: string[];
 }
 
@@ -71,36 +77,48 @@ export async function planMigration(clusters: Clusters, names: readonly string[]
     existing: new Map(topicsOf(there).map((topic) => [topic.name, topic])),
     notes: await readNotes(clusters.target),
     remarks: [],
+    omissions: [],
     refusals: [],
   };
   const settings = await readSettings(clusters.source, chosen);
   const topics: PlannedTopic[] = [];
   for (const topic of chosen) {
-    const own = new Map([...(settings.get(topic.name) ?? [])].filter(([name]) => !OF_BROKERS.has(name)));
+    const { own: given, effective } = must(settings.get(topic.name), 'the settings of a topic');
+    const own = new Map(given);
+    for (const name of OF_BROKERS) {
+      if (own.delete(name))
+        comparison.remarks.push(`topic ${topic.name} does not need ${name}: it names brokers of the source`);
+    }
     const existing = comparison.existing.get(topic.name);
     const planned =
       existing === undefined
         ? await planNew(comparison, topic, own)
         : await planExisting(comparison, topic, existing, own);
-    if (planned !== null) topics.push(planned);
+    if (planned === null) continue;
+    topics.push(planned);
+    await inParallel(planned.partitions, PARTITIONS_AT_ONCE, async ({ place, position, end }) => {
+      comparison.remarks.push(...(await findOverdue(clusters.source, place, [position.source, end], effective)));
+      comparison.omissions.push(...(await findHeldBack(clusters.source, place, end)));
+    });
   }
-  return { topics, remarks: comparison.remarks, refusals: comparison.refusals };
+  return { topics, remarks: comparison.remarks, omissions: comparison.omissions, refusals: comparison.refusals };
 }
 
 async function planNew(comparison: Comparison, topic: Topic, settings: Settings): Promise<PlannedTopic | null> {
   const { source, there, remarks } = comparison;
   const replicationFactor = Math.min(topic.replicationFactor, there.brokers.length);
-  const accepted = new Map(settings);
   if (replicationFactor < topic.replicationFactor) {
     const brokers = there.brokers.length;
     remarks.push(
       `topic ${topic.name} gets ${replicationFactor} of ${topic.replicationFactor} replicas: ` +
         `the target has ${brokers} broker${brokers === 1 ? '' : 's'}`,
     );
-    if (Number(settings.get(MIN_ISR) ?? 1) > replicationFactor) accepted.set(MIN_ISR, String(replicationFactor));
   }
   const target = { ...topic, replicationFactor };
-  if (!(await dropRefused(comparison, target, accepted))) return null;
+  const accepted = await findAccepted(comparison, target, settings, (some) =>
+    createTopic(comparison.target, there.controllerId, { topic: target, settings: some, validateOnly: true }),
+  );
+  if (accepted === null) return null;
   const partitions = await inParallel(placesOf(topic), PARTITIONS_AT_ONCE, async (place) => {
     const [start, end] = await Promise.all([findStart(source, place), findEnd(source, place)]);
     return { place, position: { source: start, target: 0 }, end };
@@ -108,27 +126,35 @@ async function planNew(comparison: Comparison, topic: Topic, settings: Settings)
   return { topic: target, sourceId: topic.id, targetId: null, settings: accepted, partitions };
 }
 
-/** Removes settings that the target refuses. False: it refuses the topic itself. */
-async function dropRefused(
-  { target, there, remarks, refusals }: Comparison,
+/** Returns the settings that pass `check`, and names the others. Null: the target refuses the topic itself. */
+async function findAccepted(
+  { omissions, refusals }: Comparison,
   topic: Topic,
-  settings: Map<string, string>,
-): Promise<boolean> {
-  const check = (some: Settings) =>
-    createTopic(target, there.controllerId, { topic, settings: some, validateOnly: true });
+  wanted: Settings,
+  check: (settings: Settings) => Promise<Refusal | null>,
+): Promise<Settings | null> {
+  const { replicationFactor } = topic;
+  const settings = new Map(wanted);
+  const omit = (name: string, reason: string): void => {
+    omissions.push(`topic ${topic.name} does not get ${name}=${wanted.get(name) ?? ''}: ${reason}`);
+  };
+  if (Number(settings.get(MIN_ISR) ?? 1) > replicationFactor) {
+    settings.set(MIN_ISR, String(replicationFactor));
+    omit(MIN_ISR, `it gets ${replicationFactor}, which is its replication factor in the target`);
+  }
   let refusal = await check(settings);
-  if (refusal?.code === 'INVALID_CONFIG') {
+  if (refusal !== null && REFUSES_SETTING.has(refusal.code)) {
     for (const [name, value] of [...settings]) {
       const own = await check(new Map([[name, value]]));
-      if (own?.code !== 'INVALID_CONFIG') continue;
+      if (own === null || !REFUSES_SETTING.has(own.code)) continue;
       settings.delete(name);
-      remarks.push(`topic ${topic.name} does not get ${name}=${value}: ${own.reason}`);
+      omit(name, own.reason);
     }
     refusal = await check(settings);
   }
-  if (refusal === null) return true;
+  if (refusal === null) return settings;
   refusals.push(`the target refuses topic ${topic.name}: ${refusal.reason}`);
-  return false;
+  return null;
 }
 
 async function planExisting(
@@ -157,20 +183,11 @@ async function planExisting(
     }
     partitions.push({ place, ...(remaining satisfies Remaining) });
   }
-  const accepted = await dropRefusedLateOnes(comparison, topic, settings);
+  const accepted = await findAccepted(comparison, existing, settings, (some) =>
+    alterSettings(comparison.target, topic.name, some, true),
+  );
+  if (accepted === null) return null;
   return { topic: existing, sourceId: topic.id, targetId: existing.id, settings: accepted, partitions };
-}
-
-/**
- * Removes those that the target refuses of the settings that follow the messages. An earlier run has set the others,
- * and has named those that are refused.
- */
-async function dropRefusedLateOnes({ target }: Comparison, { name }: Topic, settings: Settings): Promise<Settings> {
-  const accepted = new Map(settings);
-  for (const [setting, value] of splitSettings(settings).late) {
-    if ((await alterSettings(target, name, new Map([[setting, value]]), true)) !== null) accepted.delete(setting);
-  }
-  return accepted;
 }
 
 function placesOf({ name, partitions }: Topic): Place[] {

@@ -32,22 +32,31 @@ export function topicsOf({ topics }: ClusterDescription): Topic[] {
   });
 }
 
-/** The settings that were given for each topic, without the defaults. */
+export interface TopicSettings {
+  /** The settings that were given for the topic. */
+  readonly own: Settings;
+  /** These include the defaults of the cluster. */
+  readonly effective: Settings;
+}
+
+/** Returns the settings by the names of the topics. `broker` null: any broker may answer. */
 export async function readSettings(
   client: KafkaClient,
   topics: readonly Topic[],
-): Promise<ReadonlyMap<string, Settings>> {
-  const settings = new Map<string, Settings>();
+  broker: number | null = null,
+): Promise<ReadonlyMap<string, TopicSettings>> {
+  const settings = new Map<string, TopicSettings>();
   for (let first = 0; first < topics.length; first += TOPICS_AT_ONCE) {
     const some = topics.slice(first, first + TOPICS_AT_ONCE);
     const resources = some.map(({ name }) => ({ resourceType: TOPIC_RESOURCE, resourceName: name }));
     const { results } = await client.askAny('the settings of the topics', async () => {
-      const answer = await client.ask(null, describeConfigs, { resources });
+      const answer = await client.ask(broker, describeConfigs, { resources });
       return { ...answer, errorCode: firstError(answer.results) };
     });
     for (const { resourceName, configs } of results) {
       const own = configs.filter(({ configSource, value }) => configSource === OF_THE_TOPIC && value !== null);
-      settings.set(resourceName, new Map(own.map(({ name, value }) => [name, value ?? ''])));
+      const byName = (some: typeof configs): Settings => new Map(some.map(({ name, value }) => [name, value ?? '']));
+      settings.set(resourceName, { own: byName(own), effective: byName(configs) });
     }
   }
   return settings;
@@ -58,6 +67,9 @@ export interface Refusal {
   readonly code: string;
   readonly reason: string;
 }
+
+/** The errors with which a cluster refuses the value of a setting. */
+export const REFUSES_SETTING: ReadonlySet<string> = new Set(['INVALID_CONFIG', 'POLICY_VIOLATION']);
 
 export interface Creation {
   readonly topic: Topic;
@@ -103,7 +115,8 @@ export async function alterSettings(
   const { refusal } = await client.askAny(`the settings of topic ${topic}`, async () => {
     const { responses } = await client.ask(null, incrementalAlterConfigs, { resources, validateOnly });
     const [result] = responses;
-    if (result?.errorCode !== ErrorCode.INVALID_CONFIG) return { errorCode: firstError(responses), refusal: null };
+    if (result === undefined || !REFUSES_SETTING.has(errorName(result.errorCode)))
+      return { errorCode: firstError(responses), refusal: null };
     const code = errorName(result.errorCode);
     return { errorCode: ErrorCode.NONE, refusal: { code, reason: result.errorMessage ?? code } };
   });

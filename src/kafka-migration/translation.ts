@@ -2,7 +2,7 @@
  * Translates offsets of the source to those of the target. The target has the same messages, but neither the outcomes
  * of transactions nor the gaps that compaction leaves, so its offsets follow from a count of messages.
  */
-import { readStoredRecords } from '../kafka/stored-records.js';
+import { openRecords } from '../kafka/stored-records.js';
 import type { Place } from '../kafka-client/client.js';
 import { findStart, readBatches, readPartition, type ReadBatch, type ReadMessage } from '../kafka-client/reading.js';
 import { messagesOf, type Clusters } from './continuing.js';
@@ -55,7 +55,9 @@ async function countFrom(
 function countIn({ header, batch }: ReadBatch, from: number): number {
   if (from <= header.baseOffset) return header.count;
   if (from > header.lastOffset) return 0;
-  return readStoredRecords(batch).filter(({ offset }) => offset >= from).length;
+  let count = 0;
+  for (const { offset } of openRecords(batch)()) if (offset >= from) count += 1;
+  return count;
 }
 
 /**
@@ -72,7 +74,7 @@ async function correct(
   const starts = await Promise.all([findStart(source, place), findStart(target, place)]);
   const readTarget = (offset: number): AsyncGenerator<ReadMessage, void, void> =>
     messagesOf(readPartition(target, place, Math.max(offset, starts[1]), position.target));
-  const wanted = await firstPiece(readPartition(source, place, Math.max(from, starts[0]), position.source));
+  const wanted = await firstMessages(readPartition(source, place, Math.max(from, starts[0]), position.source));
   const [first] = wanted;
   if (first === undefined) return position.target;
   const found = await readTarget(counted).next();
@@ -81,9 +83,18 @@ async function correct(
   return (await findFirst(wanted, readTarget(least))) ?? least;
 }
 
-async function firstPiece(pieces: AsyncIterable<readonly ReadMessage[]>): Promise<readonly ReadMessage[]> {
-  for await (const piece of pieces) if (piece.length > 0) return piece;
-  return [];
+const MAX_COMPARED_MESSAGES = 100_000;
+const MAX_COMPARED_BYTES = 16 * 1024 * 1024;
+
+async function firstMessages(pieces: AsyncIterable<readonly ReadMessage[]>): Promise<readonly ReadMessage[]> {
+  const messages: ReadMessage[] = [];
+  let bytes = 0;
+  for await (const message of messagesOf(pieces)) {
+    messages.push(message);
+    bytes += message.value?.length ?? 0;
+    if (messages.length >= MAX_COMPARED_MESSAGES || bytes >= MAX_COMPARED_BYTES) break;
+  }
+  return messages;
 }
 
 /** Never more than were copied before it, so the group may read messages again, but misses none. */

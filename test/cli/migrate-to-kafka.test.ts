@@ -173,7 +173,9 @@ test('a target that allows only smaller messages is named with what to do', () =
       }
       const advice = 'raise max.message.bytes of this topic in the target, and repeat the command';
       const reason = `partition 0 of topic orders: MESSAGE_TOO_LARGE; ${advice}`;
-      assert.is(await refusal(words), `conclave: ${reason}\n`);
+      const missing = ['offsets 1 to 1 of partition 0 of topic orders', 'the offsets of consumer groups'];
+      const lines = [...missing.map((what) => `${what} are not copied`), reason];
+      assert.is(await refusal(words), lines.map((line) => `conclave: ${line}\n`).join(''));
     });
   }));
 

@@ -176,6 +176,19 @@ async function fillLimited(source: Cluster): Promise<void> {
   );
 }
 
+/** Kafka refuses these messages under the final settings, for their size, their timestamp and their lack of a key. */
+async function fillTightened(source: Cluster): Promise<void> {
+  const config = { extra: { 'max.message.bytes': '2000000' } };
+  await source.store().createTopic('tightened', { partitions: 1, replicationFactor: 1, config });
+  await source
+    .topic('tightened')
+    .send(['x'.repeat(1_200_000), { value: 'v', timestamp: 2 ** 45 }], { timeoutMs: 60_000 });
+  await source.store().alterTopicConfigs('tightened', [
+    { key: 'max.message.bytes', op: 'delete' },
+    { key: 'cleanup.policy', op: 'set', value: 'compact' },
+  ]);
+}
+
 async function settingOf(kafka: Kafka, topic: string, name: string): Promise<string | undefined> {
   const admin = kafka.admin();
   await admin.connect();
@@ -197,9 +210,12 @@ async function changePrices(source: Cluster, round: number): Promise<void> {
   const filler = [{ key: 'filler', value: 'x'.repeat(SEGMENT_BYTES) }]; // the newest segment is never compacted
   const [first = [], ...others] = updates;
   const [kept, last] = ['kept', 'end'].map((name) => [{ key: `${name}-${round}`, value: '' }]);
+  await source.store().alterTopicConfigs('prices', [{ key: 'segment.bytes', op: 'set', value: `${SEGMENT_BYTES}` }]);
   await send(kafka, 'prices', [first, kept ?? [], ...others, filler, filler, last ?? []]);
   const isSmall = async (): Promise<boolean> => (await source.topic('prices').messages()).length < 30;
   await eventually(isSmall, 'a compacted topic', 60_000);
+  // Kafka refuses such small segments, which would fail the migration.
+  await source.store().alterTopicConfigs('prices', [{ key: 'segment.bytes', op: 'delete' }]);
 }
 
 async function commitAt(kafka: Kafka, groupId: string, topic: string, offset: number): Promise<void> {
@@ -274,6 +290,7 @@ async function latestOf(kafka: Kafka): Promise<ReadonlyMap<string, string>> {
 async function moves(source: Cluster, url: string): Promise<void> {
   await fill(source);
   await fillLimited(source);
+  await fillTightened(source);
   const extra = { 'cleanup.policy': 'compact', 'min.cleanable.dirty.ratio': '0.01' };
   const config = { segmentBytes: SEGMENT_BYTES, extra };
   await source.store().createTopic('prices', { partitions: 1, replicationFactor: 1, config });
@@ -293,6 +310,7 @@ async function moves(source: Cluster, url: string): Promise<void> {
     orders: 200,
     stamped: 2,
     paid: 6,
+    tightened: 2,
     limited: LIMITED,
     large: LARGE.batches * LARGE.messages,
   })) {
@@ -307,6 +325,7 @@ async function moves(source: Cluster, url: string): Promise<void> {
   assert.is(third.exitCode, 0, third.stderr);
   assert.is((JSON.parse(third.stdout) as { messages: number }).messages, 0);
   assert.is(await settingOf(there, 'limited', 'max.message.bytes'), '2000');
+  assert.is(await settingOf(there, 'tightened', 'cleanup.policy'), 'compact');
   await keepsOffsetsOfMembers(words, here, there);
   await movesCompacted(words, source, there);
 }
