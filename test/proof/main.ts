@@ -26,6 +26,7 @@ const GATES: readonly GatePlan[] = [
   { name: 'exploration', minutes: 3.5 },
   { name: 'malformed', minutes: 6 },
   { name: 'service', minutes: 4 },
+  { name: 'requests', minutes: 1.5 },
   { name: 'soak', minutes: 7 },
   { name: 'defects', minutes: 10 },
   { name: 'lives', minutes: 5 },

@@ -1,0 +1,16 @@
+/** A small run of the fuzzer of Kafka requests. The proof has a larger one. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { fuzzBroker } from './kafka-campaign.js';
+
+const test = suite('generated Kafka requests');
+
+for (const seed of [1, 2]) {
+  test(`every request is answered or refused, and the broker goes on: seed ${seed}`, async () => {
+    const { answered, refused, failures } = await fuzzBroker(seed, 3, 1);
+    assert.equal(failures, []);
+    assert.ok(answered > 600 && refused > 20, `${answered} answered, ${refused} refused`);
+  });
+}
+
+test.run();
