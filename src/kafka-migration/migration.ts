@@ -58,7 +58,9 @@ export async function migrate(
   const lift: Copying['lift'] = (topic, code) => must(settings.get(topic), 'a planned topic').lift(code);
   const partitions = all.map(({ partition }) => partition);
   const finish = async (): Promise<void> => {
-    for (const each of settings.values()) await each.finish();
+    for (const each of settings.values()) {
+      for (const line of await each.finish()) run.onRemark(line);
+    }
   };
   try {
     await copyAll({ ...run, lift }, partitions, counts, note);

@@ -71,10 +71,13 @@ export class TargetSettings {
     return lifted;
   }
 
-  /** Gives the topic its final settings. */
-  async finish(): Promise<void> {
+  /** Gives the topic its final settings. Returns a remark if they endanger copied messages. */
+  async finish(): Promise<string[]> {
+    const wasUncompacted = hasCompaction(this.#wanted) && !hasCompaction(this.#present);
     const lifted = [...this.#present].filter(([, value]) => isLifted(value)).map(([name]) => [name, null] as const);
     await this.#demand(new Map<string, string | null>([...lifted, ...this.#wanted]));
+    const remark = `topic ${this.#topic.name} is compacted, so the target will delete its messages without a key`;
+    return wasUncompacted ? [remark] : [];
   }
 
   async #tryRemedies(code: string): Promise<boolean> {

@@ -178,7 +178,7 @@ async function fillLimited(source: Cluster): Promise<void> {
 
 /** Kafka refuses these messages under the final settings, for their size, their timestamp and their lack of a key. */
 async function fillTightened(source: Cluster): Promise<void> {
-  const config = { extra: { 'max.message.bytes': '2000000' } };
+  const config = { extra: { 'max.message.bytes': '2000000', 'min.compaction.lag.ms': '86400000' } };
   await source.store().createTopic('tightened', { partitions: 1, replicationFactor: 1, config });
   await source
     .topic('tightened')
@@ -301,7 +301,7 @@ async function moves(source: Cluster, url: string): Promise<void> {
   await killInTheMiddle(words, source, there);
   const second = await runCommand(words);
   assert.is(second.exitCode, 0, second.stderr);
-  assert.is(second.stderr, '');
+  assert.match(second.stderr, /^(conclave: topic tightened is compacted, .*\n)?$/, 'unless the first run copied it');
 
   const report = JSON.parse(second.stdout) as { messages: number; groups: unknown };
   assert.equal(report.groups, { migrated: ['payers', 'shippers'], refused: [] });

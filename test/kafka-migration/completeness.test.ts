@@ -80,6 +80,7 @@ test('messages move although later settings forbid them, also into topics that e
         assert.equal(await settingsOf(target, name), tight);
       }
       assert.equal(await settingsOf(target, 'old'), { 'retention.ms': '604800000', 'flush.ms': '7' });
+      assert.match(stderr, 'topic new is compacted, so the target will delete its messages without a key');
       assert.match(stderr, 'offsets 0 to 0 of partition 0 of topic old are older than retention.ms');
       assert.is((await target.store().groups.fetchOffsets('g'))[0]?.offset, -2);
     });
