@@ -16,7 +16,7 @@ async function produceTo(cluster: Cluster, records: Uint8Array): Promise<unknown
   return responses[0]?.partitionResponses[0];
 }
 
-test('an unknown epoch, a partition named twice, and a negative offset are each refused separately', () =>
+test('an unknown epoch, a partition named twice, and a huge offset are each refused separately', () =>
   withCluster('requests', { nodes: 1, brokers: 1 }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     await cluster.store().createTopic('t', { partitions: 2, replicationFactor: 1 });
@@ -43,7 +43,7 @@ test('an unknown epoch, a partition named twice, and a negative offset are each 
       [ErrorCode.NONE, 0],
     ]);
 
-    const committing = [-1, 1].map((committedOffset, partitionIndex) => ({ partitionIndex, committedOffset }));
+    const committing = [2 ** 60, 1].map((committedOffset, partitionIndex) => ({ partitionIndex, committedOffset }));
     const commit = { groupId: 'g', topics: [{ name: 't', topicId, partitions: committing }] };
     const committed = await kafka.ask(address, kafka.offsetCommit, commit, 8);
     const codes = committed.topics[0]?.partitions.map(({ errorCode }) => errorCode);
