@@ -24,7 +24,7 @@ const VERSIONS = [
   'A topic can be created with the leader and the ISR of each partition; a report of an ISR has no epochs too many.',
   'Producers have transactions, and a consumer group can follow the consumer protocol of KIP-848.',
   'Brokers and clients have settings that change at run time, and groups with members change their protocol.',
-  'A damaged leader names its successor, committed offsets may be negative, and a reset is one operation.',
+  'A leader can name its successor, offsets may be negative, and a reset is one operation, after which members rejoin.',
 ] as const;
 
 export const NEWEST_RULES = VERSIONS.length - 1;

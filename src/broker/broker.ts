@@ -351,10 +351,11 @@ export class Broker {
       this.#imageWaits.delete(waiting);
       done();
     });
+    const finish = this.deadlines.guard(done);
     const waiting = (): boolean => {
       if (!isSo()) return false;
       stopClock();
-      done();
+      finish();
       return true;
     };
     this.#imageWaits.add(waiting);
@@ -445,7 +446,7 @@ export class Broker {
       this.#reportIsr(replica, now);
       this.logs.note(replica);
     }
-    for (const waiting of woken) waiting();
+    for (const waiting of woken) this.deadlines.guard(waiting)();
     if (isComparing) this.#lookAgain();
   }
 

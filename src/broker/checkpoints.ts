@@ -24,7 +24,12 @@ type Entry = readonly [
 /** The file is rewritten once it has doubled and grown by this much. */
 const SPARE_BYTES = 256 * 1024;
 
-export function checkpointFileOf(folder: string): string {
+/** Deletes the logs with their checkpoints, so that the next life of the broker does not miss them. */
+export function wipeLogs(disk: Disk, folder: string): void {
+  for (const path of [checkpointFileOf(folder), folder]) disk.remove(path);
+}
+
+function checkpointFileOf(folder: string): string {
   return folder.replace(/[^/\\]*$/, 'offsets-$&');
 }
 

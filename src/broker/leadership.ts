@@ -15,7 +15,7 @@ import {
   type BatchHeader,
   type Marker,
 } from '../kafka/record-batch.js';
-import { findUnkeyed } from '../kafka/stored-records.js';
+import { findUnkeyed, mendMaxTimestamp } from '../kafka/stored-records.js';
 import type { Deadlines } from './deadlines.js';
 import type { EpochEnd, PartitionLog } from './partition-log.js';
 import type { PartitionState } from './partition-state.js';
@@ -192,6 +192,7 @@ export class Leadership {
     if (refusal !== null) return refusal;
     const baseOffset = this.#log.endOffset;
     if (stampsOnAppend) stampBatch(batch, unixMs);
+    else mendMaxTimestamp(batch);
     placeBatch(batch, baseOffset, this.epoch);
     this.#log.append(batch, this.#state);
     this.#advance();

@@ -3,7 +3,7 @@ import { ClusterError } from '../errors.js';
 import { ErrorCode, type ErrorNumber } from '../kafka/error-codes.js';
 import type { Disk } from '../storage/disk.js';
 import type { BrokerOptions, BrokerShell } from './broker.js';
-import { checkpointFileOf, Checkpoints, type Checkpoint } from './checkpoints.js';
+import { Checkpoints, type Checkpoint } from './checkpoints.js';
 import { limitOpenFiles } from './open-files.js';
 import { PartitionLog } from './partition-log.js';
 import type { PartitionState } from './partition-state.js';
@@ -23,11 +23,6 @@ interface Failure {
   readonly key: PartitionKey | null;
   readonly message: string;
   readonly at: number;
-}
-
-/** The next life of the broker begins without messages, and does not miss them. */
-export function wipeLogs(disk: Disk, folder: string): void {
-  for (const path of [checkpointFileOf(folder), folder]) disk.remove(path);
 }
 
 export class LogFolder {
@@ -109,7 +104,7 @@ export class LogFolder {
 
   #handle(error: unknown, key: PartitionKey | null, isHalfChanged: boolean): void {
     if (!(error instanceof ClusterError && ['StorageFailed', 'CorruptLog'].includes(error.code))) throw error;
-    const cause = error.details?.['cause'];
+    const cause = error.details['cause'];
     if (key !== null && (isHalfChanged || error.code === 'CorruptLog' || cause === 'ENOENT')) this.broken.add(key);
     this.#isFull ||= NO_SPACE.includes(cause);
     this.#fail(key, `${error.code}: ${error.message}`);

@@ -63,10 +63,11 @@ export function findDamage(
   startOffset: number,
   expected: LogBounds | null,
 ): Damage | null {
-  const lostStart = Math.max(0, startOffset - (expected?.startOffset ?? startOffset));
+  const wanted = expected ?? { startOffset, endOffset: 0 };
+  const lostStart = Math.max(0, startOffset - wanted.startOffset);
   const flawed = lostStart > 0 ? 0 : segments.findIndex((_, place) => !isWhole(segments, place, expected));
   const last = segments.at(-1);
-  if (flawed === -1 && (last?.endOffset ?? startOffset) >= (expected?.endOffset ?? 0)) {
+  if (flawed === -1 && (last?.endOffset ?? startOffset) >= wanted.endOffset) {
     if (last !== undefined && !isComplete(last)) last.truncate(last.bytes);
     return null;
   }
@@ -116,15 +117,21 @@ function countReadable(
   return left;
 }
 
+const UNBOUNDED = { endOffset: Infinity, lastEpoch: Infinity };
+
+/** If the first batch of the segment has a damaged epoch, the second one still has the right one. */
+function boundsBefore(segment: Segment): typeof UNBOUNDED {
+  const [first, second = first] = segment.batchesFrom(0);
+  return { endOffset: segment.baseOffset, lastEpoch: Math.max(0, second?.leaderEpoch ?? Infinity) };
+}
+
 /** The batches of a damaged file that have the right checksum and fit between their neighbours. */
 function readableIn(segments: readonly Segment[], place: number, expected: LogBounds | null): StoredBatch[] {
   const [segment, next] = segments.slice(place, place + 2) as [Segment, Segment?];
-  const [following] = next?.batchesFrom(0) ?? [];
   const start = { endOffset: segment.baseOffset, lastEpoch: 0 };
-  const maxEpoch = following?.leaderEpoch ?? expected?.lastEpoch ?? Infinity;
-  const end = next?.baseOffset ?? expected?.endOffset ?? Infinity;
+  const { endOffset, lastEpoch } = next === undefined ? (expected ?? UNBOUNDED) : boundsBefore(next);
   const found = [...searchBatches(segment.read(0, segment.fileBytes()))].filter((batch) => {
-    return mayFollow(batch, start) && batch.lastOffset < end && (batch.leaderEpoch <= maxEpoch || maxEpoch < 0);
+    return mayFollow(batch, start) && batch.lastOffset < endOffset && batch.leaderEpoch <= lastEpoch;
   });
   const isInOrder = (one?: StoredBatch, other?: StoredBatch): boolean =>
     one === undefined ||
@@ -132,7 +139,8 @@ function readableIn(segments: readonly Segment[], place: number, expected: LogBo
     mayFollow(other, { endOffset: one.lastOffset + 1, lastEpoch: one.leaderEpoch });
   const kept: StoredBatch[] = [];
   for (const [at, batch] of found.entries()) {
-    if (isInOrder(kept.at(-1), batch) && isInOrder(found[at - 1], batch) && isInOrder(batch, found[at + 1])) kept.push(batch);
+    if (isInOrder(kept.at(-1), batch) && isInOrder(found[at - 1], batch) && isInOrder(batch, found[at + 1]))
+      kept.push(batch);
   }
   return kept;
 }

@@ -85,7 +85,7 @@ export class Producers {
   }
 
   /** Whether its producer may still repeat this batch, so that the log must know it after a restart. */
-  isLast({ producerId, lastOffset }: BatchHeader): boolean {
+  isRemembered({ producerId, lastOffset }: BatchHeader): boolean {
     return this.#known.get(producerId)?.batches.some((batch) => batch.lastOffset === lastOffset) === true;
   }
 

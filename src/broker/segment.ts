@@ -278,8 +278,12 @@ export class Segment {
       if (verify && !isIntact(chunk.subarray(position - start, end - start))) return;
       yield { ...header, position };
       position = end;
-      // Only the headers of large batches are read.
-      if (header.bytes > FIRST_SCAN_BYTES) length = HEADER_BYTES;
+      length = scanLengthAfter(header, length);
     }
   }
+}
+
+/** Only the headers of large batches are read. */
+function scanLengthAfter({ bytes }: BatchHeader, length: number): number {
+  return bytes > FIRST_SCAN_BYTES ? HEADER_BYTES : length;
 }

@@ -155,7 +155,8 @@ export class TransactionEnds {
     for (const place of ending.open.values()) {
       // This broker may not know the partition yet.
       const leader = this.#host.image.findPartition(place.topic, place.partition)?.leader ?? 0;
-      byLeader.set(leader, [...(byLeader.get(leader) ?? []), place]);
+      if (!byLeader.has(leader)) byLeader.set(leader, []);
+      byLeader.get(leader)?.push(place);
     }
     byLeader.delete(0);
     const { question } = ending;

@@ -126,7 +126,7 @@ function withLag({ group, committed, uncommitted }: FoundGroup, { ends, starts }
   const readers = readersOf(group);
   const compare = (place: Place, from: number | null): Pick<GroupOffset, 'endOffset' | 'lag' | 'member'> => {
     const [endOffset, member] = [ends.get(idOf(place)) ?? null, readers.get(idOf(place))];
-    const lag = endOffset === null || from === null ? null : Math.max(0, endOffset - from);
+    const lag = endOffset === null || from === null || from < 0 ? null : Math.max(0, endOffset - from);
     return { endOffset, lag, ...(member === undefined ? {} : { member }) };
   };
   const offsets = committed.map((each) => ({ ...each, ...compare(each, each.offset) }));

@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { must } from '../assert.js';
+import { wipeLogs } from '../broker/checkpoints.js';
 import type {
   BrokerConfig,
   BrokerControl,
@@ -187,7 +188,7 @@ export class BrokerHost {
   wipe(): void {
     const { memory, lock, options } = this.#options.config;
     const disk = memory === null ? createNodeDisk({ lock: must(lock, 'a lock') }) : createSharedDisk(memory);
-    disk.remove(options.folder);
+    wipeLogs(disk, options.folder);
   }
 
   /** Undoes what was done to its record in the metadata. Returns false if the broker needs a new life for that. */

@@ -96,7 +96,7 @@ async function findUnread(
     const count = (await client.countPartitions(topic)) ?? 0;
     for (let partition = 0; partition < count; partition += 1) {
       const place = { topic, partition };
-      const from = committed.get(`${topic} ${partition}`) ?? (await findStart(client, place));
+      const from = Math.max(committed.get(`${topic} ${partition}`) ?? 0, await findStart(client, place));
       // The outcomes of transactions have offsets too, which not every client commits.
       for await (const messages of readPartition(client, place, from, await findEnd(client, place))) {
         if (messages.length > 0) return `partition ${partition} of topic ${topic} has messages from offset ${from} on`;

@@ -171,7 +171,8 @@ test('each batch that a producer may repeat stays known', () => {
   closeSegment(log);
   compact(log);
   const { producers } = new PartitionLog(disk, FOLDER);
-  for (const sender of sent) assert.is(producers.judge(must(readHeader(batchOf(['a'], sender)), 'a header')).kind, 'repeated');
+  for (const sender of sent)
+    assert.is(producers.judge(must(readHeader(batchOf(['a'], sender)), 'a header')).kind, 'repeated');
 });
 
 test('the sequence numbers of producers and the ends of leader epochs stay known', () => {

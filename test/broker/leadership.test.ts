@@ -5,8 +5,9 @@ import { must } from '../../src/assert.js';
 import { Leadership } from '../../src/broker/leadership.js';
 import { PartitionLog } from '../../src/broker/partition-log.js';
 import type { PartitionState } from '../../src/broker/partition-state.js';
+import { HEADER_BYTES } from '../../src/kafka/record-batch.js';
 import { createSharedDisk, createSharedMemory } from '../../src/storage/shared-disk.js';
-import { makeBatch } from '../../src/kafka/records.js';
+import { batchOf, makeBatch } from '../../src/kafka/records.js';
 
 const test = suite('leadership');
 const follower = { id: 2, epoch: 7 };
@@ -118,6 +119,14 @@ test('after a long silence, a follower has 30 seconds for the next message', () 
     [1_000, 1_030, 1_031].map((second) => writeAt(second, 60)),
     [[], [], [1]],
   );
+});
+
+test('a batch without a maximum timestamp is found by the time of its messages', () => {
+  const log = new PartitionLog(createSharedDisk(createSharedMemory()), 'logs/t-0');
+  const leadership = new Leadership({ brokerId: 1, log, highWatermark: 0, moved: () => undefined }, state, 0);
+  const batch = makeBatch(batchOf(['a']).subarray(HEADER_BYTES), { timestamp: 500, maxTimestamp: -1 });
+  leadership.append(batch, { acks: 1, unixMs: 0, transaction: null });
+  assert.is(log.findTime(500)?.offset, 0);
 });
 
 test.run();

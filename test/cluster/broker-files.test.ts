@@ -31,8 +31,9 @@ test('the status names the messages that a single broker has lost', () =>
   withDataDir(async (dataDir) => {
     const options = { nodes: 1, brokers: 1, dataDir, proposalTimeoutMs: 60_000 };
     await withCluster('write', options, async (cluster) => {
- await cluster.topic('orders').send(['a', 'b']);
- assert.is((await cluster.topic('orders').messages()).length, 2); });
+      await cluster.topic('orders').send(['a', 'b']);
+      assert.is((await cluster.topic('orders').messages()).length, 2);
+    });
     rmSync(`${dataDir}/broker-1`, { recursive: true });
     await withCluster('read', options, async (cluster) => {
       await cluster.topic('orders').send('c');

@@ -40,7 +40,10 @@ test('a successor leads in a new epoch, even if it is the leader itself, and mus
   const tester = withTopic();
   assert.is(tester.reject('alter_isr', report(tester, [2], { successor: 3 })), 'InvalidArgument');
   for (const epoch of [4, 5]) {
-    const { leader, leaderEpoch, isr } = tester.accept('alter_isr', report(tester, [1, 3], { successor: 3 })) as PartitionInfo;
+    const { leader, leaderEpoch, isr } = tester.accept(
+      'alter_isr',
+      report(tester, [1, 3], { successor: 3 }),
+    ) as PartitionInfo;
     assert.equal([leader, leaderEpoch, isr], [3, epoch, [1, 3]]);
   }
 });

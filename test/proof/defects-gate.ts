@@ -15,7 +15,15 @@ const MINIMUM_ROWS = 45;
 const MAXIMUM_MEDIAN = 50;
 /** The most seeds that a defect may take. The simulation and the run over all disk calls have gates of their own. */
 const SOUND_SEEDS = { short: 1_000, long: 20_000 } as const;
-const detectors: readonly DetectorName[] = ['stability', 'exactly once', 'client', 'transport', 'metadata', 'quorum', 'brokers'];
+const detectors: readonly DetectorName[] = [
+  'stability',
+  'exactly once',
+  'client',
+  'transport',
+  'metadata',
+  'quorum',
+  'brokers',
+];
 
 export const gate: Gate = async ({ long, progress, tell }) => {
   const stale = SEEDED_DEFECTS.filter((defect) => occurrences(defect) !== 1);

@@ -50,7 +50,10 @@ export function answerFetch({ broker, header, asked, answer }: Exchange<Asked, A
   const look = (): boolean => answerIf(false);
   let stopClock = (): unknown => undefined;
   if (look()) return;
-  stopClock = broker.deadlines.add(broker.shell.now() + asked.maxWaitMs, () => answerIf(true));
+  stopClock = broker.deadlines.add(broker.shell.now() + asked.maxWaitMs, () => {
+    broker.stopAwaiting(keys, look); // even if the last read throws
+    answerIf(true);
+  });
   broker.awaitMessages(keys, look);
 }
 

@@ -42,7 +42,7 @@ export function watchReplicas(world: BrokerWorld, life: Life, hasFlushed: boolea
       if (!seenOf.has(replica.log)) checkRestored(life.seat, replica);
       watch(world, life, replica);
       if (replica.leadership === null) life.seat.highWatermarks.delete(replica.state.key);
-      else if (hasFlushed) life.seat.highWatermarks.set(replica.state.key, replica.highWatermark);
+      else if (hasFlushed) watchCommit(life, replica);
     }
   }
 }
@@ -56,6 +56,18 @@ function isKnownAsDamaged(world: BrokerWorld, seat: Seat, replica: Replica): boo
   if (!isDamaged && !logs.broken.has(state.key)) return false;
   seat.highWatermarks.delete(state.key);
   return true;
+}
+
+/** A leader whose followers are all fenced waits for nobody. */
+function watchCommit({ seat, broker }: Life, { state, highWatermark, log }: Replica): void {
+  seat.highWatermarks.set(state.key, highWatermark);
+  const isAlone = state.replicas.every((id) => id === seat.id || broker.image.brokers.get(id)?.status !== 'alive');
+  if (!isAlone || state.minInsyncReplicas > 1) return;
+  demand(
+    highWatermark === log.endOffset,
+    'liveness of brokers',
+    () => `${state.key}: the commit stands at ${highWatermark}`,
+  );
 }
 
 function checkRestored({ id, highWatermarks }: Seat, { state, highWatermark, log }: Replica): void {
