@@ -296,14 +296,14 @@ export class Broker {
       if (replica?.state.leader !== id || replica.state.leaderEpoch !== partition.leaderEpoch) continue;
       const { isDamaged, log } = replica;
       const { bytes } = log;
-      this.#stalled.add(replica);
-      this.logs.attempt(replica, () => {
+      const isStored = this.logs.attempt(replica, () => {
         replica.follow(partition);
         if (isDamaged && replica.isWhole) this.logs.report(replica.state, null);
-        this.#stalled.delete(replica);
         this.grew(replica, log.bytes - bytes);
-        following.answered(partition.key);
+        return true;
       });
+      if (isStored === true) following.answered(partition.key);
+      else this.#stalled.add(replica);
     }
   }
 

@@ -254,7 +254,10 @@ export class Leadership {
     const hasReached = endOffset >= follower.goalOffset;
     if (hasReached) follower.caughtUpAt = Math.max(follower.caughtUpAt, follower.goalAt);
     // A follower outside the ISR must reach its goal with one fetch, so that the commit waits only briefly for it.
-    if (hasReached || (isNews && !isInSync)) [follower.goalOffset, follower.goalAt] = [this.#log.endOffset, now];
+    if (hasReached || (isNews && !isInSync)) {
+      follower.goalOffset = this.#log.endOffset;
+      follower.goalAt = now;
+    }
     this.#advance();
     if (isNews && !isInSync) this.#moved();
   }
@@ -262,7 +265,8 @@ export class Leadership {
   /** A follower that has everything sends no request. It stays caught up until the turn in which the log grows. */
   #renewIdle(follower: Follower, now: number): void {
     if (follower.endOffset < follower.goalOffset) return;
-    [follower.caughtUpAt, follower.goalOffset, follower.goalAt] = [now, this.#log.endOffset, now];
+    follower.caughtUpAt = follower.goalAt = now;
+    follower.goalOffset = this.#log.endOffset;
   }
 
   hearStart(id: number, startOffset: number): void {
@@ -339,10 +343,10 @@ export class Leadership {
   #advance(): void {
     const { isr, minInsyncReplicas } = this.#state;
     if (isr.length < minInsyncReplicas) return;
-    const members = new Set([...isr, ...(this.#report?.isr ?? [])]);
     let committed = this.#log.endOffset;
     for (const [id, { endOffset, isJoining }] of this.#followers) {
-      if (isJoining || members.has(id)) committed = Math.min(committed, endOffset);
+      if (isJoining || isr.includes(id) || this.#report?.isr.includes(id) === true)
+        committed = Math.min(committed, endOffset);
     }
     if (committed <= this.#highWatermark) return;
     this.#highWatermark = committed;

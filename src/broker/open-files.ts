@@ -1,5 +1,5 @@
 /**
- * A disk that keeps only the most recently used files open, and opens the others again when they are needed. All
+ * A disk that keeps only the most recently opened files open, and opens the others again when they are needed. All
  * threads share the descriptors of one process, and a broker may have thousands of segments. A file must not be used
  * after it was renamed or removed.
  */
@@ -29,7 +29,7 @@ export function limitOpenFiles(disk: Disk): Disk {
 class ReopenedFile implements DiskFile {
   readonly path: string;
   readonly #disk: Disk;
-  /** All open files, beginning with the least recently used. */
+  /** All open files, beginning with the oldest. */
   readonly #opened: Map<ReopenedFile, DiskFile>;
 
   constructor(disk: Disk, path: string, opened: Map<ReopenedFile, DiskFile>) {
@@ -40,9 +40,9 @@ class ReopenedFile implements DiskFile {
 
   use(mode: 'create' | 'write' = 'write'): DiskFile {
     const known = this.#opened.get(this);
-    this.#opened.delete(this);
+    if (known !== undefined) return known;
     if (this.#opened.size >= MAX_OPEN_FILES) this.#opened.keys().next().value?.close();
-    const file = known ?? this.#disk.open(this.path, mode);
+    const file = this.#disk.open(this.path, mode);
     this.#opened.set(this, file);
     return file;
   }

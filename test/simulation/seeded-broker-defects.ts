@@ -58,7 +58,7 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
     row: 84,
     name: 'what is committed counts the ISR in force alone',
     file: 'broker/leadership',
-    text: '...(this.#report?.isr ?? [])',
+    text: ' || this.#report?.isr.includes(id) === true',
     replacement: '',
   },
   {
@@ -181,8 +181,8 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
     row: 91,
     name: 'an idle follower has not caught up since its last fetch',
     file: 'broker/leadership',
-    text: '[now, this.#log.endOffset, now];',
-    replacement: '[follower.caughtUpAt, this.#log.endOffset, follower.goalAt];',
+    text: 'follower.caughtUpAt = follower.goalAt = now;',
+    replacement: '',
   },
   {
     row: 91,

@@ -40,6 +40,7 @@ export function watchReplicas(world: BrokerWorld, life: Life, hasFlushed: boolea
       const replica = broker.replicaOf(info, partition);
       if (replica === undefined || isKnownAsDamaged(world, life.seat, replica)) continue;
       if (!seenOf.has(replica.log)) checkRestored(life.seat, replica);
+      checkTruncated(replica);
       watch(world, life, replica);
       if (replica.leadership === null) life.seat.highWatermarks.delete(replica.state.key);
       else if (hasFlushed) watchCommit(life, replica);
@@ -68,6 +69,14 @@ function watchCommit({ seat, broker }: Life, { state, highWatermark, log }: Repl
     'liveness of brokers',
     () => `${state.key}: the commit stands at ${highWatermark}`,
   );
+}
+
+/** What a truncation leaves may still differ from the leader's log, so no more of it may count as committed. */
+function checkTruncated({ state, highWatermark, log }: Replica): void {
+  const seen = seenOf.get(log);
+  if (seen === undefined || log.endOffset >= seen.endOffset) return;
+  const describe = (): string => `${state.key}: a truncation raises the high watermark to ${highWatermark}`;
+  demand(highWatermark <= seen.highWatermark, 'equal logs below the high watermark', describe);
 }
 
 function checkRestored({ id, highWatermarks }: Seat, { state, highWatermark, log }: Replica): void {
