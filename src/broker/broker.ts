@@ -8,11 +8,9 @@ import { ErrorCode } from '../kafka/error-codes.js';
 import type { TopicRecord } from '../metadata/image.js';
 import { changedPartitionsOf, listPartitionsOf } from '../metadata/image.js';
 import type { TopicInfo } from '../metadata/model.js';
-import type { AlterIsr } from '../metadata/operations.js';
 import { topicIdOf } from '../metadata/topic-id.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
 import type { Disk } from '../storage/disk.js';
-import type { AuthorizationConfig } from './access-rules.js';
 import { ClientQuotas } from './client-quotas.js';
 import type { Candidate } from './comparison.js';
 import { Deadlines } from './deadlines.js';
@@ -25,11 +23,11 @@ import { LogFolder } from './log-folder.js';
 import { partitionKey, stateOf, type PartitionState } from './partition-state.js';
 import type { FetchedPartition, PartitionKey, PeerEndTransaction, PeerMessage } from './peer-messages.js';
 import { Replica } from './replica.js';
-import type { CallStore } from './store-calls.js';
 import { ReplicationThrottle } from './replication-throttle.js';
+import type { BrokerOptions, BrokerShell } from './shell.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
-import { UnprovenLeaders } from './unproven-leaders.js';
+import { UnprovenLeaders, type IsrChange } from './unproven-leaders.js';
 
 /** How often ISRs are checked, and idle followers learn how far the log is committed. */
 const LOOK_EVERY_MS = 500;
@@ -38,36 +36,6 @@ const PRODUCER_IDS_PER_EPOCH = 2 ** 20;
 const MOST_COMMIT_WAIT_MS = 10_000;
 /** How long a starting broker keeps its clients waiting, so that it can lead all its partitions when it responds. */
 const MAX_COMPARING_MS = 2_500;
-
-export interface BrokerOptions {
-  readonly id: number;
-  readonly clusterId: string;
-  readonly folder: string;
-  /** Identifies this run. The logs are named after the run that created them. */
-  readonly incarnationId: string;
-  readonly heartbeatEveryMs: number;
-  /** The limit for all logs together. At the limit, clients cannot write. */
-  readonly maxLogBytes: number;
-  /** For topics that are created because a client asks for them. */
-  readonly autoCreateTopics: boolean;
-  readonly defaultPartitions: number;
-  readonly defaultReplicationFactor: number;
-  /** How long the first members of a consumer group wait for others. */
-  readonly initialRebalanceDelayMs: number;
-  /** Null: clients may do everything. */
-  readonly authorization: AuthorizationConfig | null;
-}
-
-/** What a broker needs from its thread. */
-export interface BrokerShell {
-  /** Must never go back. */
-  now(): number;
-  unixMs(): number;
-  sendToBroker(id: number, message: PeerMessage): void;
-  log(level: 'warn' | 'error', message: string, fields: Readonly<Record<string, unknown>>): void;
-  /** Calls the metadata store. */
-  readonly callStore: CallStore;
-}
 
 /** Called when it may be able to continue. Returns true when it is done. */
 export type Waiting = () => boolean;
@@ -543,11 +511,7 @@ export class Broker {
     );
   }
 
-  alterIsr(
-    state: PartitionState,
-    change: Pick<AlterIsr, 'isr' | 'isrEpochs' | 'successor'>,
-    failed: (code: ErrorValue['code']) => void,
-  ): void {
+  alterIsr(state: PartitionState, change: IsrChange, failed: (code: ErrorValue['code']) => void): void {
     const { topic, partition, storedLeaderEpoch: leaderEpoch, partitionEpoch } = state;
     const sender = { brokerId: this.options.id, brokerEpoch: this.#brokerEpoch };
     this.shell.callStore(

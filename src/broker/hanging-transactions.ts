@@ -4,11 +4,18 @@
  * by then, and some of their messages may be lost too.
  */
 import type { DescribedTransaction } from '../metadata/transactions/queries.js';
-import type { Broker } from './broker.js';
+import type { LogFolder } from './log-folder.js';
 import type { Replica } from './replica.js';
+import type { BrokerShell } from './shell.js';
+
+interface Host {
+  readonly shell: BrokerShell;
+  readonly logs: LogFolder;
+  grew(replica: Replica, bytes: number): void;
+}
 
 /** `newLeaders`: the replicas that were elected. They leave the set, unless they must be checked again. */
-export function abortHanging(broker: Broker, newLeaders: Set<Replica>): void {
+export function abortHanging(broker: Host, newLeaders: Set<Replica>): void {
   const open = [...newLeaders].flatMap((replica) => {
     const { log, leadership } = replica;
     if (leadership === null) return [];

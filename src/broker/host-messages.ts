@@ -2,7 +2,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ThreadUsage } from '../metrics/thread-meter.js';
 import type { HeldLock } from '../storage/lock-file.js';
-import type { BrokerOptions } from './broker.js';
+import type { BrokerOptions } from './shell.js';
 import type { SaslConfig } from './clients/sasl-users.js';
 import type { BrokerTraffic } from './traffic.js';
 

@@ -2,7 +2,7 @@
 import { ClusterError } from '../errors.js';
 import { ErrorCode, type ErrorNumber } from '../kafka/error-codes.js';
 import type { Disk } from '../storage/disk.js';
-import type { BrokerOptions, BrokerShell } from './broker.js';
+import type { BrokerOptions, BrokerShell } from './shell.js';
 import { Checkpoints, type Checkpoint } from './checkpoints.js';
 import { limitOpenFiles } from './open-files.js';
 import { PartitionLog } from './partition-log.js';

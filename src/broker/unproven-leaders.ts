@@ -1,11 +1,28 @@
 /** The partitions that this broker should lead, while it compares their logs. `comparison.ts` makes the choice. */
 import { electionOf } from '../metadata/elections.js';
-import type { Broker } from './broker.js';
+import type { AlterIsr } from '../metadata/operations.js';
+import type { ViewImage } from '../metadata/watching/view-image.js';
 import { compareLogs, type Candidate, type Comparison } from './comparison.js';
+import type { LogFolder } from './log-folder.js';
+import type { PartitionState } from './partition-state.js';
 import type { PartitionKey } from './peer-messages.js';
 import type { Replica } from './replica.js';
+import type { BrokerOptions, BrokerShell } from './shell.js';
 
 const RETRY_AFTER_MS = 500;
+
+export type IsrChange = Pick<AlterIsr, 'isr' | 'isrEpochs' | 'successor'>;
+
+interface Host {
+  readonly options: BrokerOptions;
+  readonly shell: BrokerShell;
+  readonly logs: LogFolder;
+  readonly image: ViewImage;
+  readonly brokerEpoch: number;
+  readonly runningIds: ReadonlySet<number>;
+  followersOf(state: PartitionState): Candidate[];
+  alterIsr(state: PartitionState, change: IsrChange, failed: () => void): void;
+}
 
 interface Unproven {
   readonly replica: Replica;
@@ -16,10 +33,10 @@ interface Unproven {
 }
 
 export class UnprovenLeaders {
-  readonly #broker: Broker;
+  readonly #broker: Host;
   readonly #waiting = new Map<PartitionKey, Unproven>();
 
-  constructor(broker: Broker) {
+  constructor(broker: Host) {
     this.#broker = broker;
   }
 

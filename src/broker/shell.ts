@@ -1,0 +1,34 @@
+/** What a broker is given by the thread or the simulator that runs it. */
+import type { AuthorizationConfig } from './access-rules.js';
+import type { PeerMessage } from './peer-messages.js';
+import type { CallStore } from './store-calls.js';
+
+export interface BrokerOptions {
+  readonly id: number;
+  readonly clusterId: string;
+  readonly folder: string;
+  /** Identifies this run. The logs are named after the run that created them. */
+  readonly incarnationId: string;
+  readonly heartbeatEveryMs: number;
+  /** The limit for all logs together. At the limit, clients cannot write. */
+  readonly maxLogBytes: number;
+  /** For topics that are created because a client asks for them. */
+  readonly autoCreateTopics: boolean;
+  readonly defaultPartitions: number;
+  readonly defaultReplicationFactor: number;
+  /** How long the first members of a consumer group wait for others. */
+  readonly initialRebalanceDelayMs: number;
+  /** Null: clients may do everything. */
+  readonly authorization: AuthorizationConfig | null;
+}
+
+/** What a broker needs from its thread. */
+export interface BrokerShell {
+  /** Must never go back. */
+  now(): number;
+  unixMs(): number;
+  sendToBroker(id: number, message: PeerMessage): void;
+  log(level: 'warn' | 'error', message: string, fields: Readonly<Record<string, unknown>>): void;
+  /** Calls the metadata store. */
+  readonly callStore: CallStore;
+}
