@@ -59,7 +59,8 @@ export class GrpcConnection {
   constructor(url: string, tls: GrpcTls | null) {
     this.#session = http2.connect(url, { ...tls, settings: { enablePush: false, initialWindowSize: WINDOW_BYTES } });
     this.#session.on('connect', () => {
-      this.#session.setLocalWindowSize(WINDOW_BYTES);
+      // Node also reports a connection that was given up while it was being made.
+      if (!this.#session.destroyed) this.#session.setLocalWindowSize(WINDOW_BYTES);
     });
     this.#session.on('error', (error: Error) => {
       this.#failure = error;

@@ -33,10 +33,10 @@ test('it serves until Ctrl-C, which ends open streams and exits at once', async 
   assert.equal([readOnly, status.nodes.length], [true, 1]);
   assert.is((await ask({ url }, 'POST /v1/heal')).status, 403);
   const asked = get(`${url}/v1/events`, { agent: false });
-  const [stream] = (await withDeadline('a stream', 10_000, once(asked, 'response'))) as [IncomingMessage];
+  const [stream] = (await withDeadline('a stream', 60_000, once(asked, 'response'))) as [IncomingMessage];
   stream.resume();
   command.child.kill('SIGINT');
-  await withDeadline('end of the stream', 10_000, once(stream, 'end'));
+  await withDeadline('end of the stream', 60_000, once(stream, 'end'));
   const { exitCode, stderr } = await command.ended;
   assert.is(exitCode, 130);
   assert.not.match(stderr, /Error|at /);

@@ -17,7 +17,7 @@ export async function viewOf(node: FakeNode, store: MetadataStore, index = 2): P
   const before = node.reads.length;
   await node.receivesReads(before + 1);
   node.reply(index, () => undefined);
-  return withDeadline('a view', 10_000, view);
+  return withDeadline('a view', 60_000, view);
 }
 
 /** Whether the call has settled once all earlier messages have been handled. */

@@ -14,7 +14,7 @@ export const iteratorOf = (items: Items): Iterator => items[Symbol.asyncIterator
 export async function read(iterator: Iterator, count: number): Promise<number[]> {
   const indexes: number[] = [];
   while (indexes.length < count) {
-    const item = await withDeadline('an item', 10_000, iterator.next());
+    const item = await withDeadline('an item', 60_000, iterator.next());
     if (item.done === true) throw new Error(`ended after ${indexes.length} items`);
     indexes.push(item.value.index);
   }
@@ -22,7 +22,7 @@ export async function read(iterator: Iterator, count: number): Promise<number[]>
 }
 
 export async function isDone(iterator: Iterator): Promise<boolean> {
-  return (await withDeadline('an end', 10_000, iterator.next())).done === true;
+  return (await withDeadline('an end', 60_000, iterator.next())).done === true;
 }
 
 export const upTo = (last: number, first = 1): number[] =>

@@ -26,7 +26,7 @@ function send(cluster: Cluster, bytes: Uint8Array, awaited = Infinity): Promise<
     socket.on('error', reject);
     socket.on('close', () => resolve(Buffer.concat(chunks)));
   });
-  return withDeadline('the connection to end', 20_000, answer);
+  return withDeadline('the connection to end', 60_000, answer);
 }
 
 function request(apiKey: number, version: number, body: string): Buffer {

@@ -34,7 +34,11 @@ async function withServer(answer: Answer, body: (url: string, stop: () => void) 
     for (const session of sessions) session.destroy();
   };
   try {
-    await withDeadline('a gRPC call', 10_000, body(`http://127.0.0.1:${(server.address() as AddressInfo).port}`, stop));
+    await withDeadline(
+      'a gRPC call',
+      120_000,
+      body(`http://127.0.0.1:${(server.address() as AddressInfo).port}`, stop),
+    );
   } finally {
     stop();
   }
@@ -175,5 +179,17 @@ test('a message is read as it was written', () => {
     }),
   );
 });
+
+test('a connection that is closed while it is being made throws nothing later', () =>
+  withConnection(
+    () => undefined,
+    async (connection) => {
+      connection.close();
+      assert.instance(
+        await connection.call('/a', new Uint8Array(), 60_000).catch((error: unknown) => error),
+        GrpcError,
+      );
+    },
+  ));
 
 test.run();

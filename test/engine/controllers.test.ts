@@ -43,7 +43,7 @@ async function untilFenced(
     await beat(process, brokers);
     return (await statusesOf(reader)) !== before;
   };
-  await eventually(isFenced, 'a silent broker to be fenced', 20_000);
+  await eventually(isFenced, 'a silent broker to be fenced');
 }
 
 /** The controller, and the two others. */

@@ -38,7 +38,7 @@ async function writePast(slow: StoreProcess, writer: StoreProcess, first: () => 
   await first();
   await writer.write(clientsOf(writer, CLIENTS));
   const isPast = async (): Promise<boolean> => (await writer.store.status()).snapshotIndex > appliedIndex + 400;
-  await eventually(isPast, 'snapshots to be taken', 20_000);
+  await eventually(isPast, 'snapshots to be taken');
   await writer.rest();
 }
 

@@ -5,6 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
+import { rethrowPrintable } from '../support/clusters.js';
 import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd-cluster.js';
 import { recordEtcdRun } from './etcd-run.js';
 
@@ -20,7 +21,7 @@ let cluster: EtcdCluster | null = null;
 
 const onEtcd = (name: string, body: (etcd: EtcdCluster) => Promise<void>): void => {
   if (program === null) test.skip(name);
-  else test(name, () => body(must(cluster, 'started before')));
+  else test(name, () => body(must(cluster, 'started before')).catch(rethrowPrintable));
 };
 
 test.before(async () => {

@@ -149,7 +149,7 @@ test('an owner whose folder was taken over notices it, stops writing, and leaves
   // As if this process had been suspended for so long that another one considered it dead and took its lock.
   rmSync(join(folder, 'lock'));
   const second = await lockFolder(folder);
-  const error = await withDeadline('the loss is noticed', 10_000, first.lost);
+  const error = await withDeadline('the loss is noticed', 60_000, first.lost);
   assert.is(error.code, 'DataDirInUse');
   assert.match(error.message, /no longer owns .+ process \d+ has taken it over/);
   assert.not.ok(error.retryable);

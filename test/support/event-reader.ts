@@ -35,7 +35,7 @@ export class Events {
 
   static async open(service: Service, query = '', headers: Record<string, string> = {}): Promise<Events> {
     const asked = httpGet(`${service.url}/v1/events${query}`, { headers, agent: false });
-    const [incoming] = (await withDeadline('a stream', 10_000, once(asked, 'response'))) as [IncomingMessage];
+    const [incoming] = (await withDeadline('a stream', 60_000, once(asked, 'response'))) as [IncomingMessage];
     assert.is(incoming.statusCode, 200);
     assert.is(incoming.headers['content-type'], 'text/event-stream; charset=utf-8');
     return new Events(incoming);

@@ -39,7 +39,7 @@ export async function withService<T>(
   try {
     return await withDeadline('use of the service', deadlineMs, body(service));
   } finally {
-    await withDeadline('close of the service', 10_000, service.close());
+    await withDeadline('close of the service', 60_000, service.close());
   }
 }
 

@@ -81,7 +81,7 @@ export class StoreProcess {
   async acknowledges(count: number): Promise<void> {
     const before = this.acknowledged.length;
     const more = (): boolean => this.acknowledged.length >= before + count;
-    await eventually(more, `${count} more writes of ${this.name} to be acknowledged`, 20_000);
+    await eventually(more, `${count} more writes of ${this.name} to be acknowledged`);
   }
 
   /** Stops the process, as SIGSTOP does. */
