@@ -78,6 +78,12 @@ export function differingOffsets(table: OffsetTable, other: OffsetTable): Commit
   return offsets.sort((a, b) => compareCodeUnits(a.topic, b.topic) || a.partition - b.partition);
 }
 
+/** The same offsets as a table of one shard at most, which only `differingOffsets` can read. */
+export function differingPart(table: OffsetTable, other: OffsetTable): OffsetTable {
+  if (table === other) return [];
+  return [new Map(differingOffsets(table, other).map((each) => [partitionId(each.topic, each.partition), each]))];
+}
+
 /** Searches only the shards of these partitions. */
 export function offsetsOfTopic(table: OffsetTable, topic: string, partitions: number): CommittedOffset[] {
   const offsets: CommittedOffset[] = [];

@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { must } from '../../../src/assert.js';
 import type { MetadataChange, MetadataEvent } from '../../../src/metadata/metadata-change.js';
 import { changeOf, keepChange, sizeOfChange } from '../../../src/metadata/watching/kept-change.js';
 import { RecordPacker } from '../../../src/metadata/watching/packed-records.js';
@@ -76,7 +77,7 @@ test('an unchanged list is the same object, and is posted once', () => {
   assert.ok(packChanges(packer, changes).numbers.length < 2 * whole.length);
 });
 
-test('a change is stored as its record or as a list, and counts as that many', () => {
+test('a change is stored as its record or as a list, counts as that many, and holds no table of offsets', () => {
   const tester = createTester(2);
   tester.accept('create_topic', { name: 't', partitions: 40, replicationFactor: 2 });
   const kept = (): unknown[][] =>
@@ -93,6 +94,16 @@ test('a change is stored as its record or as a list, and counts as that many', (
   assert.equal(kept(), [[true, 2, 2]]);
   tester.accept('delete_topic', { name: 't' });
   assert.equal(kept(), [[false, 41, 41]]);
+  for (const offset of [1, 2]) {
+    tester.accept('commit_offsets', { groupId: 'g', offsets: [{ topic: 'u', partition: 0, offset }] });
+  }
+  const commit = must(changesOf(tester).at(-1), 'a commit');
+  const { events, records } = changeOf(commit.index, keepChange(commit));
+  assert.equal(events, commit.events);
+  assert.equal(
+    records.map((record) => record.kind === 'group' && record.after?.offsets.length),
+    [1],
+  );
 });
 
 test.run();
