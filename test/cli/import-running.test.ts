@@ -1,4 +1,7 @@
-/** Files of other tools in and out of a running cluster, by the compiled command and its service. */
+/**
+ * Files of other tools in and out of a running cluster, by the compiled command and its service.
+ * @long Each command starts a process.
+ */
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { suite } from 'uvu';

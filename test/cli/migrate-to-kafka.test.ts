@@ -1,4 +1,7 @@
-/** `conclave migrate --to kafka` from a data folder to a second Conclave cluster, with passwords and with bad input. */
+/**
+ * `conclave migrate --to kafka` from a data folder to a second Conclave cluster, with passwords and with bad input.
+ * @long Each command starts a cluster of its own.
+ */
 import { createServer } from 'node:http';
 import { createServer as createPlainServer, type AddressInfo, type Socket } from 'node:net';
 import { writeFileSync } from 'node:fs';

@@ -1,4 +1,7 @@
-/** The command as a process against an HTTP server with canned answers: exit codes, and one line for each error. */
+/**
+ * The command as a process against an HTTP server with canned answers: exit codes, and one line for each error.
+ * @long Each command starts a process.
+ */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';

@@ -1,6 +1,7 @@
 /**
  * Brokers that start, stop and fail, through the public API. A broker that sends heartbeats stays alive, and a silent
  * one is fenced when its session ends. A leader that has just been elected fences none sooner than that.
+ * @long It waits for sessions to end.
  */
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';

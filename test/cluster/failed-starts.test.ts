@@ -1,6 +1,7 @@
 /**
  * A start whose threads cannot start fails at once, with the reason. Each case is a process whose threads are kept from
  * working.
+ * @long It starts many clusters.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,6 +1,7 @@
 /**
  * Leaders that are killed, paused or cut off while clients write: every call settles, no acknowledged write is lost,
  * and none is applied twice.
+ * @long It starts a cluster with all its threads for each test.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,6 +1,7 @@
 /**
  * All nodes, and the whole process, are killed under load, and acknowledged writes survive. This suite does it a few
  * times; the storage gate of the proof does it many times, and also kills single nodes in cycles.
+ * @long It kills clusters under load, again and again.
  */
 import { suite } from 'uvu';
 import { killAllInMemory, killAllUnderLoad } from './all-killed.js';

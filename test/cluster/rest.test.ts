@@ -1,6 +1,7 @@
 /**
  * A cluster in which nothing happens sends fewer heartbeats. Faults that only time-outs detect end that at once.
  * `raft/rest` shows in virtual time how soon a leader is then replaced.
+ * @long It waits until clusters rest.
  */
 import { suite } from 'uvu';
 import type { Cluster } from '../../src/index.js';

@@ -1,6 +1,7 @@
 /**
  * Watches of a cluster with real threads: no change is missed or repeated, whichever node ends, and each watch ends
  * correctly.
+ * @long It starts a cluster with all its threads for each test.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

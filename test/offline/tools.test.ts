@@ -1,4 +1,7 @@
-/** Recovery from one node, snapshots as files, and dumps of logs, on folders of real clusters. */
+/**
+ * Recovery from one node, snapshots as files, and dumps of logs, on folders of real clusters.
+ * @long It starts a cluster with all its threads for each test.
+ */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';

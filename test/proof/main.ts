@@ -31,8 +31,8 @@ const GATES: readonly GatePlan[] = [
   { name: 'defects', minutes: 10 },
   { name: 'lives', minutes: 5 },
   { name: 'storage', minutes: 4.5 },
-  { name: 'threads', minutes: 3 },
-  { name: 'swarm', minutes: 6 },
+  { name: 'threads', minutes: 10 },
+  { name: 'swarm', minutes: 20 },
   { name: 'platforms', minutes: 10 },
 ];
 

@@ -1,5 +1,6 @@
 /**
  * `conclave/testing`: a user's own state machine in the simulator. Correct ones pass, and each planted bug is found.
+ * @long It simulates many clusters.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
