@@ -82,8 +82,14 @@ async function exercise(cluster: Cluster, options: RunOptions): Promise<Recorded
     leader: null,
   };
   const fired = await doHarm(scene, clients, { operations, log });
-  await clients.stop();
+  await clients.flow(Infinity, Infinity);
   await makeWhole(cluster);
+  // Calls that certainly had no effect are not in the history, and a slow machine has more of them.
+  while (clients.history.length < operations && clients.violations.length === 0) {
+    clients.grant(operations - clients.history.length);
+    await clients.flow(Infinity, Infinity);
+  }
+  await clients.stop();
   await clients.conclude();
   const violations = [...clients.violations];
   await withDeadline('equal states', HEALTHY_TIMEOUT_MS, equalState(cluster)).catch((error: unknown) => {
