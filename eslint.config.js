@@ -6,15 +6,11 @@ import { defineConfig } from 'eslint/config';
 import tseslint from 'typescript-eslint';
 
 const pureFolders = [
-  'raft',
+  'consensus/{raft,transport,state-machine}',
   'metadata',
-  'transport',
-  'state-machine',
-  'controller',
-  'formats',
   'simulation',
-  'engine/etcd',
-  'kafka',
+  'etcd/log',
+  'kafka/protocol',
   'broker',
 ];
 
@@ -100,7 +96,7 @@ export default defineConfig(
   },
   // They run in the process of whoever embeds a cluster. The command and its HTTP service have a process of their own.
   {
-    files: ['src/{client,cluster,engine,runtime}/**/*.ts'],
+    files: ['src/{store,cluster,runtime}/**/*.ts', 'src/etcd/*.ts'],
     rules: {
       'no-restricted-globals': ['error', ...realTimers.map((name) => ({ name, message: TAKE_REAL_TIME }))],
       'no-restricted-properties': ['error', { object: 'process', property: 'nextTick', message: TAKE_REAL_TIME }],
@@ -129,11 +125,18 @@ export default defineConfig(
   },
   // Codecs use Buffer, digests and SCRAM node:crypto: all are functions of their input alone.
   {
-    files: ['src/{state-machine,engine/etcd,kafka,broker}/**/*.ts', 'src/metadata/groups/bytes-as-text.ts'],
+    files: [
+      'src/{consensus/state-machine,etcd/log,kafka/protocol,broker}/**/*.ts',
+      'src/metadata/groups/bytes-as-text.ts',
+    ],
     rules: { 'no-restricted-globals': ['error', ...restrictedGlobals] },
   },
   {
-    files: ['src/state-machine/digest.ts', 'src/broker/host-messages.ts', 'src/kafka/scram-proof.ts'],
+    files: [
+      'src/consensus/state-machine/digest.ts',
+      'src/broker/host-messages.ts',
+      'src/kafka/protocol/scram-proof.ts',
+    ],
     rules: { 'no-restricted-imports': 'off' },
   },
   {

@@ -7,18 +7,18 @@ import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/assert.js';
 import { Broker } from '../src/broker/broker.js';
-import { answerClient, type ReceivedRequest } from '../src/broker/clients/answer-client.js';
-import { ClientConnection, type AnswerFrame, type ClientSocket } from '../src/broker/clients/connection.js';
-import { ConsumerRequests } from '../src/broker/clients/consumer-requests.js';
-import { DisturbedClients } from '../src/broker/clients/disturbance.js';
-import { findLogEnd } from '../src/broker/clients/offsets.js';
-import { findProduceError, wantsResponse } from '../src/broker/clients/produce.js';
-import { SaslSession } from '../src/broker/clients/sasl-session.js';
-import { SaslUsers } from '../src/broker/clients/sasl-users.js';
+import { answerClient, type ReceivedRequest } from '../src/broker/connection/dispatch.js';
+import { ClientConnection, type AnswerFrame, type ClientSocket } from '../src/broker/connection/connection.js';
+import { ConsumerRequests } from '../src/broker/connection/consumer-requests.js';
+import { DisturbedClients } from '../src/broker/connection/disturbance.js';
+import { findLogEnd } from '../src/broker/apis/offsets.js';
+import { findProduceError, wantsResponse } from '../src/broker/apis/produce.js';
+import { SaslSession } from '../src/broker/connection/sasl-session.js';
+import { SaslUsers } from '../src/broker/security/sasl-users.js';
 import { CopyRecords } from '../src/broker/copy-records.js';
-import { ExceptionGuard } from '../src/broker/exception-guard.js';
-import { findScramKeys } from '../src/broker/clients/scram-credentials.js';
-import type { ScramMechanism } from '../src/kafka/scram-proof.js';
+import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
+import { findScramKeys } from '../src/broker/apis/scram-credentials.js';
+import type { ScramMechanism } from '../src/kafka/protocol/scram-proof.js';
 import type {
   BrokerConfig,
   BrokerControl,
@@ -31,21 +31,21 @@ import type {
   NamedPartition,
   NodePorts,
 } from '../src/broker/host-messages.js';
-import type { PeerMessage } from '../src/broker/peer-messages.js';
-import type { StoreAnswer, StoreCall } from '../src/broker/store-calls.js';
-import { BrokerStore } from '../src/client/broker-store.js';
+import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
+import type { StoreAnswer, StoreCall } from '../src/store/broker-calls.js';
+import { BrokerStore } from '../src/store/broker-store.js';
 import { ClusterError } from '../src/errors.js';
-import { MalformedMessage } from '../src/kafka/bytes.js';
-import { readRequest, writeAnswer } from '../src/kafka/frames.js';
+import { MalformedMessage } from '../src/kafka/protocol/bytes.js';
+import { readRequest, writeAnswer } from '../src/kafka/protocol/frames.js';
 import { ThreadMeter } from '../src/metrics/thread-meter.js';
 import { createRandom } from '../src/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import { readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import { lockKeeper } from '../src/storage/lock-file.js';
-import { createNodeDisk } from '../src/storage/node-disk.js';
-import { createSharedDisk } from '../src/storage/shared-disk.js';
+import { lockKeeper } from '../src/consensus/storage/lock-file.js';
+import { createNodeDisk } from '../src/consensus/storage/node-disk.js';
+import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';
 
 /** A client that has not authenticated by then is disconnected. */
 const AUTHENTICATION_TIMEOUT_MS = 10_000;

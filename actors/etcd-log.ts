@@ -1,17 +1,17 @@
 /**
  * The thread of one process's log in etcd: an engine like the raft-node, between the same two neighbours. It passes
- * messages from its ports and from etcd to the pure log (`src/engine/etcd`), and performs the resulting effects in
+ * messages from its ports and from etcd to the pure log (`src/etcd/log`), and performs the resulting effects in
  * order. It makes no protocol decisions.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { AnsweredReads, HostToEngine, StoreToEngine } from '../src/engine/engine.js';
-import type { EtcdAnswers, EtcdLogConfigMessage, EtcdLogControl, EtcdLogReport } from '../src/engine/etcd-messages.js';
+import type { AnsweredReads, HostToEngine, StoreToEngine } from '../src/consensus/engine.js';
+import type { EtcdAnswers, EtcdLogConfigMessage, EtcdLogControl, EtcdLogReport } from '../src/etcd/etcd-messages.js';
 import { unreachable } from '../src/assert.js';
-import { EtcdClient } from '../src/engine/etcd-client.js';
-import { EtcdLog } from '../src/engine/etcd/etcd-log.js';
-import type { EtcdLogInput } from '../src/engine/etcd/inputs.js';
-import type { KvFailure } from '../src/engine/etcd/kv.js';
-import type { EtcdLogEffect } from '../src/engine/etcd/outbox.js';
+import { EtcdClient } from '../src/etcd/etcd-client.js';
+import { EtcdLog } from '../src/etcd/log/etcd-log.js';
+import type { EtcdLogInput } from '../src/etcd/log/inputs.js';
+import type { KvFailure } from '../src/etcd/log/kv.js';
+import type { EtcdLogEffect } from '../src/etcd/log/outbox.js';
 import { toClusterError } from '../src/errors.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';

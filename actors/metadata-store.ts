@@ -1,10 +1,10 @@
 /**
  * The thread of one node's metadata store: applies what its raft-node commits, answers writes and reads directly to the
  * host and the brokers, and writes snapshots slice by slice between other messages. The state machine and the
- * exactly-once table are pure (`src/metadata`, `src/state-machine`).
+ * exactly-once table are pure (`src/metadata`, `src/consensus/state-machine`).
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { EngineToStore, ReadBatch, StoreToEngine } from '../src/engine/engine.js';
+import type { EngineToStore, ReadBatch, StoreToEngine } from '../src/consensus/engine.js';
 import type { HostToStore, NodeToStore, StateStoreConfig, StateStoreControl, StoreToHost } from '../src/messages.js';
 import { unreachable } from '../src/assert.js';
 import { ClusterError } from '../src/errors.js';
@@ -12,24 +12,24 @@ import { buffersToMove } from '../src/messages.js';
 import { NEWEST_RULES } from '../src/rules.js';
 import { MetadataStoreMeters, type MetadataStoreMetrics } from '../src/metrics/metadata-store-meters.js';
 import type { Publisher } from '../src/metadata/watching/publisher.js';
-import { payloadBytes } from '../src/raft/entries.js';
-import type { SnapshotWrite } from '../src/raft/messages.js';
+import { payloadBytes } from '../src/consensus/raft/entries.js';
+import type { SnapshotWrite } from '../src/consensus/raft/messages.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import { packAnswers, type AnswerRun } from '../src/state-machine/answer-runs.js';
-import { ControllerSeat } from '../src/state-machine/controller-seat.js';
-import { createReplicatedState, type ReplicatedState } from '../src/state-machine/exactly-once.js';
-import type { HostedController, Moment } from '../src/state-machine/hosted-controller.js';
-import { ReadDesk, type ReadDeskOptions } from '../src/state-machine/read-desk.js';
-import type { HostedStateMachine } from '../src/state-machine/state-machine.js';
-import { corruptLog } from '../src/storage/corrupt-log.js';
-import { openFileSnapshots } from '../src/storage/file-snapshots.js';
-import { segmentNumbers } from '../src/storage/log-segment.js';
-import { diskOf } from '../src/storage/node-memory.js';
-import { SnapshotKeeping } from '../src/storage/snapshot-keeping.js';
-import type { SnapshotShelf } from '../src/storage/snapshot-shelf.js';
-import { createVolatileSnapshots } from '../src/storage/volatile-snapshots.js';
+import { packAnswers, type AnswerRun } from '../src/consensus/state-machine/answer-runs.js';
+import { ControllerSeat } from '../src/consensus/state-machine/controller-seat.js';
+import { createReplicatedState, type ReplicatedState } from '../src/consensus/state-machine/exactly-once.js';
+import type { HostedController, Moment } from '../src/consensus/state-machine/hosted-controller.js';
+import { ReadDesk, type ReadDeskOptions } from '../src/consensus/state-machine/read-desk.js';
+import type { HostedStateMachine } from '../src/consensus/state-machine/state-machine.js';
+import { corruptLog } from '../src/consensus/storage/corrupt-log.js';
+import { openFileSnapshots } from '../src/consensus/storage/file-snapshots.js';
+import { segmentNumbers } from '../src/consensus/storage/log-segment.js';
+import { diskOf } from '../src/consensus/storage/node-memory.js';
+import { SnapshotKeeping } from '../src/consensus/storage/snapshot-keeping.js';
+import type { SnapshotShelf } from '../src/consensus/storage/snapshot-shelf.js';
+import { createVolatileSnapshots } from '../src/consensus/storage/volatile-snapshots.js';
 
 /** The maximum size of committed entries in flight to this store. */
 const PULL_WINDOW_BYTES = 4 * 1024 * 1024;
@@ -358,7 +358,7 @@ interface Hosted {
 async function loadHosted({ stateMachine, brokerSessionTimeoutMs, keepsRules }: StateStoreConfig): Promise<Hosted> {
   if (stateMachine === null) {
     const { createMetadataMachine } = await import('../src/metadata/metadata-state-machine.js');
-    const { createController } = await import('../src/controller/controller.js');
+    const { createController } = await import('../src/metadata/controller/controller.js');
     const { Publisher } = await import('../src/metadata/watching/publisher.js');
     const machine = createMetadataMachine();
     return {
@@ -368,7 +368,7 @@ async function loadHosted({ stateMachine, brokerSessionTimeoutMs, keepsRules }: 
       publish: (appliedIndex, post) => new Publisher(machine, appliedIndex, post),
     };
   }
-  const { loadUserMachine } = await import('../src/state-machine/load-user-machine.js');
+  const { loadUserMachine } = await import('../src/consensus/state-machine/load-user-machine.js');
   return {
     machine: await loadUserMachine(stateMachine),
     controller: null,

@@ -1,9 +1,9 @@
 /**
- * The thread of one Raft node: receives messages on its ports, steps the pure core (`src/raft`) once a turn, and
+ * The thread of one Raft node: receives messages on its ports, steps the pure core (`src/consensus/raft`) once a turn, and
  * performs the turn's effects in the order that `performTurn` yields. It makes no protocol decisions.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { ReadBatch, StoreToEngine } from '../src/engine/engine.js';
+import type { ReadBatch, StoreToEngine } from '../src/consensus/engine.js';
 import type {
   ClientToNode,
   HostToNode,
@@ -18,7 +18,7 @@ import { must, unreachable } from '../src/assert.js';
 import { ClusterError } from '../src/errors.js';
 import { RaftNodeMeters, type RaftNodeMetrics } from '../src/metrics/raft-node-meters.js';
 import { createRandom } from '../src/random.js';
-import { payloadAt, type EntryRun, type PackedPayloads } from '../src/raft/entries.js';
+import { payloadAt, type EntryRun, type PackedPayloads } from '../src/consensus/raft/entries.js';
 import type {
   Input,
   MembershipChange,
@@ -26,22 +26,22 @@ import type {
   ReadAnswer,
   RefusalReason,
   TimerCommand,
-} from '../src/raft/messages.js';
-import { copyEntries } from '../src/raft/copy-entries.js';
-import { firstLogIndex } from '../src/raft/log.js';
-import { createRaft } from '../src/raft/state.js';
-import { raftStatus, type RaftStatus } from '../src/raft/status.js';
-import { Pace } from '../src/raft/pace.js';
-import { performTurn, type TurnEffect } from '../src/raft/turn.js';
+} from '../src/consensus/raft/messages.js';
+import { copyEntries } from '../src/consensus/raft/copy-entries.js';
+import { firstLogIndex } from '../src/consensus/raft/log.js';
+import { createRaft } from '../src/consensus/raft/state.js';
+import { raftStatus, type RaftStatus } from '../src/consensus/raft/status.js';
+import { Pace } from '../src/consensus/raft/pace.js';
+import { performTurn, type TurnEffect } from '../src/consensus/raft/turn.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import { openEnvelope } from '../src/state-machine/envelope.js';
-import { diskOf } from '../src/storage/node-memory.js';
-import { openStorage } from '../src/storage/open-storage.js';
-import type { LogStorage } from '../src/storage/storage.js';
-import { createEndpoint, type Endpoint } from '../src/transport/endpoint.js';
-import { groupByPeer } from '../src/transport/packing.js';
+import { openEnvelope } from '../src/consensus/state-machine/envelope.js';
+import { diskOf } from '../src/consensus/storage/node-memory.js';
+import { openStorage } from '../src/consensus/storage/open-storage.js';
+import type { LogStorage } from '../src/consensus/storage/storage.js';
+import { createEndpoint, type Endpoint } from '../src/consensus/transport/endpoint.js';
+import { groupByPeer } from '../src/consensus/transport/packing.js';
 
 export default function raftNode(task: ActorTask): Promise<ActorOutcome> {
   return serveActor<RaftNodeConfig>(task, (context) => new RaftNode(context));

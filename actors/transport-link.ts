@@ -1,5 +1,5 @@
 /**
- * The thread of one transport link: passes what arrives on its two ports to the pure policy (`src/transport`), posts
+ * The thread of one transport link: passes what arrives on its two ports to the pure policy (`src/consensus/transport`), posts
  * the resulting messages, and wakes the policy on time. It makes no decisions about connections or messages.
  */
 import type { MessagePort } from 'node:worker_threads';
@@ -15,9 +15,9 @@ import {
   report,
   takePosts,
   type LinkConfig,
-} from '../src/transport/link-state.js';
-import { bytesIn } from '../src/transport/packing.js';
-import { attach, cut, detached, heal, receive, setFaults, wake } from '../src/transport/link.js';
+} from '../src/consensus/transport/link-state.js';
+import { bytesIn } from '../src/consensus/transport/packing.js';
+import { attach, cut, detached, heal, receive, setFaults, wake } from '../src/consensus/transport/link.js';
 
 export default function transportLink(task: ActorTask): Promise<ActorOutcome> {
   return serveActor<LinkConfig>(task, (context) => new TransportLink(context));

@@ -3,7 +3,7 @@
  * 100,000 partitions and holds 30,000 replicas is fenced, returns, and gets its leaderships back in passes of 1,000.
  * The same fence is then timed among twice as many partitions, while the broker holds no more of them.
  */
-import { balanceLeaders } from '../src/controller/elections.js';
+import { balanceLeaders } from '../src/metadata/controller/elections.js';
 import { createMetadataMachine, type MetadataMachine } from '../src/metadata/metadata-state-machine.js';
 import { cpuTimeNs } from './cpu-time.js';
 import { median, type Figure } from './figure.js';

@@ -5,14 +5,14 @@
  */
 import { startCluster } from '../src/index.js';
 import { createMetadataMachine } from '../src/metadata/metadata-state-machine.js';
-import type { EntryRun } from '../src/raft/entries.js';
-import { lastIndexOf, sliceRun } from '../src/raft/entries.js';
-import { createReplicatedState } from '../src/state-machine/exactly-once.js';
+import type { EntryRun } from '../src/consensus/raft/entries.js';
+import { lastIndexOf, sliceRun } from '../src/consensus/raft/entries.js';
+import { createReplicatedState } from '../src/consensus/state-machine/exactly-once.js';
 import { must } from '../src/assert.js';
-import { openFileSnapshots } from '../src/storage/file-snapshots.js';
-import { openLogFiles } from '../src/storage/log-files.js';
-import { nodeFolder, readIdentity, readClusterFile } from '../src/storage/data-folder.js';
-import { createNodeDisk } from '../src/storage/node-disk.js';
+import { openFileSnapshots } from '../src/consensus/storage/file-snapshots.js';
+import { openLogFiles } from '../src/consensus/storage/log-files.js';
+import { nodeFolder, readIdentity, readClusterFile } from '../src/consensus/storage/data-folder.js';
+import { createNodeDisk } from '../src/consensus/storage/node-disk.js';
 import { withDataDir } from './data-dir.js';
 import { median, quantity, type Figure } from './figure.js';
 import { largeState, leaderChanges, registerBrokers } from './leader-changes.js';

@@ -23,37 +23,37 @@ export type { BrokerMetrics, ClusterMetrics, LinkMetrics, NodeMetrics, ProcessMe
 export type { ClusterOptions } from './cluster/options.js';
 export { prometheusText } from './cluster/prometheus.js';
 export type { ClusterReason, ClusterStatus, LinkStatus, NodeStatus } from './cluster/status.js';
-export type { ClientMetrics } from './client/client-metrics.js';
-export type { ConsumerGroup, GroupOffset, GroupOptions, GroupPartition } from './client/consumer-groups.js';
-export type { GroupApi } from './client/group-calls.js';
-export type { MetadataStore } from './client/metadata-store.js';
-export type { TopicResult } from './client/metadata-calls.js';
-export type { MetadataView } from './client/metadata-view.js';
-export type { CallOptions, ReadOptions, ValidateOptions, Wait, WatchOptions } from './client/options.js';
+export type { ClientMetrics } from './store/client-metrics.js';
+export type { ConsumerGroup, GroupOffset, GroupOptions, GroupPartition } from './store/consumer-groups.js';
+export type { GroupApi } from './store/group-calls.js';
+export type { MetadataStore } from './store/metadata-store.js';
+export type { TopicResult } from './store/metadata-calls.js';
+export type { MetadataView } from './store/metadata-view.js';
+export type { CallOptions, ReadOptions, ValidateOptions, Wait, WatchOptions } from './store/options.js';
 export { ClusterError, type ErrorCode } from './errors.js';
 export type { DirectionReport } from './messages.js';
-export { connectStore, type ConnectedStore } from './engine/connect-store.js';
-export type { ConnectOptions } from './engine/connect-options.js';
-export type { EtcdHealth, EtcdReason, EtcdRefusal, EtcdStatus } from './engine/etcd-status.js';
+export { connectStore, type ConnectedStore } from './etcd/connect-store.js';
+export type { ConnectOptions } from './etcd/connect-options.js';
+export type { EtcdHealth, EtcdReason, EtcdRefusal, EtcdStatus } from './etcd/etcd-status.js';
 export {
   migrateFromEtcd,
   migrateToEtcd,
   type EtcdPlace,
   type MigratedState,
   type MigrateReport,
-} from './migration/migrate.js';
-export { upgradeRules, type UpgradeReport } from './migration/upgrade-rules.js';
-export { detectFormat, type FileFormat } from './formats/detect-format.js';
-export { readKafkaTopics, writeKafkaTopics, type KafkaTopicOptions } from './formats/kafka-topics.js';
+} from './etcd/migration/migrate.js';
+export { upgradeRules, type UpgradeReport } from './etcd/migration/upgrade-rules.js';
+export { detectFormat, type FileFormat } from './metadata/formats/detect-format.js';
+export { readKafkaTopics, writeKafkaTopics, type KafkaTopicOptions } from './metadata/formats/kafka-topics.js';
 export {
   readKcatMetadata,
   writeKcatMetadata,
   type KcatMetadata,
   type KcatPartition,
   type KcatTopic,
-} from './formats/kcat-metadata.js';
-export type { RequestedTopic } from './formats/parse-kafka-topics.js';
-export { readReassignment, writeReassignment, type Reassignment } from './formats/reassignment.js';
+} from './metadata/formats/kcat-metadata.js';
+export type { RequestedTopic } from './metadata/formats/parse-kafka-topics.js';
+export { readReassignment, writeReassignment, type Reassignment } from './metadata/formats/reassignment.js';
 export type { BrowsedBroker, BrowsedPartition, BrowsedTopic, BrowsePage } from './metadata/browse.js';
 export type { HealthProblem, MetadataHealth, MetadataReason } from './metadata/health.js';
 export { changedSettingsOf, kafkaSettingsOf, topicConfigOf } from './metadata/kafka-settings.js';
@@ -122,4 +122,4 @@ export { repair, type LostEntries, type RepairedNode, type RepairReport } from '
 export { restoreSnapshot, type RestoreOptions, type RestoreReport } from './offline/restore-snapshot.js';
 export { saveSnapshot, type SaveReport } from './offline/save-snapshot.js';
 export type { LogSink } from './runtime/logger.js';
-export type { ApplyContext, StateMachine } from './state-machine/state-machine.js';
+export type { ApplyContext, StateMachine } from './consensus/state-machine/state-machine.js';

@@ -14,18 +14,18 @@ import type {
   ParkedRead,
   PostedPiece,
   ReadBatch,
-} from './engine/engine.js';
+} from './consensus/engine.js';
 import type { ErrorValue } from './errors.js';
 import type { MetadataStoreMetrics } from './metrics/metadata-store-meters.js';
 import type { RaftNodeMetrics } from './metrics/raft-node-meters.js';
 import type { ThreadUsage } from './metrics/thread-meter.js';
 import type { PackedRecords } from './metadata/watching/packed-records.js';
-import type { CopiedEntry } from './raft/copy-entries.js';
-import type { Configuration, MembershipChange, Member, RaftMessage, RefusalReason } from './raft/messages.js';
-import type { RaftLimits } from './raft/limits.js';
-import type { RaftStatus } from './raft/status.js';
-import type { AnswerRun } from './state-machine/answer-runs.js';
-import type { NodeFiles } from './storage/storage.js';
+import type { CopiedEntry } from './consensus/raft/copy-entries.js';
+import type { Configuration, MembershipChange, Member, RaftMessage, RefusalReason } from './consensus/raft/messages.js';
+import type { RaftLimits } from './consensus/raft/limits.js';
+import type { RaftStatus } from './consensus/raft/status.js';
+import type { AnswerRun } from './consensus/state-machine/answer-runs.js';
+import type { NodeFiles } from './consensus/storage/storage.js';
 
 /** Copying a smaller buffer costs less than moving it. */
 const LEAST_MOVED_BYTES = 16 * 1024;

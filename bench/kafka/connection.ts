@@ -1,7 +1,7 @@
 /** A Kafka client that sends any request, in any version, and reads the answer as values. */
-import type { Api } from '../../src/kafka/api.js';
-import type { Fields } from '../../src/kafka/fields.js';
-import { Connection as BrokerConnection, ConnectionLost } from '../../src/kafka-client/connection.js';
+import type { Api } from '../../src/kafka/protocol/api.js';
+import type { Fields } from '../../src/kafka/protocol/fields.js';
+import { Connection as BrokerConnection, ConnectionLost } from '../../src/kafka/client/connection.js';
 
 const ANSWER_MS = 10_000;
 

@@ -5,8 +5,8 @@
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from '../../src/index.js';
-import { createTopics, deleteTopics } from '../../src/kafka/apis/administration.js';
-import { metadata } from '../../src/kafka/apis/cluster.js';
+import { createTopics, deleteTopics } from '../../src/kafka/protocol/schemas/administration.js';
+import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
 import type { ServerProcesses } from '../peers/server-processes.js';
 import { Connection } from './connection.js';
 import { LONG_RUN } from './jars.js';

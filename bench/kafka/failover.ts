@@ -4,9 +4,9 @@
  */
 import { setTimeout as sleep } from 'node:timers/promises';
 import { startCluster } from '../../src/index.js';
-import { metadata } from '../../src/kafka/apis/cluster.js';
-import { produce } from '../../src/kafka/apis/records.js';
-import { batchOf } from '../../src/kafka/records.js';
+import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
+import { produce } from '../../src/kafka/protocol/schemas/records.js';
+import { batchOf } from '../../src/kafka/protocol/records.js';
 import { median, quantile, quantity, type Figure } from '../figure.js';
 import { Connection, type Values } from './connection.js';
 import { BROKERS, createTopic, untilInSync } from './contenders.js';

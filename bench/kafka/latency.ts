@@ -1,7 +1,7 @@
 /** How long does a single message take, written alone with acks=all, from its request to the answer? */
-import { produce } from '../../src/kafka/apis/records.js';
-import { metadata } from '../../src/kafka/apis/cluster.js';
-import { batchOf } from '../../src/kafka/records.js';
+import { produce } from '../../src/kafka/protocol/schemas/records.js';
+import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
+import { batchOf } from '../../src/kafka/protocol/records.js';
 import type { Figure } from '../figure.js';
 import { contender, inTurns, medianFigure, medianOf, ratios, type Turns } from '../in-turns.js';
 import { Connection } from './connection.js';

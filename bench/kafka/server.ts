@@ -7,7 +7,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { promisify } from 'node:util';
-import { metadata } from '../../src/kafka/apis/cluster.js';
+import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
 import { findFreePorts } from '../peers/free-ports.js';
 import { ServerProcesses } from '../peers/server-processes.js';
 import { Connection } from './connection.js';

@@ -4,30 +4,30 @@
  * what is ready.
  */
 import type { ErrorValue } from '../errors.js';
-import { ErrorCode } from '../kafka/error-codes.js';
+import { ErrorCode } from '../kafka/protocol/error-codes.js';
 import type { TopicRecord } from '../metadata/image.js';
 import { changedPartitionsOf, listPartitionsOf } from '../metadata/image.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { topicIdOf } from '../metadata/topic-id.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
-import type { Disk } from '../storage/disk.js';
+import type { Disk } from '../consensus/storage/disk.js';
 import { ClientQuotas } from './client-quotas.js';
-import type { Candidate } from './comparison.js';
+import type { Candidate } from './replication/comparison.js';
 import { Deadlines } from './deadlines.js';
-import { FollowerSession } from './follower-session.js';
-import { Following } from './following.js';
+import { FollowerSession } from './replication/follower-session.js';
+import { Following } from './replication/following.js';
 import { abortHanging } from './hanging-transactions.js';
-import type { Registrations } from './leadership.js';
+import type { Registrations } from './replication/leadership.js';
 import { LogCleaner } from './log-cleaner.js';
 import { LogFolder } from './log-folder.js';
-import { partitionKey, stateOf, type PartitionState } from './partition-state.js';
-import type { FetchedPartition, PartitionKey, PeerEndTransaction, PeerMessage } from './peer-messages.js';
-import { Replica } from './replica.js';
-import { ReplicationThrottle } from './replication-throttle.js';
+import { partitionKey, stateOf, type PartitionState } from './log/partition-state.js';
+import type { FetchedPartition, PartitionKey, PeerEndTransaction, PeerMessage } from './replication/peer-messages.js';
+import { Replica } from './replication/replica.js';
+import { ReplicationThrottle } from './replication/replication-throttle.js';
 import type { BrokerOptions, BrokerShell } from './shell.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
-import { UnprovenLeaders, type IsrChange } from './unproven-leaders.js';
+import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
 
 /** How often ISRs are checked, and idle followers learn how far the log is committed. */
 const LOOK_EVERY_MS = 500;

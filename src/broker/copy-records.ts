@@ -4,7 +4,7 @@
  */
 import type { Broker } from './broker.js';
 import type { CopiedMessage, NamedPartition } from './host-messages.js';
-import type { Replica } from './replica.js';
+import type { Replica } from './replication/replica.js';
 
 const RECORD_MS = 30_000;
 /** Then the older half is dropped. */

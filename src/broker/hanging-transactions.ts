@@ -5,7 +5,7 @@
  */
 import type { DescribedTransaction } from '../metadata/transactions/queries.js';
 import type { LogFolder } from './log-folder.js';
-import type { Replica } from './replica.js';
+import type { Replica } from './replication/replica.js';
 import type { BrokerShell } from './shell.js';
 
 interface Host {

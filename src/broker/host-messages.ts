@@ -1,9 +1,9 @@
 /** The messages between a broker's thread and the host. All of them survive structured clone. */
 import type { MessagePort } from 'node:worker_threads';
 import type { ThreadUsage } from '../metrics/thread-meter.js';
-import type { HeldLock } from '../storage/lock-file.js';
+import type { HeldLock } from '../consensus/storage/lock-file.js';
 import type { BrokerOptions } from './shell.js';
-import type { SaslConfig } from './clients/sasl-users.js';
+import type { SaslConfig } from './security/sasl-users.js';
 import type { BrokerTraffic } from './traffic.js';
 
 /** The broker's own ports to a new life of a node. */

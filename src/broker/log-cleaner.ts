@@ -1,8 +1,8 @@
 /** Chooses which log of a broker is compacted next, and does it step by step. */
-import { cleanLog } from './cleaning.js';
-import { compactionEnd, type CompactionTerms } from './compaction.js';
+import { cleanLog } from './log/cleaning.js';
+import { compactionEnd, type CompactionTerms } from './log/compaction.js';
 import type { LogFolder } from './log-folder.js';
-import type { Replica } from './replica.js';
+import type { Replica } from './replication/replica.js';
 
 /** Between two steps, the broker serves its clients. */
 const PAUSE_MS = 1;

@@ -1,7 +1,7 @@
 /** What a broker is given by the thread or the simulator that runs it. */
-import type { AuthorizationConfig } from './access-rules.js';
-import type { PeerMessage } from './peer-messages.js';
-import type { CallStore } from './store-calls.js';
+import type { AuthorizationConfig } from './security/access-rules.js';
+import type { PeerMessage } from './replication/peer-messages.js';
+import type { CallStore } from '../store/broker-calls.js';
 
 export interface BrokerOptions {
   readonly id: number;

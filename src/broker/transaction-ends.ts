@@ -9,8 +9,8 @@ import type { DescribedTransaction } from '../metadata/transactions/queries.js';
 import type { TransactionPartition } from '../metadata/transactions/transaction.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
 import type { Deadlines } from './deadlines.js';
-import type { PeerEnded, PeerEndTransaction } from './peer-messages.js';
-import type { CallStore } from './store-calls.js';
+import type { PeerEnded, PeerEndTransaction } from './replication/peer-messages.js';
+import type { CallStore } from '../store/broker-calls.js';
 
 /** Leaders change, and messages are lost. A log that has the outcome already only confirms it. */
 const REPEAT_EVERY_MS = 100;

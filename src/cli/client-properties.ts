@@ -3,9 +3,9 @@
  * and finds how to connect: TLS, certificates, user name and password. Other properties have no effect.
  */
 import { readFile } from 'node:fs/promises';
-import type { Credentials } from '../kafka-client/authentication.js';
-import type { TlsTerms } from '../kafka-client/connection.js';
-import type { Security } from '../kafka-client/network.js';
+import type { Credentials } from '../kafka/client/authentication.js';
+import type { TlsTerms } from '../kafka/client/connection.js';
+import type { Security } from '../kafka/client/network.js';
 import { decodeText } from '../text-input.js';
 import { usageError } from './errors.js';
 import { expandHome } from './options.js';

@@ -4,11 +4,11 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import type { Cluster, MetadataStore, Wait } from '../index.js';
-import { fetch, produce } from '../kafka/apis/records.js';
-import { NO_UUID } from '../kafka/fields.js';
-import { batchOf, readRecords } from '../kafka/records.js';
+import { fetch, produce } from '../kafka/protocol/schemas/records.js';
+import { NO_UUID } from '../kafka/protocol/fields.js';
+import { batchOf, readRecords } from '../kafka/protocol/records.js';
 import { elapsedMs, pause } from './check.js';
-import { askBroker } from '../kafka-client/connection.js';
+import { askBroker } from '../kafka/client/connection.js';
 import type { Progress } from './progress.js';
 
 export interface MessageReport {

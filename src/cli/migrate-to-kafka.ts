@@ -1,10 +1,10 @@
 /** `conclave migrate --to kafka`: connects both clusters, and prints the progress and the result of the migration. */
-import { KafkaClient, KafkaError } from '../kafka-client/client.js';
-import { ConnectionLost, type ConnectionFault } from '../kafka-client/connection.js';
-import { Network, type Security } from '../kafka-client/network.js';
-import { migrate, type Counts } from '../kafka-migration/migration.js';
-import { planMigration, type Plan, type PlannedTopic } from '../kafka-migration/plan.js';
-import type { GroupsReport } from '../kafka-migration/groups.js';
+import { KafkaClient, KafkaError } from '../kafka/client/client.js';
+import { ConnectionLost, type ConnectionFault } from '../kafka/client/connection.js';
+import { Network, type Security } from '../kafka/client/network.js';
+import { migrate, type Counts } from '../kafka/migration/migration.js';
+import { planMigration, type Plan, type PlannedTopic } from '../kafka/migration/plan.js';
+import type { GroupsReport } from '../kafka/migration/groups.js';
 import { printableJson } from '../printable.js';
 import { readClientSecurity } from './client-properties.js';
 import { CommandError, ExitCode, remark } from './errors.js';

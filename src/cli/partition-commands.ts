@@ -3,7 +3,7 @@
 import { readFileSync } from 'node:fs';
 import { Argument, Option, type Command } from 'commander';
 import { ClusterError } from '../errors.js';
-import { readReassignment } from '../formats/reassignment.js';
+import { readReassignment } from '../metadata/formats/reassignment.js';
 import { partitionId } from '../metadata/model.js';
 import type { PartitionInfo } from '../index.js';
 import { decodeText } from '../text-input.js';

@@ -5,7 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { must } from '../assert.js';
-import { wipeLogs } from '../broker/checkpoints.js';
+import { wipeLogs } from '../broker/log/checkpoints.js';
 import type {
   BrokerConfig,
   BrokerControl,
@@ -15,15 +15,15 @@ import type {
   CopiedMessage,
   NamedPartition,
 } from '../broker/host-messages.js';
-import type { MetadataStore } from '../client/metadata-store.js';
-import { MAX_DELAY_MS } from '../client/start-options.js';
+import type { MetadataStore } from '../store/metadata-store.js';
+import { MAX_DELAY_MS } from '../store/start-options.js';
 import { ClusterError } from '../errors.js';
 import { NO_RESOURCES } from '../metadata/broker-operations.js';
 import { nextLife, type Actor, type ActorSystem } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
 import type { ActorEnd } from '../runtime/task.js';
-import { createNodeDisk } from '../storage/node-disk.js';
-import { createSharedDisk } from '../storage/shared-disk.js';
+import { createNodeDisk } from '../consensus/storage/node-disk.js';
+import { createSharedDisk } from '../consensus/storage/shared-disk.js';
 import type { BrokerLinkFaults } from './broker-links.js';
 import type { ClientDisturbances } from './disturbed-requests.js';
 import type { BrokerMetrics } from './metrics.js';

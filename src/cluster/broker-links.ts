@@ -1,7 +1,7 @@
 /**
  * The links between the brokers in this process, and the faults set on each. A restarted broker finds the same faults.
  */
-import { integer } from '../client/start-options.js';
+import { integer } from '../store/start-options.js';
 import { ClusterError } from '../errors.js';
 import type { BrokerLinkHandle } from './cluster.js';
 

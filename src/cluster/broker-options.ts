@@ -1,8 +1,8 @@
 /** The options for the brokers of a new cluster, with their defaults and checks. */
 import { refuseUnknown } from '../known-names.js';
-import { integer, invalid } from '../client/start-options.js';
-import type { AuthorizationConfig } from '../broker/access-rules.js';
-import type { SaslConfig } from '../broker/clients/sasl-users.js';
+import { integer, invalid } from '../store/start-options.js';
+import type { AuthorizationConfig } from '../broker/security/access-rules.js';
+import type { SaslConfig } from '../broker/security/sasl-users.js';
 import {
   authorizationOption,
   saslOption,

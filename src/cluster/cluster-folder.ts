@@ -5,9 +5,9 @@
 import { randomUUID } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { patienceMs } from '../client/waiting.js';
+import { patienceMs } from '../store/waiting.js';
 import { ClusterError } from '../errors.js';
-import type { Configuration, Member } from '../raft/messages.js';
+import type { Configuration, Member } from '../consensus/raft/messages.js';
 import {
   allowNewestRules,
   makeNodeFolder,
@@ -20,14 +20,14 @@ import {
   takeNewFolders,
   writeClusterFile,
   type ClusterFile,
-} from '../storage/data-folder.js';
-import { corruptLog } from '../storage/corrupt-log.js';
-import type { Disk } from '../storage/disk.js';
-import { lockFolder, type FolderLock } from '../storage/folder-lock.js';
-import type { HeldLock } from '../storage/lock-file.js';
-import { createLogFiles } from '../storage/log-files.js';
-import { createNodeDisk } from '../storage/node-disk.js';
-import type { NodeFiles } from '../storage/storage.js';
+} from '../consensus/storage/data-folder.js';
+import { corruptLog } from '../consensus/storage/corrupt-log.js';
+import type { Disk } from '../consensus/storage/disk.js';
+import { lockFolder, type FolderLock } from '../consensus/storage/folder-lock.js';
+import type { HeldLock } from '../consensus/storage/lock-file.js';
+import { createLogFiles } from '../consensus/storage/log-files.js';
+import { createNodeDisk } from '../consensus/storage/node-disk.js';
+import type { NodeFiles } from '../consensus/storage/storage.js';
 import type { ClusterStorage } from './cluster-storage.js';
 import { DEFAULT_NODES, type FileOptions } from './options.js';
 

@@ -2,14 +2,14 @@
  * Assembles a cluster on the host: its nodes, a link for every pair, the router for clients, and what the host knows of
  * leaders and members. It connects the ports of actors, and never relays their messages.
  */
-import { createMetadataStore } from '../client/routed-store.js';
-import { MetadataCalls } from '../client/metadata-calls.js';
-import { MAX_DELAY_MS } from '../client/start-options.js';
-import { Router } from '../client/router.js';
+import { createMetadataStore } from '../store/routed-store.js';
+import { MetadataCalls } from '../store/metadata-calls.js';
+import { MAX_DELAY_MS } from '../store/start-options.js';
+import { Router } from '../store/router.js';
 import { ClusterError, toClusterError } from '../errors.js';
 import type { RaftNodeControl } from '../messages.js';
-import { defaultRaftLimits, type RaftLimits } from '../raft/limits.js';
-import type { Configuration, Member } from '../raft/messages.js';
+import { defaultRaftLimits, type RaftLimits } from '../consensus/raft/limits.js';
+import type { Configuration, Member } from '../consensus/raft/messages.js';
 import { createRandom } from '../random.js';
 import { createActorSystem, type Actor, type ActorSystem } from '../runtime/actor-system.js';
 import type { HostLogger } from '../runtime/logger.js';
@@ -24,7 +24,7 @@ import type { ResolvedOptions } from './options.js';
 import type { ClusterStatus } from './status.js';
 import { keepDismissing, keepEnlisting } from './membership.js';
 import { RunningBrokers } from './running-brokers.js';
-import { Changes } from '../client/waiting.js';
+import { Changes } from '../store/waiting.js';
 
 export class ClusterHost {
   readonly clusterId: string;

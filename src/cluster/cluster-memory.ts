@@ -4,9 +4,9 @@
  */
 import { randomUUID } from 'node:crypto';
 import { must } from '../assert.js';
-import type { Configuration, Member } from '../raft/messages.js';
-import { createFilesInMemory, releaseFilesInMemory } from '../storage/node-memory.js';
-import type { NodeFiles } from '../storage/storage.js';
+import type { Configuration, Member } from '../consensus/raft/messages.js';
+import { createFilesInMemory, releaseFilesInMemory } from '../consensus/storage/node-memory.js';
+import type { NodeFiles } from '../consensus/storage/storage.js';
 import type { ClusterStorage } from './cluster-storage.js';
 
 export class ClusterMemory implements ClusterStorage {

@@ -1,8 +1,8 @@
 /** The storage of a cluster's nodes as the host uses it, in a data folder or in memory. Types only. */
 import type { ClusterError } from '../errors.js';
-import type { Configuration, Member } from '../raft/messages.js';
-import type { HeldLock } from '../storage/lock-file.js';
-import type { NodeFiles } from '../storage/storage.js';
+import type { Configuration, Member } from '../consensus/raft/messages.js';
+import type { HeldLock } from '../consensus/storage/lock-file.js';
+import type { NodeFiles } from '../consensus/storage/storage.js';
 
 export interface ClusterStorage {
   readonly clusterId: string;

@@ -2,9 +2,9 @@
  * The public interface of a running cluster. Types only, implemented in `running-cluster.ts`. Every promise settles
  * within its deadline, and every rejection is a `ClusterError`.
  */
-import type { ConsumerGroup, GroupOptions } from '../client/consumer-groups.js';
-import type { MetadataStore } from '../client/metadata-store.js';
-import type { CallOptions, ReadOptions, Wait } from '../client/options.js';
+import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
+import type { MetadataStore } from '../store/metadata-store.js';
+import type { CallOptions, ReadOptions, Wait } from '../store/options.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
 import type { ClusterEvent } from './events.js';
 import type { LinkFaults } from './link-faults.js';

@@ -3,13 +3,13 @@
  * assignment, and with `auto.offset.reset=latest` it misses what is sent before that. Its next Fetch proves that it has
  * a position. A Fetch names no group, so it is matched to a member by the client id.
  */
-import { clientIdIn } from '../broker/clients/member-ids.js';
+import { clientIdIn } from '../broker/apis/member-ids.js';
 import type { ConsumerActivity } from '../broker/host-messages.js';
-import type { GroupApi } from '../client/group-calls.js';
-import { invalid, readOptions } from '../client/options.js';
-import { integer } from '../client/start-options.js';
-import { callerDeadline } from '../client/waiting.js';
-import type { KafkaClient } from '../kafka-client/client.js';
+import type { GroupApi } from '../store/group-calls.js';
+import { invalid, readOptions } from '../store/options.js';
+import { integer } from '../store/start-options.js';
+import { callerDeadline } from '../store/waiting.js';
+import type { KafkaClient } from '../kafka/client/client.js';
 import type { GroupDescription } from '../metadata/groups/queries.js';
 import { readersOf, subscriptionOf } from '../metadata/groups/readers.js';
 import { MAX_GROUP_MEMBERS } from '../metadata/limits.js';

@@ -1,7 +1,7 @@
 /** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
 import type { ClientRequest, Disturbance } from '../broker/host-messages.js';
-import { invalid } from '../client/options.js';
-import { integer, textOption } from '../client/start-options.js';
+import { invalid } from '../store/options.js';
+import { integer, textOption } from '../store/start-options.js';
 import { refuseUnknown } from '../known-names.js';
 
 export interface RequestFault {
@@ -128,7 +128,7 @@ async function readFault(given: unknown): Promise<Entry> {
   const left = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
   left[0] = fault.count === Infinity ? MOST_REQUESTS : integer(fault.count, 'count', 1, ANY_NUMBER);
   if (fault.error === undefined && fault.delayMs === undefined) throw invalid('a fault needs an error or a delayMs');
-  const { findApi, findError } = await import('../broker/clients/known-faults.js');
+  const { findApi, findError } = await import('../broker/connection/known-faults.js');
   const [topic, partition] = [textOption(fault.topic, 'topic') ?? null, number('partition')];
   const namesPartition = topic !== null || partition !== null;
   return {

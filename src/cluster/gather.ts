@@ -2,8 +2,8 @@
  * Asks all threads at the same time for the status or the metrics of a cluster. A silent thread delays the result by a
  * limited time.
  */
-import type { MetadataCalls } from '../client/metadata-calls.js';
-import type { Router } from '../client/router.js';
+import type { MetadataCalls } from '../store/metadata-calls.js';
+import type { Router } from '../store/router.js';
 import type { LinkTable } from './link-table.js';
 import type { RunningBrokers } from './running-brokers.js';
 import type { ClusterMetrics } from './metrics.js';

@@ -2,8 +2,8 @@
  * The objects through which users control a node or a link. They check arguments, and settle every promise within its
  * deadline.
  */
-import { readFlag, readOptions, type Wait } from '../client/options.js';
-import { integer } from '../client/start-options.js';
+import { readFlag, readOptions, type Wait } from '../store/options.js';
+import { integer } from '../store/start-options.js';
 import { ClusterError } from '../errors.js';
 import { contentOf } from '../offline/entry-content.js';
 import { stepMs } from './cluster-folder.js';
@@ -12,7 +12,7 @@ import type { LinkHandle, LogEntry, NodeHandle } from './cluster.js';
 import { checkDirection, checkFaults, type LinkFaults } from './link-faults.js';
 import type { LinkHost } from './link-host.js';
 import type { NodeHost } from './node-host.js';
-import { callerDeadline, endsBy, remainingMs, type Deadline } from '../client/waiting.js';
+import { callerDeadline, endsBy, remainingMs, type Deadline } from '../store/waiting.js';
 
 const USUAL_ENTRIES = 20;
 const MOST_ENTRIES = 1_000;

@@ -2,8 +2,8 @@
  * What the host knows of the members: the last reported configuration, the connected links, and whether there is a
  * majority. This file only judges. `membership.ts` makes changes.
  */
-import { sameConfiguration } from '../raft/configuration.js';
-import type { Configuration } from '../raft/messages.js';
+import { sameConfiguration } from '../consensus/raft/configuration.js';
+import type { Configuration } from '../consensus/raft/messages.js';
 import type { NodeHost } from './node-host.js';
 
 export const NO_MEMBERS: Configuration = { voters: [], learners: [] };

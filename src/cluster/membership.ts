@@ -4,13 +4,13 @@
  * Only when it has caught up is the old voter removed, and only after that is committed is the new one promoted (thesis
  * 4; KIP-853 for (id, incarnation)).
  */
-import { checkDeadline, deadlineIn, remainingMs, type Changes, type Deadline } from '../client/waiting.js';
+import { checkDeadline, deadlineIn, remainingMs, type Changes, type Deadline } from '../store/waiting.js';
 import { ClusterError } from '../errors.js';
 import type { RaftNodeControl } from '../messages.js';
-import { includesMember, sameMember } from '../raft/configuration.js';
-import { defaultRaftLimits } from '../raft/limits.js';
-import type { Member, MembershipChange, RefusalReason } from '../raft/messages.js';
-import type { RaftStatus } from '../raft/status.js';
+import { includesMember, sameMember } from '../consensus/raft/configuration.js';
+import { defaultRaftLimits } from '../consensus/raft/limits.js';
+import type { Member, MembershipChange, RefusalReason } from '../consensus/raft/messages.js';
+import type { RaftStatus } from '../consensus/raft/status.js';
 import { performance } from '../real-time.js';
 import type { Actor } from '../runtime/actor-system.js';
 

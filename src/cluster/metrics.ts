@@ -1,6 +1,6 @@
 /** The metrics of a cluster as plain data. Types only. `gather.ts` collects them, and `prometheus.ts` prints them. */
 import type { BrokerCounts } from '../broker/host-messages.js';
-import type { ClientMetrics } from '../client/client-metrics.js';
+import type { ClientMetrics } from '../store/client-metrics.js';
 import type { DirectionReport } from '../messages.js';
 import type { MetadataHealth } from '../metadata/health.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';

@@ -15,10 +15,10 @@ import {
   type StateStoreControl,
   type RaftNodeControl,
 } from '../messages.js';
-import type { RaftLimits } from '../raft/limits.js';
-import type { Configuration, Member } from '../raft/messages.js';
-import type { RaftStatus } from '../raft/status.js';
-import type { NodeFiles } from '../storage/storage.js';
+import type { RaftLimits } from '../consensus/raft/limits.js';
+import type { Configuration, Member } from '../consensus/raft/messages.js';
+import type { RaftStatus } from '../consensus/raft/status.js';
+import type { NodeFiles } from '../consensus/storage/storage.js';
 import { nextLife, oneFate, type Actor, type ActorSystem } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
 import type { ActorEnd } from '../runtime/task.js';

@@ -10,9 +10,9 @@ import {
   MAX_ENTRIES,
   signalOption,
   startLimit,
-} from '../client/start-options.js';
+} from '../store/start-options.js';
 import type { HostLogger, LogLevel, LogSink } from '../runtime/logger.js';
-import type { FileDurability } from '../storage/storage.js';
+import type { FileDurability } from '../consensus/storage/storage.js';
 
 export interface ClusterOptions {
   /** The number of voters, 1 to 9. Default: 3, or as stored in an existing `dataDir`. */

@@ -1,7 +1,7 @@
 /** Asks the brokers of this process as a Kafka client, within the deadline of a call. */
-import { checkDeadline, endsBy, type Changes, type Deadline } from '../client/waiting.js';
+import { checkDeadline, endsBy, type Changes, type Deadline } from '../store/waiting.js';
 import { ClusterError } from '../errors.js';
-import { KafkaClient, KafkaError } from '../kafka-client/client.js';
+import { KafkaClient, KafkaError } from '../kafka/client/client.js';
 import type { RunningBrokers } from './running-brokers.js';
 
 export interface OwnBrokers {

@@ -2,15 +2,15 @@
  * Writes and reads messages at the brokers of this process, and waits until a group has read them. Loaded by the first
  * call, so that a start does not wait for it.
  */
-import { readOptions, type Wait } from '../client/options.js';
-import { callerDeadline } from '../client/waiting.js';
-import type { MetadataStore } from '../client/metadata-store.js';
+import { readOptions, type Wait } from '../store/options.js';
+import { callerDeadline } from '../store/waiting.js';
+import type { MetadataStore } from '../store/metadata-store.js';
 import { must } from '../assert.js';
 import { ClusterError } from '../errors.js';
-import type { KafkaClient } from '../kafka-client/client.js';
-import { collectMessages, type Selection } from '../kafka-client/collecting.js';
-import { findEnd, findStart, readPartition } from '../kafka-client/reading.js';
-import { choosePartition, sendMessages } from '../kafka-client/sending.js';
+import type { KafkaClient } from '../kafka/client/client.js';
+import { collectMessages, type Selection } from '../kafka/client/collecting.js';
+import { findEnd, findStart, readPartition } from '../kafka/client/reading.js';
+import { choosePartition, sendMessages } from '../kafka/client/sending.js';
 import { subscriptionOf } from '../metadata/groups/readers.js';
 import { waitWithClient, withClient, type OwnBrokers } from './own-client.js';
 import { readMessage, readSelection, SELECTION, shownMessage } from './topic-messages.js';

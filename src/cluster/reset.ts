@@ -1,5 +1,5 @@
 /** `cluster.reset()`: brings back links, nodes and brokers, in this order, and empties the cluster. */
-import { deadlineIn, remainingMs } from '../client/waiting.js';
+import { deadlineIn, remainingMs } from '../store/waiting.js';
 import { ClusterError } from '../errors.js';
 import type { ClusterHost } from './cluster-host.js';
 import type { Cluster, NodeHandle } from './cluster.js';

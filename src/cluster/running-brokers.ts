@@ -1,15 +1,15 @@
 /** The brokers that run in this process: those from the cluster's start, and those added since. */
 import { join } from 'node:path';
 import type { ConsumerActivity, CopiedMessage, NamedPartition } from '../broker/host-messages.js';
-import type { MetadataStore } from '../client/metadata-store.js';
-import { readFlag, readOptions, type Wait } from '../client/options.js';
-import { integer, textOption } from '../client/start-options.js';
-import { callerDeadline, endsBy } from '../client/waiting.js';
+import type { MetadataStore } from '../store/metadata-store.js';
+import { readFlag, readOptions, type Wait } from '../store/options.js';
+import { integer, textOption } from '../store/start-options.js';
+import { callerDeadline, endsBy } from '../store/waiting.js';
 import { ClusterError } from '../errors.js';
 import { MAX_BROKER_ID } from '../metadata/limits.js';
 import type { ActorSystem } from '../runtime/actor-system.js';
-import type { HeldLock } from '../storage/lock-file.js';
-import { createSharedMemory } from '../storage/shared-disk.js';
+import type { HeldLock } from '../consensus/storage/lock-file.js';
+import { createSharedMemory } from '../consensus/storage/shared-disk.js';
 import { BrokerHost } from './broker-host.js';
 import { MAX_PORT, MAX_RUNNING_BROKERS } from './broker-options.js';
 import { stepMs } from './cluster-folder.js';

@@ -2,11 +2,11 @@
  * The `Cluster` object of users. It checks arguments and enforces deadlines, and leaves the work to `ClusterHost` and
  * the router.
  */
-import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../client/consumer-groups.js';
-import type { MetadataStore } from '../client/metadata-store.js';
-import { createMetadataStore } from '../client/routed-store.js';
-import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, type Wait } from '../client/options.js';
-import { createProposer, type Proposer } from '../client/proposer.js';
+import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
+import type { MetadataStore } from '../store/metadata-store.js';
+import { createMetadataStore } from '../store/routed-store.js';
+import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, type Wait } from '../store/options.js';
+import { createProposer, type Proposer } from '../store/proposer.js';
 import { ClusterError } from '../errors.js';
 import type { ClusterHost } from './cluster-host.js';
 import type {
@@ -31,7 +31,7 @@ import type { ClusterStatus } from './status.js';
 import type { MessageTerms } from './own-messages.js';
 import { createTopicHandle } from './topic-handle.js';
 import type { GroupWait } from './topic-messages.js';
-import { callerDeadline, deadlineIn, remainingMs, type Deadline } from '../client/waiting.js';
+import { callerDeadline, deadlineIn, remainingMs, type Deadline } from '../store/waiting.js';
 
 export class RunningCluster implements Cluster {
   readonly #host: ClusterHost;

@@ -3,8 +3,8 @@
  * start never waits for an election time-out. In a new cluster that is any voter, in an existing one a voter with the
  * best log.
  */
-import { MAX_DELAY_MS } from '../client/start-options.js';
-import { StartDeadline, checkDeadline, endsBy, type Deadline } from '../client/waiting.js';
+import { MAX_DELAY_MS } from '../store/start-options.js';
+import { StartDeadline, checkDeadline, endsBy, type Deadline } from '../store/waiting.js';
 import { openClusterFolder, stepMs } from './cluster-folder.js';
 import { ClusterHost } from './cluster-host.js';
 import { ClusterMemory } from './cluster-memory.js';
@@ -14,7 +14,7 @@ import type { NodeHost } from './node-host.js';
 import { DEFAULT_NODES, resolveOptions, type ClusterOptions, type ResolvedOptions } from './options.js';
 import { RunningCluster } from './running-cluster.js';
 import { ClusterError } from '../errors.js';
-import type { RaftStatus } from '../raft/status.js';
+import type { RaftStatus } from '../consensus/raft/status.js';
 import { openHostLogger } from '../runtime/logger.js';
 
 /** Resolves once a leader has committed an entry of its own term, so that the cluster is ready for use. */

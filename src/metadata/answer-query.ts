@@ -3,7 +3,7 @@
  * draft.
  */
 import { unreachable } from '../assert.js';
-import type { NotYet } from '../state-machine/state-machine.js';
+import type { NotYet } from '../consensus/state-machine/state-machine.js';
 import type { OperationAnswer } from './answer.js';
 import { malformed, rejected } from './answer.js';
 import { browse } from './browse.js';

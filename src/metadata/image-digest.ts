@@ -1,8 +1,8 @@
 /**
  * The digest of an image: a hash of its buckets' digests. Each of those is computed once, since buckets are immutable.
  */
-import { canonicalJson } from '../state-machine/canonical-json.js';
-import { digestOf } from '../state-machine/digest.js';
+import { canonicalJson } from '../consensus/state-machine/canonical-json.js';
+import { digestOf } from '../consensus/state-machine/digest.js';
 import { compareCodeUnits } from './code-units.js';
 import type { Group, GroupRecord } from './groups/group-record.js';
 import type { CommittedOffset } from './groups/offsets.js';

@@ -6,9 +6,14 @@
 import { Immer } from 'immer';
 import { assert } from '../assert.js';
 import { demandKnownRules } from '../rules.js';
-import { joinBytes } from '../state-machine/canonical-json.js';
-import { NotYet } from '../state-machine/state-machine.js';
-import type { ApplyContext, CapturedState, HostedStateMachine, StateMachine } from '../state-machine/state-machine.js';
+import { joinBytes } from '../consensus/state-machine/canonical-json.js';
+import { NotYet } from '../consensus/state-machine/state-machine.js';
+import type {
+  ApplyContext,
+  CapturedState,
+  HostedStateMachine,
+  StateMachine,
+} from '../consensus/state-machine/state-machine.js';
 import type { OperationAnswer } from './answer.js';
 import { rejected } from './answer.js';
 import { answerInPieces } from './answer-pieces.js';

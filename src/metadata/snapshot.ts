@@ -4,7 +4,7 @@
  */
 import { assert, must } from '../assert.js';
 import { demandKnownRules } from '../rules.js';
-import { canonicalJson, encodeInSlices, readLines } from '../state-machine/canonical-json.js';
+import { canonicalJson, encodeInSlices, readLines } from '../consensus/state-machine/canonical-json.js';
 import { isFenced } from './broker-states.js';
 import { compareCodeUnits } from './code-units.js';
 import type { GroupRecord } from './groups/group-record.js';

@@ -1,6 +1,6 @@
 /** The counters of one Raft node's thread. They are reported on request only. */
-import type { Leadership, Persist, Role } from '../raft/messages.js';
-import type { RaftStatus } from '../raft/status.js';
+import type { Leadership, Persist, Role } from '../consensus/raft/messages.js';
+import type { RaftStatus } from '../consensus/raft/status.js';
 import { Histogram, type HistogramCounts } from './histogram.js';
 import { ThreadMeter, type ThreadUsage } from './thread-meter.js';
 

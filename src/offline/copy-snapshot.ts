@@ -2,13 +2,13 @@
  * Copies a snapshot's content under another header, so that the state of one node becomes that of another node or
  * cluster.
  */
-import type { Disk } from '../storage/disk.js';
+import type { Disk } from '../consensus/storage/disk.js';
 import {
   createSnapshotWriter,
   openSnapshotFile,
   type SnapshotFile,
   type SnapshotHeader,
-} from '../storage/snapshot-files.js';
+} from '../consensus/storage/snapshot-files.js';
 
 const PART_BYTES = 1 << 20;
 

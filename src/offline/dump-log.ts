@@ -4,9 +4,9 @@
  */
 import { ClusterError } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
-import { payloadAt } from '../raft/entries.js';
-import { createNodeDisk } from '../storage/node-disk.js';
-import { segmentNumbers } from '../storage/log-segment.js';
+import { payloadAt } from '../consensus/raft/entries.js';
+import { createNodeDisk } from '../consensus/storage/node-disk.js';
+import { segmentNumbers } from '../consensus/storage/log-segment.js';
 import { absolutePath } from './absolute-path.js';
 import { contentOf, type EntryContent } from './entry-content.js';
 import { entriesOf, readSurvivingLog, type SurvivingLog } from './surviving-log.js';

@@ -5,11 +5,11 @@
 import { ClusterError } from '../errors.js';
 import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
 import type { ClusterMetadata } from '../metadata/model.js';
-import { corruptLog } from '../storage/corrupt-log.js';
-import { createNodeDisk } from '../storage/node-disk.js';
-import { openSnapshotFile } from '../storage/snapshot-files.js';
+import { corruptLog } from '../consensus/storage/corrupt-log.js';
+import { createNodeDisk } from '../consensus/storage/node-disk.js';
+import { openSnapshotFile } from '../consensus/storage/snapshot-files.js';
 import { absolutePath } from './absolute-path.js';
-import { decodeSnapshot, type SnapshotRecords } from '../state-machine/replicated-snapshot.js';
+import { decodeSnapshot, type SnapshotRecords } from '../consensus/state-machine/replicated-snapshot.js';
 
 export interface SnapshotInspection {
   /** An absolute path. */

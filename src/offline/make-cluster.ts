@@ -11,12 +11,12 @@ import {
   refuseOrphans,
   writeClusterFile,
   type ClusterFile,
-} from '../storage/data-folder.js';
-import type { Disk } from '../storage/disk.js';
-import { lockFolder } from '../storage/folder-lock.js';
-import { createLogFiles } from '../storage/log-files.js';
-import { createNodeDisk } from '../storage/node-disk.js';
-import type { SnapshotHeader } from '../storage/snapshot-files.js';
+} from '../consensus/storage/data-folder.js';
+import type { Disk } from '../consensus/storage/disk.js';
+import { lockFolder } from '../consensus/storage/folder-lock.js';
+import { createLogFiles } from '../consensus/storage/log-files.js';
+import { createNodeDisk } from '../consensus/storage/node-disk.js';
+import type { SnapshotHeader } from '../consensus/storage/snapshot-files.js';
 import { absolutePath } from './absolute-path.js';
 
 export const DEFAULT_NODES = 3;

@@ -4,8 +4,8 @@
  * from any node that has it intact.
  */
 import { must } from '../assert.js';
-import { sliceRun, type EntryRun } from '../raft/entries.js';
-import type { LogPlace } from '../raft/log.js';
+import { sliceRun, type EntryRun } from '../consensus/raft/entries.js';
+import type { LogPlace } from '../consensus/raft/log.js';
 import { endOf, entriesOf, type Stretch, type SurvivingLog } from './surviving-log.js';
 
 /** Indexes of consecutive entries that no node has intact. */

@@ -7,14 +7,14 @@ import { randomUUID } from 'node:crypto';
 import { ClusterError } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
 import { operationToText } from '../metadata/operation-codec.js';
-import { packConfiguration } from '../raft/configuration.js';
-import type { LogPlace } from '../raft/log.js';
-import { packPayloads, type EntryRun } from '../raft/entries.js';
-import type { Configuration, Member } from '../raft/messages.js';
+import { packConfiguration } from '../consensus/raft/configuration.js';
+import type { LogPlace } from '../consensus/raft/log.js';
+import { packPayloads, type EntryRun } from '../consensus/raft/entries.js';
+import type { Configuration, Member } from '../consensus/raft/messages.js';
 import { NEWEST_RULES } from '../rules.js';
-import { sealRules, sealUnaddressed } from '../state-machine/envelope.js';
-import { makeNewFolder, takeNewFolders, writeClusterFile } from '../storage/data-folder.js';
-import { createLogFiles } from '../storage/log-files.js';
+import { sealRules, sealUnaddressed } from '../consensus/state-machine/envelope.js';
+import { makeNewFolder, takeNewFolders, writeClusterFile } from '../consensus/storage/data-folder.js';
+import { createLogFiles } from '../consensus/storage/log-files.js';
 import { copySnapshot } from './copy-snapshot.js';
 import {
   contentOf,

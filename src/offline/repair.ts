@@ -4,14 +4,14 @@
  * A repaired node keeps its identity but forgets its vote. Its new term is one in which it cannot have voted for any
  * remaining entry.
  */
-import { configurationsIn } from '../raft/configuration.js';
-import type { LogPlace } from '../raft/log.js';
-import type { Configuration } from '../raft/messages.js';
+import { configurationsIn } from '../consensus/raft/configuration.js';
+import type { LogPlace } from '../consensus/raft/log.js';
+import type { Configuration } from '../consensus/raft/messages.js';
 import { ClusterError } from '../errors.js';
-import { makeNewFolder, nodeFolder, takeNewFolders } from '../storage/data-folder.js';
-import { createLogFiles } from '../storage/log-files.js';
-import { verifiedSnapshot, type FoundSnapshot } from '../storage/snapshot-files.js';
-import type { StorageIdentity } from '../storage/storage.js';
+import { makeNewFolder, nodeFolder, takeNewFolders } from '../consensus/storage/data-folder.js';
+import { createLogFiles } from '../consensus/storage/log-files.js';
+import { verifiedSnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
+import type { StorageIdentity } from '../consensus/storage/storage.js';
 import { copySnapshot } from './copy-snapshot.js';
 import { mergeLogs, type MergedLog } from './merge-logs.js';
 import { changeStoredCluster, readStoredNode, type StoredCluster, type StoredNode } from './stored-cluster.js';

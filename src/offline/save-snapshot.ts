@@ -2,9 +2,9 @@
 import fs from 'node:fs';
 import { dirname } from 'node:path';
 import { ClusterError } from '../errors.js';
-import { presentFolder } from '../storage/data-folder.js';
-import type { Disk } from '../storage/disk.js';
-import { newestSnapshot, verifySnapshot, type FoundSnapshot } from '../storage/snapshot-files.js';
+import { presentFolder } from '../consensus/storage/data-folder.js';
+import type { Disk } from '../consensus/storage/disk.js';
+import { newestSnapshot, verifySnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
 import { absolutePath } from './absolute-path.js';
 import { readStoredCluster, type StoredCluster } from './stored-cluster.js';
 

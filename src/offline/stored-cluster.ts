@@ -4,21 +4,21 @@
  */
 import { existsSync } from 'node:fs';
 import { ClusterError } from '../errors.js';
-import type { EntryRun } from '../raft/entries.js';
-import type { LogPlace } from '../raft/log.js';
+import type { EntryRun } from '../consensus/raft/entries.js';
+import type { LogPlace } from '../consensus/raft/log.js';
 import {
   presentFolder,
   readClusterFile,
   readIdentity,
   takeNewFolders,
   type ClusterFile,
-} from '../storage/data-folder.js';
-import type { Disk } from '../storage/disk.js';
-import { lockFolder, readUnused } from '../storage/folder-lock.js';
-import { recoverLog, type RecoveredLog } from '../storage/log-recovery.js';
-import { createNodeDisk } from '../storage/node-disk.js';
-import { verifiedSnapshot, type FoundSnapshot } from '../storage/snapshot-files.js';
-import type { StorageIdentity } from '../storage/storage.js';
+} from '../consensus/storage/data-folder.js';
+import type { Disk } from '../consensus/storage/disk.js';
+import { lockFolder, readUnused } from '../consensus/storage/folder-lock.js';
+import { recoverLog, type RecoveredLog } from '../consensus/storage/log-recovery.js';
+import { createNodeDisk } from '../consensus/storage/node-disk.js';
+import { verifiedSnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
+import type { StorageIdentity } from '../consensus/storage/storage.js';
 import { absolutePath } from './absolute-path.js';
 import { entriesFrom } from './surviving-log.js';
 

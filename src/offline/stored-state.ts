@@ -4,11 +4,11 @@
  */
 import { ClusterError } from '../errors.js';
 import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
-import { createReplicatedState, type ReplicatedState } from '../state-machine/exactly-once.js';
-import type { StateMachine } from '../state-machine/state-machine.js';
-import { hostUserMachine } from '../state-machine/user-machine.js';
-import { corruptLog } from '../storage/corrupt-log.js';
-import { readSnapshotContent, type FoundSnapshot } from '../storage/snapshot-files.js';
+import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
+import type { StateMachine } from '../consensus/state-machine/state-machine.js';
+import { hostUserMachine } from '../consensus/state-machine/user-machine.js';
+import { corruptLog } from '../consensus/storage/corrupt-log.js';
+import { readSnapshotContent, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
 import {
   contentOf,
   readStoredNode,

@@ -2,15 +2,15 @@
  * Reads what is left of one node's log, whatever is damaged: stretches of entries that the log held when it ended,
  * separated by gaps. It judges nothing. That is done in `merge-logs.ts`.
  */
-import { lastIndexOf, sliceRun, truncateRuns, type EntryRun } from '../raft/entries.js';
-import type { LogPlace } from '../raft/log.js';
-import { identitySeed } from '../storage/checksum.js';
-import type { Disk } from '../storage/disk.js';
-import type { LogRecord } from '../storage/log-record.js';
-import { scanLogFiles, type ScannedDamage } from '../storage/log-scan.js';
-import type { SegmentHeader } from '../storage/log-segment.js';
-import type { StorageIdentity } from '../storage/storage.js';
-import { readMarkBeside, readSyncedMark } from '../storage/synced-mark.js';
+import { lastIndexOf, sliceRun, truncateRuns, type EntryRun } from '../consensus/raft/entries.js';
+import type { LogPlace } from '../consensus/raft/log.js';
+import { identitySeed } from '../consensus/storage/checksum.js';
+import type { Disk } from '../consensus/storage/disk.js';
+import type { LogRecord } from '../consensus/storage/log-record.js';
+import { scanLogFiles, type ScannedDamage } from '../consensus/storage/log-scan.js';
+import type { SegmentHeader } from '../consensus/storage/log-segment.js';
+import type { StorageIdentity } from '../consensus/storage/storage.js';
+import { readMarkBeside, readSyncedMark } from '../consensus/storage/synced-mark.js';
 
 /** Consecutive entries, and the place of the entry before them. */
 export interface Stretch {

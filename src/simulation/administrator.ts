@@ -3,8 +3,8 @@
  * whose disk was wiped. A reported success must mean that the change is committed, or that another node leads.
  */
 import { drawChance, drawInteger } from '../random.js';
-import { includesMember, sameMember } from '../raft/configuration.js';
-import type { Configuration, Member, MembershipChange, RequestAnswer } from '../raft/messages.js';
+import { includesMember, sameMember } from '../consensus/raft/configuration.js';
+import type { Configuration, Member, MembershipChange, RequestAnswer } from '../consensus/raft/messages.js';
 import { noteAction, repeat, type Action } from './actions.js';
 import { demand } from './checks/violation.js';
 import { countFault } from './faults.js';

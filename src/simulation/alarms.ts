@@ -2,7 +2,7 @@
  * The timers of one node, stored as deadlines. Most timers are restarted long before they are due, so an early wake-up
  * is postponed instead of scheduling every restart.
  */
-import type { TimerName } from '../raft/messages.js';
+import type { TimerName } from '../consensus/raft/messages.js';
 
 export interface Alarm {
   /** Infinity when stopped. */

@@ -11,7 +11,7 @@ import { isFenced } from '../metadata/broker-states.js';
 import { findBroker, listBrokers } from '../metadata/image.js';
 import type { BrokerHeartbeat, HeartbeatAnswer } from '../metadata/model.js';
 import type { FenceBroker } from '../metadata/operations.js';
-import type { ReadAnswer } from '../raft/messages.js';
+import type { ReadAnswer } from '../consensus/raft/messages.js';
 import { noteAction, repeat, type Action } from './actions.js';
 import { beginLeadership, checkCommand, noteHeard, type SessionWatch } from './checks/session-checks.js';
 import { demand } from './checks/violation.js';

@@ -4,9 +4,9 @@
  */
 import { must } from '../assert.js';
 import { drawChance, drawInteger, type Random } from '../random.js';
-import { packPayloads } from '../raft/entries.js';
-import type { ReadAnswer } from '../raft/messages.js';
-import { sealOpening } from '../state-machine/envelope.js';
+import { packPayloads } from '../consensus/raft/entries.js';
+import type { ReadAnswer } from '../consensus/raft/messages.js';
+import { sealOpening } from '../consensus/state-machine/envelope.js';
 import { noteAction, repeat, type Action } from './actions.js';
 import { demand } from './checks/violation.js';
 import { digestBytes } from './digest.js';

@@ -3,13 +3,13 @@
  * the node's own clock. Its requests wait at the same desk as in production.
  */
 import { drawFraction } from '../random.js';
-import { packPayloads, payloadAt } from '../raft/entries.js';
-import type { Leadership } from '../raft/messages.js';
-import type { ControllerProposal } from '../state-machine/controller-seat.js';
-import { openUnaddressed } from '../state-machine/envelope.js';
-import type { Moment } from '../state-machine/hosted-controller.js';
-import type { ReadBatch } from '../engine/engine.js';
-import { ReadDesk } from '../state-machine/read-desk.js';
+import { packPayloads, payloadAt } from '../consensus/raft/entries.js';
+import type { Leadership } from '../consensus/raft/messages.js';
+import type { ControllerProposal } from '../consensus/state-machine/controller-seat.js';
+import { openUnaddressed } from '../consensus/state-machine/envelope.js';
+import type { Moment } from '../consensus/state-machine/hosted-controller.js';
+import type { ReadBatch } from '../consensus/engine.js';
+import { ReadDesk } from '../consensus/state-machine/read-desk.js';
 import { must } from '../assert.js';
 import { deliver, later } from './inputs.js';
 import { lookAwakeMs, ownClockMs } from './own-time.js';

@@ -3,9 +3,9 @@
  * of files, which are in `node-files.ts`. Only one write can be unsynced at a time.
  */
 import { assert, must } from '../assert.js';
-import { packPayloads, payloadAt, type EntryRun } from '../raft/entries.js';
-import type { Member, SnapshotDescription, Persist } from '../raft/messages.js';
-import type { StoredState } from '../raft/state.js';
+import { packPayloads, payloadAt, type EntryRun } from '../consensus/raft/entries.js';
+import type { Member, SnapshotDescription, Persist } from '../consensus/raft/messages.js';
+import type { StoredState } from '../consensus/raft/state.js';
 import { digestBytes } from './digest.js';
 
 export interface DiskEntry {

@@ -1,10 +1,10 @@
 /** Performs the effects of a turn one by one. A crash may strike before, during and after each. */
 import { must, unreachable } from '../assert.js';
 import { drawFraction } from '../random.js';
-import type { RaftMessage, TimerName, Persist, TimerCommand } from '../raft/messages.js';
-import { sameMember } from '../raft/configuration.js';
-import { timerDelayMs } from '../raft/timers.js';
-import type { TurnEffect } from '../raft/turn.js';
+import type { RaftMessage, TimerName, Persist, TimerCommand } from '../consensus/raft/messages.js';
+import { sameMember } from '../consensus/raft/configuration.js';
+import { timerDelayMs } from '../consensus/raft/timers.js';
+import type { TurnEffect } from '../consensus/raft/turn.js';
 import { clearAlarm, jumpAhead, jumpBack, setAlarm, wake } from './alarms.js';
 import { followLeadership } from './controlling.js';
 import { checkMessage } from './checks/message-checks.js';

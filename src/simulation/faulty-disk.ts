@@ -5,7 +5,7 @@
  */
 import { assert } from '../assert.js';
 import { ClusterError } from '../errors.js';
-import type { Disk, DiskFile } from '../storage/disk.js';
+import type { Disk, DiskFile } from '../consensus/storage/disk.js';
 import { SECTOR_BYTES, FaultyFile } from './faulty-file.js';
 import { copyTree, FaultyFolder, inodesUnder, type Inode } from './faulty-folder.js';
 import type { Survival } from './survival.js';

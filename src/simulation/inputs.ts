@@ -1,5 +1,5 @@
 /** Delivers inputs to a simulated node's inbox, now or later, as long as its current life lasts. */
-import type { Input } from '../raft/messages.js';
+import type { Input } from '../consensus/raft/messages.js';
 import { schedule } from './event-queue.js';
 import type { SimulatedNode } from './simulated-node.js';
 import type { World } from './world.js';

@@ -5,8 +5,8 @@
 import { must } from '../assert.js';
 import { ClusterError } from '../errors.js';
 import { drawChance, drawInteger } from '../random.js';
-import type { Input } from '../raft/messages.js';
-import { createRaft, type StoredState } from '../raft/state.js';
+import type { Input } from '../consensus/raft/messages.js';
+import { createRaft, type StoredState } from '../consensus/raft/state.js';
 import { forgetTerm } from './checks/history.js';
 import { configurationsOnDisk } from './checks/log-checks.js';
 import { demand } from './checks/violation.js';

@@ -5,8 +5,8 @@
  * to the others.
  */
 import { drawChance, drawInteger, type Random } from '../random.js';
-import { includesMember } from '../raft/configuration.js';
-import type { Member } from '../raft/messages.js';
+import { includesMember } from '../consensus/raft/configuration.js';
+import type { Member } from '../consensus/raft/messages.js';
 import { demand } from './checks/violation.js';
 import { lastSyncedIndex } from './disk.js';
 import { happenNext } from './event-queue.js';

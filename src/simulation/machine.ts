@@ -3,14 +3,14 @@
  * digest of the applied entries. Calls of the inner machine are observed, to detect any operation that runs twice.
  */
 import { must } from '../assert.js';
-import { EntryKind, payloadAt, sliceRun, type EntryRun } from '../raft/entries.js';
-import type { Configuration } from '../raft/messages.js';
-import { canonicalJson, joinBytes } from '../state-machine/canonical-json.js';
-import { openUnaddressed, type Answer } from '../state-machine/envelope.js';
-import { ControllerSeat } from '../state-machine/controller-seat.js';
-import { createReplicatedState, type ReplicatedState } from '../state-machine/exactly-once.js';
-import { toJson } from '../state-machine/plain-data.js';
-import type { HostedStateMachine } from '../state-machine/state-machine.js';
+import { EntryKind, payloadAt, sliceRun, type EntryRun } from '../consensus/raft/entries.js';
+import type { Configuration } from '../consensus/raft/messages.js';
+import { canonicalJson, joinBytes } from '../consensus/state-machine/canonical-json.js';
+import { openUnaddressed, type Answer } from '../consensus/state-machine/envelope.js';
+import { ControllerSeat } from '../consensus/state-machine/controller-seat.js';
+import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
+import { toJson } from '../consensus/state-machine/plain-data.js';
+import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
 import { demand } from './checks/violation.js';
 import { digestBytes, digestValue } from './digest.js';
 import type { SnapshotFile } from './disk.js';

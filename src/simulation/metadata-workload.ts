@@ -4,7 +4,7 @@
  */
 import { must } from '../assert.js';
 import { drawChance, drawFraction, drawInteger, type Random } from '../random.js';
-import { createController } from '../controller/controller.js';
+import { createController } from '../metadata/controller/controller.js';
 import type { Image } from '../metadata/image.js';
 import { judgeImage, judgeReplicas } from '../metadata/invariants.js';
 import { createMetadataMachine, type MetadataMachine } from '../metadata/metadata-state-machine.js';

@@ -5,8 +5,8 @@
  */
 import { must, unreachable } from '../assert.js';
 import { drawChance, drawFraction, drawInteger, type Random } from '../random.js';
-import type { Configuration } from '../raft/messages.js';
-import { includesMember } from '../raft/configuration.js';
+import type { Configuration } from '../consensus/raft/messages.js';
+import { includesMember } from '../consensus/raft/configuration.js';
 import { goneMember } from './administrator.js';
 import { noteAction, repeat } from './actions.js';
 import { jumpClock } from './effects.js';

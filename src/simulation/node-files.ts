@@ -4,13 +4,13 @@
  */
 import { assert, must } from '../assert.js';
 import { drawInteger, type Random } from '../random.js';
-import { sameMember } from '../raft/configuration.js';
-import { payloadAt } from '../raft/entries.js';
-import type { Member, Persist } from '../raft/messages.js';
-import type { StoredState } from '../raft/state.js';
-import { createLogFiles, openLogFiles, type LogFilesOptions } from '../storage/log-files.js';
-import { createSnapshotWriter, newestSnapshot, openSnapshotFile } from '../storage/snapshot-files.js';
-import type { LogStorage } from '../storage/storage.js';
+import { sameMember } from '../consensus/raft/configuration.js';
+import { payloadAt } from '../consensus/raft/entries.js';
+import type { Member, Persist } from '../consensus/raft/messages.js';
+import type { StoredState } from '../consensus/raft/state.js';
+import { createLogFiles, openLogFiles, type LogFilesOptions } from '../consensus/storage/log-files.js';
+import { createSnapshotWriter, newestSnapshot, openSnapshotFile } from '../consensus/storage/snapshot-files.js';
+import type { LogStorage } from '../consensus/storage/storage.js';
 import { demand, Violation } from './checks/violation.js';
 import { digestBytes } from './digest.js';
 import { dropOvertaken, lastWrittenIndex, settle, type Disk, type SnapshotFile } from './disk.js';

@@ -3,8 +3,8 @@
  * the network and the disks, and the limits of the core. When some faults are absent from a seed, others get further.
  */
 import { drawChance, drawFraction, drawInteger, type Random } from '../random.js';
-import type { RaftLimits } from '../raft/limits.js';
-import type { FileDurability } from '../storage/storage.js';
+import type { RaftLimits } from '../consensus/raft/limits.js';
+import type { FileDurability } from '../consensus/storage/storage.js';
 
 export interface Plan {
   readonly nodes: number;

@@ -3,14 +3,14 @@
  * two numbers (uint32), the attempt and the operation. A repeated operation is another attempt.
  */
 import { must } from '../assert.js';
-import { EntryKind } from '../raft/entries.js';
+import { EntryKind } from '../consensus/raft/entries.js';
 import {
   openEnvelope,
   openUnaddressed,
   sealEnvelope,
   sealUnaddressed,
   type Envelope,
-} from '../state-machine/envelope.js';
+} from '../consensus/state-machine/envelope.js';
 
 const HEAD_BYTES = 8;
 

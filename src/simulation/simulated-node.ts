@@ -2,12 +2,12 @@
  * The state of one simulated node, whether it runs or not: the production core, its disk and state machine, and the
  * faults prepared for it.
  */
-import type { PlacedConfiguration } from '../raft/configuration.js';
-import type { Configuration, Input, Member, TimerName, Leadership, SnapshotWrite } from '../raft/messages.js';
-import type { Progress } from '../raft/progress.js';
-import type { RaftState } from '../raft/state.js';
-import type { TurnEffect } from '../raft/turn.js';
-import type { ReadDesk } from '../state-machine/read-desk.js';
+import type { PlacedConfiguration } from '../consensus/raft/configuration.js';
+import type { Configuration, Input, Member, TimerName, Leadership, SnapshotWrite } from '../consensus/raft/messages.js';
+import type { Progress } from '../consensus/raft/progress.js';
+import type { RaftState } from '../consensus/raft/state.js';
+import type { TurnEffect } from '../consensus/raft/turn.js';
+import type { ReadDesk } from '../consensus/state-machine/read-desk.js';
 import { createAlarms, type Alarm } from './alarms.js';
 import { createDisk, type Disk } from './disk.js';
 import type { FaultKind } from './faults.js';

@@ -3,7 +3,7 @@
  * no faults at all, when all nodes must reach equal states. Pure: the same seed always gives the same trace.
  */
 import { drawFraction, createRandom } from '../random.js';
-import type { Configuration, Member } from '../raft/messages.js';
+import type { Configuration, Member } from '../consensus/raft/messages.js';
 import { randomOf } from './actions.js';
 import { createAdministrator, noteRequestAnswer, startAdministrator, type Administrator } from './administrator.js';
 import {

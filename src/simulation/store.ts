@@ -4,8 +4,8 @@
  */
 import { must } from '../assert.js';
 import { drawFraction } from '../random.js';
-import { payloadAt, payloadBytes, type EntryRun } from '../raft/entries.js';
-import type { SnapshotDescription, SnapshotRead, SnapshotWrite } from '../raft/messages.js';
+import { payloadAt, payloadBytes, type EntryRun } from '../consensus/raft/entries.js';
+import type { SnapshotDescription, SnapshotRead, SnapshotWrite } from '../consensus/raft/messages.js';
 import { committedAt } from './checks/history.js';
 import { checkSnapshotConfiguration } from './checks/log-checks.js';
 import { demand } from './checks/violation.js';

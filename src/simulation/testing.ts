@@ -6,7 +6,7 @@
 /// <reference types="node" preserve="true" />
 import { ClusterError } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
-import type { StateMachine } from '../state-machine/state-machine.js';
+import type { StateMachine } from '../consensus/state-machine/state-machine.js';
 import { formatNumbers, parseNumbers, shrink } from './shrink.js';
 import { simulate as simulateOne, type SimulationOptions } from './simulation.js';
 import { addResult, checksRun, createTotals } from './totals.js';

@@ -4,8 +4,8 @@
  * effect.
  */
 import { must } from '../assert.js';
-import type { Input } from '../raft/messages.js';
-import { performTurn } from '../raft/turn.js';
+import type { Input } from '../consensus/raft/messages.js';
+import { performTurn } from '../consensus/raft/turn.js';
 import { takeDueTimer } from './alarms.js';
 import { checkConfiguration } from './checks/log-checks.js';
 import { checkState } from './checks/state-checks.js';

@@ -4,8 +4,8 @@
  */
 import type { Random } from '../random.js';
 import type { Image } from '../metadata/image.js';
-import type { HostedController } from '../state-machine/hosted-controller.js';
-import type { HostedStateMachine } from '../state-machine/state-machine.js';
+import type { HostedController } from '../consensus/state-machine/hosted-controller.js';
+import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
 import type { Plan } from './plan.js';
 
 export interface Workload {

@@ -3,17 +3,17 @@
  * outlives a killed broker.
  */
 import { must } from '../../src/assert.js';
-import type { AuthorizationConfig, Client } from '../../src/broker/access-rules.js';
+import type { AuthorizationConfig, Client } from '../../src/broker/security/access-rules.js';
 import { Broker } from '../../src/broker/broker.js';
-import type { PeerMessage } from '../../src/broker/peer-messages.js';
-import { answerClient } from '../../src/broker/clients/answer-client.js';
-import type { StoreAnswer } from '../../src/broker/store-calls.js';
-import type { Replica } from '../../src/broker/replica.js';
-import type { Api } from '../../src/kafka/api.js';
-import { produce } from '../../src/kafka/apis/records.js';
-import { ByteReader, ByteWriter } from '../../src/kafka/bytes.js';
-import { NO_UUID, type Draft, type Fields } from '../../src/kafka/fields.js';
-import { readHeader } from '../../src/kafka/record-batch.js';
+import type { PeerMessage } from '../../src/broker/replication/peer-messages.js';
+import { answerClient } from '../../src/broker/connection/dispatch.js';
+import type { StoreAnswer } from '../../src/store/broker-calls.js';
+import type { Replica } from '../../src/broker/replication/replica.js';
+import type { Api } from '../../src/kafka/protocol/api.js';
+import { produce } from '../../src/kafka/protocol/schemas/records.js';
+import { ByteReader, ByteWriter } from '../../src/kafka/protocol/bytes.js';
+import { NO_UUID, type Draft, type Fields } from '../../src/kafka/protocol/fields.js';
+import { readHeader } from '../../src/kafka/protocol/record-batch.js';
 import type { Operation } from '../../src/metadata/model.js';
 import type { AlterIsr } from '../../src/metadata/operations.js';
 import { stepsToImage } from '../../src/metadata/watching/image-steps.js';

@@ -1,11 +1,11 @@
 /** Ten times the partitions, segments or aborted transactions cost at most twelve times the work. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { PartitionLog } from '../../src/broker/partition-log.js';
-import { expire } from '../../src/broker/retention.js';
-import { markerBatch, placeBatch } from '../../src/kafka/record-batch.js';
-import { batchOf, makeBatch } from '../../src/kafka/records.js';
-import { createSharedDisk, createSharedMemory } from '../../src/storage/shared-disk.js';
+import { PartitionLog } from '../../src/broker/log/partition-log.js';
+import { expire } from '../../src/broker/log/retention.js';
+import { markerBatch, placeBatch } from '../../src/kafka/protocol/record-batch.js';
+import { batchOf, makeBatch } from '../../src/kafka/protocol/records.js';
+import { createSharedDisk, createSharedMemory } from '../../src/consensus/storage/shared-disk.js';
 import { assertGrowth } from '../support/work.js';
 
 const test = suite('growth of logs');

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ClientQuotas } from '../../src/broker/client-quotas.js';
-import { makeBatch } from '../../src/kafka/records.js';
+import { makeBatch } from '../../src/kafka/protocol/records.js';
 import { ViewDraft } from '../../src/metadata/watching/view-draft.js';
 import { ViewImage } from '../../src/metadata/watching/view-image.js';
 import { BrokerNetwork } from './broker-network.js';

@@ -2,9 +2,9 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
-import { findLogEnd } from '../../src/broker/clients/offsets.js';
+import { findLogEnd } from '../../src/broker/apis/offsets.js';
 import { Flow } from '../../src/broker/traffic.js';
-import { makeBatch } from '../../src/kafka/records.js';
+import { makeBatch } from '../../src/kafka/protocol/records.js';
 import { BrokerNetwork } from './broker-network.js';
 
 const test = suite('traffic of a broker');

@@ -2,14 +2,14 @@
  * The requests that are sent to both clusters, valid and invalid. Each is sent in every version that both support,
  * without the fields that a version lacks. They are sent in this order, to the same topics.
  */
-import type { Api } from '../../src/kafka/api.js';
-import * as administration from '../../src/kafka/apis/administration.js';
-import * as cluster from '../../src/kafka/apis/cluster.js';
-import * as groups from '../../src/kafka/apis/groups.js';
-import * as records from '../../src/kafka/apis/records.js';
-import * as security from '../../src/kafka/apis/security.js';
-import * as transactions from '../../src/kafka/apis/transactions.js';
-import { NO_UUID } from '../../src/kafka/fields.js';
+import type { Api } from '../../src/kafka/protocol/api.js';
+import * as administration from '../../src/kafka/protocol/schemas/administration.js';
+import * as cluster from '../../src/kafka/protocol/schemas/cluster.js';
+import * as groups from '../../src/kafka/protocol/schemas/groups.js';
+import * as records from '../../src/kafka/protocol/schemas/records.js';
+import * as security from '../../src/kafka/protocol/schemas/security.js';
+import * as transactions from '../../src/kafka/protocol/schemas/transactions.js';
+import { NO_UUID } from '../../src/kafka/protocol/fields.js';
 import type { Values } from '../../bench/kafka/connection.js';
 import { batchOf, TIME } from './records.js';
 

@@ -1,5 +1,5 @@
 /** Batches whose records Apache Kafka accepts. */
-import { batchOf as batchAt, type BatchOptions } from '../../src/kafka/records.js';
+import { batchOf as batchAt, type BatchOptions } from '../../src/kafka/protocol/records.js';
 
 /** The time of all records. Old records would be deleted at once. */
 export const TIME = Date.now();

@@ -7,10 +7,10 @@ import { Connection, type Outcome, type Values } from '../../bench/kafka/connect
 import { SHORT_RUN } from '../../bench/kafka/jars.js';
 import { startKafka } from '../../bench/kafka/server.js';
 import { startCluster } from '../../src/index.js';
-import { createTopics } from '../../src/kafka/apis/administration.js';
-import { apiVersions, metadata } from '../../src/kafka/apis/cluster.js';
-import { findCoordinator } from '../../src/kafka/apis/groups.js';
-import { initProducerId, produce } from '../../src/kafka/apis/records.js';
+import { createTopics } from '../../src/kafka/protocol/schemas/administration.js';
+import { apiVersions, metadata } from '../../src/kafka/protocol/schemas/cluster.js';
+import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
+import { initProducerId, produce } from '../../src/kafka/protocol/schemas/records.js';
 import { eventually } from '../support/deadline.js';
 import { findKafkaJars } from '../support/kafka-jars.js';
 import { CASES, KNOWN, WRITTEN, type Case, type World } from './cases.js';

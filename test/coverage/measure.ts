@@ -13,7 +13,7 @@ const root = fileURLToPath(repositoryRoot);
 const runner = join(root, 'dist/test/run.js');
 const reporter = join(root, 'node_modules/c8/bin/c8.js');
 
-const CORE = 'src/raft';
+const CORE = 'src/consensus/raft';
 const CORE_LIMITS = { lines: 100, branches: 98 };
 const LIMITS = { lines: 90, branches: 0 };
 
@@ -43,7 +43,7 @@ export function measureCoverage({ core }: { readonly core: boolean }): CoverageR
   try {
     const raw = join(folder, 'raw');
     const env = { ...process.env, NODE_V8_COVERAGE: raw };
-    const parts = core ? ['test/raft/'] : [];
+    const parts = core ? ['test/consensus/raft/'] : [];
     const { status, stdout } = spawnSync(process.execPath, [runner, ...parts], { env, encoding: 'utf8', cwd: root });
     // Compiled files are selected, not sources. If c8 selects after applying source maps, it counts every line of a
     // bundle as executed.

@@ -4,9 +4,9 @@
  * It is part of an explored state, so that equal states have equal futures, checks included. This file also checks the
  * properties of the whole cluster.
  */
-import { includesMember } from '../../src/raft/configuration.js';
-import { payloadAt } from '../../src/raft/entries.js';
-import type { Configuration, Member } from '../../src/raft/messages.js';
+import { includesMember } from '../../src/consensus/raft/configuration.js';
+import { payloadAt } from '../../src/consensus/raft/entries.js';
+import type { Configuration, Member } from '../../src/consensus/raft/messages.js';
 import { demand } from '../../src/simulation/checks/violation.js';
 import { lastSyncedIndex, writtenTermAt } from '../../src/simulation/disk.js';
 import type { LocalNode } from './local-node.js';

@@ -6,12 +6,19 @@ import { fileURLToPath, pathToFileURL } from 'node:url';
 import type { PlantedDefect } from './planted-defects.js';
 import type { search } from './search.js';
 
-const COPIED = ['src/assert.js', 'src/errors.js', 'src/random.js', 'src/raft', 'src/simulation', 'test/exploration'];
+const COPIED = [
+  'src/assert.js',
+  'src/errors.js',
+  'src/random.js',
+  'src/consensus/raft',
+  'src/simulation',
+  'test/exploration',
+];
 const compiled = fileURLToPath(new URL('../../', import.meta.url));
 
 /** How often the defect's text occurs in the compiled file. It must be exactly once. */
 export function occurrences({ file, text }: PlantedDefect): number {
-  return readFileSync(join(compiled, 'src/raft', `${file}.js`), 'utf8').split(text).length - 1;
+  return readFileSync(join(compiled, 'src/consensus/raft', `${file}.js`), 'utf8').split(text).length - 1;
 }
 
 /** The folder exists only during `use`. */
@@ -25,7 +32,7 @@ export async function withDefect<T>(defect: PlantedDefect, use: (planted: typeof
         filter: (path) => !/\.(map|d\.ts)$/.test(path),
       });
     }
-    const path = join(folder, 'src/raft', `${defect.file}.js`);
+    const path = join(folder, 'src/consensus/raft', `${defect.file}.js`);
     writeFileSync(
       path,
       readFileSync(path, 'utf8').replace(defect.text, () => defect.replacement),

@@ -2,10 +2,10 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
-import type { EntryRun } from '../../src/raft/entries.js';
-import type { RaftMessage } from '../../src/raft/messages.js';
+import type { EntryRun } from '../../src/consensus/raft/entries.js';
+import type { RaftMessage } from '../../src/consensus/raft/messages.js';
 import { createDisk, sync, write } from '../../src/simulation/disk.js';
-import { leaves, withOther, type Path } from '../raft/support/leaves.js';
+import { leaves, withOther, type Path } from '../consensus/raft/support/leaves.js';
 import {
   configurationOf,
   createNetwork,
@@ -14,7 +14,7 @@ import {
   proposeAndSettle,
   stateOf,
   textPayloads,
-} from '../raft/support/network.js';
+} from '../consensus/raft/support/network.js';
 import { describeMessage } from './describe.js';
 import { nodeText, type LocalNode } from './local-node.js';
 import { allNames } from './names.js';

@@ -3,8 +3,8 @@
  * or disk from another, under any naming of the nodes.
  */
 import { unreachable } from '../../src/assert.js';
-import { payloadAt, type EntryRun } from '../../src/raft/entries.js';
-import type { RaftMessage, SnapshotDescription } from '../../src/raft/messages.js';
+import { payloadAt, type EntryRun } from '../../src/consensus/raft/entries.js';
+import type { RaftMessage, SnapshotDescription } from '../../src/consensus/raft/messages.js';
 import { syncedTerm, syncedVote, type Disk } from '../../src/simulation/disk.js';
 import type { Names } from './names.js';
 

@@ -9,11 +9,11 @@ import type {
   SnapshotDescription,
   TimerName,
   SnapshotRead,
-} from '../../src/raft/messages.js';
-import { canonicalState, copyState } from '../../src/raft/state-copy.js';
-import type { RaftState } from '../../src/raft/state.js';
-import { configurationAt } from '../../src/raft/configuration.js';
-import { termAt } from '../../src/raft/log.js';
+} from '../../src/consensus/raft/messages.js';
+import { canonicalState, copyState } from '../../src/consensus/raft/state-copy.js';
+import type { RaftState } from '../../src/consensus/raft/state.js';
+import { configurationAt } from '../../src/consensus/raft/configuration.js';
+import { termAt } from '../../src/consensus/raft/log.js';
 import { must, unreachable } from '../../src/assert.js';
 import { createDisk, type Disk } from '../../src/simulation/disk.js';
 import { describeDisk, describeSnapshot } from './describe.js';

@@ -3,8 +3,8 @@
  * so it is known when both occur again, in any cluster. Nodes and messages are represented by their numbers.
  */
 import { must } from '../../src/assert.js';
-import type { Input, RaftMessage } from '../../src/raft/messages.js';
-import { EntryKind, packPayloads } from '../../src/raft/entries.js';
+import type { Input, RaftMessage } from '../../src/consensus/raft/messages.js';
+import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
 import type { Violation } from '../../src/simulation/checks/violation.js';
 import { TIMERS, packAction, unpackAction, type Action } from './actions.js';
 import { describeMessage, describeRuns } from './describe.js';

@@ -3,12 +3,12 @@
  * which a crash makes a difference: unsynced writes are then lost, and sent messages are in flight.
  */
 import { unreachable } from '../../src/assert.js';
-import type { Configuration, Input, RaftMessage, TimerName } from '../../src/raft/messages.js';
-import { termAt } from '../../src/raft/log.js';
-import { currentConfiguration } from '../../src/raft/peers.js';
-import { createRaft, type RaftState } from '../../src/raft/state.js';
-import { defaultRaftLimits, type RaftLimits } from '../../src/raft/limits.js';
-import { performTurn, type TurnEffect } from '../../src/raft/turn.js';
+import type { Configuration, Input, RaftMessage, TimerName } from '../../src/consensus/raft/messages.js';
+import { termAt } from '../../src/consensus/raft/log.js';
+import { currentConfiguration } from '../../src/consensus/raft/peers.js';
+import { createRaft, type RaftState } from '../../src/consensus/raft/state.js';
+import { defaultRaftLimits, type RaftLimits } from '../../src/consensus/raft/limits.js';
+import { performTurn, type TurnEffect } from '../../src/consensus/raft/turn.js';
 import { Violation } from '../../src/simulation/checks/violation.js';
 import {
   compactDisk,

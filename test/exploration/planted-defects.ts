@@ -6,7 +6,7 @@ import { answersBeforeSync } from '../support/turn-order-defect.js';
 
 export interface PlantedDefect {
   readonly name: string;
-  /** The path in `src/raft`, without `.js`. */
+  /** The path in `src/consensus/raft`, without `.js`. */
   readonly file: string;
   readonly text: string;
   readonly replacement: string;

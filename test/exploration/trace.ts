@@ -1,5 +1,5 @@
 /** A counterexample as readable text: the start, and then one line per event. */
-import { lastLogIndex } from '../../src/raft/log.js';
+import { lastLogIndex } from '../../src/consensus/raft/log.js';
 import { TIMERS } from './actions.js';
 import { describeMessage, describeRuns, plainly } from './describe.js';
 import type { Violation } from '../../src/simulation/checks/violation.js';

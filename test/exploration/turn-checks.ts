@@ -2,11 +2,11 @@
  * The checks of one turn of one node, independent of the others: no message depends on unsynced data (thesis 3.8),
  * terms and the commit index only grow, a node votes once per term, and a leader never changes its own log.
  */
-import { sameMember } from '../../src/raft/configuration.js';
-import { lastIndexOf, type EntryRun } from '../../src/raft/entries.js';
-import { lastLogIndex, termAt } from '../../src/raft/log.js';
-import type { RaftMessage, Persist } from '../../src/raft/messages.js';
-import type { RaftState } from '../../src/raft/state.js';
+import { sameMember } from '../../src/consensus/raft/configuration.js';
+import { lastIndexOf, type EntryRun } from '../../src/consensus/raft/entries.js';
+import { lastLogIndex, termAt } from '../../src/consensus/raft/log.js';
+import type { RaftMessage, Persist } from '../../src/consensus/raft/messages.js';
+import type { RaftState } from '../../src/consensus/raft/state.js';
 import { demand } from '../../src/simulation/checks/violation.js';
 import {
   lastSyncedIndex,

@@ -2,12 +2,12 @@
  * Packed entries: a batch from a leader, a batch of proposals, and the envelopes, configurations and request ids in
  * them.
  */
-import { EntryKind, packPayloads, payloadAt, type EntryRun } from '../../src/raft/entries.js';
-import type { AppendEntries, Input, Member } from '../../src/raft/messages.js';
-import { createRaft, type RaftState } from '../../src/raft/state.js';
-import { defaultRaftLimits } from '../../src/raft/limits.js';
-import { canonicalState, copyState } from '../../src/raft/state-copy.js';
-import { performTurn, type TurnEffect } from '../../src/raft/turn.js';
+import { EntryKind, packPayloads, payloadAt, type EntryRun } from '../../src/consensus/raft/entries.js';
+import type { AppendEntries, Input, Member } from '../../src/consensus/raft/messages.js';
+import { createRaft, type RaftState } from '../../src/consensus/raft/state.js';
+import { defaultRaftLimits } from '../../src/consensus/raft/limits.js';
+import { canonicalState, copyState } from '../../src/consensus/raft/state-copy.js';
+import { performTurn, type TurnEffect } from '../../src/consensus/raft/turn.js';
 import { drawChance, drawInteger, type Random } from '../../src/random.js';
 import {
   openUnaddressed,
@@ -16,9 +16,13 @@ import {
   sealUnaddressed,
   type Answer,
   type Envelope,
-} from '../../src/state-machine/envelope.js';
-import { createReplicatedState, type ReplicatedState } from '../../src/state-machine/exactly-once.js';
-import { generatedRequestId, parseGeneratedRequestId, sessionOfUuid } from '../../src/state-machine/request-id.js';
+} from '../../src/consensus/state-machine/envelope.js';
+import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
+import {
+  generatedRequestId,
+  parseGeneratedRequestId,
+  sessionOfUuid,
+} from '../../src/consensus/state-machine/request-id.js';
 import { createFilledMachine, FURTHER_OPERATIONS } from './metadata-targets.js';
 import { mutateBytes, pick } from './mutate-bytes.js';
 import { mutateJson } from './mutate-json.js';

@@ -1,6 +1,6 @@
 /** Files of other tools: YAML written by people, JSON printed by programs, and invalid files. */
 import { ClusterError, readKcatMetadata, readReassignment } from '../../src/index.js';
-import { parseKafkaTopics } from '../../src/formats/parse-kafka-topics.js';
+import { parseKafkaTopics } from '../../src/metadata/formats/parse-kafka-topics.js';
 import { drawChance, drawInteger, type Random } from '../../src/random.js';
 import { mutateBytes, pick } from './mutate-bytes.js';
 import { mutateJson } from './mutate-json.js';

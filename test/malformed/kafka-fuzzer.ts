@@ -9,12 +9,12 @@
 import { inspect } from 'node:util';
 import { must } from '../../src/assert.js';
 import { startCluster } from '../../src/index.js';
-import { Connection, ConnectionLost } from '../../src/kafka-client/connection.js';
-import { APIS } from '../../src/kafka/api-table.js';
-import type { Api } from '../../src/kafka/api.js';
-import { apiVersions } from '../../src/kafka/apis/cluster.js';
-import { MalformedMessage } from '../../src/kafka/bytes.js';
-import { readAnswer, readRequest, type Request } from '../../src/kafka/frames.js';
+import { Connection, ConnectionLost } from '../../src/kafka/client/connection.js';
+import { APIS } from '../../src/kafka/protocol/api-table.js';
+import type { Api } from '../../src/kafka/protocol/api.js';
+import { apiVersions } from '../../src/kafka/protocol/schemas/cluster.js';
+import { MalformedMessage } from '../../src/kafka/protocol/bytes.js';
+import { readAnswer, readRequest, type Request } from '../../src/kafka/protocol/frames.js';
 import { topicIdOf } from '../../src/metadata/topic-id.js';
 import { createRandom, drawFraction } from '../../src/random.js';
 import type { FuzzReport } from './kafka-campaign.js';

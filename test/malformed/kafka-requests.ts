@@ -1,11 +1,11 @@
 /** Generates Kafka requests from the tables of their fields: plausible ones, ones with extreme values, and huge ones. */
 import { gzipSync } from 'node:zlib';
-import type { Api } from '../../src/kafka/api.js';
-import { NO_UUID, type Field, type Fields, type ScalarType } from '../../src/kafka/fields.js';
-import { writeRequest } from '../../src/kafka/frames.js';
-import { HEADER_BYTES, rewriteBatch } from '../../src/kafka/record-batch.js';
-import { batchOf } from '../../src/kafka/records.js';
-import { MAX_REQUEST_ENTRIES, MAX_REQUEST_ITEMS } from '../../src/kafka/request-limits.js';
+import type { Api } from '../../src/kafka/protocol/api.js';
+import { NO_UUID, type Field, type Fields, type ScalarType } from '../../src/kafka/protocol/fields.js';
+import { writeRequest } from '../../src/kafka/protocol/frames.js';
+import { HEADER_BYTES, rewriteBatch } from '../../src/kafka/protocol/record-batch.js';
+import { batchOf } from '../../src/kafka/protocol/records.js';
+import { MAX_REQUEST_ENTRIES, MAX_REQUEST_ITEMS } from '../../src/kafka/protocol/request-limits.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../src/random.js';
 import { mutateBytes, pick } from './mutate-bytes.js';
 

@@ -3,7 +3,7 @@ import { findViolations } from '../../src/metadata/invariants.js';
 import { createMetadataMachine, type MetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import { decodeOperation } from '../../src/metadata/operation-codec.js';
 import { refuseMalformed } from '../../src/metadata/apply.js';
-import { joinBytes } from '../../src/state-machine/canonical-json.js';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import { mutateJson } from './mutate-json.js';
 import { pick } from './mutate-bytes.js';
 import { require, type Target } from './target.js';

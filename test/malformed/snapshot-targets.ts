@@ -1,16 +1,16 @@
 /** Snapshots: as files with a checksum for each block, and as content, which a node may also receive in chunks. */
 import { ClusterError } from '../../src/errors.js';
 import { findViolations } from '../../src/metadata/invariants.js';
-import type { SnapshotDescription } from '../../src/raft/messages.js';
-import { packPayloads } from '../../src/raft/entries.js';
+import type { SnapshotDescription } from '../../src/consensus/raft/messages.js';
+import { packPayloads } from '../../src/consensus/raft/entries.js';
 import { drawChance, drawInteger, type Random } from '../../src/random.js';
-import { joinBytes } from '../../src/state-machine/canonical-json.js';
-import { createReplicatedState, type ReplicatedState } from '../../src/state-machine/exactly-once.js';
-import { checksum } from '../../src/storage/checksum.js';
-import { openFileSnapshots } from '../../src/storage/file-snapshots.js';
-import { createSnapshotWriter, snapshotPath, verifiedSnapshot } from '../../src/storage/snapshot-files.js';
-import { identity } from '../storage/support/logs.js';
-import { createMemoryDisk } from '../storage/support/memory-disk.js';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
+import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
+import { checksum } from '../../src/consensus/storage/checksum.js';
+import { openFileSnapshots } from '../../src/consensus/storage/file-snapshots.js';
+import { createSnapshotWriter, snapshotPath, verifiedSnapshot } from '../../src/consensus/storage/snapshot-files.js';
+import { identity } from '../consensus/storage/support/logs.js';
+import { createMemoryDisk } from '../consensus/storage/support/memory-disk.js';
 import { CONFIGURATION, ENVELOPES } from './entry-targets.js';
 import { createFilledMachine } from './metadata-targets.js';
 import { mutateBytes, pick } from './mutate-bytes.js';

@@ -4,14 +4,19 @@
  */
 import { ClusterError } from '../../src/errors.js';
 import { readSurvivingLog } from '../../src/offline/surviving-log.js';
-import { createRaft } from '../../src/raft/state.js';
-import { defaultRaftLimits } from '../../src/raft/limits.js';
-import { payloadAt } from '../../src/raft/entries.js';
+import { createRaft } from '../../src/consensus/raft/state.js';
+import { defaultRaftLimits } from '../../src/consensus/raft/limits.js';
+import { payloadAt } from '../../src/consensus/raft/entries.js';
 import { drawChance, drawInteger, type Random } from '../../src/random.js';
-import { checksum, identitySeed } from '../../src/storage/checksum.js';
-import { readClusterFile, readIdentity, refuseOrphans, takeNewFolders } from '../../src/storage/data-folder.js';
-import { writeJsonFile } from '../../src/storage/json-file.js';
-import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../src/storage/log-files.js';
+import { checksum, identitySeed } from '../../src/consensus/storage/checksum.js';
+import {
+  readClusterFile,
+  readIdentity,
+  refuseOrphans,
+  takeNewFolders,
+} from '../../src/consensus/storage/data-folder.js';
+import { writeJsonFile } from '../../src/consensus/storage/json-file.js';
+import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../src/consensus/storage/log-files.js';
 import {
   decodeHead,
   decodeRecord,
@@ -19,11 +24,11 @@ import {
   nextMagic,
   RECORD_HEAD_BYTES,
   sealRecord,
-} from '../../src/storage/log-record.js';
-import { SEGMENT_HEADER_BYTES } from '../../src/storage/log-segment.js';
-import { readSyncedMark } from '../../src/storage/synced-mark.js';
-import { createMemoryDisk, type MemoryDisk } from '../storage/support/memory-disk.js';
-import { identity, persistOf, run, snapshotAt } from '../storage/support/logs.js';
+} from '../../src/consensus/storage/log-record.js';
+import { SEGMENT_HEADER_BYTES } from '../../src/consensus/storage/log-segment.js';
+import { readSyncedMark } from '../../src/consensus/storage/synced-mark.js';
+import { createMemoryDisk, type MemoryDisk } from '../consensus/storage/support/memory-disk.js';
+import { identity, persistOf, run, snapshotAt } from '../consensus/storage/support/logs.js';
 import { mutateBytes, pick } from './mutate-bytes.js';
 import { mutateJson, mutateValue } from './mutate-json.js';
 import { outcomeOf, require, type Outcome, type Target } from './target.js';

@@ -6,7 +6,7 @@ import type { OperationAnswer } from '../../src/metadata/answer.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import type { BrokerInfo } from '../../src/metadata/model.js';
 import { isAlive } from '../../src/metadata/model.js';
-import { joinBytes } from '../../src/state-machine/canonical-json.js';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import { createTester, encodeJson, TIME } from './metadata-tester.js';
 
 const test = suite('metadata: brokers');

@@ -9,7 +9,7 @@ import type { Image } from '../../src/metadata/image.js';
 import type { MetadataEvent } from '../../src/metadata/metadata-change.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import type { ClusterMetadata } from '../../src/metadata/model.js';
-import { canonicalJson, joinBytes } from '../../src/state-machine/canonical-json.js';
+import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import { anyHistory } from './arbitrary-operations.js';
 import type { MetadataTester } from './metadata-tester.js';
 import { createTester, encodeJson } from './metadata-tester.js';

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterMetadata, PartitionInfo } from '../../src/metadata/model.js';
-import { canonicalJson } from '../../src/state-machine/canonical-json.js';
+import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.js';
 import { createTester } from './metadata-tester.js';
 import type { AnyOperation } from './naive-model.js';
 import { NaiveMetadata } from './naive-model.js';

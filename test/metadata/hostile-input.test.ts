@@ -4,7 +4,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { joinBytes } from '../../src/state-machine/canonical-json.js';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import { createMetadataMachine, createMetadataStateMachine } from '../../src/metadata/metadata-state-machine.js';
 import { createTester, encodeJson, TIME } from './metadata-tester.js';
 

@@ -5,7 +5,7 @@
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { canonicalJson, joinBytes } from '../../src/state-machine/canonical-json.js';
+import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import { anyHistory, OPERATION_TYPES } from './arbitrary-operations.js';
 import { createTester, encodeJson } from './metadata-tester.js';

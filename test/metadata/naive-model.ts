@@ -7,7 +7,7 @@ import type { GroupOperationData } from '../../src/metadata/groups/operations.js
 import type { ClusterMetadata, PartitionInfo, TopicConfig, TopicInfo } from '../../src/metadata/model.js';
 import type { OperationData, OperationType } from '../../src/metadata/operations.js';
 import { makeTopicId } from '../../src/metadata/topic-id.js';
-import { canonicalJson } from '../../src/state-machine/canonical-json.js';
+import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.js';
 import { NaiveBrokers } from './naive-brokers.js';
 import { alteredConfig, mergedConfig, requireSoundConfig, USUAL_CONFIG } from './naive-configs.js';
 import { endReassignment, NaiveControlPlane, stamped } from './naive-control-plane.js';

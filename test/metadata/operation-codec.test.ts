@@ -2,8 +2,8 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Date } from '../../src/real-time.js';
-import { encodeOperation } from '../../src/client/encode-operation.js';
-import type { EncodedCommand } from '../../src/client/write.js';
+import { encodeOperation } from '../../src/store/encode-operation.js';
+import type { EncodedCommand } from '../../src/store/write.js';
 import { decodeOperation, operationToText, type PlainOperation } from '../../src/metadata/operation-codec.js';
 import { createRandom } from '../../src/random.js';
 import { createTester, encodeJson, TIME } from './metadata-tester.js';

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { rejected } from '../../src/metadata/answer.js';
 import type { OperationAnswer } from '../../src/metadata/answer.js';
 import { postAnswer, receiveAnswer } from '../../src/metadata/posted-answer.js';
-import { packAnswers } from '../../src/state-machine/answer-runs.js';
+import { packAnswers } from '../../src/consensus/state-machine/answer-runs.js';
 import { createTester } from './metadata-tester.js';
 
 test('posted answers are received as they were', () => {

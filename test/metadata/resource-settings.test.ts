@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { joinBytes } from '../../src/state-machine/canonical-json.js';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import { stepsToImage } from '../../src/metadata/watching/image-steps.js';
 import { ViewDraft } from '../../src/metadata/watching/view-draft.js';
 import { ViewImage } from '../../src/metadata/watching/view-image.js';

@@ -6,7 +6,7 @@ import * as assert from 'uvu/assert';
 import { NEWEST_RULES } from '../../src/rules.js';
 import { createMetadataMachine, createMetadataStateMachine } from '../../src/metadata/metadata-state-machine.js';
 import type { OperationData, OperationType } from '../../src/metadata/operations.js';
-import { canonicalJson, joinBytes } from '../../src/state-machine/canonical-json.js';
+import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import type { MetadataTester } from './metadata-tester.js';
 import { createTester, encodeJson } from './metadata-tester.js';
 

@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import type { EndingTransaction } from '../../src/metadata/transactions/ending.js';
 import type { ProducerEpoch } from '../../src/metadata/transactions/transaction.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { joinBytes } from '../../src/state-machine/canonical-json.js';
+import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import { createTester, TIME, type MetadataTester } from './metadata-tester.js';
 
 const ID = 'payments-1';

@@ -9,7 +9,7 @@ import { Instrumenter } from '@stryker-mutator/instrumenter';
 
 const compiled = new URL('../../', import.meta.url);
 const copy = new URL('mutation/', compiled);
-const core = new URL('src/raft/', copy);
+const core = new URL('src/consensus/raft/', copy);
 
 export interface CoreMutant {
   /** Unique within one run. */
@@ -47,7 +47,7 @@ const ignorer = {
 
 export async function createMutants(): Promise<MutatedCore> {
   rmSync(copy, { recursive: true, force: true });
-  for (const folder of ['src', 'test/raft', 'test/support']) {
+  for (const folder of ['src', 'test/consensus/raft', 'test/support']) {
     cpSync(new URL(folder, compiled), new URL(folder, copy), { recursive: true });
   }
   const names = readdirSync(core).filter((name) => name.endsWith('.js'));
@@ -58,7 +58,7 @@ export async function createMutants(): Promise<MutatedCore> {
   for (const { name, content } of instrumented) writeFileSync(new URL(name, core), content);
   const made = mutants.filter(({ status }) => status !== 'Ignored');
   const nameOf = namer();
-  const testFolder = new URL('test/raft/', copy);
+  const testFolder = new URL('test/consensus/raft/', copy);
   return {
     testFiles: readdirSync(testFolder, { recursive: true, encoding: 'utf8' })
       .filter((file) => file.endsWith('.test.js'))

@@ -7,9 +7,9 @@ import { fileURLToPath } from 'node:url';
 import { installNode, NODE_VERSIONS } from '../support/downloads.js';
 
 const CHOSEN = [
-  ...['test/raft/turn', 'test/storage/', 'test/metadata/snapshot', 'test/simulation/parts'],
+  ...['test/consensus/raft/turn', 'test/consensus/storage/', 'test/metadata/snapshot', 'test/simulation/parts'],
   ...['test/runtime/actor-system', 'test/cluster/user-state-machine', 'test/cluster/logs'],
-  ...['test/kafka/', 'test/cluster/brokers', 'test/cluster/broker-security', 'test/cluster/topic'],
+  ...['test/kafka/protocol/', 'test/cluster/brokers', 'test/cluster/broker-security', 'test/cluster/topic'],
   ...['test/cli/command-line', 'test/cli/remote-verbs', 'test/project/installed-package'],
 ];
 

@@ -5,8 +5,8 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import { mergeLogs, type MergedLog } from '../../src/offline/merge-logs.js';
 import type { Stretch, SurvivingLog } from '../../src/offline/surviving-log.js';
-import { lastIndexOf, payloadAt } from '../../src/raft/entries.js';
-import { run } from '../storage/support/logs.js';
+import { lastIndexOf, payloadAt } from '../../src/consensus/raft/entries.js';
+import { run } from '../consensus/storage/support/logs.js';
 
 const test = suite('merge logs');
 const START = { index: 0, term: 0 };

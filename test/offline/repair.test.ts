@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { repair, startCluster, type Cluster } from '../../src/index.js';
 import { readSurvivingLog, type SurvivingLog } from '../../src/offline/surviving-log.js';
-import { createNodeDisk } from '../../src/storage/node-disk.js';
+import { createNodeDisk } from '../../src/consensus/storage/node-disk.js';
 import { codeOf, equalState, registerBrokers, withCluster } from '../support/clusters.js';
 import { damageEnd, damageEntries, damageSnapshot, rewriteSnapshot } from '../support/damaged-files.js';
 import { damageLog, withDataDir } from '../support/data-dirs.js';

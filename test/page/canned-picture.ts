@@ -1,7 +1,7 @@
 /** A picture of a cluster of three as the service sends it, with any changes that a test makes. */
 import type { DirectionReport } from '../../src/index.js';
 import type { NodePicture, Picture } from '../../src/service/picture.js';
-import { createDirection } from '../../src/transport/direction.js';
+import { createDirection } from '../../src/consensus/transport/direction.js';
 
 export function node(id: number, changes: Partial<NodePicture> = {}): NodePicture {
   const indexes = { commitIndex: 100, appliedIndex: 100, lastLogIndex: 100, snapshotIndex: 0 };

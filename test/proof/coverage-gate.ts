@@ -31,9 +31,9 @@ function coverageRow({ long, progress, tell }: GateOptions): GateRow {
 
 function reachedText(folders: readonly FolderCoverage[]): string {
   const texts = folders
-    .filter(({ folder }) => folder === 'src/raft')
+    .filter(({ folder }) => folder === 'src/consensus/raft')
     .map(({ lines, branches }) => `core: ${lines.toFixed(1)} % of lines, ${branches.toFixed(1)} % of branches`);
-  const elsewhere = folders.filter(({ folder }) => folder !== 'src/raft').map(({ lines }) => lines);
+  const elsewhere = folders.filter(({ folder }) => folder !== 'src/consensus/raft').map(({ lines }) => lines);
   if (elsewhere.length > 0) texts.push(`elsewhere at least ${Math.min(...elsewhere).toFixed(1)} % of lines`);
   return texts.join('; ');
 }

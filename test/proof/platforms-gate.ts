@@ -20,7 +20,7 @@ export const gate: Gate = async ({ progress, tell }) => {
     return { gate: 'G18', goal, reached: stdout.trim().split('\n').at(-1) ?? '', anchor: '', passed: status === 0 };
   };
   return [
-    run(`the engine on etcd ${ETCD.version}`, '../run.js', 'engine-contract/etcd', 'engine/access', 'engine/outages'),
+    run(`the engine on etcd ${ETCD.version}`, '../run.js', 'consensus/engine/etcd', 'etcd/access', 'etcd/outages'),
     run('a part of the suite on Node 22', '../nodes/run.js', '22'),
     run('an install from git', '../run.js', 'project/installed-from-git'),
   ];

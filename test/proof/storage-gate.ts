@@ -5,11 +5,11 @@
 import { killAllUnderLoad } from '../cluster/all-killed.js';
 import { killProcessUnderLoad } from '../cluster/process-killed.js';
 import { crashAtEveryCall } from '../simulation/every-disk-call.js';
-import { flipTail, truncateTail, zeroSectors } from '../storage/log-tail.js';
+import { flipTail, truncateTail, zeroSectors } from '../consensus/storage/log-tail.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';
 import { inThread } from './in-thread.js';
 
-const LOG_TAIL = import.meta.resolve('../storage/log-tail.js');
+const LOG_TAIL = import.meta.resolve('../consensus/storage/log-tail.js');
 const EVERY_CALL = import.meta.resolve('../simulation/every-disk-call.js');
 
 export const gate: Gate = async (options) => {

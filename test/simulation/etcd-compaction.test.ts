@@ -1,11 +1,11 @@
 /** When the history of keys in etcd is compacted, in virtual time and without etcd. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { EtcdLogInput } from '../../src/engine/etcd/inputs.js';
-import { EtcdLog } from '../../src/engine/etcd/etcd-log.js';
-import type { TxnResult } from '../../src/engine/etcd/kv.js';
-import type { EtcdLogEffect } from '../../src/engine/etcd/outbox.js';
-import { EntryKind, packPayloads } from '../../src/raft/entries.js';
+import type { EtcdLogInput } from '../../src/etcd/log/inputs.js';
+import { EtcdLog } from '../../src/etcd/log/etcd-log.js';
+import type { TxnResult } from '../../src/etcd/log/kv.js';
+import type { EtcdLogEffect } from '../../src/etcd/log/outbox.js';
+import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
 
 const test = suite('compaction of the history in etcd');
 

@@ -4,9 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { EntryKind, packPayloads } from '../../src/raft/entries.js';
-import { headAfter, type LogBatch, UnreadableLog } from '../../src/engine/etcd/layout.js';
-import { LogTail } from '../../src/engine/etcd/log-tail.js';
+import { EntryKind, packPayloads } from '../../src/consensus/raft/entries.js';
+import { headAfter, type LogBatch, UnreadableLog } from '../../src/etcd/log/layout.js';
+import { LogTail } from '../../src/etcd/log/log-tail.js';
 import { createRandom, drawInteger, type Random } from '../../src/random.js';
 
 const test = suite('tail of the log in etcd');

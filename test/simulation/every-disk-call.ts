@@ -13,7 +13,7 @@ import {
   type Survival,
 } from '../../src/simulation/survival.js';
 import { must } from '../../src/assert.js';
-import type { FileDurability } from '../../src/storage/storage.js';
+import type { FileDurability } from '../../src/consensus/storage/storage.js';
 import { difference, diskOfNewNode, perform, recoverNode, writeOn, type RecoveredNode } from './recovered-node.js';
 import { planSteps, type StorageStep } from './storage-run.js';
 

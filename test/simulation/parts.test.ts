@@ -2,8 +2,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createRandom, drawInteger } from '../../src/random.js';
-import { packPayloads } from '../../src/raft/entries.js';
-import type { Persist } from '../../src/raft/messages.js';
+import { packPayloads } from '../../src/consensus/raft/entries.js';
+import type { Persist } from '../../src/consensus/raft/messages.js';
 import {
   createDisk,
   lastSyncedIndex,

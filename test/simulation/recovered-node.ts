@@ -1,15 +1,15 @@
 /**
  * The files of one node on a faulty disk. They are created, changed and recovered, and then compared with the ledger.
  */
-import { lastIndexOf, payloadAt } from '../../src/raft/entries.js';
-import { sameMember } from '../../src/raft/configuration.js';
-import type { StoredState } from '../../src/raft/state.js';
+import { lastIndexOf, payloadAt } from '../../src/consensus/raft/entries.js';
+import { sameMember } from '../../src/consensus/raft/configuration.js';
+import type { StoredState } from '../../src/consensus/raft/state.js';
 import { digestBytes } from '../../src/simulation/digest.js';
 import { lastWrittenIndex, recover, writtenTermAt, type Disk as Ledger } from '../../src/simulation/disk.js';
 import { FaultyDisk } from '../../src/simulation/faulty-disk.js';
-import { createLogFiles, openLogFiles } from '../../src/storage/log-files.js';
-import { createSnapshotWriter, newestSnapshot, openSnapshotFile } from '../../src/storage/snapshot-files.js';
-import type { FileDurability, LogStorage } from '../../src/storage/storage.js';
+import { createLogFiles, openLogFiles } from '../../src/consensus/storage/log-files.js';
+import { createSnapshotWriter, newestSnapshot, openSnapshotFile } from '../../src/consensus/storage/snapshot-files.js';
+import type { FileDurability, LogStorage } from '../../src/consensus/storage/storage.js';
 import { bootstrap, copyLedger, type Operation } from './storage-run.js';
 
 const folder = 'node-1';

@@ -15,7 +15,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 70,
     name: 'a leader begins without a session of grace',
-    file: 'controller/broker-sessions',
+    file: 'metadata/controller/broker-sessions',
     text: 'contactAt: now,',
     replacement: 'contactAt: 0,',
     detector: 'control plane',
@@ -23,7 +23,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 70,
     name: 'who leads again goes on with what it heard when it led before',
-    file: 'controller/broker-sessions',
+    file: 'metadata/controller/broker-sessions',
     text: 'this.#sessions.clear();',
     replacement: '',
     detector: 'control plane',
@@ -31,7 +31,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 70,
     name: 'a stall of its own is taken for the silence of brokers',
-    file: 'controller/controller',
+    file: 'metadata/controller/controller',
     text: 'Math.min(Math.max(0, now - this.#lookedAt), this.#longestStepMs)',
     replacement: 'Number.isFinite(this.#lookedAt) ? Math.max(0, now - this.#lookedAt) : 0',
     detector: 'control plane',
@@ -39,7 +39,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 71,
     name: 'a heartbeat of an earlier registration counts',
-    file: 'controller/broker-sessions',
+    file: 'metadata/controller/broker-sessions',
     text: 'if (info?.brokerEpoch === beat.brokerEpoch)',
     replacement: 'if (info !== undefined)',
     detector: 'control plane',
@@ -63,7 +63,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 72,
     name: 'a broker that shuts down is let go while it leads',
-    file: 'controller/broker-sessions',
+    file: 'metadata/controller/broker-sessions',
     text: 'if (leadsAny(image, info.id))',
     replacement: 'if (false)',
     detector: 'control plane',
@@ -103,7 +103,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 74,
     name: 'a session that begins later is never looked at',
-    file: 'controller/broker-sessions',
+    file: 'metadata/controller/broker-sessions',
     text: 'this.#nextEndAt = now;',
     replacement: '',
     detector: 'control plane',

@@ -6,20 +6,20 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 2,
     name: 'answers leave before the write is synced (thesis 3.8)',
-    file: 'raft/turn',
+    file: 'consensus/raft/turn',
     ...answersBeforeSync,
   },
   {
     row: 2,
     name: 'term and vote are not written (paper figure 2)',
-    file: 'raft/turn',
+    file: 'consensus/raft/turn',
     text: 'return persistence.term !== term || !sameMember(persistence.vote, vote);',
     replacement: 'return false;',
   },
   {
     row: 3,
     name: 'a candidate that steps down in its term forgets its vote',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: `    if (newTerm)
         enterTerm(state, term, null);`,
     replacement: '    enterTerm(state, term, null);',
@@ -27,14 +27,14 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 4,
     name: 'a vote counts in a later term than it was given in',
-    file: 'raft/step',
+    file: 'consensus/raft/step',
     text: 'if (message.term < state.term)',
     replacement: "if (message.term < state.term && message.kind !== 'voteResponse')",
   },
   {
     row: 5,
     name: 'a doubled vote counts twice',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: 'peer.vote = response.granted;',
     replacement: `const unheard = state.peers.find((each) => each.voter && each.vote === null);
     (peer.vote === true ? (unheard ?? peer) : peer).vote = response.granted;`,
@@ -42,7 +42,7 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 6,
     name: 'a candidate is not granted its vote a second time',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: 'const free = state.vote === null ? state.leader === null : sameMember(state.vote, request.from);',
     replacement: 'const free = state.vote === null && state.leader === null;',
     detector: 'stability',
@@ -50,14 +50,14 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 7,
     name: 'elections look at terms, appends do not',
-    file: 'raft/step',
+    file: 'consensus/raft/step',
     text: 'if (message.term < state.term)',
     replacement: "if (message.term < state.term && message.kind !== 'appendEntries')",
   },
   {
     row: 8,
     name: 'the longer log wins an election, whatever its last term',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: `    if (request.lastLogTerm !== term)
         return request.lastLogTerm > term;`,
     replacement: '',
@@ -65,7 +65,7 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 28,
     name: 'a learner in its own log refuses its vote',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: 'const granted = free && isUpToDate(state, request);',
     replacement: `const { voters } = state.configurations.at(-1).configuration;
     const granted = free && isUpToDate(state, request) && voters.some((voter) => sameMember(voter, state.self));`,
@@ -74,7 +74,7 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 29,
     name: 'an election begins without asking whether it can be won',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: `    standForElection(state, 'preCandidate');
     requestVotes(state, false);
     countVotes(state);
@@ -86,7 +86,7 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 29,
     name: 'voters that hear a leader help another to depose it',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: 'const granted = request.term > state.term && !isWithinLease(state) && isUpToDate(state, request);',
     replacement: 'const granted = request.term > state.term && isUpToDate(state, request);',
     detector: 'stability',
@@ -94,7 +94,7 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 30,
     name: 'a pre-candidate of a low term is not told the higher one',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: `export function receivePreVote(state, request) {
 `,
     replacement: `export function receivePreVote(state, request) {
@@ -106,7 +106,7 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 32,
     name: 'who has heard a leader once is bound to it for ever',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: '    state.leaseHeld = false;\n',
     replacement: '',
     detector: 'stability',
@@ -114,7 +114,7 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 33,
     name: 'a leader that hears nobody leads on',
-    file: 'raft/leader',
+    file: 'consensus/raft/leader',
     text: `    if (heard)
         startTimer(state, 'checkQuorum');
     else
@@ -127,7 +127,7 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 33,
     name: 'whoever was heard once counts as heard for ever',
-    file: 'raft/leader',
+    file: 'consensus/raft/leader',
     text: `peer.activeBefore = peer.active;
         peer.active = false;
     }
@@ -140,7 +140,7 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 35,
     name: 'after a transfer that failed no proposals are taken',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: `    if (state.role === 'leader')
         openAdmission(state);
 `,
@@ -149,21 +149,21 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 40,
     name: 'a node that starts again campaigns in the term in which it voted for itself',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: 'enterTerm(state, state.term + 1, state.self);',
     replacement: 'enterTerm(state, state.vote?.id === state.self.id ? state.term : state.term + 1, state.self);',
   },
   {
     row: 54,
     name: 'proposals of a closed admission are taken',
-    file: 'raft/leader',
+    file: 'consensus/raft/leader',
     text: 'if (state.admission !== admission || !isWellPacked(payloads))',
     replacement: 'if (state.admission === null || !isWellPacked(payloads))',
   },
   {
     row: 54,
     name: 'a leader that steps down goes on taking proposals',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: `    state.admission = null;
     state.leader = null;
 `,
@@ -173,7 +173,7 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 55,
     name: 'a refused vote puts the own election off',
-    file: 'raft/elections',
+    file: 'consensus/raft/elections',
     text: `    const granted = free && isUpToDate(state, request);
     if (granted) {
 `,
@@ -186,7 +186,7 @@ export const ELECTION_DEFECTS: readonly SeededDefect[] = [
   {
     row: 55,
     name: 'election time-outs are all alike',
-    file: 'raft/timers',
+    file: 'consensus/raft/timers',
     text: 'return electionTimeoutMs * (1 + drawFraction(random));',
     replacement: 'return electionTimeoutMs * 1.5;',
     detector: 'stability',

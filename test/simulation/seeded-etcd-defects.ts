@@ -10,7 +10,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 76,
     name: 'an append is conditional on nothing',
-    file: 'engine/etcd/appender',
+    file: 'etcd/log/appender',
     text: 'compare: [{ key: keys.head, value: encodeHead(expected) }]',
     replacement: 'compare: []',
     detector,
@@ -18,7 +18,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 76,
     name: 'batches that were refused go behind what came later',
-    file: 'engine/etcd/appender',
+    file: 'etcd/log/appender',
     text: '[...proposals, ...this.#queue]',
     replacement: '[...this.#queue, ...proposals]',
     detector,
@@ -26,7 +26,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 76,
     name: 'batches that were refused are dropped',
-    file: 'engine/etcd/appender',
+    file: 'etcd/log/appender',
     text: '[...proposals, ...this.#queue]',
     replacement: '[...this.#queue]',
     detector,
@@ -34,7 +34,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 76,
     name: 'what etcd refuses for want of space is taken for not appended',
-    file: 'engine/etcd/appender',
+    file: 'etcd/log/appender',
     text: "failure.kind === 'noSpace'",
     replacement: 'false',
     detector,
@@ -42,7 +42,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 77,
     name: 'a gap in the watch is accepted',
-    file: 'engine/etcd/log-tail',
+    file: 'etcd/log/log-tail',
     text: 'const next = this.#ahead.get(this.#head.index + 1);',
     replacement: 'const [next] = this.#ahead.values();',
     detector,
@@ -50,7 +50,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 77,
     name: 'a watch that fell silent is not found out',
-    file: 'engine/etcd/etcd-log',
+    file: 'etcd/log/etcd-log',
     text: 'this.#upkeep.isBehind(head)',
     replacement: 'false',
     detector,
@@ -58,7 +58,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 77,
     name: 'a read is confirmed at what is known here',
-    file: 'engine/etcd/etcd-log',
+    file: 'etcd/log/etcd-log',
     text: 'index: head.index, batch',
     replacement: 'index: this.#tail.head.index, batch',
     detector,
@@ -66,7 +66,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 77,
     name: 'reads that wait are forgotten when the log is joined anew',
-    file: 'engine/etcd/read-barrier',
+    file: 'etcd/log/read-barrier',
     text: '[...this.#asked, ...this.#waiting].map(({ batch }) => batch.id)',
     replacement: '[]',
     detector,
@@ -74,7 +74,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 78,
     name: "a controller's proposals go in any term",
-    file: 'engine/etcd/appender',
+    file: 'etcd/log/appender',
     text: 'proposal.term !== null && proposal.term !== head.term',
     replacement: 'false',
     detector,
@@ -82,7 +82,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 78,
     name: 'news of the lead overtakes what was appended before',
-    file: 'engine/etcd/store-delivery',
+    file: 'etcd/log/store-delivery',
     text: 'this.#items.push(leadership);',
     replacement: "this.#outbox.toStore({ kind: 'leadership', leadership });",
     detector,
@@ -90,7 +90,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 79,
     name: 'more is trimmed than a snapshot covers',
-    file: 'engine/etcd/snapshot-saving',
+    file: 'etcd/log/snapshot-saving',
     text: 'logKey(Math.max(1, index - trailingEntries + 1))',
     replacement: 'afterAll(keys.log)',
     detector,
@@ -98,7 +98,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 79,
     name: 'a snapshot takes the place of a later one',
-    file: 'engine/etcd/snapshot-saving',
+    file: 'etcd/log/snapshot-saving',
     text: 'compare: [{ key: keys.snapshot, value: before === null ? null : encodeSnapshotRecord(before) }]',
     replacement: 'compare: []',
     detector,
@@ -106,7 +106,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 79,
     name: 'two snapshots of one index share their chunks',
-    file: 'engine/etcd/snapshot-saving',
+    file: 'etcd/log/snapshot-saving',
     text: '`${this.#options.writer}.${this.#attempts}`',
     replacement: "''",
     detector,
@@ -114,7 +114,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 80,
     name: 'a store is handed more than its credit',
-    file: 'engine/etcd/store-delivery',
+    file: 'etcd/log/store-delivery',
     text: 'if (this.#credit <= 0)',
     replacement: 'if (false)',
     detector,
@@ -122,7 +122,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 80,
     name: 'what another process wrote is answered here',
-    file: 'engine/etcd/store-delivery',
+    file: 'etcd/log/store-delivery',
     text: 'answer: writer === this.#writer',
     replacement: 'answer: true',
     detector,
@@ -130,7 +130,7 @@ export const ETCD_DEFECTS: readonly SeededDefect[] = [
   {
     row: 81,
     name: 'writes that etcd refuses are tried again without a pause',
-    file: 'engine/etcd/etcd-log',
+    file: 'etcd/log/etcd-log',
     text: 'if (this.#trouble.pausesWrites)\n            return Math.min(',
     replacement: 'if (false)\n            return Math.min(',
     detector,

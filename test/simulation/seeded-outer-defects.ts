@@ -5,7 +5,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 48,
     name: 'a snapshot is restored without the sessions',
-    file: 'state-machine/exactly-once',
+    file: 'consensus/state-machine/exactly-once',
     text: `            this.#sessions.replaceAll(snapshot.sessions);
 `,
     replacement: '',
@@ -14,7 +14,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 48,
     name: 'a snapshot is restored without the request ids',
-    file: 'state-machine/exactly-once',
+    file: 'consensus/state-machine/exactly-once',
     text: `            this.#requestIds.replaceAll(snapshot.firstRequestId, snapshot.requestIds);
 `,
     replacement: '',
@@ -23,7 +23,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 51,
     name: 'what was meant for an earlier storage of a node is sent to it',
-    file: 'transport/endpoint',
+    file: 'consensus/transport/endpoint',
     text: 'const addressed = messages.filter((message) => message.to.incarnation === member.incarnation);',
     replacement: 'const addressed = messages;',
     detector: 'transport',
@@ -31,7 +31,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 52,
     name: 'what a dead leader was sent is not sent to the next',
-    file: 'client/proposals',
+    file: 'store/proposals',
     text: `            this.#list.rewind();
 `,
     replacement: '',
@@ -40,7 +40,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 53,
     name: 'a write that is known is executed again',
-    file: 'state-machine/exactly-once',
+    file: 'consensus/state-machine/exactly-once',
     text: `        if (known !== undefined)
             return addressed(envelope, sameOperation(known, fingerprint, context));
 `,
@@ -50,7 +50,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 53,
     name: 'a request id of the user is not remembered',
-    file: 'state-machine/exactly-once',
+    file: 'consensus/state-machine/exactly-once',
     text: `        this.#requestIds.remember(requestId, outcome);
 `,
     replacement: '',
@@ -59,7 +59,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 53,
     name: 'a write that left twice goes again under a new session',
-    file: 'client/proposals',
+    file: 'store/proposals',
     text: 'write.timesSent > 1 || write.moved',
     replacement: 'write.moved',
     detector: 'client',
@@ -67,7 +67,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 53,
     name: 'an evicted session is opened again',
-    file: 'state-machine/session-table',
+    file: 'consensus/state-machine/session-table',
     text: `        if (knownIndex < this.#horizon)
             return undefined;
 `,
@@ -77,7 +77,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 56,
     name: 'indexes are sorted as texts',
-    file: 'raft/configuration',
+    file: 'consensus/raft/configuration',
     text: '.sort((left, right) => left - right)',
     replacement: '.sort()',
     detector: 'quorum',
@@ -101,7 +101,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 59,
     name: 'a snapshot changes with the entries that come after it',
-    file: 'state-machine/session-table',
+    file: 'consensus/state-machine/session-table',
     text: `        this.#generation += 1;
 `,
     replacement: '',
@@ -110,7 +110,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 60,
     name: 'a message grows without bound',
-    file: 'client/proposals',
+    file: 'store/proposals',
     text: `            if (batch.length > 0 && bytes + length > clientLimits.maxBatchBytes)
                 break;
 `,
@@ -120,7 +120,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 64,
     name: 'what a dead life left in its port is taken',
-    file: 'transport/link',
+    file: 'consensus/transport/link',
     text: 'if (end.attached?.life !== sender.life) {',
     replacement: 'if (end.attached === null) {',
     detector: 'transport',
@@ -128,7 +128,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 64,
     name: 'what waited for a dead life reaches the next',
-    file: 'transport/link',
+    file: 'consensus/transport/link',
     text: `        discardQueue(outgoing);
     link.connection`,
     replacement: `        void outgoing;
@@ -138,7 +138,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 68,
     name: 'what is undefined comes back as null',
-    file: 'state-machine/plain-data',
+    file: 'consensus/state-machine/plain-data',
     text: "return tagged('undefined', null);",
     replacement: 'return null;',
     detector: 'exactly once',

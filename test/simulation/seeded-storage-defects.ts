@@ -2,12 +2,12 @@
 import type { SeededDefect } from './seeded-defect.js';
 
 const file = {
-  writer: 'storage/log-writer',
-  opening: 'storage/log-files',
-  segment: 'storage/log-segment',
-  record: 'storage/log-record',
-  scan: 'storage/log-scan',
-  snapshots: 'storage/snapshot-files',
+  writer: 'consensus/storage/log-writer',
+  opening: 'consensus/storage/log-files',
+  segment: 'consensus/storage/log-segment',
+  record: 'consensus/storage/log-record',
+  scan: 'consensus/storage/log-scan',
+  snapshots: 'consensus/storage/snapshot-files',
 } as const;
 
 export const STORAGE_DEFECTS: readonly SeededDefect[] = [
@@ -174,7 +174,7 @@ export const STORAGE_DEFECTS: readonly SeededDefect[] = [
   {
     row: 50,
     name: 'a write that failed is reported as done',
-    file: 'storage/log-writer',
+    file: 'consensus/storage/log-writer',
     text: `        change();
         this.#failed = false;
 `,

@@ -4,8 +4,8 @@
  * files, records the expected state.
  */
 import { createRandom, drawChance, drawInteger } from '../../src/random.js';
-import { EntryKind, packPayloads, type EntryRun } from '../../src/raft/entries.js';
-import type { Configuration, Member, SnapshotDescription, Persist } from '../../src/raft/messages.js';
+import { EntryKind, packPayloads, type EntryRun } from '../../src/consensus/raft/entries.js';
+import type { Configuration, Member, SnapshotDescription, Persist } from '../../src/consensus/raft/messages.js';
 import {
   createDisk,
   lastWrittenIndex,

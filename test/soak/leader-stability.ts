@@ -13,7 +13,7 @@ import {
   settle,
   stateOf,
   type Network,
-} from '../raft/support/network.js';
+} from '../consensus/raft/support/network.js';
 
 /** The direction in which messages are lost, from the victim's point of view. */
 export type Isolation = 'both' | 'deaf' | 'mute';

@@ -1,10 +1,14 @@
 /** Damages chosen records of a node's log, for tests of recovery. */
 import fs from 'node:fs';
-import { lastIndexOf } from '../../src/raft/entries.js';
-import { scanLogFiles, type ScannedRecord } from '../../src/storage/log-scan.js';
+import { lastIndexOf } from '../../src/consensus/raft/entries.js';
+import { scanLogFiles, type ScannedRecord } from '../../src/consensus/storage/log-scan.js';
 import { must } from '../../src/assert.js';
-import { createNodeDisk } from '../../src/storage/node-disk.js';
-import { createSnapshotWriter, newestSnapshot, readSnapshotContent } from '../../src/storage/snapshot-files.js';
+import { createNodeDisk } from '../../src/consensus/storage/node-disk.js';
+import {
+  createSnapshotWriter,
+  newestSnapshot,
+  readSnapshotContent,
+} from '../../src/consensus/storage/snapshot-files.js';
 
 export function recordsOf(dataDir: string, id: number): ScannedRecord[] {
   const items = [...scanLogFiles(createNodeDisk(), `${dataDir}/node-${id}`)];

@@ -1,18 +1,18 @@
 /** Single requests to a broker, in APIs and versions that no available client sends. */
-import { askBroker } from '../../src/kafka-client/connection.js';
-import type { Api } from '../../src/kafka/api.js';
-import type { Draft, Fields, Message } from '../../src/kafka/fields.js';
+import { askBroker } from '../../src/kafka/client/connection.js';
+import type { Api } from '../../src/kafka/protocol/api.js';
+import type { Draft, Fields, Message } from '../../src/kafka/protocol/fields.js';
 import { withDeadline } from './deadline.js';
 
-export * from '../../src/kafka/apis/administration.js';
-export * from '../../src/kafka/apis/cluster.js';
-export * from '../../src/kafka/apis/groups.js';
-export * from '../../src/kafka/apis/records.js';
-export * from '../../src/kafka/apis/transactions.js';
-export { ErrorCode } from '../../src/kafka/error-codes.js';
-export { writeRequest } from '../../src/kafka/frames.js';
-export { NO_UUID } from '../../src/kafka/fields.js';
-export { batchOf } from '../../src/kafka/records.js';
+export * from '../../src/kafka/protocol/schemas/administration.js';
+export * from '../../src/kafka/protocol/schemas/cluster.js';
+export * from '../../src/kafka/protocol/schemas/groups.js';
+export * from '../../src/kafka/protocol/schemas/records.js';
+export * from '../../src/kafka/protocol/schemas/transactions.js';
+export { ErrorCode } from '../../src/kafka/protocol/error-codes.js';
+export { writeRequest } from '../../src/kafka/protocol/frames.js';
+export { NO_UUID } from '../../src/kafka/protocol/fields.js';
+export { batchOf } from '../../src/kafka/protocol/records.js';
 
 const DEADLINE_MS = 120_000;
 

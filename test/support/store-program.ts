@@ -1,5 +1,5 @@
 /**
- * A program for `test/engine`: one process with a store in etcd. The process that started it (`store-process.ts`) calls
+ * A program for `test/etcd`: one process with a store in etcd. The process that started it (`store-process.ts`) calls
  * the store's methods by messages. The program can also write continuously, and collect the changes of a watch.
  */
 import { randomUUID } from 'node:crypto';

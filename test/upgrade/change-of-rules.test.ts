@@ -7,18 +7,18 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterError } from '../../src/errors.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
-import { packPayloads } from '../../src/raft/entries.js';
+import { packPayloads } from '../../src/consensus/raft/entries.js';
 import { NEWEST_RULES } from '../../src/rules.js';
-import { canonicalJson, joinBytes } from '../../src/state-machine/canonical-json.js';
+import { canonicalJson, joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
 import {
   sealEnvelope,
   sealOpening,
   sealRules,
   sealUnaddressed,
   type Answer,
-} from '../../src/state-machine/envelope.js';
-import { createReplicatedState, type ReplicatedState } from '../../src/state-machine/exactly-once.js';
-import { sessionOfUuid } from '../../src/state-machine/request-id.js';
+} from '../../src/consensus/state-machine/envelope.js';
+import { createReplicatedState, type ReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
+import { sessionOfUuid } from '../../src/consensus/state-machine/request-id.js';
 import { anyHistory } from '../metadata/arbitrary-operations.js';
 import { encodeJson } from '../metadata/metadata-tester.js';
 

@@ -6,9 +6,9 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
-import { resolveAccess } from '../../src/engine/connect-options.js';
-import { get, put, unconditional } from '../../src/engine/etcd/kv.js';
-import { afterAll, keys } from '../../src/engine/etcd/layout.js';
+import { resolveAccess } from '../../src/etcd/connect-options.js';
+import { get, put, unconditional } from '../../src/etcd/log/kv.js';
+import { afterAll, keys } from '../../src/etcd/log/layout.js';
 import {
   connectStore,
   migrateFromEtcd,
@@ -17,10 +17,10 @@ import {
   type ConnectedStore,
   type EtcdPlace,
 } from '../../src/index.js';
-import { withEtcdKeys, type EtcdKeys } from '../../src/migration/etcd-keys.js';
-import { readStateInEtcd } from '../../src/migration/state-in-etcd.js';
+import { withEtcdKeys, type EtcdKeys } from '../../src/etcd/migration/etcd-keys.js';
+import { readStateInEtcd } from '../../src/etcd/migration/state-in-etcd.js';
 import { NEWEST_RULES } from '../../src/rules.js';
-import { canonicalJson } from '../../src/state-machine/canonical-json.js';
+import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.js';
 import { codeOf, withCluster } from '../support/clusters.js';
 import { runCommand } from '../support/command.js';
 import { withDataDir } from '../support/data-dirs.js';

@@ -4,10 +4,10 @@
  */
 import type * as machines from '../../src/metadata/metadata-state-machine.js';
 import type * as storedClusters from '../../src/offline/stored-cluster.js';
-import type * as layout from '../../src/engine/etcd/layout.js';
-import type { EntryRun } from '../../src/raft/entries.js';
-import type * as exactlyOnce from '../../src/state-machine/exactly-once.js';
-import type * as snapshotFiles from '../../src/storage/snapshot-files.js';
+import type * as layout from '../../src/etcd/log/layout.js';
+import type { EntryRun } from '../../src/consensus/raft/entries.js';
+import type * as exactlyOnce from '../../src/consensus/state-machine/exactly-once.js';
+import type * as snapshotFiles from '../../src/consensus/storage/snapshot-files.js';
 import type { EtcdFixture, Replayed } from './fixture.js';
 
 export interface Program {

@@ -1,6 +1,6 @@
 /** Answers every query of `queries.ts` from one image. Some answers must wait until the group has changed. */
 import { unreachable } from '../../assert.js';
-import { NotYet } from '../../state-machine/state-machine.js';
+import { NotYet } from '../../consensus/state-machine/state-machine.js';
 import type { OperationAnswer } from '../answer.js';
 import { compareCodeUnits } from '../code-units.js';
 import { findTopic, type Image } from '../image.js';

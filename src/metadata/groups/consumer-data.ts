@@ -3,7 +3,7 @@
  * bytes, in Kafka's ConsumerProtocolSubscription and ConsumerProtocolAssignment. Members that use this program's own
  * API have `{"topics":["orders"]}` and `{"partitions":{"orders":[0,1]}}`.
  */
-import { canonicalJson } from '../../state-machine/canonical-json.js';
+import { canonicalJson } from '../../consensus/state-machine/canonical-json.js';
 import type { Assignment } from './assignors.js';
 import { bytesToText, textToBytes } from './bytes-as-text.js';
 

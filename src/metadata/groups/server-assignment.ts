@@ -4,7 +4,7 @@
  * Each member then receives `{"partitions":{"orders":[0,1]}}`. Clients may use other metadata, but must then assign
  * partitions themselves.
  */
-import { canonicalJson } from '../../state-machine/canonical-json.js';
+import { canonicalJson } from '../../consensus/state-machine/canonical-json.js';
 import type { OperationAnswer } from '../answer.js';
 import { rejected } from '../answer.js';
 import { MAX_ASSIGNED_PARTITIONS } from '../limits.js';

@@ -4,9 +4,9 @@
  * to what the event changed.
  */
 import { must } from '../../assert.js';
-import { EntryKind, payloadAt, type EntryRun } from '../../raft/entries.js';
-import type { Configuration, Member } from '../../raft/messages.js';
-import { sameMember, unpackConfiguration } from '../../raft/configuration.js';
+import { EntryKind, payloadAt, type EntryRun } from '../../consensus/raft/entries.js';
+import type { Configuration, Member } from '../../consensus/raft/messages.js';
+import { sameMember, unpackConfiguration } from '../../consensus/raft/configuration.js';
 import type { Disk } from '../disk.js';
 import { digestBytes } from '../digest.js';
 import { createOutcomes, type Outcomes } from '../machine.js';

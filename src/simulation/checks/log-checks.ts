@@ -1,8 +1,8 @@
 /** Checks what a node writes: leader append-only, log matching, durable votes, and one membership change at a time. */
 import { must } from '../../assert.js';
-import { EntryKind, type EntryRun } from '../../raft/entries.js';
-import { sameMember, unpackConfiguration, type PlacedConfiguration } from '../../raft/configuration.js';
-import type { Configuration, Member, SnapshotDescription, Persist } from '../../raft/messages.js';
+import { EntryKind, type EntryRun } from '../../consensus/raft/entries.js';
+import { sameMember, unpackConfiguration, type PlacedConfiguration } from '../../consensus/raft/configuration.js';
+import type { Configuration, Member, SnapshotDescription, Persist } from '../../consensus/raft/messages.js';
 import { lastWrittenIndex, writtenTermAt, type Disk } from '../disk.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { committedAt, recordEntry, type EntryRecord, type History } from './history.js';

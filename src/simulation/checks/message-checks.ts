@@ -1,8 +1,8 @@
 /**
  * Checks what a node sends: no message may depend on unsynced data (thesis 3.8), or claim anything that is not true.
  */
-import { sameMember } from '../../raft/configuration.js';
-import type { AppendEntries, AppendResponse, RaftMessage } from '../../raft/messages.js';
+import { sameMember } from '../../consensus/raft/configuration.js';
+import type { AppendEntries, AppendResponse, RaftMessage } from '../../consensus/raft/messages.js';
 import { lastSyncedIndex, lastWrittenIndex, syncedTerm, syncedVote, writtenTermAt } from '../disk.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { checkSentRuns } from './log-checks.js';

@@ -3,10 +3,10 @@
  * 5.4.2), committed entries on a majority's stable storage, and terms and indexes that never decrease.
  */
 import { must } from '../../assert.js';
-import { includesMember, latestConfiguration, sameMember } from '../../raft/configuration.js';
-import type { Configuration, Member } from '../../raft/messages.js';
-import { lastLogIndex, termAt } from '../../raft/log.js';
-import type { RaftState } from '../../raft/state.js';
+import { includesMember, latestConfiguration, sameMember } from '../../consensus/raft/configuration.js';
+import type { Configuration, Member } from '../../consensus/raft/messages.js';
+import { lastLogIndex, termAt } from '../../consensus/raft/log.js';
+import type { RaftState } from '../../consensus/raft/state.js';
 import { lastSyncedIndex, lastWrittenIndex, syncedTerm, syncedVote, writtenTermAt, type Disk } from '../disk.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { claimTerm, commitRecord, committedAt, diskOf, findRecord, type History } from './history.js';

@@ -1,9 +1,9 @@
 /** The batches in a log, and the messages in them. */
 import { must } from '../../assert.js';
-import type { PartitionLog } from '../../broker/partition-log.js';
-import { readHeader, type BatchHeader } from '../../kafka/record-batch.js';
-import type { KeyedMessage } from '../../kafka/records.js';
-import { readStoredRecords } from '../../kafka/stored-records.js';
+import type { PartitionLog } from '../../broker/log/partition-log.js';
+import { readHeader, type BatchHeader } from '../../kafka/protocol/record-batch.js';
+import type { KeyedMessage } from '../../kafka/protocol/records.js';
+import { readStoredRecords } from '../../kafka/protocol/stored-records.js';
 import { drawChance, drawFraction, type Random } from '../../random.js';
 
 const KEYS = 16;

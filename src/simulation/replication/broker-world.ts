@@ -1,6 +1,6 @@
 /** The complete state of one simulation of brokers. */
 import type { Broker } from '../../broker/broker.js';
-import type { PartitionKey } from '../../broker/peer-messages.js';
+import type { PartitionKey } from '../../broker/replication/peer-messages.js';
 import type { FaultyDisk } from '../faulty-disk.js';
 import type { Stage } from '../world.js';
 import type { Ledger } from './ledger.js';

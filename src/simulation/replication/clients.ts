@@ -2,9 +2,9 @@
  * How simulated clients find the leader of a partition and talk to it: in order on one connection, with a delay in each
  * direction.
  */
-import { answerClient } from '../../broker/clients/answer-client.js';
-import type { Api } from '../../kafka/api.js';
-import type { Draft, Fields } from '../../kafka/fields.js';
+import { answerClient } from '../../broker/connection/dispatch.js';
+import type { Api } from '../../kafka/protocol/api.js';
+import type { Draft, Fields } from '../../kafka/protocol/fields.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import { drawInteger, type Random } from '../../random.js';
 import { schedule, wholeTicks } from '../event-queue.js';

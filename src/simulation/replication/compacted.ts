@@ -1,5 +1,5 @@
 /** What users rely on in a compacted log, checked on one replica. */
-import type { PartitionLog } from '../../broker/partition-log.js';
+import type { PartitionLog } from '../../broker/log/partition-log.js';
 import { splitBatches, batchesOf, messagesIn, type Message } from './batches.js';
 import { demand } from '../checks/violation.js';
 import { mayBeGone, type LastMessage } from './last-messages.js';

@@ -2,7 +2,7 @@
  * The last committed message of each key in one partition. Compaction must keep it at its offset, except a tombstone
  * whose `delete.retention.ms` is over.
  */
-import { readMarker } from '../../kafka/record-batch.js';
+import { readMarker } from '../../kafka/protocol/record-batch.js';
 import { messagesIn, type PlacedBatch } from './batches.js';
 
 export interface LastMessage {

@@ -1,7 +1,7 @@
 /** How the life of a simulated broker begins, how it receives the metadata, and what happens to its reports. */
 import { Broker } from '../../broker/broker.js';
 import type { BrokerOptions } from '../../broker/shell.js';
-import type { StoreAnswer, StoreMethod } from '../../broker/store-calls.js';
+import type { StoreAnswer, StoreMethod } from '../../store/broker-calls.js';
 import type { AlterIsr } from '../../metadata/operations.js';
 import { drawChance, drawFraction } from '../../random.js';
 import { schedule } from '../event-queue.js';

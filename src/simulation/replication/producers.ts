@@ -2,18 +2,18 @@
  * Simulated producers. An idempotent producer repeats unacknowledged batches, up to five in order. Any other sends each
  * batch once, whatever happens to it.
  */
-import { produce } from '../../kafka/apis/records.js';
-import { ErrorCode } from '../../kafka/error-codes.js';
+import { produce } from '../../kafka/protocol/schemas/records.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { must } from '../../assert.js';
 import { drawChance, drawInteger, type Random } from '../../random.js';
 import { noteAction, repeat, type Action } from '../actions.js';
 import { demand } from '../checks/violation.js';
 import { happened, tell } from '../world.js';
-import { batchOf, type KeyedMessage } from '../../kafka/records.js';
+import { batchOf, type KeyedMessage } from '../../kafka/protocol/records.js';
 import { drawMessages } from './batches.js';
 import { isQuiet, type BrokerWorld } from './broker-world.js';
 import { ask, connect, drawTarget, isOver, type Connection, type Target } from './clients.js';
-import { partitionKey } from '../../broker/partition-state.js';
+import { partitionKey } from '../../broker/log/partition-state.js';
 import { ledgerOf } from './watch.js';
 
 interface Batch {

@@ -4,7 +4,7 @@
  * elsewhere.
  */
 import { must } from '../../assert.js';
-import { deleteRecords } from '../../kafka/apis/records.js';
+import { deleteRecords } from '../../kafka/protocol/schemas/records.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 import { randomOf } from '../actions.js';
 import {

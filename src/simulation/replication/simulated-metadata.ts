@@ -11,7 +11,7 @@ import { stepsToImage } from '../../metadata/watching/image-steps.js';
 import { ViewDraft } from '../../metadata/watching/view-draft.js';
 import { ViewImage } from '../../metadata/watching/view-image.js';
 import { NEWEST_RULES } from '../../rules.js';
-import { NotYet } from '../../state-machine/state-machine.js';
+import { NotYet } from '../../consensus/state-machine/state-machine.js';
 
 export interface Proposed {
   readonly type: OperationType;

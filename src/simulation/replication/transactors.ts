@@ -4,12 +4,12 @@
  * must see a transaction whole or not at all, in agreement with the answer to its producer.
  */
 import { must } from '../../assert.js';
-import type { Api } from '../../kafka/api.js';
-import { initProducerId, produce } from '../../kafka/apis/records.js';
-import { addPartitionsToTxn, endTxn } from '../../kafka/apis/transactions.js';
-import { ErrorCode } from '../../kafka/error-codes.js';
-import type { Draft, Fields } from '../../kafka/fields.js';
-import { batchOf, type KeyedMessage } from '../../kafka/records.js';
+import type { Api } from '../../kafka/protocol/api.js';
+import { initProducerId, produce } from '../../kafka/protocol/schemas/records.js';
+import { addPartitionsToTxn, endTxn } from '../../kafka/protocol/schemas/transactions.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import type { Draft, Fields } from '../../kafka/protocol/fields.js';
+import { batchOf, type KeyedMessage } from '../../kafka/protocol/records.js';
 import type { ProducerEpoch } from '../../metadata/transactions/transaction.js';
 import { drawChance, drawInteger, type Random } from '../../random.js';
 import { noteAction, repeat, type Action } from '../actions.js';

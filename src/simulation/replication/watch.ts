@@ -1,9 +1,9 @@
 /** Checks the replicas of a broker after each input, and those in sync after each change of the metadata. */
 import { must } from '../../assert.js';
-import type { PartitionLog } from '../../broker/partition-log.js';
-import type { PartitionKey } from '../../broker/peer-messages.js';
-import { partitionKey } from '../../broker/partition-state.js';
-import type { Replica } from '../../broker/replica.js';
+import type { PartitionLog } from '../../broker/log/partition-log.js';
+import type { PartitionKey } from '../../broker/replication/peer-messages.js';
+import { partitionKey } from '../../broker/log/partition-state.js';
+import type { Replica } from '../../broker/replication/replica.js';
 import type { PartitionInfo, TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';

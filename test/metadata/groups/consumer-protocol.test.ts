@@ -4,7 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { joinBytes } from '../../../src/state-machine/canonical-json.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { createTester, type MetadataTester } from '../metadata-tester.js';
 import { GROUP, Member } from './consumer-member.js';
 

@@ -2,7 +2,7 @@
 import { must } from '../../../src/assert.js';
 import type { GroupProtocol } from '../../../src/metadata/groups/group-member.js';
 import type { GroupDescription, JoinedGroup } from '../../../src/metadata/groups/queries.js';
-import { NotYet } from '../../../src/state-machine/state-machine.js';
+import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
 import type { MetadataTester } from '../metadata-tester.js';
 import { createTester } from '../metadata-tester.js';
 

@@ -4,9 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { createController } from '../../../src/controller/controller.js';
+import { createController } from '../../../src/metadata/controller/controller.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { ReadDesk } from '../../../src/state-machine/read-desk.js';
+import { ReadDesk } from '../../../src/consensus/state-machine/read-desk.js';
 import { assertGrowth } from '../../support/work.js';
 import { encodeJson } from '../metadata-tester.js';
 

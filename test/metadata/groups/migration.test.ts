@@ -7,7 +7,7 @@ import { bytesToText, textToBytes } from '../../../src/metadata/groups/bytes-as-
 import { readAssignment, readSubscription, writeAssignment } from '../../../src/metadata/groups/consumer-data.js';
 import type { JoinedGroup } from '../../../src/metadata/groups/queries.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { joinBytes } from '../../../src/state-machine/canonical-json.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { createTester, type MetadataTester } from '../metadata-tester.js';
 import { ClassicMember } from './classic-member.js';
 import { GROUP, Member } from './consumer-member.js';

@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { modelAnswerOf } from '../model-answer.js';
 import { listGroups } from '../../../src/metadata/groups/group-image.js';
 import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { canonicalJson, joinBytes } from '../../../src/state-machine/canonical-json.js';
+import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { createTester, encodeJson } from '../metadata-tester.js';
 import type { ResolvedOperation } from './arbitrary-groups.js';
 import { anyGroupHistory, resolve, TOPICS } from './arbitrary-groups.js';

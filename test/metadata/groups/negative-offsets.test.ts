@@ -2,11 +2,11 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { packPayloads } from '../../../src/raft/entries.js';
-import { joinBytes } from '../../../src/state-machine/canonical-json.js';
-import { sealEnvelope, sealOpening, sealRules } from '../../../src/state-machine/envelope.js';
-import { createReplicatedState } from '../../../src/state-machine/exactly-once.js';
-import { sessionOfUuid } from '../../../src/state-machine/request-id.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
+import { sealEnvelope, sealOpening, sealRules } from '../../../src/consensus/state-machine/envelope.js';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
+import { sessionOfUuid } from '../../../src/consensus/state-machine/request-id.js';
 import { encodeJson } from '../metadata-tester.js';
 
 const test = suite('negative offsets');

@@ -6,7 +6,7 @@ import type { OffsetTable } from '../../../src/metadata/groups/offsets.js';
 import { listOffsets, NO_OFFSETS, withOffsets } from '../../../src/metadata/groups/offsets.js';
 import { findGroup } from '../../../src/metadata/groups/group-image.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { joinBytes } from '../../../src/state-machine/canonical-json.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { must } from '../../../src/assert.js';
 import { encodeJson, TIME } from '../metadata-tester.js';
 import { createGroupTester, GROUP, type GroupTester } from './group-tester.js';

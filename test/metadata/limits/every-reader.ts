@@ -1,9 +1,9 @@
 /** All code that stores or sends a state, and all code that reads it again: each must give the same state. */
 import { isDeepStrictEqual } from 'node:util';
 import * as assert from 'uvu/assert';
-import { readKafkaTopics, writeKafkaTopics } from '../../../src/formats/kafka-topics.js';
-import { readKcatMetadata, writeKcatMetadata } from '../../../src/formats/kcat-metadata.js';
-import { readReassignment, writeReassignment } from '../../../src/formats/reassignment.js';
+import { readKafkaTopics, writeKafkaTopics } from '../../../src/metadata/formats/kafka-topics.js';
+import { readKcatMetadata, writeKcatMetadata } from '../../../src/metadata/formats/kcat-metadata.js';
+import { readReassignment, writeReassignment } from '../../../src/metadata/formats/reassignment.js';
 import { must } from '../../../src/assert.js';
 import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
@@ -15,10 +15,10 @@ import { RecordPacker } from '../../../src/metadata/watching/packed-records.js';
 import { packSteps, readSteps } from '../../../src/metadata/watching/posted-image.js';
 import { ViewDraft } from '../../../src/metadata/watching/view-draft.js';
 import { ViewImage } from '../../../src/metadata/watching/view-image.js';
-import type { ReplicatedState } from '../../../src/state-machine/exactly-once.js';
-import { createReplicatedState } from '../../../src/state-machine/exactly-once.js';
-import { joinBytes } from '../../../src/state-machine/canonical-json.js';
-import { BOOTSTRAP } from '../../state-machine/replicated-tester.js';
+import type { ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
+import { BOOTSTRAP } from '../../consensus/state-machine/replicated-tester.js';
 
 /** `state` is the replicated state around `machine`. */
 export async function assertReadable(state: ReplicatedState, machine: MetadataMachine): Promise<void> {

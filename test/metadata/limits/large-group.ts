@@ -3,7 +3,7 @@ import { must } from '../../../src/assert.js';
 import type { GroupMember } from '../../../src/metadata/groups/group-member.js';
 import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { canonicalJson, joinBytes } from '../../../src/state-machine/canonical-json.js';
+import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { encodeJson } from '../metadata-tester.js';
 
 /** `change` makes each member from the one that joined. */

@@ -12,13 +12,13 @@ import {
   MAX_REPLICATION_FACTOR,
 } from '../../../src/metadata/limits.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { packPayloads } from '../../../src/raft/entries.js';
-import { joinBytes, readLines } from '../../../src/state-machine/canonical-json.js';
-import { sealUnaddressed } from '../../../src/state-machine/envelope.js';
-import { createReplicatedState } from '../../../src/state-machine/exactly-once.js';
-import type { Session } from '../../../src/state-machine/session-table.js';
-import { sessionLines, sessionsFromLines } from '../../../src/state-machine/session-table.js';
-import { BOOTSTRAP } from '../../state-machine/replicated-tester.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.js';
+import { joinBytes, readLines } from '../../../src/consensus/state-machine/canonical-json.js';
+import { sealUnaddressed } from '../../../src/consensus/state-machine/envelope.js';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
+import type { Session } from '../../../src/consensus/state-machine/session-table.js';
+import { sessionLines, sessionsFromLines } from '../../../src/consensus/state-machine/session-table.js';
+import { BOOTSTRAP } from '../../consensus/state-machine/replicated-tester.js';
 import { encodeJson } from '../metadata-tester.js';
 import { assertReadable } from './every-reader.js';
 import { machineWithGroup } from './large-group.js';

@@ -5,15 +5,15 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { clientLimits } from '../../../src/client/limits.js';
+import { clientLimits } from '../../../src/store/limits.js';
 import type { OperationAnswer } from '../../../src/metadata/answer.js';
 import { OPERATION_TYPES } from '../../../src/metadata/apply.js';
 import { findViolations } from '../../../src/metadata/invariants.js';
 import { createNewestMachine } from '../newest-machine.js';
-import { packPayloads } from '../../../src/raft/entries.js';
+import { packPayloads } from '../../../src/consensus/raft/entries.js';
 import { createRandom, drawInteger } from '../../../src/random.js';
-import { createReplicatedState } from '../../../src/state-machine/exactly-once.js';
-import { BOOTSTRAP, opening, seal } from '../../state-machine/replicated-tester.js';
+import { createReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
+import { BOOTSTRAP, opening, seal } from '../../consensus/state-machine/replicated-tester.js';
 import { drawOperation } from './drawn-operation.js';
 import { assertReadable } from './every-reader.js';
 import { knownValues } from './known-values.js';

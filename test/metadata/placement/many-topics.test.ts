@@ -5,8 +5,8 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { balanceLeaders } from '../../../src/controller/elections.js';
-import { parseKafkaTopics, type RequestedTopic } from '../../../src/formats/parse-kafka-topics.js';
+import { balanceLeaders } from '../../../src/metadata/controller/elections.js';
+import { parseKafkaTopics, type RequestedTopic } from '../../../src/metadata/formats/parse-kafka-topics.js';
 import type { Operation, Strategy } from '../../../src/metadata/model.js';
 import { MANY_TOPICS } from '../../support/many-topics.js';
 import type { MetadataTester } from '../metadata-tester.js';

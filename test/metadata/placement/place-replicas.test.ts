@@ -9,7 +9,7 @@ import { createMetadataMachine } from '../../../src/metadata/metadata-state-mach
 import { defaultTopicConfig } from '../../../src/metadata/model.js';
 import type { PlacementRequest } from '../../../src/metadata/placement/place-replicas.js';
 import { placeReplicas } from '../../../src/metadata/placement/place-replicas.js';
-import { joinBytes } from '../../../src/state-machine/canonical-json.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import type { MetadataTester } from '../metadata-tester.js';
 import type { PlannedBroker } from './clusters.js';
 import { createCluster, inRacks, usableOf } from './clusters.js';

@@ -11,7 +11,7 @@ import { watchLimits } from '../../../src/metadata/watching/limits.js';
 import { readSteps } from '../../../src/metadata/watching/posted-image.js';
 import { ViewDraft } from '../../../src/metadata/watching/view-draft.js';
 import { ViewImage } from '../../../src/metadata/watching/view-image.js';
-import { canonicalJson } from '../../../src/state-machine/canonical-json.js';
+import { canonicalJson } from '../../../src/consensus/state-machine/canonical-json.js';
 import { anyHistory } from '../arbitrary-operations.js';
 import { leaderChange, registration, Replica, topic } from './replica.js';
 import type { Posted } from './replica.js';

@@ -6,7 +6,7 @@ import type { StoreToSubscriber, SubscriberToStore } from '../../../src/messages
 import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { Publisher } from '../../../src/metadata/watching/publisher.js';
-import { joinBytes } from '../../../src/state-machine/canonical-json.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { encodeJson } from '../metadata-tester.js';
 
 export type Posted<Kind extends StoreToSubscriber['kind']> = Extract<StoreToSubscriber, { readonly kind: Kind }>;

@@ -2,18 +2,18 @@
  * The client's writes while leaders change: uncommitted writes are lost with their leader, answers arrive late,
  * sessions are forgotten, deadlines pass, and calls are aborted. At the end, one leader stays.
  */
-import { clientLimits } from '../../../src/client/limits.js';
-import { AbortWatch } from '../../../src/client/call.js';
-import { neverSent } from '../../../src/client/outcomes.js';
-import { Proposals } from '../../../src/client/proposals.js';
-import type { Writer } from '../../../src/client/write.js';
+import { clientLimits } from '../../../src/store/limits.js';
+import { AbortWatch } from '../../../src/store/call.js';
+import { neverSent } from '../../../src/store/outcomes.js';
+import { Proposals } from '../../../src/store/proposals.js';
+import type { Writer } from '../../../src/store/write.js';
 import { ClusterError } from '../../../src/errors.js';
-import type { HostToEngine } from '../../../src/engine/engine.js';
-import { payloadBytes, type PackedPayloads } from '../../../src/raft/entries.js';
+import type { HostToEngine } from '../../../src/consensus/engine.js';
+import { payloadBytes, type PackedPayloads } from '../../../src/consensus/raft/entries.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random.js';
-import { packAnswers } from '../../../src/state-machine/answer-runs.js';
-import type { Answer } from '../../../src/state-machine/envelope.js';
-import { createReplicatedState, type ReplicatedState } from '../../../src/state-machine/exactly-once.js';
+import { packAnswers } from '../../../src/consensus/state-machine/answer-runs.js';
+import type { Answer } from '../../../src/consensus/state-machine/envelope.js';
+import { createReplicatedState, type ReplicatedState } from '../../../src/consensus/state-machine/exactly-once.js';
 import { demand } from './finding.js';
 import { encodeCommand, Recorder } from './recorder.js';
 

@@ -5,15 +5,15 @@
  */
 import { isDeepStrictEqual } from 'node:util';
 import { must } from '../../../src/assert.js';
-import { packPayloads, type EntryRun } from '../../../src/raft/entries.js';
+import { packPayloads, type EntryRun } from '../../../src/consensus/raft/entries.js';
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random.js';
-import { joinBytes } from '../../../src/state-machine/canonical-json.js';
-import { sealEnvelope, sealOpening, type Answer } from '../../../src/state-machine/envelope.js';
+import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
+import { sealEnvelope, sealOpening, type Answer } from '../../../src/consensus/state-machine/envelope.js';
 import {
   createReplicatedState,
   type CapturedReplicatedState,
   type ReplicatedState,
-} from '../../../src/state-machine/exactly-once.js';
+} from '../../../src/consensus/state-machine/exactly-once.js';
 import { demand } from './finding.js';
 import { encodeCommand, Recorder } from './recorder.js';
 

@@ -6,7 +6,7 @@ import fc from 'fast-check';
 import { findViolations } from '../../../src/metadata/invariants.js';
 import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { createRandom, drawInteger } from '../../../src/random.js';
-import { canonicalJson, joinBytes } from '../../../src/state-machine/canonical-json.js';
+import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { anyHistory } from '../../metadata/arbitrary-operations.js';
 import { modelAnswerOf } from '../../metadata/model-answer.js';
 import { NaiveMetadata, type AnyOperation } from '../../metadata/naive-model.js';

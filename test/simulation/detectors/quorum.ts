@@ -1,5 +1,5 @@
 /** Majorities against a count by hand, over drawn indexes and votes. */
-import { quorumIndex, voteResult } from '../../../src/raft/configuration.js';
+import { quorumIndex, voteResult } from '../../../src/consensus/raft/configuration.js';
 import { createRandom, drawInteger } from '../../../src/random.js';
 import { demand } from './finding.js';
 

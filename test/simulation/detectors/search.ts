@@ -5,7 +5,7 @@
 import type { DetectorName } from '../seeded-defect.js';
 import type { SimulationFailure } from '../../../src/simulation/checks/violation.js';
 import type { Workload } from '../../../src/simulation/workload.js';
-import type { FileDurability } from '../../../src/storage/storage.js';
+import type { FileDurability } from '../../../src/consensus/storage/storage.js';
 
 export interface Search {
   readonly detector: DetectorName;

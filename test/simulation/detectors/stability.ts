@@ -4,8 +4,8 @@
  * unreachable node, or a majority that restarts with any possible logs, terms and votes.
  */
 import { createRandom, drawChance, drawInteger, type Random } from '../../../src/random.js';
-import { hasCommittedInTerm } from '../../../src/raft/read-index.js';
-import { configurationOf, memberOf, storedState, textPayloads } from '../../raft/support/network.js';
+import { hasCommittedInTerm } from '../../../src/consensus/raft/read-index.js';
+import { configurationOf, memberOf, storedState, textPayloads } from '../../consensus/raft/support/network.js';
 import { demand } from './finding.js';
 import { wakeSurvivors } from './survivors.js';
 import { TimedCluster, nodeOf, type TimedNode } from './timed-cluster.js';

@@ -4,12 +4,12 @@
  * paper 5.3).
  */
 import { must } from '../../../src/assert.js';
-import type { EntryRun } from '../../../src/raft/entries.js';
-import { packConfiguration, majorityOf } from '../../../src/raft/configuration.js';
-import { lastLogIndex, lastLogTerm } from '../../../src/raft/log.js';
-import type { Configuration, Member } from '../../../src/raft/messages.js';
+import type { EntryRun } from '../../../src/consensus/raft/entries.js';
+import { packConfiguration, majorityOf } from '../../../src/consensus/raft/configuration.js';
+import { lastLogIndex, lastLogTerm } from '../../../src/consensus/raft/log.js';
+import type { Configuration, Member } from '../../../src/consensus/raft/messages.js';
 import { drawChance, drawInteger, type Random } from '../../../src/random.js';
-import { configurationOf, memberOf, storedState, textPayloads } from '../../raft/support/network.js';
+import { configurationOf, memberOf, storedState, textPayloads } from '../../consensus/raft/support/network.js';
 import { demand } from './finding.js';
 import { TimedCluster, type TimedNode } from './timed-cluster.js';
 

@@ -4,8 +4,8 @@
  * Each input is a separate turn, and each vote request arrives twice.
  */
 import { must } from '../../../src/assert.js';
-import { createRaft, type RaftState, type StoredState } from '../../../src/raft/state.js';
-import { defaultRaftLimits } from '../../../src/raft/limits.js';
+import { createRaft, type RaftState, type StoredState } from '../../../src/consensus/raft/state.js';
+import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
 import type {
   Input,
   Member,
@@ -14,9 +14,9 @@ import type {
   ReadAnswer,
   RequestAnswer,
   TimerCommand,
-} from '../../../src/raft/messages.js';
-import { timerDelayMs } from '../../../src/raft/timers.js';
-import { performTurn, type TurnEffect } from '../../../src/raft/turn.js';
+} from '../../../src/consensus/raft/messages.js';
+import { timerDelayMs } from '../../../src/consensus/raft/timers.js';
+import { performTurn, type TurnEffect } from '../../../src/consensus/raft/turn.js';
 import { drawFraction, drawInteger, type Random } from '../../../src/random.js';
 import { createEventQueue, happenNext, schedule } from '../../../src/simulation/event-queue.js';
 import { checkAnswers, checkElectionTimer } from './turn-checks.js';

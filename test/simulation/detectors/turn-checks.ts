@@ -1,6 +1,6 @@
 /** Checks on a single turn of one node in answer to one message, independent of earlier events. */
-import type { Member, RaftMessage, VoteResponse, Role } from '../../../src/raft/messages.js';
-import type { TurnEffect } from '../../../src/raft/turn.js';
+import type { Member, RaftMessage, VoteResponse, Role } from '../../../src/consensus/raft/messages.js';
+import type { TurnEffect } from '../../../src/consensus/raft/turn.js';
 import { demand } from './finding.js';
 
 interface Before {

@@ -2,8 +2,8 @@
  * The connection between one process and etcd. Requests are late, overtake each other, or are lost before or after they
  * were performed. A watch lags, breaks, or misses changes.
  */
-import type { EtcdLogInput } from '../../../../src/engine/etcd/inputs.js';
-import type { KvFailure, Txn } from '../../../../src/engine/etcd/kv.js';
+import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.js';
+import type { KvFailure, Txn } from '../../../../src/etcd/log/kv.js';
 import { drawChance, drawFraction, drawInteger } from '../../../../src/random.js';
 import type { EtcdModel, Revision } from './etcd-model.js';
 import type { VirtualTime } from './virtual-time.js';

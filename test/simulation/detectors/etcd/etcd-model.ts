@@ -2,7 +2,7 @@
  * The parts of etcd that the log uses, in memory: keys with the history of their changes, transactions, ranges and
  * compaction. The only fault here is a full quota; time and network faults are in `connection.ts`.
  */
-import type { KeyChange, KeyValue, KvFailure, KvOperation, Txn, TxnResult } from '../../../../src/engine/etcd/kv.js';
+import type { KeyChange, KeyValue, KvFailure, KvOperation, Txn, TxnResult } from '../../../../src/etcd/log/kv.js';
 
 export interface Revision {
   readonly revision: number;

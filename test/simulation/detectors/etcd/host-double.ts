@@ -2,8 +2,8 @@
  * The host of one process, as its log sees it. It sends each write under the open admission, and again under the next
  * one if there is no answer, and it reads.
  */
-import type { EngineToHost, HostToEngine } from '../../../../src/engine/engine.js';
-import type { PackedPayloads } from '../../../../src/raft/entries.js';
+import type { EngineToHost, HostToEngine } from '../../../../src/consensus/engine.js';
+import type { PackedPayloads } from '../../../../src/consensus/raft/entries.js';
 import { drawInteger, type Random } from '../../../../src/random.js';
 import { demand } from '../finding.js';
 import type { LogWitness } from './log-witness.js';

@@ -1,9 +1,9 @@
 /**
  * One process of a simulated run: the shipped log between doubles of a host and a store, and its connection to etcd.
  */
-import type { EtcdLogInput } from '../../../../src/engine/etcd/inputs.js';
-import { EtcdLog } from '../../../../src/engine/etcd/etcd-log.js';
-import type { EtcdLogEffect } from '../../../../src/engine/etcd/outbox.js';
+import type { EtcdLogInput } from '../../../../src/etcd/log/inputs.js';
+import { EtcdLog } from '../../../../src/etcd/log/etcd-log.js';
+import type { EtcdLogEffect } from '../../../../src/etcd/log/outbox.js';
 import { drawFraction } from '../../../../src/random.js';
 import { Finding } from '../finding.js';
 import { Connection, type NetworkFaults } from './connection.js';

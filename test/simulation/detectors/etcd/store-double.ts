@@ -2,9 +2,15 @@
  * The metadata-store of one process, as its log sees it. It takes entries within its credit, keeps snapshots, and
  * answers reads once it has applied enough. It makes proposals while its process is the controller.
  */
-import type { AnsweredReads, EngineToStore, ReadBatch, StoreToEngine } from '../../../../src/engine/engine.js';
-import { EntryKind, packPayloads, payloadAt, payloadBytes, type PackedPayloads } from '../../../../src/raft/entries.js';
-import type { Leadership, SnapshotRead, SnapshotWrite } from '../../../../src/raft/messages.js';
+import type { AnsweredReads, EngineToStore, ReadBatch, StoreToEngine } from '../../../../src/consensus/engine.js';
+import {
+  EntryKind,
+  packPayloads,
+  payloadAt,
+  payloadBytes,
+  type PackedPayloads,
+} from '../../../../src/consensus/raft/entries.js';
+import type { Leadership, SnapshotRead, SnapshotWrite } from '../../../../src/consensus/raft/messages.js';
 import { drawInteger, type Random } from '../../../../src/random.js';
 import { demand } from '../finding.js';
 import type { LogWitness } from './log-witness.js';

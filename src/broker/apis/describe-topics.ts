@@ -1,0 +1,75 @@
+/**
+ * DescribeTopicPartitions: the partitions of many topics in pieces. Each piece ends with a cursor, at which the client
+ * continues.
+ */
+import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { describeTopicPartitions } from '../../kafka/protocol/schemas/cluster.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { NO_UUID } from '../../kafka/protocol/fields.js';
+import { compareCodeUnits } from '../../metadata/code-units.js';
+import { topicIdOf } from '../../metadata/topic-id.js';
+import type { ViewImage } from '../../metadata/watching/view-image.js';
+import { allowedOn } from './allowed-operations.js';
+import type { Exchange } from './exchange.js';
+import { describePartition, errorOfName } from './metadata.js';
+
+type Asked = RequestOf<typeof describeTopicPartitions>;
+type Answer = AnswerOf<typeof describeTopicPartitions>;
+type TopicAnswer = Answer['topics'][number];
+
+/** Kafka's default of `max.request.partition.size.limit`. */
+const MOST_PARTITIONS = 2_000;
+
+export function answerDescribeTopicPartitions({ broker, asked, answer }: Exchange<Asked, Answer>): void {
+  if (!isSound(asked)) {
+    // The answer has no error code of its own.
+    const errorCode = ErrorCode.INVALID_REQUEST;
+    answer({ topics: asked.topics.map(({ name }) => ({ errorCode, name, topicId: NO_UUID, partitions: [] })) });
+    return;
+  }
+  const topicAuthorizedOperations = allowedOn('topic', true);
+  const { topics, nextCursor = null } = describe(broker.image, asked);
+  answer({ topics: topics.map((topic) => ({ ...topic, topicAuthorizedOperations })), nextCursor });
+}
+
+/** A cursor must point into the topics of the request. */
+function isSound({ topics, cursor }: Asked): boolean {
+  if (cursor === null) return true;
+  return cursor.partitionIndex >= 0 && (topics.length === 0 || topics.some(({ name }) => name === cursor.topicName));
+}
+
+function describe(image: ViewImage, { topics: asked, responsePartitionLimit, cursor }: Asked): Answer {
+  const first = cursor ?? { topicName: '', partitionIndex: 0 };
+  const names = (asked.length === 0 ? image.listTopics() : asked).map(({ name }) => name);
+  const topics: TopicAnswer[] = [];
+  let left = Math.max(1, Math.min(MOST_PARTITIONS, responsePartitionLimit));
+  for (const name of [...new Set(names)].sort(compareCodeUnits)) {
+    if (name < first.topicName) continue;
+    if (left === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };
+    const start = name === first.topicName ? first.partitionIndex : 0;
+    const topic = describeTopic(image, name, [start, start + left]);
+    topics.push(topic);
+    left -= topic.partitions.length;
+    const next = start + topic.partitions.length;
+    if (next < image.listPartitions(name).length) {
+      return { topics, nextCursor: { topicName: name, partitionIndex: next } };
+    }
+  }
+  return { topics };
+}
+
+function describeTopic(image: ViewImage, name: string, [start, end]: readonly [number, number]): TopicAnswer {
+  const info = image.findTopic(name)?.info;
+  if (info === undefined) return { errorCode: errorOfName(name), name, topicId: NO_UUID, partitions: [] };
+  const partitions = image
+    .listPartitions(name)
+    .slice(start, end)
+    .map((partition) => ({
+      errorCode: ErrorCode.NONE,
+      ...describePartition(partition),
+      // A replica outside the ISR can never lead here without a loss.
+      eligibleLeaderReplicas: [],
+      lastKnownElr: [],
+    }));
+  return { errorCode: ErrorCode.NONE, name, topicId: topicIdOf(info), partitions };
+}

@@ -1,0 +1,173 @@
+/** Produce: appends a batch to each partition, and answers once as many replicas have it as the client requested. */
+import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import { produce } from '../../kafka/protocol/schemas/records.js';
+import { must } from '../../assert.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import type { Request } from '../../kafka/protocol/frames.js';
+import { readHeader } from '../../kafka/protocol/record-batch.js';
+import { findUnkeyed } from '../../kafka/protocol/stored-records.js';
+import type { Broker } from '../broker.js';
+import { WRITE_RATE } from '../changing-settings.js';
+import type { Leadership } from '../replication/leadership.js';
+import type { Exchange } from './exchange.js';
+import { findLed, findTopic, type NamedTopic } from './topics.js';
+import { confirmPartition } from './transactions.js';
+
+type Answer = AnswerOf<typeof produce>;
+type PartitionAnswer = Answer['responses'][number]['partitionResponses'][number];
+
+const ALL_IN_SYNC = -1;
+const NO_ANSWER = 0;
+const NOTHING = new Uint8Array(0);
+
+interface Write {
+  readonly topic: NamedTopic;
+  readonly index: number;
+  readonly records: Uint8Array | null;
+  readonly acks: number;
+  /** If not all in-sync replicas have the batch by then, the client learns that the outcome is unknown. */
+  readonly deadline: number;
+  readonly transactionalId: string | null;
+}
+
+export function answerProduce(exchange: Exchange<RequestOf<typeof produce>, Answer>): void {
+  const { broker, asked, answer } = exchange;
+  const { acks, timeoutMs, topicData, transactionalId } = asked;
+  const deadline = broker.shell.now() + timeoutMs;
+  const responses = topicData.map(({ name, topicId }) => ({
+    name,
+    topicId,
+    partitionResponses: [] as PartitionAnswer[],
+  }));
+  let open = topicData.reduce((sum, { partitionData }) => sum + partitionData.length, 0);
+  const answerIfDone = (): void => {
+    if (open === 0) answer({ responses, throttleTimeMs: pauseOf(exchange) });
+  };
+  answerIfDone();
+  for (const [place, topic] of topicData.entries()) {
+    for (const { index, records } of topic.partitionData) {
+      write(exchange, { topic, index, records, acks, deadline, transactionalId }, (partition) => {
+        responses[place]?.partitionResponses.push(partition);
+        open -= 1;
+        answerIfDone();
+      });
+    }
+  }
+}
+
+/** With `acks=0` the response is not sent. */
+export function wantsResponse({ api, message }: Request): boolean {
+  return api.key !== produce.key || (message as RequestOf<typeof produce>).acks !== NO_ANSWER;
+}
+
+/** Describes the first error of a response to Produce. `response` null: the client may not write at all. */
+export function findProduceError(response: object | null): string | null {
+  if (response === null) return 'a write with acks=0 was not authorized';
+  const partitions = (response as Answer).responses.flatMap(({ partitionResponses }) => partitionResponses);
+  const failed = partitions.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
+  if (failed === undefined) return null;
+  const name = Object.entries(ErrorCode).find(([, code]) => code === failed.errorCode)?.[0];
+  return `a write with acks=0 failed with ${name ?? `error ${failed.errorCode}`}`;
+}
+
+/** How long the client should pause, since it writes more than it may. */
+function pauseOf({ broker, header, asked }: Exchange<RequestOf<typeof produce>, Answer>): number {
+  let bytes = 0;
+  for (const { partitionData } of asked.topicData) {
+    for (const { records } of partitionData) bytes += records?.length ?? 0;
+  }
+  return broker.quotas.charge(broker.image, WRITE_RATE, { clientId: header.clientId, bytes, now: broker.shell.now() });
+}
+
+type Place = Pick<Exchange<unknown, never>, 'broker' | 'header'>;
+
+function write(exchange: Place, asked: Write, done: (answer: PartitionAnswer) => void): void {
+  const { broker } = exchange;
+  const appended = append(broker, asked, null);
+  if (appended !== 'unconfirmed') {
+    finish(broker, asked, appended, done);
+    return;
+  }
+  const { producerId, producerEpoch } = must(readHeader(asked.records ?? NOTHING), 'a batch that was checked');
+  const topic = must(findTopic(broker, asked.topic), 'the topic of a partition that is led here').info.name;
+  const { transactionalId } = asked;
+  if (transactionalId === null) {
+    finish(broker, asked, ErrorCode.INVALID_TXN_STATE, done);
+    return;
+  }
+  const producer = { transactionalId, producerId, producerEpoch };
+  confirmPartition(exchange, producer, { topic, partition: asked.index }, (confirmed) => {
+    if (typeof confirmed === 'number') finish(broker, asked, confirmed, done);
+    else {
+      const next = append(broker, asked, confirmed.number);
+      finish(broker, asked, next === 'unconfirmed' ? ErrorCode.INVALID_TXN_STATE : next, done);
+    }
+  });
+}
+
+function finish(
+  broker: Broker,
+  asked: Write,
+  appended: Appended | ErrorNumber,
+  done: (answer: PartitionAnswer) => void,
+): void {
+  const { index, acks, deadline } = asked;
+  if (typeof appended === 'number') {
+    const reasons = appended === ErrorCode.INVALID_RECORD ? reasonsFor(broker, asked) : {};
+    done({ index, errorCode: appended, baseOffset: -1, ...reasons });
+    return;
+  }
+  const { lastOffset, leadership, ...placed } = appended;
+  if (acks !== ALL_IN_SYNC) {
+    done({ index, errorCode: ErrorCode.NONE, ...placed });
+    return;
+  }
+  leadership.whenCommitted(lastOffset, broker.deadlines, deadline, (errorCode) => {
+    done({ index, errorCode, ...(errorCode === ErrorCode.NONE ? placed : { baseOffset: -1 }) });
+  });
+}
+
+const NEEDS_KEY = 'A compacted topic takes no messages without a key.';
+
+/** Names the messages that make a batch invalid, so that the producer can send the others again. */
+function reasonsFor(
+  broker: Broker,
+  { topic, index, records }: Write,
+): Pick<PartitionAnswer, 'recordErrors' | 'errorMessage'> {
+  const led = findLed(broker, topic, index);
+  const isCompacted = typeof led !== 'number' && led.replica.state.compaction !== null;
+  const places = isCompacted && records !== null && records.length > 0 ? findUnkeyed(records) : null;
+  if (places === null || places.length === 0) return {};
+  const recordErrors = places.map((batchIndex) => ({ batchIndex, batchIndexErrorMessage: NEEDS_KEY }));
+  return { recordErrors, errorMessage: NEEDS_KEY };
+}
+
+interface Appended extends Pick<PartitionAnswer, 'baseOffset' | 'logAppendTimeMs' | 'logStartOffset'> {
+  readonly lastOffset: number;
+  readonly leadership: Leadership;
+}
+
+/** `transaction`: see `Leadership.append`. */
+function append(
+  broker: Broker,
+  { topic, index, records, acks }: Write,
+  transaction: number | null,
+): Appended | ErrorNumber | 'unconfirmed' {
+  if (acks < ALL_IN_SYNC || acks > 1) return ErrorCode.INVALID_REQUIRED_ACKS;
+  const led = findLed(broker, topic, index);
+  if (typeof led === 'number') return led;
+  const { replica, leadership } = led;
+  if (records === null || records.length === 0) return ErrorCode.INVALID_RECORD;
+  if (!broker.logs.hasRoom(records.length)) return ErrorCode.KAFKA_STORAGE_ERROR;
+  const { endOffset } = replica.log;
+  const appended =
+    broker.logs.attempt(replica, () =>
+      leadership.append(records, { acks, unixMs: broker.shell.unixMs(), transaction }),
+    ) ?? ErrorCode.KAFKA_STORAGE_ERROR;
+  if (typeof appended === 'number' || appended === 'unconfirmed') return appended;
+  const messages = replica.log.endOffset - endOffset;
+  // A repeated batch is already in the log, and is not counted again.
+  if (messages > 0) broker.traffic.written.add(messages, records.length, broker.shell.now());
+  broker.grew(replica, records.length);
+  return { ...appended, leadership, logStartOffset: replica.log.startOffset };
+}

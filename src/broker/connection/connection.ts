@@ -1,0 +1,109 @@
+/**
+ * The requests of one client and their answers, independent of the transport. As in Kafka, a request begins only once
+ * the client has taken the previous answer. So answers come in order, and a client that asks for much and reads nothing
+ * uses only the memory of one answer.
+ */
+import { MalformedMessage } from '../../kafka/protocol/bytes.js';
+import { FrameAssembler } from '../../kafka/protocol/frame-assembler.js';
+
+/** How much a client may send ahead of the current request. Beyond this, its socket is not read. */
+const MOST_BYTES_AHEAD = 1024 * 1024;
+/** The largest request of a client that has not authenticated yet: Kafka's `sasl.server.max.receive.size`. */
+const MOST_BYTES_TO_AUTHENTICATE = 524_288;
+
+export interface ClientSocket {
+  /** `taken` is called once, when the client has read enough to make space for more, or has disconnected. */
+  send(chunks: readonly Uint8Array[], taken: () => void): void;
+  pause(): void;
+  resume(): void;
+  /** Ends the connection after `lastAnswer`: the client does not speak Kafka's protocol, or may not connect. */
+  refuse(reason: string, lastAnswer: readonly Uint8Array[]): void;
+  /** Runs the work in its own turn, so that a client with many requests does not delay the others. */
+  later(work: () => void): void;
+}
+
+/** Answers a request, once. Throws `MalformedMessage` and `ClientRefused`. */
+export type AnswerFrame = (frame: Uint8Array, answer: (chunks: readonly Uint8Array[]) => void) => void;
+
+/** What a client must do before its requests are answered. Until then, `answerFrame` gets all that it sends. */
+export interface Authentication {
+  readonly isComplete: boolean;
+  readonly answerFrame: AnswerFrame;
+}
+
+/** The client may not connect. The message is the reason for the log. */
+export class ClientRefused extends Error {
+  readonly lastAnswer: readonly Uint8Array[];
+
+  constructor(reason: string, lastAnswer: readonly Uint8Array[]) {
+    super(reason);
+    this.lastAnswer = lastAnswer;
+  }
+}
+
+export class ClientConnection {
+  readonly #socket: ClientSocket;
+  readonly #answerFrame: AnswerFrame;
+  readonly #frames = new FrameAssembler({ reusesMemory: true });
+  readonly #authentication: Authentication | null;
+  #isBusy = false;
+  #isAbandoned = false;
+
+  /** `authentication`: null if clients need no password. */
+  constructor(socket: ClientSocket, answerFrame: AnswerFrame, authentication: Authentication | null = null) {
+    this.#socket = socket;
+    this.#answerFrame = answerFrame;
+    this.#authentication = authentication;
+  }
+
+  /** No further request begins, including those that have arrived. */
+  abandon(): void {
+    this.#isAbandoned = true;
+  }
+
+  receive(chunk: Uint8Array): void {
+    if (this.#isAbandoned) return;
+    this.#frames.add(chunk);
+    this.#goOn();
+  }
+
+  #goOn(): void {
+    if (this.#isAbandoned) return;
+    try {
+      const authentication = this.#authentication?.isComplete === false ? this.#authentication : null;
+      const mostBytes = authentication === null ? undefined : MOST_BYTES_TO_AUTHENTICATE;
+      const frame = this.#isBusy ? null : this.#frames.take(mostBytes);
+      if (frame !== null) {
+        this.#isBusy = true;
+        const answerFrame = authentication?.answerFrame ?? this.#answerFrame;
+        answerFrame(frame, (chunks) => {
+          this.#socket.send(chunks, () => {
+            this.#taken();
+          });
+        });
+      }
+      if (this.#isBusy && this.#frames.bytes > MOST_BYTES_AHEAD) this.#socket.pause();
+      else this.#socket.resume();
+    } catch (error) {
+      this.#refuse(error);
+    }
+  }
+
+  #refuse(error: unknown): void {
+    this.abandon();
+    if (error instanceof ClientRefused) this.#socket.refuse(error.message, error.lastAnswer);
+    else if (error instanceof MalformedMessage) this.#socket.refuse(error.message, []);
+    else throw error;
+  }
+
+  #taken(): void {
+    if (this.#frames.bytes === 0) {
+      this.#isBusy = false;
+      return;
+    }
+    this.#socket.later(() => {
+      this.#isBusy = false;
+      this.#goOn();
+    });
+  }
+}

@@ -1,0 +1,62 @@
+/**
+ * The latest Fetch and SyncGroup of each connection. A consumer that fetches a partition after it has received its
+ * assignment has taken its position there.
+ */
+import type { RequestOf } from '../../kafka/protocol/api.js';
+import { syncGroup } from '../../kafka/protocol/schemas/groups.js';
+import { fetch } from '../../kafka/protocol/schemas/records.js';
+import type { Request } from '../../kafka/protocol/frames.js';
+import { partitionId } from '../../metadata/model.js';
+import type { Broker } from '../broker.js';
+import type { ConsumerActivity } from '../host-messages.js';
+import { findLed } from '../apis/topics.js';
+
+export class ConsumerRequests {
+  readonly #broker: Broker;
+  readonly #fetches = new Map<object, { readonly request: Request; readonly at: number }>();
+  readonly #syncs = new Map<object, ConsumerActivity['syncs'][number]>();
+
+  constructor(broker: Broker) {
+    this.#broker = broker;
+  }
+
+  received(connection: object, request: Request): void {
+    if (request.api.key === fetch.key) this.#fetches.set(connection, { request, at: this.#broker.shell.unixMs() });
+  }
+
+  responded(connection: object, { api, message }: Request): void {
+    if (api.key !== syncGroup.key) return;
+    const { memberId, generationId: generation } = message as RequestOf<typeof syncGroup>;
+    this.#syncs.set(connection, { memberId, generation, at: this.#broker.shell.unixMs() });
+  }
+
+  closed(connection: object): void {
+    this.#fetches.delete(connection);
+    this.#syncs.delete(connection);
+  }
+
+  /** The generations of groups begin again after a reset. */
+  reset(): void {
+    this.#syncs.clear();
+  }
+
+  describe(): ConsumerActivity {
+    const fetches = Array.from(this.#fetches.values(), ({ request: { header, message }, at }) => {
+      const partitions = [...this.#validPartitions(message as RequestOf<typeof fetch>)];
+      return { clientId: header.clientId ?? '', partitions, at };
+    });
+    return { syncs: [...this.#syncs.values()], fetches };
+  }
+
+  /** A consumer whose offset is out of range will take another position. */
+  *#validPartitions({ topics }: RequestOf<typeof fetch>): Generator<string, void, void> {
+    for (const { topic: name, topicId, partitions } of topics) {
+      for (const { partition, currentLeaderEpoch, fetchOffset } of partitions) {
+        const led = findLed(this.#broker, { name, topicId }, partition, currentLeaderEpoch);
+        if (typeof led === 'number') continue;
+        const { log, state } = led.replica;
+        if (fetchOffset >= log.startOffset && fetchOffset <= log.endOffset) yield partitionId(state.topic, partition);
+      }
+    }
+  }
+}

@@ -1,0 +1,160 @@
+/**
+ * Decides what compaction removes from a log: messages with a later one of the same key, old tombstones, messages of
+ * aborted transactions, and markers of transactions without messages. The rules are those of Kafka's log cleaner.
+ */
+import { must } from '../../assert.js';
+import {
+  emptyBatch,
+  HEADER_BYTES,
+  readHeader,
+  readMarker,
+  rewriteBatch,
+  type BatchHeader,
+} from '../../kafka/protocol/record-batch.js';
+import { keepRecords, openValidRecords, type StoredRecord } from '../../kafka/protocol/stored-records.js';
+import type { PartitionLog } from './partition-log.js';
+import type { CompactionSettings } from './partition-state.js';
+import type { Segment } from './segment.js';
+
+/** Limits the memory for keys. What does not fit is compacted the next time. */
+const MOST_KEY_BYTES = 64 * 1024 * 1024;
+/** What an entry takes besides the key itself, roughly. */
+const ENTRY_BYTES = 64;
+/** A producer that was silent for this long may lose its sequence numbers. Kafka's `producer.id.expiration.ms`. */
+const PRODUCER_EXPIRES_MS = 86_400_000;
+
+export interface CompactionTerms extends CompactionSettings {
+  readonly unixMs: number;
+  /** The end of the messages whose outcome is final. */
+  readonly stableEnd: number;
+  /** The end of what the last compaction has compared. No two messages before it have the same key. */
+  readonly cleanedTo: number;
+}
+
+/** Returns the end of the segments that a compaction includes. Null: it is not due yet. */
+export function compactionEnd(closed: readonly Segment[], terms: CompactionTerms): number | null {
+  const { unixMs, stableEnd, cleanedTo, minLagMs, maxLagMs, minDirtyRatio } = terms;
+  let [cleanBytes, dirtyBytes, end, isLate] = [0, 0, cleanedTo, false];
+  for (const segment of closed) {
+    const isDirty = segment.endOffset > cleanedTo;
+    const isYoung = minLagMs > 0 && segment.maxTimestamp > unixMs - minLagMs;
+    if (isDirty && (segment.endOffset > stableEnd || isYoung)) break;
+    if (isDirty) {
+      dirtyBytes += segment.bytes;
+      end = segment.endOffset;
+      isLate ||= segment.firstTimestamp < unixMs - maxLagMs;
+    } else cleanBytes += segment.bytes;
+  }
+  if (dirtyBytes === 0) return null;
+  return isLate || dirtyBytes / (cleanBytes + dirtyBytes) > minDirtyRatio ? end : null;
+}
+
+/** One compaction of one log. First it reads all new batches, and then it goes through the log from its beginning. */
+export class Compaction {
+  readonly #log: PartitionLog;
+  readonly #terms: CompactionTerms;
+  /** By key: the offset of the last message. */
+  readonly #latest = new Map<string, number>();
+  #keyBytes = 0;
+  /** The end of the messages whose keys were compared. */
+  #comparedTo = Infinity;
+  /** Producers of which a transactional batch was read, and no marker after it. */
+  readonly #inTransaction = new Set<number>();
+  /** The offsets of the markers that were removed. */
+  readonly removedMarkers = new Set<number>();
+
+  constructor(log: PartitionLog, terms: CompactionTerms) {
+    this.#log = log;
+    this.#terms = terms;
+  }
+
+  /** Returns false once the memory for keys is full. The remaining messages then stay as they are. */
+  compare(batch: Uint8Array): boolean {
+    const header = must(readHeader(batch), 'a batch');
+    if (header.isControl || this.#log.transactions.isAborted(header)) return true;
+    for (const { key, offset } of openValidRecords(batch)?.((at) => at >= this.#terms.cleanedTo) ?? []) {
+      if (this.#keyBytes > MOST_KEY_BYTES) {
+        // The producer wrote the offsets of the records, so they may lie outside their batch.
+        this.#comparedTo = Math.max(header.baseOffset, Math.min(offset, header.lastOffset));
+        return false;
+      }
+      if (key === null) continue;
+      const name = nameOf(key);
+      if (!this.#latest.has(name)) this.#keyBytes += key.length + ENTRY_BYTES;
+      this.#latest.set(name, offset);
+    }
+    return true;
+  }
+
+  /** Returns what remains of a batch. Null: nothing. Must be called for all batches in order. */
+  clean(batch: Uint8Array): Uint8Array | null {
+    const header = must(readHeader(batch), 'a batch');
+    const kept = header.isControl ? this.#cleanMarker(batch, header) : this.#cleanMessages(batch, header);
+    return kept ?? (this.#isPlaceNeeded(header) ? emptyBatch(batch) : null);
+  }
+
+  #cleanMessages(batch: Uint8Array, header: BatchHeader): Uint8Array | null {
+    if (header.isTransactional) this.#inTransaction.add(header.producerId);
+    if (this.#log.transactions.isAborted(header)) return null;
+    const scan = openValidRecords(batch);
+    // Records that are damaged, or compressed in an unknown way, stay as they are.
+    if (scan === null) return batch;
+    let [count, hasTombstone] = [0, false];
+    for (const { value } of this.#kept(scan(), header)) {
+      count += 1;
+      hasTombstone ||= value === null;
+    }
+    if (count === 0) return null;
+    const isFirstSight = header.deleteHorizonMs === null && hasTombstone;
+    if (count === header.count && !isFirstSight) return batch;
+    return keepRecords(batch, this.#kept(scan(), header), isFirstSight ? this.#newHorizon : header.deleteHorizonMs);
+  }
+
+  *#kept(records: Iterable<StoredRecord>, header: BatchHeader): Generator<StoredRecord, void, void> {
+    for (const record of records) if (this.#isKept(record, header)) yield record;
+  }
+
+  #isKept({ key, offset, value }: StoredRecord, { deleteHorizonMs }: BatchHeader): boolean {
+    if (offset >= this.#comparedTo) return true;
+    if (key === null || offset < (this.#latest.get(nameOf(key)) ?? 0)) return false;
+    return value !== null || deleteHorizonMs === null || this.#terms.unixMs < deleteHorizonMs;
+  }
+
+  /** A marker stays as long as a message of its transaction, so that the transaction does not seem open. */
+  #cleanMarker(batch: Uint8Array, header: BatchHeader): Uint8Array | null {
+    const { producerId, baseOffset, deleteHorizonMs } = header;
+    if (this.#inTransaction.delete(producerId)) return batch;
+    if (deleteHorizonMs === null) {
+      const marker = { count: 1, compression: 0, deleteHorizonMs: this.#newHorizon };
+      return rewriteBatch(batch, batch.subarray(HEADER_BYTES), marker);
+    }
+    const isLast = !this.#log.transactions.hasEnded(producerId, readMarker(batch).number + 1);
+    if (this.#terms.unixMs < deleteHorizonMs || (isLast && this.#isActive(header))) return batch;
+    this.removedMarkers.add(baseOffset);
+    return null;
+  }
+
+  /** An empty batch shows after a restart where a leader epoch ended, and which sequence number a producer has used. */
+  #isPlaceNeeded(header: BatchHeader): boolean {
+    const endsEpoch = this.#log.endOf(header.leaderEpoch).endOffset === header.lastOffset + 1;
+    return endsEpoch || (this.#log.producers.isRemembered(header) && this.#isActive(header));
+  }
+
+  #isActive({ maxTimestamp }: BatchHeader): boolean {
+    return this.#terms.unixMs - maxTimestamp < PRODUCER_EXPIRES_MS;
+  }
+
+  get #newHorizon(): number {
+    return this.#terms.unixMs + this.#terms.deleteRetentionMs;
+  }
+
+  /** The end of what was compacted, for the next time. */
+  cleanedTo(end: number): number {
+    return Math.min(end, this.#comparedTo);
+  }
+}
+
+/** Text with one character for each byte, since a `Map` compares buffers by identity. */
+function nameOf(key: Uint8Array): string {
+  return Buffer.from(key.buffer, key.byteOffset, key.length).toString('latin1');
+}

@@ -1,0 +1,100 @@
+/**
+ * The last batches of each idempotent producer of a partition, which reveal repetitions and gaps. As in Kafka, five are
+ * kept, the most that a producer sends without a response.
+ */
+import type { BatchHeader } from '../../kafka/protocol/record-batch.js';
+
+const REMEMBERED_BATCHES = 5;
+/** Sequence numbers have 32 bits, and continue with 0 after the highest. */
+const SEQUENCES = 2 ** 31;
+
+interface KnownBatch {
+  readonly firstSequence: number;
+  readonly lastSequence: number;
+  readonly baseOffset: number;
+  readonly lastOffset: number;
+  readonly maxTimestamp: number;
+}
+
+interface Producer {
+  readonly epoch: number;
+  readonly batches: readonly KnownBatch[];
+  /** Of its last batch, or of the end of its last transaction. */
+  readonly lastTimestamp: number;
+}
+
+export interface DescribedProducer extends Pick<Producer, 'epoch' | 'lastTimestamp'> {
+  readonly producerId: number;
+  /** -1: it has written no batch under this epoch. */
+  readonly lastSequence: number;
+}
+
+export type Verdict =
+  | { readonly kind: 'new' }
+  | ({ readonly kind: 'repeated' } & Pick<KnownBatch, 'baseOffset' | 'lastOffset' | 'maxTimestamp'>)
+  | { readonly kind: 'outOfOrder' | 'staleEpoch' };
+
+const NEW: Verdict = { kind: 'new' };
+
+export class Producers {
+  readonly #known = new Map<number, Producer>();
+
+  judge(header: BatchHeader): Verdict {
+    const { producerId, producerEpoch, baseSequence } = header;
+    if (producerId < 0) return NEW;
+    const producer = this.#known.get(producerId);
+    // An unknown producer may continue, since its earlier batches may have been deleted as old messages.
+    if (producer === undefined) return NEW;
+    if (producerEpoch < producer.epoch) return { kind: 'staleEpoch' };
+    if (producerEpoch > producer.epoch) return baseSequence === 0 ? NEW : { kind: 'outOfOrder' };
+    const lastSequence = lastSequenceOf(header);
+    const repeated = producer.batches.find(
+      (batch) => batch.firstSequence === baseSequence && batch.lastSequence === lastSequence,
+    );
+    if (repeated !== undefined) return { kind: 'repeated', ...repeated };
+    const last = producer.batches.at(-1);
+    const isNext = baseSequence === (last === undefined ? 0 : (last.lastSequence + 1) % SEQUENCES);
+    return isNext ? NEW : { kind: 'outOfOrder' };
+  }
+
+  remember(header: BatchHeader): void {
+    const { producerId, producerEpoch, baseSequence, baseOffset, lastOffset, maxTimestamp } = header;
+    if (producerId < 0) return;
+    const producer = this.#known.get(producerId);
+    const earlier = producer?.epoch === producerEpoch ? producer.batches : [];
+    // The end of a transaction may raise the epoch. It has no sequence number.
+    if (header.isControl) {
+      this.#known.set(producerId, { epoch: producerEpoch, batches: earlier, lastTimestamp: maxTimestamp });
+      return;
+    }
+    const batch = {
+      firstSequence: baseSequence,
+      lastSequence: lastSequenceOf(header),
+      baseOffset,
+      lastOffset,
+      maxTimestamp,
+    };
+    const batches = [...earlier, batch].slice(-REMEMBERED_BATCHES);
+    this.#known.set(producerId, { epoch: producerEpoch, batches, lastTimestamp: maxTimestamp });
+  }
+
+  describe(): DescribedProducer[] {
+    return Array.from(this.#known, ([producerId, { epoch, batches, lastTimestamp }]) => {
+      return { producerId, epoch, lastTimestamp, lastSequence: batches.at(-1)?.lastSequence ?? -1 };
+    });
+  }
+
+  /** Whether its producer may still repeat this batch, so that the log must know it after a restart. */
+  isRemembered({ producerId, lastOffset }: BatchHeader): boolean {
+    return this.#known.get(producerId)?.batches.some((batch) => batch.lastOffset === lastOffset) === true;
+  }
+
+  forgetAll(): void {
+    this.#known.clear();
+  }
+}
+
+/** Compaction removes messages from a batch, but keeps its offsets. */
+function lastSequenceOf({ baseSequence, baseOffset, lastOffset }: BatchHeader): number {
+  return (baseSequence + lastOffset - baseOffset) % SEQUENCES;
+}

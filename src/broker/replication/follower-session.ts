@@ -1,0 +1,133 @@
+/** The partitions that one other broker follows here, and what has changed for it since the last answer. */
+import type { Candidate } from './comparison.js';
+import type { LogFolder } from '../log-folder.js';
+import type { EpochEnd } from '../log/partition-log.js';
+import type { FetchedPartition, FollowedPartition, PartitionKey, PeerFetch, PeerFetched } from './peer-messages.js';
+import type { Replica } from './replica.js';
+import type { ReplicationThrottle } from './replication-throttle.js';
+
+const MOST_PARTITION_BYTES = 1024 * 1024;
+const MOST_BYTES = 8 * 1024 * 1024;
+const NOTHING = new Uint8Array(0);
+
+/** What a session needs from its broker. */
+export interface SessionTerms {
+  readonly replicaOf: (key: PartitionKey) => Replica | undefined;
+  readonly throttle: ReplicationThrottle;
+  readonly logs: LogFolder;
+}
+
+export class FollowerSession {
+  readonly #brokerId: number;
+  readonly #replicaOf: (key: PartitionKey) => Replica | undefined;
+  readonly #throttle: ReplicationThrottle;
+  readonly #logs: LogFolder;
+  /** The partitions that were requested and not answered since. */
+  readonly #asked = new Map<PartitionKey, FollowedPartition>();
+  readonly #news = new Set<PartitionKey>();
+  #brokerEpoch = 0;
+  #isWaiting = false;
+
+  constructor(brokerId: number, { replicaOf, throttle, logs }: SessionTerms) {
+    this.#logs = logs;
+    this.#throttle = throttle;
+    this.#brokerId = brokerId;
+    this.#replicaOf = replicaOf;
+  }
+
+  ask({ brokerEpoch, followed, left }: PeerFetch, now: number): void {
+    this.#brokerEpoch = brokerEpoch;
+    for (const key of left) this.#asked.delete(key);
+    for (const partition of followed) {
+      this.#asked.set(partition.key, partition);
+      this.look(partition.key, now);
+    }
+    this.#isWaiting = true;
+  }
+
+  /** The follower's log, if it has an open request under this epoch. */
+  candidate(key: PartitionKey, leaderEpoch: number): Candidate | undefined {
+    const asked = this.#asked.get(key);
+    return asked?.leaderEpoch === leaderEpoch ? { ...asked, id: this.#brokerId, epoch: this.#brokerEpoch } : undefined;
+  }
+
+  /**
+   * The log has grown, or this broker has become leader. If the follower asked under another epoch, one of the two has
+   * not learned of the change yet. Its question then waits until both agree, or until it asks again.
+   */
+  look(key: PartitionKey, now: number): void {
+    const asked = this.#asked.get(key);
+    const replica = this.#replicaOf(key);
+    if (asked === undefined || replica?.leadership?.epoch !== asked.leaderEpoch) return;
+    const { log, leadership } = replica;
+    leadership.hearStart(this.#brokerId, asked.startOffset);
+    if (asked.condition === 'damaged') leadership.hearDamage(this.#brokerId);
+    else if (divergence(replica, asked) === null && asked.offset >= log.startOffset) {
+      leadership.hear({ id: this.#brokerId, epoch: this.#brokerEpoch }, asked.offset, now);
+      if (asked.offset >= log.endOffset && asked.startOffset >= log.startOffset && asked.condition === 'whole') return;
+    }
+    this.#news.add(key);
+  }
+
+  /** Followers learn the committed offset with their next records. If there are none, this sends it separately. */
+  tellHighWatermarks(): void {
+    for (const [key, { highWatermark }] of this.#asked) {
+      const replica = this.#replicaOf(key);
+      if (replica?.leadership && replica.highWatermark > highWatermark) this.#news.add(key);
+    }
+  }
+
+  /** Null: there is nothing new, or no question is open. */
+  takeAnswer(now: number): PeerFetched | null {
+    if (!this.#isWaiting || this.#news.size === 0) return null;
+    const partitions: FetchedPartition[] = [];
+    const held: PartitionKey[] = [];
+    let bytes = 0;
+    for (const key of this.#news) {
+      if (bytes >= MOST_BYTES) break;
+      this.#news.delete(key);
+      const asked = this.#asked.get(key);
+      const replica = this.#replicaOf(key);
+      if (asked === undefined || replica?.leadership?.epoch !== asked.leaderEpoch) continue;
+      const partition = this.#read(replica, asked, now);
+      if (partition === undefined) {
+        held.push(key);
+        continue;
+      }
+      this.#throttle.count(replica.state, this.#brokerId, { bytes: partition.records.length, now });
+      this.#asked.delete(key);
+      bytes += partition.records.length;
+      partitions.push(partition);
+    }
+    for (const key of held) this.#news.add(key);
+    if (partitions.length === 0) return null;
+    this.#isWaiting = false;
+    return { kind: 'fetched', partitions };
+  }
+
+  /** Undefined: the follower must wait for the throttle or the disk. */
+  #read(replica: Replica, asked: FollowedPartition, now: number): FetchedPartition | undefined {
+    if (!this.#throttle.mayCopy(replica.state, this.#brokerId, now)) return undefined;
+    return this.#logs.attempt(replica, () => answerTo(replica, asked));
+  }
+}
+
+function answerTo(replica: Replica, asked: FollowedPartition): FetchedPartition {
+  const { log, highWatermark } = replica;
+  const { key, leaderEpoch, offset } = asked;
+  // The follower will delete its damaged segments, which may hold what this log has lost unnoticed.
+  if (asked.condition === 'damaged') log.verify();
+  const usual = { key, leaderEpoch, offset, highWatermark, logStartOffset: log.startOffset };
+  const answer = asked.condition === 'whole' ? usual : { ...usual, wholeAt: log.endOffset };
+  const diverging = divergence(replica, asked);
+  if (diverging !== null) return { ...answer, records: NOTHING, diverging };
+  const records = offset < log.startOffset ? NOTHING : log.read(offset, MOST_PARTITION_BYTES, Infinity);
+  return { ...answer, records };
+}
+
+/** Null: the leader's log continues the follower's. */
+function divergence({ log }: Replica, { offset, lastEpoch }: FollowedPartition): EpochEnd | null {
+  if (lastEpoch === -1) return offset > log.endOffset ? { epoch: -1, endOffset: log.endOffset } : null;
+  const end = log.endOf(lastEpoch);
+  return end.epoch < lastEpoch || end.endOffset < offset ? end : null;
+}

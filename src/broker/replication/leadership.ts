@@ -1,0 +1,381 @@
+/**
+ * The role of leader for one partition: appends the messages of producers, tracks the followers' progress, and derives
+ * from it how far the log is committed and which replicas are in sync.
+ */
+import { must } from '../../assert.js';
+import type { ErrorValue } from '../../errors.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import {
+  faultOf,
+  markerBatch,
+  placeBatch,
+  readHeader,
+  stampBatch,
+  type BatchFault,
+  type BatchHeader,
+  type Marker,
+} from '../../kafka/protocol/record-batch.js';
+import { findUnkeyed, mendMaxTimestamp } from '../../kafka/protocol/stored-records.js';
+import type { Deadlines } from '../deadlines.js';
+import type { EpochEnd, PartitionLog } from '../log/partition-log.js';
+import type { PartitionState } from '../log/partition-state.js';
+
+/** A follower that has not caught up for this long leaves the ISR. Kafka's `replica.lag.time.max.ms`. */
+const REPLICA_LAG_MS = 30_000;
+
+/** An ISR that the leader has proposed. Unless it was refused, it may be in force, so its members count too. */
+export interface IsrReport {
+  readonly isr: readonly number[];
+  /**
+   * The epochs of their registrations. A repeated report keeps them, since a member that has registered again may have
+   * lost its log.
+   */
+  readonly isrEpochs: readonly number[];
+  /** True while the report is in flight, or accepted and not in the image yet. False: its outcome is unknown. */
+  isOpen: boolean;
+}
+
+/** One registration of a broker. */
+export interface Registration {
+  readonly id: number;
+  readonly epoch: number;
+}
+
+/** What the metadata know of brokers. */
+export interface Registrations {
+  readonly isAlive: (broker: Registration) => boolean;
+  /** The epoch of the broker's current registration. */
+  readonly epochOf: (id: number) => number;
+}
+
+interface Follower {
+  /** The epoch of the registration that last sent a request. 0: none has. */
+  brokerEpoch: number;
+  /** -1: it has not sent a request under this epoch. */
+  endOffset: number;
+  startOffset: number;
+  /** The last time at which the leader's log had nothing that the follower lacks now. */
+  caughtUpAt: number;
+  /** An end of the leader's log for the follower to reach, and a time at which the log ended there. */
+  goalOffset: number;
+  goalAt: number;
+  /** It is not in the ISR, but keeps up. The commit waits for it, or steady writes would keep it out for ever. */
+  isJoining: boolean;
+}
+
+const UNHEARD: Readonly<Follower> = {
+  brokerEpoch: 0,
+  endOffset: -1,
+  startOffset: -1,
+  caughtUpAt: -Infinity,
+  goalOffset: 0,
+  goalAt: -Infinity,
+  isJoining: false,
+};
+
+export interface AppendTerms {
+  readonly acks: number;
+  readonly unixMs: number;
+  readonly transaction: number | null;
+}
+
+export interface Appended {
+  readonly baseOffset: number;
+  readonly lastOffset: number;
+  /** -1: messages keep their producer's timestamps. */
+  readonly logAppendTimeMs: number;
+}
+
+/** A write that waits until all in-sync replicas have it. */
+interface CommitWait {
+  readonly lastOffset: number;
+  readonly done: (error: ErrorNumber) => void;
+}
+
+const FAULTS: Readonly<Record<BatchFault, ErrorNumber>> = {
+  oldFormat: ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
+  corrupt: ErrorCode.CORRUPT_MESSAGE,
+  invalid: ErrorCode.INVALID_RECORD,
+};
+
+export interface LeadershipTerms {
+  readonly brokerId: number;
+  readonly log: PartitionLog;
+  /** As known before this broker became leader. */
+  readonly highWatermark: number;
+  /** Called when the commit has advanced, or when a follower has caught up and may join the ISR. */
+  readonly moved: () => void;
+}
+
+export class Leadership {
+  readonly epoch: number;
+  /** The end of the log when this leadership began. Messages before it may be committed without this broker knowing. */
+  readonly startOffset: number;
+  readonly #brokerId: number;
+  readonly #log: PartitionLog;
+  readonly #moved: () => void;
+  readonly #followers = new Map<number, Follower>();
+  readonly #waits = new Set<CommitWait>();
+  #state: PartitionState;
+  #report: IsrReport | null = null;
+  #highWatermark: number;
+
+  constructor({ brokerId, log, highWatermark, moved }: LeadershipTerms, state: PartitionState, now: number) {
+    this.epoch = state.leaderEpoch;
+    this.startOffset = log.endOffset;
+    this.#brokerId = brokerId;
+    this.#log = log;
+    this.#moved = moved;
+    this.#state = state;
+    this.#highWatermark = highWatermark;
+    this.update(state, now);
+  }
+
+  get highWatermark(): number {
+    return this.#highWatermark;
+  }
+
+  /** Before that, a client could be told an end that later moves back. */
+  get knowsItsEnd(): boolean {
+    return this.#highWatermark >= this.startOffset;
+  }
+
+  /** The end of each follower's log, as far as this broker knows. */
+  get followerEnds(): ReadonlyMap<number, number> {
+    return new Map(Array.from(this.#followers, ([id, { endOffset }]) => [id, endOffset]));
+  }
+
+  /** Where an epoch ends, for clients. As in Kafka, that is also known for epochs in which nothing was written. */
+  endOf(epoch: number): EpochEnd {
+    if (epoch < 0 || epoch > this.epoch) return { epoch: -1, endOffset: -1 };
+    const end = this.#log.endOf(epoch);
+    return epoch === this.epoch || end.epoch === -1 ? { epoch, endOffset: end.endOffset } : end;
+  }
+
+  /** The offset before which no running replica has messages. */
+  lowWatermark(isRunning: (id: number) => boolean): number {
+    const starts = Array.from(this.#followers, ([id, { startOffset }]) => (isRunning(id) ? startOffset : Infinity));
+    return Math.min(this.#log.startOffset, ...starts);
+  }
+
+  /** The set of replicas has changed under the same leader. */
+  update(state: PartitionState, now: number): void {
+    if (state.partitionEpoch > this.#state.partitionEpoch) this.#report = null;
+    const { isr } = this.#state;
+    this.#state = state;
+    for (const id of this.#followers.keys()) if (!state.replicas.includes(id)) this.#followers.delete(id);
+    for (const id of state.replicas) {
+      if (id === this.#brokerId) continue;
+      const follower = this.#followers.get(id) ?? { ...UNHEARD };
+      const hasEntered = state.isr.includes(id) && !(this.#followers.has(id) && isr.includes(id));
+      if (hasEntered) follower.caughtUpAt = now;
+      this.#followers.set(id, follower);
+    }
+    this.#advance();
+  }
+
+  /**
+   * `transaction`: the number of the producer's open transaction, if the metadata confirmed that it has this partition.
+   * Returns 'unconfirmed' for the first batch of a transaction without that.
+   */
+  append(batch: Uint8Array, { acks, unixMs, transaction }: AppendTerms): Appended | ErrorNumber | 'unconfirmed' {
+    const { isr, minInsyncReplicas, stampsOnAppend } = this.#state;
+    if (acks === -1 && isr.length < minInsyncReplicas) return ErrorCode.NOT_ENOUGH_REPLICAS;
+    const error = errorIn(batch, this.#state);
+    if (error !== null) return error;
+    const header = must(readHeader(batch), 'a batch');
+    const verdict = this.#log.producers.judge(header);
+    if (verdict.kind === 'outOfOrder') return ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
+    if (verdict.kind === 'staleEpoch') return ErrorCode.INVALID_PRODUCER_EPOCH;
+    if (verdict.kind === 'repeated') return { ...verdict, logAppendTimeMs: verdict.maxTimestamp };
+    const refusal = this.#refuseTransaction(header, transaction);
+    if (refusal !== null) return refusal;
+    const baseOffset = this.#log.endOffset;
+    if (stampsOnAppend) stampBatch(batch, unixMs);
+    else mendMaxTimestamp(batch);
+    placeBatch(batch, baseOffset, this.epoch);
+    this.#log.append(batch, this.#state);
+    this.#advance();
+    return { baseOffset, lastOffset: baseOffset + header.count - 1, logAppendTimeMs: stampsOnAppend ? unixMs : -1 };
+  }
+
+  /** As in Kafka, a transaction without its partition's confirmation could stay open for ever (KIP-890). */
+  #refuseTransaction(
+    { producerId, isTransactional }: BatchHeader,
+    transaction: number | null,
+  ): ErrorNumber | 'unconfirmed' | null {
+    const { transactions } = this.#log;
+    const isOpen = transactions.isOpen(producerId);
+    if (isTransactional === isOpen) return null;
+    if (!isTransactional) return ErrorCode.INVALID_TXN_STATE;
+    if (transaction === null) return 'unconfirmed';
+    return transactions.hasEnded(producerId, transaction) ? ErrorCode.INVALID_TXN_STATE : null;
+  }
+
+  /** Writes the outcome of a transaction, unless the log already has it. */
+  endTransaction(marker: Marker, writer: Pick<BatchHeader, 'producerId' | 'producerEpoch'>, unixMs: number): void {
+    if (this.#log.transactions.hasEnded(writer.producerId, marker.number)) return;
+    const batch = markerBatch(marker, writer, unixMs);
+    placeBatch(batch, this.#log.endOffset, this.epoch);
+    this.#log.append(batch, this.#state);
+    this.#advance();
+  }
+
+  /** Calls back once all in-sync replicas have this offset, or at the deadline, when the outcome is unknown. */
+  whenCommitted(lastOffset: number, deadlines: Deadlines, deadline: number, done: (error: ErrorNumber) => void): void {
+    if (lastOffset < this.#highWatermark) {
+      done(this.#committedWith());
+      return;
+    }
+    const stopClock = deadlines.add(deadline, () => {
+      this.#waits.delete(wait);
+      done(ErrorCode.REQUEST_TIMED_OUT);
+    });
+    const wait: CommitWait = {
+      lastOffset,
+      done: (error) => {
+        stopClock();
+        done(error);
+      },
+    };
+    this.#waits.add(wait);
+  }
+
+  /** The follower has everything before this offset. */
+  hear({ id, epoch }: Registration, endOffset: number, now: number): void {
+    const follower = this.#followers.get(id);
+    if (follower === undefined) return;
+    const isNews = follower.brokerEpoch !== epoch || follower.endOffset !== endOffset;
+    const isInSync = this.#state.isr.includes(id);
+    if (!isInSync && follower.brokerEpoch !== epoch) forgetProgress(follower);
+    this.#renewIdle(follower, now);
+    follower.brokerEpoch = epoch;
+    follower.endOffset = endOffset;
+    const hasReached = endOffset >= follower.goalOffset;
+    if (hasReached) follower.caughtUpAt = Math.max(follower.caughtUpAt, follower.goalAt);
+    // A follower outside the ISR must reach its goal with one fetch, so that the commit waits only briefly for it.
+    if (hasReached || (isNews && !isInSync)) {
+      follower.goalOffset = this.#log.endOffset;
+      follower.goalAt = now;
+    }
+    this.#advance();
+    if (isNews && !isInSync) this.#moved();
+  }
+
+  /** A follower that has everything sends no request. It stays caught up until the turn in which the log grows. */
+  #renewIdle(follower: Follower, now: number): void {
+    if (follower.endOffset < follower.goalOffset) return;
+    follower.caughtUpAt = follower.goalAt = now;
+    follower.goalOffset = this.#log.endOffset;
+  }
+
+  hearStart(id: number, startOffset: number): void {
+    const follower = this.#followers.get(id);
+    if (follower === undefined || follower.startOffset === startOffset) return;
+    follower.startOffset = startOffset;
+    this.#moved();
+  }
+
+  /** The follower has lost messages, and leaves the ISR until it has copied them again. */
+  hearDamage(id: number): void {
+    const follower = this.#followers.get(id);
+    if (follower === undefined) return;
+    if (follower.caughtUpAt > -Infinity) this.#moved();
+    forgetProgress(follower);
+  }
+
+  /**
+   * Returns the ISR to report if it differs from the current one: followers enter once they have caught up beyond the
+   * start of this epoch, and leave after lagging for too long. Null: nothing has changed, or a report is in flight.
+   */
+  takeIsrReport(now: number, { isAlive, epochOf }: Registrations): IsrReport | null {
+    this.#watchFollowers(now, isAlive);
+    if (this.#report?.isOpen === true) return null;
+    // If the outcome of the last report is unknown, it is repeated before any other. If it is in force, the repetition
+    // is refused.
+    const next = this.#report?.isr ?? this.#wantedIsr(now, isAlive);
+    const { isr } = this.#state;
+    if (next.length === isr.length && next.every((id) => isr.includes(id))) return null;
+    // A follower that has not asked yet was in sync with the previous leader.
+    const isrEpochs = this.#report?.isrEpochs ?? next.map((id) => this.#followers.get(id)?.brokerEpoch || epochOf(id));
+    this.#report = { isr: next, isrEpochs, isOpen: true };
+    return this.#report;
+  }
+
+  /** The report was refused, or its outcome is unknown. If the metadata accepted it, the next image shows it. */
+  reportFailed(report: IsrReport, code: ErrorValue['code']): void {
+    // The metadata differs from what this broker knows, and may already contain this report. The next image tells.
+    if (report !== this.#report || code === 'StaleEpoch') return;
+    if (code === 'OutcomeUnknown') report.isOpen = false;
+    else {
+      this.#report = null;
+      this.#advance();
+    }
+  }
+
+  /** Ends the leadership. */
+  end(): void {
+    for (const { done } of this.#waits) done(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    this.#waits.clear();
+  }
+
+  #watchFollowers(now: number, isAlive: (broker: Registration) => boolean): void {
+    for (const [id, follower] of this.#followers) {
+      this.#renewIdle(follower, now);
+      const wasJoining = follower.isJoining;
+      follower.isJoining =
+        !this.#state.isr.includes(id) && keepsUp(follower, now) && isAlive({ id, epoch: follower.brokerEpoch });
+      if (wasJoining && !follower.isJoining) this.#advance();
+    }
+  }
+
+  #wantedIsr(now: number, isAlive: (broker: Registration) => boolean): readonly number[] {
+    const { replicas, isr } = this.#state;
+    return replicas.filter((id) => {
+      const follower = this.#followers.get(id);
+      if (follower === undefined) return true; // the leader itself
+      if (isr.includes(id)) return keepsUp(follower, now);
+      const isPastStart = follower.endOffset >= Math.max(this.#highWatermark, this.startOffset);
+      return isPastStart && isAlive({ id, epoch: follower.brokerEpoch });
+    });
+  }
+
+  #advance(): void {
+    const { isr, minInsyncReplicas } = this.#state;
+    if (isr.length < minInsyncReplicas) return;
+    let committed = this.#log.endOffset;
+    for (const [id, { endOffset, isJoining }] of this.#followers) {
+      if (isJoining || isr.includes(id) || this.#report?.isr.includes(id) === true)
+        committed = Math.min(committed, endOffset);
+    }
+    if (committed <= this.#highWatermark) return;
+    this.#highWatermark = committed;
+    this.#moved();
+    for (const wait of this.#waits) {
+      if (wait.lastOffset >= committed) continue;
+      this.#waits.delete(wait);
+      wait.done(this.#committedWith());
+    }
+  }
+
+  #committedWith(): ErrorNumber {
+    const { isr, minInsyncReplicas } = this.#state;
+    return isr.length < minInsyncReplicas ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : ErrorCode.NONE;
+  }
+}
+
+function keepsUp({ caughtUpAt }: Follower, now: number): boolean {
+  return now - caughtUpAt <= REPLICA_LAG_MS;
+}
+
+function forgetProgress(follower: Follower): void {
+  Object.assign(follower, UNHEARD, { startOffset: follower.startOffset });
+}
+
+/** Null: the topic accepts the batch. */
+function errorIn(batch: Uint8Array, { maxMessageBytes, compaction }: PartitionState): ErrorNumber | null {
+  if (batch.length > maxMessageBytes) return ErrorCode.MESSAGE_TOO_LARGE;
+  const fault = faultOf(batch);
+  if (fault !== null) return FAULTS[fault];
+  return compaction === null || findUnkeyed(batch)?.length === 0 ? null : ErrorCode.INVALID_RECORD;
+}

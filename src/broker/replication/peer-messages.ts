@@ -1,0 +1,88 @@
+/**
+ * The messages between brokers. A follower sends requests, and the leader's broker answers when there is something new.
+ * Both remember earlier requests, so that each one contains only changes (KIP-227). Everything is plain data, which
+ * could also be sent to other machines.
+ */
+import type { Marker } from '../../kafka/protocol/record-batch.js';
+import type { ProducerEpoch, TransactionPartition } from '../../metadata/transactions/transaction.js';
+
+/**
+ * Identifies a partition. It contains the topic's id, which distinguishes the topic from an earlier one of the same
+ * name.
+ */
+export type PartitionKey = string;
+
+export interface LogPosition {
+  /** The end of the log. */
+  readonly offset: number;
+  /** The epoch of the last batch in it. -1: the log is empty. */
+  readonly lastEpoch: number;
+  readonly startOffset: number;
+  /** Above the end if the log has lost committed messages. */
+  readonly highWatermark: number;
+  /** 'unproven': the log was read from files in which no damage shows, and was not compared with another one yet. */
+  readonly condition: 'whole' | 'unproven' | 'damaged';
+  /** The number of offsets before the end that cannot be read. */
+  readonly holes: number;
+}
+
+export interface FollowedPartition extends LogPosition {
+  readonly key: PartitionKey;
+  readonly leaderEpoch: number;
+}
+
+export interface PeerFetch {
+  readonly kind: 'fetch';
+  /** The epoch of the follower's registration, since data of its earlier lives may be lost (KIP-903). */
+  readonly brokerEpoch: number;
+  readonly followed: readonly FollowedPartition[];
+  /** Partitions that it no longer follows. */
+  readonly left: readonly PartitionKey[];
+}
+
+export interface FetchedPartition {
+  readonly key: PartitionKey;
+  /** The epoch of the request. Answers to older requests are ignored. */
+  readonly leaderEpoch: number;
+  /** The requested offset. */
+  readonly offset: number;
+  readonly highWatermark: number;
+  readonly logStartOffset: number;
+  /** The end of the leader's log, for a follower that is not whole until it has reached it. */
+  readonly wholeAt?: number;
+  /** Complete batches that follow the requested offset. */
+  readonly records: Uint8Array;
+  /**
+   * The follower's log has diverged. It must truncate its log to this place, or an earlier one, before it continues.
+   */
+  readonly diverging?: { readonly epoch: number; readonly endOffset: number };
+}
+
+export interface PeerFetched {
+  readonly kind: 'fetched';
+  readonly partitions: readonly FetchedPartition[];
+}
+
+/** Answered once the other broker's metadata has reached this index. */
+export interface PeerReach {
+  readonly kind: 'reach' | 'reached';
+  readonly question: number;
+  readonly index: number;
+}
+
+/** Asks the leader of these partitions to write the outcome of a transaction into their logs. */
+export interface PeerEndTransaction extends Marker {
+  readonly kind: 'endTransaction';
+  readonly question: number;
+  readonly partitions: readonly TransactionPartition[];
+  readonly writer: ProducerEpoch;
+}
+
+/** All in-sync replicas of these partitions have the outcome. */
+export interface PeerEnded {
+  readonly kind: 'ended';
+  readonly question: number;
+  readonly partitions: readonly TransactionPartition[];
+}
+
+export type PeerMessage = PeerFetch | PeerFetched | PeerReach | PeerEndTransaction | PeerEnded;

@@ -1,0 +1,54 @@
+/**
+ * The users that may connect, and what each SASL mechanism needs to check their passwords. They come from the options
+ * of the cluster and from Kafka's tools. What a tool has set counts first.
+ */
+import { isSameSecret, scramKeys, type ScramKeys, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
+
+export const SASL_MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
+export type SaslMechanism = (typeof SASL_MECHANISMS)[number];
+
+export interface SaslConfig {
+  readonly mechanisms: readonly SaslMechanism[];
+  readonly passwords: ReadonlyMap<string, string>;
+}
+
+export interface SaslSources {
+  /** Returns bytes that nobody can predict, for salts and nonces. */
+  readonly randomBytes: () => Buffer;
+  /** The keys that a tool has set. Null: there are none. */
+  readonly findKeys: (user: string, mechanism: ScramMechanism) => ScramKeys | null;
+}
+
+export class SaslUsers {
+  readonly mechanisms: readonly SaslMechanism[];
+  readonly randomBytes: SaslSources['randomBytes'];
+  readonly #findKeys: SaslSources['findKeys'];
+  readonly #passwords: ReadonlyMap<string, string>;
+  /** Computed when a user first connects with a mechanism. */
+  readonly #keys = new Map<string, ScramKeys>();
+
+  constructor({ mechanisms, passwords }: SaslConfig, { randomBytes, findKeys }: SaslSources) {
+    this.mechanisms = mechanisms;
+    this.randomBytes = randomBytes;
+    this.#findKeys = findKeys;
+    this.#passwords = passwords;
+  }
+
+  /** Null: there is no such user with PLAIN. Tools set no passwords for it. */
+  isPassword(user: string, given: string): boolean | null {
+    const password = this.#passwords.get(user);
+    return password === undefined ? null : isSameSecret(password, given);
+  }
+
+  /** Null: there is no such user. */
+  scramKeys(user: string, mechanism: ScramMechanism): ScramKeys | null {
+    const changed = this.#findKeys(user, mechanism);
+    if (changed !== null) return changed;
+    const password = this.#passwords.get(user);
+    if (password === undefined) return null;
+    const place = `${mechanism} ${user}`;
+    const keys = this.#keys.get(place) ?? scramKeys(password, mechanism, this.randomBytes());
+    this.#keys.set(place, keys);
+    return keys;
+  }
+}

@@ -1,0 +1,129 @@
+/**
+ * The messages of an engine, the actor that puts entries in order. On one side is the host, whose clients write and
+ * read; on the other is one metadata-store, which applies the entries. There are two engines: the embedded Raft node
+ * (`actors/raft-node.ts`) and a log in etcd (`actors/etcd-log.ts`). The host and the store work with both in the same
+ * way. This file contains only types, since calls through an interface would need a promise for each batch.
+ *
+ * | what an engine does             | asked by                      | answered by                                    |
+ * |---------------------------------|-------------------------------|------------------------------------------------|
+ * | append, and return the index    | host `propose`                | `committed`: the store answers with the index; |
+ * |                                 |                               | `proposalsRefused`                             |
+ * | deliver entries in order        | store `pull`                  | `committed`, contiguous, within the credit     |
+ * | confirm that reads are current  | host `read`                   | `reads` with an index, or `readsRefused`       |
+ * | save a snapshot, trim the log   | store `snapshotDurable`       | `snapshotRead`; the store: `snapshotChunk`     |
+ * | load a snapshot                 | store `pull`, after a trim    | `snapshotWrite`; the store: `snapshotRestored` |
+ * | report its status               | `EngineControl.status`        |                                                |
+ * | close                           | `EngineControl.stop`          |                                                |
+ *
+ * When entries are delivered as `committed`, they are durable and every store receives them in the same order. If the
+ * outcome of an append was unknown, its entry may be in the log twice. The envelope around each entry makes that
+ * harmless.
+ */
+import type { ErrorValue } from '../errors.js';
+import type { EntryRun, PackedPayloads } from './raft/entries.js';
+import type { Input, Leadership, SnapshotRead, SnapshotWrite } from './raft/messages.js';
+
+// ---------------------------------------------------------------- host and engine
+
+export type HostToEngine =
+  /** Appends all of them in this order, or none: they are refused unless `admission` is the open one. */
+  | { readonly kind: 'propose'; readonly admission: number; readonly payloads: PackedPayloads }
+  /**
+   * Linearizable reads. The metadata-store answers them (`readAnswers`), or this engine refuses them. `toController`:
+   * all of them are for the controller, wherever it runs.
+   */
+  | { readonly kind: 'read'; readonly batch: ReadBatch; readonly toController: boolean };
+
+/** Answered or refused as a whole. */
+export interface ReadBatch {
+  /** Unique within the host. */
+  readonly id: number;
+  readonly requests: readonly unknown[];
+}
+
+export type EngineToHost =
+  /**
+   * The first message of a serving engine, and then sent at every change. Proposals under a closed admission were not
+   * appended, unless they had been accepted before.
+   */
+  | { readonly kind: 'leadership'; readonly leadership: Leadership }
+  /** These proposals were not appended, and never will be. Those that were sent only this once fail with this error. */
+  | { readonly kind: 'proposalsRefused'; readonly payloads: PackedPayloads; readonly error: ErrorValue }
+  /** The order could not be confirmed here. Ask again, perhaps elsewhere. */
+  | { readonly kind: 'readsRefused'; readonly batches: readonly number[] }
+  /** Why nothing can be appended or confirmed now, for callers whose deadline passes. Null: the problem has ended. */
+  | { readonly kind: 'problem'; readonly problem: ErrorValue | null }
+  /** Answers from a controller in another process. */
+  | AnsweredReads;
+
+// ---------------------------------------------------------------- engine and metadata-store
+
+export type EngineToStore =
+  /** `answer`: this engine accepted these proposals, so its store posts their results to the host. */
+  | { readonly kind: 'committed'; readonly runs: readonly EntryRun[]; readonly answer: boolean }
+  /** Reads to answer once `index` is applied. */
+  | { readonly kind: 'reads'; readonly index: number; readonly batch: ReadBatch }
+  /** The same for reads from another process, whose answers go back to the engine. */
+  | { readonly kind: 'forwardedReads'; readonly index: number; readonly batch: ReadBatch }
+  | { readonly kind: 'snapshotRead'; readonly read: SnapshotRead }
+  | { readonly kind: 'snapshotWrite'; readonly write: SnapshotWrite }
+  /**
+   * Sent at every change, in order with the other messages: everything confirmed or committed before it comes first.
+   */
+  | { readonly kind: 'leadership'; readonly leadership: Leadership };
+
+/** In the form of Raft's core. Proposals come from the controller. */
+export type StoreToEngine = Extract<
+  Input,
+  { readonly kind: 'pull' | 'propose' | 'snapshotDurable' | 'snapshotChunk' | 'snapshotRestored' }
+>;
+
+// ---------------------------------------------------------------- answers to reads
+
+export type AnsweredReads = ({ readonly kind: 'readAnswers' } & ReadAnswers) | ParkedAnswers;
+
+export interface ReadAnswers {
+  /** The id of the batch. */
+  readonly batch: number;
+  /** The applied index at which the values hold. */
+  readonly index: number;
+  /** One for each request. Undefined if it failed or has no answer yet. */
+  readonly values: readonly unknown[];
+  /** `place`: the position of the request in its batch. */
+  readonly errors: readonly { readonly place: number; readonly error: ErrorValue }[];
+  /** The positions of requests whose answers will follow. */
+  readonly parked: readonly number[];
+}
+
+/** Answers to parked reads. `index`: the applied index at which the values hold. */
+export interface ParkedAnswers {
+  readonly kind: 'parkedAnswers';
+  readonly index: number;
+  readonly answers: readonly ParkedAnswer[];
+}
+
+/** A read that had no answer yet when its batch was answered, identified by its position there. */
+export interface ParkedRead {
+  readonly batch: number;
+  readonly place: number;
+}
+
+export type ParkedAnswer = ParkedRead & ({ readonly value: unknown } | { readonly error: ErrorValue });
+
+/**
+ * One piece of the answer to a parked read. The next one is sent when the host requests `more`, so that little is in
+ * flight to a slow host.
+ */
+export interface PostedPiece extends ParkedRead {
+  readonly kind: 'answerPiece';
+  readonly index: number;
+  readonly piece: unknown;
+  readonly last: boolean;
+}
+
+// ---------------------------------------------------------------- control plane
+
+export interface EngineControl<Status> {
+  status(): Status;
+  stop(): void;
+}

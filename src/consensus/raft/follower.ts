@@ -1,0 +1,104 @@
+/**
+ * How a follower handles its leader's messages (paper 5.3): check that the logs match, append, commit, acknowledge.
+ * `step.ts` has compared the terms, so every message here comes from the leader of the current term.
+ */
+import { assert, must } from '../../assert.js';
+import { ClusterError } from '../../errors.js';
+import { lastIndexOf, payloadBytes, sliceRun, type EntryRun } from './entries.js';
+import { commitTo, appendToLog, truncateOwnLog } from './log-writing.js';
+import { firstConflict, lastLogIndex, lastPlaceNotAbove, termAt } from './log.js';
+import type { AppendEntries, AppendResponse, Heartbeat, Member } from './messages.js';
+import { send, sendAcknowledgement, startTimer } from './outputs.js';
+import { askAgain } from './read-index.js';
+import { becomeFollower, endElectionSoon } from './elections.js';
+import type { RaftState } from './state.js';
+
+/** Restarts the election time-out. Only this, a granted vote and a new campaign do so. */
+export function hearLeader(state: RaftState, leader: Member): void {
+  assert(state.role !== 'leader', `two leaders in term ${state.term} (paper 5.2)`);
+  becomeFollower(state, state.term, leader);
+  endElectionSoon(state);
+  state.leaseHeld = true;
+  startTimer(state, 'leaderLease');
+  startTimer(state, 'election');
+}
+
+export function receiveAppend(state: RaftState, append: AppendEntries): void {
+  // Drops the message, as a network might, which is always safe. It bounds memory, and the leader continues without
+  // this node.
+  if (append.runs.length > 0 && isOverfull(state)) return;
+  // Committed entries are the same in every log of this leader, compacted or not.
+  const behindCommit = append.previousIndex < state.commitIndex;
+  if (!behindCommit && termAt(state.log, append.previousIndex) !== append.previousTerm) {
+    refuseAppend(state, append);
+    return;
+  }
+  const lastRun = append.runs.at(-1);
+  const lastSent = lastRun === undefined ? append.previousIndex : lastIndexOf(lastRun);
+  for (const run of append.runs) takeRun(state, run);
+  const verified = Math.max(lastSent, behindCommit ? state.commitIndex : 0);
+  commitTo(state, Math.min(append.commitIndex, verified));
+  sendAcknowledgement(
+    state,
+    answerAppend(state, append, { success: true, index: verified, hintIndex: 0, hintTerm: 0 }),
+  );
+}
+
+/** The state machine no longer asks for entries, and those waiting for it have reached the limit. */
+function isOverfull({ applying, log, limits }: RaftState): boolean {
+  if (applying.creditBytes > 0) return false;
+  let bytes = 0;
+  for (let position = log.runs.length - 1; position >= 0; position -= 1) {
+    const run = must(log.runs[position], 'run');
+    if (lastIndexOf(run) <= applying.handedIndex) break;
+    bytes += payloadBytes(run);
+  }
+  return bytes >= limits.maxUnappliedBytes;
+}
+
+/** Truncates the log only at a proven conflict. A late append whose entries are already in the log changes nothing. */
+function takeRun(state: RaftState, run: EntryRun): void {
+  if (lastIndexOf(run) <= state.commitIndex) return;
+  const conflict = firstConflict(state.log, run);
+  if (conflict !== null) truncateOwnLog(state, conflict);
+  const last = lastLogIndex(state.log);
+  if (lastIndexOf(run) > last) appendToLog(state, sliceRun(run, last + 1, lastIndexOf(run)));
+}
+
+function refuseAppend(state: RaftState, append: AppendEntries): void {
+  const hint = lastPlaceNotAbove(state.log, append.previousIndex, append.previousTerm);
+  const { previousIndex: index } = append;
+  send(state, answerAppend(state, append, { success: false, index, hintIndex: hint.index, hintTerm: hint.term }));
+}
+
+type AppendOutcome = Pick<AppendResponse, 'success' | 'index' | 'hintIndex' | 'hintTerm'>;
+
+/** Built field by field: object spread would triple the cost of this hot path. */
+function answerAppend(state: RaftState, { from }: AppendEntries, outcome: AppendOutcome): AppendResponse {
+  const { success, index, hintIndex, hintTerm } = outcome;
+  return { kind: 'appendResponse', to: from, from: state.self, term: state.term, success, index, hintIndex, hintTerm };
+}
+
+export function receiveHeartbeat(state: RaftState, heartbeat: Heartbeat): void {
+  // The leader's commit index here is at most what this node acknowledged in this term, so it holds those entries.
+  checkKept(state, heartbeat.commitIndex);
+  commitTo(state, heartbeat.commitIndex);
+  askAgain(state);
+  answerHeartbeat(state, heartbeat.from, heartbeat.round);
+}
+
+/**
+ * A node whose storage was reset to an earlier state may not notice. The leader still remembers what the node
+ * acknowledged.
+ */
+function checkKept({ log }: RaftState, acknowledged: number): void {
+  const last = lastLogIndex(log);
+  if (acknowledged <= last) return;
+  const found = `the log ends at entry ${last}, and this node acknowledged entry ${acknowledged}`;
+  throw new ClusterError('CorruptLog', `${found}: its storage is an older copy`, { last, acknowledged });
+}
+
+/** The answer also shows a leader of an older term that a newer term exists. */
+export function answerHeartbeat(state: RaftState, leader: Member, round: number): void {
+  send(state, { kind: 'heartbeatResponse', to: leader, from: state.self, term: state.term, round });
+}

@@ -1,0 +1,108 @@
+/**
+ * A cluster in which nothing happens sends fewer heartbeats, since each one wakes a thread of every node and link. The
+ * nodes agree on that without a message of its own: followers wait longer for their leader after some quiet heartbeats,
+ * and the leader sends fewer only after twice as many.
+ */
+import type { Random } from '../../random.js';
+import { sameMember } from './configuration.js';
+import type { Input, Member, RaftMessage, TimerCommand, TimerName } from './messages.js';
+import { timerDelayMs, type TimerDurations } from './timers.js';
+
+const AT_REST: TimerDurations = { electionTimeoutMs: 2_400, heartbeatIntervalMs: 800 };
+const FOLLOWER_RESTS_AFTER = 10;
+const LEADER_RESTS_AFTER = 2 * FOLLOWER_RESTS_AFTER;
+
+/** Reads end no rest, since their rounds need no timer. */
+const QUIET: ReadonlySet<RaftMessage['kind']> = new Set(['heartbeatResponse', 'readIndexRequest', 'readIndexResponse']);
+
+type StartTimer = Extract<TimerCommand, { action: 'start' }>;
+
+export class Pace {
+  readonly #usual: TimerDurations;
+  readonly #atRest: TimerDurations;
+  readonly #random: Random;
+  #isAllowed = true;
+  #quietBeats = 0;
+  /** Null: this node leads, or knows no leader yet. */
+  #leader: Member | null = null;
+  /** The running timers that were started at rest. */
+  readonly #slow = new Map<TimerName, StartTimer>();
+
+  constructor(usual: TimerDurations, random: Random) {
+    this.#usual = usual;
+    this.#atRest = {
+      electionTimeoutMs: Math.max(usual.electionTimeoutMs, AT_REST.electionTimeoutMs),
+      heartbeatIntervalMs: Math.max(usual.heartbeatIntervalMs, AT_REST.heartbeatIntervalMs),
+    };
+    this.#random = random;
+  }
+
+  /** Returns the timers to start again, since the rest has ended. Call it before the core takes the inputs. */
+  hear(inputs: readonly Input[]): readonly StartTimer[] {
+    let ends = false;
+    for (const input of inputs) {
+      if (input.kind === 'timer') this.#slow.delete(input.timer);
+      if (this.#isBeat(input)) this.#quietBeats += 1;
+      else ends ||= this.#endsRest(input);
+    }
+    return ends ? this.#endRest() : [];
+  }
+
+  /**
+   * Returns the timers to start again. Every node counts its quiet heartbeats from zero, since one that was paused or
+   * cut off has missed some.
+   */
+  allowRest(isAllowed: boolean): readonly StartTimer[] {
+    this.#isAllowed = isAllowed;
+    return this.#endRest();
+  }
+
+  /** Null: the timer must be stopped. */
+  delayMs(command: TimerCommand): number | null {
+    this.#slow.delete(command.timer);
+    if (command.action === 'stop') return null;
+    const restsAfter = this.#leader === null ? LEADER_RESTS_AFTER : FOLLOWER_RESTS_AFTER;
+    const rests = this.#isAllowed && this.#quietBeats >= restsAfter;
+    if (rests) this.#slow.set(command.timer, command);
+    return timerDelayMs(command, rests ? this.#atRest : this.#usual, this.#random);
+  }
+
+  #endRest(): readonly StartTimer[] {
+    this.#quietBeats = 0;
+    const timers = [...this.#slow.values()];
+    this.#slow.clear();
+    return timers;
+  }
+
+  #isBeat(input: Input): boolean {
+    if (input.kind === 'timer' && input.timer === 'heartbeat') this.#leader = null;
+    else if (input.kind === 'message' && input.message.kind === 'heartbeat') this.#leader = input.message.from;
+    else return false;
+    return true;
+  }
+
+  /**
+   * What the leader does not notice must not end the rest of a follower, which would take the leader's pace for its
+   * silence. So requests for pre-votes, which a member repeats that is cut off, concern only the leader.
+   */
+  #endsRest(input: Input): boolean {
+    const leads = this.#leader === null;
+    switch (input.kind) {
+      case 'propose':
+      case 'changeMembership':
+      case 'transferLeadership':
+        return leads;
+      case 'peerUp':
+      case 'peerDown':
+        return leads || sameMember(this.#leader, input.member);
+      case 'campaign':
+        return true;
+      case 'timer':
+        return input.timer === 'election';
+      case 'message':
+        return input.message.kind === 'requestPreVote' ? leads : !QUIET.has(input.message.kind);
+      default:
+        return false;
+    }
+  }
+}

@@ -1,0 +1,50 @@
+/**
+ * The remembered outcome of one command, stored by session and sequence, and by the user's request id if there is one.
+ */
+import { assert } from '../../assert.js';
+import { isPlace } from '../raft/well-formed.js';
+import { fromJson, toJson } from './plain-data.js';
+
+const REFUSALS: readonly unknown[] = ['forgotten', 'differentOperation'];
+
+export interface Outcome {
+  readonly fingerprint: number;
+  /** The index at which the command took effect or was refused. */
+  readonly index: number;
+  /** Plain data. Absent if the command was refused. */
+  readonly result?: unknown;
+  readonly refusal?: 'forgotten' | 'differentOperation';
+}
+
+/** The form in snapshots. */
+export function outcomeToJson(outcome: Outcome): unknown {
+  const { fingerprint, index, refusal } = outcome;
+  return refusal === undefined
+    ? { fingerprint, index, result: toJson(outcome.result) }
+    : { fingerprint, index, refusal };
+}
+
+/**
+ * The form in digests, without the messages of errors. Versions of the program word them differently, and a node that
+ * restored a snapshot keeps the wording of the program that wrote it.
+ */
+export function outcomeToDigest(outcome: Outcome): unknown {
+  return withoutMessages(outcomeToJson(outcome));
+}
+
+/** Errors are found in the member `error` of an answer or of one of its items. */
+function withoutMessages(json: unknown, isError = false): unknown {
+  if (typeof json !== 'object' || json === null) return json;
+  if (Array.isArray(json)) return json.map((item) => withoutMessages(item));
+  const members = Object.entries(json).filter(([name]) => !(isError && name === 'message'));
+  return Object.fromEntries(members.map(([name, value]) => [name, withoutMessages(value, name === 'error')]));
+}
+
+/** Throws on anything that `outcomeToJson` did not write. */
+export function outcomeFromJson(json: unknown): Outcome {
+  const { fingerprint, index, result, refusal } = json as Outcome;
+  assert(isPlace(fingerprint) && isPlace(index), 'an outcome has a fingerprint and an index');
+  if (refusal === undefined) return { fingerprint, index, result: fromJson(result) };
+  assert(REFUSALS.includes(refusal), 'an outcome is refused for one of two reasons');
+  return { fingerprint, index, refusal };
+}

@@ -1,0 +1,179 @@
+/**
+ * The reads of one metadata-store. A read whose index is not applied yet waits. A read without an answer yet is parked
+ * until the record that it needs has changed. There is no clock here: callers enforce their own deadlines, and say when
+ * they stop waiting. So the number of parked reads is limited by the reads that callers may have pending.
+ */
+import type { ErrorValue } from '../../errors.js';
+import type { AnsweredReads, ParkedAnswer, ParkedRead, PostedPiece, ReadAnswers, ReadBatch } from '../engine.js';
+import { nameOfParked } from '../parked-read.js';
+import type { HostedStateMachine } from './state-machine.js';
+import { NotYet } from './state-machine.js';
+
+interface Parked extends ParkedRead {
+  readonly request: unknown;
+  readonly confirmed: boolean;
+  readonly waitsFor: NotYet;
+}
+
+/** An answer that the host has requested only in part so far. */
+interface Unfinished extends ParkedRead {
+  readonly index: number;
+  readonly pieces: Iterator<unknown, unknown>;
+}
+
+type Answered = { readonly value: unknown } | { readonly error: ErrorValue } | NotYet;
+
+export interface ReadDeskOptions {
+  readonly machine: Pick<HostedStateMachine, 'query' | 'toPosted' | 'changedKeys'>;
+  /** Asks the controller. Only for confirmed reads. Undefined: the request is not for the controller. */
+  readonly answerControl: (request: unknown) => unknown;
+  appliedIndex(): number;
+  post(message: AnsweredReads): void;
+  /** Absent: callers receive every answer as a whole. */
+  readonly inPieces?: {
+    answer(request: unknown): Iterator<unknown, unknown> | null;
+    post(message: PostedPiece): void;
+  };
+}
+
+export class ReadDesk {
+  readonly #options: ReadDeskOptions;
+  #waiting: { readonly index: number; readonly batch: ReadBatch }[] = [];
+  /** Keyed by name. */
+  readonly #parked = new Map<string, Parked>();
+  /** The same reads, by the keys that they wait for. */
+  readonly #waitingFor = new Map<string, Set<Parked>>();
+  /** Keyed by name. */
+  readonly #unfinished = new Map<string, Unfinished>();
+
+  constructor(options: ReadDeskOptions) {
+    this.#options = options;
+  }
+
+  /** For confirmed reads, which are answered once `index` is applied. */
+  wait(index: number, batch: ReadBatch): void {
+    this.#waiting.push({ index, batch });
+    this.#answerWaiting();
+  }
+
+  /** Answers from whatever was applied so far. */
+  answerLocal(batch: ReadBatch): void {
+    this.#answer(batch, false);
+  }
+
+  /** Nobody waits for these reads any more. */
+  forget(reads: readonly ParkedRead[]): void {
+    for (const read of reads) {
+      const parked = this.#parked.get(nameOfParked(read));
+      if (parked !== undefined) this.#unpark(parked);
+      this.#unfinished.delete(nameOfParked(read));
+    }
+  }
+
+  /** Sends the next piece of an answer. */
+  continue(read: ParkedRead): void {
+    const unfinished = this.#unfinished.get(nameOfParked(read));
+    // Undefined: the read was forgotten while this request was in flight.
+    if (unfinished === undefined) return;
+    const { batch, place, index, pieces } = unfinished;
+    const { value: piece, done: last = false } = pieces.next();
+    if (last) this.#unfinished.delete(nameOfParked(read));
+    this.#options.inPieces?.post({ kind: 'answerPiece', batch, place, index, piece, last });
+  }
+
+  /** A batch of entries was applied. */
+  applied(): void {
+    if (this.#parked.size > 0 && this.#options.machine.changedKeys !== undefined) {
+      const changed = [...this.#options.machine.changedKeys()];
+      this.#answerParked(changed.flatMap((key) => [...(this.#waitingFor.get(key) ?? [])]));
+    }
+    this.#answerWaiting();
+  }
+
+  /** The whole state, or the role of the node, has changed. */
+  askAgain(): void {
+    this.#answerParked([...this.#parked.values()]);
+    this.#answerWaiting();
+  }
+
+  stop(): void {
+    this.#waiting = [];
+    this.#parked.clear();
+    this.#waitingFor.clear();
+    this.#unfinished.clear();
+  }
+
+  #answer({ id, requests }: ReadBatch, confirmed: boolean): void {
+    const values: unknown[] = [];
+    const errors: ReadAnswers['errors'][number][] = [];
+    const parked: number[] = [];
+    const begun: Unfinished[] = [];
+    const index = this.#options.appliedIndex();
+    for (const request of requests) {
+      const place = values.length;
+      const pieces = this.#options.inPieces?.answer(request) ?? null;
+      if (pieces !== null) {
+        values.push(undefined);
+        parked.push(place);
+        begun.push({ batch: id, place, index, pieces });
+        continue;
+      }
+      const answered = this.#ask(request, confirmed);
+      values.push('value' in answered ? answered.value : undefined);
+      if ('error' in answered) errors.push({ place, error: answered.error });
+      if (!(answered instanceof NotYet)) continue;
+      parked.push(place);
+      this.#park({ batch: id, place, request, confirmed, waitsFor: answered });
+    }
+    this.#options.post({ kind: 'readAnswers', batch: id, index, values, errors, parked });
+    for (const read of begun) {
+      this.#unfinished.set(nameOfParked(read), read);
+      this.continue(read);
+    }
+  }
+
+  #answerWaiting(): void {
+    if (this.#waiting.length === 0) return;
+    const waiting = this.#waiting;
+    const appliedIndex = this.#options.appliedIndex();
+    this.#waiting = waiting.filter(({ index }) => index > appliedIndex);
+    for (const { index, batch } of waiting) if (index <= appliedIndex) this.#answer(batch, true);
+  }
+
+  #park(read: Parked): void {
+    const { key } = read.waitsFor;
+    this.#parked.set(nameOfParked(read), read);
+    this.#waitingFor.set(key, (this.#waitingFor.get(key) ?? new Set()).add(read));
+  }
+
+  #unpark(read: Parked): void {
+    const { key } = read.waitsFor;
+    this.#parked.delete(nameOfParked(read));
+    const others = this.#waitingFor.get(key);
+    others?.delete(read);
+    if (others?.size === 0) this.#waitingFor.delete(key);
+  }
+
+  #answerParked(reads: readonly Parked[]): void {
+    const answers: ParkedAnswer[] = [];
+    for (const read of reads) {
+      const answered = this.#ask(read.request, read.confirmed);
+      // It comes from the same request, so it has the same key.
+      if (answered instanceof NotYet) continue;
+      this.#unpark(read);
+      answers.push({ batch: read.batch, place: read.place, ...answered });
+    }
+    if (answers.length > 0) this.#options.post({ kind: 'parkedAnswers', index: this.#options.appliedIndex(), answers });
+  }
+
+  #ask(request: unknown, confirmed: boolean): Answered {
+    const { machine, answerControl } = this.#options;
+    try {
+      const value = (confirmed ? answerControl(request) : undefined) ?? machine.query(request);
+      return value instanceof NotYet ? value : { value: machine.toPosted?.(value) ?? value };
+    } catch (error) {
+      // A user's own machine may throw here. Only this read fails.
+      return { error: { code: 'InvalidArgument', message: `the query failed: ${String(error)}` } };
+    }
+  }
+}

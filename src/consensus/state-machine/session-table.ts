@@ -1,0 +1,246 @@
+/**
+ * Client sessions (thesis 6.3): which writes of each were answered, and how. The number of sessions is limited, and so
+ * is the total number of answers. Those whose session was used least recently, by log index, are evicted first, so
+ * every node evicts the same ones. An evicted session is never opened again by a copy of its opening entry, since the
+ * outcomes of its writes are no longer known. Captures are frozen: data that they share is copied before it changes.
+ */
+import { assert, must } from '../../assert.js';
+import { isPlace } from '../raft/well-formed.js';
+import { canonicalJson } from './canonical-json.js';
+import type { Outcome } from './outcome.js';
+import { outcomeFromJson, outcomeToJson } from './outcome.js';
+
+export const MAX_SESSIONS = 10_000;
+/** Over all sessions. */
+export const MAX_ANSWERS = 100_000;
+/** The fraction of the limit that is kept after it was exceeded. */
+const KEPT_SHARE = 0.9;
+
+export interface Session {
+  readonly id: string;
+  /** Log index of the entry that opened it. */
+  readonly openedIndex: number;
+  /** Log index of its latest entry. */
+  readonly usedIndex: number;
+  /** Answers to lower sequences are dropped, and writes with lower sequences are never executed. */
+  readonly lowestUnanswered: number;
+  readonly answers: ReadonlyMap<number, Outcome>;
+}
+
+interface KeptSession extends Session {
+  usedIndex: number;
+  lowestUnanswered: number;
+  readonly answers: Map<number, Outcome>;
+  /** The generation of captures that may share this object. */
+  readonly generation: number;
+}
+
+/** The complete content of the table. */
+export interface SessionRecords {
+  /** The `usedIndex` of the session that was evicted last. 0 before the first. */
+  readonly horizon: number;
+  /** Sorted by `usedIndex`, which is always above the horizon. */
+  readonly sessions: readonly Session[];
+}
+
+export class SessionTable {
+  readonly #maxSessions: number;
+  readonly #maxAnswers: number;
+  /** Sorted by `usedIndex`. */
+  readonly #sessions = new Map<string, KeptSession>();
+  /** The last one in `#sessions`. Most entries belong to it. */
+  #latest: KeptSession | undefined;
+  #horizon = 0;
+  /** Over all sessions. */
+  #answersKept = 0;
+  /** The number of captures so far. Objects of an earlier generation may be shared with one. */
+  #generation = 0;
+
+  constructor(maxSessions: number, maxAnswers: number) {
+    this.#maxSessions = maxSessions;
+    this.#maxAnswers = maxAnswers;
+  }
+
+  /**
+   * Opens a session, or returns it if it is open. Undefined: it may have been evicted. `knownIndex`: see `sealOpening`.
+   */
+  open(id: string, index: number, knownIndex: number): Session | undefined {
+    const known = this.use(id, index, 0);
+    if (known !== undefined) return known;
+    if (knownIndex < this.#horizon) return undefined;
+    const session = {
+      id,
+      openedIndex: index,
+      usedIndex: index,
+      lowestUnanswered: 1,
+      answers: new Map<number, Outcome>(),
+      generation: this.#generation,
+    };
+    this.#append(session);
+    if (this.#sessions.size > this.#maxSessions) this.#evictOldest();
+    return session;
+  }
+
+  find(id: string): Session | undefined {
+    return this.#sessions.get(id);
+  }
+
+  /**
+   * Records a use of the session: makes it the most recently used, and drops the answers that its client no longer
+   * needs.
+   */
+  use(id: string, index: number, lowestUnanswered: number): Session | undefined {
+    const session = this.#writable(id);
+    if (session === undefined) return undefined;
+    if (session !== this.#latest) {
+      this.#sessions.delete(id);
+      this.#append(session);
+    }
+    session.usedIndex = index;
+    this.#answersKept -= dropBelow(session, lowestUnanswered);
+    return session;
+  }
+
+  /** The session must be known. */
+  remember(id: string, sequence: number, outcome: Outcome): void {
+    const { answers } = must(this.#writable(id), 'answers are remembered for known sessions');
+    this.#answersKept -= answers.size;
+    answers.set(sequence, outcome);
+    this.#answersKept += answers.size;
+    if (this.#answersKept > this.#maxAnswers) this.#dropOldestAnswers();
+  }
+
+  /** Reflects later changes. */
+  list(): SessionRecords {
+    return { horizon: this.#horizon, sessions: [...this.#sessions.values()] };
+  }
+
+  /** The same content, frozen. */
+  capture(): SessionRecords {
+    this.#generation += 1;
+    return this.list();
+  }
+
+  replaceAll({ horizon, sessions }: SessionRecords): void {
+    this.#horizon = horizon;
+    this.#sessions.clear();
+    this.#latest = undefined;
+    this.#answersKept = 0;
+    for (const session of sessions) {
+      this.#append({ ...session, answers: new Map(session.answers), generation: this.#generation });
+      this.#answersKept += session.answers.size;
+    }
+  }
+
+  #evictOldest(): void {
+    const oldest = must(this.#sessions.values().next().value, 'oldest');
+    this.#sessions.delete(oldest.id);
+    this.#horizon = oldest.usedIndex;
+    this.#answersKept -= oldest.answers.size;
+  }
+
+  /**
+   * Drops more answers than necessary, so that few writes pay for it. Skips the session in use, which comes last and is
+   * limited by its client. The sessions themselves stay open, since writes above their answers were never executed.
+   */
+  #dropOldestAnswers(): void {
+    const inUse = must(this.#latest, 'the session in use');
+    const enough = Math.max(inUse.answers.size, Math.floor(this.#maxAnswers * KEPT_SHARE));
+    for (const session of this.#sessions.values()) {
+      if (this.#answersKept <= enough) return;
+      if (session.answers.size === 0) continue;
+      this.#answersKept -= session.answers.size;
+      const lowestUnanswered = highestOf(session.answers.keys()) + 1;
+      // A new object instead of a changed one, so it does not matter whether a capture shares the old one.
+      this.#sessions.set(session.id, { ...session, lowestUnanswered, answers: new Map() });
+    }
+  }
+
+  #append(session: KeptSession): void {
+    this.#sessions.set(session.id, session);
+    this.#latest = session;
+  }
+
+  #writable(id: string): KeptSession | undefined {
+    const session = this.#latest?.id === id ? this.#latest : this.#sessions.get(id);
+    if (session === undefined || session.generation === this.#generation) return session;
+    const copy = { ...session, answers: new Map(session.answers), generation: this.#generation };
+    this.#sessions.set(id, copy);
+    if (session === this.#latest) this.#latest = copy;
+    return copy;
+  }
+}
+
+/**
+ * The maximum length of the answers in one line. A string is limited to 512 MiB, and a session may have more answers
+ * that its client still waits for.
+ */
+const LINE_LENGTH = 1 << 26;
+
+/**
+ * Usually one line for each session. Answers that do not fit follow in further lines. `toJson`: the form in which
+ * answers are written.
+ */
+export function* sessionLines(sessions: Iterable<Session>, toJson = outcomeToJson): Generator<string, void, void> {
+  for (const session of sessions) {
+    let answers: string[] = [];
+    let length = 0;
+    for (const [sequence, outcome] of [...session.answers].sort(([a], [b]) => a - b)) {
+      if (length >= LINE_LENGTH) {
+        yield lineOf(session, answers);
+        answers = [];
+        length = 0;
+      }
+      const text = canonicalJson([sequence, toJson(outcome)]);
+      answers.push(text);
+      length += text.length;
+    }
+    yield lineOf(session, answers);
+  }
+}
+
+/** Canonical JSON, which puts the answers first. */
+function lineOf({ id, openedIndex, usedIndex, lowestUnanswered }: Session, answers: readonly string[]): string {
+  const rest = canonicalJson({ id, openedIndex, usedIndex, lowestUnanswered });
+  return `{"answers":[${answers.join(',')}],${rest.slice(1)}`;
+}
+
+/** Throws on anything that `sessionLines` did not write. */
+export function sessionsFromLines(lines: Iterable<string>): Session[] {
+  const sessions = new Map<string, Session>();
+  for (const line of lines) {
+    const session = sessionFromLine(line);
+    const answers = [...(sessions.get(session.id)?.answers ?? []), ...session.answers];
+    sessions.set(session.id, { ...session, answers: new Map(answers) });
+  }
+  return [...sessions.values()];
+}
+
+function sessionFromLine(line: string): Session {
+  const json = JSON.parse(line) as Omit<Session, 'answers'> & { answers: [number, unknown][] };
+  const { id, openedIndex, usedIndex, lowestUnanswered } = json;
+  const answers = new Map(json.answers.map(([sequence, outcome]) => [sequence, outcomeFromJson(outcome)]));
+  const counts = [openedIndex, usedIndex, lowestUnanswered, ...answers.keys()];
+  assert(typeof id === 'string' && counts.every(isPlace), 'a session has an id and counts');
+  return { id, openedIndex, usedIndex, lowestUnanswered, answers };
+}
+
+/** Drops the answers below `lowest`, and returns their number. */
+function dropBelow(session: KeptSession, lowest: number): number {
+  if (lowest <= session.lowestUnanswered) return 0;
+  const held = session.answers.size;
+  // Iterates over the smaller set: the skipped sequences, or the stored answers.
+  if (lowest - session.lowestUnanswered <= session.answers.size) {
+    for (let sequence = session.lowestUnanswered; sequence < lowest; sequence += 1) session.answers.delete(sequence);
+  } else {
+    for (const sequence of session.answers.keys()) if (sequence < lowest) session.answers.delete(sequence);
+  }
+  session.lowestUnanswered = lowest;
+  return held - session.answers.size;
+}
+
+function highestOf(sequences: Iterable<number>): number {
+  let highest = 0;
+  for (const sequence of sequences) highest = Math.max(highest, sequence);
+  return highest;
+}

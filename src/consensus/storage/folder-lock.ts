@@ -1,0 +1,223 @@
+/**
+ * Ensures that each data folder has one owner, even among processes that cannot see each other: on one machine, in
+ * several containers with a shared volume, or on several machines with a shared disk. If the owner's process can be
+ * looked up, the answer is immediate. Otherwise the lock is watched for a few seconds on the watcher's own clock,
+ * because a running owner renews its beat (`lock-file.ts`).
+ *
+ * An owner that is suspended for longer loses the folder, and notices this before its next write. One case remains: a
+ * thread that is suspended between checking the lock and writing still performs that one write.
+ */
+import { randomUUID } from 'node:crypto';
+import fs from 'node:fs';
+import { dirname } from 'node:path';
+import { ClusterError } from '../../errors.js';
+import { keepLock, ownerName, ownerRuns, readText, writeLockFile, type HeldLock } from './lock-file.js';
+
+export interface FolderLock extends HeldLock {
+  /** Settles if another process has taken over the folder, and never otherwise. */
+  readonly lost: Promise<ClusterError>;
+  release(): void;
+}
+
+const BEAT_MS = 500;
+/** Together they last as long as six beats, since a busy machine delays some. */
+const LOOKS = 60;
+const BETWEEN_LOOKS_MS = 50;
+
+/** The real timers, even if a test framework replaces the global ones later. */
+const { setTimeout, setInterval, clearInterval } = globalThis;
+
+/**
+ * Creates the folder if it does not exist. `checkWait` is called while an owner is being watched, and ends the wait by
+ * throwing. Rejects with `DataDirInUse` and `StorageFailed`.
+ */
+export async function lockFolder(folder: string, checkWait: () => void = () => undefined): Promise<FolderLock> {
+  const held = { path: lockPath(folder), token: randomUUID() };
+  const written = `${held.path}.${held.token}.tmp`;
+  return orFailed(folder, 'lock', async () => {
+    makeFolder(folder);
+    try {
+      writeLockFile(written, held.token);
+      while (!tryLock(held.path, written, await vacancy(folder, checkWait))) await waitForTurn(held.path, checkWait);
+    } finally {
+      fs.rmSync(written, { force: true });
+    }
+    return keep(held);
+  });
+}
+
+/**
+ * Reads a folder that no cluster uses, without needing write access. If a cluster starts in the meantime, this is
+ * noticed afterwards. Rejects with `DataDirInUse`, and with any error of `read`.
+ */
+export async function readUnused<T>(folder: string, read: () => T): Promise<T> {
+  const before = await orFailed(folder, 'read', async () => {
+    await vacancy(folder, () => undefined);
+    return signsOfLife(folder);
+  });
+  const reading = new Promise<T>((resolve) => {
+    resolve(read());
+  });
+  await reading.catch(() => undefined);
+  if ((await orFailed(folder, 'read', () => signsOfLife(folder))) === before) return reading;
+  throw inUse(folder, 'a cluster that wrote to it during the read');
+}
+
+// ------------------------------------------------------------ judging
+
+/** The content of the lock file if nobody owns the folder: null, or the text of an owner that no longer runs. */
+async function vacancy(folder: string, checkWait: () => void): Promise<string | null> {
+  const path = lockPath(folder);
+  for (;;) {
+    const text = readText(path);
+    if (text === null) return null;
+    const runs = ownerRuns(path, text);
+    if (runs === false) return text;
+    if (runs === null && (await staysSame(() => signsOfLife(folder), checkWait))) return text;
+    if (runs === true || readText(path) !== null) throw inUse(folder, ownerName(text));
+  }
+}
+
+/** Counts looks rather than time, since a paused machine stops both the owner and its watcher. */
+async function staysSame(look: () => unknown, checkWait: () => void): Promise<boolean> {
+  const first = look();
+  for (let count = 0; count < LOOKS; count += 1) {
+    checkWait();
+    await new Promise((resolve) => setTimeout(resolve, BETWEEN_LOOKS_MS));
+    if (look() !== first) return false;
+  }
+  return true;
+}
+
+/**
+ * A text that changes as long as the owner runs. Earlier releases have no beat, but they write to the files of their
+ * nodes.
+ */
+function signsOfLife(folder: string): string {
+  const nodes = fs.readdirSync(folder).filter((name) => /^node-\d+$/.test(name));
+  const files = nodes.flatMap((node) => filesIn(`${folder}/${node}`));
+  const changes = files.map((file) => [file, fs.statSync(file, { throwIfNoEntry: false })?.mtimeMs]);
+  return JSON.stringify([readText(lockPath(folder)), changes]);
+}
+
+/** Empty for a folder that its owner has just removed. */
+function filesIn(folder: string): string[] {
+  return fs.existsSync(folder) ? fs.readdirSync(folder).map((name) => `${folder}/${name}`) : [];
+}
+
+// ------------------------------------------------------------ taking
+
+/**
+ * Writes the lock if the lock file is unchanged since it was judged vacant. Processes take turns by creating a file
+ * exclusively, which every file system supports. Many do not support hard links.
+ */
+function tryLock(path: string, written: string, vacant: string | null): boolean {
+  const turn = turnPath(path);
+  try {
+    fs.closeSync(fs.openSync(turn, 'wx'));
+  } catch (error) {
+    if (codeOf(error) === 'EEXIST') return false;
+    throw error;
+  }
+  try {
+    if (readText(path) !== vacant) return false;
+    fs.renameSync(written, path);
+    return true;
+  } finally {
+    fs.rmSync(turn, { force: true });
+  }
+}
+
+/** A turn takes a moment, unless its process died during it. */
+async function waitForTurn(path: string, checkWait: () => void): Promise<void> {
+  const turn = turnPath(path);
+  const look = (): number | null => fs.statSync(turn, { throwIfNoEntry: false })?.ctimeMs ?? null;
+  if (look() !== null && (await staysSame(look, checkWait))) fs.rmSync(turn, { force: true });
+}
+
+/** Renews the lock from the thread that took it, with a timer that does not keep the process alive. */
+function keep(held: HeldLock): FolderLock {
+  let timer: NodeJS.Timeout;
+  const lost = new Promise<ClusterError>((resolve) => {
+    timer = setInterval(() => {
+      try {
+        keepLock(held);
+      } catch (error) {
+        // Other failures may be temporary. If not, the threads that write will meet them.
+        if (!(error instanceof ClusterError) || error.code !== 'DataDirInUse') return;
+        clearInterval(timer);
+        resolve(error);
+      }
+    }, BEAT_MS).unref();
+  });
+  return {
+    ...held,
+    lost,
+    release() {
+      clearInterval(timer);
+      try {
+        if (readText(held.path)?.includes(held.token) === true) fs.rmSync(held.path, { force: true });
+      } catch {
+        // The disk refuses to delete the file, for instance because it became read-only. The end of this process
+        // releases the lock anyway.
+      }
+    },
+  };
+}
+
+// ------------------------------------------------------------ files
+
+function lockPath(folder: string): string {
+  return `${folder}/lock`;
+}
+
+function turnPath(path: string): string {
+  return `${path}.turn`;
+}
+
+function makeFolder(folder: string): void {
+  const first = fs.mkdirSync(folder, { recursive: true });
+  if (first === undefined) return;
+  // Each new name is an entry of the folder above it, which must be synced.
+  for (let made = folder; made.length >= first.length; made = dirname(made)) syncFolder(dirname(made));
+}
+
+function syncFolder(folder: string): void {
+  const descriptor = fs.openSync(folder, 'r');
+  try {
+    fs.fsyncSync(descriptor);
+  } finally {
+    fs.closeSync(descriptor);
+  }
+}
+
+// ------------------------------------------------------------ errors
+
+function codeOf(error: unknown): string {
+  return (error as NodeJS.ErrnoException).code ?? '';
+}
+
+function inUse(folder: string, by: string): ClusterError {
+  return new ClusterError('DataDirInUse', `${folder} is in use by ${by}`, { file: lockPath(folder) });
+}
+
+const REASONS: Readonly<Record<string, string>> = {
+  EEXIST: 'it is not a folder',
+  ENOTDIR: 'it is not a folder',
+  EROFS: 'its disk is read-only',
+  ENOSPC: 'its disk is full',
+  EDQUOT: 'the disk quota of this user is used up',
+  EACCES: 'this user lacks the permission',
+  EPERM: 'this user lacks the permission',
+};
+
+async function orFailed<T>(folder: string, action: 'lock' | 'read', work: () => T | Promise<T>): Promise<T> {
+  try {
+    return await work();
+  } catch (error) {
+    if (error instanceof ClusterError) throw error;
+    const cause = codeOf(error) || String(error);
+    const reason = REASONS[cause] === undefined ? cause : `${REASONS[cause]} (${cause})`;
+    throw new ClusterError('StorageFailed', `could not ${action} ${folder}: ${reason}`, { file: folder, cause });
+  }
+}

@@ -1,0 +1,160 @@
+/**
+ * The file `lock` of a data folder: the process that owns the folder, and a beat. Every thread that works with the
+ * folder renews the beat, so that a process that cannot look the owner up still sees that it runs. At the same time
+ * each thread checks whether another process has taken over the folder.
+ */
+import fs from 'node:fs';
+import { hostname } from 'node:os';
+import { dirname } from 'node:path';
+import { ClusterError } from '../../errors.js';
+import { isRunning, ownIdentity, type ProcessIdentity } from './process-lookup.js';
+
+/** Plain data, since it is posted to the threads that write. */
+export interface HeldLock {
+  readonly path: string;
+  /** Unique to this lock. */
+  readonly token: string;
+}
+
+/** The maximum age of a thread's last look at its lock when it writes. */
+const LOOK_AGAIN_MS = 250;
+const BEAT_OFFSET = '{"beat":"'.length;
+const BEAT_DIGITS = 15;
+
+/** The real clock, even if a test framework replaces `Date` later. */
+const { now } = Date;
+
+function beat(): string {
+  return String(now()).padStart(BEAT_DIGITS, '0');
+}
+
+interface LockContent extends ProcessIdentity {
+  readonly host: string | null;
+  /** Identifies the lock file itself, so that a copy can be recognised. Null if unknown. */
+  readonly file: string | null;
+}
+
+/** Writes a complete lock file under another name. */
+export function writeLockFile(path: string, token: string): void {
+  const file = fs.openSync(path, 'wx');
+  try {
+    // Earlier releases look for `pid`. Without it they would refuse the folder instead of checking whether its owner
+    // runs.
+    const { pid: process, ...identity } = ownIdentity();
+    const owner = { token, process, ...identity, host: hostname(), file: fileId(fs.fstatSync(file)) };
+    fs.writeFileSync(file, `${JSON.stringify({ beat: beat(), ...owner })}\n`);
+    fs.fsyncSync(file);
+  } finally {
+    fs.closeSync(file);
+  }
+}
+
+/** Null: the file does not exist. */
+export function readText(path: string): string | null {
+  try {
+    return fs.readFileSync(path, 'utf8');
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    throw error;
+  }
+}
+
+/** Whether the owner named in the text of a lock file still runs. Null if this process cannot tell. */
+export function ownerRuns(path: string, text: string): boolean | null {
+  const owner = parse(text);
+  const running = owner === null ? null : isRunning(owner);
+  if (running !== true || owner === null || owner.file === null) return running;
+  const found = fs.statSync(path, { throwIfNoEntry: false });
+  // In a copied folder, the lock still names the owner of the original.
+  return found !== undefined && fileId(found) === owner.file ? true : null;
+}
+
+export function ownerName(text: string): string {
+  const owner = parse(text);
+  if (owner === null) return 'another process';
+  const { pid, host } = owner;
+  if (isRunning(owner) !== null) return `process ${pid}`;
+  return `process ${pid} of another container or machine${host === null ? '' : `, ${host}`}`;
+}
+
+/**
+ * Throws `DataDirInUse` once another process holds the lock or the lock is gone, and `StorageFailed` if that cannot be
+ * determined. Returns the identity of the lock file.
+ */
+export function keepLock({ path, token }: HeldLock): string {
+  try {
+    // A lock that another process wrote is a different file, so this beat cannot end up in it.
+    const file = fs.openSync(path, 'r+');
+    try {
+      const text = fs.readFileSync(file, 'utf8');
+      if (!text.includes(token)) throw lost(path, `${ownerName(text)} has taken it over`);
+      fs.writeSync(file, beat(), BEAT_OFFSET);
+      return fileId(fs.fstatSync(file));
+    } finally {
+      fs.closeSync(file);
+    }
+  } catch (error) {
+    if (error instanceof ClusterError) throw error;
+    const cause = (error as NodeJS.ErrnoException).code ?? String(error);
+    if (cause === 'ENOENT') throw lost(path, 'its lock file is gone, so another process may have used it');
+    throw new ClusterError('StorageFailed', `could not renew ${path}: ${cause}`, { file: path, cause });
+  }
+}
+
+/**
+ * The returned function belongs to one thread, which calls it before each access to the folder. It looks at the lock
+ * only from time to time, by the wall clock, which also advances while the machine sleeps.
+ */
+export function lockKeeper(lock: HeldLock): () => void {
+  let lookedAt = Number.NEGATIVE_INFINITY;
+  let file: string | null = null;
+  return () => {
+    const at = now();
+    if (Math.abs(at - lookedAt) < LOOK_AGAIN_MS) return;
+    try {
+      file = keepLock(lock);
+    } catch (error) {
+      if (!lacksDescriptors(error)) throw error;
+      // A takeover replaces the file, which can be seen without a descriptor.
+      const found = fs.statSync(lock.path, { throwIfNoEntry: false });
+      if (found === undefined || fileId(found) !== file) throw error;
+    }
+    lookedAt = at;
+  };
+}
+
+function lacksDescriptors(error: unknown): boolean {
+  return error instanceof ClusterError && ['EMFILE', 'ENFILE'].includes(String(error.details['cause']));
+}
+
+function lost(path: string, reason: string): ClusterError {
+  const message = `this process no longer owns ${dirname(path)}, and has stopped writing there: ${reason}`;
+  return new ClusterError('DataDirInUse', message, { file: path, permanent: true });
+}
+
+/** Null: the text names no owner, for instance because the machine lost power while it was being written. */
+function parse(text: string): LockContent | null {
+  try {
+    const { process, ...owner } = JSON.parse(text) as LockContent & { process?: number };
+    return process === undefined ? parseOld(owner) : { ...owner, pid: process };
+  } catch {
+    return null;
+  }
+}
+
+interface OldOwner {
+  readonly pid: unknown;
+  readonly processStartTime: string | null;
+  readonly bootId: string | null;
+}
+
+/** Reads the format of releases that recorded neither a namespace nor a host. */
+function parseOld(owner: object): LockContent | null {
+  const { pid, processStartTime, bootId } = owner as OldOwner;
+  if (typeof pid !== 'number') return null;
+  return { pid, startTime: processStartTime, boot: bootId, pidNamespace: null, host: null, file: null };
+}
+
+function fileId({ dev, ino }: fs.Stats): string {
+  return `${dev}:${ino}`;
+}

@@ -1,0 +1,152 @@
+/**
+ * The `Disk` of the machine. Its calls are synchronous, since a node's thread has nothing else to do until its log is
+ * written.
+ */
+import fs from 'node:fs';
+import { ClusterError } from '../../errors.js';
+import { BOOT_ID } from './boot-id.js';
+import type { Disk, DiskFile } from './disk.js';
+import { lockKeeper, type HeldLock } from './lock-file.js';
+
+const OPEN_FLAGS = { create: 'w+', write: 'r+', read: 'r' } as const;
+
+export interface NodeDiskOptions {
+  /**
+   * The lock of the data folder that contains these files. Once another process holds it, each call throws
+   * `DataDirInUse`.
+   */
+  readonly lock?: HeldLock;
+  /** Called with the duration of each sync. */
+  readonly synced?: (tookMs: number) => void;
+}
+
+type Attempt = <T>(operation: string, path: string, call: () => T) => T;
+
+export function createNodeDisk({ lock, synced }: NodeDiskOptions = {}): Disk {
+  const attempt = lock === undefined ? attemptFreely : attemptWith(lock);
+  return {
+    open(path, mode) {
+      const descriptor = attempt('open', path, () => fs.openSync(path, OPEN_FLAGS[mode]));
+      return new NodeDiskFile({ path, descriptor, attempt, synced });
+    },
+    list: (folder) => attempt('list', folder, () => (fs.existsSync(folder) ? fs.readdirSync(folder).sort() : [])),
+    makeFolder(path) {
+      attempt('make', path, () => fs.mkdirSync(path, { recursive: true }));
+    },
+    rename(from, to) {
+      attempt('rename', from, () => {
+        fs.renameSync(from, to);
+      });
+    },
+    remove(path) {
+      attempt('remove', path, () => {
+        fs.rmSync(path, { recursive: true, force: true });
+      });
+    },
+    syncFolder(path) {
+      attempt('sync', path, () => {
+        const descriptor = fs.openSync(path, 'r');
+        try {
+          fs.fsyncSync(descriptor);
+        } finally {
+          fs.closeSync(descriptor);
+        }
+      });
+    },
+    folderId: (path) => attempt('look at', path, () => String(fs.statSync(path, { bigint: true }).ino)),
+    bootId: BOOT_ID,
+  };
+}
+
+interface OpenFile {
+  readonly path: string;
+  readonly descriptor: number;
+  readonly attempt: Attempt;
+  readonly synced: NodeDiskOptions['synced'];
+}
+
+class NodeDiskFile implements DiskFile {
+  readonly path: string;
+  readonly #descriptor: number;
+  readonly #attempt: Attempt;
+  readonly #synced: NodeDiskOptions['synced'];
+
+  constructor({ path, descriptor, attempt, synced }: OpenFile) {
+    this.path = path;
+    this.#descriptor = descriptor;
+    this.#attempt = attempt;
+    this.#synced = synced;
+  }
+
+  size(): number {
+    return this.#attempt('size', this.path, () => fs.fstatSync(this.#descriptor).size);
+  }
+
+  write(parts: readonly Uint8Array[], offset: number): void {
+    this.#attempt('write', this.path, () => {
+      const bytes = parts.reduce((sum, part) => sum + part.length, 0);
+      let written = fs.writevSync(this.#descriptor, parts, offset);
+      if (written === bytes) return;
+      // When the disk is almost full, a write may stop early. The next one then fails with the reason.
+      const whole = Buffer.concat(parts, bytes);
+      while (written < bytes) {
+        written += fs.writeSync(this.#descriptor, whole, written, bytes - written, offset + written);
+      }
+    });
+  }
+
+  read(offset: number, length: number): Uint8Array {
+    return this.#attempt('read', this.path, () => {
+      const bytes = new Uint8Array(length);
+      let filled = 0;
+      while (filled < length) {
+        const taken = fs.readSync(this.#descriptor, bytes, filled, length - filled, offset + filled);
+        if (taken === 0) break;
+        filled += taken;
+      }
+      return bytes.subarray(0, filled);
+    });
+  }
+
+  truncate(size: number): void {
+    this.#attempt('truncate', this.path, () => {
+      fs.ftruncateSync(this.#descriptor, size);
+    });
+  }
+
+  sync(): void {
+    const startedAt = performance.now();
+    this.#attempt('sync', this.path, () => {
+      fs.fdatasyncSync(this.#descriptor);
+    });
+    this.#synced?.(performance.now() - startedAt);
+  }
+
+  /** Also closes after the lock is lost. */
+  close(): void {
+    attemptFreely('close', this.path, () => {
+      fs.closeSync(this.#descriptor);
+    });
+  }
+}
+
+function attemptWith(lock: HeldLock): Attempt {
+  const keep = lockKeeper(lock);
+  return (operation, path, call) => {
+    keep();
+    return attemptFreely(operation, path, call);
+  };
+}
+
+function attemptFreely<T>(operation: string, path: string, call: () => T): T {
+  try {
+    return call();
+  } catch (error) {
+    const { code } = error as NodeJS.ErrnoException;
+    throw new ClusterError('StorageFailed', `could not ${operation} ${path}: ${code ?? String(error)}`, {
+      file: path,
+      operation,
+      cause: code ?? String(error),
+    });
+  }
+}

@@ -1,0 +1,176 @@
+/**
+ * The policy of one link between two nodes. It is pure: inputs carry the time, and messages to the ends accumulate
+ * until `takePosts`. Every input from a node names the node's life, since the last messages of a port and its close may
+ * arrive after the next life was attached.
+ */
+import { assert, unreachable } from '../../assert.js';
+import type { Hello, LinkFaultSettings, NodeToLink } from '../../messages.js';
+import type { RaftMessage } from '../raft/messages.js';
+import { breakConnection, dial, failAttempt, receiveHello, tellOfDeaths } from './connection.js';
+import { discardQueue, enqueue, hasCredit, isUnhindered, replaceFaults, takeDue } from './direction.js';
+import { LinkLimits } from './limits.js';
+import { endOf, endsFrom, otherEnd, post, type End, type Link } from './link-state.js';
+
+/** The sender of an input: one run of a node. */
+export interface Sender {
+  readonly end: number;
+  readonly life: number;
+}
+
+/**
+ * A new life of the node at one end, whose earlier life has ended even if it is still attached. Or a new port of the
+ * same life.
+ */
+export function attach(link: Link, expected: Hello, now: number): void {
+  const end = endOf(link, expected.member.id);
+  const earlierLife = end.attached?.life ?? expected.life;
+  if (earlierLife !== expected.life) detached(link, { end: end.id, life: earlierLife });
+  end.attached = expected;
+  end.framesTaken = 0;
+  otherEnd(link, end).outgoing.uncreditedFrames = 0;
+  dial(link, now);
+}
+
+/** The port of that life has closed, since its threads have ended. */
+export function detached(link: Link, { end: id, life }: Sender): void {
+  const end = endOf(link, id);
+  if (end.attached?.life !== life) return;
+  end.attached = null;
+  end.knownPeer = null;
+  for (const { outgoing } of link.ends) discardQueue(outgoing);
+  link.connection = { phase: 'idle' };
+  link.lastError = `node ${id} has ended`;
+  tellOfDeaths(link);
+}
+
+/** A message from a node's port. Messages of a life that is no longer attached are dropped. */
+export function receive(link: Link, sender: Sender, message: NodeToLink, now: number): void {
+  const end = endOf(link, sender.end);
+  if (end.attached?.life !== sender.life) {
+    if (message.kind === 'frame') end.outgoing.dropped += message.messages.length;
+    return;
+  }
+  switch (message.kind) {
+    case 'hello':
+      if (link.connection.phase === 'dialling' && message.attempt === link.attempt) {
+        receiveHello(link, end, message.hello, now);
+        deliverBoth(link, now);
+      }
+      return;
+    case 'frame':
+      creditFrame(link, end);
+      receiveFrame(link, end, message, now);
+      return;
+    case 'credit': {
+      const sending = otherEnd(link, end);
+      sending.outgoing.uncreditedFrames -= message.frames;
+      assert(sending.outgoing.uncreditedFrames >= 0, `node ${end.id} gave credit for frames it was not sent`);
+      deliverBoth(link, now);
+      return;
+    }
+    default:
+      unreachable(message);
+  }
+}
+
+export function wake(link: Link, now: number): void {
+  const { connection } = link;
+  if (connection.phase === 'backingOff' && connection.until <= now) dial(link, now);
+  if (connection.phase === 'dialling' && connection.deadline <= now) {
+    const silent = link.ends.filter((end) => !end.saidHello).map((end) => end.id);
+    failAttempt(link, `no hello from node ${silent.join(' and ')} within ${LinkLimits.handshakeTimeoutMs} ms`, now);
+  }
+  deliverBoth(link, now);
+}
+
+/**
+ * Drops everything in the direction that starts at node `from`, or in both. The ends are not notified, as with a
+ * firewall.
+ */
+export function cut(link: Link, from: number | null): void {
+  for (const { outgoing } of endsFrom(link, from)) {
+    outgoing.cut = true;
+    discardQueue(outgoing);
+  }
+  if (link.connection.phase !== 'connected') link.connection = { phase: 'idle' };
+}
+
+/** Restores both directions and clears every fault. A connection that was only cut continues. */
+export function heal(link: Link, now: number): void {
+  for (const { outgoing } of link.ends) outgoing.cut = false;
+  setFaults(link, {}, null, now);
+  tellOfDeaths(link);
+  if (link.connection.phase === 'idle' || link.connection.phase === 'backingOff') dial(link, now);
+}
+
+/** Replaces the faults of the direction that starts at node `from`, or of both. */
+export function setFaults(link: Link, faults: LinkFaultSettings, from: number | null, now: number): void {
+  const { closeAfterMessages, refuseHandshakes = 0 } = faults;
+  const breakAfter = closeAfterMessages === undefined ? null : { remaining: closeAfterMessages };
+  const refusals = { remaining: refuseHandshakes };
+  for (const { outgoing } of endsFrom(link, from)) {
+    replaceFaults(outgoing, faults, now);
+    outgoing.breakAfter = breakAfter;
+    outgoing.refusals = refusals;
+  }
+  deliverBoth(link, now);
+}
+
+type Frame = Extract<NodeToLink, { kind: 'frame' }>;
+
+/** Returns credit to the sender for several frames at a time. */
+function creditFrame(link: Link, end: End): void {
+  end.framesTaken += 1;
+  if (end.framesTaken < LinkLimits.creditBatchFrames) return;
+  post(link, end, { kind: 'credit', frames: end.framesTaken });
+  end.framesTaken = 0;
+}
+
+/**
+ * Frames pass at once if no fault or backlog applies, and otherwise through the queue of their direction. Credit limits
+ * both ways. While the connection is broken, frames for the attached life wait for the next one.
+ */
+function receiveFrame(link: Link, end: End, frame: Frame, now: number): void {
+  const { outgoing } = end;
+  if (outgoing.cut || otherEnd(link, end).attached?.life !== frame.toLife) {
+    outgoing.dropped += frame.messages.length;
+    return;
+  }
+  if (link.connection.phase === 'connected' && isUnhindered(outgoing)) {
+    handOn(link, end, frame.messages, true);
+    return;
+  }
+  enqueue(outgoing, frame.messages, now, link.random);
+  deliverDue(link, end, now);
+}
+
+/** Passes on what is due in both directions. Called after inputs that may have released messages. */
+function deliverBoth(link: Link, now: number): void {
+  for (const end of link.ends) deliverDue(link, end, now);
+}
+
+function deliverDue(link: Link, end: End, now: number): void {
+  const { outgoing } = end;
+  while (link.connection.phase === 'connected' && hasCredit(outgoing)) {
+    const { breakAfter } = outgoing;
+    if (breakAfter?.remaining === 0) {
+      for (const { outgoing: either } of link.ends) if (either.breakAfter === breakAfter) either.breakAfter = null;
+      breakConnection(link, 'closed by an injected fault', now);
+      return;
+    }
+    const limit = Math.min(LinkLimits.maxMessagesPerFrame, breakAfter?.remaining ?? Infinity);
+    const messages = takeDue(outgoing, now, limit);
+    if (messages.length === 0) return;
+    if (breakAfter !== null) breakAfter.remaining -= messages.length;
+    handOn(link, end, messages, false); // a duplicated message is in the queue twice
+  }
+}
+
+function handOn(link: Link, from: End, messages: readonly RaftMessage[], movable: boolean): void {
+  const { attached, outgoing } = from;
+  if (attached === null) return;
+  outgoing.uncreditedFrames += 1;
+  outgoing.delivered += messages.length;
+  for (const { kind } of messages) outgoing.kinds[kind] += 1;
+  post(link, otherEnd(link, from), { kind: 'frame', fromLife: attached.life, messages }, movable);
+}

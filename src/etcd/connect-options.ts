@@ -1,0 +1,164 @@
+/** The public options of `connectStore`, with their defaults and checks. */
+import {
+  integer,
+  invalid,
+  loggerOption,
+  MAX_DELAY_MS,
+  MAX_ENTRIES,
+  signalOption,
+  startLimit,
+} from '../store/start-options.js';
+import { refuseUnknown } from '../known-names.js';
+import type { HostLogger, LogLevel, LogSink } from '../runtime/logger.js';
+import { originOf } from '../text-input.js';
+import type { EtcdAccess } from './etcd-access.js';
+
+export interface ConnectOptions {
+  /** The engine that orders the entries. */
+  engine: 'etcd';
+  /**
+   * One or more members of the same etcd cluster, as `http://HOST:PORT` or `https://HOST:PORT`. They are tried in turn.
+   */
+  endpoints: readonly string[];
+  /** All keys begin with it, and processes with the same prefix share one store. */
+  prefix: string;
+  /** A user of etcd. Needs `password`. */
+  username?: string;
+  password?: string;
+  /**
+   * PEM files. `caFile`: the authority that signed the server's certificate. The other two: this client's certificate
+   * and key.
+   */
+  caFile?: string;
+  certFile?: string;
+  keyFile?: string;
+  /** A hard limit. Default: the start fails after 10 s without progress. */
+  startTimeoutMs?: number;
+  /** The default deadline of every call: 5_000. */
+  proposalTimeoutMs?: number;
+  /** After this much silence, another process replaces the controller. Default: 3_000. */
+  controllerTimeoutMs?: number;
+  /** A broker that has sent heartbeats is fenced after this much silence. Default: 9_000. */
+  brokerSessionTimeoutMs?: number;
+  /** Takes a snapshot after this many applied entries. Default: 10_000. */
+  snapshotEntries?: number;
+  /** Entries kept in etcd before a snapshot's index for slow readers. Default: 5_000. */
+  trailingEntries?: number;
+  /** A pino logger, or a level for JSON lines on stdout or in a sink. Default: 'silent'. */
+  logger?: HostLogger | LogLevel | LogSink;
+  /** Aborts the start. Has no effect afterwards. */
+  signal?: AbortSignal;
+}
+
+export interface ResolvedConnectOptions {
+  readonly access: EtcdAccess;
+  /** Null: no limit. */
+  readonly startTimeoutMs: number | null;
+  readonly proposalTimeoutMs: number;
+  readonly controllerTimeoutMs: number;
+  readonly brokerSessionTimeoutMs: number;
+  readonly snapshotEntries: number;
+  readonly trailingEntries: number;
+  readonly logger: HostLogger | LogLevel | LogSink;
+  readonly signal: AbortSignal | null;
+}
+
+const ACCESS_NAMES = Object.keys({
+  endpoints: true,
+  prefix: true,
+  username: true,
+  password: true,
+  caFile: true,
+  certFile: true,
+  keyFile: true,
+} satisfies Record<keyof EtcdAccess, true>);
+const NAMES = [
+  ...ACCESS_NAMES,
+  ...Object.keys({
+    engine: true,
+    startTimeoutMs: true,
+    proposalTimeoutMs: true,
+    controllerTimeoutMs: true,
+    brokerSessionTimeoutMs: true,
+    snapshotEntries: true,
+    trailingEntries: true,
+    logger: true,
+    signal: true,
+  } satisfies Record<Exclude<keyof ConnectOptions, keyof EtcdAccess>, true>),
+];
+
+/** Throws `InvalidArgument`. */
+export function resolveConnectOptions(given: unknown): ResolvedConnectOptions {
+  if (typeof given !== 'object' || given === null) throw invalid('options must be an object');
+  const options: Record<string, unknown> = { ...given };
+  refuseUnknown(options, NAMES, 'option');
+  if (options['engine'] !== 'etcd') throw invalid("engine must be 'etcd'; startCluster has the embedded one");
+  const milliseconds = (name: string, fallback: number, least = 1): number =>
+    integer(options[name], name, fallback, [least, MAX_DELAY_MS]);
+  return {
+    access: accessOf(options),
+    startTimeoutMs: startLimit(options['startTimeoutMs']),
+    proposalTimeoutMs: milliseconds('proposalTimeoutMs', 5_000),
+    controllerTimeoutMs: milliseconds('controllerTimeoutMs', 3_000, 100),
+    brokerSessionTimeoutMs: milliseconds('brokerSessionTimeoutMs', 9_000, 50),
+    snapshotEntries: integer(options['snapshotEntries'], 'snapshotEntries', 10_000, [1, MAX_ENTRIES]),
+    trailingEntries: integer(options['trailingEntries'], 'trailingEntries', 5_000, [0, MAX_ENTRIES]),
+    logger: loggerOption(options['logger']),
+    signal: signalOption(options['signal']) ?? null,
+  };
+}
+
+/** Reads only the address and the credentials of etcd. Throws `InvalidArgument`. */
+export function resolveAccess(place: object): EtcdAccess {
+  const options: Record<string, unknown> = { ...place };
+  refuseUnknown(options, ACCESS_NAMES, 'option');
+  return accessOf(options);
+}
+
+function accessOf(options: Readonly<Record<string, unknown>>): EtcdAccess {
+  const access = {
+    endpoints: endpointList(options['endpoints']),
+    prefix: prefixOption(options['prefix']),
+    username: text(options['username'], 'username'),
+    password: text(options['password'], 'password'),
+    caFile: text(options['caFile'], 'caFile'),
+    certFile: text(options['certFile'], 'certFile'),
+    keyFile: text(options['keyFile'], 'keyFile'),
+  };
+  if ((access.username === null) !== (access.password === null)) throw invalid('username and password go together');
+  if ((access.certFile === null) !== (access.keyFile === null)) throw invalid('certFile and keyFile go together');
+  if (access.certFile !== null && access.caFile === null) throw invalid('certFile and keyFile need a caFile');
+  const isPlain = access.endpoints.some((endpoint) => endpoint.startsWith('http:'));
+  if (access.caFile !== null && isPlain) throw invalid('a caFile goes with https:// endpoints alone');
+  return access;
+}
+
+function endpointList(value: unknown): string[] {
+  if (!Array.isArray(value) || value.length === 0) throw invalid('endpoints must be a list of at least one URL');
+  const endpoints = value.map((endpoint: unknown) => {
+    const url = typeof endpoint === 'string' && URL.canParse(endpoint) ? new URL(endpoint) : null;
+    const isUsable = url !== null && /^https?:$/.test(url.protocol) && url.hostname !== '' && url.pathname === '/';
+    if (!isUsable || url.username !== '' || url.search !== '') {
+      throw invalid(`endpoints: ${JSON.stringify(endpoint)} is not like http://127.0.0.1:2379`);
+    }
+    return originOf(String(endpoint));
+  });
+  if (new Set(endpoints.map((endpoint) => endpoint.split(':')[0])).size > 1) {
+    throw invalid('endpoints must all be http:// or all https://');
+  }
+  return endpoints;
+}
+
+/** Adds a slash at the end, so that no prefix is the beginning of another one. */
+function prefixOption(value: unknown): string {
+  if (typeof value !== 'string' || value === '' || value.length > 256 || !/^[\x21-\x7e]+$/.test(value)) {
+    throw invalid('prefix must be 1 to 256 printable ASCII characters without spaces, like /conclave');
+  }
+  return value.endsWith('/') ? value : `${value}/`;
+}
+
+function text(value: unknown, name: string): string | null {
+  if (value === undefined) return null;
+  if (typeof value !== 'string' || value === '' || value.includes('\0')) throw invalid(`${name} must be a text`);
+  return value;
+}

@@ -1,0 +1,134 @@
+/**
+ * `connectStore`: the same metadata store over a log in etcd, shared by all processes with the same prefix. Each
+ * process has the whole state, applies the same entries in the same order, and answers its own callers.
+ */
+import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
+import { RoutedStore } from '../store/routed-store.js';
+import type { MetadataStore } from '../store/metadata-store.js';
+import { readFlag, readOptions, readSignal } from '../store/options.js';
+import { checkDeadline, patienceMs, StartDeadline } from '../store/waiting.js';
+import { EventFeed, type ClusterEvent } from '../cluster/events.js';
+import { processMetrics } from '../cluster/process-metrics.js';
+import { HealthMonitor } from '../cluster/health-monitor.js';
+import type { ClusterMetrics } from '../cluster/metrics.js';
+import type { MetadataHealth } from '../metadata/health.js';
+import { openHostLogger } from '../runtime/logger.js';
+import { resolveConnectOptions, type ConnectOptions } from './connect-options.js';
+import { EtcdHost, ONLY_NODE } from './etcd-host.js';
+import { judgeStore, type EtcdStatus } from './etcd-status.js';
+
+const HEALTH_TIMEOUT_MS = 1_000;
+
+export interface ConnectedStore extends MetadataStore {
+  /**
+   * The status of the log, of this process and of etcd. Rejects with the error that ended the store, if it has ended.
+   */
+  status(): Promise<EtcdStatus>;
+  /** Changes of the controller (kind 'controller': `writer`, `here`, `term`) and of the health. */
+  events(options?: { signal?: AbortSignal }): AsyncIterable<ClusterEvent>;
+  /**
+   * The counters of this process, whose metadata-store appears as node 1. `metadata: false` leaves out the health of
+   * the metadata.
+   */
+  metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics>;
+  /** The consumer groups, sorted by id. Their lag is unknown, because no broker runs here. */
+  consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]>;
+  /** The state that this process has applied. In every process, equal indexes have equal hashes. Does not wait. */
+  dump(options?: { state?: boolean }): Promise<{ appliedIndex: number; stateHash: string; state?: unknown }>;
+  /** Also ends its threads. If this process was the controller, another one replaces it at once. */
+  close(): Promise<void>;
+}
+
+/**
+ * Resolves once the store accepts writes and has applied the existing log. Rejects with `NoLeader` if etcd does not
+ * answer, with `InvalidArgument` if it refuses this user, and with `CorruptLog` if the prefix contains other data.
+ */
+export async function connectStore(options: ConnectOptions): Promise<ConnectedStore> {
+  const resolved = resolveConnectOptions(options);
+  const deadline = new StartDeadline(resolved.startTimeoutMs, patienceMs(0), resolved.signal, 'log in etcd');
+  checkDeadline(deadline);
+  const host = new EtcdHost(resolved, await openHostLogger(resolved.logger));
+  try {
+    await host.ready(deadline);
+  } catch (error) {
+    await host.close();
+    throw error;
+  }
+  return new StoreInEtcd(host);
+}
+
+class StoreInEtcd extends RoutedStore implements ConnectedStore {
+  readonly #host: EtcdHost;
+  readonly #events = new EventFeed(() => {
+    this.#monitor.wake();
+  });
+  readonly #monitor: HealthMonitor;
+  /** The end of the log at the last event about the controller. */
+  #toldIndex = 0;
+
+  constructor(host: EtcdHost) {
+    super(host.router, null);
+    this.#host = host;
+    this.#monitor = new HealthMonitor(this.#events, () => this.status().catch(() => undefined));
+    host.router.news.on('leadership', () => {
+      this.#monitor.wake();
+    });
+    void host.ended.then(() => {
+      this.#monitor.close();
+      this.#events.close();
+    });
+  }
+
+  async status(): Promise<EtcdStatus> {
+    const tell = this.#monitor.begin();
+    const [report, metadata] = await Promise.all([this.#host.report(), this.#metadataHealth()]);
+    const status = judgeStore(report, metadata);
+    this.#tellController(status);
+    tell(status);
+    return status;
+  }
+
+  events(options?: { signal?: AbortSignal }): AsyncIterable<ClusterEvent> {
+    return this.#events.subscribe(readSignal(readOptions(options)['signal']) ?? null);
+  }
+
+  async metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics> {
+    const metadata = readFlag(readOptions(options, ['metadata']), 'metadata', true);
+    const store = await this.#host.storeMetrics();
+    return {
+      process: processMetrics(),
+      client: this.#host.router.metrics(),
+      nodes: [{ node: ONLY_NODE, up: true, paused: false, raft: null, store }],
+      brokers: [],
+      links: [],
+      metadata: metadata ? await this.#metadataHealth() : null,
+    };
+  }
+
+  consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]> {
+    return consumerGroups(this.groups, (partitions) => Promise.resolve(partitions.map(() => null)), options);
+  }
+
+  async dump(options?: { state?: boolean }): ReturnType<ConnectedStore['dump']> {
+    return this.#host.dump(readFlag(readOptions(options, ['state']), 'state', true));
+  }
+
+  override async close(): Promise<void> {
+    await super.close();
+    await this.#host.close();
+  }
+
+  /** The health of the applied state, which is known even while etcd does not answer. */
+  async #metadataHealth(): Promise<MetadataHealth | null> {
+    return this.health({ consistency: 'local', timeoutMs: HEALTH_TIMEOUT_MS }).catch(() => null);
+  }
+
+  #tellController({ controller, writer, head }: EtcdStatus): void {
+    const { index, term } = head;
+    // A newer event has overtaken this one.
+    if (index < this.#toldIndex) return;
+    this.#toldIndex = index;
+    const details = { writer: controller, here: controller === writer, term };
+    this.#events.emitState('controller', `${term} ${controller ?? ''}`, details);
+  }
+}

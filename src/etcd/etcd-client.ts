@@ -1,0 +1,202 @@
+/**
+ * Performs the transactions and the watch of `etcd/kv.ts`. It uses one endpoint at a time, and moves to the next one if
+ * that does not answer. A request that may have been performed is never repeated.
+ */
+import { must } from '../assert.js';
+import { readCredentials, type EtcdAccess } from './etcd-access.js';
+import {
+  decodeAlarms,
+  decodeStatus,
+  decodeToken,
+  decodeTxn,
+  decodeWatch,
+  encodeCompaction,
+  encodeTxn,
+  encodeUser,
+  encodeWatch,
+  etcdPaths,
+  type MemberStatus,
+  type WatchAnswer,
+} from './etcd-protocol.js';
+import type { KeyChange, KvFailure, Txn, TxnResult } from './log/kv.js';
+import { watchedKeys } from './log/layout.js';
+import { GrpcConnection, GrpcError, GrpcStatus, type GrpcMetadata, type GrpcTls } from './grpc-connection.js';
+
+export interface WatchListener {
+  readonly changed: (changes: readonly KeyChange[]) => void;
+  /** Ends the watch. */
+  readonly failed: (failure: KvFailure) => void;
+}
+
+/** After this time a request counts as unanswered. */
+const REQUEST_TIMEOUT_MS = 2_000;
+const NO_FIELDS = new Uint8Array();
+
+export class EtcdClient {
+  readonly #access: EtcdAccess;
+  readonly #tls: GrpcTls | null;
+  /** The position in `endpoints`. */
+  #place = 0;
+  #connection: GrpcConnection;
+  /** Identifies this user in each request. Null: it must be requested first. */
+  #identity: Promise<GrpcMetadata> | null = null;
+  #watch: { cancel: () => void } | null = null;
+
+  /** Rejects with `InvalidArgument` if a file cannot be read. */
+  static async open(access: EtcdAccess): Promise<EtcdClient> {
+    return new EtcdClient(access, await readCredentials(access));
+  }
+
+  private constructor(access: EtcdAccess, tls: GrpcTls | null) {
+    this.#access = access;
+    this.#tls = tls;
+    this.#connection = this.#connect();
+  }
+
+  get endpoint(): string {
+    const { endpoints } = this.#access;
+    return must(endpoints[this.#place % endpoints.length], 'an endpoint');
+  }
+
+  /** Rejects with a `KvFailure`, like all requests here. */
+  txn(txn: Txn): Promise<TxnResult> {
+    const { prefix } = this.#access;
+    return this.#call(etcdPaths.txn, encodeTxn(txn, prefix), (answer) => decodeTxn(answer, prefix));
+  }
+
+  /** Watches all keys from `fromRevision` on. Replaces the previous watch. */
+  watch(fromRevision: number, listener: WatchListener): void {
+    this.unwatch();
+    const watch = { cancel: (): void => undefined };
+    this.#watch = watch;
+    const connection = this.#connection;
+    const { prefix } = this.#access;
+    const fail = (failure: KvFailure): void => {
+      this.unwatch();
+      listener.failed(failure);
+    };
+    const lose = (error: unknown): void => {
+      if (this.#watch !== watch) return;
+      this.#moveFrom(connection);
+      fail(toFailure(error));
+    };
+    const take = (message: Buffer): void => {
+      let answer: WatchAnswer;
+      try {
+        answer = decodeWatch(message, prefix);
+      } catch (error) {
+        lose(error);
+        return;
+      }
+      const { cancelReason, isCompacted, changes } = answer;
+      if (cancelReason !== null) {
+        fail({ kind: isCompacted ? 'compacted' : 'unavailable', message: `watch: ${cancelReason}` });
+      } else if (changes.length > 0) listener.changed(changes);
+    };
+    this.#identify(connection).then((identity) => {
+      if (this.#watch !== watch) return;
+      const request = encodeWatch(watchedKeys, fromRevision, prefix);
+      const ended = (error: GrpcError | null): void => {
+        lose(error ?? new Error('the watch ended'));
+      };
+      watch.cancel = connection.stream(etcdPaths.watch, request, identity, { message: take, ended });
+    }, lose);
+  }
+
+  unwatch(): void {
+    this.#watch?.cancel();
+    this.#watch = null;
+  }
+
+  /** Deletes the history before `revision`. It is no error if another process has already done so. */
+  async compact(revision: number): Promise<void> {
+    await this.#call(etcdPaths.compact, encodeCompaction(revision), () => undefined).catch((failure: unknown) => {
+      if ((failure as KvFailure).kind !== 'compacted') throw failure;
+    });
+  }
+
+  /** The status of the current endpoint. */
+  status(): Promise<MemberStatus> {
+    return this.#call(etcdPaths.status, NO_FIELDS, decodeStatus);
+  }
+
+  /** The alarms of all members. */
+  alarms(): Promise<string[]> {
+    return this.#call(etcdPaths.alarm, NO_FIELDS, decodeAlarms);
+  }
+
+  close(): void {
+    this.unwatch();
+    this.#connection.close();
+  }
+
+  #connect(): GrpcConnection {
+    return new GrpcConnection(this.endpoint, this.#tls);
+  }
+
+  async #call<Answer>(path: string, request: Uint8Array, decode: (answer: Buffer) => Answer): Promise<Answer> {
+    const connection = this.#connection;
+    try {
+      return decode(await this.#ask(connection, path, request));
+    } catch (error) {
+      const failure = toFailure(error);
+      if (failure.kind === 'unavailable') this.#moveFrom(connection);
+      // eslint-disable-next-line @typescript-eslint/only-throw-error -- it crosses threads as it is
+      throw failure;
+    }
+  }
+
+  async #ask(connection: GrpcConnection, path: string, request: Uint8Array): Promise<Buffer> {
+    const identity = this.#identify(connection);
+    try {
+      return await connection.call(path, request, REQUEST_TIMEOUT_MS, await identity);
+    } catch (error) {
+      if (!isForgotten(error as Error)) throw error;
+      if (this.#identity === identity) this.#identity = null;
+      return connection.call(path, request, REQUEST_TIMEOUT_MS, await this.#identify(connection));
+    }
+  }
+
+  #identify(connection: GrpcConnection): Promise<GrpcMetadata> {
+    this.#identity ??= this.#authenticate(connection).catch((error: unknown) => {
+      this.#identity = null;
+      throw error;
+    });
+    return this.#identity;
+  }
+
+  async #authenticate(connection: GrpcConnection): Promise<GrpcMetadata> {
+    const { username, password } = this.#access;
+    if (username === null || password === null) return {};
+    const user = encodeUser(username, password);
+    return { token: decodeToken(await connection.call(etcdPaths.authenticate, user, REQUEST_TIMEOUT_MS)) };
+  }
+
+  /** Does nothing if the next endpoint is already in use. */
+  #moveFrom(connection: GrpcConnection): void {
+    if (connection !== this.#connection) return;
+    this.#place += 1;
+    this.#connection = this.#connect();
+    connection.close();
+  }
+}
+
+/** etcd has not performed the request, and this user must authenticate again. */
+function isForgotten({ message }: Error): boolean {
+  return /invalid auth token|auth store is old/.test(message);
+}
+
+function toFailure(error: unknown): KvFailure {
+  if (!(error instanceof GrpcError)) return { kind: 'unavailable', message: (error as Error).message };
+  return { kind: kindOf(error), message: error.message };
+}
+
+function kindOf(error: GrpcError): KvFailure['kind'] {
+  const { status, message } = error;
+  if (isForgotten(error)) return 'unavailable';
+  if (message.includes('database space exceeded')) return 'noSpace';
+  if (message.includes('has been compacted')) return 'compacted';
+  const { invalidArgument, permissionDenied, unauthenticated } = GrpcStatus;
+  const isRefused = [invalidArgument, permissionDenied, unauthenticated].includes(status);
+  return isRefused || message.includes('authentication is not enabled') ? 'refused' : 'unavailable';
+}

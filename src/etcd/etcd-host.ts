@@ -1,0 +1,147 @@
+/**
+ * One process's part of a store in etcd, as the host sees it: the thread of its log, the thread of its metadata-store,
+ * and the router of its clients. This file connects them, and knows why they ended.
+ */
+import { randomUUID } from 'node:crypto';
+import { MessageChannel } from 'node:worker_threads';
+import { Router } from '../store/router.js';
+import { MAX_DELAY_MS } from '../store/start-options.js';
+import { Changes, endsBy, type StartDeadline } from '../store/waiting.js';
+import { ClusterError, toClusterError } from '../errors.js';
+import type { StateStoreControl } from '../messages.js';
+import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
+import { createRandom } from '../random.js';
+import { createActorSystem, nextLife, oneFate, type Actor } from '../runtime/actor-system.js';
+import { endError } from '../runtime/end-error.js';
+import type { HostLogger } from '../runtime/logger.js';
+import type { ActorEnd } from '../runtime/task.js';
+import { NEWEST_RULES } from '../rules.js';
+import { sealRules } from '../consensus/state-machine/envelope.js';
+import type { ResolvedConnectOptions } from './connect-options.js';
+import type { EtcdLogControl } from './etcd-messages.js';
+import type { EtcdReport } from './etcd-status.js';
+import { noMembers } from './log/layout.js';
+
+/** The router numbers its nodes. Here there is only this one. */
+export const ONLY_NODE = 1;
+const CALL_TIMEOUT_MS = 5_000;
+/** How long the end of this process may wait for the other processes to be notified. */
+const RESIGN_TIMEOUT_MS = 1_000;
+
+export class EtcdHost {
+  readonly router: Router;
+  /** Resolves once its threads have ended, for whatever reason. */
+  readonly ended: Promise<void>;
+  readonly #options: ResolvedConnectOptions;
+  readonly #system;
+  readonly #log: Actor<EtcdLogControl>;
+  readonly #store: Actor<StateStoreControl>;
+  readonly #changes = new Changes();
+  #end: ActorEnd | null = null;
+  #closing: Promise<void> | null = null;
+
+  constructor(options: ResolvedConnectOptions, logger: HostLogger | null) {
+    const { access, proposalTimeoutMs, brokerSessionTimeoutMs, snapshotEntries } = options;
+    const { controllerTimeoutMs, trailingEntries } = options;
+    this.#options = options;
+    this.router = new Router({ proposalTimeoutMs, random: createRandom(Math.floor(Math.random() * 2 ** 32)) });
+    this.#system = createActorSystem(logger);
+    const hostLog = new MessageChannel();
+    const hostStore = new MessageChannel();
+    const logStore = new MessageChannel();
+    const writer = randomUUID();
+    this.#store = this.#system.spawn<StateStoreControl>({
+      kind: 'metadata-store',
+      life: nextLife(),
+      labels: { writer },
+      config: {
+        stateMachine: null,
+        files: null,
+        bootstrap: noMembers,
+        snapshotEntries,
+        brokerSessionTimeoutMs,
+        keepsRules: true,
+      },
+      ports: { host: hostStore.port2, node: logStore.port2 },
+    });
+    this.#log = this.#system.spawn<EtcdLogControl>({
+      kind: 'etcd-log',
+      life: nextLife(),
+      labels: { writer },
+      config: { access, log: { writer, controllerTimeoutMs, trailingEntries, firstRules: sealRules(NEWEST_RULES) } },
+      ports: { host: hostLog.port2, store: logStore.port1 },
+    });
+    this.router.news.on('leadership', () => {
+      this.#changes.announce();
+    });
+    this.router.attachNode(ONLY_NODE, this.#log.life, hostLog.port1, hostStore.port1);
+    this.ended = oneFate([this.#log, this.#store]).then((end) => {
+      this.#end = end;
+      this.router.stop();
+      this.#changes.announce();
+    });
+  }
+
+  /** Resolves once the store accepts writes and has applied the existing log. */
+  async ready(deadline: StartDeadline): Promise<void> {
+    let applied = -1;
+    const ready = this.#changes.until(async () => {
+      this.checkRuns();
+      const { problem } = this.router;
+      // Waiting is pointless, since the given options are wrong.
+      if (problem?.code === 'InvalidArgument') throw toClusterError(problem);
+      if (this.router.leader() === null) return null;
+      const { head } = await this.#log.call('status', [], MAX_DELAY_MS);
+      const appliedIndex = await this.#store.call('appliedIndex', [], MAX_DELAY_MS);
+      if (appliedIndex > applied) deadline.advance();
+      applied = appliedIndex;
+      return appliedIndex >= head.index || null;
+    }, deadline);
+    await endsBy(ready, deadline).catch((error: unknown) => {
+      if (!(error instanceof ClusterError && error.code === 'Timeout')) throw error;
+      const { problem } = this.router;
+      if (problem !== null) throw toClusterError(problem);
+      if (this.router.leader() !== null) throw error;
+      throw new ClusterError('NoLeader', 'etcd has not answered within the time given');
+    });
+  }
+
+  /** Throws the error that ended the store. */
+  checkRuns(): void {
+    if (this.#end === null) return;
+    throw endError('the store', this.#end);
+  }
+
+  async report(): Promise<EtcdReport> {
+    this.checkRuns();
+    const { endpoints, prefix } = this.#options.access;
+    const [log, appliedIndex, answers] = await Promise.all([
+      this.#log.call('status', [], CALL_TIMEOUT_MS),
+      this.#store.call('appliedIndex', [], CALL_TIMEOUT_MS),
+      this.#log.call('askEtcd', [], CALL_TIMEOUT_MS),
+    ]);
+    return { endpoints, prefix, ...log, appliedIndex, answers };
+  }
+
+  /** Null: its thread does not answer. */
+  storeMetrics(): Promise<MetadataStoreMetrics | null> {
+    return this.#store.call('metrics', [], CALL_TIMEOUT_MS).catch(() => null);
+  }
+
+  dump(withState: boolean): Promise<ReturnType<StateStoreControl['dump']>> {
+    return this.#store.call('dump', [withState], CALL_TIMEOUT_MS);
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  async #close(): Promise<void> {
+    this.router.stop();
+    // The other processes will notice without this, only later.
+    await this.#log.call('resign', [], RESIGN_TIMEOUT_MS).catch(() => undefined);
+    await Promise.all([this.#log.stop(RESIGN_TIMEOUT_MS), this.#store.stop(RESIGN_TIMEOUT_MS)]);
+    await this.#system.close();
+  }
+}

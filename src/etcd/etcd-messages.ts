@@ -1,0 +1,34 @@
+/** The messages between the host and the thread of a log in etcd, in addition to those of every engine. Types only. */
+import type { EngineControl } from '../consensus/engine.js';
+import type { EtcdAccess } from './etcd-access.js';
+import type { MemberStatus } from './etcd-protocol.js';
+import type { EtcdLogConfig, EtcdLogStatus } from './log/inputs.js';
+import type { KvFailure } from './log/kv.js';
+
+export interface EtcdLogConfigMessage {
+  readonly access: EtcdAccess;
+  readonly log: EtcdLogConfig;
+}
+
+export interface EtcdLogReport extends EtcdLogStatus {
+  /** The endpoint in use. */
+  readonly endpoint: string;
+}
+
+/**
+ * What etcd reports about itself. Each value is requested separately, since a user may have access to only some of
+ * them.
+ */
+export interface EtcdAnswers {
+  readonly member: MemberStatus | KvFailure;
+  /** The alarms of all members. */
+  readonly alarms: readonly string[] | KvFailure;
+  /** Why the last compaction failed. Null: it did not. */
+  readonly compaction: KvFailure | null;
+}
+
+export interface EtcdLogControl extends EngineControl<EtcdLogReport> {
+  askEtcd(): Promise<EtcdAnswers>;
+  /** Lets another process become the controller at once. */
+  resign(): Promise<void>;
+}

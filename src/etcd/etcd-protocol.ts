@@ -1,0 +1,113 @@
+/**
+ * Encodes and decodes the messages of etcd's gRPC API (`rpc.proto` and `kv.proto`, unchanged since 3.0). Keys are sent
+ * with a prefix, and returned without it.
+ */
+import type { KeyChange, KeyValue, KvOperation, Txn, TxnResult } from './log/kv.js';
+import { encodeMessage, Message } from './protobuf.js';
+
+export const etcdPaths = {
+  alarm: '/etcdserverpb.Maintenance/Alarm',
+  authenticate: '/etcdserverpb.Auth/Authenticate',
+  compact: '/etcdserverpb.KV/Compact',
+  status: '/etcdserverpb.Maintenance/Status',
+  txn: '/etcdserverpb.KV/Txn',
+  watch: '/etcdserverpb.Watch/Watch',
+} as const;
+
+const COMPARE_VERSION = 0;
+const COMPARE_VALUE = 3;
+const EVENT_DELETE = 1;
+const ALARMS = ['NONE', 'NOSPACE', 'CORRUPT'];
+
+export interface WatchAnswer {
+  /** Why the watch has ended. Null: it continues. */
+  readonly cancelReason: string | null;
+  /** The requested start is older than the history that etcd keeps. */
+  readonly isCompacted: boolean;
+  readonly changes: readonly KeyChange[];
+}
+
+export interface MemberStatus {
+  readonly version: string;
+  readonly databaseBytes: number;
+}
+
+export function encodeTxn({ compare, then, else: otherwise }: Txn, prefix: string): Buffer {
+  return encodeMessage(
+    ...compare.map(({ key, value }) => {
+      const target = value === null ? COMPARE_VERSION : COMPARE_VALUE;
+      const expected = value === null ? ([4, 0] as const) : ([7, value] as const);
+      return [1, encodeMessage([2, target], [3, prefix + key], expected)] as const;
+    }),
+    ...then.map((operation) => [2, encodeOperation(operation, prefix)] as const),
+    ...otherwise.map((operation) => [3, encodeOperation(operation, prefix)] as const),
+  );
+}
+
+function encodeOperation(operation: KvOperation, prefix: string): Buffer {
+  const key = [1, prefix + operation.key] as const;
+  if (operation.kind === 'put') return encodeMessage([2, encodeMessage(key, [2, operation.value])]);
+  const end = [2, operation.to === undefined ? undefined : prefix + operation.to] as const;
+  return operation.kind === 'get'
+    ? encodeMessage([1, encodeMessage(key, end, [3, operation.limit])])
+    : encodeMessage([3, encodeMessage(key, end)]);
+}
+
+export function decodeTxn(bytes: Buffer, prefix: string): TxnResult {
+  const answer = new Message(bytes);
+  const ranges = answer.messages(3).filter((each) => each.has(1));
+  return {
+    succeeded: answer.number(2) === 1,
+    revision: answer.message(1).number(3),
+    found: ranges.map((range) =>
+      range
+        .message(1)
+        .messages(2)
+        .map((stored) => decodeKeyValue(stored, prefix)),
+    ),
+  };
+}
+
+function decodeKeyValue(stored: Message, prefix: string): KeyValue {
+  return { key: stored.bytes(1).toString('utf8', Buffer.byteLength(prefix)), value: stored.bytes(5) };
+}
+
+export function encodeWatch(range: { from: string; to: string }, fromRevision: number, prefix: string): Buffer {
+  return encodeMessage([1, encodeMessage([1, prefix + range.from], [2, prefix + range.to], [3, fromRevision])]);
+}
+
+export function decodeWatch(bytes: Buffer, prefix: string): WatchAnswer {
+  const answer = new Message(bytes);
+  return {
+    cancelReason: answer.number(4) === 1 ? answer.text(6) : null,
+    isCompacted: answer.number(5) > 0,
+    changes: answer.messages(11).map((event) => {
+      const { key, value } = decodeKeyValue(event.message(2), prefix);
+      return { key, value: event.number(1) === EVENT_DELETE ? null : value };
+    }),
+  };
+}
+
+/** Deletes the history before `revision`. */
+export function encodeCompaction(revision: number): Buffer {
+  return encodeMessage([1, revision]);
+}
+
+export function decodeStatus(bytes: Buffer): MemberStatus {
+  const answer = new Message(bytes);
+  return { version: answer.text(2), databaseBytes: answer.number(3) };
+}
+
+/** Each alarm once, whichever member raised it. An empty request asks for all of them. */
+export function decodeAlarms(bytes: Buffer): string[] {
+  const alarms = new Message(bytes).messages(2).map((member) => member.number(2));
+  return [...new Set(alarms)].map((alarm) => ALARMS[alarm] ?? `alarm ${alarm}`);
+}
+
+export function encodeUser(name: string, password: string): Buffer {
+  return encodeMessage([1, name], [2, password]);
+}
+
+export function decodeToken(bytes: Buffer): string {
+  return new Message(bytes).text(2);
+}

@@ -1,0 +1,245 @@
+/**
+ * Appends to the log in batches, in call order and one at a time. Each append depends on the known head of the log.
+ * Other processes append too, so the head may have changed: the append then has no effect, the missed entries are read,
+ * and the batch is sent again after them. Several appends in flight would each depend on the previous one, and etcd
+ * does not process requests in the order of their arrival: with two or four, a third fewer entries were written. If
+ * etcd does not answer, the outcome is unknown, and the log is joined again. Waiting clients then repeat their writes,
+ * and those that were appended after all are recognised by their session (thesis 6.3).
+ */
+import { must } from '../../assert.js';
+import { EntryKind, packPayloads, payloadAt, type PackedPayloads } from '../../consensus/raft/entries.js';
+import type { EtcdLogConfig } from './inputs.js';
+import type { KeyValue, KvFailure, KvOperation, TxnResult } from './kv.js';
+import { get, put, unconditional } from './kv.js';
+import type { Head, LogBatch } from './layout.js';
+import { afterAll, decodeBatch, encodeBatch, encodeController, encodeHead, headAfter, keys, logKey } from './layout.js';
+import type { LogTail } from './log-tail.js';
+import type { Outbox } from './outbox.js';
+
+/**
+ * The limits of one transaction. All entries of a batch are one value, so etcd's limit of 128 operations does not
+ * matter: with at most 100 entries, 256 clients achieved half the throughput. etcd accepts 1.5 MiB by default. A larger
+ * entry is still sent, alone.
+ */
+const MAX_BATCH_ENTRIES = 1_000;
+const MAX_BATCH_BYTES = 1024 * 1024;
+/** How many missed batches a refused transaction returns. */
+const MISSED_BATCHES = 16;
+/** The pause grows with each consecutive refusal, so that others get their turn. It is drawn from [0, this). */
+const BACK_OFF_MS = 2;
+const MAX_BACK_OFF_MS = 32;
+
+interface Proposal {
+  readonly payload: Uint8Array;
+  /** For a controller's proposal: the only term in which it may be appended. Null: any term. */
+  readonly term: number | null;
+}
+
+interface InFlight {
+  readonly batch: LogBatch;
+  readonly proposals: readonly Proposal[];
+}
+
+export interface AppenderOptions extends Pick<EtcdLogConfig, 'writer' | 'firstRules'> {
+  readonly outbox: Outbox;
+  readonly tail: LogTail;
+  /** In ms, on a clock that never goes back. */
+  readonly now: () => number;
+  /** Draws from [0, 1). */
+  readonly random: () => number;
+  readonly failed: (failure: KvFailure) => void;
+}
+
+export class Appender {
+  readonly #options: AppenderOptions;
+  #queue: Proposal[] = [];
+  #inFlight: InFlight | null = null;
+  #refusals = 0;
+  #waitUntil = 0;
+  #lastBatch = 0;
+  #claimWanted = false;
+
+  constructor(options: AppenderOptions) {
+    this.#options = options;
+  }
+
+  propose(payloads: PackedPayloads, term: number | null): void {
+    for (let position = 0; position < payloads.count; position += 1) {
+      this.#queue.push({ payload: payloadAt(payloads, position), term });
+    }
+  }
+
+  /** Claims a new term for this process with an entry of its own. Has no effect if another process was faster. */
+  claim(): void {
+    this.#claimWanted = true;
+  }
+
+  get claiming(): boolean {
+    return this.#claimWanted || (this.#inFlight !== null && isClaim(this.#inFlight.batch));
+  }
+
+  /**
+   * Removes and returns the host's waiting proposals that are not in flight, so that they will not be appended. Those
+   * that etcd refused to perform are included.
+   */
+  takeQueued(): Uint8Array[] {
+    const queued = this.#queue.filter(({ term }) => term === null).map(({ payload }) => payload);
+    this.#queue = [];
+    return queued;
+  }
+
+  /** Drops everything. What is in flight may still be appended. */
+  reset(): void {
+    this.#queue = [];
+    this.#inFlight = null;
+    this.#claimWanted = false;
+    this.#refusals = 0;
+    this.#waitUntil = 0;
+  }
+
+  /** Infinity: nothing waits for time to pass. */
+  nextDueAt(): number {
+    return this.#hasWork() && this.#waitUntil > 0 ? this.#waitUntil : Number.POSITIVE_INFINITY;
+  }
+
+  flush(): void {
+    const { now, tail } = this.#options;
+    if (this.#inFlight !== null || now() < this.#waitUntil) return;
+    this.#waitUntil = 0;
+    if (this.#claimWanted) this.#send(this.#takeClaim(tail.head), tail.head);
+    else {
+      const next = this.#takeBatch(tail.head);
+      if (next !== null) this.#send(next, tail.head);
+    }
+  }
+
+  #hasWork(): boolean {
+    return this.#claimWanted || this.#queue.length > 0;
+  }
+
+  #takeClaim(head: Head): InFlight {
+    this.#claimWanted = false;
+    const noOp = Uint8Array.of(EntryKind.noOp);
+    // An existing log keeps its rules until someone changes them, since other processes may run an older program.
+    const rules = head.index === 0 ? this.#options.firstRules : undefined;
+    const batch = this.#name(
+      { ...head, term: head.term + 1 },
+      packPayloads(rules === undefined ? [noOp] : [noOp, rules]),
+    );
+    return { batch: { ...batch, changesRules: rules !== undefined }, proposals: [] };
+  }
+
+  /** Null: all waiting proposals belonged to an earlier term. */
+  #takeBatch(head: Head): InFlight | null {
+    const proposals: Proposal[] = [];
+    let bytes = 0;
+    let taken = 0;
+    for (const proposal of this.#queue) {
+      const { length } = proposal.payload;
+      if (proposals.length === MAX_BATCH_ENTRIES) break;
+      if (proposals.length > 0 && bytes + length > MAX_BATCH_BYTES) break;
+      taken += 1;
+      if (proposal.term !== null && proposal.term !== head.term) continue;
+      bytes += length;
+      proposals.push(proposal);
+    }
+    this.#queue = this.#queue.slice(taken);
+    if (proposals.length === 0) return null;
+    const packed = packPayloads(proposals.map(({ payload }) => payload));
+    return { batch: this.#name(head, packed), proposals };
+  }
+
+  #name({ index, term, batch: previous }: Head, packed: PackedPayloads): LogBatch {
+    this.#lastBatch += 1;
+    const { writer } = this.#options;
+    const batch = `${writer}/${this.#lastBatch}`;
+    return { ...packed, firstIndex: index + 1, term, writer, batch, previous, changesRules: false };
+  }
+
+  #send(next: InFlight, expected: Head): void {
+    const { outbox, failed } = this.#options;
+    const { batch } = next;
+    this.#inFlight = next;
+    const then: KvOperation[] = [
+      put(keys.head, must(encodeHead(headAfter(batch)), 'a batch has entries')),
+      put(logKey(batch.firstIndex), encodeBatch(batch)),
+    ];
+    if (isClaim(batch)) {
+      then.push(put(keys.controller, encodeController({ ...batch, resigned: false, beat: 0 })));
+      // These calls went to another controller. Their senders repeat them in the new term.
+      then.push({ kind: 'delete', key: keys.calls, to: afterAll(keys.calls) });
+    }
+    const missed = get(logKey(batch.firstIndex), { to: afterAll(keys.log), limit: MISSED_BATCHES });
+    outbox.request(
+      { compare: [{ key: keys.head, value: encodeHead(expected) }], then, else: [missed] },
+      {
+        answered: (result) => {
+          this.#answered(next, result);
+        },
+        failed: (failure) => {
+          if (failure.kind === 'noSpace') this.#lookAfter(next, missed);
+          // The append had no effect, so it is no longer in flight.
+          else if (failure.kind !== 'unavailable' && this.#inFlight === next) this.#takeBack(next);
+          failed(failure);
+        },
+      },
+    );
+  }
+
+  /** etcd may perform a transaction that passed its first check, and still report that there is no space. */
+  #lookAfter(sent: InFlight, missed: KvOperation): void {
+    const { outbox, failed } = this.#options;
+    outbox.request(unconditional(missed), {
+      answered: ({ found }) => {
+        const isAppended = isAmong(this.#takeMissed(found[0]), sent);
+        if (this.#inFlight !== sent) return;
+        if (isAppended) this.#inFlight = null;
+        else this.#takeBack(sent);
+      },
+      failed,
+    });
+  }
+
+  #answered(sent: InFlight, { succeeded, found }: TxnResult): void {
+    const { tail, failed } = this.#options;
+    if (succeeded) tail.accept(sent.batch);
+    const missed = succeeded ? [] : this.#takeMissed(found[0]);
+    if (this.#inFlight !== sent) return;
+    if (succeeded || isAmong(missed, sent)) {
+      this.#inFlight = null;
+      this.#refusals = 0;
+    } else {
+      this.#takeBack(sent);
+      this.#backOff();
+      if (missed.length === 0)
+        failed({ kind: 'compacted', message: 'what was appended meanwhile is in the log no more' });
+    }
+  }
+
+  #takeMissed(found: readonly KeyValue[] = []): LogBatch[] {
+    const missed = found.map(decodeBatch);
+    for (const batch of missed) this.#options.tail.accept(batch);
+    return missed;
+  }
+
+  #takeBack({ proposals }: InFlight): void {
+    this.#inFlight = null;
+    this.#queue = [...proposals, ...this.#queue];
+  }
+
+  #backOff(): void {
+    this.#refusals += 1;
+    const backOffMs = Math.min(BACK_OFF_MS * this.#refusals, MAX_BACK_OFF_MS);
+    this.#waitUntil = this.#options.now() + this.#options.random() * backOffMs;
+  }
+}
+
+/** Only a claim begins with an empty entry. */
+function isClaim(batch: LogBatch): boolean {
+  return payloadAt(batch, 0)[0] === EntryKind.noOp;
+}
+
+/** The append was refused, but the log contains it, so etcd has performed it. */
+function isAmong(batches: readonly LogBatch[], { batch: sent }: InFlight): boolean {
+  return batches.some(({ batch }) => batch === sent.batch);
+}

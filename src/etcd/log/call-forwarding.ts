@@ -1,0 +1,119 @@
+/**
+ * Requests to a controller in another process. Each batch is written under its own key. The controller sees it in its
+ * watch, and writes the answers. It was still the controller when the call was written, since a claim would have come
+ * first. Each call names the end of the log, since a watch may miss earlier changes.
+ */
+import { rejected } from '../../metadata/answer.js';
+import type { AnsweredReads, ParkedRead, ReadBatch } from '../../consensus/engine.js';
+import { nameOfParked } from '../../consensus/parked-read.js';
+import type { KvFailure, KeyValue } from './kv.js';
+import { put, unconditional } from './kv.js';
+import { isPlace } from '../../consensus/raft/well-formed.js';
+import { answersKey, callKey, decodeJson, encodeJson, readCallKey } from './layout.js';
+import type { Outbox } from './outbox.js';
+
+export interface TakenCall {
+  readonly batch: ReadBatch;
+  /** The answers must hold at this index or later. */
+  readonly index: number;
+}
+
+interface Caller {
+  readonly writer: string;
+  readonly call: number;
+}
+
+export interface CallForwardingOptions {
+  readonly writer: string;
+  readonly outbox: Outbox;
+  readonly failed: (failure: KvFailure) => void;
+}
+
+export class CallForwarding {
+  readonly #options: CallForwardingOptions;
+  /** Batches of this process that the controller has not completely answered. */
+  readonly #asked = new Set<number>();
+  /** Reads of this process that the controller will answer later. */
+  readonly #parked = new Map<string, ParkedRead>();
+  /** Calls of other processes that the store here is working on, by the store's id for them. */
+  readonly #callers = new Map<number, Caller>();
+  #lastId = 0;
+
+  constructor(options: CallForwardingOptions) {
+    this.#options = options;
+  }
+
+  // ------------------------------------------------------------ outgoing calls
+
+  /** `index`: the end of the log. */
+  ask({ id, requests }: ReadBatch, index: number): void {
+    const { writer, outbox, failed } = this.#options;
+    this.#asked.add(id);
+    const call = put(callKey(writer, id), encodeJson({ requests, index }));
+    outbox.request(unconditional(call), { answered: () => undefined, failed });
+  }
+
+  /**
+   * The controller has answered a call of this process. If the call was refused in the meantime, it is repeated
+   * elsewhere.
+   */
+  takeAnswer(stored: KeyValue): void {
+    const answer = decodeJson(stored) as unknown as AnsweredReads;
+    if (answer.kind === 'parkedAnswers') {
+      for (const read of answer.answers) this.#parked.delete(nameOfParked(read));
+    } else {
+      const { batch, parked } = answer;
+      if (!this.#asked.delete(batch)) return;
+      for (const place of parked) this.#parked.set(nameOfParked({ batch, place }), { batch, place });
+    }
+    this.#options.outbox.toHost(answer);
+  }
+
+  /** A former controller will not answer any more, so its calls must be repeated. */
+  refuseAll(): void {
+    const { outbox } = this.#options;
+    if (this.#asked.size > 0) outbox.toHost({ kind: 'readsRefused', batches: [...this.#asked] });
+    const value = rejected('NotLeader', 'another process is the controller now');
+    const answers = [...this.#parked.values()].map((read) => ({ ...read, value }));
+    if (answers.length > 0) outbox.toHost({ kind: 'parkedAnswers', index: 0, answers });
+    this.#asked.clear();
+    this.#parked.clear();
+    this.#callers.clear();
+  }
+
+  // ------------------------------------------------------------ incoming calls
+
+  /** Returns a batch for the store here. Null: the call came from this process. */
+  takeCall(stored: KeyValue): TakenCall | null {
+    const { writer, call } = readCallKey(stored.key);
+    if (writer === this.#options.writer) return null;
+    const { requests, index } = decodeJson(stored);
+    this.#lastId += 1;
+    this.#callers.set(this.#lastId, { writer, call });
+    const batch = { id: this.#lastId, requests: Array.isArray(requests) ? (requests as unknown[]) : [] };
+    return { batch, index: isPlace(index) ? index : 0 };
+  }
+
+  /** Sends the store's answers to the process that asked. */
+  answer(answers: AnsweredReads): void {
+    if (answers.kind === 'parkedAnswers') {
+      for (const answer of answers.answers) {
+        const caller = this.#callers.get(answer.batch);
+        if (caller === undefined) continue;
+        this.#put(caller, { ...answers, answers: [{ ...answer, batch: caller.call }] });
+      }
+      return;
+    }
+    const caller = this.#callers.get(answers.batch);
+    if (caller === undefined) return;
+    if (answers.parked.length === 0) this.#callers.delete(answers.batch);
+    this.#put(caller, { ...answers, batch: caller.call });
+  }
+
+  #put({ writer, call }: Caller, answers: AnsweredReads): void {
+    const { outbox, failed } = this.#options;
+    const answer = put(answersKey(writer), encodeJson(answers));
+    const done = { kind: 'delete', key: callKey(writer, call) } as const;
+    outbox.request(unconditional(answer, done), { answered: () => undefined, failed });
+  }
+}

@@ -1,0 +1,47 @@
+/** The options, the inputs and the status of a log in etcd. Types only. */
+import type { ErrorValue } from '../../errors.js';
+import type { AnsweredReads, HostToEngine, StoreToEngine } from '../../consensus/engine.js';
+import type { KeyChange, KvFailure, TxnResult } from './kv.js';
+import type { Head } from './layout.js';
+
+export interface EtcdLogConfig {
+  /** Identifies this process. No other process ever has the same. */
+  readonly writer: string;
+  /** After this much silence, another process replaces the controller. */
+  readonly controllerTimeoutMs: number;
+  /** The number of entries kept before a snapshot's index. */
+  readonly trailingEntries: number;
+  /** The entry that sets the rules of a new log. Absent: a new log begins with the first version. */
+  readonly firstRules?: Uint8Array;
+}
+
+export interface Surroundings {
+  /** Draws from [0, 1). */
+  readonly random: () => number;
+}
+
+export type EtcdLogInput =
+  | { readonly kind: 'host'; readonly message: HostToEngine }
+  | { readonly kind: 'store'; readonly message: StoreToEngine | AnsweredReads }
+  | { readonly kind: 'answered'; readonly id: number; readonly result: TxnResult }
+  | { readonly kind: 'failed'; readonly id: number; readonly failure: KvFailure }
+  | { readonly kind: 'watched'; readonly id: number; readonly changes: readonly KeyChange[] }
+  | { readonly kind: 'watchFailed'; readonly id: number; readonly failure: KvFailure }
+  /** Only time has passed. */
+  | { readonly kind: 'wake' }
+  /** This process ends, so another one must become the controller. */
+  | { readonly kind: 'resign' };
+
+export interface EtcdLogStatus {
+  readonly writer: string;
+  /** This process follows the log, appends to it and confirms reads. */
+  readonly joined: boolean;
+  /** The head of the log, as far as this process knows. */
+  readonly head: Head;
+  /** The controller in the current term. Null: unknown. */
+  readonly controller: string | null;
+  /** The index of the newest snapshot in etcd. 0: there is none. */
+  readonly snapshotIndex: number;
+  /** Why nothing can be appended or confirmed. Null: there is no problem. */
+  readonly problem: ErrorValue | null;
+}

@@ -1,0 +1,217 @@
+/**
+ * The keys and values of one log in etcd, below its prefix. `head` determines the order of the log: each append is a
+ * transaction that succeeds only if `head` still has the value that the writer knows, and then replaces it.
+ *
+ * | key                            | value                                                                       |
+ * |--------------------------------|-----------------------------------------------------------------------------|
+ * | `answers/<writer>`             | the last answer to a call; the caller watches this key                      |
+ * | `calls/<writer>/<n>`           | requests of a process to the controller in another one                      |
+ * | `controller`                   | the controller of the current term, which renews this value while it runs   |
+ * | `entries/<first index>`        | a batch: a line of JSON, then the packed entries as in any `EntryRun`       |
+ * | `head`                         | the last batch: its last index, its term, its name                          |
+ * | `import`                       | the process that imports a state before `head` exists                       |
+ * | `snapshot`                     | the newest complete snapshot: index, term, name, chunks, bytes              |
+ * | `snapshots/<index>/<name>/<n>` | the chunks; each process that saves a snapshot uses another name            |
+ *
+ * Processes watch the first four. The other keys sort after them, outside the watched range.
+ *
+ * The line of a batch that changes the rules (`src/rules.ts`) has another form. Programs that know no versions of rules
+ * would skip such an entry, but they refuse this form and stop.
+ *
+ * Lines and values are JSON with a fixed order of members, since etcd compares values as bytes. Integers in keys have
+ * sixteen digits, so that keys sort in numerical order.
+ */
+import type { PackedPayloads } from '../../consensus/raft/entries.js';
+import type { Configuration } from '../../consensus/raft/messages.js';
+import { isPlace, isWellPacked } from '../../consensus/raft/well-formed.js';
+import type { KeyValue } from './kv.js';
+
+/** Programs that expect another format refuse the log. */
+const FORMAT = 1;
+const DIGITS = 16;
+const NEWLINE = 10;
+
+export const keys = {
+  head: 'head',
+  controller: 'controller',
+  snapshot: 'snapshot',
+  log: 'entries/',
+  chunks: 'snapshots/',
+  calls: 'calls/',
+  answers: 'answers/',
+  import: 'import',
+} as const;
+
+/** The end of the log, which every append must name. */
+export interface Head {
+  /** The index of the last entry. 0 before the first. */
+  readonly index: number;
+  /** Grows with each controller, which leads in the term that it has claimed. 0 before the first. */
+  readonly term: number;
+  /** Unique for each batch. */
+  readonly batch: string;
+}
+
+export interface LogBatch extends PackedPayloads {
+  readonly firstIndex: number;
+  readonly term: number;
+  readonly batch: string;
+  /** The name of the previous batch. Empty for the first one. */
+  readonly previous: string;
+  /** The process that appended it. */
+  readonly writer: string;
+  /** Whether the batch contains a change of rules. */
+  readonly changesRules: boolean;
+}
+
+export interface ControllerRecord {
+  readonly term: number;
+  readonly writer: string;
+  /** The controller has resigned, and need not be waited for. */
+  readonly resigned: boolean;
+  /** Changes with each sign of life. */
+  readonly beat: number;
+}
+
+export interface SnapshotRecord {
+  readonly index: number;
+  readonly term: number;
+  /** Unique for each snapshot. */
+  readonly name: string;
+  readonly chunks: number;
+  readonly bytes: number;
+}
+
+/** The range of keys whose changes are watched. */
+export const watchedKeys = { from: keys.answers, to: afterAll(keys.log) };
+
+export const emptyHead: Head = { index: 0, term: 0, batch: '' };
+
+/** The log is replicated by etcd's members, so it has none of its own. */
+export const noMembers: Configuration = { voters: [], learners: [] };
+
+/** The data below the prefix was not written by this version of the program. */
+export class UnreadableLog extends Error {}
+
+export function logKey(firstIndex: number): string {
+  return keys.log + numberInKey(firstIndex);
+}
+
+/** Reads the index from the key of a batch. */
+export function readLogKey(key: string): number {
+  return Number(key.slice(keys.log.length));
+}
+
+export function chunkKey({ index, name }: Pick<SnapshotRecord, 'index' | 'name'>, chunk: number): string {
+  return `${chunksFrom(index)}${name}/${numberInKey(chunk)}`;
+}
+
+/** The start of the keys for chunks of snapshots with this index or a later one. */
+export function chunksFrom(index: number): string {
+  return `${keys.chunks}${numberInKey(index)}/`;
+}
+
+export function callKey(writer: string, call: number): string {
+  return `${keys.calls}${writer}/${numberInKey(call)}`;
+}
+
+export function readCallKey(key: string): { writer: string; call: number } {
+  const [, writer = '', call = ''] = key.split('/');
+  return { writer, call: Number(call) };
+}
+
+export function answersKey(writer: string): string {
+  return keys.answers + writer;
+}
+
+/** The exclusive end of all keys that begin with this prefix. */
+export function afterAll(prefix: string): string {
+  return prefix.slice(0, -1) + String.fromCharCode(prefix.charCodeAt(prefix.length - 1) + 1);
+}
+
+export function headAfter({ firstIndex, count, term, batch }: LogBatch): Head {
+  return { index: firstIndex + count - 1, term, batch };
+}
+
+/** Null: the log is empty, so the key must be absent. */
+export function encodeHead({ index, term, batch }: Head): Uint8Array | null {
+  return index === 0 ? null : encodeJson({ format: FORMAT, index, term, batch });
+}
+
+export function decodeHead(found: readonly KeyValue[] | undefined): Head {
+  const [stored] = found ?? [];
+  if (stored === undefined) return emptyHead;
+  const { format, index, term, batch } = decodeJson(stored);
+  if (format !== FORMAT) throw new UnreadableLog(`${stored.key}: format ${String(format)}, not ${FORMAT}`);
+  if (!isPlace(index) || !isPlace(term) || typeof batch !== 'string') throw malformed(stored);
+  return { index, term, batch };
+}
+
+export function encodeBatch(logBatch: LogBatch): Uint8Array {
+  const { firstIndex, term, count, batch, previous, writer, changesRules, data } = logBatch;
+  const line = { firstIndex, term, count, batch, previous, writer };
+  return Buffer.concat([encodeJson(changesRules ? { changesRules: line } : line), Uint8Array.of(NEWLINE), data]);
+}
+
+export function decodeBatch(stored: KeyValue): LogBatch {
+  const { value } = stored;
+  const lineEnd = value.indexOf(NEWLINE);
+  const line = decodeJson({ key: stored.key, value: value.subarray(0, lineEnd) });
+  const changesRules = 'changesRules' in line;
+  const members = (changesRules ? line['changesRules'] : line) as Partial<Record<keyof LogBatch, unknown>> | null;
+  const { firstIndex, term, count, batch, previous, writer } = members ?? {};
+  // A copy that owns its buffer, so that its offsets are aligned and it can be posted.
+  const data = new Uint8Array(value.subarray(lineEnd + 1));
+  const isWhole = isPlace(firstIndex) && isPlace(term) && isPlace(count) && count > 0;
+  if (!isWhole || typeof batch !== 'string' || typeof previous !== 'string') throw malformed(stored);
+  if (typeof writer !== 'string' || !isWellPacked({ count, data })) throw malformed(stored);
+  return { firstIndex, term, count, batch, previous, writer, changesRules, data };
+}
+
+export function encodeController({ term, writer, resigned, beat }: ControllerRecord): Uint8Array {
+  return encodeJson({ term, writer, resigned, beat });
+}
+
+export function decodeController(stored: KeyValue): ControllerRecord {
+  const { term, writer, resigned, beat } = decodeJson(stored);
+  if (!isPlace(term) || typeof writer !== 'string' || typeof resigned !== 'boolean' || !isPlace(beat)) {
+    throw malformed(stored);
+  }
+  return { term, writer, resigned, beat };
+}
+
+export function encodeSnapshotRecord({ index, term, name, chunks, bytes }: SnapshotRecord): Uint8Array {
+  return encodeJson({ index, term, name, chunks, bytes });
+}
+
+/** Null: there is no snapshot. */
+export function decodeSnapshotRecord(found: readonly KeyValue[] | undefined): SnapshotRecord | null {
+  const [stored] = found ?? [];
+  if (stored === undefined) return null;
+  const { index, term, name, chunks, bytes } = decodeJson(stored);
+  if (!isPlace(index) || !isPlace(term) || typeof name !== 'string') throw malformed(stored);
+  if (!isPlace(chunks) || !isPlace(bytes)) throw malformed(stored);
+  return { index, term, name, chunks, bytes };
+}
+
+export function encodeJson(value: object): Uint8Array {
+  return Buffer.from(JSON.stringify(value), 'utf8');
+}
+
+export function decodeJson(stored: KeyValue): Record<string, unknown> {
+  try {
+    const value: unknown = JSON.parse(Buffer.from(stored.value).toString('utf8'));
+    if (typeof value === 'object' && value !== null) return value as Record<string, unknown>;
+  } catch {
+    // The error is thrown below.
+  }
+  throw malformed(stored);
+}
+
+function malformed({ key }: KeyValue): UnreadableLog {
+  return new UnreadableLog(`${key} is not what Conclave writes there`);
+}
+
+function numberInKey(value: number): string {
+  return String(value).padStart(DIGITS, '0');
+}

@@ -1,0 +1,67 @@
+/**
+ * Linearizable reads. After they arrive, the head of the log is read from etcd. The state must have applied that index
+ * before it answers them (Raft's ReadIndex). One look serves all reads that are waiting when it begins.
+ */
+import type { ReadBatch } from '../../consensus/engine.js';
+import type { KvFailure } from './kv.js';
+import { get, unconditional } from './kv.js';
+import { decodeHead, type Head, keys } from './layout.js';
+import type { Outbox } from './outbox.js';
+
+export interface ReadBarrierOptions {
+  readonly outbox: Outbox;
+  /** The answers to these reads must hold at `head`. */
+  readonly confirmed: (batches: readonly BarredBatch[], head: Head) => void;
+  readonly failed: (failure: KvFailure) => void;
+}
+
+export interface BarredBatch {
+  readonly batch: ReadBatch;
+  readonly toController: boolean;
+}
+
+export class ReadBarrier {
+  readonly #options: ReadBarrierOptions;
+  #waiting: BarredBatch[] = [];
+  #asked: readonly BarredBatch[] = [];
+  /** Whether the last look was refused. */
+  #refused = false;
+
+  constructor(options: ReadBarrierOptions) {
+    this.#options = options;
+  }
+
+  wait(batch: BarredBatch): void {
+    this.#waiting.push(batch);
+  }
+
+  /** `patiently`: does not repeat a refused look yet. */
+  flush(patiently: boolean): void {
+    if (this.#asked.length > 0 || this.#waiting.length === 0 || (this.#refused && patiently)) return;
+    const { outbox, confirmed, failed } = this.#options;
+    this.#asked = this.#waiting;
+    this.#waiting = [];
+    this.#refused = false;
+    outbox.request(unconditional(get(keys.head)), {
+      answered: ({ found }) => {
+        const batches = this.#asked;
+        this.#asked = [];
+        confirmed(batches, decodeHead(found[0]));
+      },
+      failed: (failure) => {
+        this.#refused = true;
+        this.#waiting = [...this.#asked, ...this.#waiting];
+        this.#asked = [];
+        failed(failure);
+      },
+    });
+  }
+
+  /** The open look may never be answered, so all waiting reads must be repeated. */
+  refuseAll(): void {
+    const batches = [...this.#asked, ...this.#waiting].map(({ batch }) => batch.id);
+    if (batches.length > 0) this.#options.outbox.toHost({ kind: 'readsRefused', batches });
+    this.#asked = [];
+    this.#waiting = [];
+  }
+}

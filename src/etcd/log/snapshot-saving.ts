@@ -1,0 +1,138 @@
+/**
+ * Writes snapshots of the store here to etcd, chunk by chunk, and trims the log before them. Only the controller does
+ * this, since the other processes have the same state. A snapshot exists once a transaction names it. Chunks of an
+ * interrupted attempt are deleted with the next one.
+ */
+import type { StoreToEngine } from '../../consensus/engine.js';
+import type { KvFailure } from './kv.js';
+import { get, put, unconditional } from './kv.js';
+import type { SnapshotRecord } from './layout.js';
+import { afterAll, chunkKey, chunksFrom, decodeSnapshotRecord, encodeSnapshotRecord, keys, logKey } from './layout.js';
+import type { LogTail } from './log-tail.js';
+import type { Outbox } from './outbox.js';
+import type { Upkeep } from './upkeep.js';
+
+const CHUNK_BYTES = 512 * 1024;
+/** The store expects the name of a reader. */
+const READER = { id: 0, incarnation: '' };
+
+type SnapshotChunk = Extract<StoreToEngine, { readonly kind: 'snapshotChunk' }>;
+
+/** `name`: unique for each attempt. */
+interface Saving {
+  readonly index: number;
+  readonly name: string;
+  chunks: number;
+  bytes: number;
+}
+
+export interface SnapshotSavingOptions {
+  readonly writer: string;
+  readonly outbox: Outbox;
+  /** The number of entries kept before a snapshot's index for slow readers. */
+  readonly trailingEntries: number;
+  readonly tail: LogTail;
+  readonly upkeep: Upkeep;
+  readonly failed: (failure: KvFailure) => void;
+}
+
+export class SnapshotSaving {
+  readonly #options: SnapshotSavingOptions;
+  /** The newest snapshot in etcd. */
+  #record: SnapshotRecord | null = null;
+  /** The snapshot being saved: its index, and how much of it is in etcd. */
+  #saving: Saving | null = null;
+  #attempts = 0;
+  /** The index of the last snapshot that the store here has taken. */
+  #durable = 0;
+
+  constructor(options: SnapshotSavingOptions) {
+    this.#options = options;
+  }
+
+  get record(): SnapshotRecord | null {
+    return this.#record;
+  }
+
+  /** Takes over what etcd contained when the log was joined, and drops any attempt. */
+  learn(record: SnapshotRecord | null): void {
+    this.#record = record;
+    this.#saving = null;
+  }
+
+  /** The store here has taken a snapshot at `index`. */
+  offer(index: number): void {
+    this.#durable = index;
+  }
+
+  /** Only for the controller. Includes snapshots from before it led, and interrupted ones. */
+  saveIfDue(): void {
+    const index = this.#durable;
+    if (this.#saving !== null || index <= (this.#record?.index ?? 0)) return;
+    this.#readNext(this.#begin(index));
+  }
+
+  /** The store may have a newer snapshot by now, and then begins with that. */
+  takeChunk({ index, offset, bytes, done }: SnapshotChunk): void {
+    // The chunk belongs to an earlier attempt that was abandoned.
+    if (this.#saving === null || index < this.#saving.index) return;
+    const isLater = index > this.#saving.index;
+    // A new attempt, so that answers about the previous one do not count.
+    const saving = isLater ? this.#begin(index) : this.#saving;
+    if (offset !== saving.bytes) {
+      if (isLater) this.#readNext(saving);
+      return;
+    }
+    const { outbox, upkeep, failed } = this.#options;
+    const chunk = put(chunkKey(saving, saving.chunks), bytes);
+    saving.chunks += 1;
+    saving.bytes += bytes.length;
+    upkeep.grew(bytes.length);
+    outbox.request(unconditional(chunk), {
+      answered: () => {
+        if (this.#saving !== saving) return;
+        if (done) this.#finish(saving);
+        else this.#readNext(saving);
+      },
+      failed,
+    });
+  }
+
+  #begin(index: number): Saving {
+    this.#attempts += 1;
+    const saving = { index, name: `${this.#options.writer}.${this.#attempts}`, chunks: 0, bytes: 0 };
+    this.#saving = saving;
+    return saving;
+  }
+
+  #readNext({ index, bytes }: Saving): void {
+    const read = { to: READER, index, offset: bytes, length: CHUNK_BYTES };
+    this.#options.outbox.toStore({ kind: 'snapshotRead', read });
+  }
+
+  /** Has no effect if another process was faster. */
+  #finish({ index, name, chunks, bytes }: Saving): void {
+    const { outbox, trailingEntries, tail, failed } = this.#options;
+    const record = { index, term: tail.termAt(index), name, chunks, bytes };
+    const before = this.#record;
+    outbox.request(
+      {
+        compare: [{ key: keys.snapshot, value: before === null ? null : encodeSnapshotRecord(before) }],
+        then: [
+          put(keys.snapshot, encodeSnapshotRecord(record)),
+          { kind: 'delete', key: keys.chunks, to: chunksFrom(index) },
+          { kind: 'delete', key: keys.log, to: logKey(Math.max(1, index - trailingEntries + 1)) },
+          { kind: 'delete', key: keys.answers, to: afterAll(keys.answers) },
+        ],
+        else: [get(keys.snapshot)],
+      },
+      {
+        answered: ({ succeeded, found }) => {
+          this.learn(succeeded ? record : decodeSnapshotRecord(found[0]));
+          if (succeeded) tail.forgetTermsBefore(index);
+        },
+        failed,
+      },
+    );
+  }
+}

@@ -1,0 +1,106 @@
+/** Why the log cannot be used at the moment, when to try again, and the error for the host. */
+import { ClusterError, toErrorValue, type ErrorValue } from '../../errors.js';
+import type { PackedPayloads } from '../../consensus/raft/entries.js';
+import type { KvFailure } from './kv.js';
+import type { Outbox } from './outbox.js';
+
+/**
+ * The first attempt follows almost at once, since another endpoint may answer. Later ones follow at growing intervals.
+ */
+const FIRST_RETRY_MS = 10;
+const LONGEST_RETRY_MS = 1_000;
+/** Refused writes are repeated after this time, since etcd may have more space by then, or this user more rights. */
+const REFUSED_PAUSE_MS = 1_000;
+
+export interface TroubleOptions {
+  readonly outbox: Outbox;
+  readonly now: () => number;
+  readonly random: () => number;
+}
+
+export class Trouble {
+  readonly #options: TroubleOptions;
+  #problem: ErrorValue | null = null;
+  #attempts = 0;
+  #retryAt = Number.POSITIVE_INFINITY;
+  #pausedUntil = 0;
+
+  constructor(options: TroubleOptions) {
+    this.#options = options;
+  }
+
+  get problem(): ErrorValue | null {
+    return this.#problem;
+  }
+
+  /** Whether writes must wait. */
+  get pausesWrites(): boolean {
+    return this.#options.now() < this.#pausedUntil;
+  }
+
+  /** Infinity: no attempt is planned. */
+  get nextDueAt(): number {
+    return Math.min(this.#retryAt, this.pausesWrites ? this.#pausedUntil : Number.POSITIVE_INFINITY);
+  }
+
+  tell({ kind, message }: KvFailure): void {
+    // A deleted part of the history is a problem of this reader, not of etcd.
+    if (kind !== 'compacted') this.#set(toErrorValue(errorOf({ kind, message })));
+  }
+
+  pauseWrites(): void {
+    this.#pausedUntil = this.#options.now() + REFUSED_PAUSE_MS;
+  }
+
+  /** etcd has refused these proposals, and they are not repeated. */
+  refuse(payloads: PackedPayloads): void {
+    const error = this.#problem;
+    if (payloads.count > 0 && error !== null) {
+      this.#options.outbox.toHost({ kind: 'proposalsRefused', payloads, error });
+    }
+  }
+
+  /** The log must be joined again after a pause. */
+  retryLater(): void {
+    const { now, random } = this.#options;
+    const longestMs = Math.min(FIRST_RETRY_MS * 2 ** this.#attempts, LONGEST_RETRY_MS);
+    this.#attempts += 1;
+    this.#retryAt = now() + random() * longestMs;
+  }
+
+  /** Returns true once for each attempt that is due. */
+  takeRetry(): boolean {
+    if (this.#options.now() < this.#retryAt) return false;
+    this.#retryAt = Number.POSITIVE_INFINITY;
+    return true;
+  }
+
+  /** etcd answers again. */
+  over(): void {
+    this.#attempts = 0;
+    if (!this.pausesWrites) this.#set(null);
+  }
+
+  #set(problem: ErrorValue | null): void {
+    if (problem?.code === this.#problem?.code && problem?.message === this.#problem?.message) return;
+    this.#problem = problem;
+    this.#options.outbox.toHost({ kind: 'problem', problem });
+  }
+}
+
+/** The error in the form that callers receive. */
+export function errorOf({ kind, message }: KvFailure): ClusterError {
+  switch (kind) {
+    case 'unavailable':
+    case 'compacted':
+      return new ClusterError('NoLeader', `etcd does not answer: ${message}`);
+    case 'noSpace':
+      return new ClusterError(
+        'StorageFailed',
+        'etcd is full (alarm NOSPACE) and refuses writes until an operator has run ' +
+          'etcdctl compact REVISION, etcdctl defrag and etcdctl alarm disarm',
+      );
+    case 'refused':
+      return new ClusterError('InvalidArgument', `etcd refuses: ${message}`);
+  }
+}

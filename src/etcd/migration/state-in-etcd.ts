@@ -1,0 +1,113 @@
+/**
+ * Reads the state of a log in etcd without taking part in it: the newest snapshot and the entries after it, up to the
+ * end of the log at one moment. Its processes continue to write in the meantime.
+ */
+import { ClusterError } from '../../errors.js';
+import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
+import { createReplicatedState, type ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
+import type { EtcdKeys } from './etcd-keys.js';
+import type { KeyValue, KvOperation } from '../log/kv.js';
+import { get, unconditional } from '../log/kv.js';
+import {
+  afterAll,
+  chunkKey,
+  decodeBatch,
+  decodeController,
+  decodeHead,
+  decodeSnapshotRecord,
+  keys,
+  logKey,
+  noMembers,
+  UnreadableLog,
+  type Head,
+  type SnapshotRecord,
+} from '../log/layout.js';
+
+export interface StateInEtcd {
+  /** The end of the log. Its index is 0 if there is no log. */
+  readonly head: Head;
+  /** A process that was the controller at that moment and had not resigned. Null: there was none. */
+  readonly controller: string | null;
+  readonly state: ReplicatedState;
+  /** The version of the rules in force. */
+  readonly rules: number;
+}
+
+const BATCHES_PER_LOOK = 32;
+/** The log may be trimmed during each attempt. */
+const ATTEMPTS = 5;
+
+/** Rejects with `NoLeader` if etcd does not answer, and with `CorruptLog` if the prefix contains other data. */
+export async function readStateInEtcd(etcd: EtcdKeys): Promise<StateInEtcd> {
+  try {
+    for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+      const read = await tryToRead(etcd);
+      if (read !== null) return read;
+    }
+  } catch (error) {
+    if (error instanceof UnreadableLog) throw corrupt(error.message);
+    throw error;
+  }
+  throw corrupt('entries are missing between its snapshot and its end');
+}
+
+function corrupt(message: string): ClusterError {
+  return new ClusterError('CorruptLog', `the log in etcd: ${message}`);
+}
+
+/** Null: a newer snapshot has replaced the one being read. */
+async function tryToRead(etcd: EtcdKeys): Promise<StateInEtcd | null> {
+  const [heads, snapshots, controllers] = await find(etcd, get(keys.head), get(keys.snapshot), get(keys.controller));
+  const head = decodeHead(heads);
+  const snapshot = decodeSnapshotRecord(snapshots);
+  const machine = createMetadataMachine();
+  const state = createReplicatedState(machine, noMembers);
+  if (snapshot !== null) {
+    const bytes = await readChunks(etcd, snapshot);
+    if (bytes === null) return null;
+    if (!state.restore(bytes, { ...snapshot, configuration: noMembers })) {
+      throw new UnreadableLog(`the snapshot at ${snapshot.index} is not a state of this state machine`);
+    }
+  }
+  if (!(await applyUpTo(etcd, state, head.index))) return null;
+  return { head, controller: controllerIn(controllers), state, rules: machine.image().rules };
+}
+
+function controllerIn(found: readonly KeyValue[] | undefined): string | null {
+  const [stored] = found ?? [];
+  const record = stored === undefined ? null : decodeController(stored);
+  return record === null || record.resigned ? null : record.writer;
+}
+
+async function readChunks(etcd: EtcdKeys, snapshot: SnapshotRecord): Promise<Uint8Array | null> {
+  const { index, chunks, bytes } = snapshot;
+  const parts: Uint8Array[] = [];
+  for (let chunk = 0; chunk < chunks; chunk += 1) {
+    const [found = []] = await find(etcd, get(chunkKey(snapshot, chunk)));
+    const [stored] = found;
+    if (stored === undefined) return null;
+    parts.push(stored.value);
+  }
+  const content = Buffer.concat(parts);
+  if (content.length === bytes) return content;
+  throw new UnreadableLog(`the snapshot at ${index} has ${content.length} bytes, not ${bytes}`);
+}
+
+/** Returns false if entries are missing. */
+async function applyUpTo(etcd: EtcdKeys, state: ReplicatedState, last: number): Promise<boolean> {
+  while (state.appliedIndex < last) {
+    const next = state.appliedIndex + 1;
+    const [found = []] = await find(etcd, get(logKey(next), { to: afterAll(keys.log), limit: BATCHES_PER_LOOK }));
+    const batches = found.map(decodeBatch).filter(({ firstIndex }) => firstIndex <= last);
+    for (const batch of batches) {
+      if (batch.firstIndex !== state.appliedIndex + 1) return false;
+      state.applyRuns([batch]);
+    }
+    if (batches.length === 0) return false;
+  }
+  return true;
+}
+
+async function find(etcd: EtcdKeys, ...gets: KvOperation[]): Promise<readonly (readonly KeyValue[])[]> {
+  return (await etcd.txn(unconditional(...gets))).found;
+}

@@ -1,0 +1,65 @@
+/**
+ * Puts the newest rules in force on a prefix of etcd. Its processes never do so by themselves, since older programs
+ * could not follow. From one entry in the log on, all processes apply operations by these rules.
+ */
+import { randomUUID } from 'node:crypto';
+import { must } from '../../assert.js';
+import { ClusterError } from '../../errors.js';
+import { resolveAccess } from '../connect-options.js';
+import { get, put } from '../log/kv.js';
+import { decodeHead, encodeBatch, encodeHead, headAfter, keys, logKey, type Head } from '../log/layout.js';
+import { packPayloads } from '../../consensus/raft/entries.js';
+import { NEWEST_RULES, rulesSince } from '../../rules.js';
+import { sealRules } from '../../consensus/state-machine/envelope.js';
+import { withEtcdKeys, type EtcdKeys } from './etcd-keys.js';
+import type { EtcdPlace } from './migrate.js';
+import { readStateInEtcd } from './state-in-etcd.js';
+
+/** Each append by another process moves the end of the log, and causes another attempt. */
+const ATTEMPTS = 1_000;
+
+export interface UpgradeReport {
+  /** The versions of the rules before and after. If they are equal, there was nothing to do. */
+  from: number;
+  to: number;
+  /** One sentence for each version in between. */
+  changes: string[];
+}
+
+/**
+ * Processes of an older program that use the prefix stop with `CorruptLog`, and cannot use it again. Rejects with
+ * `InvalidArgument` if there is no log, since a new one begins with the newest rules anyway, with `UnsupportedVersion`
+ * if the rules are newer than this program, and with `CorruptLog` and `NoLeader`.
+ */
+export async function upgradeRules(place: EtcdPlace): Promise<UpgradeReport> {
+  return withEtcdKeys(resolveAccess(place), async (etcd) => {
+    const { head, rules } = await readStateInEtcd(etcd);
+    if (rules < NEWEST_RULES) await append(etcd, head);
+    return { from: rules, to: NEWEST_RULES, changes: rulesSince(rules) };
+  });
+}
+
+async function append(etcd: EtcdKeys, end: Head): Promise<void> {
+  const writer = `upgrade ${randomUUID()}`;
+  const entry = packPayloads([sealRules(NEWEST_RULES)]);
+  let head = end;
+  for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
+    const { index, term, batch: previous } = head;
+    if (index === 0) {
+      const advice = 'a store that is connected there begins one with the newest rules';
+      throw new ClusterError('InvalidArgument', `there is no log below the prefix ${etcd.prefix}: ${advice}`);
+    }
+    const place = { firstIndex: index + 1, term, previous, writer, batch: `${writer}/${attempt}` };
+    const batch = { ...entry, ...place, changesRules: true };
+    const next = must(encodeHead(headAfter(batch)), 'a batch has entries');
+    const { succeeded, found } = await etcd.txn({
+      compare: [{ key: keys.head, value: encodeHead(head) }],
+      then: [put(keys.head, next), put(logKey(batch.firstIndex), encodeBatch(batch))],
+      else: [get(keys.head)],
+    });
+    head = decodeHead(found[0]);
+    // The transaction may have been performed, and its answer lost.
+    if (succeeded || head.batch === batch.batch) return;
+  }
+  throw new ClusterError('Timeout', 'other processes kept writing to the log in etcd; try again');
+}

@@ -1,0 +1,67 @@
+/** The client's side of the SASL mechanisms PLAIN (RFC 4616) and SCRAM (RFC 5802). */
+import { randomBytes } from 'node:crypto';
+import { saslAuthenticate, saslHandshake } from '../protocol/schemas/authentication.js';
+import { ErrorCode } from '../protocol/error-codes.js';
+import {
+  keysOfSalted,
+  makeProof,
+  MOST_ITERATIONS,
+  saltPassword,
+  serverSignature,
+  type ScramMechanism,
+} from '../protocol/scram-proof.js';
+import { KafkaError } from './client.js';
+import type { Connection } from './connection.js';
+
+export interface Credentials {
+  readonly mechanism: 'PLAIN' | ScramMechanism;
+  readonly username: string;
+  readonly password: string;
+}
+
+const NONCE_BYTES = 24;
+/** Of the header that tells the server that the client binds to no channel: `n,,` in Base64. */
+const NO_BINDING = 'biws';
+
+/** Must be the first exchange on the connection. Rejects with a `KafkaError` if the broker refuses the user. */
+export async function authenticate(connection: Connection, credentials: Credentials): Promise<void> {
+  const { mechanism } = credentials;
+  const { errorCode, mechanisms } = await connection.ask(saslHandshake, { mechanism }, 1);
+  if (errorCode !== ErrorCode.NONE) {
+    const known = mechanisms.length === 0 ? 'none' : mechanisms.join(', ');
+    throw refusal(`the broker does not accept ${mechanism}, only: ${known}`);
+  }
+  const send = async (token: string): Promise<string> => {
+    const answer = await connection.ask(saslAuthenticate, { authBytes: Buffer.from(token) }, 1);
+    if (answer.errorCode === ErrorCode.NONE) return Buffer.from(answer.authBytes).toString();
+    throw refusal(answer.errorMessage ?? 'wrong user name or password');
+  };
+  if (mechanism === 'PLAIN') await send(`\0${credentials.username}\0${credentials.password}`);
+  else await proveWithScram(send, credentials, mechanism);
+}
+
+async function proveWithScram(
+  send: (token: string) => Promise<string>,
+  { username, password }: Credentials,
+  mechanism: ScramMechanism,
+): Promise<void> {
+  const ownNonce = randomBytes(NONCE_BYTES).toString('base64');
+  const name = username.replaceAll('=', '=3D').replaceAll(',', '=2C');
+  const first = `n=${name},r=${ownNonce}`;
+  const answer = await send(`n,,${first}`);
+  const [, nonce = '', salt = '', count = ''] = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(answer) ?? [];
+  const terms = { salt: Buffer.from(salt, 'base64'), iterations: Number(count) };
+  if (!nonce.startsWith(ownNonce) || terms.iterations < 1 || terms.iterations > MOST_ITERATIONS) {
+    throw refusal(`the broker does not answer as ${mechanism} requires`);
+  }
+  const salted = saltPassword(password, mechanism, terms);
+  const keys = keysOfSalted(salted, mechanism, terms);
+  const last = `c=${NO_BINDING},r=${nonce}`;
+  const signed = `${first},${answer},${last}`;
+  const verdict = await send(`${last},p=${makeProof(salted, signed, keys).toString('base64')}`);
+  if (verdict !== `v=${serverSignature(signed, keys)}`) throw refusal('the broker does not know the password itself');
+}
+
+function refusal(reason: string): KafkaError {
+  return new KafkaError('SASL_AUTHENTICATION_FAILED', reason);
+}

@@ -1,0 +1,204 @@
+/**
+ * A Kafka client for the needs of this program: it finds the leader of a partition, asks it, and asks again after a
+ * change of leaders. How a request reaches a broker is up to the `Transport`.
+ */
+import type { Api } from '../protocol/api.js';
+import { metadata } from '../protocol/schemas/cluster.js';
+import { findCoordinator } from '../protocol/schemas/groups.js';
+import { ErrorCode } from '../protocol/error-codes.js';
+import { NO_UUID, type Draft, type Fields, type Message } from '../protocol/fields.js';
+import { readAnswer, writeRequest } from '../protocol/frames.js';
+import { versionOf } from './versions.js';
+
+/** The length that precedes each frame on a socket. */
+const LENGTH_BYTES = 4;
+
+export interface BrokerAddress {
+  readonly nodeId: number;
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface ClusterDescription {
+  readonly brokers: readonly BrokerAddress[];
+  readonly controllerId: number;
+  readonly topics: readonly {
+    readonly name: string | null;
+    readonly topicId: string;
+    /** It belongs to the brokers. */
+    readonly isInternal: boolean;
+    readonly partitions: readonly { readonly replicaNodes: readonly number[] }[];
+  }[];
+}
+
+export interface Transport {
+  /** Sends a request and resolves with its answer, both without their length. `broker` null: any broker will do. */
+  exchange(broker: number | null, request: Uint8Array): Promise<Uint8Array>;
+  /** The addresses that brokers give to clients. */
+  learn?(brokers: readonly BrokerAddress[]): void;
+  /** Waits before the next attempt. `reason`: what the previous one lacked. Rejects once the time is over. */
+  pause(reason: string): Promise<void>;
+}
+
+/** A broker has refused a request, and would refuse it again. */
+export class KafkaError extends Error {
+  override readonly name = 'KafkaError';
+  /** Kafka's name, such as `MESSAGE_TOO_LARGE`. */
+  readonly code: string;
+
+  constructor(code: string, message: string) {
+    super(message);
+    this.code = code;
+  }
+}
+
+/** In the answers of brokers. */
+const NO_LEADER = -1;
+
+/** The request may succeed later, perhaps at another broker. */
+const PASSING: ReadonlySet<number> = new Set([
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  ErrorCode.LEADER_NOT_AVAILABLE,
+  ErrorCode.NOT_LEADER_OR_FOLLOWER,
+  ErrorCode.REQUEST_TIMED_OUT,
+  ErrorCode.COORDINATOR_LOAD_IN_PROGRESS,
+  ErrorCode.COORDINATOR_NOT_AVAILABLE,
+  ErrorCode.NOT_COORDINATOR,
+  ErrorCode.NOT_ENOUGH_REPLICAS,
+  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+  ErrorCode.CONCURRENT_TRANSACTIONS,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+  ErrorCode.FENCED_LEADER_EPOCH,
+  ErrorCode.UNKNOWN_LEADER_EPOCH,
+  ErrorCode.OFFSET_NOT_AVAILABLE,
+]);
+
+const NAMES = new Map<number, string>(Object.entries(ErrorCode).map(([name, code]) => [code, name]));
+
+export function errorName(code: number): string {
+  return NAMES.get(code) ?? `error ${code}`;
+}
+
+export interface Place {
+  readonly topic: string;
+  readonly partition: number;
+}
+
+export class KafkaClient {
+  readonly #transport: Transport;
+  /** The leaders of each topic's partitions, by number. */
+  readonly #leaders = new Map<string, readonly number[]>();
+
+  constructor(transport: Transport) {
+    this.#transport = transport;
+  }
+
+  /** See `Transport`. */
+  pause(reason: string): Promise<void> {
+    return this.#transport.pause(reason);
+  }
+
+  /** Rejects if the broker cannot be reached. */
+  async ask<Request extends Fields, Answer extends Fields>(
+    broker: number | null,
+    api: Api<Request, Answer>,
+    message: Draft<Request>,
+  ): Promise<Message<Answer>> {
+    const version = versionOf(api);
+    const request = Buffer.concat(writeRequest(api, version, message)).subarray(LENGTH_BYTES);
+    const answer = await this.#transport.exchange(broker, request);
+    return readAnswer(api as unknown as Api<Fields, Answer>, version, answer);
+  }
+
+  /** Describes the brokers and all topics. */
+  async describe(): Promise<ClusterDescription> {
+    const request = { topics: null, allowAutoTopicCreation: false };
+    const answer = await this.askAny('the list of topics', () => this.ask(null, metadata, request));
+    this.#transport.learn?.(answer.brokers);
+    return answer;
+  }
+
+  /** The number of partitions. Null: there is no such topic. `creates`: the brokers may create it. */
+  async countPartitions(topic: string, creates = false): Promise<number | null> {
+    for (;;) {
+      const found = await this.#findLeaders(topic, creates);
+      if (typeof found !== 'string') return found?.length ?? null;
+      await this.#transport.pause(found);
+    }
+  }
+
+  /**
+   * Asks the leader of a partition until `ask` returns an answer without an error that passes. Rejects with a
+   * `KafkaError` for all others.
+   */
+  async askLeader<Answer extends { readonly errorCode: number; readonly errorMessage?: string | null }>(
+    { topic, partition }: Place,
+    ask: (leader: number) => Promise<Answer | undefined>,
+  ): Promise<Answer> {
+    for (;;) {
+      const leader = await this.#findLeader(topic, partition);
+      const answer = leader === NO_LEADER ? undefined : await ask(leader).catch(() => undefined);
+      const code = answer?.errorCode ?? ErrorCode.LEADER_NOT_AVAILABLE;
+      if (answer !== undefined && code === ErrorCode.NONE) return answer;
+      const reason = `partition ${partition} of topic ${topic}: ${errorName(code)}`;
+      if (!PASSING.has(code)) {
+        const detail = answer?.errorMessage ?? '';
+        throw new KafkaError(errorName(code), detail === '' ? reason : `${reason}: ${detail}`);
+      }
+      this.#leaders.delete(topic);
+      await this.#transport.pause(reason);
+    }
+  }
+
+  async #findLeader(topic: string, partition: number): Promise<number> {
+    const leaders = this.#leaders.get(topic) ?? (await this.#findLeaders(topic, false));
+    if (leaders === null) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic ${topic}`);
+    return typeof leaders === 'string' ? NO_LEADER : (leaders[partition] ?? NO_LEADER);
+  }
+
+  /** As `askAny`, but asks the broker that coordinates the consumer group. */
+  async askCoordinator<Answer extends { readonly errorCode: number }>(
+    group: string,
+    ask: (coordinator: number) => Promise<Answer>,
+  ): Promise<Answer> {
+    return this.askAny(`group ${group}`, async () => {
+      const request = { key: group, coordinatorKeys: [] };
+      const found = await this.ask(null, findCoordinator, request);
+      if (found.errorCode !== ErrorCode.NONE) return found as unknown as Answer;
+      this.#transport.learn?.([found]);
+      return ask(found.nodeId);
+    });
+  }
+
+  /** Asks any broker until it answers without an error that passes. `what` is named if none does. */
+  async askAny<Answer extends { readonly errorCode: number }>(
+    what: string,
+    ask: () => Promise<Answer>,
+  ): Promise<Answer> {
+    for (;;) {
+      const answer = await ask().catch(() => null);
+      if (answer?.errorCode === ErrorCode.NONE) return answer;
+      const reason = `${what}: ${answer === null ? 'no broker answers' : errorName(answer.errorCode)}`;
+      if (answer !== null && !PASSING.has(answer.errorCode)) throw new KafkaError(errorName(answer.errorCode), reason);
+      await this.#transport.pause(reason);
+    }
+  }
+
+  /** Returns a text if the answer may be another one later. */
+  async #findLeaders(topic: string, creates: boolean): Promise<readonly number[] | string | null> {
+    const topics = [{ topicId: NO_UUID, name: topic }];
+    const request = { topics, allowAutoTopicCreation: creates };
+    const answer = await this.ask(null, metadata, request).catch(() => null);
+    if (answer === null) return 'no broker answers';
+    this.#transport.learn?.(answer.brokers);
+    const found = answer.topics[0];
+    const code = found?.errorCode ?? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    if (found === undefined || (code === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION && !creates)) return null;
+    if (PASSING.has(code)) return `topic ${topic}: ${errorName(code)}`;
+    if (code !== ErrorCode.NONE) throw new KafkaError(errorName(code), `topic ${topic}: ${errorName(code)}`);
+    const leaders: number[] = [];
+    for (const { partitionIndex, leaderId } of found.partitions) leaders[partitionIndex] = leaderId;
+    this.#leaders.set(topic, leaders);
+    return leaders;
+  }
+}

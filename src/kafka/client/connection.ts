@@ -1,0 +1,158 @@
+/** A connection to one broker, over TCP or TLS. It carries one request at a time. */
+import { connect as connectPlain, isIP, type Socket } from 'node:net';
+import { addAbortSignal } from 'node:stream';
+import { connect as connectWithTls, type ConnectionOptions } from 'node:tls';
+import type { Api } from '../protocol/api.js';
+import { MalformedMessage } from '../protocol/bytes.js';
+import type { Draft, Fields, Message } from '../protocol/fields.js';
+import { FrameAssembler } from '../protocol/frame-assembler.js';
+import { framed, readAnswer, writeRequest } from '../protocol/frames.js';
+
+/** The time to connect, and that for an answer. */
+const DEFAULT_LIMIT_MS = 60_000;
+
+export interface ConnectionTerms {
+  /** Null: TCP without TLS. */
+  readonly tls?: TlsTerms | null;
+  readonly limitMs?: number;
+  /** Closes the connection. */
+  readonly signal?: AbortSignal;
+}
+
+export type TlsTerms = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'passphrase' | 'checkServerIdentity'>;
+
+export type ConnectionFault = 'unreachable' | 'closed' | 'silent' | 'foreign' | 'outdated';
+
+/** The connection cannot be used any more. */
+export class ConnectionLost extends Error {
+  override readonly name = 'ConnectionLost';
+  readonly fault: ConnectionFault;
+
+  /**
+   * `foreign`: the other side sends something that no broker would send. `outdated`: it does not know the requests that
+   * this client sends.
+   */
+  constructor(fault: ConnectionFault, message: string) {
+    super(message);
+    this.fault = fault;
+  }
+}
+
+interface Waiting {
+  readonly resolve: (frame: Uint8Array) => void;
+  readonly reject: (reason: Error) => void;
+}
+
+export class Connection {
+  readonly address: string;
+  readonly #socket: Socket;
+  readonly #frames = new FrameAssembler();
+  #waiting: Waiting | null = null;
+  #lost: ConnectionLost | null = null;
+
+  private constructor(address: string, socket: Socket) {
+    this.address = address;
+    this.#socket = socket;
+    socket.on('data', (chunk: Buffer) => {
+      this.#take(chunk);
+    });
+  }
+
+  /** `address`: `host:port`. Rejects with `ConnectionLost`. */
+  static open(address: string, terms: ConnectionTerms = {}): Promise<Connection> {
+    const { tls = null, limitMs = DEFAULT_LIMIT_MS, signal } = terms;
+    const colon = address.lastIndexOf(':');
+    const host = address.slice(0, colon).replace(/^\[(.*)\]$/, '$1');
+    const target = { host, port: Number(address.slice(colon + 1)) };
+    const servername = isIP(host) === 0 ? { servername: host } : {};
+    const socket = tls === null ? connectPlain(target) : connectWithTls({ ...target, ...servername, ...tls });
+    socket.setNoDelay(true);
+    if (signal !== undefined) addAbortSignal(signal, socket);
+    const connection = new Connection(address, socket);
+    return new Promise((resolve, reject) => {
+      socket.once(tls === null ? 'connect' : 'secureConnect', () => {
+        resolve(connection);
+      });
+      const end = (fault: ConnectionFault, why: string): void => {
+        const lost = new ConnectionLost(fault, `${address} ${why}`);
+        connection.#end(lost);
+        reject(lost);
+      };
+      socket.on('error', (error: NodeJS.ErrnoException) => {
+        end('unreachable', `cannot be reached: ${error.code ?? error.message}`);
+      });
+      socket.on('close', () => {
+        end('closed', 'closed the connection');
+      });
+      socket.setTimeout(limitMs, () => {
+        end('silent', `did not answer within ${limitMs / 1_000} s`);
+      });
+    });
+  }
+
+  async ask<Request extends Fields, Answer extends Fields>(
+    api: Api<Request, Answer>,
+    message: Draft<Request>,
+    version = api.newest,
+  ): Promise<Message<Answer>> {
+    const frame = await this.#send(writeRequest(api, version, message));
+    return readAnswer(api as unknown as Api<Fields, Answer>, version, frame);
+  }
+
+  /** Sends a request and resolves with its answer, both without their length. Rejects with `ConnectionLost`. */
+  exchange(request: Uint8Array): Promise<Uint8Array> {
+    return this.#send(framed([request]));
+  }
+
+  close(): void {
+    this.#socket.destroy();
+  }
+
+  #send(chunks: readonly Uint8Array[]): Promise<Uint8Array> {
+    return new Promise((resolve, reject) => {
+      if (this.#lost !== null) {
+        reject(this.#lost);
+        return;
+      }
+      this.#waiting = { resolve, reject };
+      this.#socket.cork();
+      for (const chunk of chunks) this.#socket.write(chunk);
+      this.#socket.uncork();
+    });
+  }
+
+  #take(chunk: Buffer): void {
+    this.#frames.add(chunk);
+    try {
+      const frame = this.#frames.take();
+      if (frame === null) return;
+      this.#waiting?.resolve(frame);
+      this.#waiting = null;
+    } catch (error) {
+      if (!(error instanceof MalformedMessage)) throw error;
+      this.#end(new ConnectionLost('foreign', `${this.address} does not answer as a Kafka broker`));
+    }
+  }
+
+  #end(lost: ConnectionLost): void {
+    this.#lost ??= lost;
+    this.#waiting?.reject(this.#lost);
+    this.#waiting = null;
+    this.#socket.destroy();
+  }
+}
+
+/** Sends one request on a connection of its own. `address`: `host:port`. */
+export async function askBroker<Request extends Fields, Answer extends Fields>(
+  address: string,
+  api: Api<Request, Answer>,
+  message: Draft<Request>,
+  version = api.newest,
+): Promise<Message<Answer>> {
+  const connection = await Connection.open(address);
+  try {
+    return await connection.ask(api, message, version);
+  } finally {
+    connection.close();
+  }
+}

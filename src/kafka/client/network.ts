@@ -1,0 +1,157 @@
+/**
+ * Reaches the brokers of a cluster over the network. Each request has a connection for itself while it is answered, so
+ * requests for different partitions do not wait for one another.
+ */
+import { setTimeout as sleep } from 'node:timers/promises';
+import { apiVersions, metadata } from '../protocol/schemas/cluster.js';
+import { authenticate, type Credentials } from './authentication.js';
+import { KafkaError, type BrokerAddress, type Transport } from './client.js';
+import { Connection, ConnectionLost, type TlsTerms } from './connection.js';
+import { findUnknown } from './versions.js';
+
+export interface Security {
+  readonly tls: TlsTerms | null;
+  readonly credentials: Credentials | null;
+}
+
+export interface NetworkTerms extends Security {
+  /** The first ones to ask, as `host:port`. The cluster names its brokers. */
+  readonly servers: readonly string[];
+  /** Ends all waiting. Brokers have a few seconds to answer the last requests. */
+  readonly signal: AbortSignal;
+}
+
+const BETWEEN_ATTEMPTS_MS = 200;
+/** To answer after the signal. */
+const LAST_ANSWERS_MS = 3_000;
+/** For one and the same reason. */
+const LONGEST_WAIT_MS = 60_000;
+/** Without a new attempt for this long, the reason has passed. */
+const PASSED_MS = 5_000;
+const OLDEST_VERSION = 0;
+const BROKERS_VERSION = 1;
+
+export class Network implements Transport {
+  readonly #terms: NetworkTerms;
+  readonly #addresses = new Map<number, string>();
+  readonly #idle = new Map<string, Connection[]>();
+  readonly #waits = new Map<string, { readonly beganMs: number; lastMs: number }>();
+  readonly #ended = new AbortController();
+  /** The server that answered the last request for any broker. */
+  #preferred: string | null = null;
+  /** Why the last request was not answered. */
+  #trouble = '';
+
+  constructor(terms: NetworkTerms) {
+    this.#terms = terms;
+    const endSoon = (): void => {
+      setTimeout(() => this.#ended.abort(), LAST_ANSWERS_MS).unref();
+    };
+    terms.signal.addEventListener('abort', endSoon, { once: true });
+  }
+
+  /** Rejects with what prevents the use of the cluster, and does not try again. */
+  async check(): Promise<void> {
+    const connection = await this.#openAny();
+    try {
+      await checkVersions(connection);
+      const { brokers } = await connection.ask(metadata, { topics: [] }, BROKERS_VERSION).catch((error: unknown) => {
+        const isOpen = this.#terms.credentials !== null;
+        if (!(error instanceof ConnectionLost) || error.fault !== 'closed' || isOpen) throw error;
+        throw new KafkaError('SASL_AUTHENTICATION_FAILED', `${connection.address} requires a user name and a password`);
+      });
+      this.learn(brokers);
+    } finally {
+      connection.close();
+    }
+    for (const [id, address] of this.#addresses) {
+      const named = await this.#open(address).catch((error: unknown) => {
+        if (!(error instanceof ConnectionLost)) throw error;
+        const advice = 'clients must reach what its advertised.listeners say';
+        throw new ConnectionLost(error.fault, `broker ${id} of the cluster: ${error.message}; ${advice}`);
+      });
+      this.#release(named);
+    }
+  }
+
+  async exchange(broker: number | null, request: Uint8Array): Promise<Uint8Array> {
+    const address = (broker === null ? this.#preferred : this.#addresses.get(broker)) ?? null;
+    let connection: Connection | undefined;
+    try {
+      const idle = this.#idle.get(address ?? '')?.pop();
+      connection = idle ?? (address === null ? await this.#openAny() : await this.#open(address));
+      const answer = await connection.exchange(request);
+      this.#release(connection);
+      return answer;
+    } catch (error) {
+      connection?.close();
+      if (broker === null) this.#preferred = null;
+      this.#trouble = error instanceof Error ? error.message : String(error);
+      throw error;
+    }
+  }
+
+  learn(brokers: readonly BrokerAddress[]): void {
+    for (const { nodeId, host, port } of brokers) {
+      if (host !== '') this.#addresses.set(nodeId, `${host.includes(':') ? `[${host}]` : host}:${port}`);
+    }
+  }
+
+  async pause(reason: string): Promise<void> {
+    const nowMs = performance.now();
+    const known = this.#waits.get(reason);
+    const wait = known !== undefined && nowMs - known.lastMs < PASSED_MS ? known : { beganMs: nowMs, lastMs: nowMs };
+    wait.lastMs = nowMs;
+    this.#waits.set(reason, wait);
+    if (nowMs - wait.beganMs > LONGEST_WAIT_MS) {
+      const trouble = this.#trouble === '' ? '' : ` (${this.#trouble})`;
+      throw new KafkaError('REQUEST_TIMED_OUT', `${reason}, for ${LONGEST_WAIT_MS / 1_000} s${trouble}`);
+    }
+    await sleep(BETWEEN_ATTEMPTS_MS, undefined, { signal: this.#terms.signal });
+  }
+
+  close(): void {
+    for (const connections of this.#idle.values()) for (const connection of connections) connection.close();
+    this.#idle.clear();
+  }
+
+  #release(connection: Connection): void {
+    const others = this.#idle.get(connection.address);
+    if (others === undefined) this.#idle.set(connection.address, [connection]);
+    else others.push(connection);
+  }
+
+  /** Tries the given servers in their order, and then those that the cluster named. */
+  async #openAny(): Promise<Connection> {
+    let first: unknown;
+    for (const address of new Set([...this.#terms.servers, ...this.#addresses.values()])) {
+      try {
+        const connection = await this.#open(address);
+        this.#preferred = address;
+        return connection;
+      } catch (error) {
+        first ??= error;
+      }
+    }
+    throw first;
+  }
+
+  async #open(address: string): Promise<Connection> {
+    const { tls, credentials } = this.#terms;
+    const connection = await Connection.open(address, { tls, signal: this.#ended.signal });
+    try {
+      if (credentials !== null) await authenticate(connection, credentials);
+      return connection;
+    } catch (error) {
+      connection.close();
+      throw error;
+    }
+  }
+}
+
+/** Brokers answer this even to clients that have to authenticate first. */
+async function checkVersions(connection: Connection): Promise<void> {
+  const { apiKeys } = await connection.ask(apiVersions, {}, OLDEST_VERSION);
+  const unknown = findUnknown(apiKeys);
+  if (unknown !== null) throw new ConnectionLost('outdated', `${connection.address} does not know ${unknown}`);
+}

@@ -1,0 +1,188 @@
+/** Reads the committed messages of a partition, without those of aborted transactions. */
+import { must } from '../../assert.js';
+import { fetch, listOffsets } from '../protocol/schemas/records.js';
+import { ByteReader, MalformedMessage } from '../protocol/bytes.js';
+import { batchesIn, readHeader, readMarker, type BatchHeader } from '../protocol/record-batch.js';
+import { openRecords, readField, type StoredRecord } from '../protocol/stored-records.js';
+import { NO_UUID } from '../protocol/fields.js';
+import type { KafkaClient, Place } from './client.js';
+
+const READ_UNCOMMITTED = 0;
+const READ_COMMITTED = 1;
+const EARLIEST = -2;
+const LATEST = -1;
+const MOST_FETCHED_BYTES = 4 * 1024 * 1024;
+/** Fetches and pieces begin small and grow, since many callers want only the first messages. */
+const FIRST_FETCHED_BYTES = 16 * 1024;
+const MAX_PIECE_MESSAGES = 1_024;
+/** A header of two bytes becomes three objects. */
+const MAX_HEADERS = 100_000;
+const MAX_WAIT_MS = 500;
+
+export interface ReadMessage extends Place {
+  readonly offset: number;
+  readonly timestamp: number;
+  readonly key: Uint8Array | null;
+  readonly value: Uint8Array | null;
+  readonly headers: readonly (readonly [string, Uint8Array | null])[];
+}
+
+export function findStart(client: KafkaClient, place: Place): Promise<number> {
+  return findOffset(client, place, EARLIEST);
+}
+
+/** The end of the messages that consumers with `read_committed` can read. */
+export function findEnd(client: KafkaClient, place: Place): Promise<number> {
+  return findOffset(client, place, LATEST);
+}
+
+/** The end of the replicated messages, including those of open transactions. */
+export function findHighWatermark(client: KafkaClient, place: Place): Promise<number> {
+  return findOffset(client, place, LATEST, READ_UNCOMMITTED);
+}
+
+/** The offset of the first message with this time or a later one. -1: there is none. */
+export async function findOffset(
+  client: KafkaClient,
+  place: Place,
+  timestamp: number,
+  isolationLevel = READ_COMMITTED,
+): Promise<number> {
+  const asked = { partitionIndex: place.partition, currentLeaderEpoch: -1, timestamp };
+  const topics = [{ name: place.topic, partitions: [asked] }];
+  const request = { replicaId: -1, isolationLevel, topics, timeoutMs: 0 };
+  const found = await client.askLeader(place, async (leader) => {
+    const answer = await client.ask(leader, listOffsets, request);
+    return answer.topics[0]?.partitions[0];
+  });
+  return found.offset;
+}
+
+/** Yields the messages from one offset up to another, in pieces. Each piece is unpacked only when it is taken. */
+export async function* readPartition(
+  client: KafkaClient,
+  place: Place,
+  from: number,
+  end: number,
+): AsyncGenerator<ReadMessage[], void, void> {
+  let size = 1;
+  for await (const batches of readBatches(client, place, from, end)) {
+    for (const { batch } of batches) {
+      const piece: ReadMessage[] = [];
+      for (const record of openRecords(batch)((offset) => offset >= from && offset < end)) {
+        piece.push(readMessage(place, record));
+        if (piece.length < size) continue;
+        yield piece.splice(0);
+        size = Math.min(2 * size, MAX_PIECE_MESSAGES);
+      }
+      if (piece.length > 0) yield piece;
+    }
+  }
+}
+
+export interface ReadBatch {
+  readonly header: BatchHeader;
+  readonly batch: Uint8Array;
+}
+
+/**
+ * Yields the batches with messages between two offsets, in pieces. The first and the last batch may have others too.
+ */
+export async function* readBatches(
+  client: KafkaClient,
+  place: Place,
+  from: number,
+  end: number,
+): AsyncGenerator<ReadBatch[], void, void> {
+  for (let next = from, bytes = FIRST_FETCHED_BYTES; next < end; bytes = Math.min(4 * bytes, MOST_FETCHED_BYTES)) {
+    const { records, abortedTransactions } = await fetchFrom(client, place, next, { bytes });
+    const aborted = new AbortedTransactions(abortedTransactions ?? []);
+    const read: ReadBatch[] = [];
+    for (const batch of batchesIn(records ?? new Uint8Array(0))) {
+      const header = must(readHeader(batch), 'a batch');
+      if (aborted.shows(header, batch) && header.lastOffset >= next && header.baseOffset < end) {
+        read.push({ header, batch });
+      }
+      next = Math.max(next, header.lastOffset + 1);
+    }
+    yield read;
+  }
+}
+
+/** Yields all batches between two offsets, including markers and those of open and aborted transactions. */
+export async function* readUncommitted(
+  client: KafkaClient,
+  place: Place,
+  from: number,
+  end: number,
+): AsyncGenerator<ReadBatch, void, void> {
+  for (let next = from; next < end;) {
+    const { records } = await fetchFrom(client, place, next, { isolationLevel: READ_UNCOMMITTED });
+    for (const batch of batchesIn(records ?? new Uint8Array(0))) {
+      const header = must(readHeader(batch), 'a batch');
+      if (header.baseOffset < end) yield { header, batch };
+      next = header.lastOffset + 1;
+    }
+  }
+}
+
+async function fetchFrom(
+  client: KafkaClient,
+  { topic, partition }: Place,
+  fetchOffset: number,
+  { bytes = MOST_FETCHED_BYTES, isolationLevel = READ_COMMITTED },
+) {
+  const partitions = [{ partition, fetchOffset, partitionMaxBytes: bytes }];
+  const request = {
+    maxWaitMs: MAX_WAIT_MS,
+    minBytes: 1,
+    isolationLevel,
+    topics: [{ topic, topicId: NO_UUID, partitions }],
+    forgottenTopicsData: [],
+  };
+  return client.askLeader({ topic, partition }, async (leader) => {
+    const answer = await client.ask(leader, fetch, request);
+    return answer.responses[0]?.partitions[0];
+  });
+}
+
+/** Tells which batches belong to aborted transactions, as long as it sees all batches of an answer in their order. */
+class AbortedTransactions {
+  /** The earliest one is last. */
+  readonly #expected: { readonly producerId: number; readonly firstOffset: number }[];
+  readonly #open = new Set<number>();
+
+  constructor(aborted: readonly { readonly producerId: number; readonly firstOffset: number }[]) {
+    this.#expected = [...aborted].sort((one, other) => other.firstOffset - one.firstOffset);
+  }
+
+  shows({ lastOffset, producerId, isControl, isTransactional, count }: BatchHeader, batch: Uint8Array): boolean {
+    while ((this.#expected.at(-1)?.firstOffset ?? Infinity) <= lastOffset) {
+      this.#open.add(must(this.#expected.pop(), 'a transaction').producerId);
+    }
+    if (!isControl) return !isTransactional || !this.#open.has(producerId);
+    if (count > 0 && !readMarker(batch).commits) this.#open.delete(producerId);
+    return false;
+  }
+}
+
+export function readMessage(
+  { topic, partition }: Place,
+  { offset, timestamp, key, value, content }: StoredRecord,
+): ReadMessage {
+  return { topic, partition, offset, timestamp, key, value, headers: readHeaders(content) };
+}
+
+/** `content`: the record from its offset on. */
+function readHeaders(content: Uint8Array): (readonly [string, Uint8Array | null])[] {
+  const from = new ByteReader(content);
+  from.signedVarint();
+  readField(from); // its key
+  readField(from); // its value
+  const headers: [string, Uint8Array | null][] = [];
+  for (let left = from.signedVarint(); left > 0; left -= 1) {
+    if (left > MAX_HEADERS) throw new MalformedMessage(`a message has more than ${MAX_HEADERS} headers`);
+    headers.push([from.text(from.signedVarint()), readField(from)]);
+  }
+  return headers;
+}

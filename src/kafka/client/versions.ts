@@ -1,0 +1,47 @@
+/**
+ * The version in which the client sends each request. Kafka 2.8 and all later releases know them, and they identify
+ * topics by name.
+ */
+import type { Api } from '../protocol/api.js';
+import { createTopics, describeConfigs, incrementalAlterConfigs } from '../protocol/schemas/administration.js';
+import { metadata } from '../protocol/schemas/cluster.js';
+import { findCoordinator, listGroups, offsetCommit, offsetFetch } from '../protocol/schemas/groups.js';
+import { fetch, initProducerId, listOffsets, produce } from '../protocol/schemas/records.js';
+import { must } from '../../assert.js';
+
+type Named = Pick<Api, 'key' | 'name'>;
+
+const VERSIONS: ReadonlyMap<Named, number> = new Map<Named, number>([
+  [produce, 9],
+  [fetch, 12],
+  [listOffsets, 6],
+  [metadata, 10],
+  [offsetCommit, 8],
+  [offsetFetch, 7],
+  [findCoordinator, 3],
+  [listGroups, 4],
+  [createTopics, 5],
+  [initProducerId, 4],
+  [describeConfigs, 4],
+  [incrementalAlterConfigs, 1],
+]);
+
+export function versionOf(api: Named): number {
+  return must(VERSIONS.get(api), 'a version of this API');
+}
+
+interface KnownVersions {
+  readonly apiKey: number;
+  readonly minVersion: number;
+  readonly maxVersion: number;
+}
+
+/** `known`: the answer of a broker to ApiVersions. Returns a request that it does not know. Null: it knows all. */
+export function findUnknown(known: readonly KnownVersions[]): string | null {
+  const ranges = new Map(known.map((range) => [range.apiKey, range]));
+  for (const [{ key, name }, version] of VERSIONS) {
+    const { minVersion, maxVersion } = ranges.get(key) ?? { minVersion: 0, maxVersion: -1 };
+    if (version < minVersion || version > maxVersion) return `${name} in version ${version}`;
+  }
+  return null;
+}

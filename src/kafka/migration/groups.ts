@@ -1,0 +1,97 @@
+/** Commits the offsets of consumer groups in the target, each at the message that the group would read next. */
+import { KafkaError } from '../client/client.js';
+import { commitOffsets, findGroups, readOffsets, type CommittedOffset } from '../client/group-offsets.js';
+import type { Clusters } from './continuing.js';
+import { inParallel } from './in-parallel.js';
+import { PARTITIONS_AT_ONCE, type PlannedTopic } from './plan.js';
+import { noteKey, NOTES_GROUP } from './positions.js';
+import { hasCompaction } from './topics.js';
+import { translate, type Copied } from './translation.js';
+
+export interface GroupsReport {
+  /** Groups whose offsets are in the target now. */
+  readonly migrated: readonly string[];
+  /** Groups that the target refuses, with the reason. */
+  readonly refused: readonly { readonly group: string; readonly reason: string }[];
+}
+
+/** The codes with which Kafka refuses offsets from outside of a group that has members. */
+const HAS_MEMBERS: ReadonlySet<string> = new Set([
+  'UNKNOWN_MEMBER_ID',
+  'ILLEGAL_GENERATION',
+  'REBALANCE_IN_PROGRESS',
+  'STALE_MEMBER_EPOCH',
+  'FENCED_MEMBER_EPOCH',
+]);
+
+export async function migrateGroups(clusters: Clusters, topics: readonly PlannedTopic[]): Promise<GroupsReport> {
+  const { source } = clusters;
+  const { brokers } = await source.describe();
+  const names = await findGroups(
+    source,
+    brokers.map(({ nodeId }) => nodeId),
+  );
+  const copied = new Map<string, Copied>();
+  for (const { settings, partitions } of topics) {
+    const isCompacted = hasCompaction(settings);
+    for (const { place, position } of partitions) copied.set(noteKey(place), { place, position, isCompacted });
+  }
+  const committed = new Map<string, CommittedOffset[]>();
+  for (const name of names.filter((each) => each !== NOTES_GROUP)) {
+    const offsets = (await readOffsets(source, name)).filter((each) => copied.has(noteKey(each)));
+    if (offsets.length > 0) committed.set(name, offsets);
+  }
+  const find = await translateAll(clusters, copied, [...committed.values()].flat());
+  const migrated: string[] = [];
+  const refused: { group: string; reason: string }[] = [];
+  for (const [group, offsets] of committed) {
+    const translated = offsets.map((each) => ({ ...each, offset: find(each) }));
+    const reason = await commit(clusters, group, translated);
+    if (reason === null) migrated.push(group);
+    else refused.push({ group, reason });
+  }
+  return { migrated, refused };
+}
+
+async function translateAll(
+  clusters: Clusters,
+  copied: ReadonlyMap<string, Copied>,
+  offsets: readonly CommittedOffset[],
+): Promise<(committed: CommittedOffset) => number> {
+  const wanted = new Map<string, Set<number>>();
+  for (const each of offsets) {
+    if (each.offset < 0) continue;
+    const key = noteKey(each);
+    wanted.set(key, (wanted.get(key) ?? new Set()).add(each.offset));
+  }
+  const found = new Map<string, ReadonlyMap<number, number>>();
+  await inParallel([...wanted], PARTITIONS_AT_ONCE, async ([key, own]) => {
+    const place = copied.get(key);
+    if (place !== undefined) found.set(key, await translate(clusters, place, [...own]));
+  });
+  // A negative offset names no message, and means the same in both clusters.
+  return (each) => (each.offset < 0 ? each.offset : (found.get(noteKey(each))?.get(each.offset) ?? 0));
+}
+
+/** Offsets that are further in the target stay, since the group already reads there. Null: they are committed. */
+async function commit(
+  { target }: Clusters,
+  group: string,
+  offsets: readonly CommittedOffset[],
+): Promise<string | null> {
+  const present = new Map((await readOffsets(target, group)).map((each) => [noteKey(each), each.offset]));
+  const missing = offsets.filter((each) => {
+    const there = present.get(noteKey(each)) ?? -Infinity;
+    return there < 0 ? each.offset !== there : each.offset > there;
+  });
+  if (missing.length === 0) return null;
+  try {
+    await commitOffsets(target, group, missing);
+    return null;
+  } catch (error) {
+    if (!(error instanceof KafkaError)) throw error;
+    return HAS_MEMBERS.has(error.code)
+      ? 'it has members in the target; stop them, and repeat the command'
+      : error.message;
+  }
+}

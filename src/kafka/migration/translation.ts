@@ -1,0 +1,107 @@
+/**
+ * Translates offsets of the source to those of the target. The target has the same messages, but neither the outcomes
+ * of transactions nor the gaps that compaction leaves, so its offsets follow from a count of messages.
+ */
+import { openRecords } from '../protocol/stored-records.js';
+import type { Place } from '../client/client.js';
+import { findStart, readBatches, readPartition, type ReadBatch, type ReadMessage } from '../client/reading.js';
+import { messagesOf, type Clusters } from './continuing.js';
+import type { Position } from './positions.js';
+import { areEqual, findFirst } from './same-message.js';
+
+export interface Copied {
+  readonly place: Place;
+  readonly position: Readonly<Position>;
+  readonly isCompacted: boolean;
+}
+
+/** Returns the offset of the same message in the target for each offset. Those not yet copied become the end. */
+export async function translate(
+  clusters: Clusters,
+  { place, position, isCompacted }: Copied,
+  offsets: readonly number[],
+): Promise<ReadonlyMap<number, number>> {
+  const translated = new Map(offsets.map((offset) => [offset, position.target]));
+  const copied = offsets.filter((offset) => offset < position.source);
+  if (copied.length === 0) return translated;
+  const counts = await countFrom(clusters, place, copied, position.source);
+  const start = await findStart(clusters.target, place);
+  for (const offset of copied) {
+    const counted = position.target - (counts.get(offset) ?? 0);
+    const found = isCompacted ? await correct(clusters, place, [offset, counted], position) : counted;
+    translated.set(offset, Math.max(found, start));
+  }
+  return translated;
+}
+
+/** The number of messages from each offset to the end. */
+async function countFrom(
+  { source }: Clusters,
+  place: Place,
+  offsets: readonly number[],
+  end: number,
+): Promise<ReadonlyMap<number, number>> {
+  const counts = new Map(offsets.map((offset) => [offset, 0]));
+  const from = offsets.reduce((least, offset) => Math.min(least, offset), end);
+  for await (const batches of readBatches(source, place, Math.max(from, await findStart(source, place)), end)) {
+    for (const read of batches) {
+      for (const [offset, count] of counts) counts.set(offset, count + countIn(read, offset));
+    }
+  }
+  return counts;
+}
+
+/** The number of messages from this offset on. */
+function countIn({ header, batch }: ReadBatch, from: number): number {
+  if (from <= header.baseOffset) return header.count;
+  if (from > header.lastOffset) return 0;
+  let count = 0;
+  for (const { offset } of openRecords(batch)()) if (offset >= from) count += 1;
+  return count;
+}
+
+/**
+ * Each cluster removes outdated messages at its own times. If the source has done so since they were copied, the count
+ * is too small. Then this finds the first message that the target still has of those that the group would read next.
+ */
+async function correct(
+  clusters: Clusters,
+  place: Place,
+  [from, counted]: readonly [source: number, target: number],
+  position: Readonly<Position>,
+): Promise<number> {
+  const { source, target } = clusters;
+  const starts = await Promise.all([findStart(source, place), findStart(target, place)]);
+  const readTarget = (offset: number): AsyncGenerator<ReadMessage, void, void> =>
+    messagesOf(readPartition(target, place, Math.max(offset, starts[1]), position.target));
+  const wanted = await firstMessages(readPartition(source, place, Math.max(from, starts[0]), position.source));
+  const [first] = wanted;
+  if (first === undefined) return position.target;
+  const found = await readTarget(counted).next();
+  if (found.done !== true && found.value.offset === counted && areEqual(first, found.value)) return counted;
+  const least = await countBefore(clusters, place, from);
+  return (await findFirst(wanted, readTarget(least))) ?? least;
+}
+
+const MAX_COMPARED_MESSAGES = 100_000;
+const MAX_COMPARED_BYTES = 16 * 1024 * 1024;
+
+async function firstMessages(pieces: AsyncIterable<readonly ReadMessage[]>): Promise<readonly ReadMessage[]> {
+  const messages: ReadMessage[] = [];
+  let bytes = 0;
+  for await (const message of messagesOf(pieces)) {
+    messages.push(message);
+    bytes += message.value?.length ?? 0;
+    if (messages.length >= MAX_COMPARED_MESSAGES || bytes >= MAX_COMPARED_BYTES) break;
+  }
+  return messages;
+}
+
+/** Never more than were copied before it, so the group may read messages again, but misses none. */
+async function countBefore({ source }: Clusters, place: Place, offset: number): Promise<number> {
+  let count = 0;
+  for await (const batches of readBatches(source, place, await findStart(source, place), offset)) {
+    for (const read of batches) count += countIn(read, 0) - countIn(read, offset);
+  }
+  return count;
+}

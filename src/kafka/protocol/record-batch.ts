@@ -1,0 +1,251 @@
+/**
+ * The header of a record batch (format 2): the fields that a broker must check, and the three that it writes in place.
+ * The records themselves stay opaque. The checksum covers only what follows it, so changing the base offset or the
+ * leader epoch needs no new one.
+ */
+import { must } from '../../assert.js';
+import { crc32c } from './crc32c.js';
+
+const BASE_OFFSET = 0;
+const LENGTH = 8;
+const LEADER_EPOCH = 12;
+const MAGIC = 16;
+const CHECKSUM = 17;
+const ATTRIBUTES = 21;
+const LAST_OFFSET_DELTA = 23;
+const BASE_TIMESTAMP = 27;
+const MAX_TIMESTAMP = 35;
+const PRODUCER_ID = 43;
+const PRODUCER_EPOCH = 51;
+const BASE_SEQUENCE = 53;
+const COUNT = 57;
+export const HEADER_BYTES = 61;
+/** The limit for new batches. It is the largest `batch.num.messages` that librdkafka allows. */
+export const MAX_BATCH_RECORDS = 1_000_000;
+/** The base offset and the length field, which the length does not include. */
+const PREFIX_BYTES = 12;
+
+const COMPRESSION = 0x07;
+/** The first timestamp is replaced by the time until which the tombstones or the marker in the batch must stay. */
+const DELETE_HORIZON = 0x40;
+export const TRANSACTIONAL = 0x10;
+const CONTROL_BATCH = 0x20;
+const LOG_APPEND_TIME = 0x08;
+const TWO_TO_32 = 2 ** 32;
+
+export interface BatchHeader {
+  readonly baseOffset: number;
+  readonly lastOffset: number;
+  /** The size of the whole batch. */
+  readonly bytes: number;
+  readonly leaderEpoch: number;
+  readonly count: number;
+  readonly maxTimestamp: number;
+  /** -1: the producer is not idempotent. */
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  readonly baseSequence: number;
+  readonly isTransactional: boolean;
+  /** It contains a marker that ends a transaction, and no messages. */
+  readonly isControl: boolean;
+  /** See `compression.ts`. */
+  readonly compression: number;
+  /** The timestamps of the records are relative to it. */
+  readonly baseTimestamp: number;
+  /** All records have the latest timestamp of the batch, which is when the leader appended it. */
+  readonly hasAppendTime: boolean;
+  /** Until then, the tombstones or the marker in the batch must stay. Null: no compaction has found any. */
+  readonly deleteHorizonMs: number | null;
+}
+
+/** Null if the bytes contain no complete header. Nothing else is checked. */
+export function readHeader(bytes: Uint8Array, at = 0): BatchHeader | null {
+  if (bytes.length - at < HEADER_BYTES) return null;
+  const view = new DataView(bytes.buffer, bytes.byteOffset + at, HEADER_BYTES);
+  const baseOffset = int64(view, BASE_OFFSET);
+  const attributes = view.getInt16(ATTRIBUTES);
+  const baseTimestamp = int64(view, BASE_TIMESTAMP);
+  return {
+    baseOffset,
+    lastOffset: baseOffset + view.getInt32(LAST_OFFSET_DELTA),
+    bytes: view.getInt32(LENGTH) + PREFIX_BYTES,
+    leaderEpoch: view.getInt32(LEADER_EPOCH),
+    count: view.getInt32(COUNT),
+    maxTimestamp: int64(view, MAX_TIMESTAMP),
+    producerId: int64(view, PRODUCER_ID),
+    producerEpoch: view.getInt16(PRODUCER_EPOCH),
+    baseSequence: view.getInt32(BASE_SEQUENCE),
+    isTransactional: (attributes & TRANSACTIONAL) !== 0,
+    isControl: (attributes & CONTROL_BATCH) !== 0,
+    compression: attributes & COMPRESSION,
+    baseTimestamp,
+    hasAppendTime: (attributes & LOG_APPEND_TIME) !== 0,
+    deleteHorizonMs: (attributes & DELETE_HORIZON) === 0 ? null : baseTimestamp,
+  };
+}
+
+/** `batches`: complete batches, one after another. */
+export function countRecords(batches: Uint8Array): number {
+  const view = new DataView(batches.buffer, batches.byteOffset, batches.length);
+  let count = 0;
+  for (let at = 0; at < batches.length; at += view.getInt32(at + LENGTH) + PREFIX_BYTES) {
+    count += view.getInt32(at + COUNT);
+  }
+  return count;
+}
+
+/** Splits batches that follow one another. An incomplete one at the end is ignored. */
+export function* batchesIn(batches: Uint8Array): Generator<Uint8Array, void, void> {
+  for (let at = 0; ;) {
+    const end = at + (readHeader(batches, at)?.bytes ?? Infinity);
+    if (end > batches.length || end < at + HEADER_BYTES) return;
+    yield batches.subarray(at, end);
+    at = end;
+  }
+}
+
+/** The offset after complete batches. `start`: if there are none. */
+export function endOfBatches(batches: Uint8Array, start: number): number {
+  let end = start;
+  for (const batch of batchesIn(batches)) end = must(readHeader(batch), 'a batch').lastOffset + 1;
+  return end;
+}
+
+export type BatchFault = 'oldFormat' | 'corrupt' | 'invalid';
+
+/** Checks the single batch that a client sent. Null: it is valid. */
+export function faultOf(bytes: Uint8Array): BatchFault | null {
+  if (bytes.length > MAGIC && (bytes[MAGIC] as number) < 2) return 'oldFormat';
+  const header = readHeader(bytes);
+  if (header === null || bytes[MAGIC] !== 2) return 'corrupt';
+  if (header.bytes !== bytes.length) return 'invalid'; // exactly one complete batch for each partition
+  if (!hasRightChecksum(bytes)) return 'corrupt';
+  const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
+  const fits = header.count > 0 && header.count === view.getInt32(LAST_OFFSET_DELTA) + 1;
+  return header.isControl || !fits || header.count > MAX_BATCH_RECORDS ? 'invalid' : null;
+}
+
+/** The bytes must be a complete batch. */
+export function hasRightChecksum(bytes: Uint8Array): boolean {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
+  return crc32c(bytes, ATTRIBUTES) === view.getUint32(CHECKSUM);
+}
+
+/** Gives the batch its place in the log. */
+export function placeBatch(bytes: Uint8Array, baseOffset: number, leaderEpoch: number): void {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
+  setInt64(view, BASE_OFFSET, baseOffset);
+  view.setInt32(LEADER_EPOCH, leaderEpoch);
+}
+
+/** For topics whose `message.timestamp.type` is `LogAppendTime`. */
+export function stampBatch(bytes: Uint8Array, timestamp: number): void {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
+  view.setInt16(ATTRIBUTES, view.getInt16(ATTRIBUTES) | LOG_APPEND_TIME);
+  for (const place of [BASE_TIMESTAMP, MAX_TIMESTAMP]) setInt64(view, place, timestamp);
+  view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
+}
+
+export function setMaxTimestamp(bytes: Uint8Array, timestamp: number): void {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
+  setInt64(view, MAX_TIMESTAMP, timestamp);
+  view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
+}
+
+export type Sender = Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'baseSequence'>;
+
+/** Copies a batch of a log as another producer would send it, outside of a transaction. */
+export function resentBatch(batch: Uint8Array, { producerId, producerEpoch, baseSequence }: Sender): Uint8Array {
+  const bytes = new Uint8Array(batch);
+  const view = new DataView(bytes.buffer);
+  placeBatch(bytes, 0, -1);
+  view.setInt16(ATTRIBUTES, view.getInt16(ATTRIBUTES) & ~TRANSACTIONAL);
+  setInt64(view, PRODUCER_ID, producerId);
+  view.setInt16(PRODUCER_EPOCH, producerEpoch);
+  view.setInt32(BASE_SEQUENCE, baseSequence);
+  view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
+  return bytes;
+}
+
+export type Rewritten = Pick<BatchHeader, 'count' | 'compression' | 'deleteHorizonMs'>;
+
+/** Copies a batch with other records. Its offsets and its producer's sequence numbers stay. */
+export function rewriteBatch(
+  batch: Uint8Array,
+  records: Uint8Array,
+  { count, compression, deleteHorizonMs }: Rewritten,
+): Uint8Array {
+  const bytes = new Uint8Array(HEADER_BYTES + records.length);
+  bytes.set(batch.subarray(0, HEADER_BYTES));
+  bytes.set(records, HEADER_BYTES);
+  const view = new DataView(bytes.buffer);
+  const attributes = (view.getInt16(ATTRIBUTES) & ~COMPRESSION) | compression;
+  view.setInt32(LENGTH, bytes.length - PREFIX_BYTES);
+  view.setInt16(ATTRIBUTES, deleteHorizonMs === null ? attributes : attributes | DELETE_HORIZON);
+  if (deleteHorizonMs !== null) setInt64(view, BASE_TIMESTAMP, deleteHorizonMs);
+  view.setInt32(COUNT, count);
+  view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
+  return bytes;
+}
+
+/** Copies a batch without its records. It belongs to no transaction, and that of a marker to no producer. */
+export function emptyBatch(batch: Uint8Array): Uint8Array {
+  const bytes = batch.slice(0, HEADER_BYTES);
+  const view = new DataView(bytes.buffer);
+  if ((view.getInt16(ATTRIBUTES) & CONTROL_BATCH) !== 0) setInt64(view, PRODUCER_ID, -1);
+  view.setInt32(LENGTH, HEADER_BYTES - PREFIX_BYTES);
+  view.setInt16(ATTRIBUTES, 0);
+  view.setInt32(COUNT, 0);
+  view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
+  return bytes;
+}
+
+function int64(view: DataView, at: number): number {
+  return view.getInt32(at) * TWO_TO_32 + view.getUint32(at + 4);
+}
+
+function setInt64(view: DataView, at: number, value: number): void {
+  view.setInt32(at, Math.floor(value / TWO_TO_32));
+  view.setUint32(at + 4, value >>> 0);
+}
+
+/** The outcome of a transaction, as a log has it. */
+export interface Marker {
+  readonly commits: boolean;
+  /** The number of the transaction. Kafka stores the epoch of its coordinator in this place. */
+  readonly number: number;
+}
+
+/** Its control record: the length, attributes and deltas, a key of 4 bytes, a value of 6, and no headers. */
+const MARKER_RECORD = [32, 0, 0, 0, 8, 0, 0, 0, 0, 12, 0, 0, 0, 0, 0, 0, 0];
+const KEY_TYPE = HEADER_BYTES + 7;
+const VALUE_NUMBER = HEADER_BYTES + 12;
+
+/** Creates the batch that ends a producer's transaction in one partition. */
+export function markerBatch(
+  { commits, number }: Marker,
+  { producerId, producerEpoch }: Pick<BatchHeader, 'producerId' | 'producerEpoch'>,
+  timestamp: number,
+): Uint8Array {
+  const bytes = new Uint8Array(HEADER_BYTES + MARKER_RECORD.length);
+  bytes.set(MARKER_RECORD, HEADER_BYTES);
+  const view = new DataView(bytes.buffer);
+  view.setInt32(LENGTH, bytes.length - PREFIX_BYTES);
+  view.setInt8(MAGIC, 2);
+  view.setInt16(ATTRIBUTES, TRANSACTIONAL | CONTROL_BATCH);
+  for (const place of [BASE_TIMESTAMP, MAX_TIMESTAMP]) setInt64(view, place, timestamp);
+  setInt64(view, PRODUCER_ID, producerId);
+  view.setInt16(PRODUCER_EPOCH, producerEpoch);
+  view.setInt32(BASE_SEQUENCE, -1);
+  view.setInt32(COUNT, 1);
+  view.setInt16(KEY_TYPE, commits ? 1 : 0);
+  view.setInt32(VALUE_NUMBER, number);
+  view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
+  return bytes;
+}
+
+/** `bytes`: a control batch. */
+export function readMarker(bytes: Uint8Array): Marker {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+  return { commits: view.getInt16(KEY_TYPE) === 1, number: view.getInt32(VALUE_NUMBER) };
+}

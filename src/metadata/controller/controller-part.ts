@@ -1,0 +1,13 @@
+/** The interface of the controller's parts. Types only. */
+import type { Image } from '../image.js';
+import type { Operation } from '../model.js';
+import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
+
+export interface ControllerPart {
+  /** This node has become the leader. The part knows only what the image contains. */
+  lead(moment: Moment): void;
+  /** Returns operations to propose now. They must do no harm if they arrive twice or late. */
+  operations(image: Image, moment: Moment): Operation[];
+  /** When it has further operations, even if nothing happens before. Infinity: never. */
+  nextDueAt(): number;
+}

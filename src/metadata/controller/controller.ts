@@ -1,0 +1,204 @@
+/**
+ * The controller of the leading node: what it changes in the metadata as time passes. Pure: an image, the heartbeats
+ * heard and a moment give operations. Its parts are independent of each other.
+ */
+import { BrokerSessions } from './broker-sessions.js';
+import type { ControllerPart } from './controller-part.js';
+import { PeriodicElections, balanceLeaders, electLeaderless } from './elections.js';
+import { GroupTimers } from './group-timers.js';
+import { malformed, rejected, type OperationAnswer } from '../answer.js';
+import { readResources } from '../broker-operations.js';
+import { isControllerRequest } from '../controller-requests.js';
+import { answerUnwritten } from '../groups/consumer-heartbeat.js';
+import { readConsumerHeartbeat, type HeartbeatRead } from '../groups/consumer-input.js';
+import { readGeneration, readGroupId, readMemberId } from '../groups/group-input.js';
+import type { GroupHeartbeat } from '../groups/queries.js';
+import { InputReader } from '../input-reader.js';
+import { MAX_BROKER_ID } from '../limits.js';
+import type { MetadataMachine } from '../metadata-state-machine.js';
+import type { BrokerHeartbeat, Operation } from '../model.js';
+import { operationToText } from '../operation-codec.js';
+import type { ControllerRequestMembers, ControllerRequestType } from '../queries.js';
+import type { HostedController, Moment } from '../../consensus/state-machine/hosted-controller.js';
+import type { NotYet } from '../../consensus/state-machine/state-machine.js';
+
+export interface ControllerOptions {
+  readonly brokerSessionTimeoutMs: number;
+}
+
+type ControlledMachine = Pick<MetadataMachine, 'image' | 'takeCommitters' | 'showThrough'>;
+
+/** How often the controller looks at the clock. A longer gap between two looks was a stall of its own thread. */
+const LOOKS_PER_SESSION = 16;
+
+const encoder = new TextEncoder();
+
+/** `machine`: its image is read between batches. */
+export function createController(machine: ControlledMachine, options: ControllerOptions): HostedController {
+  return new Controller(machine, options);
+}
+
+class Controller implements HostedController {
+  readonly #machine: ControlledMachine;
+  readonly #lookIntervalMs: number;
+  readonly #time: ObservedTime;
+  readonly #brokers: BrokerSessions;
+  #groups = new GroupTimers(0);
+  readonly #elections: readonly ControllerPart[] = [
+    new PeriodicElections(balanceLeaders),
+    new PeriodicElections(electLeaderless),
+  ];
+  #leads = false;
+
+  constructor(machine: ControlledMachine, { brokerSessionTimeoutMs }: ControllerOptions) {
+    this.#machine = machine;
+    this.#lookIntervalMs = brokerSessionTimeoutMs / LOOKS_PER_SESSION;
+    this.#time = new ObservedTime(2 * this.#lookIntervalMs);
+    this.#brokers = new BrokerSessions(brokerSessionTimeoutMs);
+    machine.showThrough((image) => (this.#leads ? this.#brokers.withHeartbeats(image) : image));
+  }
+
+  lead(moment: Moment): void {
+    this.#leads = true;
+    const observed = this.#observed(moment);
+    this.#brokers.lead();
+    this.#groups = new GroupTimers(observed.now);
+    for (const part of this.#elections) part.lead(observed);
+  }
+
+  resign(): void {
+    this.#leads = false;
+  }
+
+  hear(requests: readonly unknown[], moment: Moment): void {
+    if (!this.#leads) return;
+    for (const request of requests) {
+      const read = readControllerRequest(request);
+      if (read === undefined || 'error' in read) continue;
+      const { type, beat } = read.value;
+      if (type === 'broker_heartbeat') this.#brokers.hear(this.#machine.image(), beat, this.#observed(moment));
+      else if (type === 'group_heartbeat') this.#hearGroup(beat, moment);
+      else this.#hearConsumer(beat, moment);
+    }
+  }
+
+  answer(request: unknown, moment: Moment): OperationAnswer | NotYet | undefined {
+    const read = readControllerRequest(request);
+    if (read === undefined || 'error' in read) return read;
+    if (!this.#leads) return rejected('NotLeader', 'this node does not lead');
+    return this.#answer(read.value, moment);
+  }
+
+  takeProposals(moment: Moment): Uint8Array[] {
+    const image = this.#machine.image();
+    const observed = this.#observed(moment);
+    for (const committer of this.#machine.takeCommitters()) this.#groups.hearCommitter(image, committer, observed.now);
+    const operations = [
+      ...this.#brokers.operations(image, observed),
+      ...this.#groups.due(image, observed.now, moment.unixMs),
+      ...this.#elections.flatMap((part) => part.operations(image, observed)),
+    ];
+    return operations.map((operation) => encode(operation, moment));
+  }
+
+  nextWakeUp(moment: Moment): number {
+    const dueAt = Math.min(
+      this.#brokers.nextDueAt(),
+      this.#groups.nextDueAt,
+      ...this.#elections.map((part) => part.nextDueAt()),
+    );
+    return moment.now + Math.min(Math.max(0, dueAt - this.#time.at(moment.now)), this.#lookIntervalMs);
+  }
+
+  #answer({ type, beat }: ControllerRequest, moment: Moment): OperationAnswer | NotYet {
+    if (type === 'broker_heartbeat') {
+      return this.#brokers.answer(this.#machine.image(), beat, this.#observed(moment));
+    }
+    if (type === 'consumer_heartbeat') {
+      this.#hearConsumer(beat, moment);
+      return answerUnwritten(this.#machine.image(), beat);
+    }
+    const error = this.#hearGroup(beat, moment);
+    return error === null ? { value: null } : { error };
+  }
+
+  #hearGroup(beat: GroupHeartbeat, { now }: Moment): ReturnType<GroupTimers['heartbeat']> {
+    return this.#groups.heartbeat(this.#machine.image(), beat, this.#time.at(now));
+  }
+
+  #hearConsumer({ groupId, memberId }: HeartbeatRead, { now }: Moment): void {
+    this.#groups.hearConsumer(this.#machine.image(), groupId, memberId, this.#time.at(now));
+  }
+
+  #observed(moment: Moment): Moment {
+    return { ...moment, now: this.#time.at(moment.now) };
+  }
+}
+
+function encode(operation: Operation, { unixMs }: Moment): Uint8Array {
+  return encoder.encode(operationToText(operation, unixMs));
+}
+
+interface Beats extends Omit<ControllerRequestMembers, 'consumer_heartbeat'> {
+  consumer_heartbeat: HeartbeatRead;
+}
+
+/** A heartbeat, once its members have been checked. */
+type ControllerRequest = {
+  readonly [Type in ControllerRequestType]: { readonly type: Type; readonly beat: Beats[Type] };
+}[ControllerRequestType];
+
+/** Undefined: the request is not for the controller. */
+function readControllerRequest(request: unknown): OperationAnswer<ControllerRequest> | undefined {
+  if (!isControllerRequest(request)) return undefined;
+  const input = new InputReader(request, 'heartbeat.');
+  const read = readHeartbeat(request.type, input);
+  return input.problem === undefined ? { value: read } : malformed(input.problem);
+}
+
+function readHeartbeat(type: ControllerRequestType, input: InputReader): ControllerRequest {
+  switch (type) {
+    case 'broker_heartbeat':
+      return { type, beat: readBrokerHeartbeat(input) };
+    case 'group_heartbeat':
+      return { type, beat: readGroupHeartbeat(input) };
+    case 'consumer_heartbeat':
+      return { type, beat: readConsumerHeartbeat(input) };
+  }
+}
+
+function readBrokerHeartbeat(input: InputReader): BrokerHeartbeat {
+  const beat: BrokerHeartbeat = {
+    brokerId: input.integer('brokerId', 1, MAX_BROKER_ID),
+    brokerEpoch: input.integer('brokerEpoch', 0, Number.MAX_SAFE_INTEGER),
+    shuttingDown: input.flag('shuttingDown'),
+    resources: readResources(input),
+  };
+  if (input.has('appliedIndex')) beat.appliedIndex = input.integer('appliedIndex', 0, Number.MAX_SAFE_INTEGER);
+  return beat;
+}
+
+function readGroupHeartbeat(input: InputReader): ControllerRequestMembers['group_heartbeat'] {
+  return { groupId: readGroupId(input), memberId: readMemberId(input), generation: readGeneration(input) };
+}
+
+/**
+ * The time that this thread was awake to observe. A longer gap between two looks counts only as the longest planned
+ * one, so that a stall of this thread is never mistaken for silence of others.
+ */
+class ObservedTime {
+  readonly #longestStepMs: number;
+  #lookedAt = Number.NEGATIVE_INFINITY;
+  #seenMs = 0;
+
+  constructor(longestStepMs: number) {
+    this.#longestStepMs = longestStepMs;
+  }
+
+  /** Neither `now` nor the result ever goes back. */
+  at(now: number): number {
+    this.#seenMs += Math.min(Math.max(0, now - this.#lookedAt), this.#longestStepMs);
+    this.#lookedAt = now;
+    return this.#seenMs;
+  }
+}

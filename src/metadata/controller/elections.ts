@@ -1,0 +1,98 @@
+/**
+ * Elections that nobody requests. As in KRaft, two passes look at all partitions at fixed intervals. If one pass cannot
+ * do everything, the next follows at once.
+ */
+import type { ControllerPart } from './controller-part.js';
+import { findPartition, findTopic, type Image } from '../image.js';
+import type { Operation, PartitionInfo } from '../model.js';
+import type { ElectionKind, OperationData } from '../operations.js';
+import { findElections } from '../elections.js';
+import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
+
+const INTERVAL_MS = 300_000;
+/** A pass without effect after this time may have been dropped on its way into the log, and is repeated. */
+const PASS_AGAIN_MS = 1_000;
+
+export class PeriodicElections implements ControllerPart {
+  readonly #pass: (image: Image) => ElectionPass;
+  #dueAt = 0;
+  /**
+   * The last partition of an incomplete pass, as it was before. The next pass begins once another record replaces it.
+   */
+  #last: PartitionInfo | null = null;
+
+  constructor(pass: (image: Image) => ElectionPass) {
+    this.#pass = pass;
+  }
+
+  lead({ now }: Moment): void {
+    this.#dueAt = now + INTERVAL_MS;
+    this.#last = null;
+  }
+
+  operations(image: Image, { now }: Moment): Operation[] {
+    const hasShown = this.#last !== null && partitionOf(image, this.#last) !== this.#last;
+    if (now < this.#dueAt && !hasShown) return [];
+    const { operations, hasMore } = this.#pass(image);
+    this.#dueAt = now + (hasMore ? PASS_AGAIN_MS : INTERVAL_MS);
+    this.#last = hasMore ? lastOf(image, operations) : null;
+    return [...operations];
+  }
+
+  nextDueAt(): number {
+    return this.#dueAt;
+  }
+}
+
+function partitionOf(
+  image: Image,
+  { topic, partition }: Pick<PartitionInfo, 'topic' | 'partition'>,
+): PartitionInfo | null {
+  const record = findTopic(image, topic);
+  return (record && findPartition(record, partition)) ?? null;
+}
+
+function lastOf(image: Image, operations: readonly Operation[]): PartitionInfo | null {
+  const { partitions = [] } = operations.at(-1)?.data as OperationData['elect_leaders'];
+  const last = partitions.at(-1);
+  return last === undefined ? null : partitionOf(image, last);
+}
+
+/** KRaft's limit. */
+const MAX_ELECTIONS_PER_PASS = 1_000;
+
+export interface ElectionPass {
+  /** At most one operation. Each partition is checked again when it is applied. */
+  readonly operations: readonly Operation[];
+  /** There may be more to elect. The next pass is due as soon as these operations are applied. */
+  readonly hasMore: boolean;
+}
+
+/**
+ * Looks at all partitions for elections that are due. The number is limited, so that no operation delays the others for
+ * long.
+ */
+function passOver(image: Image, kind: ElectionKind): ElectionPass {
+  const found = findElections(image, kind, MAX_ELECTIONS_PER_PASS);
+  if (found.length === 0) return { operations: [], hasMore: false };
+  const partitions = found.map(({ topic, partition }) => ({ topic, partition }));
+  const data: OperationData['elect_leaders'] = { kind, partitions };
+  return { operations: [{ type: 'elect_leaders', data }], hasMore: found.length === MAX_ELECTIONS_PER_PASS };
+}
+
+/**
+ * Returns leadership to preferred replicas that are in sync again, after a fence or a shutdown took it away. KRaft runs
+ * such a pass every 300 s (`leader.imbalance.check.interval.seconds`).
+ */
+export function balanceLeaders(image: Image): ElectionPass {
+  return passOver(image, 'preferred');
+}
+
+/**
+ * Elects leaders for partitions that have none but could have one: because their topic has since allowed unclean
+ * elections, or because an operator left them without a leader. Elections that follow from a broker's change happen
+ * when that change is applied, not here. KRaft runs such a pass every 300 s (`unclean.leader.election.interval.ms`).
+ */
+export function electLeaderless(image: Image): ElectionPass {
+  return passOver(image, 'online');
+}

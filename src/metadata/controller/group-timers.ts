@@ -1,0 +1,262 @@
+/**
+ * The time-outs of consumer groups, on the leading node. The times at which members were heard are not in the log. Only
+ * the consequences of silence become operations. Each leadership starts with new timers, so that every member gets a
+ * full session and every rebalance its full time. Pure: the caller passes in all times. It must pass on the heartbeats
+ * that have arrived before it asks what is due, or a stall of its own thread would look like silence.
+ */
+import { must } from '../../assert.js';
+import type { ErrorValue } from '../../errors.js';
+import { findGroup } from '../groups/group-image.js';
+import { shouldJoinAgain } from '../groups/classic-members.js';
+import { isConsumer } from '../groups/consumer-groups.js';
+import { illegalGeneration, memberOf, rebalanceInProgress, unknownMember } from '../groups/group-input.js';
+import { usesClassicProtocol, type GroupMember } from '../groups/group-member.js';
+import { emptyGroup, isConsumerGroup, type Group, type GroupRecord } from '../groups/group-record.js';
+import type { GroupOperationData } from '../groups/operations.js';
+import { isEmptySet } from '../groups/partition-sets.js';
+import type { GroupHeartbeat } from '../groups/queries.js';
+import { expiry } from '../groups/retention.js';
+import type { Image } from '../image.js';
+
+/** Kafka's offsets.retention.check.interval.ms. */
+const RETENTION_CHECK_INTERVAL_MS = 600_000;
+/** With the longest ids, this many members stay below the 1 MiB of an operation, above which etcd accepts none. */
+const MEMBERS_PER_OPERATION = 500;
+/** A proposal without effect after this time was lost, or will have no effect, and is repeated. */
+const PROPOSE_AGAIN_MS = 1_000;
+
+type ProposedType = 'expire_group_members' | 'complete_rebalance' | 'fence_consumers' | 'expire_offsets';
+
+/** To be proposed with a timestamp. */
+export type GroupProposal = {
+  [Type in ProposedType]: { readonly type: Type; readonly data: GroupOperationData[Type] };
+}[ProposedType];
+
+interface WatchedMember {
+  ready: boolean;
+  heardAt: number;
+  /**
+   * Since when a member of the consumer protocol has had to give up partitions, or one that still uses the classic
+   * protocol has had to join again. Infinity: it need not.
+   */
+  behindSince: number;
+  /** The epoch in which it has to. */
+  epoch: number;
+}
+
+interface WatchedGroup {
+  /** At the last look. */
+  group: Group;
+  /** When the group began to wait for joins, and when its generation began. */
+  joinSince: number;
+  syncSince: number;
+  readonly members: Map<string, WatchedMember>;
+  /** Nothing is due before this time, unless the group changes. */
+  checkAt: number;
+  /** Something was due at the last check. More may be due as soon as the group has changed. */
+  isDue: boolean;
+}
+
+/** The groups in one bucket of the image. */
+interface WatchedBucket {
+  /** At the last look. */
+  readonly records: ReadonlyMap<string, GroupRecord>;
+  /** Nothing is due before this time, unless the bucket changes. */
+  readonly checkAt: number;
+}
+
+/** All times except `timestamp` are in ms, on one clock that never goes back. */
+export class GroupTimers {
+  readonly #groups = new Map<string, WatchedGroup>();
+  readonly #buckets: WatchedBucket[] = [];
+  /** At the last look. */
+  #seen: Image['groups'] | null = null;
+  #nextDueAt = Number.NEGATIVE_INFINITY;
+  #retentionCheckAt: number;
+
+  constructor(now: number) {
+    this.#retentionCheckAt = now + RETENTION_CHECK_INTERVAL_MS;
+  }
+
+  /** Nothing is due before this time, unless the groups change. */
+  get nextDueAt(): number {
+    return this.#nextDueAt;
+  }
+
+  /**
+   * Follows Kafka's Heartbeat. Null: the heartbeat is accepted. UnknownMember, IllegalGeneration. After
+   * RebalanceInProgress the member must join again, but it still counts as heard.
+   */
+  heartbeat(image: Image, { groupId, memberId, generation }: GroupHeartbeat, now: number): ErrorValue | null {
+    const found = memberOf(findGroup(image, groupId)?.group, memberId);
+    if (found === undefined) return unknownMember(groupId, memberId).error;
+    const { group, member } = found;
+    const current = isConsumer(member) ? member.consumer.memberEpoch : group.generation;
+    if (generation !== current) return illegalGeneration({ ...group, generation: current }, generation).error;
+    must(this.#watch(group, now).members.get(memberId), 'every member is watched').heardAt = now;
+    const mustJoin = isConsumer(member) ? shouldJoinAgain(group, member) : group.state === 'PreparingRebalance';
+    return mustJoin ? rebalanceInProgress(group).error : null;
+  }
+
+  /** A member of the consumer protocol is alive. */
+  hearConsumer(image: Image, groupId: string, memberId: string, now: number): void {
+    const group = findGroup(image, groupId)?.group;
+    const member = group === undefined ? undefined : this.#watch(group, now).members.get(memberId);
+    if (member !== undefined) member.heardAt = now;
+  }
+
+  /** As in Kafka, a commit keeps the session of its member alive. */
+  hearCommitter(image: Image, committer: GroupHeartbeat, now: number): void {
+    const group = findGroup(image, committer.groupId)?.group;
+    if (group === undefined) return;
+    if (isConsumerGroup(group)) this.hearConsumer(image, committer.groupId, committer.memberId, now);
+    else this.heartbeat(image, committer, now);
+  }
+
+  /** `timestamp`: Unix ms. */
+  due(image: Image, now: number, timestamp: number): GroupProposal[] {
+    if (image.groups === this.#seen && now < this.#nextDueAt) return [];
+    this.#seen = image.groups;
+    const proposals: GroupProposal[] = [];
+    image.groups.forEach((records, place) => {
+      const known = this.#buckets[place];
+      if (known?.records === records && now < known.checkAt) return;
+      for (const groupId of known?.records.keys() ?? []) if (!records.has(groupId)) this.#groups.delete(groupId);
+      let checkAt = Number.POSITIVE_INFINITY;
+      for (const { group } of records.values()) {
+        const watched = this.#watch(group, now);
+        if (now >= watched.checkAt) proposals.push(...this.#check(watched, now));
+        checkAt = Math.min(checkAt, watched.checkAt);
+      }
+      this.#buckets[place] = { records, checkAt };
+    });
+    if (now >= this.#retentionCheckAt) {
+      this.#retentionCheckAt = now + RETENTION_CHECK_INTERVAL_MS;
+      proposals.push(...dueOffsets(image, timestamp));
+    }
+    this.#nextDueAt = this.#buckets.reduce((next, { checkAt }) => Math.min(next, checkAt), this.#retentionCheckAt);
+    return proposals;
+  }
+
+  #check(watched: WatchedGroup, now: number): GroupProposal[] {
+    const proposal = dueOf(watched, now);
+    watched.isDue = proposal !== null;
+    watched.checkAt = proposal === null ? nextDeadline(watched, watched.group.members) : now + PROPOSE_AGAIN_MS;
+    return proposal === null ? [] : [proposal];
+  }
+
+  #watch(group: Group, now: number): WatchedGroup {
+    const known = this.#groups.get(group.groupId);
+    if (known?.group === group) return known;
+    const watched = known ?? watchFrom(emptyGroup(group.groupId, 0), now);
+    if (known === undefined) this.#groups.set(group.groupId, watched);
+    follow(watched, group, now);
+    return watched;
+  }
+}
+
+function watchFrom(group: Group, now: number): WatchedGroup {
+  return { group, joinSince: now, syncSince: now, members: new Map(), checkAt: now, isDue: false };
+}
+
+/**
+ * As in Kafka, a new generation and its assignment restart every session, and so does any action of the member itself.
+ * Only changed members are checked, since each member of a large group causes changes.
+ */
+function follow(watched: WatchedGroup, group: Group, now: number): void {
+  const { generation, state } = watched.group;
+  const isNewGeneration = group.generation !== generation;
+  const isNewState = isNewGeneration || group.state !== state;
+  if (isNewGeneration) watched.syncSince = now;
+  if (isNewState && group.state === 'PreparingRebalance') watched.joinSince = now;
+  const changed = followMembers(watched, group, now);
+  if (restartsSessions(watched.group, group)) {
+    for (const member of watched.members.values()) member.heardAt = now;
+  }
+  watched.group = group;
+  watched.checkAt = isNewState || watched.isDue ? now : Math.min(watched.checkAt, nextDeadline(watched, changed));
+}
+
+/** Also if the group moves to the other protocol, since some of its members may have waited in silence. */
+function restartsSessions(before: Group, group: Group): boolean {
+  if (isConsumerGroup(before) !== isConsumerGroup(group)) return true;
+  if (isConsumerGroup(group)) return false;
+  return group.generation !== before.generation || (group.state === 'Stable' && before.state !== 'Stable');
+}
+
+/** Returns the new and changed members. */
+function followMembers({ members, group: before }: WatchedGroup, group: Group, now: number): readonly GroupMember[] {
+  const { gone, changed } = group.members.changesSince(before.members);
+  for (const memberId of gone) members.delete(memberId);
+  for (const member of changed) {
+    const { memberId, ready, consumer } = member;
+    const known = members.get(memberId);
+    const epoch = consumer?.memberEpoch ?? 0;
+    // A member reaches another epoch only by a request of its own.
+    const isHeard = known === undefined || (ready && !known.ready) || known.epoch !== epoch;
+    const since = known?.epoch === epoch ? Math.min(known.behindSince, now) : now;
+    const behindSince = isBehind(group, member) ? since : Number.POSITIVE_INFINITY;
+    members.set(memberId, { ready, heardAt: isHeard ? now : known.heardAt, behindSince, epoch });
+  }
+  return changed;
+}
+
+function isBehind({ generation }: Group, member: GroupMember): boolean {
+  if (!isConsumer(member)) return false;
+  const { memberEpoch, revoking } = member.consumer;
+  return !isEmptySet(revoking) || (usesClassicProtocol(member) && memberEpoch < generation);
+}
+
+/** Returns one proposal at a time, since its effect decides what is due next. */
+function dueOf(watched: WatchedGroup, now: number): GroupProposal | null {
+  const { groupId, generation, state, members } = watched.group;
+  if (now >= rebalanceDeadline(watched)) {
+    const phase = state === 'PreparingRebalance' ? 'join' : 'sync';
+    return { type: 'complete_rebalance', data: { groupId, generation, phase } };
+  }
+  const overdue = [...members].filter((member) => now >= memberDeadline(watched, member));
+  if (overdue.length === 0) return null;
+  const removed = overdue.slice(0, MEMBERS_PER_OPERATION);
+  if (isConsumerGroup(watched.group)) {
+    const consumers = removed.map(({ memberId, consumer }) => ({ memberId, memberEpoch: consumer?.memberEpoch ?? 0 }));
+    return { type: 'fence_consumers', data: { groupId, members: consumers } };
+  }
+  const memberIds = removed.map(({ memberId }) => memberId);
+  return { type: 'expire_group_members', data: { groupId, generation, memberIds } };
+}
+
+/** The earliest deadline of the rebalance and of `members`. */
+function nextDeadline(watched: WatchedGroup, members: Iterable<GroupMember>): number {
+  let next = rebalanceDeadline(watched);
+  for (const member of members) next = Math.min(next, memberDeadline(watched, member));
+  return next;
+}
+
+/** The longest time that any member allows, while some have not joined or synced. */
+function rebalanceDeadline({ group, joinSince, syncSince }: WatchedGroup): number {
+  if (group.members.unready === 0 || isConsumerGroup(group)) return Number.POSITIVE_INFINITY;
+  return (group.state === 'PreparingRebalance' ? joinSince : syncSince) + group.members.rebalanceTimeoutMs;
+}
+
+/**
+ * The end of the member's session. Under the classic protocol, members that wait for others have none. Under the
+ * consumer protocol, each member must also give up partitions, or join again, within its own rebalance time-out.
+ */
+function memberDeadline({ group, members }: WatchedGroup, member: GroupMember): number {
+  const { memberId, ready, sessionTimeoutMs, rebalanceTimeoutMs } = member;
+  const { heardAt, behindSince } = must(members.get(memberId), 'every member is watched');
+  if (isConsumerGroup(group)) return Math.min(heardAt + sessionTimeoutMs, behindSince + rebalanceTimeoutMs);
+  return ready && group.state !== 'Stable' ? Number.POSITIVE_INFINITY : heardAt + sessionTimeoutMs;
+}
+
+function dueOffsets(image: Image, timestamp: number): GroupProposal[] {
+  const proposals: GroupProposal[] = [];
+  for (const bucket of image.groups) {
+    for (const record of bucket.values()) {
+      const { expired, groupEnds } = expiry(record, timestamp, image.rules);
+      if (expired.length === 0 && !groupEnds) continue;
+      proposals.push({ type: 'expire_offsets', data: { groupId: record.group.groupId } });
+    }
+  }
+  return proposals;
+}

@@ -1,0 +1,32 @@
+/** Reads JSON from other tools member by member. Malformed input causes one `InvalidArgument` that names the member. */
+import { ClusterError } from '../../errors.js';
+import { withoutMark } from '../../text-input.js';
+import { InputReader } from '../input-reader.js';
+
+/** `read`: receives the members of the object. Throws `InvalidArgument`, with `details.line` for a syntax error. */
+export function readJson<T>(text: string, read: (input: InputReader) => T): T {
+  const input = new InputReader(parseJson(text));
+  const value = read(input);
+  if (input.problem !== undefined) throw new ClusterError('InvalidArgument', input.problem);
+  return value;
+}
+
+function parseJson(text: string): unknown {
+  try {
+    return JSON.parse(withoutMark(text));
+  } catch (error) {
+    const message = error instanceof Error ? error.message : String(error);
+    const position = /at position (\d+)/.exec(message)?.[1];
+    const details = position === undefined ? {} : { line: text.slice(0, Number(position)).split('\n').length };
+    throw new ClusterError('InvalidArgument', `not valid JSON: ${message}`, details);
+  }
+}
+
+/** Reports the first name that occurs twice. */
+export function reportRepeated(input: InputReader, kind: string, names: readonly (string | number)[]): void {
+  const seen = new Set<string | number>();
+  for (const name of names) {
+    if (seen.has(name)) input.report(`${kind} ${name}`, 'listed once', 2);
+    seen.add(name);
+  }
+}

@@ -1,0 +1,227 @@
+/**
+ * Parses Strimzi `KafkaTopic` resources. `kafka-topics.ts` loads this file and the YAML parser only when needed, since
+ * that takes a quarter of a cluster's start. It checks the structure and the settings. The store checks names and
+ * counts.
+ */
+import { isAlias, isMap, isSeq, LineCounter, parseAllDocuments } from 'yaml';
+import type { Document, YAMLMap } from 'yaml';
+import { ClusterError } from '../../errors.js';
+import { editDistance, unknownName } from '../../known-names.js';
+import { topicConfigOf } from '../kafka-settings.js';
+import type { TopicConfig } from '../model.js';
+
+/** One topic as described in the text. */
+export interface RequestedTopic {
+  name: string;
+  /** Default: 1, as Kafka's `num.partitions`. */
+  partitions: number;
+  /** Undefined: the cluster decides. */
+  replicationFactor: number | undefined;
+  config: Partial<TopicConfig>;
+  /** The first line of its resource, counted from 1. */
+  line: number;
+}
+
+/** A KafkaTopic as plain values (mappings as `Map`), and its position in the file. */
+interface Resource {
+  offset: number;
+  value: unknown;
+  parameters: Parameters;
+}
+
+/** Null outside of a Template, where `${NAME}` is ordinary text. */
+type Parameters = ReadonlyMap<string, string> | null;
+
+const NOT_TEXT: ReadonlySet<string> = new Set(
+  ['int', 'float', 'bool', 'timestamp'].map((name) => `tag:yaml.org,2002:${name}`),
+);
+
+const KIND = 'KafkaTopic';
+const API_GROUP = 'kafka.strimzi.io';
+const SPEC_MEMBERS = ['topicName', 'partitions', 'replicas', 'config'];
+/** A kind with at most this many wrong letters counts as misspelt. */
+const MAX_MISSPELT = 2;
+
+/** The output of other tools for people, and the command to run instead. */
+const PRINTED: readonly (readonly [RegExp, string])[] = [
+  [/^Metadata for .+ \(from broker /m, 'kcat -L prints this for people; run kcat -L -J'],
+  [
+    /^\s*Topic: ?\S+\s.*(?:PartitionCount|Partition): ?\d/m,
+    'kafka-topics --describe prints this; run kcat -L -J instead',
+  ],
+];
+
+/** As `readKafkaTopics` documents it. */
+export function parseKafkaTopics(text: string): RequestedTopic[] {
+  const printed = PRINTED.find(([form]) => form.test(text));
+  if (printed !== undefined) throw invalid(printed[1]);
+  const lines = new LineCounter();
+  const lineOf = (offset: number): number => lines.linePos(offset).line;
+  // The parser throws if the nesting is deeper than its stack allows.
+  const documents = located(undefined, () =>
+    parseAllDocuments(text, {
+      lineCounter: lines,
+      prettyErrors: false,
+      // Numbers and booleans keep the text of the file, since the topic 2024.10 is not 2024.1.
+      customTags: (tags) => tags.filter((tag) => typeof tag === 'string' || !NOT_TEXT.has(tag.tag)),
+      merge: true, // `<<`, which kubectl knows too
+      logLevel: 'error',
+    }),
+  );
+  const topics = new Map<string, RequestedTopic>();
+  for (const document of documents) {
+    const problem = document.errors[0];
+    if (problem) throw invalid(`not valid YAML: ${problem.message}`, lineOf(problem.pos[0]));
+    for (const resource of located(undefined, () => resourcesIn(document), lineOf)) {
+      const line = lineOf(resource.offset);
+      const topic = located(line, () => topicOf(resource, line));
+      const earlier = topics.get(topic.name);
+      if (earlier) throw invalid(`topic "${topic.name}" is already on line ${earlier.line}`, line);
+      topics.set(topic.name, topic);
+    }
+  }
+  if (topics.size === 0) throw invalid('no KafkaTopic in it');
+  return [...topics.values()];
+}
+
+/** Turns any error into an `InvalidArgument` for that line. */
+function located<T>(line: number | undefined, parse: () => T, lineOf?: (offset: number) => number): T {
+  try {
+    return parse();
+  } catch (error) {
+    if (error instanceof Misread) throw invalid(error.message, lineOf?.(error.offset));
+    throw invalid(error instanceof Error ? error.message : String(error), line);
+  }
+}
+
+function invalid(message: string, line?: number): ClusterError {
+  return new ClusterError('InvalidArgument', message, line === undefined ? {} : { line });
+}
+
+/** An error in the resource that begins at this offset. */
+class Misread extends Error {
+  readonly offset: number;
+
+  constructor(message: string, offset: number) {
+    super(message);
+    this.offset = offset;
+  }
+}
+
+/** Throws if the kind is misspelt, or missing in a resource with a spec. */
+function checkKind(kind: unknown, hasSpec: boolean, offset: number): void {
+  if (typeof kind === 'string' && editDistance(kind.toLowerCase(), KIND.toLowerCase()) <= MAX_MISSPELT) {
+    throw new Misread(`the kind "${kind}" is unknown; the nearest is ${KIND}`, offset);
+  }
+  if (kind === undefined && hasSpec) throw new Misread('a resource has no kind', offset);
+}
+
+/** Every KafkaTopic of a document, in file order. */
+function resourcesIn(document: Document): Resource[] {
+  // Throws if an alias has no anchor, or if a few lines expand to millions. Keys must not be converted to text, because
+  // the time for that doubles with each level of nested keys.
+  document.toJS({ mapAsMap: true });
+  const plain = (node: YAMLMap, key?: string): unknown => {
+    const value: unknown = node.toJS(document, { mapAsMap: true });
+    return key === undefined ? value : memberOf(value, key);
+  };
+  const collect = (given: unknown, outer: Parameters): Resource[] => {
+    const node = isAlias(given) ? given.resolve(document) : given;
+    if (!isMap(node)) return [];
+    const kind = plain(node, 'kind');
+    const offset = node.range?.[0] ?? 0;
+    if (kind === KIND) return [{ offset, value: plain(node), parameters: outer }];
+    checkKind(kind, node.has('spec'), offset);
+    const isTemplate = kind === 'Template';
+    if (!isTemplate && !(typeof kind === 'string' && kind.endsWith('List'))) return [];
+    const members = node.get(isTemplate ? 'objects' : 'items');
+    const parameters = isTemplate ? parametersOf(plain(node, 'parameters')) : outer;
+    return isSeq(members) ? members.items.flatMap((member) => collect(member, parameters)) : [];
+  };
+  return collect(document.contents, null);
+}
+
+/** The parameters of a Template that have a default value. */
+function parametersOf(given: unknown): Map<string, string> {
+  const parameters = new Map<string, string>();
+  for (const parameter of Array.isArray(given) ? given : []) {
+    const [name, value] = [memberOf(parameter, 'name'), memberOf(parameter, 'value')];
+    if (typeof name === 'string' && isSingleValue(value)) parameters.set(name, String(value));
+  }
+  return parameters;
+}
+
+function topicOf({ value: resource, parameters }: Resource, line: number): RequestedTopic {
+  const text = (group: string, key: string): string | undefined => {
+    const value = memberOf(memberOf(resource, group), key) ?? undefined;
+    if (value === undefined) return undefined;
+    if (!isSingleValue(value)) throw new Error(`${group}.${key} must be a single value`);
+    return substitute(String(value), parameters);
+  };
+  const name = text('spec', 'topicName') ?? text('metadata', 'name');
+  if (name === undefined || name === '') throw new Error('a KafkaTopic has neither metadata.name nor spec.topicName');
+  const subject = `topic "${name}"`;
+  const version = memberOf(resource, 'apiVersion');
+  if (typeof version === 'string' && version.split('/')[0] !== API_GROUP) {
+    throw new Error(`${subject} is a ${KIND} of ${version}; only those of ${API_GROUP} are read`);
+  }
+  const spec = memberOf(resource, 'spec');
+  const unknown =
+    spec instanceof Map ? [...spec.keys()].map(String).find((key) => !SPEC_MEMBERS.includes(key)) : undefined;
+  if (unknown !== undefined) throw new Error(`${subject}: ${unknownName(unknown, SPEC_MEMBERS, 'member of spec')}`);
+  const config = memberOf(spec, 'config') ?? new Map<unknown, unknown>();
+  if (!(config instanceof Map)) throw new Error(`${subject}: spec.config must be a mapping`);
+  const settings = [...config].map(([key, value]: [unknown, unknown]): [string, string] => {
+    const setting = String(key);
+    return [setting, substitute(settingText(value, `${subject}: ${setting}`), parameters)];
+  });
+  return {
+    name,
+    partitions: count(text('spec', 'partitions'), `${subject}: spec.partitions`) ?? 1,
+    replicationFactor: count(text('spec', 'replicas'), `${subject}: spec.replicas`),
+    config: configOf(settings, subject),
+    line,
+  };
+}
+
+function configOf(settings: Iterable<readonly [string, string]>, subject: string): Partial<TopicConfig> {
+  try {
+    return topicConfigOf(settings);
+  } catch (error) {
+    throw new Error(`${subject}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+  }
+}
+
+function memberOf(value: unknown, key: string): unknown {
+  return value instanceof Map ? (value.get(key) as unknown) : undefined;
+}
+
+function count(text: string | undefined, subject: string): number | undefined {
+  if (text === undefined) return undefined;
+  if (!/^\d{1,9}$/.test(text) || Number(text) === 0) {
+    throw new Error(`${subject} must be a whole number of at least 1, not ${JSON.stringify(text)}`);
+  }
+  return Number(text);
+}
+
+/** The text of a setting. Lists are joined with commas, as in Kafka. */
+function settingText(value: unknown, subject: string): string {
+  if (isSingleValue(value)) return String(value);
+  if (Array.isArray(value) && value.every(isSingleValue)) return value.map(String).join(',');
+  throw new Error(`${subject} must be a text, a number, a boolean or a list of them`);
+}
+
+function isSingleValue(value: unknown): value is string | number | bigint | boolean {
+  return ['string', 'number', 'bigint', 'boolean'].includes(typeof value);
+}
+
+/** `${NAME}` and `${{NAME}}`, as in OpenShift. */
+function substitute(text: string, parameters: Parameters): string {
+  if (parameters === null) return text;
+  return text.replace(/\$\{\{(\w+)\}\}|\$\{(\w+)\}/g, (_, bare: string | undefined, quoted: string | undefined) => {
+    const parameter = bare ?? quoted ?? '';
+    const value = parameters.get(parameter);
+    if (value === undefined) throw new Error(`parameter ${parameter} in "${text}" has no value`);
+    return value;
+  });
+}

@@ -1,0 +1,58 @@
+/** The calls of a broker to the metadata store, as plain data. */
+import type { GroupApi } from './group-calls.js';
+import type { MetadataStore } from './metadata-store.js';
+import type { ErrorValue } from '../errors.js';
+
+type OfStore = Pick<
+  MetadataStore,
+  | 'heartbeat'
+  | 'query'
+  | 'propose'
+  | 'alterIsr'
+  | 'createTopics'
+  | 'deleteTopic'
+  | 'addPartitions'
+  | 'alterTopicConfigs'
+  | 'electLeaders'
+  | 'alterReassignments'
+>;
+
+/** A Raft node. */
+export interface QuorumNode {
+  readonly id: number;
+  readonly isVoter: boolean;
+  /** Null: the leader does not reach the node. */
+  readonly lastLogIndex: number | null;
+}
+
+/** The Raft nodes that store the metadata. */
+export interface Quorum {
+  /** Null: there is none at the moment. */
+  readonly leader: number | null;
+  readonly term: number;
+  readonly commitIndex: number;
+  readonly nodes: readonly QuorumNode[];
+  /** In Unix ms. */
+  readonly askedAt: number;
+}
+
+/** By name. The methods of `store.groups` have the prefix `groups.`. */
+export type StoreCalls = OfStore & { readonly [Name in keyof GroupApi as `groups.${Name}`]: GroupApi[Name] } & {
+  describeQuorum(): Promise<Quorum>;
+};
+export type StoreMethod = keyof StoreCalls;
+
+export interface StoreCall<Method extends StoreMethod = StoreMethod> {
+  readonly method: Method;
+  readonly parameters: Parameters<StoreCalls[Method]>;
+}
+
+export type StoreValue<Method extends StoreMethod> = Awaited<ReturnType<StoreCalls[Method]>>;
+export type StoreAnswer<Value = unknown> = { readonly value: Value } | { readonly error: ErrorValue };
+
+/** `done` is called exactly once. */
+export type CallStore = <Method extends StoreMethod>(
+  method: Method,
+  parameters: Parameters<StoreCalls[Method]>,
+  done: (answer: StoreAnswer<StoreValue<Method>>) => void,
+) => void;

@@ -1,0 +1,106 @@
+/**
+ * The metadata store as a broker's thread uses it. It has its own ports to every node, so calls, heartbeats and images
+ * go on while the host's thread is blocked.
+ */
+import type { MessagePort } from 'node:worker_threads';
+import { must } from '../assert.js';
+import type { Quorum, QuorumNode, StoreAnswer, StoreCall } from './broker-calls.js';
+import { ClusterError, toErrorValue } from '../errors.js';
+import type { NodeToHost } from '../messages.js';
+import type { Member } from '../consensus/raft/messages.js';
+import { Date } from '../real-time.js';
+import type { MetadataStore } from './metadata-store.js';
+import { createMetadataStore } from './routed-store.js';
+import { Router, type RouterOptions } from './router.js';
+import type { ViewFeed } from './view-feed.js';
+import { deadlineIn, endsBy } from './waiting.js';
+
+type NodeStatus = Extract<NodeToHost, { kind: 'status' }>['status'];
+
+export class BrokerStore {
+  readonly #router: Router;
+  readonly #store: MetadataStore;
+  readonly #quorumWaits = new Set<(quorum: Quorum) => void>();
+
+  constructor(options: RouterOptions, onImage: ViewFeed['onImage']) {
+    this.#router = new Router(options);
+    this.#store = createMetadataStore(this.#router);
+    this.#router.views.join({ close: () => undefined }, null).onImage = onImage;
+    this.#router.news.on('status', (id, { status }) => {
+      for (const resolve of this.#quorumWaits) resolve(quorumOf(id, status));
+    });
+    this.#router.news.on('leadership', () => {
+      if (this.#quorumWaits.size > 0) this.#router.requestLeaderStatus();
+    });
+  }
+
+  attachNode(id: number, life: number, nodePort: MessagePort, storePort: MessagePort): void {
+    this.#router.attachNode(id, life, nodePort, storePort);
+  }
+
+  /** Rejects only because of a bug. */
+  async call(call: StoreCall): Promise<StoreAnswer> {
+    try {
+      return { value: await this.#send(call) };
+    } catch (error) {
+      if (error instanceof ClusterError) return { error: toErrorValue(error) };
+      throw error;
+    }
+  }
+
+  /** Returns true once all earlier writes are applied, including those that had to read first. False: no quorum. */
+  async drain(brokerId: number): Promise<boolean> {
+    try {
+      await this.#store.getBroker(brokerId);
+      // Writes keep their order, and this one changes nothing.
+      await this.#store.updateBroker(brokerId, {});
+      return true;
+    } catch (error) {
+      if (error instanceof ClusterError) return false;
+      throw error;
+    }
+  }
+
+  close(): void {
+    this.#router.stop();
+  }
+
+  #send({ method, parameters }: StoreCall): Promise<unknown> {
+    if (method === 'describeQuorum') return this.#describeQuorum();
+    const [, ofGroups] = /^groups\.(.+)$/.exec(method) ?? [];
+    const [target, name] = ofGroups === undefined ? [this.#store, method] : [this.#store.groups, ofGroups];
+    const call = (target as unknown as Record<string, (...given: readonly unknown[]) => Promise<unknown>>)[name];
+    return must(call, method).apply(target, [...parameters]);
+  }
+
+  /** As in Kafka, the leader describes all nodes. */
+  #describeQuorum(): Promise<Quorum> {
+    if (this.#router.leader() === null) throw this.#router.neverSent('Timeout');
+    let wait: (quorum: Quorum) => void;
+    const described = new Promise<Quorum>((resolve) => {
+      wait = resolve;
+      this.#quorumWaits.add(wait);
+    });
+    this.#router.requestLeaderStatus();
+    const deadline = deadlineIn(this.#router.options.proposalTimeoutMs, null, 'status of the leader');
+    return endsBy(described, deadline).finally(() => this.#quorumWaits.delete(wait));
+  }
+}
+
+function quorumOf(ownId: number, status: NodeStatus): Quorum {
+  const {
+    role,
+    term,
+    commitIndex,
+    configuration: { voters, learners },
+    followers,
+  } = status;
+  const describe = ({ id, incarnation }: Member, isVoter: boolean): QuorumNode => {
+    if (id === ownId) return { id, isVoter, lastLogIndex: status.lastLogIndex };
+    const follower = followers.find(({ member }) => member.incarnation === incarnation);
+    return { id, isVoter, lastLogIndex: follower?.connected === true ? follower.matchIndex : null };
+  };
+  const nodes = [...voters.map((each) => describe(each, true)), ...learners.map((each) => describe(each, false))];
+  nodes.sort((one, other) => one.id - other.id);
+  return { leader: role === 'leader' ? ownId : null, term, commitIndex, nodes, askedAt: Date.now() };
+}

@@ -1,0 +1,334 @@
+/**
+ * All pending reads of a host. A linearizable read goes to a raft-node, which confirms that it is up to date. A local
+ * read goes directly to a metadata-store. Reads have no effect, so they are repeated until there is an answer or the
+ * deadline passes: if a node refuses, ends, or is no longer the right one.
+ */
+import { must } from '../assert.js';
+import { ClusterError, toClusterError } from '../errors.js';
+import type {
+  AnsweredReads,
+  ParkedAnswers,
+  ParkedRead,
+  PostedPiece,
+  ReadAnswers,
+  ReadBatch,
+} from '../consensus/engine.js';
+import { nameOfParked } from '../consensus/parked-read.js';
+import { CollectedAnswer, type AnswerPiece } from '../metadata/answer-pieces.js';
+import { clearTimeout, setImmediate, setTimeout } from '../real-time.js';
+import type { AbortWatch, AnswerForm, Call, CallTerms, Interruption } from './call.js';
+import { AnswerMeter } from './client-metrics.js';
+import { clientLimits } from './limits.js';
+import { notLeader, overloaded } from './outcomes.js';
+
+/** One life of a node as reads see it. */
+export interface ReadLink {
+  /** Reads that this node will answer once something has changed. */
+  readonly parked: Map<string, Read>;
+  /** Open batches by id: the credit of this node. */
+  readonly reads: Readonly<Record<'linearizable' | 'local', Map<number, readonly Read[]>>>;
+  postReads(batch: ReadBatch, lane: Pick<ReadLane, 'local' | 'toController'>): void;
+  forgetReads(reads: readonly ParkedRead[]): void;
+  /** Requests the next piece of the answer. */
+  askForMore(read: ParkedRead): void;
+}
+
+export interface ReadsHost {
+  readonly aborts: AbortWatch;
+  leaderId(): number | null;
+  neverSent(cause: Interruption): ClusterError;
+  /** The node that can answer reads of this lane now. Null: none. */
+  route(lane: ReadLane): ReadLink | null;
+  scheduleFlush(): void;
+}
+
+/** Reads that the same node may answer. */
+export interface ReadLane {
+  /** Null: the current leader. */
+  readonly nodeId: number | null;
+  readonly local: boolean;
+  /** Separate, since the controller may be in another process than the metadata. */
+  readonly toController: boolean;
+  readonly waiting: Set<Read>;
+}
+
+export interface ReadTerms extends CallTerms {
+  readonly calledAtMs: number;
+  readonly form: AnswerForm<Read>;
+}
+
+export interface Read extends Call {
+  readonly calledAtMs: number;
+  readonly request: unknown;
+  readonly lane: ReadLane;
+  readonly form: AnswerForm<Read>;
+  /** The node that was asked. Null while the read waits. */
+  link: ReadLink | null;
+  /** Its name at the node while it is parked there. */
+  parked: ParkedRead | null;
+  /** The pieces of an answer that have arrived. Null: none. */
+  collected: CollectedAnswer | null;
+}
+
+export class Reads {
+  readonly answers = new AnswerMeter();
+  readonly #host: ReadsHost;
+  readonly #pending = new Set<Read>();
+  readonly #lanes = new Map<string, ReadLane>();
+  /** Refused reads that were not repeated yet. */
+  readonly #refusedReads = new Set<Read>();
+  #retryTimer: NodeJS.Timeout | undefined;
+  #lastBatch = 0;
+
+  constructor(host: ReadsHost) {
+    this.#host = host;
+  }
+
+  get pending(): number {
+    return this.#pending.size;
+  }
+
+  laneOf({ nodeId, local, toController }: Omit<ReadLane, 'waiting'>): ReadLane {
+    const key = `${nodeId ?? 'leader'}:${local}:${toController}`;
+    const known = this.#lanes.get(key);
+    if (known !== undefined) return known;
+    const lane = { nodeId, local, toController, waiting: new Set<Read>() };
+    this.#lanes.set(key, lane);
+    return lane;
+  }
+
+  submit(lane: ReadLane, request: unknown, terms: ReadTerms): Promise<unknown> {
+    return new Promise((resolve, reject) => {
+      if (this.#pending.size >= clientLimits.maxPendingReads) {
+        reject(overloaded('reads'));
+        return;
+      }
+      const { calledAtMs, deadline, signal, form } = terms;
+      const interrupt = (cause: Interruption): void => {
+        this.#fail(read, this.#host.neverSent(cause));
+      };
+      const read: Read = {
+        request,
+        lane,
+        calledAtMs,
+        deadline,
+        signal,
+        form,
+        link: null,
+        parked: null,
+        collected: null,
+        resolve,
+        reject,
+        interrupt,
+      };
+      this.#pending.add(read);
+      lane.waiting.add(read);
+      if (signal !== undefined) this.#host.aborts.add(signal, read);
+      this.#host.scheduleFlush();
+    });
+  }
+
+  /** While a node has the maximum number of batches, new reads collect for the next one: see `SendWindow`. */
+  flush(): void {
+    for (const lane of this.#lanes.values()) {
+      const link = lane.waiting.size === 0 ? null : this.#host.route(lane);
+      if (link === null) continue;
+      const inFlight = lane.local ? link.reads.local : link.reads.linearizable;
+      while (lane.waiting.size > 0 && inFlight.size < clientLimits.maxInFlightReadBatches) {
+        const reads = takeSome(lane, clientLimits.maxReadBatch);
+        const requests: unknown[] = []; // a list made by `map` takes three times as long to clone
+        for (const read of reads) {
+          read.link = link;
+          requests.push(read.request);
+        }
+        this.#lastBatch += 1;
+        inFlight.set(this.#lastBatch, reads);
+        link.postReads({ id: this.#lastBatch, requests }, lane);
+      }
+    }
+  }
+
+  received(link: ReadLink, message: AnsweredReads): void {
+    if (message.kind === 'readAnswers') this.#answered(link, message);
+    else this.#parkedAnswered(link, message);
+  }
+
+  #answered(link: ReadLink, { batch, index, values, errors, parked }: ReadAnswers): void {
+    const reads = takeBatch(link, batch);
+    const sampled = reads.length === 0 ? undefined : reads[this.answers.answer(reads.length)];
+    if (sampled !== undefined && this.#pending.has(sampled)) this.answers.sample(sampled.calledAtMs);
+    for (const { place, error } of errors) this.#fail(must(reads[place], 'a read'), toClusterError(error));
+    const parkedReads = new Set<Read>();
+    for (const place of parked) {
+      const read = must(reads[place], 'a read');
+      parkedReads.add(read);
+      this.#park(link, read, { batch, place });
+    }
+    reads.forEach((read, place) => {
+      if (!parkedReads.has(read)) this.#resolve(link, read, index, values[place]);
+    });
+    this.#host.scheduleFlush();
+  }
+
+  #parkedAnswered(link: ReadLink, { index, answers }: ParkedAnswers): void {
+    for (const answer of answers) {
+      const read = link.parked.get(nameOfParked(answer));
+      if (read === undefined) continue;
+      link.parked.delete(nameOfParked(answer));
+      read.parked = null;
+      if ('error' in answer) this.#fail(read, toClusterError(answer.error));
+      else this.#resolve(link, read, index, answer.value);
+    }
+  }
+
+  /**
+   * Handles one piece in a turn. A port delivers whatever arrives while it is being read, so everything else would
+   * wait.
+   */
+  receivedPiece(link: ReadLink, piece: PostedPiece): void {
+    setImmediate(() => {
+      this.#takePiece(link, piece);
+    });
+  }
+
+  #takePiece(link: ReadLink, { batch, place, index, piece, last }: PostedPiece): void {
+    const name = nameOfParked({ batch, place });
+    const read = link.parked.get(name);
+    if (read === undefined) return;
+    // Requested first, so that the next piece is made while this one is read.
+    if (!last) link.askForMore({ batch, place });
+    read.collected ??= new CollectedAnswer();
+    read.collected.take(piece as AnswerPiece);
+    if (!last) return;
+    link.parked.delete(name);
+    read.parked = null;
+    this.#resolve(link, read, index, read.collected.finish(piece as AnswerPiece));
+  }
+
+  refused(link: ReadLink, batches: readonly number[]): void {
+    for (const read of batches.flatMap((batch) => takeBatch(link, batch))) this.#askLater(link, read);
+  }
+
+  /** The leader has changed. Reads that wait for a leader, or were sent to another node, now go to the new one. */
+  leaderChanged(): void {
+    for (const read of this.#pending) {
+      if (read.link === null || read.lane.local || read.lane.nodeId !== null) continue;
+      const link = this.#host.route(read.lane);
+      if (link !== null && link !== read.link) this.#wait(read);
+    }
+    this.#retry();
+  }
+
+  /** The threads behind this link have ended. */
+  linkEnded(link: ReadLink): void {
+    for (const read of this.#pending) if (read.link === link) this.#wait(read);
+    this.#retry();
+  }
+
+  endDue(now: number): number {
+    let earliest = Number.POSITIVE_INFINITY;
+    for (const read of this.#pending) {
+      if (read.deadline <= now) read.interrupt('Timeout');
+      else if (read.deadline < earliest) earliest = read.deadline;
+    }
+    return earliest;
+  }
+
+  /** `local`: also ends local reads. */
+  endAll(error: () => ClusterError, local: boolean): void {
+    for (const read of this.#pending) if (local || !read.lane.local) this.#fail(read, error());
+  }
+
+  close(): void {
+    clearTimeout(this.#retryTimer);
+  }
+
+  readonly #retry = (): void => {
+    clearTimeout(this.#retryTimer);
+    this.#retryTimer = undefined;
+    for (const read of this.#refusedReads) read.lane.waiting.add(read);
+    this.#refusedReads.clear();
+    this.#host.scheduleFlush();
+  };
+
+  /** Does nothing if the caller no longer waits, or the read was repeated in the meantime. */
+  #park(link: ReadLink, read: Read, name: ParkedRead): void {
+    if (read.link !== link || read.parked !== null || !this.#pending.has(read)) {
+      link.forgetReads([name]);
+      return;
+    }
+    read.parked = name;
+    link.parked.set(nameOfParked(name), read);
+  }
+
+  #unpark(read: Read): void {
+    if (read.parked === null || read.link === null) return;
+    read.link.parked.delete(nameOfParked(read.parked));
+    read.link.forgetReads([read.parked]);
+    read.parked = null;
+    read.collected = null;
+  }
+
+  #resolve(link: ReadLink, read: Read, index: number, posted: unknown): void {
+    if (!this.#pending.has(read)) return;
+    const value = read.form(index, posted, read);
+    if (value instanceof ClusterError && value.code === 'NotLeader') {
+      const { nodeId } = read.lane;
+      if (nodeId === null) this.#askLater(link, read);
+      else this.#fail(read, notLeader(nodeId, this.#host.leaderId()));
+      return;
+    }
+    this.#settle(read);
+    if (value instanceof ClusterError) read.reject(value);
+    else read.resolve(value);
+  }
+
+  /**
+   * The node no longer leads, or cannot confirm that it does. The read is repeated after a pause, since a node that
+   * still refuses would otherwise be asked in a loop.
+   */
+  #askLater(link: ReadLink, read: Read): void {
+    if (read.link !== link || !this.#pending.has(read)) return;
+    read.link = null;
+    this.#refusedReads.add(read);
+    this.#retryTimer ??= setTimeout(this.#retry, clientLimits.readRetryMs);
+  }
+
+  #wait(read: Read): void {
+    this.#unpark(read);
+    read.link = null;
+    read.lane.waiting.add(read);
+  }
+
+  #fail(read: Read, error: ClusterError): void {
+    if (!this.#settle(read)) return;
+    read.reject(error);
+  }
+
+  #settle(read: Read): boolean {
+    if (!this.#pending.delete(read)) return false;
+    this.#unpark(read);
+    read.lane.waiting.delete(read);
+    this.#refusedReads.delete(read);
+    if (read.signal !== undefined) this.#host.aborts.remove(read.signal, read);
+    return true;
+  }
+}
+
+function takeSome({ waiting }: ReadLane, count: number): Read[] {
+  const reads: Read[] = [];
+  for (const read of waiting) {
+    if (reads.length === count) break;
+    waiting.delete(read);
+    reads.push(read);
+  }
+  return reads;
+}
+
+/** For an answer or a refusal. */
+function takeBatch({ reads }: ReadLink, id: number): readonly Read[] {
+  const batch = reads.linearizable.get(id) ?? reads.local.get(id);
+  reads.linearizable.delete(id);
+  reads.local.delete(id);
+  return must(batch, `batch ${id} was asked and is answered once`);
+}

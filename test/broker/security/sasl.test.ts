@@ -1,0 +1,177 @@
+/** The tokens of SASL mechanisms, and what a client may send before it has authenticated. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { ClientConnection } from '../../../src/broker/connection/connection.js';
+import { beginExchange } from '../../../src/broker/security/sasl-exchange.js';
+import { SaslSession } from '../../../src/broker/connection/sasl-session.js';
+import { SASL_MECHANISMS, SaslUsers } from '../../../src/broker/security/sasl-users.js';
+import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.js';
+import { apiVersions, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
+import { framed, readAnswer, writeRequest } from '../../../src/kafka/protocol/frames.js';
+
+const test = suite('SASL');
+
+const passwords = new Map([
+  ['user', 'pencil'],
+  ['a,b=c', 'secret'],
+]);
+const salt = Buffer.from('W22ZaJ0SNY7soEsUEjb6gQ==', 'base64');
+const users = new SaslUsers(
+  { mechanisms: SASL_MECHANISMS, passwords },
+  { randomBytes: () => salt, findKeys: () => null },
+);
+
+const refusalOf = (act: () => unknown): string => {
+  try {
+    act();
+    return '';
+  } catch (error) {
+    return (error as Error).message;
+  }
+};
+
+test('SCRAM-SHA-256 exchanges the messages of the example in RFC 7677', () => {
+  const take = beginExchange(users, 'SCRAM-SHA-256', '%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0');
+  const first = take('n,,n=user,r=rOprNGfwEbeRWgbNEkqO');
+  const nonce = 'rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0';
+  assert.equal([String(first.token), first.user], [`r=${nonce},s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096`, null]);
+  const last = take(`c=biws,r=${nonce},p=dHzbZapWIk4jUhN+Ute9ytag9zjfMHgsqmmiz7AndVQ=`);
+  assert.equal([String(last.token), last.user], ['v=6rriTRBi23WpRR/wtup+mMhUZUn/dB5nLTJRsjl95G4=', 'user']);
+});
+
+test('SCRAM refuses unknown users, wrong proofs and messages of another form', () => {
+  const start = (first: string) => {
+    const take = beginExchange(users, 'SCRAM-SHA-512', 'of-the-server');
+    take(first);
+    return take;
+  };
+  assert.is(
+    refusalOf(() => start('n,,n=eve,r=mine')),
+    'there is no user "eve"',
+  );
+  assert.is(
+    refusalOf(() => start('n,a=user,n=a=2Cb=3Dc,r=mine')),
+    'user "a,b=c" may not act for another user',
+  );
+  assert.match(
+    refusalOf(() => start('p=tls-unique,,n=user,r=mine')),
+    'SCRAM-SHA-512 requires',
+  );
+  for (const last of ['', 'c=biws,r=mineof-the-server,p=AAAA', 'c=biws,r=mine,p=AAAA', 'c=biws,r=mineof-the-server']) {
+    const take = start('n,a=a=2Cb=3Dc,n=a=2Cb=3Dc,r=mine');
+    assert.is(
+      refusalOf(() => take(last)),
+      'the password of user "a,b=c" is wrong',
+      last,
+    );
+  }
+});
+
+test('PLAIN takes the password of the user, and nothing else', () => {
+  const refusal = (token: string): string => refusalOf(() => beginExchange(users, 'PLAIN')(token));
+  assert.is(beginExchange(users, 'PLAIN')('\0user\0pencil').user, 'user');
+  assert.is(refusal('user\0user\0pencil'), '');
+  assert.is(refusal('\0user\0pen'), 'the password of user "user" is wrong');
+  assert.is(refusal('\0constructor\0x'), 'there is no user "constructor"');
+  assert.is(refusal('a,b=c\0user\0pencil'), 'user "user" may not act for another user');
+  for (const token of ['', 'user', '\0user', '\0user\0pencil\0']) assert.match(refusal(token), 'PLAIN requires', token);
+});
+
+function createScene() {
+  const sent: Uint8Array[] = [];
+  const served: string[] = [];
+  let refusal = '';
+  const session = new SaslSession(users, (_, answer) => {
+    served.push('versions');
+    answer([]);
+  });
+  const connection = new ClientConnection(
+    {
+      send(chunks, taken) {
+        sent.push(Buffer.concat(chunks));
+        taken();
+      },
+      pause: () => undefined,
+      resume: () => undefined,
+      refuse(reason, lastAnswer) {
+        refusal = reason;
+        sent.push(Buffer.concat(lastAnswer));
+      },
+      later: (work) => {
+        work();
+      },
+    },
+    (_, answer) => {
+      served.push('request');
+      answer([]);
+    },
+    session,
+  );
+  const receive = (chunks: readonly Uint8Array[]): Buffer => {
+    sent.length = 0;
+    connection.receive(Buffer.concat(chunks));
+    return Buffer.concat(sent).subarray(4);
+  };
+  return { receive, served, refusal: () => refusal };
+}
+
+const handshake = (mechanism: string, version = 1) => writeRequest(saslHandshake, version, { mechanism });
+const token = (text: string) => writeRequest(saslAuthenticate, 2, { authBytes: Buffer.from(text) });
+const askMetadata = writeRequest(metadata, 9, { topics: null });
+
+test('a client asks for versions, names a mechanism, authenticates, and is then served', () => {
+  const { receive, served, refusal } = createScene();
+  receive(writeRequest(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' }));
+  const known = readAnswer(saslHandshake, 1, receive(handshake('PLAIN')));
+  assert.equal(known, { errorCode: ErrorCode.NONE, mechanisms: [...SASL_MECHANISMS] });
+  const answer = readAnswer(saslAuthenticate, 2, receive(token('\0user\0pencil')));
+  assert.equal([answer.errorCode, answer.sessionLifetimeMs], [ErrorCode.NONE, 0]);
+  receive(askMetadata);
+  assert.equal([served, refusal()], [['versions', 'request'], '']);
+});
+
+test('after the first version of the handshake, tokens have no header', () => {
+  const { receive, served } = createScene();
+  receive(handshake('PLAIN', 0));
+  assert.is(receive(framed([Buffer.from('\0user\0pencil')])).length, 0);
+  receive(askMetadata);
+  assert.equal(served, ['request']);
+  const other = createScene();
+  other.receive(handshake('PLAIN', 0));
+  assert.is(other.receive(framed([Buffer.from('\0user\0wrong')])).length, 0);
+  assert.is(other.refusal(), 'authentication failed: the password of user "user" is wrong');
+});
+
+test('a refused client gets the reason, but does not learn which users exist', () => {
+  for (const credentials of ['\0user\0wrong', '\0eve\0wrong']) {
+    const { receive, refusal } = createScene();
+    receive(handshake('PLAIN'));
+    const { errorCode, errorMessage } = readAnswer(saslAuthenticate, 2, receive(token(credentials)));
+    const reason = 'wrong user name or password (PLAIN)';
+    assert.equal([errorCode, errorMessage], [ErrorCode.SASL_AUTHENTICATION_FAILED, reason]);
+    assert.match(refusal(), /^authentication failed: /);
+  }
+  const { receive, refusal } = createScene();
+  const { errorCode } = readAnswer(saslHandshake, 1, receive(handshake('GSSAPI')));
+  assert.is(errorCode, ErrorCode.UNSUPPORTED_SASL_MECHANISM);
+  assert.is(refusal(), `the client asks for "GSSAPI"; known are ${SASL_MECHANISMS.join(', ')}`);
+});
+
+test('anything else before the authentication ends the connection', () => {
+  const large = Buffer.alloc(4);
+  large.writeInt32BE(600_000);
+  const cases: readonly [readonly Uint8Array[][], string][] = [
+    [[[...askMetadata]], 'Metadata before the client has authenticated'],
+    [[[...token('\0user\0pencil')]], 'SaslAuthenticate before the client has authenticated'],
+    [[[...handshake('PLAIN')], [...askMetadata]], 'Metadata before the client has authenticated'],
+    [[[large]], 'a request of 600000 bytes; at most 524288 are taken'],
+  ];
+  for (const [requests, reason] of cases) {
+    const { receive, served, refusal } = createScene();
+    for (const request of requests) receive(request);
+    assert.equal([served, refusal()], [[], reason]);
+  }
+});
+
+test.run();

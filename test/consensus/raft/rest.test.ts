@@ -1,0 +1,189 @@
+/**
+ * A cluster in which nothing happens rests: it sends fewer heartbeats, and still has one leader. The servers are those
+ * of the MIT lab, in virtual time, with heartbeats every 50 ms and elections after 250 ms.
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Input, RaftMessage, TimerName } from '../../../src/consensus/raft/messages.js';
+import { Pace } from '../../../src/consensus/raft/pace.js';
+import { createRandom } from '../../../src/random.js';
+import { checkOneLeader, checkTerms, next, one } from './mit/agreement.js';
+import {
+  connect,
+  crashServer,
+  createCluster,
+  disconnect,
+  elapse,
+  elapseUntil,
+  forbidRest,
+  idsOf,
+  start,
+  stateOf,
+  type Cluster,
+} from './mit/cluster.js';
+import { memberOf } from './support/network.js';
+
+const test = suite('rest');
+
+/** Virtual time that is long enough for any cluster to begin its rest. */
+const QUIET_MS = 5_000;
+
+function restingCluster(): { cluster: Cluster; leader: number } {
+  const cluster = createCluster(3, { mayRest: true });
+  const leader = checkOneLeader(cluster);
+  elapse(cluster, QUIET_MS);
+  return { cluster, leader };
+}
+
+function requestsIn(cluster: Cluster, ms: number): number {
+  const before = cluster.requests;
+  elapse(cluster, ms);
+  return cluster.requests - before;
+}
+
+test('a cluster at rest sends a sixteenth of the heartbeats, and keeps its leader and term', () => {
+  const { cluster, leader } = restingCluster();
+  const term = checkTerms(cluster);
+  const requests = requestsIn(cluster, 60_000);
+  assert.ok(requests >= 148 && requests <= 152, `${requests} heartbeats to two followers, one each 800 ms`);
+  assert.is(checkTerms(cluster), term);
+  assert.is(checkOneLeader(cluster), leader);
+  assert.is(requestsIn(createCluster(3), 60_000) > 2_300, true, 'without rest there are sixteen times as many');
+});
+
+test('a write ends the rest at once, and is committed without delay', () => {
+  const { cluster, leader } = restingCluster();
+  const index = start(cluster, leader, 'after the rest');
+  elapseUntil(cluster, 'committed', 20, () => stateOf(cluster, leader).commitIndex === index);
+  const requests = requestsIn(cluster, 950);
+  assert.ok(requests >= 36, `${requests} heartbeats in the second after a write`);
+  assert.ok(requestsIn(cluster, 60_000) < 200, 'and then the cluster rests again');
+  checkTerms(cluster);
+});
+
+test('a leader that dies silently during the rest is replaced within five seconds', () => {
+  const { cluster, leader } = restingCluster();
+  crashServer(cluster, leader);
+  elapseUntil(cluster, 'a new leader', 5_000, () =>
+    idsOf(cluster).some((id) => id !== leader && stateOf(cluster, id).role === 'leader'),
+  );
+});
+
+test('without the permission to rest, it is replaced after the usual time-out', () => {
+  const { cluster, leader } = restingCluster();
+  crashServer(cluster, leader);
+  forbidRest(cluster);
+  elapseUntil(cluster, 'a new leader', 1_000, () =>
+    idsOf(cluster).some((id) => id !== leader && stateOf(cluster, id).role === 'leader'),
+  );
+});
+
+test('a follower that cannot hear the leader does not end the rest of the others', () => {
+  const { cluster, leader } = restingCluster();
+  const lost = next(cluster, leader);
+  disconnect(cluster, lost);
+  elapse(cluster, 4 * QUIET_MS);
+  const term = stateOf(cluster, leader).term;
+  connect(cluster, lost);
+  elapse(cluster, QUIET_MS);
+  assert.is(checkTerms(cluster), term);
+  one(cluster, 'all three', 3);
+});
+
+// ------------------------------------------------------------ what counts as quiet
+
+const usual = { electionTimeoutMs: 300, heartbeatIntervalMs: 100 };
+const [self, leader, other] = [memberOf(1), memberOf(2), memberOf(3)];
+const LEADER_BEAT: Input = { kind: 'timer', timer: 'heartbeat' };
+const fromLeader = (kind: RaftMessage['kind']): Input =>
+  ({ kind: 'message', message: { kind, from: leader, to: self, term: 1 } }) as Input;
+const FOLLOWER_BEAT = fromLeader('heartbeat');
+
+function paceAfter(beat: Input, count: number): Pace {
+  const pace = new Pace(usual, createRandom(1));
+  pace.hear(Array.from({ length: count }, () => beat));
+  return pace;
+}
+
+const begin = (timer: TimerName): { action: 'start'; timer: TimerName; attempt: number } => ({
+  action: 'start',
+  timer,
+  attempt: 0,
+});
+
+test('a follower rests after ten quiet heartbeats, and a leader after twenty', () => {
+  assert.is(paceAfter(FOLLOWER_BEAT, 9).delayMs(begin('leaderLease')), 300);
+  assert.is(paceAfter(FOLLOWER_BEAT, 10).delayMs(begin('leaderLease')), 2_400);
+  assert.is(paceAfter(LEADER_BEAT, 19).delayMs(begin('heartbeat')), 100);
+  assert.is(paceAfter(LEADER_BEAT, 20).delayMs(begin('heartbeat')), 800);
+});
+
+test('longer times of the options stay as they are', () => {
+  const pace = new Pace({ electionTimeoutMs: 5_000, heartbeatIntervalMs: 1_000 }, createRandom(1));
+  pace.hear(Array.from({ length: 20 }, () => LEADER_BEAT));
+  assert.equal([pace.delayMs(begin('checkQuorum')), pace.delayMs(begin('heartbeat'))], [5_000, 1_000]);
+});
+
+test('the end of a rest starts exactly the slow timers again that still run', () => {
+  const pace = paceAfter(LEADER_BEAT, 20);
+  for (const timer of ['heartbeat', 'checkQuorum', 'transfer'] as const) pace.delayMs(begin(timer));
+  assert.is(pace.delayMs({ action: 'stop', timer: 'transfer' }), null);
+  pace.hear([{ kind: 'timer', timer: 'checkQuorum' }]);
+  assert.equal(pace.hear([{ kind: 'campaign' }]), [begin('heartbeat')]);
+  assert.equal(pace.hear([{ kind: 'campaign' }]), []);
+  assert.is(pace.delayMs(begin('heartbeat')), 100);
+});
+
+test('heartbeats count only from when a rest is allowed, since a follower may have missed the earlier ones', () => {
+  const pace = paceAfter(LEADER_BEAT, 20);
+  pace.delayMs(begin('heartbeat'));
+  assert.equal(pace.allowRest(false), [begin('heartbeat')]);
+  pace.hear(Array.from({ length: 20 }, () => LEADER_BEAT));
+  assert.is(pace.delayMs(begin('heartbeat')), 100);
+  assert.equal(pace.allowRest(true), []);
+  assert.is(pace.delayMs(begin('heartbeat')), 100);
+  pace.hear(Array.from({ length: 20 }, () => LEADER_BEAT));
+  assert.is(pace.delayMs(begin('heartbeat')), 800);
+});
+
+/** Whether the input ends the rest of a leader, and that of a follower. */
+function endsRest(input: Input): [leader: boolean, follower: boolean] {
+  const ends = (beat: Input, timer: TimerName): boolean => {
+    const pace = paceAfter(beat, 20);
+    pace.delayMs(begin(timer));
+    return pace.hear([input]).length > 0;
+  };
+  return [ends(LEADER_BEAT, 'heartbeat'), ends(FOLLOWER_BEAT, 'leaderLease')];
+}
+
+const payloads = { count: 0, data: new Uint8Array() };
+const INPUTS: readonly (readonly [what: string, input: Input, ends: [leader: boolean, follower: boolean]])[] = [
+  ['a write', { kind: 'propose', admission: 1, payloads }, [true, false]],
+  [
+    'a change of members',
+    { kind: 'changeMembership', id: 1, change: { kind: 'remove', member: other } },
+    [true, false],
+  ],
+  ['a transfer', { kind: 'transferLeadership', id: 1, to: 3 }, [true, false]],
+  ['the end of the leader', { kind: 'peerDown', member: leader }, [true, true]],
+  ['a link to the leader', { kind: 'peerUp', member: leader }, [true, true]],
+  ['the end of another follower', { kind: 'peerDown', member: other }, [true, false]],
+  ['a campaign', { kind: 'campaign' }, [true, true]],
+  ['an election time-out', { kind: 'timer', timer: 'election' }, [true, true]],
+  ['the end of a transfer', { kind: 'timer', timer: 'transfer' }, [false, false]],
+  ['a read', { kind: 'read', id: 1 }, [false, false]],
+  ['entries', fromLeader('appendEntries'), [true, true]],
+  ['an answer to a heartbeat', fromLeader('heartbeatResponse'), [false, false]],
+  ['a read of a follower', fromLeader('readIndexRequest'), [false, false]],
+  ['its answer', fromLeader('readIndexResponse'), [false, false]],
+  ['a request for a pre-vote', fromLeader('requestPreVote'), [true, false]],
+];
+
+for (const [what, input, ends] of INPUTS) {
+  const [ofLeader, ofFollower] = ends.map((each) => (each ? 'ends' : 'does not end'));
+  test(`${what} ${ofLeader} the rest of a leader, and ${ofFollower} that of a follower`, () => {
+    assert.equal(endsRest(input), ends);
+  });
+}
+
+test.run();

@@ -1,0 +1,181 @@
+/** When a store answers its reads: once their index is applied, and once there is an answer. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { StoreToHost } from '../../../src/messages.js';
+import { ReadDesk } from '../../../src/consensus/state-machine/read-desk.js';
+import type { HostedStateMachine } from '../../../src/consensus/state-machine/state-machine.js';
+import { NotYet } from '../../../src/consensus/state-machine/state-machine.js';
+
+const test = suite('read desk');
+
+/** Answers a key with its value; one without a value has no answer yet. */
+function createScene() {
+  const values = new Map<string, string>();
+  let changed = new Set<string>();
+  let index = 0;
+  const asked: unknown[] = [];
+  const posted: StoreToHost[] = [];
+  const machine: Pick<HostedStateMachine, 'query' | 'changedKeys' | 'toPosted'> = {
+    changedKeys: () => changed,
+    toPosted: (value) => `posted ${String(value)}`,
+    query(key) {
+      asked.push(key);
+      if (key === 'bad') throw new Error('no such thing');
+      return values.get(String(key)) ?? new NotYet(String(key));
+    },
+  };
+  /** Null while no controller can accept requests. */
+  let control: ((request: unknown) => unknown) | null = null;
+  const desk = new ReadDesk({
+    machine,
+    answerControl: (request) => control?.(request),
+    appliedIndex: () => index,
+    post: (message) => posted.push(message),
+  });
+  return {
+    desk,
+    taken: <Kept>(list: Kept[]) => list.splice(0),
+    asked,
+    posted,
+    set: (key: string, value: string) => values.set(key, value),
+    takeControl: (answer: (request: unknown) => unknown): void => {
+      control = answer;
+    },
+    /** Applies a batch that changes these keys. */
+    apply: (...keys: string[]): void => {
+      index += 1;
+      changed = new Set(keys);
+      desk.applied();
+    },
+  };
+}
+
+const answered = (batch: number, index: number, values: unknown[], parked: number[] = []) => {
+  return { kind: 'readAnswers', batch, index, values, errors: [], parked };
+};
+
+test('a batch waits until its index is applied', () => {
+  const { desk, posted, set, apply } = createScene();
+  set('a', '1');
+  desk.wait(2, { id: 7, requests: ['a'] });
+  apply();
+  assert.equal(posted, []);
+  apply();
+  assert.equal(posted, [answered(7, 2, ['posted 1'])]);
+  desk.wait(1, { id: 8, requests: ['a'] });
+  assert.equal(posted.slice(1), [answered(8, 2, ['posted 1'])]);
+});
+
+test('a read without an answer is tried again only when the data that it waits for have changed', () => {
+  const { desk, asked, posted, set, apply, taken } = createScene();
+  set('b', '2');
+  desk.answerLocal({ id: 7, requests: ['a', 'b', 'c'] });
+  assert.equal(taken(posted), [answered(7, 0, [undefined, 'posted 2', undefined], [0, 2])]);
+  taken(asked);
+  apply();
+  apply('b');
+  assert.equal(taken(asked), []);
+  apply('a');
+  assert.equal(taken(asked), ['a']);
+  assert.equal(taken(posted), [], 'it has none yet');
+  set('a', '1');
+  set('c', '3');
+  apply('a', 'c');
+  const answers = [
+    { batch: 7, place: 0, value: 'posted 1' },
+    { batch: 7, place: 2, value: 'posted 3' },
+  ];
+  assert.equal(taken(posted), [{ kind: 'parkedAnswers', index: 4, answers }]);
+  apply('a', 'c');
+  assert.equal(taken(posted), [], 'an answer is given once');
+});
+
+test('forgotten reads get no answer', () => {
+  const { desk, asked, posted, set, apply, taken } = createScene();
+  desk.answerLocal({ id: 7, requests: ['a', 'a'] });
+  desk.forget([
+    { batch: 7, place: 0 },
+    { batch: 9, place: 0 },
+  ]);
+  set('a', '1');
+  taken(posted);
+  taken(asked);
+  apply('a');
+  assert.equal(asked, ['a']);
+  assert.equal(posted, [{ kind: 'parkedAnswers', index: 1, answers: [{ batch: 7, place: 1, value: 'posted 1' }] }]);
+});
+
+test('a restored state may answer all of them', () => {
+  const { desk, posted, set, taken } = createScene();
+  desk.answerLocal({ id: 7, requests: ['a', 'b'] });
+  set('b', '2');
+  taken(posted);
+  desk.askAgain();
+  assert.equal(posted, [{ kind: 'parkedAnswers', index: 0, answers: [{ batch: 7, place: 1, value: 'posted 2' }] }]);
+});
+
+test('a query that throws fails without the others', () => {
+  const { desk, posted, set } = createScene();
+  set('a', '1');
+  desk.answerLocal({ id: 7, requests: ['bad', 'a'] });
+  const error = { code: 'InvalidArgument', message: 'the query failed: Error: no such thing' };
+  assert.equal(posted, [{ ...answered(7, 0, [undefined, 'posted 1']), errors: [{ place: 0, error }] }]);
+});
+
+test('after the store has stopped, no read is answered', () => {
+  const { desk, posted, set, apply, taken } = createScene();
+  desk.wait(1, { id: 6, requests: ['a'] });
+  desk.answerLocal({ id: 7, requests: ['a'] });
+  taken(posted);
+  desk.stop();
+  set('a', '1');
+  apply('a');
+  assert.equal(posted, []);
+});
+
+test('only confirmed reads go to the controller, and those that it answers never reach the machine', () => {
+  const { desk, posted, asked, set, apply, takeControl } = createScene();
+  set('a', '1');
+  set('control', 'a record of that name');
+  let answer: unknown = new NotYet('control');
+  takeControl((request) => (request === 'control' ? answer : undefined));
+  desk.wait(0, { id: 1, requests: ['control', 'a'] });
+  desk.answerLocal({ id: 2, requests: ['control'] });
+  assert.equal(posted, [
+    answered(1, 0, [undefined, 'posted 1'], [0]),
+    answered(2, 0, ['posted a record of that name']),
+  ]);
+  assert.equal(asked, ['a', 'control']);
+  answer = 'done';
+  apply('other');
+  assert.is(posted.length, 2);
+  apply('control');
+  assert.equal(posted.slice(2), [
+    { kind: 'parkedAnswers', index: 2, answers: [{ batch: 1, place: 0, value: 'posted done' }] },
+  ]);
+});
+
+test('an answer in pieces is sent on request, and never after it was forgotten', () => {
+  const posted: StoreToHost[] = [];
+  const desk = new ReadDesk({
+    machine: { query: () => 'whole' },
+    answerControl: () => undefined,
+    appliedIndex: () => 3,
+    post: (message) => posted.push(message),
+    inPieces: {
+      answer: (request) => (request === 'long' ? ['a', 'b', 'c'].values() : null),
+      post: (message) => posted.push(message),
+    },
+  });
+  const piece = (place: number, text: string | undefined, last = false): unknown => {
+    return { kind: 'answerPiece', batch: 1, place, index: 3, piece: text, last };
+  };
+  desk.answerLocal({ id: 1, requests: ['long', 'short', 'long'] });
+  const values = [undefined, 'whole', undefined];
+  assert.equal(posted.splice(0), [answered(1, 3, values, [0, 2]), piece(0, 'a'), piece(2, 'a')]);
+  desk.forget([{ batch: 1, place: 2 }]);
+  for (const place of [2, 0, 0, 0, 0]) desk.continue({ batch: 1, place });
+  assert.equal(posted, [piece(0, 'b'), piece(0, 'c'), piece(0, undefined, true)]);
+});
+
+test.run();

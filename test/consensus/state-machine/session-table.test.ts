@@ -1,0 +1,34 @@
+/** The table of sessions. It finds the session used last without a look-up, which must never be one that is gone. */
+import { test } from 'uvu';
+import * as assert from 'uvu/assert';
+import { SessionTable } from '../../../src/consensus/state-machine/session-table.js';
+
+const outcome = (index: number): { fingerprint: number; index: number; result: string } => {
+  return { fingerprint: index, index, result: `answer ${index}` };
+};
+
+test('a restored session is found, even if it was the one used last', () => {
+  const source = new SessionTable(10, 10);
+  source.open('a', 1, 0);
+  source.remember('a', 1, outcome(2));
+  const captured = source.capture();
+  source.use('a', 3, 1);
+  source.remember('a', 2, outcome(3));
+
+  source.replaceAll(captured);
+  assert.is(source.use('a', 4, 1)?.answers.size, 1);
+  source.remember('a', 2, outcome(4));
+  assert.equal(source.find('a')?.answers.get(2), outcome(4));
+});
+
+test('answers remembered after a capture are kept, and are not in the capture', () => {
+  const table = new SessionTable(10, 10);
+  table.open('a', 1, 0);
+  const captured = table.capture();
+  table.remember('a', 1, outcome(2));
+  table.remember('a', 2, outcome(3));
+  assert.is(table.find('a')?.answers.size, 2);
+  assert.is(captured.sessions[0]?.answers.size, 0);
+});
+
+test.run();

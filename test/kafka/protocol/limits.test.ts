@@ -1,0 +1,80 @@
+/** Small inputs that stand for much: long lists, many records, and values that do not fit into a response. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { describeGroups, offsetFetch, syncGroup } from '../../../src/kafka/protocol/schemas/groups.js';
+import { produce } from '../../../src/kafka/protocol/schemas/records.js';
+import { ByteWriter } from '../../../src/kafka/protocol/bytes.js';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
+import { readRequest, writeRequest } from '../../../src/kafka/protocol/frames.js';
+import { faultOf, readHeader, setMaxTimestamp } from '../../../src/kafka/protocol/record-batch.js';
+import { batchOf, makeBatch } from '../../../src/kafka/protocol/records.js';
+import { findUnkeyed, mendMaxTimestamp } from '../../../src/kafka/protocol/stored-records.js';
+import { decompressZstd } from '../../../src/kafka/protocol/zstd.js';
+
+const test = suite('limits of requests and batches');
+
+const read = (chunks: readonly Uint8Array[]): unknown => readRequest(Buffer.concat(chunks).subarray(4)).message;
+const times = <T>(length: number, item: T): T[] => Array.from({ length }, () => item);
+
+test('entries, items and bytes are counted over the whole request', () => {
+  const groups = (names: string[]): unknown => read(writeRequest(describeGroups, 0, { groups: names }));
+  assert.ok(groups(times(50_000, 'g')));
+  assert.throws(() => groups(times(50_001, 'g')), /at most 50000/);
+  assert.throws(() => groups(times(600, 'g'.repeat(30_000))), /at most 16777216 bytes/);
+  const topics = times(500, { name: 't', partitionIndexes: times(400, 0) });
+  assert.throws(() => read(writeRequest(offsetFetch, 7, { groupId: 'g', topics, groups: [] })), /at most 200000 items/);
+  const assignments = [{ memberId: 'm', assignment: new Uint8Array(2 ** 24) }];
+  assert.throws(
+    () => read(writeRequest(syncGroup, 0, { groupId: 'g', generationId: 1, memberId: 'm', assignments })),
+    /bytes/,
+  );
+});
+
+test('a Produce request is limited in records and repetitions, but its batches may be large', () => {
+  const send = (count: number, records: Uint8Array): unknown => {
+    const topicData = times(count, { name: 't', topicId: NO_UUID, partitionData: [{ index: 0, records }] });
+    return read(writeRequest(produce, 9, { acks: 1, timeoutMs: 1, topicData }));
+  };
+  assert.ok(send(17, new Uint8Array(2 ** 20)));
+  assert.throws(() => send(18, batchOf(['v'])), /repeated partitions/);
+  assert.throws(() => send(3, makeBatch('', { count: 1_000_000 })), /at most 2000000 records/);
+  assert.equal(
+    [1_000_000, 1_000_001].map((count) => faultOf(makeBatch('', { count }))),
+    [null, 'invalid'],
+  );
+});
+
+test('only the first records without a key are named', () => {
+  assert.is(findUnkeyed(batchOf(times(500, 'v')))?.length, 100);
+  assert.is(findUnkeyed(new Uint8Array(5)), null);
+});
+
+test('values that do not fit their field are written as the nearest that does', () => {
+  const writer = new ByteWriter();
+  writer.int64(2 ** 63);
+  assert.is(Buffer.concat(writer.finish()).readBigInt64BE(), 2n ** 63n - 1n);
+  const { groups } = read(writeRequest(describeGroups, 0, { groups: ['x'.repeat(40_000)] })) as { groups: string[] };
+  assert.is(groups[0]?.length, 32_767);
+});
+
+test('Zstandard with many tiny blocks in a large window is refused, in any frame', () => {
+  const frame = (blocks: number): string => `28b52ffd0080${'08000061'.repeat(blocks - 1)}09000062`;
+  const unpack = (hex: string): string => Buffer.from(decompressZstd(Buffer.from(hex, 'hex'))).toString();
+  assert.is(unpack(`${frame(2)}502a4d1801000000ff${frame(3)}`), 'abaab');
+  assert.throws(() => unpack(frame(1) + frame(600)), /too many blocks/);
+});
+
+test('a missing or impossible maximum timestamp is computed from the records', () => {
+  const whole = batchOf([1_000, 3_000, 2_000].map((timestamp) => ({ key: null, value: 'v', timestamp })));
+  for (const given of [-1, 0, 999, 3_000]) {
+    const batch = Buffer.from(whole);
+    setMaxTimestamp(batch, given);
+    mendMaxTimestamp(batch);
+    assert.ok(batch.equals(whole), `from ${given}`);
+  }
+  const unreadable = makeBatch('noise', { timestamp: 7, maxTimestamp: -1 });
+  mendMaxTimestamp(unreadable);
+  assert.equal([readHeader(unreadable)?.maxTimestamp, faultOf(unreadable)], [7, null]);
+});
+
+test.run();

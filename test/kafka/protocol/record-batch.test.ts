@@ -1,0 +1,69 @@
+/** What a broker checks of a batch, and what it writes into one. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { must } from '../../../src/assert.js';
+import { crc32c } from '../../../src/kafka/protocol/crc32c.js';
+import {
+  faultOf,
+  hasRightChecksum,
+  placeBatch,
+  readHeader,
+  stampBatch,
+} from '../../../src/kafka/protocol/record-batch.js';
+import { makeBatch } from '../../../src/kafka/protocol/records.js';
+
+const test = suite('record batch');
+
+test('the checksum is CRC-32C', () => {
+  // The check value of the algorithm, and RFC 3720 B.4.
+  assert.is(crc32c(Buffer.from('123456789')), 0xe306_9283);
+  assert.is(crc32c(new Uint8Array(32)), 0x8a91_36aa);
+  assert.is(crc32c(new Uint8Array(32).fill(255)), 0x62a8_ab43);
+});
+
+test('the checksum of any length from any place is that of the definition', () => {
+  const bytes = Uint8Array.from({ length: 70_000 }, (_, place) => (place * 31 + (place >> 7)) & 0xff);
+  const defined = (from: number, to: number): number => {
+    let crc = -1;
+    for (const byte of bytes.subarray(from, to)) {
+      crc ^= byte;
+      for (let bit = 0; bit < 8; bit += 1) crc = (crc >>> 1) ^ (crc & 1 ? 0x82f6_3b78 : 0);
+    }
+    return (crc ^ -1) >>> 0;
+  };
+  for (const length of [0, 1, 15, 16, 17, 31, 33, 32_767, 32_768, 32_769, 65_553]) {
+    for (const from of [0, 3]) assert.is(crc32c(bytes, from, from + length), defined(from, from + length), `${length}`);
+  }
+});
+
+test('a valid batch has no fault; damage, a wrong count and other data do', () => {
+  const batch = makeBatch('content', { count: 2 });
+  assert.is(faultOf(batch), null);
+  const changed = (place: number, value: number): Buffer => {
+    const copy = Buffer.from(batch);
+    copy.writeUInt8(value, place);
+    return copy;
+  };
+  assert.is(faultOf(changed(batch.length - 1, 0)), 'corrupt');
+  assert.is(faultOf(changed(16, 1)), 'oldFormat');
+  assert.is(faultOf(changed(16, 3)), 'corrupt');
+  assert.is(faultOf(batch.subarray(0, batch.length - 1)), 'invalid');
+  assert.is(faultOf(batch.subarray(0, 30)), 'corrupt');
+  assert.is(faultOf(Buffer.concat([batch, batch])), 'invalid', 'one for each partition');
+  const miscounted = changed(60, 3);
+  miscounted.writeUInt32BE(crc32c(miscounted, 21), 17);
+  assert.is(faultOf(miscounted), 'invalid');
+});
+
+test('its place in the log needs no new checksum, the time of its arrival does', () => {
+  const batch = makeBatch('content', { count: 3, timestamp: 5 });
+  placeBatch(batch, 2 ** 33 + 7, 4);
+  const { baseOffset, lastOffset, leaderEpoch } = must(readHeader(batch), 'a header');
+  assert.equal([baseOffset, lastOffset, leaderEpoch], [2 ** 33 + 7, 2 ** 33 + 9, 4]);
+  assert.ok(hasRightChecksum(batch));
+  stampBatch(batch, 1_797_839_024_320);
+  assert.is(readHeader(batch)?.maxTimestamp, 1_797_839_024_320);
+  assert.ok(hasRightChecksum(batch));
+});
+
+test.run();
