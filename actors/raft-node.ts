@@ -3,45 +3,45 @@
  * performs the turn's effects in the order that `performTurn` yields. It makes no protocol decisions.
  */
 import type { MessagePort } from 'node:worker_threads';
+import { must, unreachable } from '../src/assert.js';
 import type { ReadBatch, StoreToEngine } from '../src/consensus/engine.js';
+import { copyEntries } from '../src/consensus/raft/copy-entries.js';
+import { payloadAt, type EntryRun, type PackedPayloads } from '../src/consensus/raft/entries.js';
+import { firstLogIndex } from '../src/consensus/raft/log.js';
+import type {
+  Input,
+  MembershipChange,
+  ReadAnswer,
+  RefusalReason,
+  TimerCommand,
+  TimerName,
+} from '../src/consensus/raft/messages.js';
+import { Pace } from '../src/consensus/raft/pace.js';
+import { createRaft } from '../src/consensus/raft/state.js';
+import { raftStatus, type RaftStatus } from '../src/consensus/raft/status.js';
+import { performTurn, type TurnEffect } from '../src/consensus/raft/turn.js';
+import { openEnvelope } from '../src/consensus/state-machine/envelope.js';
+import { diskOf } from '../src/consensus/storage/node-memory.js';
+import { openStorage } from '../src/consensus/storage/open-storage.js';
+import type { LogStorage } from '../src/consensus/storage/storage.js';
+import { createEndpoint, type Endpoint } from '../src/consensus/transport/endpoint.js';
+import type { LinkToNode } from '../src/consensus/transport/messages.js';
+import { groupByPeer } from '../src/consensus/transport/packing.js';
+import { ClusterError } from '../src/errors.js';
 import type {
   ClientToNode,
   HostToNode,
-  LinkToNode,
   LogExcerpt,
   NodeToHost,
   NodeToStore,
   RaftNodeConfig,
   RaftNodeControl,
 } from '../src/messages.js';
-import { must, unreachable } from '../src/assert.js';
-import { ClusterError } from '../src/errors.js';
 import { RaftNodeMeters, type RaftNodeMetrics } from '../src/metrics/raft-node-meters.js';
 import { createRandom } from '../src/random.js';
-import { payloadAt, type EntryRun, type PackedPayloads } from '../src/consensus/raft/entries.js';
-import type {
-  Input,
-  MembershipChange,
-  TimerName,
-  ReadAnswer,
-  RefusalReason,
-  TimerCommand,
-} from '../src/consensus/raft/messages.js';
-import { copyEntries } from '../src/consensus/raft/copy-entries.js';
-import { firstLogIndex } from '../src/consensus/raft/log.js';
-import { createRaft } from '../src/consensus/raft/state.js';
-import { raftStatus, type RaftStatus } from '../src/consensus/raft/status.js';
-import { Pace } from '../src/consensus/raft/pace.js';
-import { performTurn, type TurnEffect } from '../src/consensus/raft/turn.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import { openEnvelope } from '../src/consensus/state-machine/envelope.js';
-import { diskOf } from '../src/consensus/storage/node-memory.js';
-import { openStorage } from '../src/consensus/storage/open-storage.js';
-import type { LogStorage } from '../src/consensus/storage/storage.js';
-import { createEndpoint, type Endpoint } from '../src/consensus/transport/endpoint.js';
-import { groupByPeer } from '../src/consensus/transport/packing.js';
 
 export default function raftNode(task: ActorTask): Promise<ActorOutcome> {
   return serveActor<RaftNodeConfig>(task, (context) => new RaftNode(context));

@@ -3,11 +3,6 @@
  * the resulting messages, and wakes the policy on time. It makes no decisions about connections or messages.
  */
 import type { MessagePort } from 'node:worker_threads';
-import type { Hello, LinkFaultSettings, LinkReport, NodeToLink, TransportLinkControl } from '../src/messages.js';
-import { buffersToMove } from '../src/messages.js';
-import { ThreadMeter } from '../src/metrics/thread-meter.js';
-import { serveActor, type ActorContext } from '../src/runtime/serve.js';
-import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import {
   createLink,
   directionsOf,
@@ -16,8 +11,13 @@ import {
   takePosts,
   type LinkConfig,
 } from '../src/consensus/transport/link-state.js';
-import { bytesIn } from '../src/consensus/transport/packing.js';
 import { attach, cut, detached, heal, receive, setFaults, wake } from '../src/consensus/transport/link.js';
+import type { Hello, LinkFaultSettings, LinkReport, NodeToLink } from '../src/consensus/transport/messages.js';
+import { bytesIn } from '../src/consensus/transport/packing.js';
+import { buffersToMove, type TransportLinkControl } from '../src/messages.js';
+import { ThreadMeter } from '../src/metrics/thread-meter.js';
+import { serveActor, type ActorContext } from '../src/runtime/serve.js';
+import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 
 export default function transportLink(task: ActorTask): Promise<ActorOutcome> {
   return serveActor<LinkConfig>(task, (context) => new TransportLink(context));

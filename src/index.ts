@@ -31,7 +31,7 @@ export type { TopicResult } from './store/metadata-calls.js';
 export type { MetadataView } from './store/metadata-view.js';
 export type { CallOptions, ReadOptions, ValidateOptions, Wait, WatchOptions } from './store/options.js';
 export { ClusterError, type ErrorCode } from './errors.js';
-export type { DirectionReport } from './messages.js';
+export type { DirectionReport } from './consensus/transport/messages.js';
 export { connectStore, type ConnectedStore } from './etcd/connect-store.js';
 export type { ConnectOptions } from './etcd/connect-options.js';
 export type { EtcdHealth, EtcdReason, EtcdRefusal, EtcdStatus } from './etcd/etcd-status.js';

@@ -1,31 +1,30 @@
 /**
- * Every message that crosses a thread, one section for each port: the types, the version of the protocol between nodes,
- * and the rule for moving bytes. All messages survive structured clone, and every typed array owns its buffer. Each
- * life of an actor gets new ports, so a port identifies the lives at both its ends, and messages for a life that has
- * ended are discarded.
+ * The messages between the host, a Raft node and its metadata store, one section for each port, and the rule for moving
+ * bytes. All messages survive structured clone, and every typed array owns its buffer. Each life of an actor gets new
+ * ports, so a port identifies the lives at both its ends, and messages for a life that has ended are discarded.
  */
 import type { MessagePort } from 'node:worker_threads';
 import type {
+  AnsweredReads,
   EngineControl,
   EngineToHost,
   EngineToStore,
   HostToEngine,
-  AnsweredReads,
   ParkedRead,
   PostedPiece,
   ReadBatch,
 } from './consensus/engine.js';
-import type { ErrorValue } from './errors.js';
-import type { MetadataStoreMetrics } from './metrics/metadata-store-meters.js';
-import type { RaftNodeMetrics } from './metrics/raft-node-meters.js';
-import type { ThreadUsage } from './metrics/thread-meter.js';
-import type { PackedRecords } from './metadata/watching/packed-records.js';
 import type { CopiedEntry } from './consensus/raft/copy-entries.js';
-import type { Configuration, MembershipChange, Member, RaftMessage, RefusalReason } from './consensus/raft/messages.js';
 import type { RaftLimits } from './consensus/raft/limits.js';
+import type { Configuration, Member, MembershipChange, RefusalReason } from './consensus/raft/messages.js';
 import type { RaftStatus } from './consensus/raft/status.js';
 import type { AnswerRun } from './consensus/state-machine/answer-runs.js';
 import type { NodeFiles } from './consensus/storage/storage.js';
+import type { DirectionReport, Hello, LinkFaultSettings, LinkReport } from './consensus/transport/messages.js';
+import type { StoreToSubscriber, SubscriberToStore } from './metadata/watching/messages.js';
+import type { MetadataStoreMetrics } from './metrics/metadata-store-meters.js';
+import type { RaftNodeMetrics } from './metrics/raft-node-meters.js';
+import type { ThreadUsage } from './metrics/thread-meter.js';
 
 /** Copying a smaller buffer costs less than moving it. */
 const LEAST_MOVED_BYTES = 16 * 1024;
@@ -86,83 +85,8 @@ export type HostToStore =
   | { readonly kind: 'more'; readonly read: ParkedRead }
   | SubscriberToStore;
 
-export type SubscriberToStore =
-  /**
-   * `fromIndex`: the subscriber knows everything up to here. Null, for an image: it knows nothing. `credit`: the number
-   * of messages that may be posted. `subscription`: unique within the host.
-   */
-  | {
-      readonly kind: 'subscribe';
-      readonly subscription: number;
-      readonly to: 'changes' | 'image';
-      readonly fromIndex: number | null;
-      readonly credit: number;
-    }
-  /** This many more messages may be posted. */
-  | { readonly kind: 'credit'; readonly subscription: number; readonly messages: number }
-  | { readonly kind: 'unsubscribe'; readonly subscription: number };
-
 export type StoreToHost =
   { readonly kind: 'answers'; readonly runs: readonly AnswerRun[] } | AnsweredReads | PostedPiece | StoreToSubscriber;
-
-export type StoreToSubscriber =
-  /**
-   * Each change once, in order. With this message, all changes up to `throughIndex` have been sent. `changes` null:
-   * there were none.
-   */
-  | {
-      readonly kind: 'changes';
-      readonly subscription: number;
-      readonly throughIndex: number;
-      readonly changes: PackedRecords | null;
-    }
-  /**
-   * A slice of the steps to the image at `index`, which is complete after the last slice. `whole`: the image starts
-   * empty.
-   */
-  | {
-      readonly kind: 'image';
-      readonly subscription: number;
-      readonly index: number;
-      readonly whole: boolean;
-      readonly last: boolean;
-      readonly steps: PackedRecords;
-    }
-  /** `Compacted`: the changes after `fromIndex` are not kept here. `SlowConsumer`: they were, but are no longer. */
-  | { readonly kind: 'unsubscribed'; readonly subscription: number; readonly error: ErrorValue };
-
-// ---------------------------------------------------------------- raft-node and transport-link
-
-/** The handshake refuses nodes with another version. */
-export const PROTOCOL_VERSION = 1;
-
-/** Identifies the node at one end of a link. Sent in the handshake and checked by the link. */
-export interface Hello {
-  readonly clusterId: string;
-  readonly protocolVersion: number;
-  readonly member: Member;
-  readonly life: number;
-}
-
-export type NodeToLink =
-  | { readonly kind: 'hello'; readonly attempt: number; readonly hello: Hello }
-  /** All messages of one turn for the other end. `toLife`: the receiving life. */
-  | { readonly kind: 'frame'; readonly toLife: number; readonly messages: readonly RaftMessage[] }
-  /** The node has taken this many more frames from its port. */
-  | { readonly kind: 'credit'; readonly frames: number };
-
-export type LinkToNode =
-  /** Asks for a `hello`, once for each attempt to connect. */
-  | { readonly kind: 'dial'; readonly attempt: number }
-  | { readonly kind: 'connected'; readonly peer: Hello }
-  | { readonly kind: 'disconnected'; readonly peer: number; readonly reason: string }
-  /**
-   * The threads of that life have ended, and none of its messages is in flight any more. Never sent for a cut, a delay,
-   * a pause or a crash of the link.
-   */
-  | { readonly kind: 'peerDown'; readonly member: Member; readonly life: number }
-  | { readonly kind: 'frame'; readonly fromLife: number; readonly messages: readonly RaftMessage[] }
-  | { readonly kind: 'credit'; readonly frames: number };
 
 // ---------------------------------------------------------------- configurations of actors
 
@@ -227,40 +151,6 @@ export interface StateStoreControl {
   dump(withState: boolean): { readonly appliedIndex: number; readonly stateHash: string; readonly state?: unknown };
   stop(): void;
 }
-
-export interface LinkFaultSettings {
-  readonly delayMs?: number | readonly [number, number];
-  readonly dropRate?: number;
-  readonly duplicateRate?: number;
-  readonly reorderRate?: number;
-  readonly refuseHandshakes?: number;
-  readonly closeAfterMessages?: number;
-}
-
-export interface LinkReport {
-  readonly state: 'connected' | 'connecting' | 'cut';
-  readonly delivered: number;
-  readonly dropped: number;
-  readonly reconnects: number;
-  readonly lastError?: string;
-}
-
-/** Messages from one end of a link to the other, counted since its thread started. */
-export interface DirectionReport {
-  readonly from: number;
-  readonly to: number;
-  readonly delivered: number;
-  readonly dropped: number;
-  /** Messages now waiting in the link. */
-  readonly queued: number;
-  /** Delivered messages, by kind. */
-  readonly kinds: Readonly<MessageCounts>;
-  /** The faults that are set now. */
-  readonly cut: boolean;
-  readonly faults: LinkFaultSettings;
-}
-
-export type MessageCounts = Record<RaftMessage['kind'], number>;
 
 export interface TransportLinkControl {
   /** A new life of the node at one end: its port, and the hello that it must send. */

@@ -3,31 +3,30 @@
  * to other brokers, and the client requests that wait for something. Every input is one call. After it, `flush` sends
  * what is ready.
  */
+import type { Disk } from '../consensus/storage/disk.js';
 import type { ErrorValue } from '../errors.js';
 import { ErrorCode } from '../kafka/protocol/error-codes.js';
-import type { TopicRecord } from '../metadata/image.js';
-import { changedPartitionsOf, listPartitionsOf } from '../metadata/image.js';
+import { changedPartitionsOf, listPartitionsOf, type TopicRecord } from '../metadata/image.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { topicIdOf } from '../metadata/topic-id.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
-import type { Disk } from '../consensus/storage/disk.js';
 import { ClientQuotas } from './client-quotas.js';
-import type { Candidate } from './replication/comparison.js';
 import { Deadlines } from './deadlines.js';
-import { FollowerSession } from './replication/follower-session.js';
-import { Following } from './replication/following.js';
 import { abortHanging } from './hanging-transactions.js';
-import type { Registrations } from './replication/leadership.js';
 import { LogCleaner } from './log-cleaner.js';
 import { LogFolder } from './log-folder.js';
-import { partitionKey, stateOf, type PartitionState } from './log/partition-state.js';
-import type { FetchedPartition, PartitionKey, PeerEndTransaction, PeerMessage } from './replication/peer-messages.js';
+import { partitionKey, stateOf, type PartitionKey, type PartitionState } from './log/partition-state.js';
+import type { Candidate } from './replication/comparison.js';
+import { FollowerSession } from './replication/follower-session.js';
+import { Following } from './replication/following.js';
+import type { Registrations } from './replication/leadership.js';
+import type { FetchedPartition, PeerEndTransaction, PeerMessage } from './replication/peer-messages.js';
 import { Replica } from './replication/replica.js';
 import { ReplicationThrottle } from './replication/replication-throttle.js';
+import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
 import type { BrokerOptions, BrokerShell } from './shell.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
-import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
 
 /** How often ISRs are checked, and idle followers learn how far the log is committed. */
 const LOOK_EVERY_MS = 500;

@@ -1,15 +1,14 @@
 /** The logs of one broker on its disk: their names, their checkpoints, the space that they take, and their failures. */
+import type { Disk } from '../consensus/storage/disk.js';
 import { ClusterError } from '../errors.js';
 import { ErrorCode, type ErrorNumber } from '../kafka/protocol/error-codes.js';
-import type { Disk } from '../consensus/storage/disk.js';
-import type { BrokerOptions, BrokerShell } from './shell.js';
 import { Checkpoints, type Checkpoint } from './log/checkpoints.js';
 import { limitOpenFiles } from './log/open-files.js';
 import { PartitionLog } from './log/partition-log.js';
-import type { PartitionState } from './log/partition-state.js';
-import type { PartitionKey } from './replication/peer-messages.js';
-import type { Replica } from './replication/replica.js';
+import type { PartitionKey, PartitionState } from './log/partition-state.js';
 import { expire } from './log/retention.js';
+import type { Replica } from './replication/replica.js';
+import type { BrokerOptions, BrokerShell } from './shell.js';
 
 const LOGS_NAME = /^logs\.(.+)$/;
 const MAX_FILE_NAME = 255;

@@ -1,7 +1,7 @@
 /** The faults that a user can set on a link, and the checks of their values. */
+import type { LinkFaultSettings } from '../consensus/transport/messages.js';
 import { ClusterError } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
-import type { LinkFaultSettings } from '../messages.js';
 
 export interface LinkFaults {
   delayMs?: number | [number, number];

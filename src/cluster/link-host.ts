@@ -2,7 +2,8 @@
  * One link as the host sees it: its actor, and the faults set on it, which a crashed link gets again after its restart.
  */
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import type { Hello, LinkFaultSettings, LinkReport, TransportLinkControl } from '../messages.js';
+import type { Hello, LinkFaultSettings, LinkReport } from '../consensus/transport/messages.js';
+import type { TransportLinkControl } from '../messages.js';
 import { clearTimeout, setTimeout } from '../real-time.js';
 import { nextLife, type Actor, type ActorSystem } from '../runtime/actor-system.js';
 import type { LinkMetrics } from './metrics.js';

@@ -3,7 +3,7 @@
  * labels.
  */
 import type { BrokerCounts } from '../broker/host-messages.js';
-import type { DirectionReport } from '../messages.js';
+import type { DirectionReport } from '../consensus/transport/messages.js';
 import type { MetadataHealth, MetadataReason } from '../metadata/health.js';
 import type { HistogramCounts } from '../metrics/histogram.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';

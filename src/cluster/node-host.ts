@@ -7,18 +7,13 @@ import { randomUUID } from 'node:crypto';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { assert } from '../assert.js';
 import type { NodePorts } from '../broker/host-messages.js';
-import { ClusterError, toClusterError, type ErrorCode } from '../errors.js';
-import {
-  PROTOCOL_VERSION,
-  type Hello,
-  type HostToNode,
-  type StateStoreControl,
-  type RaftNodeControl,
-} from '../messages.js';
 import type { RaftLimits } from '../consensus/raft/limits.js';
 import type { Configuration, Member } from '../consensus/raft/messages.js';
 import type { RaftStatus } from '../consensus/raft/status.js';
 import type { NodeFiles } from '../consensus/storage/storage.js';
+import { PROTOCOL_VERSION, type Hello } from '../consensus/transport/messages.js';
+import { ClusterError, toClusterError, type ErrorCode } from '../errors.js';
+import type { HostToNode, RaftNodeControl, StateStoreControl } from '../messages.js';
 import { nextLife, oneFate, type Actor, type ActorSystem } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
 import type { ActorEnd } from '../runtime/task.js';

@@ -2,7 +2,7 @@
  * The messages of an engine, the actor that puts entries in order. On one side is the host, whose clients write and
  * read; on the other is one metadata-store, which applies the entries. There are two engines: the embedded Raft node
  * (`actors/raft-node.ts`) and a log in etcd (`actors/etcd-log.ts`). The host and the store work with both in the same
- * way. This file contains only types, since calls through an interface would need a promise for each batch.
+ * way. The contract consists of messages, since calls through an interface would need a promise for each batch.
  *
  * | what an engine does             | asked by                      | answered by                                    |
  * |---------------------------------|-------------------------------|------------------------------------------------|
@@ -126,4 +126,9 @@ export interface PostedPiece extends ParkedRead {
 export interface EngineControl<Status> {
   status(): Status;
   stop(): void;
+}
+
+/** The name that host and metadata-store use for a parked read, as a key for maps. */
+export function nameOfParked({ batch, place }: ParkedRead): string {
+  return `${batch}:${place}`;
 }

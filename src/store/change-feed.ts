@@ -4,11 +4,10 @@
  * that watch reads.
  */
 import { ClusterError } from '../errors.js';
-import type { StoreToSubscriber } from '../messages.js';
 import { ChangeRing } from '../metadata/watching/change-ring.js';
 import { watchLimits } from '../metadata/watching/limits.js';
-import type { WatchedChange } from '../metadata/watching/posted-changes.js';
-import { readChanges } from '../metadata/watching/posted-changes.js';
+import type { StoreToSubscriber } from '../metadata/watching/messages.js';
+import { readChanges, type WatchedChange } from '../metadata/watching/posted-changes.js';
 import type { Subscription, SubscriptionOwner, Subscriptions } from './subscriptions.js';
 
 const { maxUnreadChanges, maxUnreadRecords, windowMessages, catchUpWindowMessages } = watchLimits;

@@ -4,16 +4,16 @@
  * deadline passes: if a node refuses, ends, or is no longer the right one.
  */
 import { must } from '../assert.js';
-import { ClusterError, toClusterError } from '../errors.js';
-import type {
-  AnsweredReads,
-  ParkedAnswers,
-  ParkedRead,
-  PostedPiece,
-  ReadAnswers,
-  ReadBatch,
+import {
+  nameOfParked,
+  type AnsweredReads,
+  type ParkedAnswers,
+  type ParkedRead,
+  type PostedPiece,
+  type ReadAnswers,
+  type ReadBatch,
 } from '../consensus/engine.js';
-import { nameOfParked } from '../consensus/parked-read.js';
+import { ClusterError, toClusterError } from '../errors.js';
 import { CollectedAnswer, type AnswerPiece } from '../metadata/answer-pieces.js';
 import { clearTimeout, setImmediate, setTimeout } from '../real-time.js';
 import type { AbortWatch, AnswerForm, Call, CallTerms, Interruption } from './call.js';

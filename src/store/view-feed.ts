@@ -1,12 +1,12 @@
 /** The image of one subscription, which several views share, and the callers that wait for it to reach an index. */
-import type { AbortWatch, CallTerms, Interruption } from './call.js';
-import type { Subscription, SubscriptionOwner, Subscriptions } from './subscriptions.js';
 import type { ClusterError } from '../errors.js';
-import type { StoreToSubscriber } from '../messages.js';
 import { watchLimits } from '../metadata/watching/limits.js';
+import type { StoreToSubscriber } from '../metadata/watching/messages.js';
 import { readSteps } from '../metadata/watching/posted-image.js';
 import { ViewDraft } from '../metadata/watching/view-draft.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
+import type { AbortWatch, CallTerms, Interruption } from './call.js';
+import type { Subscription, SubscriptionOwner, Subscriptions } from './subscriptions.js';
 
 export interface ViewFeedHost {
   readonly aborts: AbortWatch;

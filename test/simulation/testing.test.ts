@@ -4,8 +4,9 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import type { StateMachine } from '../../src/consensus/state-machine/state-machine.js';
 import { ClusterError } from '../../src/errors.js';
-import { simulate, type SimulateOptions, type StateMachine } from '../../src/simulation/testing.js';
+import { simulate, type SimulateOptions } from '../../src/simulation/testing.js';
 
 const test = suite('conclave/testing');
 

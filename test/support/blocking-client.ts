@@ -3,8 +3,11 @@
  * the lock of the data folder has been renewed several times. Arguments: the broker's address, and the lock file.
  */
 import { readFileSync } from 'node:fs';
+import { NO_UUID } from '../../src/kafka/protocol/fields.js';
+import { describeQuorum, metadata } from '../../src/kafka/protocol/schemas/cluster.js';
+import { initProducerId } from '../../src/kafka/protocol/schemas/records.js';
 import { eventually } from './deadline.js';
-import { ask, describeQuorum, initProducerId, metadata, NO_UUID } from './kafka-client.js';
+import { ask } from './kafka-client.js';
 
 const [address, lock = ''] = process.argv.slice(2);
 const beats = new Set<string>();

@@ -4,10 +4,11 @@ import { gunzipSync } from 'node:zlib';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
+import { initProducerId } from '../../src/kafka/protocol/schemas/records.js';
 import { withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
-import { ask, initProducerId } from '../support/kafka-client.js';
+import { ask } from '../support/kafka-client.js';
 import { repositoryRoot } from '../support/repository.js';
 import { restoreFiles, type FolderFixture } from './fixture.js';
 

@@ -14,8 +14,11 @@ import { replayBatches, replayFolder, type Program } from './replay.js';
 
 const [build = '', commit = '', endpoint = ''] = process.argv.slice(2);
 
+/** The folders of commits 90c3779 and 6713551 had other names. */
 function load<Module>(path: string): Promise<Module> {
-  return import(pathToFileURL(resolve(build, 'src', path)).href) as Promise<Module>;
+  const formerPath = path.replace('consensus/', '').replace('etcd/log/', 'engine/etcd/');
+  const file = resolve(build, 'src', fs.existsSync(resolve(build, 'src', path)) ? path : formerPath);
+  return import(pathToFileURL(file).href) as Promise<Module>;
 }
 
 /** Names of commit 90c3779. */
@@ -25,11 +28,11 @@ interface OldNames {
 
 async function loadProgram(): Promise<Program> {
   const { createMetadataMachine } = await load<Program>('metadata/metadata-state-machine.js');
-  const { createReplicatedState } = await load<Program>('state-machine/exactly-once.js');
-  const { readSnapshotContent } = await load<Program>('storage/snapshot-files.js');
+  const { createReplicatedState } = await load<Program>('consensus/state-machine/exactly-once.js');
+  const { readSnapshotContent } = await load<Program>('consensus/storage/snapshot-files.js');
   const found = await load<Program['storedClusters'] & OldNames>('offline/stored-cluster.js');
   const storedClusters = { ...found, readStoredCluster: found.withStoredCluster ?? found.readStoredCluster };
-  const layout = await load<Program['layout']>('engine/etcd/layout.js');
+  const layout = await load<Program['layout']>('etcd/log/layout.js');
   return { createMetadataMachine, createReplicatedState, readSnapshotContent, storedClusters, layout };
 }
 

@@ -6,7 +6,7 @@
 import { crc32 } from 'node:zlib';
 import { closingOnFailure, type Disk, type DiskFile } from '../../consensus/storage/disk.js';
 import type { LogBounds } from './log-recovery.js';
-import type { PartitionKey } from '../replication/peer-messages.js';
+import type { PartitionKey } from './partition-state.js';
 
 export interface Checkpoint {
   readonly highWatermark: number;

@@ -3,7 +3,12 @@ import { MAX_LEADER_EPOCH } from '../../metadata/limits.js';
 import type { PartitionInfo, TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import { TOPIC_SETTINGS } from '../../metadata/topic-settings.js';
-import type { PartitionKey } from '../replication/peer-messages.js';
+
+/**
+ * Identifies a partition. It contains the topic's id, which distinguishes the topic from an earlier one of the same
+ * name.
+ */
+export type PartitionKey = string;
 
 /** Kafka's default of `max.message.bytes`: 1 MiB plus the header of a batch. */
 const MAX_MESSAGE_BYTES = 1_048_588;

@@ -1,8 +1,9 @@
 /** The partitions that one other broker follows here, and what has changed for it since the last answer. */
-import type { Candidate } from './comparison.js';
 import type { LogFolder } from '../log-folder.js';
 import type { EpochEnd } from '../log/partition-log.js';
-import type { FetchedPartition, FollowedPartition, PartitionKey, PeerFetch, PeerFetched } from './peer-messages.js';
+import type { PartitionKey } from '../log/partition-state.js';
+import type { Candidate } from './comparison.js';
+import type { FetchedPartition, FollowedPartition, PeerFetch, PeerFetched } from './peer-messages.js';
 import type { Replica } from './replica.js';
 import type { ReplicationThrottle } from './replication-throttle.js';
 

@@ -2,7 +2,8 @@
  * Fetches partitions from one other broker that leads them. A question contains only the changes since the previous
  * one, and is answered once there is something new.
  */
-import type { FollowedPartition, PartitionKey, PeerFetch } from './peer-messages.js';
+import type { PartitionKey } from '../log/partition-state.js';
+import type { FollowedPartition, PeerFetch } from './peer-messages.js';
 import type { Replica } from './replica.js';
 
 export class Following {

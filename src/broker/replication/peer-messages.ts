@@ -5,12 +5,7 @@
  */
 import type { Marker } from '../../kafka/protocol/record-batch.js';
 import type { ProducerEpoch, TransactionPartition } from '../../metadata/transactions/transaction.js';
-
-/**
- * Identifies a partition. It contains the topic's id, which distinguishes the topic from an earlier one of the same
- * name.
- */
-export type PartitionKey = string;
+import type { PartitionKey } from '../log/partition-state.js';
 
 export interface LogPosition {
   /** The end of the log. */

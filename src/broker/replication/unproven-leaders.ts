@@ -2,12 +2,11 @@
 import { electionOf } from '../../metadata/elections.js';
 import type { AlterIsr } from '../../metadata/operations.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
-import { compareLogs, type Candidate, type Comparison } from './comparison.js';
 import type { LogFolder } from '../log-folder.js';
-import type { PartitionState } from '../log/partition-state.js';
-import type { PartitionKey } from './peer-messages.js';
-import type { Replica } from './replica.js';
+import type { PartitionKey, PartitionState } from '../log/partition-state.js';
 import type { BrokerOptions, BrokerShell } from '../shell.js';
+import { compareLogs, type Candidate, type Comparison } from './comparison.js';
+import type { Replica } from './replica.js';
 
 const RETRY_AFTER_MS = 500;
 

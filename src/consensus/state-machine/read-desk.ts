@@ -4,10 +4,16 @@
  * they stop waiting. So the number of parked reads is limited by the reads that callers may have pending.
  */
 import type { ErrorValue } from '../../errors.js';
-import type { AnsweredReads, ParkedAnswer, ParkedRead, PostedPiece, ReadAnswers, ReadBatch } from '../engine.js';
-import { nameOfParked } from '../parked-read.js';
-import type { HostedStateMachine } from './state-machine.js';
-import { NotYet } from './state-machine.js';
+import {
+  nameOfParked,
+  type AnsweredReads,
+  type ParkedAnswer,
+  type ParkedRead,
+  type PostedPiece,
+  type ReadAnswers,
+  type ReadBatch,
+} from '../engine.js';
+import { NotYet, type HostedStateMachine } from './state-machine.js';
 
 interface Parked extends ParkedRead {
   readonly request: unknown;

@@ -2,11 +2,10 @@
  * One direction of a link: the queue of messages that cannot leave yet, and the faults that decide when, whether and
  * how often each one does. It knows nothing of connections. `link.ts` asks it for what is due.
  */
-import type { LinkFaultSettings, MessageCounts } from '../../messages.js';
+import { drawChance, drawFraction, type Random } from '../../random.js';
 import type { RaftMessage } from '../raft/messages.js';
-import { drawChance, drawFraction } from '../../random.js';
-import type { Random } from '../../random.js';
 import { LinkLimits } from './limits.js';
+import type { LinkFaultSettings, MessageCounts } from './messages.js';
 import { estimateBytes } from './packing.js';
 
 /** Counts down to an event. Both directions share one if the fault was set for the whole link. */

@@ -1,10 +1,8 @@
 /** The state of one link: its ends, its connection, and the messages waiting to be posted. */
 import { assert, must, unreachable } from '../../assert.js';
-import type { DirectionReport, Hello, LinkReport, LinkToNode } from '../../messages.js';
-import { createRandom } from '../../random.js';
-import type { Random } from '../../random.js';
-import { createDirection, hasCredit, nextDueAt } from './direction.js';
-import type { Direction } from './direction.js';
+import { createRandom, type Random } from '../../random.js';
+import { createDirection, hasCredit, nextDueAt, type Direction } from './direction.js';
+import type { DirectionReport, Hello, LinkReport, LinkToNode } from './messages.js';
 
 export interface LinkConfig {
   /** The two node ids. */

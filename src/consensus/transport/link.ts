@@ -4,12 +4,12 @@
  * arrive after the next life was attached.
  */
 import { assert, unreachable } from '../../assert.js';
-import type { Hello, LinkFaultSettings, NodeToLink } from '../../messages.js';
 import type { RaftMessage } from '../raft/messages.js';
 import { breakConnection, dial, failAttempt, receiveHello, tellOfDeaths } from './connection.js';
 import { discardQueue, enqueue, hasCredit, isUnhindered, replaceFaults, takeDue } from './direction.js';
 import { LinkLimits } from './limits.js';
 import { endOf, endsFrom, otherEnd, post, type End, type Link } from './link-state.js';
+import type { Hello, LinkFaultSettings, NodeToLink } from './messages.js';
 
 /** The sender of an input: one run of a node. */
 export interface Sender {

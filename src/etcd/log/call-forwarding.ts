@@ -3,12 +3,10 @@
  * watch, and writes the answers. It was still the controller when the call was written, since a claim would have come
  * first. Each call names the end of the log, since a watch may miss earlier changes.
  */
-import { rejected } from '../../metadata/answer.js';
-import type { AnsweredReads, ParkedRead, ReadBatch } from '../../consensus/engine.js';
-import { nameOfParked } from '../../consensus/parked-read.js';
-import type { KvFailure, KeyValue } from './kv.js';
-import { put, unconditional } from './kv.js';
+import { nameOfParked, type AnsweredReads, type ParkedRead, type ReadBatch } from '../../consensus/engine.js';
 import { isPlace } from '../../consensus/raft/well-formed.js';
+import { rejected } from '../../metadata/answer.js';
+import { put, unconditional, type KeyValue, type KvFailure } from './kv.js';
 import { answersKey, callKey, decodeJson, encodeJson, readCallKey } from './layout.js';
 import type { Outbox } from './outbox.js';
 

@@ -3,10 +3,10 @@
  */
 import { must } from '../../assert.js';
 import type { ErrorValue } from '../../errors.js';
-import type { StoreToSubscriber } from '../../messages.js';
 import type { MetadataChange } from '../metadata-change.js';
 import { changeOf, sizeOfChange } from './kept-change.js';
 import { watchLimits } from './limits.js';
+import type { StoreToSubscriber } from './messages.js';
 import { RecordPacker } from './packed-records.js';
 import { packChanges } from './posted-changes.js';
 import type { Published, Subscribe, Subscriber } from './subscriber.js';

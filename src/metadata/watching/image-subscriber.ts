@@ -3,10 +3,10 @@
  * has no credit, changes are combined. If too few changes are kept to compute the steps, it sends the whole image.
  */
 import { must } from '../../assert.js';
-import type { StoreToSubscriber } from '../../messages.js';
 import type { MetadataChange } from '../metadata-change.js';
 import { stepsToImage, stepsToTouched } from './image-steps.js';
 import { changeOf } from './kept-change.js';
+import type { StoreToSubscriber } from './messages.js';
 import { RecordPacker } from './packed-records.js';
 import { packSteps } from './posted-image.js';
 import type { Published, Subscribe, Subscriber } from './subscriber.js';

@@ -2,15 +2,14 @@
  * Sends a metadata-store's changes and images to subscribers, and keeps recent changes for them. Pure: messages leave
  * through a function, within the credit of each subscription.
  */
-import type { StoreToSubscriber, SubscriberToStore } from '../../messages.js';
 import type { Image } from '../image.js';
 import type { MetadataMachine } from '../metadata-state-machine.js';
 import { ChangeRing } from './change-ring.js';
 import { ChangeSubscriber } from './change-subscriber.js';
 import { ImageSubscriber } from './image-subscriber.js';
-import type { KeptChange } from './kept-change.js';
-import { keepChange, sizeOfChange } from './kept-change.js';
+import { keepChange, sizeOfChange, type KeptChange } from './kept-change.js';
 import { watchLimits } from './limits.js';
+import type { StoreToSubscriber, SubscriberToStore } from './messages.js';
 import type { Published, Subscriber } from './subscriber.js';
 
 /** Sends a message to one thread, and identifies that thread. */

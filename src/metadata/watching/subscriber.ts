@@ -1,10 +1,10 @@
 /** One subscription in a metadata-store, and the data it reads from. Types only, used by `publisher.ts`. */
 import type { ErrorValue } from '../../errors.js';
-import type { StoreToSubscriber, SubscriberToStore } from '../../messages.js';
 import type { Image } from '../image.js';
 import type { MetadataChange } from '../metadata-change.js';
 import type { ChangeRing } from './change-ring.js';
 import type { KeptChange } from './kept-change.js';
+import type { StoreToSubscriber, SubscriberToStore } from './messages.js';
 
 export type Subscribe = Extract<SubscriberToStore, { readonly kind: 'subscribe' }>;
 

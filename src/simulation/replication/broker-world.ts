@@ -1,11 +1,11 @@
 /** The complete state of one simulation of brokers. */
 import type { Broker } from '../../broker/broker.js';
-import type { PartitionKey } from '../../broker/replication/peer-messages.js';
+import type { PartitionKey } from '../../broker/log/partition-state.js';
 import type { FaultyDisk } from '../faulty-disk.js';
 import type { Stage } from '../world.js';
 import type { Ledger } from './ledger.js';
-import type { SimulatedMetadata } from './simulated-metadata.js';
 import type { ReplicationPlan } from './plan.js';
+import type { SimulatedMetadata } from './simulated-metadata.js';
 
 /** The connection between two lives. If it breaks, messages in flight are lost, and a new link replaces it. */
 export interface Link {

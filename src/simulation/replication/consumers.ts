@@ -1,9 +1,8 @@
 /** Simulated consumers. Each reads one partition from its beginning, and sometimes asks for its end. */
-import { partitionKey } from '../../broker/log/partition-state.js';
-import type { PartitionKey } from '../../broker/replication/peer-messages.js';
-import { fetch, listOffsets, offsetForLeaderEpoch } from '../../kafka/protocol/schemas/records.js';
 import type { AbortedTransaction } from '../../broker/log/log-transactions.js';
+import { partitionKey, type PartitionKey } from '../../broker/log/partition-state.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { fetch, listOffsets, offsetForLeaderEpoch } from '../../kafka/protocol/schemas/records.js';
 import { drawChance, drawInteger } from '../../random.js';
 import { repeat, type Action } from '../actions.js';
 import { demand } from '../checks/violation.js';

@@ -1,8 +1,7 @@
 /** Checks the replicas of a broker after each input, and those in sync after each change of the metadata. */
 import { must } from '../../assert.js';
 import type { PartitionLog } from '../../broker/log/partition-log.js';
-import type { PartitionKey } from '../../broker/replication/peer-messages.js';
-import { partitionKey } from '../../broker/log/partition-state.js';
+import { partitionKey, type PartitionKey } from '../../broker/log/partition-state.js';
 import type { Replica } from '../../broker/replication/replica.js';
 import type { PartitionInfo, TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';

@@ -1,28 +1,22 @@
 /** What a broker does with small requests that ask for much, and with negative committed offsets. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { must } from '../../../src/assert.js';
 import { askEach } from '../../../src/broker/apis/ask-each.js';
 import {
   MAX_CLUSTER_PARTITIONS,
   MAX_REQUEST_PARTITIONS,
   PartitionReservation,
 } from '../../../src/broker/apis/partition-limits.js';
-import { must } from '../../../src/assert.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
+import { createPartitions, createTopics, describeConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
+import { metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
+import { describeGroups, offsetCommit, offsetFetch } from '../../../src/kafka/protocol/schemas/groups.js';
+import { initProducerId } from '../../../src/kafka/protocol/schemas/records.js';
 import { endTxn, txnOffsetCommit } from '../../../src/kafka/protocol/schemas/transactions.js';
 import { withCluster } from '../../support/clusters.js';
-import {
-  ask,
-  createPartitions,
-  createTopics,
-  describeConfigs,
-  describeGroups,
-  ErrorCode,
-  initProducerId,
-  metadata,
-  NO_UUID,
-  offsetCommit,
-  offsetFetch,
-} from '../../support/kafka-client.js';
+import { ask } from '../../support/kafka-client.js';
 import { BrokerNetwork } from '../broker-network.js';
 
 const test = suite('requests that ask for much');

@@ -2,20 +2,16 @@
 import { randomUUID } from 'node:crypto';
 import { MessageChannel } from 'node:worker_threads';
 import { must } from '../../../src/assert.js';
-import {
-  PROTOCOL_VERSION,
-  type Hello,
-  type RaftNodeControl,
-  type TransportLinkControl,
-} from '../../../src/messages.js';
 import { defaultRaftLimits } from '../../../src/consensus/raft/limits.js';
 import type { Configuration } from '../../../src/consensus/raft/messages.js';
 import type { RaftStatus } from '../../../src/consensus/raft/status.js';
-import { createActorSystem, nextLife, type Actor } from '../../../src/runtime/actor-system.js';
 import { createFilesInMemory } from '../../../src/consensus/storage/node-memory.js';
+import { PROTOCOL_VERSION, type Hello } from '../../../src/consensus/transport/messages.js';
+import type { RaftNodeControl, TransportLinkControl } from '../../../src/messages.js';
+import { createActorSystem, nextLife, type Actor } from '../../../src/runtime/actor-system.js';
 import { eventually } from '../../support/deadline.js';
 import { engineContract } from './contract.js';
-import { type Ground, type RunningEngine, TRAILING_ENTRIES } from './ground.js';
+import { TRAILING_ENTRIES, type Ground, type RunningEngine } from './ground.js';
 
 const TIMEOUT_MS = 5_000;
 const ELECTION_TIMEOUT_MS = 150;

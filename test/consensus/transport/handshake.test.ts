@@ -1,14 +1,13 @@
 /** Which nodes a link accepts, and when it tries again. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Hello } from '../../../src/messages.js';
-import { createRandom } from '../../../src/random.js';
 import { backOffMs } from '../../../src/consensus/transport/connection.js';
 import { LinkLimits } from '../../../src/consensus/transport/limits.js';
 import { nextWakeUp, report } from '../../../src/consensus/transport/link-state.js';
 import { receive, setFaults } from '../../../src/consensus/transport/link.js';
-import { advance, attachLife, createScene, helloOf, nodeOf, restart, settle } from './scene.js';
-import type { Scene } from './scene.js';
+import type { Hello } from '../../../src/consensus/transport/messages.js';
+import { createRandom } from '../../../src/random.js';
+import { advance, attachLife, createScene, helloOf, nodeOf, restart, settle, type Scene } from './scene.js';
 
 const handshake = suite('transport: handshake');
 

@@ -3,11 +3,10 @@
  * credit.
  */
 import { must } from '../../../src/assert.js';
-import type { Hello, LinkToNode } from '../../../src/messages.js';
 import type { RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { createLink, nextWakeUp, takePosts } from '../../../src/consensus/transport/link-state.js';
-import type { Link } from '../../../src/consensus/transport/link-state.js';
+import { createLink, nextWakeUp, takePosts, type Link } from '../../../src/consensus/transport/link-state.js';
 import { attach, detached, receive, wake } from '../../../src/consensus/transport/link.js';
+import type { Hello, LinkToNode } from '../../../src/consensus/transport/messages.js';
 
 export interface StandIn {
   /** The node's answer to a handshake; null for no answer. */

@@ -2,11 +2,15 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
+import { batchOf } from '../../../src/kafka/protocol/records.js';
+import { describeConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
+import { initProducerId, produce } from '../../../src/kafka/protocol/schemas/records.js';
 import { topicConfigOf } from '../../../src/metadata/kafka-settings.js';
 import { withCluster } from '../../support/clusters.js';
 import { runCommand } from '../../support/command.js';
 import { withDataDir } from '../../support/data-dirs.js';
-import { ask, batchOf, describeConfigs, initProducerId, NO_UUID, produce } from '../../support/kafka-client.js';
+import { ask } from '../../support/kafka-client.js';
 
 const test = suite('completeness of a migration');
 

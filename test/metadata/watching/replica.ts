@@ -2,11 +2,10 @@
  * A metadata machine and its publisher, as in a metadata-store, with the messages that they posted as a host receives
  * them.
  */
-import type { StoreToSubscriber, SubscriberToStore } from '../../../src/messages.js';
-import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { Publisher } from '../../../src/metadata/watching/publisher.js';
 import { joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
+import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
+import type { StoreToSubscriber, SubscriberToStore } from '../../../src/metadata/watching/messages.js';
+import { Publisher } from '../../../src/metadata/watching/publisher.js';
 import { encodeJson } from '../metadata-tester.js';
 
 export type Posted<Kind extends StoreToSubscriber['kind']> = Extract<StoreToSubscriber, { readonly kind: Kind }>;

@@ -1,0 +1,45 @@
+/** The messages between a metadata store and its watchers and views. All of them survive structured clone. */
+import type { ErrorValue } from '../../errors.js';
+import type { PackedRecords } from './packed-records.js';
+
+export type SubscriberToStore =
+  /**
+   * `fromIndex`: the subscriber knows everything up to here. Null, for an image: it knows nothing. `credit`: the number
+   * of messages that may be posted. `subscription`: unique within the host.
+   */
+  | {
+      readonly kind: 'subscribe';
+      readonly subscription: number;
+      readonly to: 'changes' | 'image';
+      readonly fromIndex: number | null;
+      readonly credit: number;
+    }
+  /** This many more messages may be posted. */
+  | { readonly kind: 'credit'; readonly subscription: number; readonly messages: number }
+  | { readonly kind: 'unsubscribe'; readonly subscription: number };
+
+export type StoreToSubscriber =
+  /**
+   * Each change once, in order. With this message, all changes up to `throughIndex` have been sent. `changes` null:
+   * there were none.
+   */
+  | {
+      readonly kind: 'changes';
+      readonly subscription: number;
+      readonly throughIndex: number;
+      readonly changes: PackedRecords | null;
+    }
+  /**
+   * A slice of the steps to the image at `index`, which is complete after the last slice. `whole`: the image starts
+   * empty.
+   */
+  | {
+      readonly kind: 'image';
+      readonly subscription: number;
+      readonly index: number;
+      readonly whole: boolean;
+      readonly last: boolean;
+      readonly steps: PackedRecords;
+    }
+  /** `Compacted`: the changes after `fromIndex` are not kept here. `SlowConsumer`: they were, but are no longer. */
+  | { readonly kind: 'unsubscribed'; readonly subscription: number; readonly error: ErrorValue };
