@@ -36,7 +36,7 @@ import type { StoreAnswer, StoreCall } from '../src/store/broker-calls.js';
 import { BrokerStore } from '../src/store/broker-store.js';
 import { ClusterError } from '../src/errors.js';
 import { MalformedMessage } from '../src/kafka/protocol/bytes.js';
-import { readRequest, writeAnswer } from '../src/kafka/protocol/frames.js';
+import { readRequest, writeResponse } from '../src/kafka/protocol/frames.js';
 import { ThreadMeter } from '../src/metrics/thread-meter.js';
 import { createRandom } from '../src/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
@@ -202,7 +202,7 @@ class BrokerActor implements BrokerControl {
       const handle = (): void => {
         const request = readRequest(frame);
         const respond = (message: object | null): void => {
-          const [, ...chunks] = writeAnswer(request, must(message, 'an answer'));
+          const [, ...chunks] = writeResponse(request, must(message, 'an answer'));
           resolve(new Uint8Array(Buffer.concat(chunks)));
         };
         this.#flushSoon();
@@ -352,7 +352,7 @@ class BrokerActor implements BrokerControl {
     const respond = (response: object | null): void => {
       if (!socket.destroyed) this.#consumers.responded(socket, request);
       if (wantsResponse(request)) {
-        send(writeAnswer(request, must(response, 'a response')));
+        send(writeResponse(request, must(response, 'a response')));
         return;
       }
       // As in Kafka, an error closes the connection, since the client learns of it in no other way.

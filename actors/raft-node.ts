@@ -54,7 +54,7 @@ export default function raftNode(task: ActorTask): Promise<ActorOutcome> {
 const COLLECT_MS = 10;
 
 /** One entry can have more. */
-const MOST_EXCERPT_BYTES = 4 * 1024 * 1024;
+const MAX_EXCERPT_BYTES = 4 * 1024 * 1024;
 
 interface PeerLink {
   readonly port: MessagePort;
@@ -135,7 +135,7 @@ class RaftNode implements RaftNodeControl {
 
   entries(from: number, to: number): LogExcerpt {
     const { log, commitIndex } = this.#raft;
-    return { commitIndex, entries: copyEntries(log, from, to, MOST_EXCERPT_BYTES) };
+    return { commitIndex, entries: copyEntries(log, from, to, MAX_EXCERPT_BYTES) };
   }
 
   campaign(): void {

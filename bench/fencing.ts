@@ -13,7 +13,7 @@ const LEADERSHIPS = 10_000;
 const PARTITIONS_PER_TOPIC = 1_000;
 const BROKERS = 10;
 /** The cost depends on what the broker holds, not on how many partitions exist. */
-const MOST_TIMES_AMONG_MORE = 1.5;
+const MAX_TIMES_AMONG_MORE = 1.5;
 
 interface Costs {
   readonly fence: number[];
@@ -42,7 +42,7 @@ export function measureFencing({ quick }: { readonly quick: boolean }): Promise<
       name: 'the same among twice as many partitions',
       value: median(amongMore.fence) / median(costs.fence),
       unit: 'x',
-      goal: { atMost: MOST_TIMES_AMONG_MORE },
+      goal: { atMost: MAX_TIMES_AMONG_MORE },
       note: '',
     },
     figure('unfence it', costs.unfence),

@@ -27,7 +27,7 @@ import type { RaftNodeMetrics } from './metrics/raft-node-meters.js';
 import type { ThreadUsage } from './metrics/thread-meter.js';
 
 /** Copying a smaller buffer costs less than moving it. */
-const LEAST_MOVED_BYTES = 16 * 1024;
+const MIN_MOVED_BYTES = 16 * 1024;
 
 /**
  * The transfer list of a message whose bytes the sender no longer needs. Large buffers are moved, since a copy makes
@@ -35,7 +35,7 @@ const LEAST_MOVED_BYTES = 16 * 1024;
  */
 export function buffersToMove(bytes: readonly ArrayBufferView[]): ArrayBuffer[] {
   const buffers = new Set<ArrayBuffer>();
-  for (const { byteLength, buffer } of bytes) if (byteLength >= LEAST_MOVED_BYTES) buffers.add(buffer as ArrayBuffer);
+  for (const { byteLength, buffer } of bytes) if (byteLength >= MIN_MOVED_BYTES) buffers.add(buffer as ArrayBuffer);
   return [...buffers];
 }
 

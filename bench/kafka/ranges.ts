@@ -36,7 +36,7 @@ const POINTS: readonly Point[] = [
 ];
 const MEGABYTES = 60;
 /** Small messages take longer for each byte. */
-const FEWEST_BYTES_FOR_ALL = 1_000;
+const MIN_BYTES_FOR_ALL = 1_000;
 const ROUNDS = 3;
 
 export async function measureKafkaRanges({ kafkaJars }: Settings): Promise<Figure[]> {
@@ -64,7 +64,7 @@ async function measurePoint(
 ): Promise<Figure[]> {
   const { chart, at, messageBytes, partitions, clients, work } = point;
   const input = join(folder, 'messages');
-  const bytes = (MEGABYTES * 1e6 * Math.min(1, messageBytes / FEWEST_BYTES_FOR_ALL)) / clients;
+  const bytes = (MEGABYTES * 1e6 * Math.min(1, messageBytes / MIN_BYTES_FOR_ALL)) / clients;
   const count = writeMessages(input, messageBytes, work === 'consume' ? bytes * clients : bytes);
   const rates = new Map<ContenderName, number[]>();
   for (let round = 0; round < ROUNDS; round += 1) {

@@ -32,7 +32,7 @@ import { TransactionEnds } from './transaction-ends.js';
 const LOOK_EVERY_MS = 500;
 const PRODUCER_IDS_PER_EPOCH = 2 ** 20;
 /** Then the broker that ends the transaction has asked again. */
-const MOST_COMMIT_WAIT_MS = 10_000;
+const MAX_COMMIT_WAIT_MS = 10_000;
 /** How long a starting broker keeps its clients waiting, so that it can lead all its partitions when it responds. */
 const MAX_COMPARING_MS = 2_500;
 
@@ -240,7 +240,7 @@ export class Broker {
       this.logs.attempt(replica, () => leadership.endTransaction({ commits, number }, writer, this.shell.unixMs()));
       if (!replica.log.transactions.hasEnded(writer.producerId, number)) continue;
       this.#moved.add(replica.state.key);
-      const deadline = this.shell.now() + MOST_COMMIT_WAIT_MS;
+      const deadline = this.shell.now() + MAX_COMMIT_WAIT_MS;
       leadership.whenCommitted(replica.log.endOffset - 1, this.deadlines, deadline, (error) => {
         if (error !== ErrorCode.NONE) return;
         const ended = { kind: 'ended', question, partitions: [place] } as const;

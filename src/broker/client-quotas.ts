@@ -6,7 +6,7 @@ import { rateOf, type READ_RATE, type WRITE_RATE } from './changing-settings.js'
 import { Pace } from './pace.js';
 
 /** The protocol has 32 bits for a time. */
-const MOST_WAIT_MS = 2 ** 31 - 1;
+const MAX_WAIT_MS = 2 ** 31 - 1;
 
 export class ClientQuotas {
   /** By setting and client id, for clients with a limit. */
@@ -32,6 +32,6 @@ export class ClientQuotas {
     const pace = this.#paces.get(key) ?? new Pace();
     this.#paces.set(key, pace);
     pace.count(bytes, rate, now);
-    return Math.min(MOST_WAIT_MS, pace.waitMs(rate, now));
+    return Math.min(MAX_WAIT_MS, pace.waitMs(rate, now));
   }
 }

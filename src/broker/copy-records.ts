@@ -8,7 +8,7 @@ import type { Replica } from './replication/replica.js';
 
 const RECORD_MS = 30_000;
 /** Then the older half is dropped. */
-const MOST_STEPS = 10_000;
+const MAX_STEPS = 10_000;
 
 /** How far everything was at one time. */
 interface Step {
@@ -47,7 +47,7 @@ export class CopyRecords {
       if (now > record.endsAt) this.#records.delete(name);
       else if (step === null) record.steps = [];
       else if (!isSame(step, record.steps.at(-1))) record.steps.push(step);
-      if (record.steps.length > MOST_STEPS) record.steps.splice(0, MOST_STEPS / 2);
+      if (record.steps.length > MAX_STEPS) record.steps.splice(0, MAX_STEPS / 2);
     }
   }
 

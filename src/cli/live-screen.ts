@@ -40,7 +40,7 @@ const DEFAULT_URL = 'http://127.0.0.1:7400';
 /** If fewer lines than this are left for events, the blank lines between the parts are omitted. */
 const FEW_EVENTS = 3;
 const FOOT_LINES = 2;
-const MOST_GROUPS = 5;
+const MAX_GROUPS = 5;
 
 /** As many lines as the screen has rows, and none wider than the screen. */
 export function screenLines(state: LiveState, { columns, rows }: ScreenSize, colours: Colours): string[] {
@@ -90,7 +90,7 @@ function brokerLines(brokers: readonly BrokerMetrics[], colours: Colours): strin
 /** The groups with the largest lag. */
 function groupLines(groups: LiveState['groups'], colours: Colours): string[] {
   if (groups.length === 0) return [];
-  const shown = [...groups].sort((one, other) => (other.lag ?? -1) - (one.lag ?? -1)).slice(0, MOST_GROUPS);
+  const shown = [...groups].sort((one, other) => (other.lag ?? -1) - (one.lag ?? -1)).slice(0, MAX_GROUPS);
   return listing(GROUP_COLUMNS, shown, { colours, wide: false, headers: true }).split('\n');
 }
 

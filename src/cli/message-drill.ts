@@ -26,7 +26,7 @@ const MESSAGES_PER_BATCH = 50;
 /** The newest versions that identify topics by name. */
 const PRODUCE_VERSION = 7;
 const FETCH_VERSION = 11;
-const MOST_BYTES = 1024 * 1024;
+const MAX_BYTES = 1024 * 1024;
 const ACK_TIMEOUT_MS = 5_000;
 
 interface Drilled {
@@ -88,7 +88,7 @@ async function isWritten(address: string, values: readonly string[]): Promise<bo
 async function readAll(address: string, count: number): Promise<string[]> {
   const values: string[] = [];
   while (values.length < count) {
-    const partitions = [{ partition: 0, fetchOffset: values.length, partitionMaxBytes: MOST_BYTES }];
+    const partitions = [{ partition: 0, fetchOffset: values.length, partitionMaxBytes: MAX_BYTES }];
     const request = {
       maxWaitMs: 500,
       minBytes: 1,

@@ -3,9 +3,9 @@ import { ClusterError, type BrokerInfo, type Cluster } from '../index.js';
 import { FIRST_PORT, isOwn } from './provision.js';
 
 /** Each broker is a thread. If there are more than this, none runs. */
-const MOST_RUNNING = 9;
+const MAX_RUNNING = 9;
 /** Each running broker keeps all metadata in its memory, and up to 4 kB more for each of its replicas. */
-const MOST_PARTITIONS = 50_000;
+const MAX_PARTITIONS = 50_000;
 const MAX_PORT = 65_535;
 
 type OwnBroker = Pick<BrokerInfo, 'id' | 'addr'> & Partial<Pick<BrokerInfo, 'rack' | 'logs'>>;
@@ -20,11 +20,11 @@ export function brokersToRun(
   warn: (line: string) => void,
 ): readonly OwnBroker[] {
   const own = brokers.filter(isOwn);
-  if (own.length <= MOST_RUNNING && partitions <= MOST_PARTITIONS) return own;
+  if (own.length <= MAX_RUNNING && partitions <= MAX_PARTITIONS) return own;
   const reason =
-    own.length > MOST_RUNNING
-      ? `at most ${MOST_RUNNING} brokers can run, and there are ${own.length}`
-      : `brokers run with at most ${counted(MOST_PARTITIONS)} partitions, and there are ${counted(partitions)}`;
+    own.length > MAX_RUNNING
+      ? `at most ${MAX_RUNNING} brokers can run, and there are ${own.length}`
+      : `brokers run with at most ${counted(MAX_PARTITIONS)} partitions, and there are ${counted(partitions)}`;
   warn(`no Kafka client can connect: ${reason}`);
   return [];
 }

@@ -17,7 +17,7 @@ interface LinkedBroker<Other> {
 }
 
 const SOUND: BrokerLinkFaults = { isCut: false, delayMs: 0 };
-const MOST_DELAY_MS = 60_000;
+const MAX_DELAY_MS = 60_000;
 
 export class BrokerLinks {
   readonly #faults = new Map<string, BrokerLinkFaults>();
@@ -41,7 +41,7 @@ export class BrokerLinks {
     };
     return {
       cut: () => change({ isCut: true }),
-      delay: async (ms) => change({ delayMs: integer(ms, 'ms', 0, [0, MOST_DELAY_MS]) }),
+      delay: async (ms) => change({ delayMs: integer(ms, 'ms', 0, [0, MAX_DELAY_MS]) }),
       heal: () => change(SOUND),
     };
   }

@@ -38,9 +38,9 @@ interface DisturbedBroker {
 }
 
 const FAULT: readonly (keyof RequestFault)[] = ['api', 'broker', 'topic', 'partition', 'error', 'delayMs', 'count'];
-const MOST_DELAY_MS = 600_000;
-const MOST_REQUESTS = 2 ** 31 - 1;
-const ANY_NUMBER = [0, MOST_REQUESTS] as const;
+const MAX_DELAY_MS = 600_000;
+const MAX_REQUESTS = 2 ** 31 - 1;
+const ANY_NUMBER = [0, MAX_REQUESTS] as const;
 
 interface Entry extends Disturbance {
   readonly broker: number | null;
@@ -126,7 +126,7 @@ async function readFault(given: unknown): Promise<Entry> {
   const number = (name: 'broker' | 'partition'): number | null =>
     fault[name] === undefined ? null : integer(fault[name], name, 0, ANY_NUMBER);
   const left = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-  left[0] = fault.count === Infinity ? MOST_REQUESTS : integer(fault.count, 'count', 1, ANY_NUMBER);
+  left[0] = fault.count === Infinity ? MAX_REQUESTS : integer(fault.count, 'count', 1, ANY_NUMBER);
   if (fault.error === undefined && fault.delayMs === undefined) throw invalid('a fault needs an error or a delayMs');
   const { findApi, findError } = await import('../broker/connection/known-faults.js');
   const [topic, partition] = [textOption(fault.topic, 'topic') ?? null, number('partition')];
@@ -137,7 +137,7 @@ async function readFault(given: unknown): Promise<Entry> {
     topic,
     partition,
     errorCode: fault.error === undefined ? null : findError(fault.error),
-    delayMs: integer(fault.delayMs, 'delayMs', 0, [0, MOST_DELAY_MS]),
+    delayMs: integer(fault.delayMs, 'delayMs', 0, [0, MAX_DELAY_MS]),
     left,
   };
 }

@@ -15,7 +15,7 @@ import type { NodeHost } from './node-host.js';
 import { callerDeadline, endsBy, remainingMs, type Deadline } from '../store/waiting.js';
 
 const USUAL_ENTRIES = 20;
-const MOST_ENTRIES = 1_000;
+const MAX_ENTRIES = 1_000;
 
 export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle {
   const { options } = host;
@@ -60,7 +60,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
     async entries(given) {
       const deadline = wait(given, `log entries of node ${node.id}`, ['from', 'limit']);
       const { from: wantedFrom, limit: wantedLimit } = given ?? {};
-      const limit = integer(wantedLimit, 'limit', USUAL_ENTRIES, [1, MOST_ENTRIES]);
+      const limit = integer(wantedLimit, 'limit', USUAL_ENTRIES, [1, MAX_ENTRIES]);
       if (node.paused) throw new ClusterError('Timeout', `node ${node.id} is paused`);
       const { raft } = node.running();
       const { lastLogIndex } = await endsBy(raft.call('status', [], remainingMs(deadline)), deadline);

@@ -9,7 +9,7 @@ import type { HealthProblem, MetadataHealth } from '../metadata/health.js';
 import { clearTimeout, performance, setTimeout } from '../real-time.js';
 
 /** The shortest time between two looks, so that a burst of changes causes a single one. */
-const LEAST_INTERVAL_MS = 100;
+const MIN_INTERVAL_MS = 100;
 /** The time between two looks if nothing changes. */
 const INTERVAL_MS = 250;
 
@@ -54,7 +54,7 @@ export class HealthMonitor {
   /** Something has changed, or there is a new listener. */
   wake(): void {
     this.#changedAt = performance.now();
-    if (!this.#looking) this.#arm(this.#lookedAt + LEAST_INTERVAL_MS - performance.now());
+    if (!this.#looking) this.#arm(this.#lookedAt + MIN_INTERVAL_MS - performance.now());
   }
 
   close(): void {
@@ -75,7 +75,7 @@ export class HealthMonitor {
       await this.#look();
     } finally {
       this.#looking = false;
-      this.#arm(this.#changedAt > this.#lookedAt ? LEAST_INTERVAL_MS : INTERVAL_MS);
+      this.#arm(this.#changedAt > this.#lookedAt ? MIN_INTERVAL_MS : INTERVAL_MS);
     }
   }
 

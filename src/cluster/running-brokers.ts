@@ -21,7 +21,7 @@ import type { NodeHost } from './node-host.js';
 import type { ResolvedOptions } from './options.js';
 
 /** The limit for the messages that one broker keeps in memory. */
-const MOST_BYTES_IN_MEMORY = 1024 ** 3;
+const MAX_BYTES_IN_MEMORY = 1024 ** 3;
 /** The longest delay that a silent broker can cause. */
 const ANSWER_TIMEOUT_MS = 1_000;
 
@@ -261,7 +261,7 @@ export class RunningBrokers {
           clusterId,
           folder: files === null ? `broker-${id}` : join(files.dataDir, `broker-${id}`),
           heartbeatEveryMs: brokerSessionTimeoutMs / 4,
-          maxLogBytes: files === null ? MOST_BYTES_IN_MEMORY : Number.POSITIVE_INFINITY,
+          maxLogBytes: files === null ? MAX_BYTES_IN_MEMORY : Number.POSITIVE_INFINITY,
           autoCreateTopics,
           defaultPartitions,
           defaultReplicationFactor,

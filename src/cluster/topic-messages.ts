@@ -80,7 +80,7 @@ const MESSAGE: readonly (keyof NewMessage)[] = ['key', 'value', 'headers', 'part
 /** The members of a message that was read, which may be sent again. */
 const RETURNED = ['offset', 'rawKey', 'rawHeaders'];
 const ANY_NUMBER = [0, Number.MAX_SAFE_INTEGER] as const;
-const MOST_PARTITIONS = 2 ** 31 - 1;
+const MAX_PARTITIONS = 2 ** 31 - 1;
 
 export function readSelection(options: unknown): {
   readonly selection: Selection;
@@ -121,7 +121,7 @@ function readNewMessage(given: NewMessage & Pick<TopicMessage, 'rawKey' | 'rawHe
     key: key === null ? null : Buffer.from(unlessChanged(rawKey, key, 'rawKey')),
     value: readValue(value),
     headers: readHeaders(headers, rawHeaders),
-    partition: partition === undefined ? undefined : integer(partition, 'partition', 0, [0, MOST_PARTITIONS]),
+    partition: partition === undefined ? undefined : integer(partition, 'partition', 0, [0, MAX_PARTITIONS]),
     ...(timestamp === undefined ? {} : { timestamp: integer(timestamp, 'timestamp', 0, ANY_NUMBER) }),
   };
 }

@@ -20,7 +20,7 @@ import type { Workload, WorkloadMachine } from './workload.js';
 
 export const BROKERS = 6;
 const TOPICS = ['a', 'b', 'c.d', 'c_d', 'constructor'];
-const MOST_PARTITIONS = 4;
+const MAX_PARTITIONS = 4;
 /** Large, so that topics of the same name differ in their time of creation. */
 const TIMES = 2 ** 40;
 const SEEDS = 1_000;
@@ -80,7 +80,7 @@ function pick<Value>(random: Random, values: readonly Value[]): Value {
 
 const broker = (random: Random): number => drawInteger(random, 1, BROKERS + 1);
 const topic = (random: Random): string => pick(random, TOPICS);
-const partition = (random: Random): number => drawInteger(random, 0, MOST_PARTITIONS);
+const partition = (random: Random): number => drawInteger(random, 0, MAX_PARTITIONS);
 
 /** Usually distinct. */
 function brokers(random: Random, most: number): number[] {
@@ -91,7 +91,7 @@ function brokers(random: Random, most: number): number[] {
 function newTopic(random: Random): { name: string } & NewTopic {
   return {
     name: topic(random),
-    partitions: drawInteger(random, 1, MOST_PARTITIONS + 1),
+    partitions: drawInteger(random, 1, MAX_PARTITIONS + 1),
     replicationFactor: drawInteger(random, 1, 4),
     strategy: pick(random, STRATEGIES),
     ...(drawChance(random, 0.3) ? { assignment: 'none' as const } : {}),
@@ -161,7 +161,7 @@ const DATA: { readonly [Type in Drawn]: (random: Random) => OperationData[Type] 
     partition: partition(random),
     replicas: brokers(random, 3),
   }),
-  add_partitions: (random) => ({ topic: topic(random), total: drawInteger(random, 2, MOST_PARTITIONS + 1) }),
+  add_partitions: (random) => ({ topic: topic(random), total: drawInteger(random, 2, MAX_PARTITIONS + 1) }),
   alter_isr: (random) => ({
     topic: topic(random),
     partition: partition(random),

@@ -24,7 +24,7 @@ import { contentOf } from './text-batch.js';
 import { createTester, type MetadataTester } from '../metadata/metadata-tester.js';
 
 const LOOK_MS = 500;
-const MOST_STEPS = 100_000;
+const MAX_STEPS = 100_000;
 
 interface Life {
   readonly broker: Broker;
@@ -237,7 +237,7 @@ export class BrokerNetwork {
     for (let looks = 0, steps = 0; looks < 8; looks += 1) {
       while ([...this.lives.keys()].some((id) => this.step(id))) {
         steps += 1;
-        if (steps > MOST_STEPS) throw new Error('the brokers never come to rest');
+        if (steps > MAX_STEPS) throw new Error('the brokers never come to rest');
       }
       this.now += LOOK_MS;
       for (const { broker } of this.lives.values()) broker.flush();

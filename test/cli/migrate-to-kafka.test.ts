@@ -11,7 +11,7 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { FrameAssembler } from '../../src/kafka/protocol/frame-assembler.js';
-import { readRequest, writeAnswer } from '../../src/kafka/protocol/frames.js';
+import { readRequest, writeResponse } from '../../src/kafka/protocol/frames.js';
 import { withCluster } from '../support/clusters.js';
 import { runCommand, startCommand } from '../support/command.js';
 import { withDataDir } from '../support/data-dirs.js';
@@ -82,7 +82,7 @@ test('a cluster before Kafka 2.8 is refused at once', () => {
     socket.on('data', (chunk) => {
       frames.add(chunk);
       const frame = frames.take();
-      if (frame !== null) socket.write(Buffer.concat(writeAnswer(readRequest(frame), { errorCode: 0, apiKeys })));
+      if (frame !== null) socket.write(Buffer.concat(writeResponse(readRequest(frame), { errorCode: 0, apiKeys })));
     });
   };
   return withServer(serve, async (address) => {

@@ -44,7 +44,7 @@ const RUN_TIMEOUT_MS = 300_000;
  */
 const MAX_EPISODES = 4 * FAULTS_A_RUN;
 /** The fewest calls around a fault, even if there are more faults than planned. */
-const LEAST_CALLS = 40;
+const MIN_CALLS = 40;
 /** During a fault, this many attempts without an answer are enough. */
 const UNANSWERED_ENOUGH = 6;
 
@@ -109,7 +109,7 @@ export async function doHarm(scene: Scene, clients: Clients, { operations, log }
   const share = Math.ceil(operations / (2 * FAULTS_A_RUN + 1));
   let left = operations;
   const grant = async (): Promise<void> => {
-    const calls = Math.max(Math.min(share, left), LEAST_CALLS);
+    const calls = Math.max(Math.min(share, left), MIN_CALLS);
     left -= calls;
     clients.grant(calls);
     await clients.flow(Math.floor(calls / 3), UNANSWERED_ENOUGH);

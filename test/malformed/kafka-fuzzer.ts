@@ -14,7 +14,7 @@ import { APIS } from '../../src/kafka/protocol/api-table.js';
 import type { Api } from '../../src/kafka/protocol/api.js';
 import { apiVersions } from '../../src/kafka/protocol/schemas/cluster.js';
 import { MalformedMessage } from '../../src/kafka/protocol/bytes.js';
-import { readAnswer, readRequest, type Request } from '../../src/kafka/protocol/frames.js';
+import { readResponse, readRequest, type Request } from '../../src/kafka/protocol/frames.js';
 import { topicIdOf } from '../../src/metadata/topic-id.js';
 import { createRandom, drawFraction } from '../../src/random.js';
 import type { FuzzReport } from './kafka-campaign.js';
@@ -53,7 +53,7 @@ async function send(frame: Uint8Array, request: Request | null): Promise<void> {
   if (WAITS.some((name) => Number(fields[name]) > MAX_WAIT_MS)) return;
   const exchanged = connection.exchange(frame);
   if (request !== null && fields['acks'] !== 0) {
-    generator.learn(readAnswer(request.api, request.message === null ? 0 : request.header.version, await exchanged));
+    generator.learn(readResponse(request.api, request.message === null ? 0 : request.header.version, await exchanged));
     report.answered += 1;
     return;
   }

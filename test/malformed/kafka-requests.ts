@@ -18,7 +18,7 @@ const EXTREMES: Readonly<Record<ScalarType, readonly unknown[]>> = {
   int64: [0, 1, -1, -2, -3, -7, 2 ** 53 - 1, 2 ** 53, 2 ** 63, -(2 ** 63)],
   float64: [1e9, 1, 0, -1, 0.5, NaN, Infinity],
   uuid: [NO_UUID, '_____________________w'],
-  text: [
+  string: [
     'a',
     '1',
     '',
@@ -106,7 +106,7 @@ export class RequestGenerator {
   }
 
   #field({ kind, nullable, members = {}, element }: Field<unknown>, path: string): unknown {
-    if (nullable && drawChance(this.#random, kind === 'text' ? 0.5 : 0.1)) return null;
+    if (nullable && drawChance(this.#random, kind === 'string' ? 0.5 : 0.1)) return null;
     if (kind === 'structure') return this.#structure(members, path);
     return kind === 'list' ? this.#list(members, element, path) : this.#scalar(kind, path);
   }

@@ -16,17 +16,17 @@ import { damageLog, withDataDir } from '../support/data-dirs.js';
 
 const test = suite('repair');
 const TOPICS = 40;
-const MOST_ATTEMPTS = 5;
+const MAX_ATTEMPTS = 5;
 
 /** A stopped cluster with topics t-0, t-1, …, whose logs end at the same index. Returns that index. */
 async function filled(dataDir: string, snapshotEntries = 10_000): Promise<number> {
-  for (let attempt = 0; attempt < MOST_ATTEMPTS; attempt += 1) {
+  for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
     const last = await fillOnce(dataDir, snapshotEntries);
     if ([1, 2, 3].every((id) => survivingLog(dataDir, id).end?.index === last)) return last;
     // While the nodes stop, a follower may notice that the leader is gone, be elected, and append an entry.
     for (const name of readdirSync(dataDir)) rmSync(join(dataDir, name), { recursive: true });
   }
-  throw new Error(`logs of one length were not stopped in ${MOST_ATTEMPTS} attempts`);
+  throw new Error(`logs of one length were not stopped in ${MAX_ATTEMPTS} attempts`);
 }
 
 /**

@@ -19,7 +19,7 @@ const REPEAT_ONE_IN = 10;
 const MINIMUM_KINDS = 24;
 const MINIMUM_SHARE = 0.01;
 const MINIMUM_INVARIANTS = 25;
-const MOST_FAILURES = 3;
+const MAX_FAILURES = 3;
 const STEPS_TOLD = 40;
 const SHRINKING_MS = 60_000;
 
@@ -33,7 +33,7 @@ export const gate: Gate = async (options) => {
     threads: THREADS,
     repeatOneIn: REPEAT_ONE_IN,
     goesOn: ({ counted, events, failures }) =>
-      (counted < goal.seeds || events < goal.events) && failures.length < MOST_FAILURES,
+      (counted < goal.seeds || events < goal.events) && failures.length < MAX_FAILURES,
     onResult: ({ counted, events }) => {
       const seconds = (performance.now() - startedMs) / 1000;
       options.progress(`${counted} seeds, ${millions(events)} M events, ${Math.round(events / seconds)} a second`);

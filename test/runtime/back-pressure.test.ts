@@ -18,7 +18,7 @@ const CLIENTS = 256;
 const WARM_UP_WRITES = 600_000;
 /** If these writes were kept for the paused nodes, memory would grow by several times the limit. */
 const WRITES_DURING_PAUSE = 300_000;
-const MOST_GROWTH_BYTES = 50 * 1024 * 1024;
+const MAX_GROWTH_BYTES = 50 * 1024 * 1024;
 const TIMEOUT_MS = 400_000;
 
 /** Clients that change leaders until stopped. The only error that they may see is `Overloaded`. */
@@ -84,7 +84,7 @@ test('a paused follower and a paused metadata-store cost little memory, and catc
     await cluster.waitForHealthy({ timeoutMs: TIMEOUT_MS });
     await equalState(cluster);
     const growth = during - before;
-    assert.ok(growth <= MOST_GROWTH_BYTES, `resident memory grew by ${growth} bytes`);
+    assert.ok(growth <= MAX_GROWTH_BYTES, `resident memory grew by ${growth} bytes`);
   } finally {
     await cluster.stop();
   }

@@ -22,13 +22,13 @@ function shareLogOf(seed: number): LogFigures {
 
 test(`${SEEDS} seeds: one order, each write once, and all calls settle`, () => {
   const runs = Array.from({ length: SEEDS }, (_, place) => shareLogOf(place + 1));
-  for (const [figure, least] of Object.entries(LEAST_IN_ALL)) {
+  for (const [figure, least] of Object.entries(MIN_IN_ALL)) {
     const reached = runs.reduce((sum, run) => sum + run[figure as keyof LogFigures], 0);
     assert.ok(reached >= least, `it was put to the test: ${reached} ${figure}, not ${least}`);
   }
 });
 
-const LEAST_IN_ALL: LogFigures = {
+const MIN_IN_ALL: LogFigures = {
   entries: 100_000,
   terms: 500,
   trims: 5_000,

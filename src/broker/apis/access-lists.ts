@@ -1,5 +1,5 @@
 /** Reads and changes the access control lists. Brokers without `authorization` have none. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { createAcls, deleteAcls, describeAcls } from '../../kafka/protocol/schemas/security.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import {
@@ -19,7 +19,7 @@ import { storeSettings, type Outcome } from './change-settings.js';
 import type { Exchange } from './exchange.js';
 import { groupBy } from './repeated-entries.js';
 
-type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
+type Answered<Of> = Exchange<RequestOf<Of>, ResponseOf<Of>>;
 
 const DISABLED = {
   errorCode: ErrorCode.SECURITY_DISABLED,
@@ -77,7 +77,7 @@ function faultOf(creation: Creation): Outcome | null {
 }
 
 type Filter = RequestOf<typeof deleteAcls>['filters'][number];
-type Deleted = AnswerOf<typeof deleteAcls>['filterResults'][number];
+type Deleted = ResponseOf<typeof deleteAcls>['filterResults'][number];
 
 export function answerDeleteAcls({ broker, asked, answer }: Answered<typeof deleteAcls>): void {
   // A rule is removed and reported once, under the first filter that matches it.

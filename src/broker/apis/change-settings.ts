@@ -10,7 +10,7 @@ export interface Outcome {
   readonly errorMessage?: string | null;
 }
 
-const MOST_WAIT_MS = 5_000;
+const MAX_WAIT_MS = 5_000;
 const DIGITS = /^\d{1,19}$/;
 
 type ChangingSettings = AlterSettings & { readonly kind: ChangingKind };
@@ -41,7 +41,7 @@ export function storeSettings(broker: Broker, data: AlterSettings, done: (outcom
     const finish = (): void => {
       done({ errorCode: ErrorCode.NONE });
     };
-    broker.whenAllKnow(() => broker.imageIndex >= index, finish, MOST_WAIT_MS);
+    broker.whenAllKnow(() => broker.imageIndex >= index, finish, MAX_WAIT_MS);
   });
 }
 

@@ -1,5 +1,5 @@
 /** Commits, returns and deletes the offsets of consumer groups. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { offsetCommit, offsetDelete, offsetFetch } from '../../kafka/protocol/schemas/groups.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -19,7 +19,7 @@ import { indexByPartition } from './partition-index.js';
 import { groupBy, mergeTopics, onceEach } from './repeated-entries.js';
 
 type Committed = GroupQueryValue['fetch_offsets'];
-type FetchAnswer = AnswerOf<typeof offsetFetch>;
+type FetchAnswer = ResponseOf<typeof offsetFetch>;
 type FetchedGroup = FetchAnswer['groups'][number];
 type FetchedTopic = FetchedGroup['topics'][number];
 
@@ -29,7 +29,7 @@ const KNOWS_MISSING_GROUPS = 9;
 const KNOWS_MEMBER_EPOCHS = 9;
 
 export function answerOffsetCommit(
-  exchange: Exchange<RequestOf<typeof offsetCommit>, AnswerOf<typeof offsetCommit>>,
+  exchange: Exchange<RequestOf<typeof offsetCommit>, ResponseOf<typeof offsetCommit>>,
 ): void {
   const { broker, asked, answer, header } = exchange;
   const { groupId, memberId, generationIdOrMemberEpoch: generation } = asked;
@@ -62,7 +62,7 @@ interface Commit {
   readonly resultsOf: (
     error: ErrorNumber,
     refused: readonly RefusedOffset[],
-  ) => AnswerOf<typeof offsetCommit>['topics'];
+  ) => ResponseOf<typeof offsetCommit>['topics'];
 }
 
 /** As in Kafka, each partition has its own result, and a missing one does not stop the others from being committed. */
@@ -236,7 +236,7 @@ function topicsOf(broker: Broker, asked: readonly AskedTopic[] | null, committed
   });
 }
 
-type DeleteAnswer = AnswerOf<typeof offsetDelete>;
+type DeleteAnswer = ResponseOf<typeof offsetDelete>;
 
 export function answerOffsetDelete({
   broker,

@@ -1,5 +1,5 @@
 /** Groups of the consumer protocol (KIP-848): the heartbeats of their members, and their description. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { consumerGroupDescribe, consumerGroupHeartbeat } from '../../kafka/protocol/schemas/groups.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import type { Assignment } from '../../metadata/groups/assignors.js';
@@ -29,7 +29,7 @@ export function answerConsumerGroupHeartbeat({
   asked,
   answer,
   header,
-}: Exchange<Asked, AnswerOf<typeof consumerGroupHeartbeat>>): void {
+}: Exchange<Asked, ResponseOf<typeof consumerGroupHeartbeat>>): void {
   const fault = faultOf(asked, header.version);
   if (fault !== undefined) {
     answer({ errorCode: fault[0], errorMessage: fault[1] });
@@ -109,14 +109,14 @@ function heartbeatOf(asked: Asked, clientId: string | null): ConsumerHeartbeat {
   };
 }
 
-type DescribedGroup = AnswerOf<typeof consumerGroupDescribe>['groups'][number];
+type DescribedGroup = ResponseOf<typeof consumerGroupDescribe>['groups'][number];
 type DescribedMember = DescribedGroup['members'][number];
 
 export function answerConsumerGroupDescribe({
   broker,
   asked,
   answer,
-}: Exchange<RequestOf<typeof consumerGroupDescribe>, AnswerOf<typeof consumerGroupDescribe>>): void {
+}: Exchange<RequestOf<typeof consumerGroupDescribe>, ResponseOf<typeof consumerGroupDescribe>>): void {
   const ask = (groupId: string, described: (group: DescribedGroup) => void): void => {
     askGroups(broker, 'describe', [groupId], (errorCode, found) => {
       if (found?.type === 'consumer') described(describe(found));

@@ -1,5 +1,5 @@
 /** DescribeCluster: lists the brokers without the topics, which Metadata would include. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { describeCluster } from '../../kafka/protocol/schemas/cluster.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { allowedOn } from './allowed-operations.js';
@@ -14,7 +14,7 @@ export function answerDescribeCluster({
   broker,
   asked,
   answer,
-}: Exchange<RequestOf<typeof describeCluster>, AnswerOf<typeof describeCluster>>): void {
+}: Exchange<RequestOf<typeof describeCluster>, ResponseOf<typeof describeCluster>>): void {
   if (asked.endpointType !== BROKERS) {
     const errorCode =
       asked.endpointType === CONTROLLERS ? ErrorCode.MISMATCHED_ENDPOINT_TYPE : ErrorCode.UNSUPPORTED_ENDPOINT_TYPE;

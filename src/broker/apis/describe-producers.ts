@@ -1,5 +1,5 @@
 /** DescribeProducers: the producers with sequence numbers that a partition knows, and their open transactions. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { describeProducers } from '../../kafka/protocol/schemas/transactions.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import type { Broker } from '../broker.js';
@@ -7,7 +7,7 @@ import type { PartitionLog } from '../log/partition-log.js';
 import type { Exchange } from './exchange.js';
 import { mergeTopics } from './repeated-entries.js';
 
-type Answer = AnswerOf<typeof describeProducers>;
+type Answer = ResponseOf<typeof describeProducers>;
 type DescribedPartition = Answer['topics'][number]['partitions'][number];
 
 /** Transactions have no coordinators here that could be outdated. */

@@ -1,5 +1,5 @@
 /** DescribeQuorum: the Raft nodes that store the metadata, in the terms of Kafka's controllers. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { describeQuorum } from '../../kafka/protocol/schemas/cluster.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -7,7 +7,7 @@ import { CLUSTER_METADATA_TOPIC } from '../../metadata/model.js';
 import type { Quorum, QuorumNode } from '../../store/broker-calls.js';
 import type { Exchange } from './exchange.js';
 
-type Answer = AnswerOf<typeof describeQuorum>;
+type Answer = ResponseOf<typeof describeQuorum>;
 type Partition = Answer['topics'][number]['partitions'][number];
 
 export function answerDescribeQuorum({

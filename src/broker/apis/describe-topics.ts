@@ -2,7 +2,7 @@
  * DescribeTopicPartitions: the partitions of many topics in pieces. Each piece ends with a cursor, at which the client
  * continues.
  */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { describeTopicPartitions } from '../../kafka/protocol/schemas/cluster.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -14,11 +14,11 @@ import type { Exchange } from './exchange.js';
 import { describePartition, errorOfName } from './metadata.js';
 
 type Asked = RequestOf<typeof describeTopicPartitions>;
-type Answer = AnswerOf<typeof describeTopicPartitions>;
+type Answer = ResponseOf<typeof describeTopicPartitions>;
 type TopicAnswer = Answer['topics'][number];
 
 /** Kafka's default of `max.request.partition.size.limit`. */
-const MOST_PARTITIONS = 2_000;
+const MAX_PARTITIONS = 2_000;
 
 export function answerDescribeTopicPartitions({ broker, asked, answer }: Exchange<Asked, Answer>): void {
   if (!isSound(asked)) {
@@ -42,7 +42,7 @@ function describe(image: ViewImage, { topics: asked, responsePartitionLimit, cur
   const first = cursor ?? { topicName: '', partitionIndex: 0 };
   const names = (asked.length === 0 ? image.listTopics() : asked).map(({ name }) => name);
   const topics: TopicAnswer[] = [];
-  let left = Math.max(1, Math.min(MOST_PARTITIONS, responsePartitionLimit));
+  let left = Math.max(1, Math.min(MAX_PARTITIONS, responsePartitionLimit));
   for (const name of [...new Set(names)].sort(compareCodeUnits)) {
     if (name < first.topicName) continue;
     if (left === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };

@@ -3,7 +3,7 @@
  * Sessions are not supported: a client that requests one gets none, and lists all partitions each time.
  */
 import { must } from '../../assert.js';
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { fetch } from '../../kafka/protocol/schemas/records.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { batchesIn, countRecords, endOfBatches, readHeader } from '../../kafka/protocol/record-batch.js';
@@ -16,12 +16,12 @@ import { findLed, type Led, type NamedTopic } from './topics.js';
 
 type Asked = RequestOf<typeof fetch>;
 type AskedPartition = Asked['topics'][number]['partitions'][number];
-type Answer = AnswerOf<typeof fetch>;
+type Answer = ResponseOf<typeof fetch>;
 type PartitionAnswer = Answer['responses'][number]['partitions'][number];
 
 const NOTHING = new Uint8Array(0);
 /** Kafka's default of `fetch.max.bytes`. It limits every answer, whatever the client allows. */
-const MOST_FETCHED_BYTES = 57_671_680;
+const MAX_FETCHED_BYTES = 57_671_680;
 
 export function answerFetch({ broker, header, asked, answer }: Exchange<Asked, Answer>): void {
   if (asked.sessionId !== 0) {
@@ -38,7 +38,7 @@ export function answerFetch({ broker, header, asked, answer }: Exchange<Asked, A
   const answerIf = (isDue: boolean): boolean => {
     if (!isOpen) return true;
     const { answers, bytes, hasNews } = read(broker, asked);
-    if (!isDue && !hasNews && bytes < Math.min(asked.minBytes, MOST_FETCHED_BYTES)) return false;
+    if (!isDue && !hasNews && bytes < Math.min(asked.minBytes, MAX_FETCHED_BYTES)) return false;
     isOpen = false;
     broker.stopAwaiting(keys, look);
     stopClock();
@@ -77,7 +77,7 @@ interface Read {
 }
 
 function read(broker: Broker, { topics, isolationLevel, ...asked }: Asked): Read {
-  const maxBytes = Math.min(asked.maxBytes, MOST_FETCHED_BYTES);
+  const maxBytes = Math.min(asked.maxBytes, MAX_FETCHED_BYTES);
   const isCommitted = isolationLevel === READ_COMMITTED;
   let bytes = 0;
   let hasNews = false;

@@ -2,7 +2,7 @@
  * Consumer groups. They are part of the replicated metadata, so every broker can coordinate every group. If a broker
  * ends, its groups lose only a connection.
  */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type {
   deleteGroups,
   describeGroups,
@@ -26,10 +26,10 @@ import { bytesToText, textToBytes } from '../../metadata/groups/bytes-as-text.js
 import { clientIdIn } from './member-ids.js';
 import { addressOf, runningBrokers } from './metadata.js';
 
-type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
+type Answered<Of> = Exchange<RequestOf<Of>, ResponseOf<Of>>;
 
 /** Must be shorter than the request time-out of Kafka's consumers. */
-const MOST_SYNC_WAIT_MS = 30_000;
+const MAX_SYNC_WAIT_MS = 30_000;
 
 const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   UnknownMember: ErrorCode.UNKNOWN_MEMBER_ID,
@@ -149,7 +149,7 @@ export function answerSyncGroup({ broker, asked, answer }: Answered<typeof syncG
     answer(synced === null ? { errorCode, assignment } : { errorCode, protocolName, protocolType, assignment });
   };
   const sync = (told: typeof done): void => {
-    askGroups(broker, 'sync', [request, { timeoutMs: MOST_SYNC_WAIT_MS }], told);
+    askGroups(broker, 'sync', [request, { timeoutMs: MAX_SYNC_WAIT_MS }], told);
   };
   askAsMember(broker, asked, sync, done);
 }
@@ -233,7 +233,7 @@ function filterOf(values: readonly string[]): (value: string) => boolean {
   return (value) => wanted.size === 0 || wanted.has(value.toLowerCase());
 }
 
-type DescribedGroup = AnswerOf<typeof describeGroups>['groups'][number];
+type DescribedGroup = ResponseOf<typeof describeGroups>['groups'][number];
 
 /** Older clients treat a missing group as a dead one. */
 const KNOWS_MISSING_GROUPS = 6;
@@ -271,7 +271,7 @@ function describe(groupId: string, errorCode: ErrorNumber, found: GroupDescripti
   };
 }
 
-type DeletedGroup = AnswerOf<typeof deleteGroups>['results'][number];
+type DeletedGroup = ResponseOf<typeof deleteGroups>['results'][number];
 
 export function answerDeleteGroups({ broker, asked, answer }: Answered<typeof deleteGroups>): void {
   const remove = (groupId: string, removed: (result: DeletedGroup) => void): void => {

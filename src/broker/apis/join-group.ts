@@ -2,7 +2,7 @@
  * JoinGroup. A new member first receives its id, and then joins with it (KIP-394). So a client that disappears in
  * between, or repeats the request because it missed the response, leaves no unused member behind.
  */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { joinGroup } from '../../kafka/protocol/schemas/groups.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { MAX_SESSION_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
@@ -22,7 +22,7 @@ const DEFAULT_REBALANCE_MS = 60_000;
 const KNOWS_MEMBER_ID_REQUIRED = 4;
 const KNOWS_NO_PROTOCOL = 7;
 
-export function answerJoinGroup(exchange: Exchange<Asked, AnswerOf<typeof joinGroup>>): void {
+export function answerJoinGroup(exchange: Exchange<Asked, ResponseOf<typeof joinGroup>>): void {
   const { broker, header, asked, answer } = exchange;
   const { groupId, groupInstanceId } = asked;
   const isFirst = asked.memberId === '';
@@ -63,7 +63,7 @@ function answerOf({
   protocol,
   leader,
   members,
-}: JoinedGroup): Omit<AnswerOf<typeof joinGroup>, 'errorCode'> {
+}: JoinedGroup): Omit<ResponseOf<typeof joinGroup>, 'errorCode'> {
   return {
     memberId,
     generationId: generation,

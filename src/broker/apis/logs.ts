@@ -1,5 +1,5 @@
 /** The log files of this broker: where they are, how large they are, and the deletion of old messages. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { describeLogDirs } from '../../kafka/protocol/schemas/cluster.js';
 import type { deleteRecords } from '../../kafka/protocol/schemas/records.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
@@ -8,13 +8,13 @@ import type { Broker } from '../broker.js';
 import type { Exchange } from './exchange.js';
 import { findLed, type Led } from './topics.js';
 
-type LogFolder = AnswerOf<typeof describeLogDirs>['results'][number];
+type LogFolder = ResponseOf<typeof describeLogDirs>['results'][number];
 
 export function answerDescribeLogDirs({
   broker,
   asked,
   answer,
-}: Exchange<RequestOf<typeof describeLogDirs>, AnswerOf<typeof describeLogDirs>>): void {
+}: Exchange<RequestOf<typeof describeLogDirs>, ResponseOf<typeof describeLogDirs>>): void {
   const wanted =
     asked.topics ??
     broker.image.listTopics().map(({ name, numPartitions }) => ({
@@ -43,7 +43,7 @@ export function answerDescribeLogDirs({
 /** Kafka's value for "everything committed". */
 const ALL = -1;
 
-type DeleteResponse = AnswerOf<typeof deleteRecords>;
+type DeleteResponse = ResponseOf<typeof deleteRecords>;
 type Deleted = Omit<DeleteResponse['topics'][number]['partitions'][number], 'partitionIndex'>;
 
 /** Responds once every running replica has deleted the messages, so that they do not return with the next leader. */

@@ -6,12 +6,12 @@ import type { Broker } from '../broker.js';
 
 const MADE_HERE = /-member[0-9a-z]+$/;
 /** Leaves space for the rest of the id. */
-const MOST_CLIENT_ID = 200;
+const MAX_CLIENT_ID = 200;
 
 /** Null: the broker has just started, and cannot tell its own ids from others yet. */
 export function makeMemberId(broker: Broker, clientId: string | null): string | null {
   const unique = broker.takeProducerId();
-  return unique === null ? null : `${(clientId ?? '').slice(0, MOST_CLIENT_ID)}-member${unique.toString(36)}`;
+  return unique === null ? null : `${(clientId ?? '').slice(0, MAX_CLIENT_ID)}-member${unique.toString(36)}`;
 }
 
 export function isMadeHere(memberId: string): boolean {

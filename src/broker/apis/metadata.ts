@@ -2,7 +2,7 @@
  * Metadata: the running brokers, and the topics with their leaders. Topics requested by name are created if this is
  * enabled.
  */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { metadata } from '../../kafka/protocol/schemas/cluster.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -19,11 +19,11 @@ import { PartitionReservation } from './partition-limits.js';
 import { onceEach } from './repeated-entries.js';
 
 type Asked = RequestOf<typeof metadata>;
-type Answer = AnswerOf<typeof metadata>;
+type Answer = ResponseOf<typeof metadata>;
 type TopicAnswer = Answer['topics'][number];
 type AskedTopic = NonNullable<Asked['topics']>[number];
 
-const MOST_WAIT_MS = 5_000;
+const MAX_WAIT_MS = 5_000;
 const MAX_AUTO_CREATED_TOPICS = 2_000;
 
 export function answerMetadata({ broker, header, asked, answer }: Exchange<Asked, Answer>): void {
@@ -62,7 +62,7 @@ function createTopics(broker: Broker, names: readonly string[], respond: () => v
       return;
     }
     const made = answered.value.filter((result) => !('error' in result)).map(({ name }) => name);
-    broker.awaitImage(() => made.every((name) => isKnown(broker, name)), done, MOST_WAIT_MS);
+    broker.awaitImage(() => made.every((name) => isKnown(broker, name)), done, MAX_WAIT_MS);
   });
 }
 

@@ -1,5 +1,5 @@
 /** Finds offsets in a partition: its start and end, the first message after a time, and the end of a leader epoch. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { listOffsets, offsetForLeaderEpoch } from '../../kafka/protocol/schemas/records.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -8,7 +8,7 @@ import type { LogEnd } from '../host-messages.js';
 import type { Exchange } from './exchange.js';
 import { findLed, type Led } from './topics.js';
 
-type ListAnswer = AnswerOf<typeof listOffsets>;
+type ListAnswer = ResponseOf<typeof listOffsets>;
 type ListedPartition = ListAnswer['topics'][number]['partitions'][number];
 
 /** The isolation level of consumers that read only committed transactions. */
@@ -85,7 +85,7 @@ export function findLogEnd(broker: Broker, { topic, partition, side }: LogEnd): 
   return side === 'start' ? led.replica.log.startOffset : led.replica.highWatermark;
 }
 
-type EpochAnswer = AnswerOf<typeof offsetForLeaderEpoch>;
+type EpochAnswer = ResponseOf<typeof offsetForLeaderEpoch>;
 
 export function answerOffsetForLeaderEpoch(
   exchange: Exchange<RequestOf<typeof offsetForLeaderEpoch>, EpochAnswer>,

@@ -1,6 +1,6 @@
 /** Elections and reassignments requested by clients. A response waits until every running broker knows the change. */
 import { must } from '../../assert.js';
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type {
   alterPartitionReassignments,
   electLeaders,
@@ -16,7 +16,7 @@ import type { Exchange } from './exchange.js';
 import { errorNumberOf } from './topic-administration.js';
 import { indexByPartition } from './partition-index.js';
 
-type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
+type Answered<Of> = Exchange<RequestOf<Of>, ResponseOf<Of>>;
 
 interface TopicPartitions {
   readonly topic: string;

@@ -1,5 +1,5 @@
 /** Produce: appends a batch to each partition, and answers once as many replicas have it as the client requested. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import { produce } from '../../kafka/protocol/schemas/records.js';
 import { must } from '../../assert.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
@@ -13,7 +13,7 @@ import type { Exchange } from './exchange.js';
 import { findLed, findTopic, type NamedTopic } from './topics.js';
 import { confirmPartition } from './transactions.js';
 
-type Answer = AnswerOf<typeof produce>;
+type Answer = ResponseOf<typeof produce>;
 type PartitionAnswer = Answer['responses'][number]['partitionResponses'][number];
 
 const ALL_IN_SYNC = -1;

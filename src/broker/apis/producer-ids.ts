@@ -1,12 +1,12 @@
 /** InitProducerId: gives each idempotent producer its own number. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { initProducerId } from '../../kafka/protocol/schemas/records.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import type { Exchange } from './exchange.js';
 import { answerInitTransactions } from './transactions.js';
 
 export function answerInitProducerId(
-  exchange: Exchange<RequestOf<typeof initProducerId>, AnswerOf<typeof initProducerId>>,
+  exchange: Exchange<RequestOf<typeof initProducerId>, ResponseOf<typeof initProducerId>>,
 ): void {
   const { broker, asked, answer } = exchange;
   const none = { producerId: -1, producerEpoch: -1 };

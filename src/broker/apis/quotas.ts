@@ -1,12 +1,12 @@
 /** Reads and changes how many bytes clients may write and read in a second. Limits are for client ids, or for all. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { alterClientQuotas, describeClientQuotas } from '../../kafka/protocol/schemas/quotas.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { askEach } from './ask-each.js';
 import { changeSettings, type Outcome } from './change-settings.js';
 import type { Exchange } from './exchange.js';
 
-type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
+type Answered<Of> = Exchange<RequestOf<Of>, ResponseOf<Of>>;
 type Component = RequestOf<typeof describeClientQuotas>['components'][number];
 
 const CLIENT = 'client-id';
@@ -35,7 +35,7 @@ function matches({ entityType, matchType, match }: Component, name: string): boo
 }
 
 type Entry = RequestOf<typeof alterClientQuotas>['entries'][number];
-type Altered = AnswerOf<typeof alterClientQuotas>['entries'][number];
+type Altered = ResponseOf<typeof alterClientQuotas>['entries'][number];
 
 export function answerAlterClientQuotas({ broker, asked, answer }: Answered<typeof alterClientQuotas>): void {
   const alter = ({ entity, ops }: Entry, done: (altered: Altered) => void): void => {

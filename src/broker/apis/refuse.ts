@@ -74,7 +74,7 @@ refuseWith(deleteTopics, ({ topics, topicNames }, errorCode) => ({
 }));
 
 export function canRefuse(api: Api): boolean {
-  return LAYOUTS.has(api) || WHOLE.has(api) || api.answerFields['errorCode'] !== undefined;
+  return LAYOUTS.has(api) || WHOLE.has(api) || api.responseFields['errorCode'] !== undefined;
 }
 
 /** Whether the requests of this API contain partitions by name. */

@@ -2,7 +2,7 @@
  * What a client must be allowed for each request, as in Kafka, and how the answer tells it what was refused. The
  * handlers of the requests only see what is left.
  */
-import type { Api, AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { Api, ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import * as administration from '../../kafka/protocol/schemas/administration.js';
 import * as cluster from '../../kafka/protocol/schemas/cluster.js';
 import * as groups from '../../kafka/protocol/schemas/groups.js';
@@ -278,7 +278,7 @@ each(
 );
 
 type AskedOffsets = RequestOf<typeof groups.offsetFetch>['topics'];
-type ToldOffsets = AnswerOf<typeof groups.offsetFetch>['groups'][number]['topics'];
+type ToldOffsets = ResponseOf<typeof groups.offsetFetch>['groups'][number]['topics'];
 
 whole(groups.offsetFetch, ({ groupId, groups: several }, access) =>
   several.length > 0 || groupId === '' ? NONE : access.group(Describe, groupId),

@@ -3,7 +3,7 @@
  * keys of each user as its settings, one for each mechanism, and never a password.
  */
 import { must } from '../../assert.js';
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { alterUserScramCredentials, describeUserScramCredentials } from '../../kafka/protocol/schemas/security.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { settingsKey } from '../../metadata/model.js';
@@ -13,17 +13,17 @@ import { askEach } from './ask-each.js';
 import { storeSettings } from './change-settings.js';
 import type { Exchange } from './exchange.js';
 import {
-  FEWEST_ITERATIONS,
+  MIN_ITERATIONS,
   HASHES,
   keysOfSalted,
-  MOST_ITERATIONS,
+  MAX_ITERATIONS,
   SCRAM_MECHANISMS,
   type ScramKeys,
   type ScramMechanism,
 } from '../../kafka/protocol/scram-proof.js';
 import { groupBy } from './repeated-entries.js';
 
-type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
+type Answered<Of> = Exchange<RequestOf<Of>, ResponseOf<Of>>;
 
 const STORED = /^iterations=(\d+),salt=([^,]*),stored_key=([^,]+),server_key=([^,]+)$/;
 
@@ -53,7 +53,7 @@ function mechanismOf(number: number): ScramMechanism | undefined {
   return SCRAM_MECHANISMS[number - 1];
 }
 
-type Described = AnswerOf<typeof describeUserScramCredentials>['results'][number];
+type Described = ResponseOf<typeof describeUserScramCredentials>['results'][number];
 
 export function answerDescribeUserScramCredentials({
   broker: { image },
@@ -87,7 +87,7 @@ interface Change {
 }
 
 type Upsertion = RequestOf<typeof alterUserScramCredentials>['upsertions'][number];
-type Altered = AnswerOf<typeof alterUserScramCredentials>['results'][number];
+type Altered = ResponseOf<typeof alterUserScramCredentials>['results'][number];
 type Fault = readonly [error: ErrorNumber, message: string];
 
 export function answerAlterUserScramCredentials({
@@ -125,7 +125,7 @@ function faultOf(image: ViewImage, { user, mechanism, given }: Change): Fault | 
     const isKnown = findScramKeys(image, user, mechanism) !== null;
     return isKnown ? null : [ErrorCode.RESOURCE_NOT_FOUND, `no tool has set a password of ${user} for ${mechanism}`];
   }
-  if (given.iterations >= FEWEST_ITERATIONS && given.iterations <= MOST_ITERATIONS) return null;
-  const range = `${FEWEST_ITERATIONS} to ${MOST_ITERATIONS}`;
+  if (given.iterations >= MIN_ITERATIONS && given.iterations <= MAX_ITERATIONS) return null;
+  const range = `${MIN_ITERATIONS} to ${MAX_ITERATIONS}`;
   return [ErrorCode.UNACCEPTABLE_CREDENTIAL, `the number of iterations must be from ${range}, not ${given.iterations}`];
 }

@@ -1,5 +1,5 @@
 /** Reads and changes the settings of topics, brokers and groups by Kafka's names. */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type {
   alterConfigs,
   describeConfigs,
@@ -22,9 +22,9 @@ import { DOCUMENTATION } from './setting-documentation.js';
 import { errorNumberOf } from './topic-administration.js';
 import { onceEach } from './repeated-entries.js';
 
-type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
-type Described = AnswerOf<typeof describeConfigs>['results'][number];
-type Altered = AnswerOf<typeof alterConfigs>['responses'][number];
+type Answered<Of> = Exchange<RequestOf<Of>, ResponseOf<Of>>;
+type Described = ResponseOf<typeof describeConfigs>['results'][number];
+type Altered = ResponseOf<typeof alterConfigs>['responses'][number];
 
 const TOPIC = 2;
 const BROKER = 4;

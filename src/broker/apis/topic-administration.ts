@@ -1,6 +1,6 @@
 /** Creates, deletes and extends topics for clients. A response waits until every running broker knows the change. */
 import type { ErrorValue } from '../../errors.js';
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { createPartitions, createTopics, deleteTopics } from '../../kafka/protocol/schemas/administration.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
@@ -18,7 +18,7 @@ import { findTopic } from './topics.js';
 import { PartitionReservation } from './partition-limits.js';
 import { groupBy } from './repeated-entries.js';
 
-type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
+type Answered<Of> = Exchange<RequestOf<Of>, ResponseOf<Of>>;
 
 const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   TopicExists: ErrorCode.TOPIC_ALREADY_EXISTS,
@@ -36,7 +36,7 @@ export function errorNumberOf({ code }: Pick<ErrorValue, 'code'>): ErrorNumber {
 }
 
 type AskedTopic = RequestOf<typeof createTopics>['topics'][number];
-type CreatedTopic = AnswerOf<typeof createTopics>['topics'][number];
+type CreatedTopic = ResponseOf<typeof createTopics>['topics'][number];
 
 /** Kafka's value for "the broker's default". */
 const AS_CONFIGURED = -1;
@@ -143,7 +143,7 @@ function refused(name: string, errorCode: ErrorNumber, errorMessage: string): Cr
 }
 
 type AskedDeletion = RequestOf<typeof deleteTopics>['topics'][number];
-type Deleted = AnswerOf<typeof deleteTopics>['responses'][number];
+type Deleted = ResponseOf<typeof deleteTopics>['responses'][number];
 
 export function answerDeleteTopics({ broker, asked, answer, header }: Answered<typeof deleteTopics>): void {
   const wanted = header.version >= 6 ? asked.topics : asked.topicNames.map((name) => ({ name, topicId: NO_UUID }));
@@ -176,7 +176,7 @@ function deleteTopic(broker: Broker, topic: AskedDeletion, timeoutMs: number, do
 }
 
 type AskedGrowth = RequestOf<typeof createPartitions>['topics'][number];
-type Grown = AnswerOf<typeof createPartitions>['results'][number];
+type Grown = ResponseOf<typeof createPartitions>['results'][number];
 
 export function answerCreatePartitions({ broker, asked, answer }: Answered<typeof createPartitions>): void {
   const { topics, validateOnly, timeoutMs } = asked;

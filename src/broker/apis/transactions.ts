@@ -3,7 +3,7 @@
  * transaction.
  */
 import type { ErrorValue } from '../../errors.js';
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import type { initProducerId } from '../../kafka/protocol/schemas/records.js';
 import type {
   addOffsetsToTxn,
@@ -31,7 +31,7 @@ import { isListedBy } from './groups.js';
 import { indexByPartition, type PartitionIndex } from './partition-index.js';
 import { groupBy } from './repeated-entries.js';
 
-type Answered<Of> = Exchange<RequestOf<Of>, AnswerOf<Of>>;
+type Answered<Of> = Exchange<RequestOf<Of>, ResponseOf<Of>>;
 
 const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   ProducerFenced: ErrorCode.PRODUCER_FENCED,
@@ -289,7 +289,7 @@ export function answerDescribeTransactions({ broker, asked, answer }: Answered<t
   });
 }
 
-type TransactionAnswer = AnswerOf<typeof describeTransactions>['transactionStates'][number];
+type TransactionAnswer = ResponseOf<typeof describeTransactions>['transactionStates'][number];
 
 const NO_TRANSACTION = {
   transactionState: '',

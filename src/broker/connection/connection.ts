@@ -7,9 +7,9 @@ import { MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { FrameAssembler } from '../../kafka/protocol/frame-assembler.js';
 
 /** How much a client may send ahead of the current request. Beyond this, its socket is not read. */
-const MOST_BYTES_AHEAD = 1024 * 1024;
+const MAX_BYTES_AHEAD = 1024 * 1024;
 /** The largest request of a client that has not authenticated yet: Kafka's `sasl.server.max.receive.size`. */
-const MOST_BYTES_TO_AUTHENTICATE = 524_288;
+const MAX_BYTES_TO_AUTHENTICATE = 524_288;
 
 export interface ClientSocket {
   /** `taken` is called once, when the client has read enough to make space for more, or has disconnected. */
@@ -71,7 +71,7 @@ export class ClientConnection {
     if (this.#isAbandoned) return;
     try {
       const authentication = this.#authentication?.isComplete === false ? this.#authentication : null;
-      const mostBytes = authentication === null ? undefined : MOST_BYTES_TO_AUTHENTICATE;
+      const mostBytes = authentication === null ? undefined : MAX_BYTES_TO_AUTHENTICATE;
       const frame = this.#isBusy ? null : this.#frames.take(mostBytes);
       if (frame !== null) {
         this.#isBusy = true;
@@ -82,7 +82,7 @@ export class ClientConnection {
           });
         });
       }
-      if (this.#isBusy && this.#frames.bytes > MOST_BYTES_AHEAD) this.#socket.pause();
+      if (this.#isBusy && this.#frames.bytes > MAX_BYTES_AHEAD) this.#socket.pause();
       else this.#socket.resume();
     } catch (error) {
       this.#refuse(error);

@@ -1,5 +1,5 @@
 /** The handler of each API. Only APIs listed here are advertised to clients. */
-import type { Api, AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { Api, ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import {
   alterConfigs,
   alterPartitionReassignments,
@@ -202,7 +202,7 @@ export function answerClient(
 const SOFTWARE = /^[a-zA-Z0-9]([a-zA-Z0-9.-]*[a-zA-Z0-9])?$/;
 
 function answerApiVersions(
-  exchange: Exchange<RequestOf<typeof apiVersions> | null, AnswerOf<typeof apiVersions>>,
+  exchange: Exchange<RequestOf<typeof apiVersions> | null, ResponseOf<typeof apiVersions>>,
 ): void {
   const { broker, header, asked, answer } = exchange;
   if (asked !== null && header.version >= 3) {

@@ -10,7 +10,7 @@ import { listsPartition, refuse, type IsChosen } from '../apis/refuse.js';
 import { findTopic } from '../apis/topics.js';
 
 /** Older requests are forgotten. */
-const MOST_REQUESTS = 10_000;
+const MAX_REQUESTS = 10_000;
 
 export class DisturbedClients {
   #disturbances: readonly Disturbance[] = [];
@@ -66,7 +66,7 @@ export class DisturbedClients {
       const sent = wantsResponse(received) ? answered : null;
       const { request, answer: response } = plain({ request: message, answer: sent }) as Exchanged;
       this.#record?.push({ ...asked, request, answer: response });
-      if ((this.#record?.length ?? 0) > MOST_REQUESTS) this.#record?.shift();
+      if ((this.#record?.length ?? 0) > MAX_REQUESTS) this.#record?.shift();
       answer(answered);
     };
   }

@@ -2,18 +2,18 @@
  * The authentication of one connection. Before it is complete, a client may only ask for the versions of the APIs, name
  * a mechanism, and exchange tokens. Anything else ends the connection, as in Kafka.
  */
-import type { AnswerOf, RequestOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
 import { saslAuthenticate, saslHandshake } from '../../kafka/protocol/schemas/authentication.js';
 import { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
 import { MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import { framed, readRequest, writeAnswer, type Request } from '../../kafka/protocol/frames.js';
+import { framed, readRequest, writeResponse, type Request } from '../../kafka/protocol/frames.js';
 import { ClientRefused, type AnswerFrame, type Authentication } from './connection.js';
 import type { Exchange } from '../apis/exchange.js';
 import { beginExchange, WrongCredentials, type SaslExchange } from '../security/sasl-exchange.js';
 import type { SaslMechanism, SaslUsers } from '../security/sasl-users.js';
 
-const MOST_SHOWN = 40;
+const MAX_SHOWN = 40;
 
 interface Begun {
   readonly mechanism: SaslMechanism;
@@ -61,9 +61,9 @@ export class SaslSession implements Authentication {
     const { mechanisms } = this.#users;
     const mechanism = mechanisms.find((known) => known === named);
     const errorCode = mechanism === undefined ? ErrorCode.UNSUPPORTED_SASL_MECHANISM : ErrorCode.NONE;
-    const answer = writeAnswer(request, { errorCode, mechanisms } satisfies AnswerOf<typeof saslHandshake>);
+    const answer = writeResponse(request, { errorCode, mechanisms } satisfies ResponseOf<typeof saslHandshake>);
     if (mechanism === undefined) {
-      const wanted = JSON.stringify(named.slice(0, MOST_SHOWN));
+      const wanted = JSON.stringify(named.slice(0, MAX_SHOWN));
       throw new ClientRefused(`the client asks for ${wanted}; known are ${mechanisms.join(', ')}`, answer);
     }
     const exchange = beginExchange(this.#users, mechanism);
@@ -72,7 +72,8 @@ export class SaslSession implements Authentication {
   }
 
   #goOn(begun: Begun, request: Request): readonly Uint8Array[] {
-    const write = (answer: AnswerOf<typeof saslAuthenticate>): readonly Uint8Array[] => writeAnswer(request, answer);
+    const write = (answer: ResponseOf<typeof saslAuthenticate>): readonly Uint8Array[] =>
+      writeResponse(request, answer);
     const { authBytes } = request.message as RequestOf<typeof saslAuthenticate>;
     const token = this.#take(begun, authBytes, () =>
       write({
@@ -98,11 +99,11 @@ export class SaslSession implements Authentication {
 }
 
 /** Answers a client that authenticates a second time, or although the brokers have no users. */
-export function answerSaslHandshake(exchange: Exchange<unknown, AnswerOf<typeof saslHandshake>>): void {
+export function answerSaslHandshake(exchange: Exchange<unknown, ResponseOf<typeof saslHandshake>>): void {
   exchange.answer({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] });
 }
 
-export function answerSaslAuthenticate(exchange: Exchange<unknown, AnswerOf<typeof saslAuthenticate>>): void {
+export function answerSaslAuthenticate(exchange: Exchange<unknown, ResponseOf<typeof saslAuthenticate>>): void {
   const errorMessage = 'the client is already authenticated, or needs no password here';
   exchange.answer({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage, authBytes: new Uint8Array(0) });
 }

@@ -17,7 +17,7 @@ import type { CompactionSettings } from './partition-state.js';
 import type { Segment } from './segment.js';
 
 /** Limits the memory for keys. What does not fit is compacted the next time. */
-const MOST_KEY_BYTES = 64 * 1024 * 1024;
+const MAX_KEY_BYTES = 64 * 1024 * 1024;
 /** What an entry takes besides the key itself, roughly. */
 const ENTRY_BYTES = 64;
 /** A producer that was silent for this long may lose its sequence numbers. Kafka's `producer.id.expiration.ms`. */
@@ -73,7 +73,7 @@ export class Compaction {
     const header = must(readHeader(batch), 'a batch');
     if (header.isControl || this.#log.transactions.isAborted(header)) return true;
     for (const { key, offset } of openValidRecords(batch)?.((at) => at >= this.#terms.cleanedTo) ?? []) {
-      if (this.#keyBytes > MOST_KEY_BYTES) {
+      if (this.#keyBytes > MAX_KEY_BYTES) {
         // The producer wrote the offsets of the records, so they may lie outside their batch.
         this.#comparedTo = Math.max(header.baseOffset, Math.min(offset, header.lastOffset));
         return false;

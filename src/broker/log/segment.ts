@@ -12,7 +12,7 @@ import { countBefore } from './binary-search.js';
 const INDEX_EVERY_BYTES = 4_096;
 /** How much is read first to find a batch. Little, since most are near. */
 const FIRST_SCAN_BYTES = 8_192;
-const MOST_SCAN_BYTES = 1024 * 1024;
+const MAX_SCAN_BYTES = 1024 * 1024;
 export const MAGIC_AT = 16;
 export const MAGIC = 2;
 const NAME = /^(\d{20})\.log$/;
@@ -272,7 +272,7 @@ export class Segment {
       if (header === null || (verify && end > start + chunk.length)) {
         start = position;
         chunk = this.read(start, Math.min(to - start, Math.max(length, end - start)));
-        length = Math.min(2 * length, MOST_SCAN_BYTES);
+        length = Math.min(2 * length, MAX_SCAN_BYTES);
         continue;
       }
       if (verify && !isIntact(chunk.subarray(position - start, end - start))) return;

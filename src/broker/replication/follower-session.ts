@@ -7,8 +7,8 @@ import type { FetchedPartition, FollowedPartition, PeerFetch, PeerFetched } from
 import type { Replica } from './replica.js';
 import type { ReplicationThrottle } from './replication-throttle.js';
 
-const MOST_PARTITION_BYTES = 1024 * 1024;
-const MOST_BYTES = 8 * 1024 * 1024;
+const MAX_PARTITION_BYTES = 1024 * 1024;
+const MAX_BYTES = 8 * 1024 * 1024;
 const NOTHING = new Uint8Array(0);
 
 /** What a session needs from its broker. */
@@ -85,7 +85,7 @@ export class FollowerSession {
     const held: PartitionKey[] = [];
     let bytes = 0;
     for (const key of this.#news) {
-      if (bytes >= MOST_BYTES) break;
+      if (bytes >= MAX_BYTES) break;
       this.#news.delete(key);
       const asked = this.#asked.get(key);
       const replica = this.#replicaOf(key);
@@ -122,7 +122,7 @@ function answerTo(replica: Replica, asked: FollowedPartition): FetchedPartition 
   const answer = asked.condition === 'whole' ? usual : { ...usual, wholeAt: log.endOffset };
   const diverging = divergence(replica, asked);
   if (diverging !== null) return { ...answer, records: NOTHING, diverging };
-  const records = offset < log.startOffset ? NOTHING : log.read(offset, MOST_PARTITION_BYTES, Infinity);
+  const records = offset < log.startOffset ? NOTHING : log.read(offset, MAX_PARTITION_BYTES, Infinity);
   return { ...answer, records };
 }
 

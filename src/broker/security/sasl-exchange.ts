@@ -17,7 +17,7 @@ export type SaslExchange = (token: string) => SaslAnswer;
 /** The message is for the log of the broker. The client must not learn which users exist. */
 export class WrongCredentials extends Error {}
 
-const MOST_SHOWN = 40;
+const MAX_SHOWN = 40;
 
 /** `serverNonce`: any text that no other exchange has used. */
 export function beginExchange(
@@ -88,5 +88,5 @@ function wrongPassword(user: string): WrongCredentials {
 }
 
 function shown(user: string): string {
-  return JSON.stringify(user.slice(0, MOST_SHOWN));
+  return JSON.stringify(user.slice(0, MAX_SHOWN));
 }

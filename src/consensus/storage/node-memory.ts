@@ -9,9 +9,9 @@ import { clearSharedMemory, createSharedDisk, createSharedMemory } from './share
 import type { NodeFiles, NodeMemory, StorageIdentity } from './storage.js';
 
 /** Enough for the nodes of two large clusters. */
-const MOST_SPARE = 36;
+const MAX_SPARE = 36;
 /** Larger memory is left to the garbage collector. */
-const MOST_SPARE_BYTES = 32 * 1024 * 1024;
+const MAX_SPARE_BYTES = 32 * 1024 * 1024;
 const spare: SharedArrayBuffer[] = [];
 
 /** Creates files that contain an empty log. */
@@ -25,7 +25,7 @@ export function createFilesInMemory(identity: StorageIdentity): NodeFiles {
 /** Called once no thread uses the files any more. */
 export function releaseFilesInMemory({ memory }: NodeFiles): void {
   for (const each of Object.values(memory ?? {}) as SharedArrayBuffer[]) {
-    if (each.byteLength > MOST_SPARE_BYTES || spare.length >= MOST_SPARE) continue;
+    if (each.byteLength > MAX_SPARE_BYTES || spare.length >= MAX_SPARE) continue;
     clearSharedMemory(each);
     spare.push(each);
   }

@@ -15,20 +15,20 @@ import { closingOnFailure, type Disk, type DiskFile } from './disk.js';
 
 const BLOCK_BYTES = 32 * 1024;
 /** Reserved address space, not memory: blocks that are never written use none. V8 allows no more than this. */
-const MOST_BYTES = 4 * 1024 ** 3;
+const MAX_BYTES = 4 * 1024 ** 3;
 /**
  * At the start: how often the current table has changed places, whose last bit selects it, and then the length of each
  * table.
  */
 const COUNTERS_BYTES = 16;
 /** Each file with content has a block of its own. */
-const MOST_FILES = MOST_BYTES / BLOCK_BYTES;
+const MAX_FILES = MAX_BYTES / BLOCK_BYTES;
 const TABLE_BYTES = 16 * 1024 * 1024;
 /** A table counts as full once it has doubled and grown by this much, so that few files touch little memory. */
 const SPARE_TABLE_BYTES = 256 * 1024;
 const SIZES_AT = COUNTERS_BYTES + 2 * TABLE_BYTES;
-const FIRST_BLOCK = Math.ceil((SIZES_AT + MOST_FILES * BigInt64Array.BYTES_PER_ELEMENT) / BLOCK_BYTES);
-const LEAST_FILL_BYTES = 1_024;
+const FIRST_BLOCK = Math.ceil((SIZES_AT + MAX_FILES * BigInt64Array.BYTES_PER_ELEMENT) / BLOCK_BYTES);
+const MIN_FILL_BYTES = 1_024;
 /** A growing file gains at least this fraction of its blocks. */
 const GROWTH = 8;
 
@@ -53,7 +53,7 @@ type Line = readonly [
 ];
 
 export function createSharedMemory(): SharedArrayBuffer {
-  return new SharedArrayBuffer(FIRST_BLOCK * BLOCK_BYTES, { maxByteLength: MOST_BYTES });
+  return new SharedArrayBuffer(FIRST_BLOCK * BLOCK_BYTES, { maxByteLength: MAX_BYTES });
 }
 
 export function createSharedDisk(memory: SharedArrayBuffer): Disk {
@@ -91,7 +91,7 @@ class SharedDisk implements Disk {
   constructor(memory: SharedArrayBuffer) {
     this.#memory = memory;
     this.#counters = new Int32Array(memory, 0, COUNTERS_BYTES / Int32Array.BYTES_PER_ELEMENT);
-    this.#sizes = new BigInt64Array(memory, SIZES_AT, MOST_FILES);
+    this.#sizes = new BigInt64Array(memory, SIZES_AT, MAX_FILES);
     this.#bytes = Buffer.from(memory, 0, memory.byteLength);
   }
 
@@ -254,7 +254,7 @@ class SharedDisk implements Disk {
   #allocate(count: number): number[] {
     this.#holes ??= this.#findHoles();
     const bytes = (this.#freshBlock + Math.max(0, count - this.#holes.length)) * BLOCK_BYTES;
-    if (bytes > MOST_BYTES) throw failure('write', 'memory', 'ENOSPC');
+    if (bytes > MAX_BYTES) throw failure('write', 'memory', 'ENOSPC');
     const found = this.#holes.splice(-count);
     while (found.length < count) {
       found.push(this.#freshBlock);
@@ -279,7 +279,7 @@ class SharedDisk implements Disk {
   #freePlace(path: string): number {
     if (this.#freePlaces.length === 0) {
       const taken = new Set([...this.#places.keys(), ...Array.from(this.#open.keys(), ({ place }) => place)]);
-      const length = Math.min(MOST_FILES, 2 * taken.size + 1);
+      const length = Math.min(MAX_FILES, 2 * taken.size + 1);
       const all = Array.from({ length }, (_, place) => length - 1 - place);
       this.#freePlaces = all.filter((place) => !taken.has(place));
     }
@@ -429,7 +429,7 @@ class SharedFile implements DiskFile {
  * more than it saves.
  */
 function copy(from: Uint8Array, into: Buffer, at: number): void {
-  if (from.length < LEAST_FILL_BYTES) into.set(from, at);
+  if (from.length < MIN_FILL_BYTES) into.set(from, at);
   else into.fill(from, at, at + from.length);
 }
 

@@ -5,7 +5,7 @@ import { ErrorCode } from '../protocol/error-codes.js';
 import {
   keysOfSalted,
   makeProof,
-  MOST_ITERATIONS,
+  MAX_ITERATIONS,
   saltPassword,
   serverSignature,
   type ScramMechanism,
@@ -51,7 +51,7 @@ async function proveWithScram(
   const answer = await send(`n,,${first}`);
   const [, nonce = '', salt = '', count = ''] = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(answer) ?? [];
   const terms = { salt: Buffer.from(salt, 'base64'), iterations: Number(count) };
-  if (!nonce.startsWith(ownNonce) || terms.iterations < 1 || terms.iterations > MOST_ITERATIONS) {
+  if (!nonce.startsWith(ownNonce) || terms.iterations < 1 || terms.iterations > MAX_ITERATIONS) {
     throw refusal(`the broker does not answer as ${mechanism} requires`);
   }
   const salted = saltPassword(password, mechanism, terms);

@@ -7,7 +7,7 @@ import { metadata } from '../protocol/schemas/cluster.js';
 import { findCoordinator } from '../protocol/schemas/groups.js';
 import { ErrorCode } from '../protocol/error-codes.js';
 import { NO_UUID, type Draft, type Fields, type Message } from '../protocol/fields.js';
-import { readAnswer, writeRequest } from '../protocol/frames.js';
+import { readResponse, writeRequest } from '../protocol/frames.js';
 import { versionOf } from './versions.js';
 
 /** The length that precedes each frame on a socket. */
@@ -107,7 +107,7 @@ export class KafkaClient {
     const version = versionOf(api);
     const request = Buffer.concat(writeRequest(api, version, message)).subarray(LENGTH_BYTES);
     const answer = await this.#transport.exchange(broker, request);
-    return readAnswer(api as unknown as Api<Fields, Answer>, version, answer);
+    return readResponse(api as unknown as Api<Fields, Answer>, version, answer);
   }
 
   /** Describes the brokers and all topics. */

@@ -19,7 +19,7 @@ export interface Selection {
 }
 
 /** Beyond this, the caller has to select fewer messages. */
-const MOST_BYTES = 256 * 1024 * 1024;
+const MAX_BYTES = 256 * 1024 * 1024;
 
 /** Null: there is no such topic. The messages are sorted by partition and offset. */
 export async function collectMessages(
@@ -34,7 +34,7 @@ export async function collectMessages(
     throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `topic ${topic} has no partition ${partition}, only ${count}`);
   }
   const numbers = partition === null ? Array.from({ length: count }, (_, number) => number) : [partition];
-  const room = { bytes: MOST_BYTES };
+  const room = { bytes: MAX_BYTES };
   const readers = numbers.map((number) => new Reader(client, { topic, partition: number }, selection, room));
   for (;;) {
     await Promise.all(readers.map((reader) => reader.readOn()));
@@ -126,7 +126,7 @@ class Reader {
     this.#room.bytes -= bytesOf(matching);
     if (this.#room.bytes >= 0) return matching;
     const advice = 'select fewer with partition, offset, time, key, limit or last';
-    throw new KafkaError('MESSAGE_TOO_LARGE', `the messages have more than ${MOST_BYTES} bytes; ${advice}`);
+    throw new KafkaError('MESSAGE_TOO_LARGE', `the messages have more than ${MAX_BYTES} bytes; ${advice}`);
   }
 }
 

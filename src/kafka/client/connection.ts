@@ -6,7 +6,7 @@ import type { Api } from '../protocol/api.js';
 import { MalformedMessage } from '../protocol/bytes.js';
 import type { Draft, Fields, Message } from '../protocol/fields.js';
 import { FrameAssembler } from '../protocol/frame-assembler.js';
-import { framed, readAnswer, writeRequest } from '../protocol/frames.js';
+import { framed, readResponse, writeRequest } from '../protocol/frames.js';
 
 /** The time to connect, and that for an answer. */
 const DEFAULT_LIMIT_MS = 60_000;
@@ -96,7 +96,7 @@ export class Connection {
     version = api.newest,
   ): Promise<Message<Answer>> {
     const frame = await this.#send(writeRequest(api, version, message));
-    return readAnswer(api as unknown as Api<Fields, Answer>, version, frame);
+    return readResponse(api as unknown as Api<Fields, Answer>, version, frame);
   }
 
   /** Sends a request and resolves with its answer, both without their length. Rejects with `ConnectionLost`. */

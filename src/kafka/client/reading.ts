@@ -11,7 +11,7 @@ const READ_UNCOMMITTED = 0;
 const READ_COMMITTED = 1;
 const EARLIEST = -2;
 const LATEST = -1;
-const MOST_FETCHED_BYTES = 4 * 1024 * 1024;
+const MAX_FETCHED_BYTES = 4 * 1024 * 1024;
 /** Fetches and pieces begin small and grow, since many callers want only the first messages. */
 const FIRST_FETCHED_BYTES = 16 * 1024;
 const MAX_PIECE_MESSAGES = 1_024;
@@ -94,7 +94,7 @@ export async function* readBatches(
   from: number,
   end: number,
 ): AsyncGenerator<ReadBatch[], void, void> {
-  for (let next = from, bytes = FIRST_FETCHED_BYTES; next < end; bytes = Math.min(4 * bytes, MOST_FETCHED_BYTES)) {
+  for (let next = from, bytes = FIRST_FETCHED_BYTES; next < end; bytes = Math.min(4 * bytes, MAX_FETCHED_BYTES)) {
     const { records, abortedTransactions } = await fetchFrom(client, place, next, { bytes });
     const aborted = new AbortedTransactions(abortedTransactions ?? []);
     const read: ReadBatch[] = [];
@@ -130,7 +130,7 @@ async function fetchFrom(
   client: KafkaClient,
   { topic, partition }: Place,
   fetchOffset: number,
-  { bytes = MOST_FETCHED_BYTES, isolationLevel = READ_COMMITTED },
+  { bytes = MAX_FETCHED_BYTES, isolationLevel = READ_COMMITTED },
 ) {
   const partitions = [{ partition, fetchOffset, partitionMaxBytes: bytes }];
   const request = {

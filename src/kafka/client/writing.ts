@@ -9,7 +9,7 @@ import { batchOf, type KeyedMessage } from '../protocol/records.js';
 import type { KafkaClient, Place } from './client.js';
 
 /** Kafka's default of `max.message.bytes` is 1,048,588. */
-const MOST_BATCH_BYTES = 512 * 1024;
+const MAX_BATCH_BYTES = 512 * 1024;
 /** An upper bound for what a record adds to its key, value and headers. */
 const RECORD_BYTES = 64;
 const ALL_REPLICAS = -1;
@@ -68,7 +68,7 @@ export function* inBatches<Each extends KeyedMessage>(messages: readonly Each[])
   let bytes = 0;
   for (const message of messages) {
     const size = sizeOf(message);
-    if (batch.length > 0 && bytes + size > MOST_BATCH_BYTES) {
+    if (batch.length > 0 && bytes + size > MAX_BATCH_BYTES) {
       yield batch;
       batch = [];
       bytes = 0;

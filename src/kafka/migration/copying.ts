@@ -15,7 +15,7 @@ import { createBatchWriter, inBatches, type BatchMaker, type Producer } from '..
 import type { Position } from './positions.js';
 
 /** Smaller batches are joined, since each needs a request of its own. */
-const LEAST_BATCH_BYTES = 64 * 1024;
+const MIN_BATCH_BYTES = 64 * 1024;
 /** These bound the memory for joined messages, which may be far larger than their compressed batches. */
 const MAX_JOINED_MESSAGES = 20_000;
 const MAX_UNPACKED_BYTES = 4 * 1024 * 1024;
@@ -73,7 +73,7 @@ class Copier {
   }
 
   async take({ header, batch }: ReadBatch): Promise<void> {
-    const scan = header.bytes >= LEAST_BATCH_BYTES && this.#canSend(header) ? null : openValidRecords(batch);
+    const scan = header.bytes >= MIN_BATCH_BYTES && this.#canSend(header) ? null : openValidRecords(batch);
     // The target may be able to read a batch that is too large to unpack here.
     if (scan === null) {
       await this.flush();
@@ -93,7 +93,7 @@ class Copier {
       if (this.#joined.length >= MAX_JOINED_MESSAGES || this.#unpackedBytes >= MAX_UNPACKED_BYTES) await this.flush();
     }
     this.#joinedBytes += header.bytes;
-    if (this.#joinedBytes >= LEAST_BATCH_BYTES) await this.flush();
+    if (this.#joinedBytes >= MIN_BATCH_BYTES) await this.flush();
   }
 
   /** Whether producers may send such a batch. Compaction leaves others. */

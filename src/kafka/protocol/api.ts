@@ -2,7 +2,7 @@
 import { codecOf, type MessageCodec } from './codec.js';
 import type { Draft, Fields, Message } from './fields.js';
 
-export interface Api<Request extends Fields = Fields, Answer extends Fields = Fields> {
+export interface Api<Request extends Fields = Fields, Response extends Fields = Fields> {
   readonly key: number;
   readonly name: string;
   /** The versions of Kafka 4, and older ones that clients still request. */
@@ -11,13 +11,13 @@ export interface Api<Request extends Fields = Fields, Answer extends Fields = Fi
   /** The first one with compact lengths and tagged fields (KIP-482). */
   readonly flexibleFrom: number;
   readonly requestFields: Request;
-  readonly answerFields: Answer;
+  readonly responseFields: Response;
   readonly request: (version: number) => MessageCodec<Request>;
-  readonly answer: (version: number) => MessageCodec<Answer>;
+  readonly response: (version: number) => MessageCodec<Response>;
 }
 
 export type RequestOf<Of> = Of extends Api<infer Request> ? Message<Request> : never;
-export type AnswerOf<Of> = Of extends Api<infer _, infer Answer> ? Draft<Answer> : never;
+export type ResponseOf<Of> = Of extends Api<infer _, infer Response> ? Draft<Response> : never;
 
 interface Versions {
   /** `0-13` */
@@ -25,12 +25,12 @@ interface Versions {
   readonly flexibleFrom: number;
 }
 
-export function api<Request extends Fields, Answer extends Fields>(
+export function api<Request extends Fields, Response extends Fields>(
   [key, name]: readonly [number, string],
   { versions, flexibleFrom }: Versions,
   requestFields: Request,
-  answerFields: Answer,
-): Api<Request, Answer> {
+  responseFields: Response,
+): Api<Request, Response> {
   const [oldest = 0, newest = 0] = versions.split('-').map(Number);
   const isFlexible = (version: number): boolean => version >= flexibleFrom;
   return {
@@ -40,9 +40,9 @@ export function api<Request extends Fields, Answer extends Fields>(
     newest,
     flexibleFrom,
     requestFields,
-    answerFields,
+    responseFields,
     request: onceEach((version) => codecOf(requestFields, version, isFlexible(version))),
-    answer: onceEach((version) => codecOf(answerFields, version, isFlexible(version))),
+    response: onceEach((version) => codecOf(responseFields, version, isFlexible(version))),
   };
 }
 

@@ -11,7 +11,7 @@ export class MalformedMessage extends Error {
 const TWO_TO_32 = 2 ** 32;
 const TWO_TO_63 = 2 ** 63;
 /** Larger values are not copied into the message, but kept as separate chunks. */
-const LEAST_CHUNK_BYTES = 4_096;
+const MIN_CHUNK_BYTES = 4_096;
 const FIRST_BYTES = 256;
 
 /** Limits what a message may be decoded into. Both methods throw `MalformedMessage` beyond the limit. */
@@ -191,7 +191,7 @@ export class ByteWriter {
   }
 
   bytes(value: Uint8Array): void {
-    if (value.byteLength < LEAST_CHUNK_BYTES) {
+    if (value.byteLength < MIN_CHUNK_BYTES) {
       const at = this.#take(value.byteLength);
       this.#buffer.set(value, at);
       return;

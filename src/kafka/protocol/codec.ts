@@ -191,7 +191,7 @@ function scalar(type: ScalarType, nullable: boolean, flexible: boolean): Codec {
           to.uuid(value as string);
         },
       };
-    case 'text':
+    case 'string':
       return textCodec(flexible ? COMPACT : SHORT, nullable);
     case 'bytes':
       return bytesCodec(flexible ? COMPACT : LONG, nullable);

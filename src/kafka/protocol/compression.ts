@@ -1,7 +1,7 @@
 /** The compression of the records in a batch, by the number that its header contains. */
 import { constants, gunzipSync, gzipSync } from 'node:zlib';
 import { MalformedMessage } from './bytes.js';
-import { MOST_DECOMPRESSED_BYTES } from './decompressed-bytes.js';
+import { MAX_DECOMPRESSED_BYTES } from './decompressed-bytes.js';
 import { decompressLz4 } from './lz4.js';
 import { decompressSnappy } from './snappy.js';
 import { decompressZstd } from './zstd.js';
@@ -11,7 +11,7 @@ export const GZIP = 1;
 
 const DECOMPRESS: readonly ((bytes: Uint8Array) => Uint8Array)[] = [
   (bytes) => bytes,
-  (bytes) => gunzipSync(bytes, { maxOutputLength: MOST_DECOMPRESSED_BYTES }),
+  (bytes) => gunzipSync(bytes, { maxOutputLength: MAX_DECOMPRESSED_BYTES }),
   decompressSnappy,
   decompressLz4,
   decompressZstd,

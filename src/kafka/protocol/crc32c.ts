@@ -9,7 +9,7 @@ const SLICES = 16;
 const TABLE_BYTES = 256 * Int32Array.BYTES_PER_ELEMENT;
 /** After the tables comes the input buffer. Data is copied here in parts that fit into the processor's caches. */
 const INPUT = SLICES * TABLE_BYTES;
-const MOST_INPUT_BYTES = 2 ** 15;
+const MAX_INPUT_BYTES = 2 ** 15;
 
 type Run = (start: number, end: number, crc: number) => number;
 
@@ -22,7 +22,7 @@ declare const WebAssembly: {
 
 const memory = new WebAssembly.Memory({ initial: 1 });
 const table = new Int32Array(memory.buffer, 0, SLICES * 256);
-const input = new Uint8Array(memory.buffer, INPUT, MOST_INPUT_BYTES);
+const input = new Uint8Array(memory.buffer, INPUT, MAX_INPUT_BYTES);
 
 for (let byte = 0; byte < 256; byte += 1) {
   let remainder = byte;
@@ -53,7 +53,7 @@ export function crc32c(bytes: Uint8Array, from = 0, to = bytes.length): number {
 }
 
 function wholeSteps(bytes: number): number {
-  return Math.min(bytes - (bytes % SLICES), MOST_INPUT_BYTES);
+  return Math.min(bytes - (bytes % SLICES), MAX_INPUT_BYTES);
 }
 
 // ------------------------------------------------------------ the loop, in WebAssembly's binary format

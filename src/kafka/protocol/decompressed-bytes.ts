@@ -3,7 +3,7 @@ import { MalformedMessage } from './bytes.js';
 
 const FIRST_BYTES = 16 * 1024;
 /** A batch with more content is treated as damaged, since a few compressed bytes can stand for any amount. */
-export const MOST_DECOMPRESSED_BYTES = 64 * 1024 * 1024;
+export const MAX_DECOMPRESSED_BYTES = 64 * 1024 * 1024;
 
 export class DecompressedBytes {
   #bytes = Buffer.allocUnsafe(FIRST_BYTES);
@@ -32,7 +32,7 @@ export class DecompressedBytes {
 
   #makeRoom(length: number): void {
     const needed = this.#end + length;
-    if (needed > MOST_DECOMPRESSED_BYTES) throw new MalformedMessage('compressed data is too large');
+    if (needed > MAX_DECOMPRESSED_BYTES) throw new MalformedMessage('compressed data is too large');
     if (needed <= this.#bytes.length) return;
     const larger = Buffer.allocUnsafe(2 * needed);
     larger.set(this.#bytes.subarray(0, this.#end));

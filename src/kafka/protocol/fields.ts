@@ -1,10 +1,10 @@
 /**
- * The fields of Kafka's messages: the type of each, and the versions that have it. From tables of such fields (`apis/`)
+ * The fields of Kafka's messages: the type of each, and the versions that have it. From tables of such fields (`schemas/`)
  * follow the types of the messages and, through `codec.ts`, their encoding in both directions.
  */
 
 export type ScalarType =
-  'int8' | 'int16' | 'uint16' | 'int32' | 'int64' | 'float64' | 'bool' | 'uuid' | 'text' | 'bytes';
+  'int8' | 'int16' | 'uint16' | 'int32' | 'int64' | 'float64' | 'bool' | 'uuid' | 'string' | 'bytes';
 
 /**
  * `Value` is the type in a message that was read, and `Given` the type to write, in which optional members may be
@@ -73,11 +73,11 @@ export const float64 = scalar('float64', 0);
 export const bool = scalar('bool', false);
 /** In the form that Kafka's tools print: URL-safe Base64 without padding. */
 export const uuid = scalar('uuid', NO_UUID);
-export const text = scalar('text', '');
+export const string = scalar('string', '');
 export const bytes = scalar<Uint8Array>('bytes', NO_BYTES);
 
-export function textOrNull(versions = '0+'): OptionalField<string | null> {
-  return { kind: 'text', ...range(versions), nullable: true, absent: null, optional: true };
+export function stringOrNull(versions = '0+'): OptionalField<string | null> {
+  return { kind: 'string', ...range(versions), nullable: true, absent: null, optional: true };
 }
 
 export function bytesOrNull(versions = '0+'): OptionalField<Uint8Array | null> {
@@ -106,12 +106,12 @@ export function numbersOrNull(versions = '0+'): OptionalField<readonly number[] 
   return { kind: 'list', ...range(versions), nullable: true, absent: null, element: 'int32', optional: true };
 }
 
-export function texts(versions = '0+'): Field<readonly string[]> {
-  return { kind: 'list', ...range(versions), nullable: false, absent: [], element: 'text' };
+export function strings(versions = '0+'): Field<readonly string[]> {
+  return { kind: 'list', ...range(versions), nullable: false, absent: [], element: 'string' };
 }
 
-export function textsOrNull(versions = '0+'): OptionalField<readonly string[] | null> {
-  return { kind: 'list', ...range(versions), nullable: true, absent: null, element: 'text', optional: true };
+export function stringsOrNull(versions = '0+'): OptionalField<readonly string[] | null> {
+  return { kind: 'list', ...range(versions), nullable: true, absent: null, element: 'string', optional: true };
 }
 
 /** The value of `authorizedOperations` if the client did not ask for them. */

@@ -6,9 +6,9 @@ import { MalformedMessage } from './bytes.js';
 
 const LENGTH_BYTES = 4;
 /** Kafka's `socket.request.max.bytes`. */
-const MOST_FRAME_BYTES = 104_857_600;
+const MAX_FRAME_BYTES = 104_857_600;
 /** Larger frames are rare, and get memory that is released afterwards. */
-const MOST_KEPT_BYTES = 4 * 1024 * 1024;
+const MAX_KEPT_BYTES = 4 * 1024 * 1024;
 /** The first three bytes of a TLS connection. */
 const TLS_HANDSHAKE = 0x160301;
 
@@ -36,7 +36,7 @@ export class FrameAssembler {
   }
 
   /** Returns the next frame without its length. Null if it is not complete yet. Throws `MalformedMessage`. */
-  take(mostBytes = MOST_FRAME_BYTES): Uint8Array | null {
+  take(mostBytes = MAX_FRAME_BYTES): Uint8Array | null {
     if (this.#bytes < LENGTH_BYTES) return null;
     let [first] = this.#chunks as [Uint8Array];
     if (first.length < LENGTH_BYTES) this.#chunks.splice(0, this.#chunks.length, Buffer.concat(this.#chunks));
@@ -73,8 +73,8 @@ export class FrameAssembler {
   }
 
   #memoryFor(bytes: number): Uint8Array {
-    if (!this.#reusesMemory || bytes > MOST_KEPT_BYTES) return new Uint8Array(bytes);
-    if (this.#memory.length < bytes) this.#memory = new Uint8Array(Math.min(2 * bytes, MOST_KEPT_BYTES));
+    if (!this.#reusesMemory || bytes > MAX_KEPT_BYTES) return new Uint8Array(bytes);
+    if (this.#memory.length < bytes) this.#memory = new Uint8Array(Math.min(2 * bytes, MAX_KEPT_BYTES));
     return this.#memory.subarray(0, bytes);
   }
 }

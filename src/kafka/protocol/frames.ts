@@ -58,12 +58,12 @@ function skipTags(from: ByteReader): void {
  * The frame with its length. The header of an ApiVersions response never has tags, since the client may not know this
  * version.
  */
-export function writeAnswer({ header, api }: Request, answer: object): readonly Uint8Array[] {
+export function writeResponse({ header, api }: Request, response: object): readonly Uint8Array[] {
   const to = new ByteWriter();
   const version = header.version < 0 || header.version > api.newest ? 0 : header.version;
   to.int32(header.correlationId);
   if (version >= api.flexibleFrom && api !== apiVersions) to.unsignedVarint(0);
-  api.answer(version).write(to, answer as never);
+  api.response(version).write(to, response as never);
   return framed(to.finish());
 }
 
@@ -93,13 +93,13 @@ export function writeRequest<Request extends Fields>(
 }
 
 /** The frame without its length. */
-export function readAnswer<Answer extends Fields>(
-  api: Api<Fields, Answer>,
+export function readResponse<Response extends Fields>(
+  api: Api<Fields, Response>,
   version: number,
   frame: Uint8Array,
-): Message<Answer> {
+): Message<Response> {
   const from = new ByteReader(frame);
   from.int32();
   if (version >= api.flexibleFrom && api.key !== apiVersions.key) skipTags(from);
-  return api.answer(version).read(from);
+  return api.response(version).read(from);
 }

@@ -14,8 +14,8 @@ export interface ScramKeys {
 }
 
 /** Kafka's bounds. */
-export const FEWEST_ITERATIONS = 4_096;
-export const MOST_ITERATIONS = 16_384;
+export const MIN_ITERATIONS = 4_096;
+export const MAX_ITERATIONS = 16_384;
 
 export const HASHES = { 'SCRAM-SHA-256': 'sha256', 'SCRAM-SHA-512': 'sha512' } as const;
 const HASH_BYTES = { sha256: 32, sha512: 64 } as const;
@@ -23,7 +23,7 @@ const HASH_BYTES = { sha256: 32, sha512: 64 } as const;
 /** Takes milliseconds. */
 export function scramKeys(password: string, mechanism: ScramMechanism, salt: Uint8Array): ScramKeys {
   // A test has nothing to gain from more iterations.
-  const terms = { salt, iterations: FEWEST_ITERATIONS };
+  const terms = { salt, iterations: MIN_ITERATIONS };
   return keysOfSalted(saltPassword(password, mechanism, terms), mechanism, terms);
 }
 

@@ -4,19 +4,19 @@
  */
 import { Decompress } from 'fzstd';
 import { ByteReader, MalformedMessage } from './bytes.js';
-import { DecompressedBytes, MOST_DECOMPRESSED_BYTES } from './decompressed-bytes.js';
+import { DecompressedBytes, MAX_DECOMPRESSED_BYTES } from './decompressed-bytes.js';
 
 const MAGIC = 0xfd2fb528;
 const IS_SINGLE_SEGMENT = 0x20;
 const HAS_CHECKSUM = 0x04;
 const DICTIONARY_ID = 0x03;
 const CONTENT_SIZE_BYTES = [0, 2, 4, 8] as const;
-const MOST_BLOCK_BYTES = 128 * 1024;
+const MAX_BLOCK_BYTES = 128 * 1024;
 const RUN_LENGTH_BLOCK = 1;
 /** Frames whose first four bytes match this, except for the lowest four bits, have no content. */
 const SKIPPABLE = 0x184d2a50;
 /** What the largest content moves in full blocks. Many tiny blocks in a large window would take hours. */
-const MAX_MOVED_BYTES = (MOST_DECOMPRESSED_BYTES / MOST_BLOCK_BYTES + 1) * MOST_DECOMPRESSED_BYTES;
+const MAX_MOVED_BYTES = (MAX_DECOMPRESSED_BYTES / MAX_BLOCK_BYTES + 1) * MAX_DECOMPRESSED_BYTES;
 
 export function decompressZstd(bytes: Uint8Array): Uint8Array {
   const from = new ByteReader(bytes);
@@ -50,7 +50,7 @@ function readFrame(from: ByteReader): { readonly bytes: Uint8Array; readonly mov
   const count = countBlocks(from);
   if ((flags & HAS_CHECKSUM) !== 0) from.skip(4);
   const blocks = rest.subarray(0, rest.length - from.left);
-  const neededBytes = Math.min(askedBytes, count * MOST_BLOCK_BYTES, MOST_DECOMPRESSED_BYTES);
+  const neededBytes = Math.min(askedBytes, count * MAX_BLOCK_BYTES, MAX_DECOMPRESSED_BYTES);
   let window = 0;
   while (windowBytes(window) < neededBytes) window += 1;
   const bytes = Buffer.concat([start, Uint8Array.of(flags & HAS_CHECKSUM, window), blocks]);

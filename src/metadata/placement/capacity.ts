@@ -14,7 +14,7 @@ type Amounts = { readonly [Resource in keyof typeof SHARES]: number | undefined 
 const RESOURCES = Object.keys(SHARES) as (keyof typeof SHARES)[];
 
 /** A broker with almost nothing free still has this weight. */
-const LEAST_WEIGHT = 0.01;
+const MIN_WEIGHT = 0.01;
 
 /**
  * A partition without a size limit is assumed to need this fraction of its disk, since Kafka recommends at most 4,000
@@ -36,7 +36,7 @@ export function weighBrokers(brokers: readonly Readonly<BrokerInfo>[]): number[]
       weights[place] = (weights[place] ?? 0) + (SHARES[resource] * (amount[resource] ?? mean)) / mean;
     });
   }
-  return weights.map((weight) => (shares === 0 ? 1 : Math.max(weight / shares, LEAST_WEIGHT)));
+  return weights.map((weight) => (shares === 0 ? 1 : Math.max(weight / shares, MIN_WEIGHT)));
 }
 
 /**

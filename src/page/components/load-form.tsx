@@ -2,7 +2,7 @@
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import { asFailure, post, type ApiFailure } from '../api.js';
-import { MOST_PER_SECOND, MOST_SIZE, nextBatch, NOTHING_SENT } from '../state/load.js';
+import { MAX_PER_SECOND, MAX_SIZE, nextBatch, NOTHING_SENT } from '../state/load.js';
 import { whole } from '../state/numbers.js';
 import { NumberField } from './number-field.js';
 import { FailureNote } from './panel.js';
@@ -51,8 +51,8 @@ export function LoadForm({ topic }: { readonly topic: string }): JSX.Element {
     >
       <h3>Write many messages</h3>
       <div class="fields">
-        <NumberField name="Per second" least={1} most={MOST_PER_SECOND} value={perSecond} onValue={setPerSecond} />
-        <NumberField name="Bytes each" least={1} most={MOST_SIZE} value={size} onValue={setSize} />
+        <NumberField name="Per second" least={1} most={MAX_PER_SECOND} value={perSecond} onValue={setPerSecond} />
+        <NumberField name="Bytes each" least={1} most={MAX_SIZE} value={size} onValue={setSize} />
         <button type="submit" class={runs ? 'danger' : ''}>
           {runs ? 'Stop' : 'Start'}
         </button>

@@ -9,9 +9,9 @@ import { Hex } from './hex.js';
 
 /** A browser takes long to lay out more. */
 const FIRST_LENGTH = 20_000;
-const MOST_LENGTH = 8_000_000;
+const MAX_LENGTH = 8_000_000;
 /** Of a key or a header that is no text. */
-const MOST_BYTES = 5_000;
+const MAX_BYTES = 5_000;
 
 const FORMS: readonly (readonly [form: Form, name: string])[] = [
   ['text', 'Text'],
@@ -74,7 +74,7 @@ export function MessageView({ path, message: listed, onClose }: MessageViewProps
 }
 
 function Field({ text, base64 }: { readonly text: string; readonly base64: string | undefined }): JSX.Element {
-  return base64 === undefined ? <bdi>{visible(text)}</bdi> : <Hex base64={base64} most={MOST_BYTES} />;
+  return base64 === undefined ? <bdi>{visible(text)}</bdi> : <Hex base64={base64} most={MAX_BYTES} />;
 }
 
 /** The list has only the beginning of long messages. */
@@ -131,11 +131,11 @@ function Value({ message }: { readonly message: ServedMessage }): JSX.Element {
       {shown?.hasMore === true && (
         <p class="note">
           This is only the beginning.{' '}
-          {most < MOST_LENGTH && (
+          {most < MAX_LENGTH && (
             <button
               type="button"
               onClick={() => {
-                setMost(MOST_LENGTH);
+                setMost(MAX_LENGTH);
               }}
             >
               Show all

@@ -1,9 +1,9 @@
 /** Decides how many messages a load writes next. One request has a limited size, so a slow service gets fewer. */
 
-export const MOST_PER_SECOND = 10_000;
-export const MOST_SIZE = 100_000;
+export const MAX_PER_SECOND = 10_000;
+export const MAX_SIZE = 100_000;
 /** The service accepts 1 MiB. */
-const MOST_BYTES = 900_000;
+const MAX_BYTES = 900_000;
 /** What a message adds to its value in a request. */
 const MESSAGE_BYTES = 40;
 
@@ -28,7 +28,7 @@ export interface Batch {
 }
 
 export function nextBatch({ perSecond, size }: Load, { atMs, sent, due }: LoadProgress, nowMs: number): Batch {
-  const most = Math.max(1, Math.floor(MOST_BYTES / (size + MESSAGE_BYTES)));
+  const most = Math.max(1, Math.floor(MAX_BYTES / (size + MESSAGE_BYTES)));
   const wanted = due + ((nowMs - atMs) * perSecond) / 1_000;
   const count = Math.min(Math.floor(wanted), most);
   const messages = Array.from({ length: count }, (_, place) => {

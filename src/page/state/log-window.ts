@@ -7,7 +7,7 @@ export interface LogWindow {
   readonly to: number;
 }
 
-const LEAST_SPAN = 64;
+const MIN_SPAN = 64;
 
 /** Its size is a power of two that covers everything the slowest live node lacks, so that the scale rarely changes. */
 export function logWindow(nodes: readonly NodePicture[]): LogWindow {
@@ -16,7 +16,7 @@ export function logWindow(nodes: readonly NodePicture[]): LogWindow {
     to,
     ...nodes.filter(({ role }) => role !== 'stopped').map(({ appliedIndex }) => appliedIndex),
   );
-  let span = LEAST_SPAN;
+  let span = MIN_SPAN;
   while (span < (to - lowest) * 1.5) span *= 2;
   return { from: Math.max(0, to - span), to: Math.max(to, span) };
 }

@@ -52,14 +52,14 @@ function isJson(text: string): boolean {
 /** A text, a bracket, a comma, a colon, or a number or word. */
 const TOKEN = /"(?:[^"\\]+|\\.)*"|[[\]{},:]|[^\s[\]{},:"]+/g;
 /** Deeper parts are not indented further. */
-const MOST_LEVELS = 40;
+const MAX_LEVELS = 40;
 
 /** Keeps every character but the spaces: a parsed number may have lost digits, and a parsed object repeated members. */
 function indentJson(text: string, most: number): Shown {
   let shown = '';
   let level = 0;
   let before = '';
-  const line = (): string => `\n${'  '.repeat(Math.min(level, MOST_LEVELS))}`;
+  const line = (): string => `\n${'  '.repeat(Math.min(level, MAX_LEVELS))}`;
   for (const [token] of text.matchAll(TOKEN)) {
     if (shown.length > most) return { text: shown.slice(0, most), hasMore: true };
     const isEnd = token === ']' || token === '}';

@@ -14,7 +14,7 @@ import { runSwarm } from './threads.js';
 
 const REPEAT_ONE_IN = 10;
 /** If the code fails everywhere, more failures than this add nothing. */
-const MOST_FAILURES = 10;
+const MAX_FAILURES = 10;
 const SHRINKING_MS = 60_000;
 const INTERRUPTED = 130;
 const CLEAR_LINE = '\r\u001b[2K';
@@ -50,7 +50,7 @@ async function runMany(given: Arguments): Promise<boolean> {
     ...given,
     repeatOneIn: REPEAT_ONE_IN,
     goesOn: ({ failures }) => {
-      if (interrupt.signal.aborted || performance.now() >= deadlineMs || failures.length >= MOST_FAILURES) return false;
+      if (interrupt.signal.aborted || performance.now() >= deadlineMs || failures.length >= MAX_FAILURES) return false;
       begun += 1;
       return begun <= given.seeds;
     },

@@ -30,7 +30,7 @@ export interface Consumer {
 
 const END_RATE = 0.2;
 const LATEST = -1;
-const MOST_BYTES = 1_000;
+const MAX_BYTES = 1_000;
 const MAX_WAIT_MS = 500;
 
 export function createConsumer(target: Target, visible: Set<string> | null): Consumer {
@@ -87,14 +87,14 @@ function read(world: BrokerWorld, consumer: Consumer, connection: Connection): v
       currentLeaderEpoch: leaderEpoch,
       fetchOffset: offset,
       lastFetchedEpoch: consumer.epoch,
-      partitionMaxBytes: MOST_BYTES,
+      partitionMaxBytes: MAX_BYTES,
     },
   ];
   const message = {
     isolationLevel: consumer.visible === null ? 0 : 1,
     maxWaitMs: MAX_WAIT_MS,
     minBytes: 1,
-    maxBytes: MOST_BYTES,
+    maxBytes: MAX_BYTES,
     sessionId: 0,
     topics: [{ topic: target.topic, topicId, partitions }],
     forgottenTopicsData: [],

@@ -13,10 +13,10 @@ import { startLife } from './lives.js';
 import { BROKER_FAULTS, drawDelayMs, type BrokerFault } from './plan.js';
 import { endLife, resumeLife } from './turns.js';
 
-const MOST_CALLS = 30;
+const MAX_CALLS = 30;
 const SLOW_FACTORS = [10, 100, 1000] as const;
-const MOST_FLAPS = 4;
-const MOST_MOVES = 6;
+const MAX_FLAPS = 4;
+const MAX_MOVES = 6;
 const AGAIN_RATE = 0.5;
 const AGAIN_FAULTS = ['kill', 'wipe', 'pause', 'isolate'] as const;
 const SHORT_RATE = 0.3;
@@ -102,10 +102,10 @@ function strike(world: BrokerWorld, fault: BrokerFault, seat: Seat, random: Rand
       cut(world, life, fault, random);
       return;
     case 'flap':
-      flap(world, random, drawInteger(random, 1, MOST_FLAPS));
+      flap(world, random, drawInteger(random, 1, MAX_FLAPS));
       return;
     case 'moveLeaders':
-      moveLeaders(world, random, drawInteger(random, 1, MOST_MOVES + 1));
+      moveLeaders(world, random, drawInteger(random, 1, MAX_MOVES + 1));
       return;
     default:
       unreachable(fault);
@@ -151,7 +151,7 @@ function isLastInSync({ metadata }: BrokerWorld, { id }: Seat): boolean {
 }
 
 function killAtDiskCall({ disk }: Seat, random: Random): void {
-  let left = drawInteger(random, 1, MOST_CALLS);
+  let left = drawInteger(random, 1, MAX_CALLS);
   disk.interfere = (call) => {
     if (changesDisk(call)) left -= 1;
     return left === 0 ? 'crash' : null;

@@ -54,13 +54,13 @@ export interface ReplicationPlan {
   readonly isCalm: boolean;
 }
 
-const MOST_BROKERS = 5;
+const MAX_BROKERS = 5;
 const COMPACTED_RATE = 0.5;
 const DELETE_RETENTION = 'delete.retention.ms';
 /** A small batch has about 80 bytes. */
 const SEGMENT_BYTES = { from: 200, to: 1_500 } as const;
 /** Long runs write more slowly. Their faults matter more, and each batch costs time on every replica. */
-const MOST_BATCHES = 400;
+const MAX_BATCHES = 400;
 
 const CALM_RATE = 0.06;
 const QUIET_RATE = 0.3;
@@ -82,7 +82,7 @@ function drawCalmPlan(random: Random): ReplicationPlan {
 }
 
 function drawFaultyPlan(random: Random): ReplicationPlan {
-  const brokers = drawInteger(random, 2, MOST_BROKERS + 1);
+  const brokers = drawInteger(random, 2, MAX_BROKERS + 1);
   const faultWeights = {} as Record<BrokerFault, number>;
   for (const fault of BROKER_FAULTS) faultWeights[fault] = drawChance(random, 0.5) ? drawFraction(random) : 0;
   faultWeights.kill += 0.1;
@@ -100,7 +100,7 @@ function drawFaultyPlan(random: Random): ReplicationPlan {
     heldRate: drawChance(random, 0.5) ? 0 : drawFraction(random) ** 2 * 0.3,
     producers: drawInteger(random, 1, 5),
     transactors: drawChance(random, 0.5) ? 0 : drawInteger(random, 1, 4),
-    produceEveryMs: Math.max(5 + drawFraction(random) ** 2 * 300, durationMs / MOST_BATCHES),
+    produceEveryMs: Math.max(5 + drawFraction(random) ** 2 * 300, durationMs / MAX_BATCHES),
     consumeEveryMs: 50 + drawFraction(random) * 500,
     faultEveryMs: 50 + drawFraction(random) ** 2 * 2_500,
     faultLengthMs: 20 + drawFraction(random) ** 2 * 10_000,

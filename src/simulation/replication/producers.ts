@@ -44,9 +44,9 @@ export interface Producer {
   nextSequence: number;
 }
 
-const MOST_IN_FLIGHT = 5;
+const MAX_IN_FLIGHT = 5;
 const TIMEOUT_MS = 20_000;
-const MOST_RECORDS = 4;
+const MAX_RECORDS = 4;
 
 export function createProducer(world: BrokerWorld, random: Random, id: number): Producer {
   const isIdempotent = drawChance(random, 0.7);
@@ -77,8 +77,8 @@ function act(world: BrokerWorld, producer: Producer, action: Action): void {
   const { random } = action;
   const { waiting, isIdempotent, target } = producer;
   if (!findLeader(world, producer, random)) return;
-  if (world.phase !== 'faults' || waiting.length >= (isIdempotent ? MOST_IN_FLIGHT : 1)) return;
-  const count = drawInteger(random, 1, MOST_RECORDS);
+  if (world.phase !== 'faults' || waiting.length >= (isIdempotent ? MAX_IN_FLIGHT : 1)) return;
+  const count = drawInteger(random, 1, MAX_RECORDS);
   const content = `${producer.id}:${producer.batches}`;
   const messages = drawMessages(random, content, count);
   const timestamp = Math.floor(world.queue.nowMs);

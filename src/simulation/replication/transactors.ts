@@ -52,7 +52,7 @@ export interface Transactor {
   pending: { readonly connection: Connection; readonly askedAtMs: number } | null;
 }
 
-const MOST_WRITES = 3;
+const MAX_WRITES = 3;
 const COMMIT_RATE = 0.7;
 /** How often a producer ends without a word, and its successor begins. */
 const RESTART_RATE = 0.02;
@@ -149,7 +149,7 @@ function begin(world: BrokerWorld, transactor: Transactor, random: Random): void
 function beginTransaction(world: BrokerWorld, transactor: Transactor, action: Action): void {
   const { random } = action;
   const { id, transactions } = transactor;
-  const targets = Array.from({ length: drawInteger(random, 1, MOST_WRITES + 1) }, () => drawTarget(world, random));
+  const targets = Array.from({ length: drawInteger(random, 1, MAX_WRITES + 1) }, () => drawTarget(world, random));
   const distinct = new Map(targets.map((target) => [nameOf(target), target]));
   const writes = Array.from(distinct.values(), (target, place) => {
     const content = `x${id}:${transactions.length}:${place}`;

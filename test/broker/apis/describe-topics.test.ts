@@ -1,7 +1,7 @@
 /** Topics that a client reads in pieces, from one cursor to the next. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { AnswerOf } from '../../../src/kafka/protocol/api.js';
+import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { describeTopicPartitions } from '../../../src/kafka/protocol/schemas/cluster.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { BrokerNetwork } from '../broker-network.js';
@@ -27,7 +27,7 @@ test('pieces of any size contain every partition once, in order', () => {
       let cursor: Cursor = null;
       do {
         const asked = { topics: topics.map((name) => ({ name })), responsePartitionLimit: limit, cursor };
-        const answer: AnswerOf<typeof describeTopicPartitions> = network.ask(1, describeTopicPartitions, asked);
+        const answer: ResponseOf<typeof describeTopicPartitions> = network.ask(1, describeTopicPartitions, asked);
         pieces.push(
           answer.topics.flatMap(({ name, partitions }) =>
             partitions.map(({ partitionIndex }) => `${name ?? ''}-${partitionIndex}`),

@@ -8,7 +8,7 @@ import { SASL_MECHANISMS, SaslUsers } from '../../../src/broker/security/sasl-us
 import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.js';
 import { apiVersions, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import { framed, readAnswer, writeRequest } from '../../../src/kafka/protocol/frames.js';
+import { framed, readResponse, writeRequest } from '../../../src/kafka/protocol/frames.js';
 
 const test = suite('SASL');
 
@@ -123,9 +123,9 @@ const askMetadata = writeRequest(metadata, 9, { topics: null });
 test('a client asks for versions, names a mechanism, authenticates, and is then served', () => {
   const { receive, served, refusal } = createScene();
   receive(writeRequest(apiVersions, 3, { clientSoftwareName: 'a', clientSoftwareVersion: '1' }));
-  const known = readAnswer(saslHandshake, 1, receive(handshake('PLAIN')));
+  const known = readResponse(saslHandshake, 1, receive(handshake('PLAIN')));
   assert.equal(known, { errorCode: ErrorCode.NONE, mechanisms: [...SASL_MECHANISMS] });
-  const answer = readAnswer(saslAuthenticate, 2, receive(token('\0user\0pencil')));
+  const answer = readResponse(saslAuthenticate, 2, receive(token('\0user\0pencil')));
   assert.equal([answer.errorCode, answer.sessionLifetimeMs], [ErrorCode.NONE, 0]);
   receive(askMetadata);
   assert.equal([served, refusal()], [['versions', 'request'], '']);
@@ -147,13 +147,13 @@ test('a refused client gets the reason, but does not learn which users exist', (
   for (const credentials of ['\0user\0wrong', '\0eve\0wrong']) {
     const { receive, refusal } = createScene();
     receive(handshake('PLAIN'));
-    const { errorCode, errorMessage } = readAnswer(saslAuthenticate, 2, receive(token(credentials)));
+    const { errorCode, errorMessage } = readResponse(saslAuthenticate, 2, receive(token(credentials)));
     const reason = 'wrong user name or password (PLAIN)';
     assert.equal([errorCode, errorMessage], [ErrorCode.SASL_AUTHENTICATION_FAILED, reason]);
     assert.match(refusal(), /^authentication failed: /);
   }
   const { receive, refusal } = createScene();
-  const { errorCode } = readAnswer(saslHandshake, 1, receive(handshake('GSSAPI')));
+  const { errorCode } = readResponse(saslHandshake, 1, receive(handshake('GSSAPI')));
   assert.is(errorCode, ErrorCode.UNSUPPORTED_SASL_MECHANISM);
   assert.is(refusal(), `the client asks for "GSSAPI"; known are ${SASL_MECHANISMS.join(', ')}`);
 });

@@ -37,8 +37,8 @@ function plain(value: unknown): unknown {
 for (const { key, version, kind, bytes, values } of readRecorded()) {
   const api = must(APIS.get(key), `API ${key}`);
   test(`${api.name} ${version}, ${kind}`, () => {
-    const codec = kind === 'request' ? api.request(version) : api.answer(version);
-    const wanted = withBytes(kind === 'request' ? api.requestFields : api.answerFields, values);
+    const codec = kind === 'request' ? api.request(version) : api.response(version);
+    const wanted = withBytes(kind === 'request' ? api.requestFields : api.responseFields, values);
     const reader = new ByteReader(bytes);
     const read = codec.read(reader);
     assert.equal(plain(read), plain(wanted));

@@ -5,7 +5,7 @@ import { KafkaClient } from '../../../src/kafka/client/client.js';
 import { collectMessages, type Selection } from '../../../src/kafka/client/collecting.js';
 import type { RequestOf } from '../../../src/kafka/protocol/api.js';
 import type { fetch, listOffsets } from '../../../src/kafka/protocol/schemas/records.js';
-import { readRequest, writeAnswer, type Request } from '../../../src/kafka/protocol/frames.js';
+import { readRequest, writeResponse, type Request } from '../../../src/kafka/protocol/frames.js';
 import { placeBatch } from '../../../src/kafka/protocol/record-batch.js';
 import { batchOf } from '../../../src/kafka/protocol/records.js';
 import { findTimeIn } from '../../../src/kafka/protocol/stored-records.js';
@@ -33,7 +33,7 @@ function clientOf(count: number, size: number): KafkaClient {
   return new KafkaClient({
     exchange: async (_, frame) => {
       const request = readRequest(frame);
-      return Buffer.concat(writeAnswer(request, respond(request))).subarray(4);
+      return Buffer.concat(writeResponse(request, respond(request))).subarray(4);
     },
     pause: (reason) => Promise.reject(new Error(reason)),
   });

@@ -11,7 +11,7 @@ import type { AnyOperation } from '../naive-model.js';
 export const SESSION_MS = 9_000;
 /** The controller's clock and the calendar time are independent of each other. */
 export const CALENDAR_MS = 1_700_000_000_000;
-const MOST_STEPS = 5;
+const MAX_STEPS = 5;
 
 const decoder = new TextDecoder();
 
@@ -87,7 +87,7 @@ export class ControllerTester {
   /** A heartbeat arrives, and all resulting proposals are applied at once, until it is answered. */
   beat(beat: BrokerHeartbeat): Told {
     let told = this.beatOnce(beat);
-    for (let steps = 0; told === 'notYet' && steps < MOST_STEPS; steps += 1) {
+    for (let steps = 0; told === 'notYet' && steps < MAX_STEPS; steps += 1) {
       this.settle();
       told = this.askAgain(beat);
     }

@@ -13,7 +13,7 @@ import { demand } from './finding.js';
 const CHAOS_STEPS = 250;
 /** The average time between two steps. */
 const STEP_MS = 20;
-const MOST_PROCESSES = 4;
+const MAX_PROCESSES = 4;
 /** All processes must be healthy this long after the faults have ended. */
 const HEALTHY_WITHIN_MS = 60_000;
 const LOOK_EVERY_MS = 250;
@@ -58,7 +58,7 @@ class LogRun {
       for (const { connection } of this.#processes) connection.pump();
     });
     this.#world = { time, etcd, witness, settings, faults: drawFaults(random) };
-    for (let count = drawInteger(random, 1, MOST_PROCESSES + 1); count > 0; count -= 1) this.#start();
+    for (let count = drawInteger(random, 1, MAX_PROCESSES + 1); count > 0; count -= 1) this.#start();
   }
 
   doHarm(): void {

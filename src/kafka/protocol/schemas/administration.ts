@@ -10,10 +10,10 @@ import {
   numbers,
   numbersOrNull,
   tagged,
-  text,
-  textOrNull,
-  texts,
-  textsOrNull,
+  string,
+  stringOrNull,
+  strings,
+  stringsOrNull,
   uuid,
 } from '../fields.js';
 
@@ -22,11 +22,11 @@ export const createTopics = api(
   { versions: '0-7', flexibleFrom: 5 },
   {
     topics: list({
-      name: text(),
+      name: string(),
       numPartitions: int32(),
       replicationFactor: int16(),
       assignments: list({ partitionIndex: int32(), brokerIds: numbers('int32') }),
-      configs: list({ name: text(), value: textOrNull() }),
+      configs: list({ name: string(), value: stringOrNull() }),
     }),
     timeoutMs: int32('0+', 60_000),
     validateOnly: bool('1+', false),
@@ -34,17 +34,17 @@ export const createTopics = api(
   {
     throttleTimeMs: int32('2+', 0),
     topics: list({
-      name: text(),
+      name: string(),
       topicId: uuid('7+'),
       errorCode: int16(),
-      errorMessage: textOrNull('1+'),
+      errorMessage: stringOrNull('1+'),
       topicConfigErrorCode: tagged(0, int16('5+')),
       numPartitions: int32('5+', -1),
       replicationFactor: int16('5+', -1),
       configs: listOrNull(
         {
-          name: text(),
-          value: textOrNull(),
+          name: string(),
+          value: stringOrNull(),
           readOnly: bool(),
           configSource: int8('5+', -1),
           isSensitive: bool(),
@@ -59,13 +59,18 @@ export const deleteTopics = api(
   [20, 'DeleteTopics'],
   { versions: '0-6', flexibleFrom: 4 },
   {
-    topics: list({ name: textOrNull(), topicId: uuid() }, '6+'),
-    topicNames: texts('0-5'),
+    topics: list({ name: stringOrNull(), topicId: uuid() }, '6+'),
+    topicNames: strings('0-5'),
     timeoutMs: int32(),
   },
   {
     throttleTimeMs: int32('1+', 0),
-    responses: list({ name: textOrNull(), topicId: uuid('6+'), errorCode: int16(), errorMessage: textOrNull('5+') }),
+    responses: list({
+      name: stringOrNull(),
+      topicId: uuid('6+'),
+      errorCode: int16(),
+      errorMessage: stringOrNull('5+'),
+    }),
   },
 );
 
@@ -73,13 +78,13 @@ export const createPartitions = api(
   [37, 'CreatePartitions'],
   { versions: '0-3', flexibleFrom: 2 },
   {
-    topics: list({ name: text(), count: int32(), assignments: listOrNull({ brokerIds: numbers('int32') }) }),
+    topics: list({ name: string(), count: int32(), assignments: listOrNull({ brokerIds: numbers('int32') }) }),
     timeoutMs: int32(),
     validateOnly: bool(),
   },
   {
     throttleTimeMs: int32('0+', 0),
-    results: list({ name: text(), errorCode: int16(), errorMessage: textOrNull() }),
+    results: list({ name: string(), errorCode: int16(), errorMessage: stringOrNull() }),
   },
 );
 
@@ -87,7 +92,7 @@ export const describeConfigs = api(
   [32, 'DescribeConfigs'],
   { versions: '1-4', flexibleFrom: 4 },
   {
-    resources: list({ resourceType: int8(), resourceName: text(), configurationKeys: textsOrNull() }),
+    resources: list({ resourceType: int8(), resourceName: string(), configurationKeys: stringsOrNull() }),
     includeSynonyms: bool('1+', false),
     includeDocumentation: bool('3+', false),
   },
@@ -95,18 +100,18 @@ export const describeConfigs = api(
     throttleTimeMs: int32('0+', 0),
     results: list({
       errorCode: int16(),
-      errorMessage: textOrNull(),
+      errorMessage: stringOrNull(),
       resourceType: int8(),
-      resourceName: text(),
+      resourceName: string(),
       configs: list({
-        name: text(),
-        value: textOrNull(),
+        name: string(),
+        value: stringOrNull(),
         readOnly: bool(),
         configSource: int8('1+', -1),
         isSensitive: bool(),
-        synonyms: list({ name: text(), value: textOrNull(), source: int8() }, '1+'),
+        synonyms: list({ name: string(), value: stringOrNull(), source: int8() }, '1+'),
         configType: int8('3+', 0),
-        documentation: textOrNull('3+'),
+        documentation: stringOrNull('3+'),
       }),
     }),
   },
@@ -120,13 +125,13 @@ export const listConfigResources = api(
   {
     throttleTimeMs: int32('0+', 0),
     errorCode: int16(),
-    configResources: list({ resourceName: text(), resourceType: int8('1+', 16) }),
+    configResources: list({ resourceName: string(), resourceType: int8('1+', 16) }),
   },
 );
 
 const altered = {
   throttleTimeMs: int32('0+', 0),
-  responses: list({ errorCode: int16(), errorMessage: textOrNull(), resourceType: int8(), resourceName: text() }),
+  responses: list({ errorCode: int16(), errorMessage: stringOrNull(), resourceType: int8(), resourceName: string() }),
 };
 
 export const alterConfigs = api(
@@ -135,8 +140,8 @@ export const alterConfigs = api(
   {
     resources: list({
       resourceType: int8(),
-      resourceName: text(),
-      configs: list({ name: text(), value: textOrNull() }),
+      resourceName: string(),
+      configs: list({ name: string(), value: stringOrNull() }),
     }),
     validateOnly: bool(),
   },
@@ -149,8 +154,8 @@ export const incrementalAlterConfigs = api(
   {
     resources: list({
       resourceType: int8(),
-      resourceName: text(),
-      configs: list({ name: text(), configOperation: int8(), value: textOrNull() }),
+      resourceName: string(),
+      configs: list({ name: string(), configOperation: int8(), value: stringOrNull() }),
     }),
     validateOnly: bool(),
   },
@@ -162,15 +167,15 @@ export const electLeaders = api(
   { versions: '0-2', flexibleFrom: 2 },
   {
     electionType: int8('1+', 0),
-    topicPartitions: listOrNull({ topic: text(), partitions: numbers('int32') }),
+    topicPartitions: listOrNull({ topic: string(), partitions: numbers('int32') }),
     timeoutMs: int32('0+', 60_000),
   },
   {
     throttleTimeMs: int32('0+', 0),
     errorCode: int16('1+', 0),
     replicaElectionResults: list({
-      topic: text(),
-      partitionResult: list({ partitionId: int32(), errorCode: int16(), errorMessage: textOrNull() }),
+      topic: string(),
+      partitionResult: list({ partitionId: int32(), errorCode: int16(), errorMessage: stringOrNull() }),
     }),
   },
 );
@@ -182,7 +187,7 @@ export const alterPartitionReassignments = api(
     timeoutMs: int32('0+', 60_000),
     allowReplicationFactorChange: bool('1+', true),
     topics: list({
-      name: text(),
+      name: string(),
       /** Null: cancels the reassignment in progress. */
       partitions: list({ partitionIndex: int32(), replicas: numbersOrNull() }),
     }),
@@ -191,10 +196,10 @@ export const alterPartitionReassignments = api(
     throttleTimeMs: int32('0+', 0),
     allowReplicationFactorChange: bool('1+', true),
     errorCode: int16(),
-    errorMessage: textOrNull(),
+    errorMessage: stringOrNull(),
     responses: list({
-      name: text(),
-      partitions: list({ partitionIndex: int32(), errorCode: int16(), errorMessage: textOrNull() }),
+      name: string(),
+      partitions: list({ partitionIndex: int32(), errorCode: int16(), errorMessage: stringOrNull() }),
     }),
   },
 );
@@ -202,13 +207,13 @@ export const alterPartitionReassignments = api(
 export const listPartitionReassignments = api(
   [46, 'ListPartitionReassignments'],
   { versions: '0-0', flexibleFrom: 0 },
-  { timeoutMs: int32('0+', 60_000), topics: listOrNull({ name: text(), partitionIndexes: numbers('int32') }) },
+  { timeoutMs: int32('0+', 60_000), topics: listOrNull({ name: string(), partitionIndexes: numbers('int32') }) },
   {
     throttleTimeMs: int32('0+', 0),
     errorCode: int16(),
-    errorMessage: textOrNull(),
+    errorMessage: stringOrNull(),
     topics: list({
-      name: text(),
+      name: string(),
       partitions: list({
         partitionIndex: int32(),
         replicas: numbers('int32'),

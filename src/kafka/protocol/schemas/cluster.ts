@@ -13,8 +13,8 @@ import {
   numbersOrNull,
   structureOrNull,
   tagged,
-  text,
-  textOrNull,
+  string,
+  stringOrNull,
   uint16,
   uuid,
 } from '../fields.js';
@@ -23,18 +23,18 @@ export const apiVersions = api(
   [18, 'ApiVersions'],
   { versions: '0-5', flexibleFrom: 3 },
   {
-    clientSoftwareName: text('3+', ''),
-    clientSoftwareVersion: text('3+', ''),
-    clusterId: textOrNull('5+'),
+    clientSoftwareName: string('3+', ''),
+    clientSoftwareVersion: string('3+', ''),
+    clusterId: stringOrNull('5+'),
     nodeId: int32('5+', -1),
   },
   {
     errorCode: int16(),
     apiKeys: list({ apiKey: int16(), minVersion: int16(), maxVersion: int16() }),
     throttleTimeMs: int32('1+', 0),
-    supportedFeatures: tagged(0, list({ name: text(), minVersion: int16(), maxVersion: int16() }, '3+')),
+    supportedFeatures: tagged(0, list({ name: string(), minVersion: int16(), maxVersion: int16() }, '3+')),
     finalizedFeaturesEpoch: tagged(1, int64('3+', -1)),
-    finalizedFeatures: tagged(2, list({ name: text(), maxVersionLevel: int16(), minVersionLevel: int16() }, '3+')),
+    finalizedFeatures: tagged(2, list({ name: string(), maxVersionLevel: int16(), minVersionLevel: int16() }, '3+')),
     zkMigrationReady: tagged(3, bool('3+')),
   },
 );
@@ -44,19 +44,19 @@ export const metadata = api(
   { versions: '0-13', flexibleFrom: 9 },
   {
     /** Null, or an empty list in version 0: all topics. */
-    topics: listOrNull({ topicId: uuid('10+'), name: textOrNull() }),
+    topics: listOrNull({ topicId: uuid('10+'), name: stringOrNull() }),
     allowAutoTopicCreation: bool('4+', true),
     includeClusterAuthorizedOperations: bool('8-10', false),
     includeTopicAuthorizedOperations: bool('8+', false),
   },
   {
     throttleTimeMs: int32('3+', 0),
-    brokers: list({ nodeId: int32(), host: text(), port: int32(), rack: textOrNull('1+') }),
-    clusterId: textOrNull('2+'),
+    brokers: list({ nodeId: int32(), host: string(), port: int32(), rack: stringOrNull('1+') }),
+    clusterId: stringOrNull('2+'),
     controllerId: int32('1+', -1),
     topics: list({
       errorCode: int16(),
-      name: textOrNull(),
+      name: stringOrNull(),
       topicId: uuid('10+'),
       isInternal: bool('1+', false),
       partitions: list({
@@ -75,18 +75,18 @@ export const metadata = api(
   },
 );
 
-const cursor = { topicName: text(), partitionIndex: int32() };
+const cursor = { topicName: string(), partitionIndex: int32() };
 
 export const describeTopicPartitions = api(
   [75, 'DescribeTopicPartitions'],
   { versions: '0-0', flexibleFrom: 0 },
   /** No topics: all of them. The cursor is the first partition to describe. */
-  { topics: list({ name: text() }), responsePartitionLimit: int32('0+', 2_000), cursor: structureOrNull(cursor) },
+  { topics: list({ name: string() }), responsePartitionLimit: int32('0+', 2_000), cursor: structureOrNull(cursor) },
   {
     throttleTimeMs: int32('0+', 0),
     topics: list({
       errorCode: int16(),
-      name: textOrNull(),
+      name: stringOrNull(),
       topicId: uuid(),
       isInternal: bool('0+', false),
       partitions: list({
@@ -117,15 +117,15 @@ export const describeCluster = api(
   {
     throttleTimeMs: int32('0+', 0),
     errorCode: int16(),
-    errorMessage: textOrNull(),
+    errorMessage: stringOrNull(),
     endpointType: int8('1+', 1),
-    clusterId: text(),
+    clusterId: string(),
     controllerId: int32(),
     brokers: list({
       brokerId: int32(),
-      host: text(),
+      host: string(),
       port: int32(),
-      rack: textOrNull(),
+      rack: stringOrNull(),
       isFenced: bool('2+', false),
     }),
     clusterAuthorizedOperations: authorizedOperations('0+'),
@@ -135,15 +135,15 @@ export const describeCluster = api(
 export const describeLogDirs = api(
   [35, 'DescribeLogDirs'],
   { versions: '1-5', flexibleFrom: 2 },
-  { topics: listOrNull({ topic: text(), partitions: numbers('int32') }) },
+  { topics: listOrNull({ topic: string(), partitions: numbers('int32') }) },
   {
     throttleTimeMs: int32('0+', 0),
     errorCode: int16('3+', 0),
     results: list({
       errorCode: int16(),
-      logDir: text(),
+      logDir: string(),
       topics: list({
-        name: text(),
+        name: string(),
         partitions: list({ partitionIndex: int32(), partitionSize: int64(), offsetLag: int64(), isFutureKey: bool() }),
       }),
       totalBytes: int64('4+', -1),
@@ -164,16 +164,16 @@ const quorumReplica = {
 export const describeQuorum = api(
   [55, 'DescribeQuorum'],
   { versions: '0-2', flexibleFrom: 0 },
-  { topics: list({ topicName: text(), partitions: list({ partitionIndex: int32() }) }) },
+  { topics: list({ topicName: string(), partitions: list({ partitionIndex: int32() }) }) },
   {
     errorCode: int16(),
-    errorMessage: textOrNull('2+'),
+    errorMessage: stringOrNull('2+'),
     topics: list({
-      topicName: text(),
+      topicName: string(),
       partitions: list({
         partitionIndex: int32(),
         errorCode: int16(),
-        errorMessage: textOrNull('2+'),
+        errorMessage: stringOrNull('2+'),
         leaderId: int32(),
         leaderEpoch: int32(),
         highWatermark: int64(),
@@ -181,6 +181,6 @@ export const describeQuorum = api(
         observers: list(quorumReplica),
       }),
     }),
-    nodes: list({ nodeId: int32(), listeners: list({ name: text(), host: text(), port: uint16() }) }, '2+'),
+    nodes: list({ nodeId: int32(), listeners: list({ name: string(), host: string(), port: uint16() }) }, '2+'),
   },
 );

@@ -12,31 +12,31 @@ import {
   optional,
   tagged,
   taggedStructure,
-  text,
-  textOrNull,
+  string,
+  stringOrNull,
   uuid,
 } from '../fields.js';
 
 const leader = { leaderId: int32(), leaderEpoch: int32() };
 /** The address of the new leader, so that a client needs no Metadata request (KIP-951). */
-const endpoint = { nodeId: int32(), host: text(), port: int32(), rack: textOrNull() };
+const endpoint = { nodeId: int32(), host: string(), port: int32(), rack: stringOrNull() };
 
 export const produce = api(
   [0, 'Produce'],
   { versions: '0-13', flexibleFrom: 9 },
   {
-    transactionalId: textOrNull('3+'),
+    transactionalId: stringOrNull('3+'),
     acks: int16(),
     timeoutMs: int32(),
     topicData: list({
-      name: text('0-12'),
+      name: string('0-12'),
       topicId: uuid('13+'),
       partitionData: list({ index: int32(), records: bytesOrNull() }),
     }),
   },
   {
     responses: list({
-      name: text('0-12'),
+      name: string('0-12'),
       topicId: uuid('13+'),
       partitionResponses: list({
         index: int32(),
@@ -44,8 +44,8 @@ export const produce = api(
         baseOffset: int64(),
         logAppendTimeMs: int64('2+', -1),
         logStartOffset: int64('5+', -1),
-        recordErrors: optional(list({ batchIndex: int32(), batchIndexErrorMessage: textOrNull() }, '8+')),
-        errorMessage: textOrNull('8+'),
+        recordErrors: optional(list({ batchIndex: int32(), batchIndexErrorMessage: stringOrNull() }, '8+')),
+        errorMessage: stringOrNull('8+'),
         currentLeader: taggedStructure(0, leader, '10+'),
       }),
     }),
@@ -58,7 +58,7 @@ export const fetch = api(
   [1, 'Fetch'],
   { versions: '0-18', flexibleFrom: 12 },
   {
-    clusterId: tagged(0, textOrNull('12+')),
+    clusterId: tagged(0, stringOrNull('12+')),
     replicaId: int32('0-14', -1),
     replicaState: taggedStructure(1, { replicaId: int32(), replicaEpoch: int64() }, '15+'),
     maxWaitMs: int32(),
@@ -68,7 +68,7 @@ export const fetch = api(
     sessionId: int32('7+', 0),
     sessionEpoch: int32('7+', -1),
     topics: list({
-      topic: text('0-12'),
+      topic: string('0-12'),
       topicId: uuid('13+'),
       partitions: list({
         partition: int32(),
@@ -81,15 +81,15 @@ export const fetch = api(
         highWatermark: tagged(1, int64('18+', Number.MAX_SAFE_INTEGER)),
       }),
     }),
-    forgottenTopicsData: list({ topic: text('7-12'), topicId: uuid('13+'), partitions: numbers('int32') }, '7+'),
-    rackId: text('11+', ''),
+    forgottenTopicsData: list({ topic: string('7-12'), topicId: uuid('13+'), partitions: numbers('int32') }, '7+'),
+    rackId: string('11+', ''),
   },
   {
     throttleTimeMs: int32('1+', 0),
     errorCode: int16('7+', 0),
     sessionId: int32('7+', 0),
     responses: list({
-      topic: text('0-12'),
+      topic: string('0-12'),
       topicId: uuid('13+'),
       partitions: list({
         partitionIndex: int32(),
@@ -116,7 +116,7 @@ export const listOffsets = api(
     replicaId: int32(),
     isolationLevel: int8('2+', 0),
     topics: list({
-      name: text(),
+      name: string(),
       partitions: list({
         partitionIndex: int32(),
         currentLeaderEpoch: int32('4+', -1),
@@ -129,7 +129,7 @@ export const listOffsets = api(
   {
     throttleTimeMs: int32('2+', 0),
     topics: list({
-      name: text(),
+      name: string(),
       partitions: list({
         partitionIndex: int32(),
         errorCode: int16(),
@@ -146,13 +146,13 @@ export const deleteRecords = api(
   [21, 'DeleteRecords'],
   { versions: '0-2', flexibleFrom: 2 },
   {
-    topics: list({ name: text(), partitions: list({ partitionIndex: int32(), offset: int64() }) }),
+    topics: list({ name: string(), partitions: list({ partitionIndex: int32(), offset: int64() }) }),
     timeoutMs: int32(),
   },
   {
     throttleTimeMs: int32('0+', 0),
     topics: list({
-      name: text(),
+      name: string(),
       partitions: list({ partitionIndex: int32(), lowWatermark: int64(), errorCode: int16() }),
     }),
   },
@@ -162,7 +162,7 @@ export const initProducerId = api(
   [22, 'InitProducerId'],
   { versions: '0-5', flexibleFrom: 2 },
   {
-    transactionalId: textOrNull(),
+    transactionalId: stringOrNull(),
     transactionTimeoutMs: int32(),
     producerId: int64('3+', -1),
     producerEpoch: int16('3+', -1),
@@ -176,14 +176,14 @@ export const offsetForLeaderEpoch = api(
   {
     replicaId: int32('3+', -2),
     topics: list({
-      topic: text(),
+      topic: string(),
       partitions: list({ partition: int32(), currentLeaderEpoch: int32('2+', -1), leaderEpoch: int32() }),
     }),
   },
   {
     throttleTimeMs: int32('2+', 0),
     topics: list({
-      topic: text(),
+      topic: string(),
       partitions: list({ errorCode: int16(), partition: int32(), leaderEpoch: int32('1+', -1), endOffset: int64() }),
     }),
   },

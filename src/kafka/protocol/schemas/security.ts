@@ -1,20 +1,20 @@
 /** APIs that change who may connect to the brokers, and what each client may do. */
 import { api } from '../api.js';
-import { bytes, int16, int32, int8, list, listOrNull, text, textOrNull } from '../fields.js';
+import { bytes, int16, int32, int8, list, listOrNull, string, stringOrNull } from '../fields.js';
 
 export const describeUserScramCredentials = api(
   [50, 'DescribeUserScramCredentials'],
   { versions: '0-0', flexibleFrom: 0 },
   /** Null or none: all users. */
-  { users: listOrNull({ name: text() }) },
+  { users: listOrNull({ name: string() }) },
   {
     throttleTimeMs: int32('0+', 0),
     errorCode: int16(),
-    errorMessage: textOrNull(),
+    errorMessage: stringOrNull(),
     results: list({
-      user: text(),
+      user: string(),
       errorCode: int16(),
-      errorMessage: textOrNull(),
+      errorMessage: stringOrNull(),
       credentialInfos: list({ mechanism: int8(), iterations: int32() }),
     }),
   },
@@ -24,38 +24,44 @@ export const alterUserScramCredentials = api(
   [51, 'AlterUserScramCredentials'],
   { versions: '0-0', flexibleFrom: 0 },
   {
-    deletions: list({ name: text(), mechanism: int8() }),
-    upsertions: list({ name: text(), mechanism: int8(), iterations: int32(), salt: bytes(), saltedPassword: bytes() }),
+    deletions: list({ name: string(), mechanism: int8() }),
+    upsertions: list({
+      name: string(),
+      mechanism: int8(),
+      iterations: int32(),
+      salt: bytes(),
+      saltedPassword: bytes(),
+    }),
   },
   {
     throttleTimeMs: int32('0+', 0),
-    results: list({ user: text(), errorCode: int16(), errorMessage: textOrNull() }),
+    results: list({ user: string(), errorCode: int16(), errorMessage: stringOrNull() }),
   },
 );
 
 const filter = {
   resourceTypeFilter: int8(),
-  resourceNameFilter: textOrNull(),
+  resourceNameFilter: stringOrNull(),
   patternTypeFilter: int8('1+', 3),
-  principalFilter: textOrNull(),
-  hostFilter: textOrNull(),
+  principalFilter: stringOrNull(),
+  hostFilter: stringOrNull(),
   operation: int8(),
   permissionType: int8(),
 };
-const entry = { principal: text(), host: text(), operation: int8(), permissionType: int8() };
+const entry = { principal: string(), host: string(), operation: int8(), permissionType: int8() };
 
 export const describeAcls = api([29, 'DescribeAcls'], { versions: '1-3', flexibleFrom: 2 }, filter, {
   throttleTimeMs: int32('0+', 0),
   errorCode: int16(),
-  errorMessage: textOrNull(),
-  resources: list({ resourceType: int8(), resourceName: text(), patternType: int8(), acls: list(entry) }),
+  errorMessage: stringOrNull(),
+  resources: list({ resourceType: int8(), resourceName: string(), patternType: int8(), acls: list(entry) }),
 });
 
 export const createAcls = api(
   [30, 'CreateAcls'],
   { versions: '1-3', flexibleFrom: 2 },
-  { creations: list({ resourceType: int8(), resourceName: text(), resourcePatternType: int8(), ...entry }) },
-  { throttleTimeMs: int32('0+', 0), results: list({ errorCode: int16(), errorMessage: textOrNull() }) },
+  { creations: list({ resourceType: int8(), resourceName: string(), resourcePatternType: int8(), ...entry }) },
+  { throttleTimeMs: int32('0+', 0), results: list({ errorCode: int16(), errorMessage: stringOrNull() }) },
 );
 
 export const deleteAcls = api(
@@ -66,12 +72,12 @@ export const deleteAcls = api(
     throttleTimeMs: int32('0+', 0),
     filterResults: list({
       errorCode: int16(),
-      errorMessage: textOrNull(),
+      errorMessage: stringOrNull(),
       matchingAcls: list({
         errorCode: int16(),
-        errorMessage: textOrNull(),
+        errorMessage: stringOrNull(),
         resourceType: int8(),
-        resourceName: text(),
+        resourceName: string(),
         patternType: int8(),
         ...entry,
       }),

@@ -1,17 +1,17 @@
 /** APIs for transactions. The newer versions of AddPartitionsToTxn are for brokers only, and not served here. */
 import { api } from '../api.js';
-import { bool, int16, int32, int64, list, numbers, text, textOrNull, texts } from '../fields.js';
+import { bool, int16, int32, int64, list, numbers, string, stringOrNull, strings } from '../fields.js';
 
-const producer = { transactionalId: text(), producerId: int64(), producerEpoch: int16() };
+const producer = { transactionalId: string(), producerId: int64(), producerEpoch: int16() };
 
 export const addPartitionsToTxn = api(
   [24, 'AddPartitionsToTxn'],
   { versions: '0-3', flexibleFrom: 3 },
-  { ...producer, topics: list({ name: text(), partitions: numbers('int32') }) },
+  { ...producer, topics: list({ name: string(), partitions: numbers('int32') }) },
   {
     throttleTimeMs: int32('0+', 0),
     results: list({
-      name: text(),
+      name: string(),
       resultsByPartition: list({ partitionIndex: int32(), partitionErrorCode: int16() }),
     }),
   },
@@ -20,7 +20,7 @@ export const addPartitionsToTxn = api(
 export const addOffsetsToTxn = api(
   [25, 'AddOffsetsToTxn'],
   { versions: '0-4', flexibleFrom: 3 },
-  { ...producer, groupId: text() },
+  { ...producer, groupId: string() },
   { throttleTimeMs: int32('0+', 0), errorCode: int16() },
 );
 
@@ -40,26 +40,26 @@ export const txnOffsetCommit = api(
   [28, 'TxnOffsetCommit'],
   { versions: '0-5', flexibleFrom: 3 },
   {
-    transactionalId: text(),
-    groupId: text(),
+    transactionalId: string(),
+    groupId: string(),
     producerId: int64(),
     producerEpoch: int16(),
     generationId: int32('3+', -1),
-    memberId: text('3+', ''),
-    groupInstanceId: textOrNull('3+'),
+    memberId: string('3+', ''),
+    groupInstanceId: stringOrNull('3+'),
     topics: list({
-      name: text(),
+      name: string(),
       partitions: list({
         partitionIndex: int32(),
         committedOffset: int64(),
         committedLeaderEpoch: int32('2+', -1),
-        committedMetadata: textOrNull(),
+        committedMetadata: stringOrNull(),
       }),
     }),
   },
   {
     throttleTimeMs: int32('0+', 0),
-    topics: list({ name: text(), partitions: list({ partitionIndex: int32(), errorCode: int16() }) }),
+    topics: list({ name: string(), partitions: list({ partitionIndex: int32(), errorCode: int16() }) }),
   },
 );
 
@@ -67,15 +67,15 @@ export const txnOffsetCommit = api(
 export const describeProducers = api(
   [61, 'DescribeProducers'],
   { versions: '0-0', flexibleFrom: 0 },
-  { topics: list({ name: text(), partitionIndexes: numbers('int32') }) },
+  { topics: list({ name: string(), partitionIndexes: numbers('int32') }) },
   {
     throttleTimeMs: int32('0+', 0),
     topics: list({
-      name: text(),
+      name: string(),
       partitions: list({
         partitionIndex: int32(),
         errorCode: int16(),
-        errorMessage: textOrNull(),
+        errorMessage: stringOrNull(),
         activeProducers: list({
           producerId: int64(),
           producerEpoch: int32(),
@@ -92,18 +92,18 @@ export const describeProducers = api(
 export const describeTransactions = api(
   [65, 'DescribeTransactions'],
   { versions: '0-0', flexibleFrom: 0 },
-  { transactionalIds: texts() },
+  { transactionalIds: strings() },
   {
     throttleTimeMs: int32('0+', 0),
     transactionStates: list({
       errorCode: int16(),
-      transactionalId: text(),
-      transactionState: text(),
+      transactionalId: string(),
+      transactionState: string(),
       transactionTimeoutMs: int32(),
       transactionStartTimeMs: int64(),
       producerId: int64(),
       producerEpoch: int16(),
-      topics: list({ topic: text(), partitions: numbers('int32') }),
+      topics: list({ topic: string(), partitions: numbers('int32') }),
     }),
   },
 );
@@ -111,11 +111,11 @@ export const describeTransactions = api(
 export const listTransactions = api(
   [66, 'ListTransactions'],
   { versions: '0-1', flexibleFrom: 0 },
-  { stateFilters: texts(), producerIdFilters: numbers('int64'), durationFilter: int64('1+', -1) },
+  { stateFilters: strings(), producerIdFilters: numbers('int64'), durationFilter: int64('1+', -1) },
   {
     throttleTimeMs: int32('0+', 0),
     errorCode: int16(),
-    unknownStateFilters: texts(),
-    transactionStates: list({ transactionalId: text(), producerId: int64(), transactionState: text() }),
+    unknownStateFilters: strings(),
+    transactionStates: list({ transactionalId: string(), producerId: int64(), transactionState: string() }),
   },
 );

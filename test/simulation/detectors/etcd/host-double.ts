@@ -16,7 +16,7 @@ export interface HostOptions {
   readonly post: (message: HostToEngine) => void;
 }
 
-const MOST_IN_ONE_MESSAGE = 8;
+const MAX_IN_ONE_MESSAGE = 8;
 
 export class HostDouble {
   readonly #options: HostOptions;
@@ -111,7 +111,7 @@ export class HostDouble {
   #send(names: readonly number[], admission: number): void {
     const { writer, random, witness, post } = this.#options;
     for (let from = 0; from < names.length;) {
-      const to = from + drawInteger(random, 1, MOST_IN_ONE_MESSAGE + 1);
+      const to = from + drawInteger(random, 1, MAX_IN_ONE_MESSAGE + 1);
       const texts = names.slice(from, to).map((name) => {
         const text = `${writer}/${name}/${admission}`;
         witness.sending(text, { writer, admission, place: this.#sent });

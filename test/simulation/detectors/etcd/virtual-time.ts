@@ -4,7 +4,7 @@ import { drawFraction } from '../../../../src/random.js';
 import { demand } from '../finding.js';
 
 /** This many events at the same moment are an endless loop. */
-const MOST_AT_ONCE = 2_000;
+const MAX_AT_ONCE = 2_000;
 
 interface Planned {
   readonly atMs: number;
@@ -49,7 +49,7 @@ export class VirtualTime {
     for (let next = this.#planned[0]; next !== undefined && next.atMs <= atMs; next = this.#planned[0]) {
       this.#atOnce = next.atMs === this.now ? this.#atOnce + 1 : 0;
       const { now } = this;
-      demand(this.#atOnce < MOST_AT_ONCE, 'time goes on', () => `at ${now} ms something happens for ever`);
+      demand(this.#atOnce < MAX_AT_ONCE, 'time goes on', () => `at ${now} ms something happens for ever`);
       this.now = next.atMs;
       this.#takeFirst();
       next.happen();
