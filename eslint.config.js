@@ -82,7 +82,13 @@ export default defineConfig(
   },
   {
     files: ['src/**/*.{ts,tsx}', 'bench/**/*.ts'],
-    ignores: ['src/index.ts', 'src/runtime/thread.ts', 'src/page/vite.config.ts', 'bench/no-op-machine.ts'],
+    ignores: [
+      'src/index.ts',
+      'src/broker/apis/list.ts',
+      'src/runtime/thread.ts',
+      'src/page/vite.config.ts',
+      'bench/no-op-machine.ts',
+    ],
     rules: {
       'no-restricted-syntax': [
         'error',

@@ -6,19 +6,17 @@ import { randomBytes } from 'node:crypto';
 import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/assert.js';
-import { Broker } from '../src/broker/broker.js';
-import { answerClient, type ReceivedRequest } from '../src/broker/connection/dispatch.js';
-import { ClientConnection, type AnswerFrame, type ClientSocket } from '../src/broker/connection/connection.js';
-import { ConsumerRequests } from '../src/broker/connection/consumer-requests.js';
-import { DisturbedClients } from '../src/broker/connection/disturbance.js';
-import { findLogEnd } from '../src/broker/apis/offsets.js';
+import { APIS } from '../src/broker/apis/handlers.js';
+import { findLogEnd } from '../src/broker/apis/list-offsets.js';
 import { findProduceError, wantsResponse } from '../src/broker/apis/produce.js';
-import { SaslSession } from '../src/broker/connection/sasl-session.js';
-import { SaslUsers } from '../src/broker/security/sasl-users.js';
-import { CopyRecords } from '../src/broker/copy-records.js';
+import { Broker } from '../src/broker/broker.js';
+import { ClientConnection, type ClientSocket, type HandleFrame } from '../src/broker/connection/connection.js';
+import { ConsumerRequests } from '../src/broker/connection/consumer-requests.js';
+import { dispatch, type ReceivedRequest } from '../src/broker/connection/dispatch.js';
+import { DisturbedClients } from '../src/broker/connection/disturbance.js';
 import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
-import { findScramKeys } from '../src/broker/apis/scram-credentials.js';
-import type { ScramMechanism } from '../src/kafka/protocol/scram-proof.js';
+import { SaslSession } from '../src/broker/connection/sasl-session.js';
+import { CopyRecords } from '../src/broker/copy-records.js';
 import type {
   BrokerConfig,
   BrokerControl,
@@ -32,20 +30,22 @@ import type {
   NodePorts,
 } from '../src/broker/host-messages.js';
 import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
-import type { StoreAnswer, StoreCall } from '../src/store/broker-calls.js';
-import { BrokerStore } from '../src/store/broker-store.js';
+import { SaslUsers } from '../src/broker/security/sasl-users.js';
+import { findScramKeys } from '../src/broker/security/scram-credentials.js';
+import { lockKeeper } from '../src/consensus/storage/lock-file.js';
+import { createNodeDisk } from '../src/consensus/storage/node-disk.js';
+import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';
 import { ClusterError } from '../src/errors.js';
-import { MalformedMessage } from '../src/kafka/protocol/bytes.js';
 import { readRequest, writeResponse } from '../src/kafka/protocol/frames.js';
+import type { ScramMechanism } from '../src/kafka/protocol/scram-proof.js';
 import { ThreadMeter } from '../src/metrics/thread-meter.js';
 import { createRandom } from '../src/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import { readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
-import { lockKeeper } from '../src/consensus/storage/lock-file.js';
-import { createNodeDisk } from '../src/consensus/storage/node-disk.js';
-import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';
+import type { StoreAnswer, StoreCall } from '../src/store/broker-calls.js';
+import { BrokerStore } from '../src/store/broker-store.js';
 
 /** A client that has not authenticated by then is disconnected. */
 const AUTHENTICATION_TIMEOUT_MS = 10_000;
@@ -200,13 +200,13 @@ class BrokerActor implements BrokerControl {
     return new Promise((resolve, reject) => {
       const fail = (): void => reject(new Error('the broker could not handle the request'));
       const handle = (): void => {
-        const request = readRequest(frame);
-        const respond = (message: object | null): void => {
-          const [, ...chunks] = writeResponse(request, must(message, 'an answer'));
+        const request = readRequest(frame, APIS);
+        const respond = (message: object): void => {
+          const [, ...chunks] = writeResponse(request, message);
           resolve(new Uint8Array(Buffer.concat(chunks)));
         };
         this.#flushSoon();
-        answerClient(this.#broker, request, this.#guard.bind(respond));
+        dispatch(this.#broker, request, this.#guard.bind(respond));
       };
       // The image with the host's last write may still wait in another port.
       setImmediate(() => this.#guard.run(fail, handle));
@@ -306,12 +306,12 @@ class BrokerActor implements BrokerControl {
     const run = (work: () => void): void => {
       if (this.#resets <= resetsAtClose) this.#guard.run(fail, work);
     };
-    const answerFrame: AnswerFrame = (frame, answer) => {
+    const handleFrame: HandleFrame = (frame, send) => {
       const client = { principal: `User:${session?.user ?? 'ANONYMOUS'}`, host };
-      this.#handle(socket, { ...readRequest(frame), client }, answer, close);
+      this.#handle(socket, { ...readRequest(frame, APIS), client }, send, close);
     };
-    const session = this.#users === null ? null : new SaslSession(this.#users, answerFrame);
-    const connection = new ClientConnection(this.#wrap(socket, session, run), answerFrame, session);
+    const session = this.#users === null ? null : new SaslSession(this.#users, handleFrame);
+    const connection = new ClientConnection(this.#wrap(socket, session, run), handleFrame, session);
     const demandPassword = (): void => {
       if (session?.isComplete === false) close('the client has not authenticated in time');
     };
@@ -330,11 +330,11 @@ class BrokerActor implements BrokerControl {
       pause: () => socket.pause(),
       resume: () => socket.resume(),
       later: (work) => setImmediate(run, work),
-      refuse: (reason, lastAnswer) => {
+      refuse: (reason, lastResponse) => {
         this.#logClosed(socket, reason);
         const end = (): void => {
-          for (const chunk of lastAnswer) socket.write(chunk);
-          if (lastAnswer.length === 0) socket.destroy();
+          for (const chunk of lastResponse) socket.write(chunk);
+          if (lastResponse.length === 0) socket.destroy();
           else socket.destroySoon();
         };
         if (session?.isComplete === false) setTimeout(end, REFUSAL_DELAY_MS);
@@ -346,13 +346,13 @@ class BrokerActor implements BrokerControl {
   #handle(
     socket: Socket,
     request: ReceivedRequest,
-    send: Parameters<AnswerFrame>[1],
+    send: Parameters<HandleFrame>[1],
     close: (reason: string) => void,
   ): void {
-    const respond = (response: object | null): void => {
+    const respond = (response: object): void => {
       if (!socket.destroyed) this.#consumers.responded(socket, request);
       if (wantsResponse(request)) {
-        send(writeResponse(request, must(response, 'a response')));
+        send(writeResponse(request, response));
         return;
       }
       // As in Kafka, an error closes the connection, since the client learns of it in no other way.
@@ -362,8 +362,7 @@ class BrokerActor implements BrokerControl {
     };
     this.#flushSoon();
     if (!socket.destroyed) this.#consumers.received(socket, request);
-    const isServed = this.#clients.answer(this.#broker, request, this.#guard.bind(respond));
-    if (!isServed) throw new MalformedMessage(`${request.api.name} is not served here`);
+    this.#clients.dispatch(this.#broker, request, this.#guard.bind(respond));
   }
 
   #logClosed(socket: Socket, reason: string): void {

@@ -3,7 +3,7 @@
  * assignment, and with `auto.offset.reset=latest` it misses what is sent before that. Its next Fetch proves that it has
  * a position. A Fetch names no group, so it is matched to a member by the client id.
  */
-import { clientIdIn } from '../broker/apis/member-ids.js';
+import { clientIdIn } from '../broker/apis/shared/member-ids.js';
 import type { ConsumerActivity } from '../broker/host-messages.js';
 import type { GroupApi } from '../store/group-calls.js';
 import { invalid, readOptions } from '../store/options.js';

@@ -132,7 +132,7 @@ async function readFault(given: unknown): Promise<Entry> {
   const [topic, partition] = [textOption(fault.topic, 'topic') ?? null, number('partition')];
   const namesPartition = topic !== null || partition !== null;
   return {
-    api: fault.api === undefined ? null : findApi(fault.api, { namesPartition, isRefused: fault.error !== undefined }),
+    api: fault.api === undefined ? null : findApi(fault.api, namesPartition),
     broker: number('broker'),
     topic,
     partition,

@@ -6,7 +6,7 @@ import { must } from '../../src/assert.js';
 import type { AuthorizationConfig, Client } from '../../src/broker/security/access-rules.js';
 import { Broker } from '../../src/broker/broker.js';
 import type { PeerMessage } from '../../src/broker/replication/peer-messages.js';
-import { answerClient } from '../../src/broker/connection/dispatch.js';
+import { dispatch } from '../../src/broker/connection/dispatch.js';
 import type { StoreAnswer } from '../../src/store/broker-calls.js';
 import type { Replica } from '../../src/broker/replication/replica.js';
 import type { Api } from '../../src/kafka/protocol/api.js';
@@ -195,7 +195,7 @@ export class BrokerNetwork {
       topicData: [{ name: topic, topicId: NO_UUID, partitionData: [{ index: 0, records }] }],
     };
     const header = { apiKey: 0, version: 9, correlationId: 0, clientId: null };
-    answerClient(life.broker, { header, api: produce, message }, (answer) => {
+    dispatch(life.broker, { header, api: produce, message }, (answer) => {
       const [topicAnswer] = (answer as ProduceAnswer).responses;
       const { errorCode, baseOffset, recordErrors = [] } = must(topicAnswer?.partitionResponses[0], 'an answer');
       const refused = recordErrors.map(({ batchIndex }) => batchIndex);
@@ -218,7 +218,7 @@ export class BrokerNetwork {
     const answers: Draft<Answer>[] = [];
     const { broker } = must(this.lives.get(id), 'a broker');
     const answer = (given: object | null): void => void answers.push(given as Draft<Answer>);
-    answerClient(broker, { header, api, message, client }, answer);
+    dispatch(broker, { header, api, message, client }, answer);
     this.settle();
     return must(answers[0], `an answer to ${api.name}`);
   }

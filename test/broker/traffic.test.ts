@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
-import { findLogEnd } from '../../src/broker/apis/offsets.js';
+import { findLogEnd } from '../../src/broker/apis/list-offsets.js';
 import { Flow } from '../../src/broker/traffic.js';
 import { makeBatch } from '../../src/kafka/protocol/records.js';
 import { BrokerNetwork } from './broker-network.js';

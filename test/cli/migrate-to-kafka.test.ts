@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
+import { APIS } from '../../src/broker/apis/handlers.js';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { FrameAssembler } from '../../src/kafka/protocol/frame-assembler.js';
 import { readRequest, writeResponse } from '../../src/kafka/protocol/frames.js';
@@ -82,7 +83,8 @@ test('a cluster before Kafka 2.8 is refused at once', () => {
     socket.on('data', (chunk) => {
       frames.add(chunk);
       const frame = frames.take();
-      if (frame !== null) socket.write(Buffer.concat(writeResponse(readRequest(frame), { errorCode: 0, apiKeys })));
+      if (frame !== null)
+        socket.write(Buffer.concat(writeResponse(readRequest(frame, APIS), { errorCode: 0, apiKeys })));
     });
   };
   return withServer(serve, async (address) => {

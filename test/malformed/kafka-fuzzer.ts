@@ -8,13 +8,13 @@
  */
 import { inspect } from 'node:util';
 import { must } from '../../src/assert.js';
+import { APIS } from '../../src/broker/apis/handlers.js';
 import { startCluster } from '../../src/index.js';
 import { Connection, ConnectionLost } from '../../src/kafka/client/connection.js';
-import { APIS } from '../../src/kafka/protocol/api-table.js';
 import type { Api } from '../../src/kafka/protocol/api.js';
-import { apiVersions } from '../../src/kafka/protocol/schemas/cluster.js';
 import { MalformedMessage } from '../../src/kafka/protocol/bytes.js';
-import { readResponse, readRequest, type Request } from '../../src/kafka/protocol/frames.js';
+import { readRequest, readResponse, type Request } from '../../src/kafka/protocol/frames.js';
+import { apiVersions } from '../../src/kafka/protocol/schemas/cluster.js';
 import { topicIdOf } from '../../src/metadata/topic-id.js';
 import { createRandom, drawFraction } from '../../src/random.js';
 import type { FuzzReport } from './kafka-campaign.js';
@@ -41,7 +41,7 @@ let connection = await connect();
 
 function decode(frame: Uint8Array): Request | null {
   try {
-    return readRequest(frame);
+    return readRequest(frame, APIS);
   } catch (error) {
     if (error instanceof MalformedMessage) return null;
     throw error;

@@ -208,7 +208,7 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
   {
     row: 92,
     name: 'DeleteRecords does not wait for followers',
-    file: 'broker/apis/logs',
+    file: 'broker/apis/delete-records',
     text: 'leadership.lowWatermark(isRunning)',
     replacement: 'startOffset',
   },

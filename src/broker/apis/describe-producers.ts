@@ -1,31 +1,38 @@
 /** DescribeProducers: the producers with sequence numbers that a partition knows, and their open transactions. */
-import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
-import type { describeProducers } from '../../kafka/protocol/schemas/transactions.js';
+import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { describeProducers } from '../../kafka/protocol/schemas/transactions.js';
 import type { Broker } from '../broker.js';
 import type { PartitionLog } from '../log/partition-log.js';
-import type { Exchange } from './exchange.js';
-import { mergeTopics } from './repeated-entries.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler } from './shared/handler.js';
+import { mergeTopics } from './shared/repeated-entries.js';
 
-type Answer = ResponseOf<typeof describeProducers>;
-type DescribedPartition = Answer['topics'][number]['partitions'][number];
+type Response = ResponseOf<typeof describeProducers>;
+type DescribedPartition = Response['topics'][number]['partitions'][number];
 
 /** Transactions have no coordinators here that could be outdated. */
 const NO_EPOCH = -1;
 
-export function answerDescribeProducers({
-  broker,
-  asked,
-  answer,
-}: Exchange<RequestOf<typeof describeProducers>, Answer>): void {
-  const topics = mergeTopics(asked.topics).map(({ name, partitionIndexes }) => ({
-    name,
-    partitions: partitionIndexes.map((partitionIndex) => describe(broker, name, partitionIndex)),
-  }));
-  answer({ topics });
-}
+export const describeProducersHandler = defineHandler({
+  api: describeProducers,
+  authorize: (_, access) => ({ topics: ({ name }) => access.topic(Operation.Read, name) }),
+  errorResponse: ({ topics }, errorCode) => ({
+    topics: topics.map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode })),
+    })),
+  }),
+  handle({ broker, request, respond }) {
+    const topics = mergeTopics(request.topics).map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((partitionIndex) => describe(broker, name, partitionIndex)),
+    }));
+    respond({ topics });
+  },
+});
 
-/** As in Kafka, followers answer too. */
+/** As in Kafka, followers respond too. */
 function describe(broker: Broker, topic: string, partitionIndex: number): DescribedPartition {
   const info = broker.image.findTopic(topic)?.info;
   const replica = info && broker.replicaOf(info, partitionIndex);

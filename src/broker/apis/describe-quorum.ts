@@ -1,39 +1,41 @@
 /** DescribeQuorum: the Raft nodes that store the metadata, in the terms of Kafka's controllers. */
-import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
-import type { describeQuorum } from '../../kafka/protocol/schemas/cluster.js';
+import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
+import { describeQuorum } from '../../kafka/protocol/schemas/cluster.js';
 import { CLUSTER_METADATA_TOPIC } from '../../metadata/model.js';
 import type { Quorum, QuorumNode } from '../../store/broker-calls.js';
-import type { Exchange } from './exchange.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler, topLevelError } from './shared/handler.js';
 
-type Answer = ResponseOf<typeof describeQuorum>;
-type Partition = Answer['topics'][number]['partitions'][number];
-
-export function answerDescribeQuorum({
-  broker,
-  asked,
-  answer,
-}: Exchange<RequestOf<typeof describeQuorum>, Answer>): void {
-  broker.shell.callStore('describeQuorum', [], (answered) => {
-    const quorum = 'error' in answered ? null : answered.value;
-    const leader = quorum?.leader ?? null;
-    const described = quorum === null || leader === null ? null : describe(quorum, leader);
-    const topics = asked.topics.map(({ topicName, partitions }) => ({
-      topicName,
-      partitions: partitions.map(({ partitionIndex }): Partition => {
-        const isMetadata = topicName === CLUSTER_METADATA_TOPIC && partitionIndex === 0;
-        if (!isMetadata) return { ...NOBODY, partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
-        if (described === null) return { ...NOBODY, partitionIndex, errorCode: ErrorCode.LEADER_NOT_AVAILABLE };
-        return { partitionIndex, errorCode: ErrorCode.NONE, ...described };
-      }),
-    }));
-    const nodes = quorum?.nodes.map(({ id }) => ({ nodeId: id, listeners: [] })) ?? [];
-    answer({ errorCode: ErrorCode.NONE, topics, nodes });
-  });
-}
+type Response = ResponseOf<typeof describeQuorum>;
+type Partition = Response['topics'][number]['partitions'][number];
 
 const NOBODY = { leaderId: -1, leaderEpoch: -1, highWatermark: -1, currentVoters: [], observers: [] };
+
+export const describeQuorumHandler = defineHandler({
+  api: describeQuorum,
+  authorize: (_, access) => access.cluster(Operation.Describe),
+  errorResponse: topLevelError,
+  handle({ broker, request, respond }) {
+    broker.shell.callStore('describeQuorum', [], (reply) => {
+      const quorum = 'error' in reply ? null : reply.value;
+      const leader = quorum?.leader ?? null;
+      const described = quorum === null || leader === null ? null : describe(quorum, leader);
+      const topics = request.topics.map(({ topicName, partitions }) => ({
+        topicName,
+        partitions: partitions.map(({ partitionIndex }): Partition => {
+          const isMetadata = topicName === CLUSTER_METADATA_TOPIC && partitionIndex === 0;
+          if (!isMetadata) return { ...NOBODY, partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
+          if (described === null) return { ...NOBODY, partitionIndex, errorCode: ErrorCode.LEADER_NOT_AVAILABLE };
+          return { partitionIndex, errorCode: ErrorCode.NONE, ...described };
+        }),
+      }));
+      const nodes = quorum?.nodes.map(({ id }) => ({ nodeId: id, listeners: [] })) ?? [];
+      respond({ errorCode: ErrorCode.NONE, topics, nodes });
+    });
+  },
+});
 
 /** In Kafka, an end is the offset after the last entry. */
 function describe(

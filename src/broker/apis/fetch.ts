@@ -1,129 +1,141 @@
 /**
- * Fetch: returns committed messages from an offset on. Waits until there are enough, or until the client's time limit.
+ * Fetch: returns committed messages from an offset on. Waits until there are enough, or until the client's timeout.
  * Sessions are not supported: a client that requests one gets none, and lists all partitions each time.
  */
 import { must } from '../../assert.js';
-import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
-import type { fetch } from '../../kafka/protocol/schemas/records.js';
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { batchesIn, countRecords, endOfBatches, readHeader } from '../../kafka/protocol/record-batch.js';
+import { fetch } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
-import type { EpochEnd, PartitionLog } from '../log/partition-log.js';
 import { READ_RATE } from '../changing-settings.js';
-import type { Exchange } from './exchange.js';
-import { READ_COMMITTED } from './offsets.js';
-import { findLed, type Led, type NamedTopic } from './topics.js';
+import type { EpochEnd, PartitionLog } from '../log/partition-log.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler } from './shared/handler.js';
+import { findLed, READ_COMMITTED, type Led, type NamedTopic } from './shared/topics.js';
 
-type Asked = RequestOf<typeof fetch>;
-type AskedPartition = Asked['topics'][number]['partitions'][number];
-type Answer = ResponseOf<typeof fetch>;
-type PartitionAnswer = Answer['responses'][number]['partitions'][number];
+type Request = RequestOf<typeof fetch>;
+type RequestedPartition = Request['topics'][number]['partitions'][number];
+type Response = ResponseOf<typeof fetch>;
+type PartitionResponse = Response['responses'][number]['partitions'][number];
 
 const NOTHING = new Uint8Array(0);
-/** Kafka's default of `fetch.max.bytes`. It limits every answer, whatever the client allows. */
+/** Kafka's default of `fetch.max.bytes`. It limits every response, whatever the client allows. */
 const MAX_FETCHED_BYTES = 57_671_680;
 
-export function answerFetch({ broker, header, asked, answer }: Exchange<Asked, Answer>): void {
-  if (asked.sessionId !== 0) {
-    answer({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, responses: [] });
-    return;
-  }
-  const keys = asked.topics.flatMap((topic) =>
-    topic.partitions.flatMap(({ partition }) => {
-      const led = findLed(broker, named(topic), partition);
-      return typeof led === 'number' ? [] : [led.replica.state.key];
-    }),
-  );
-  let isOpen = true;
-  const answerIf = (isDue: boolean): boolean => {
-    if (!isOpen) return true;
-    const { answers, bytes, hasNews } = read(broker, asked);
-    if (!isDue && !hasNews && bytes < Math.min(asked.minBytes, MAX_FETCHED_BYTES)) return false;
-    isOpen = false;
-    broker.stopAwaiting(keys, look);
-    stopClock();
-    if (bytes > 0) countRead(broker, answers, bytes);
-    const taken = { clientId: header.clientId, bytes, now: broker.shell.now() };
-    answer({ responses: answers, throttleTimeMs: broker.quotas.charge(broker.image, READ_RATE, taken) });
-    return true;
-  };
-  const look = (): boolean => answerIf(false);
-  let stopClock = (): unknown => undefined;
-  if (look()) return;
-  stopClock = broker.deadlines.add(broker.shell.now() + asked.maxWaitMs, () => {
-    broker.stopAwaiting(keys, look); // even if the last read throws
-    answerIf(true);
-  });
-  broker.awaitMessages(keys, look);
-}
+export const fetchHandler = defineHandler({
+  api: fetch,
+  partitions: ['topics', 'partitions', 'partition'],
+  authorize: (_, access) => ({ topics: (topic) => access.topic(Operation.Read, named(topic)) }),
+  errorResponse: ({ topics }, errorCode) => ({
+    responses: topics.map(({ topic, topicId, partitions }) => ({
+      topic,
+      topicId,
+      partitions: partitions.map(({ partition }) => ({ partitionIndex: partition, errorCode })),
+    })),
+  }),
+  handle({ broker, header, request, respond }) {
+    if (request.sessionId !== 0) {
+      respond({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, responses: [] });
+      return;
+    }
+    const keys = request.topics.flatMap((topic) =>
+      topic.partitions.flatMap(({ partition }) => {
+        const led = findLed(broker, named(topic), partition);
+        return typeof led === 'number' ? [] : [led.replica.state.key];
+      }),
+    );
+    let isOpen = true;
+    const respondIf = (isDue: boolean): boolean => {
+      if (!isOpen) return true;
+      const { responses, bytes, hasNews } = read(broker, request);
+      if (!isDue && !hasNews && bytes < Math.min(request.minBytes, MAX_FETCHED_BYTES)) return false;
+      isOpen = false;
+      broker.stopAwaiting(keys, look);
+      stopClock();
+      if (bytes > 0) countRead(broker, responses, bytes);
+      const taken = { clientId: header.clientId, bytes, now: broker.shell.now() };
+      respond({ responses, throttleTimeMs: broker.quotas.charge(broker.image, READ_RATE, taken) });
+      return true;
+    };
+    const look = (): boolean => respondIf(false);
+    let stopClock = (): unknown => undefined;
+    if (look()) return;
+    stopClock = broker.deadlines.add(broker.shell.now() + request.maxWaitMs, () => {
+      broker.stopAwaiting(keys, look); // even if the last read throws
+      respondIf(true);
+    });
+    broker.awaitMessages(keys, look);
+  },
+});
 
-function countRead(broker: Broker, answers: Answer['responses'], bytes: number): void {
+function countRead(broker: Broker, responses: Response['responses'], bytes: number): void {
   let messages = 0;
-  for (const { partitions } of answers) {
+  for (const { partitions } of responses) {
     for (const { records } of partitions) messages += countRecords(records ?? NOTHING);
   }
   broker.traffic.read.add(messages, bytes, broker.shell.now());
 }
 
-function named({ topic, topicId }: Asked['topics'][number]): NamedTopic {
+function named({ topic, topicId }: Request['topics'][number]): NamedTopic {
   return { name: topic, topicId };
 }
 
 interface Read {
-  readonly answers: Answer['responses'];
+  readonly responses: Response['responses'];
   readonly bytes: number;
-  /** The answer contains something that the client must learn at once. */
+  /** The response contains something that the client must learn at once. */
   readonly hasNews: boolean;
 }
 
-function read(broker: Broker, { topics, isolationLevel, ...asked }: Asked): Read {
-  const maxBytes = Math.min(asked.maxBytes, MAX_FETCHED_BYTES);
+function read(broker: Broker, { topics, isolationLevel, ...request }: Request): Read {
+  const maxBytes = Math.min(request.maxBytes, MAX_FETCHED_BYTES);
   const isCommitted = isolationLevel === READ_COMMITTED;
   let bytes = 0;
   let hasNews = false;
-  const answers = topics.map((topic) => ({
+  const responses = topics.map((topic) => ({
     topic: topic.topic,
     topicId: topic.topicId,
     partitions: topic.partitions.map((partition) => {
-      const answer = readPartition(broker, named(topic), partition, { room: maxBytes - bytes, isCommitted });
-      bytes += answer.records?.length ?? 0;
-      hasNews ||= answer.errorCode !== ErrorCode.NONE || (answer.divergingEpoch ?? null) !== null;
-      return { abortedTransactions: isCommitted ? [] : null, ...answer };
+      const response = readPartition(broker, named(topic), partition, { maxBytes: maxBytes - bytes, isCommitted });
+      bytes += response.records?.length ?? 0;
+      hasNews ||= response.errorCode !== ErrorCode.NONE || (response.divergingEpoch ?? null) !== null;
+      return { abortedTransactions: isCommitted ? [] : null, ...response };
     }),
   }));
-  return { answers, bytes, hasNews };
+  return { responses, bytes, hasNews };
 }
 
 function readPartition(
   broker: Broker,
   topic: NamedTopic,
-  asked: AskedPartition,
-  { room, isCommitted }: { readonly room: number; readonly isCommitted: boolean },
-): PartitionAnswer {
-  const { partition, currentLeaderEpoch, fetchOffset, partitionMaxBytes } = asked;
+  request: RequestedPartition,
+  { maxBytes, isCommitted }: { readonly maxBytes: number; readonly isCommitted: boolean },
+): PartitionResponse {
+  const { partition, currentLeaderEpoch, fetchOffset, partitionMaxBytes } = request;
   const led = findLed(broker, topic, partition, currentLeaderEpoch);
   const nothing = { partitionIndex: partition, highWatermark: -1, records: NOTHING };
   if (typeof led === 'number') return { ...nothing, errorCode: led };
   const { log, highWatermark } = led.replica;
-  const diverging = checkPosition(led, asked);
+  const diverging = checkPosition(led, request);
   if (typeof diverging === 'number') return { ...nothing, errorCode: diverging };
   const { stableEnd } = led.replica;
   const state = { highWatermark, lastStableOffset: stableEnd, logStartOffset: log.startOffset };
   if (diverging !== null) return { ...nothing, ...state, errorCode: ErrorCode.NONE, divergingEpoch: diverging };
   const limit = isCommitted ? stableEnd : highWatermark;
-  const readLog = (): Uint8Array => readMessages(log, fetchOffset, Math.min(room, partitionMaxBytes), limit);
-  const records = room <= 0 || fetchOffset >= limit ? NOTHING : broker.logs.attempt(led.replica, readLog);
+  const readLog = (): Uint8Array => readMessages(log, fetchOffset, Math.min(maxBytes, partitionMaxBytes), limit);
+  const records = maxBytes <= 0 || fetchOffset >= limit ? NOTHING : broker.logs.attempt(led.replica, readLog);
   if (records === undefined) return { ...nothing, errorCode: broker.logs.errorOf(led.replica) };
-  const answer = { partitionIndex: partition, errorCode: ErrorCode.NONE, ...state, records };
-  if (!isCommitted) return answer;
+  const response = { partitionIndex: partition, errorCode: ErrorCode.NONE, ...state, records };
+  if (!isCommitted) return response;
   const abortedTransactions = log.transactions.abortedWithin(fetchOffset, endOfBatches(records, fetchOffset));
-  return { ...answer, abortedTransactions };
+  return { ...response, abortedTransactions };
 }
 
 /** Returns an error, or where the log departs from what the client has read, or null if the client may read on. */
 function checkPosition(
   { replica: { log }, leadership }: Led,
-  { fetchOffset, lastFetchedEpoch }: AskedPartition,
+  { fetchOffset, lastFetchedEpoch }: RequestedPartition,
 ): ErrorNumber | EpochEnd | null {
   // Messages of a later epoch can only have come from another log.
   if (fetchOffset < log.startOffset || lastFetchedEpoch > leadership.epoch) return ErrorCode.OFFSET_OUT_OF_RANGE;

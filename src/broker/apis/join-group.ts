@@ -2,19 +2,20 @@
  * JoinGroup. A new member first receives its id, and then joins with it (KIP-394). So a client that disappears in
  * between, or repeats the request because it missed the response, leaves no unused member behind.
  */
-import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
-import type { joinGroup } from '../../kafka/protocol/schemas/groups.js';
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { joinGroup } from '../../kafka/protocol/schemas/groups.js';
+import { bytesToText, textToBytes } from '../../metadata/groups/bytes-as-text.js';
+import type { JoinedGroup } from '../../metadata/groups/queries.js';
 import { MAX_SESSION_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
 import type { QueryValue } from '../../metadata/queries.js';
-import type { JoinedGroup } from '../../metadata/groups/queries.js';
 import type { Broker } from '../broker.js';
-import type { Exchange } from './exchange.js';
-import { bytesToText, textToBytes } from '../../metadata/groups/bytes-as-text.js';
-import { askAsMember, askGroups, type Told } from './groups.js';
-import { isMadeHere, makeMemberId } from './member-ids.js';
+import { Operation } from '../security/access-rules.js';
+import { callAsMember, callGroups, type Callback } from './shared/groups.js';
+import { defineHandler, topLevelError } from './shared/handler.js';
+import { isMadeHere, makeMemberId } from './shared/member-ids.js';
 
-type Asked = RequestOf<typeof joinGroup>;
+type Request = RequestOf<typeof joinGroup>;
 
 /** How long a rebalance waits for members that do not specify a time. */
 const DEFAULT_REBALANCE_MS = 60_000;
@@ -22,42 +23,46 @@ const DEFAULT_REBALANCE_MS = 60_000;
 const KNOWS_MEMBER_ID_REQUIRED = 4;
 const KNOWS_NO_PROTOCOL = 7;
 
-export function answerJoinGroup(exchange: Exchange<Asked, ResponseOf<typeof joinGroup>>): void {
-  const { broker, header, asked, answer } = exchange;
-  const { groupId, groupInstanceId } = asked;
-  const isFirst = asked.memberId === '';
-  const memberId = isFirst ? makeMemberId(broker, header.clientId) : asked.memberId;
-  const refuse = (errorCode: ErrorNumber, id = asked.memberId): void => {
-    answer({ errorCode, protocolName: header.version >= KNOWS_NO_PROTOCOL ? null : '', memberId: id, members: [] });
-  };
-  const fault = faultOf(asked);
-  if (fault !== undefined) refuse(fault);
-  else if (memberId === null) refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-  else if (isFirst && groupInstanceId === null && header.version >= KNOWS_MEMBER_ID_REQUIRED) {
-    refuse(ErrorCode.MEMBER_ID_REQUIRED, memberId);
-  } else {
-    // For a static member only the first join counts as new. If another client has replaced it, its id is refused.
-    const isNew = isFirst || (groupInstanceId === null && isMadeHere(memberId));
-    const goOn = (): void => {
-      join(broker, { ...asked, memberId }, isNew, (errorCode, joined) => {
-        if (joined === null) refuse(errorCode);
-        else answer({ errorCode, protocolType: asked.protocolType, ...answerOf(joined) });
-      });
+export const joinGroupHandler = defineHandler({
+  api: joinGroup,
+  authorize: ({ groupId }, access) => access.group(Operation.Read, groupId),
+  errorResponse: topLevelError,
+  handle({ broker, header, request, respond }) {
+    const { groupId, groupInstanceId } = request;
+    const isFirst = request.memberId === '';
+    const memberId = isFirst ? makeMemberId(broker, header.clientId) : request.memberId;
+    const refuse = (errorCode: ErrorNumber, id = request.memberId): void => {
+      respond({ errorCode, protocolName: header.version >= KNOWS_NO_PROTOCOL ? null : '', memberId: id, members: [] });
     };
-    if (isNew) gather(broker, groupId, goOn);
-    else goOn();
-  }
-}
+    const fault = faultOf(request);
+    if (fault !== undefined) refuse(fault);
+    else if (memberId === null) refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    else if (isFirst && groupInstanceId === null && header.version >= KNOWS_MEMBER_ID_REQUIRED) {
+      refuse(ErrorCode.MEMBER_ID_REQUIRED, memberId);
+    } else {
+      // For a static member only the first join counts as new. If another client has replaced it, its id is refused.
+      const isNew = isFirst || (groupInstanceId === null && isMadeHere(memberId));
+      const goOn = (): void => {
+        join(broker, { ...request, memberId }, isNew, (errorCode, joined) => {
+          if (joined === null) refuse(errorCode);
+          else respond({ errorCode, protocolType: request.protocolType, ...responseOf(joined) });
+        });
+      };
+      if (isNew) gather(broker, groupId, goOn);
+      else goOn();
+    }
+  },
+});
 
 /** Checks in Kafka's order. */
-function faultOf({ groupId, sessionTimeoutMs, protocolType, protocols }: Asked): ErrorNumber | undefined {
+function faultOf({ groupId, sessionTimeoutMs, protocolType, protocols }: Request): ErrorNumber | undefined {
   if (groupId === '') return ErrorCode.INVALID_GROUP_ID;
   const hasTimeout = sessionTimeoutMs >= MIN_SESSION_TIMEOUT_MS && sessionTimeoutMs <= MAX_SESSION_TIMEOUT_MS;
   if (!hasTimeout) return ErrorCode.INVALID_SESSION_TIMEOUT;
   return protocolType === '' || protocols.length === 0 ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL : undefined;
 }
 
-function answerOf({
+function responseOf({
   memberId,
   generation,
   protocol,
@@ -77,10 +82,10 @@ function answerOf({
   };
 }
 
-function join(broker: Broker, asked: Asked, isNew: boolean, done: Told<JoinedGroup>): void {
-  const { groupId, memberId, groupInstanceId, sessionTimeoutMs, protocolType } = asked;
-  const rebalanceTimeoutMs = asked.rebalanceTimeoutMs > 0 ? asked.rebalanceTimeoutMs : DEFAULT_REBALANCE_MS;
-  const request = {
+function join(broker: Broker, request: Request, isNew: boolean, done: Callback<JoinedGroup>): void {
+  const { groupId, memberId, groupInstanceId, sessionTimeoutMs, protocolType } = request;
+  const rebalanceTimeoutMs = request.rebalanceTimeoutMs > 0 ? request.rebalanceTimeoutMs : DEFAULT_REBALANCE_MS;
+  const call = {
     groupId,
     memberId,
     isNew,
@@ -88,22 +93,21 @@ function join(broker: Broker, asked: Asked, isNew: boolean, done: Told<JoinedGro
     sessionTimeoutMs,
     rebalanceTimeoutMs,
     protocolType,
-    protocols: asked.protocols.map(({ name, metadata }) => ({ name, metadata: bytesToText(metadata) })),
+    protocols: request.protocols.map(({ name, metadata }) => ({ name, metadata: bytesToText(metadata) })),
   };
   const deadline = broker.shell.now() + rebalanceTimeoutMs + sessionTimeoutMs;
-  const ask = (): void => {
+  const attempt = (): void => {
     const timeoutMs = Math.max(1, deadline - broker.shell.now());
-    const write = (told: Told<JoinedGroup>): void => {
-      askGroups(broker, 'join', [request, { timeoutMs }], told);
-    };
-    askAsMember(broker, asked, write, (errorCode, joined) => {
+    const write = (callback: Callback<JoinedGroup>): void =>
+      callGroups(broker, 'join', [call, { timeoutMs }], callback);
+    callAsMember(broker, request, write, (errorCode, joined) => {
       // Another member has joined in the meantime. This one joins again for its client, which is still waiting for the
       // result.
-      if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS && broker.shell.now() < deadline) ask();
+      if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS && broker.shell.now() < deadline) attempt();
       else done(errorCode, joined);
     });
   };
-  ask();
+  attempt();
 }
 
 /**
@@ -131,8 +135,8 @@ function gather(broker: Broker, groupId: string, join: () => void): void {
   };
   gatheredJoins.set(groupId, joins);
   // Not by its description, which has all its members: each new member of a large group asks.
-  shell.callStore('query', [{ type: 'list_groups', groupId }], (answer) => {
-    const [group] = 'error' in answer ? [] : (answer.value.value as QueryValue['list_groups']);
+  shell.callStore('query', [{ type: 'list_groups', groupId }], (result) => {
+    const [group] = 'error' in result ? [] : (result.value.value as QueryValue['list_groups']);
     if (group === undefined || group.state === 'Empty') wait();
     else {
       gatheredJoins.delete(groupId);

@@ -1,24 +1,66 @@
-/** Produce: appends a batch to each partition, and answers once as many replicas have it as the client requested. */
-import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
-import { produce } from '../../kafka/protocol/schemas/records.js';
+/** Produce: appends a batch to each partition, and responds once as many replicas have it as the client requested. */
 import { must } from '../../assert.js';
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import { readHeader } from '../../kafka/protocol/record-batch.js';
+import { produce } from '../../kafka/protocol/schemas/records.js';
 import { findUnkeyed } from '../../kafka/protocol/stored-records.js';
 import type { Broker } from '../broker.js';
 import { WRITE_RATE } from '../changing-settings.js';
 import type { Leadership } from '../replication/leadership.js';
-import type { Exchange } from './exchange.js';
-import { findLed, findTopic, type NamedTopic } from './topics.js';
-import { confirmPartition } from './transactions.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
+import { findLed, findTopic, type NamedTopic } from './shared/topics.js';
+import { confirmPartition } from './shared/transactions.js';
 
-type Answer = ResponseOf<typeof produce>;
-type PartitionAnswer = Answer['responses'][number]['partitionResponses'][number];
+type Response = ResponseOf<typeof produce>;
+type PartitionResponse = Response['responses'][number]['partitionResponses'][number];
 
 const ALL_IN_SYNC = -1;
-const NO_ANSWER = 0;
+const NO_ACKS = 0;
 const NOTHING = new Uint8Array(0);
+const NEEDS_KEY = 'A compacted topic takes no messages without a key.';
+
+export const produceHandler = defineHandler({
+  api: produce,
+  partitions: ['topicData', 'partitionData', 'index'],
+  authorize: ({ transactionalId }, access) =>
+    (transactionalId === null ? ErrorCode.NONE : access.transactionalId(Operation.Write, transactionalId)) || {
+      topicData: (topic) => access.topic(Operation.Write, topic),
+    },
+  errorResponse: ({ topicData }, errorCode) => ({
+    responses: topicData.map(({ name, topicId, partitionData }) => ({
+      name,
+      topicId,
+      partitionResponses: partitionData.map(({ index }) => ({ index, errorCode })),
+    })),
+  }),
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
+    const { acks, timeoutMs, topicData, transactionalId } = request;
+    const deadline = broker.shell.now() + timeoutMs;
+    const responses = topicData.map(({ name, topicId }) => ({
+      name,
+      topicId,
+      partitionResponses: [] as PartitionResponse[],
+    }));
+    let open = topicData.reduce((sum, { partitionData }) => sum + partitionData.length, 0);
+    const respondIfDone = (): void => {
+      if (open === 0) respond({ responses, throttleTimeMs: throttleTimeOf(exchange) });
+    };
+    respondIfDone();
+    for (const [place, topic] of topicData.entries()) {
+      for (const { index, records } of topic.partitionData) {
+        write(exchange, { topic, index, records, acks, deadline, transactionalId }, (partition) => {
+          responses[place]?.partitionResponses.push(partition);
+          open -= 1;
+          respondIfDone();
+        });
+      }
+    }
+  },
+});
 
 interface Write {
   readonly topic: NamedTopic;
@@ -30,90 +72,62 @@ interface Write {
   readonly transactionalId: string | null;
 }
 
-export function answerProduce(exchange: Exchange<RequestOf<typeof produce>, Answer>): void {
-  const { broker, asked, answer } = exchange;
-  const { acks, timeoutMs, topicData, transactionalId } = asked;
-  const deadline = broker.shell.now() + timeoutMs;
-  const responses = topicData.map(({ name, topicId }) => ({
-    name,
-    topicId,
-    partitionResponses: [] as PartitionAnswer[],
-  }));
-  let open = topicData.reduce((sum, { partitionData }) => sum + partitionData.length, 0);
-  const answerIfDone = (): void => {
-    if (open === 0) answer({ responses, throttleTimeMs: pauseOf(exchange) });
-  };
-  answerIfDone();
-  for (const [place, topic] of topicData.entries()) {
-    for (const { index, records } of topic.partitionData) {
-      write(exchange, { topic, index, records, acks, deadline, transactionalId }, (partition) => {
-        responses[place]?.partitionResponses.push(partition);
-        open -= 1;
-        answerIfDone();
-      });
-    }
-  }
-}
-
 /** With `acks=0` the response is not sent. */
 export function wantsResponse({ api, message }: Request): boolean {
-  return api.key !== produce.key || (message as RequestOf<typeof produce>).acks !== NO_ANSWER;
+  return api.key !== produce.key || (message as RequestOf<typeof produce>).acks !== NO_ACKS;
 }
 
-/** Describes the first error of a response to Produce. `response` null: the client may not write at all. */
-export function findProduceError(response: object | null): string | null {
-  if (response === null) return 'a write with acks=0 was not authorized';
-  const partitions = (response as Answer).responses.flatMap(({ partitionResponses }) => partitionResponses);
+/** Describes the first error of a response to Produce. */
+export function findProduceError(response: object): string | null {
+  const partitions = (response as Response).responses.flatMap(({ partitionResponses }) => partitionResponses);
   const failed = partitions.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
   if (failed === undefined) return null;
   const name = Object.entries(ErrorCode).find(([, code]) => code === failed.errorCode)?.[0];
   return `a write with acks=0 failed with ${name ?? `error ${failed.errorCode}`}`;
 }
 
-/** How long the client should pause, since it writes more than it may. */
-function pauseOf({ broker, header, asked }: Exchange<RequestOf<typeof produce>, Answer>): number {
+/** How long the client should pause to keep its quota. */
+function throttleTimeOf({ broker, header, request }: Exchange<typeof produce>): number {
   let bytes = 0;
-  for (const { partitionData } of asked.topicData) {
+  for (const { partitionData } of request.topicData) {
     for (const { records } of partitionData) bytes += records?.length ?? 0;
   }
   return broker.quotas.charge(broker.image, WRITE_RATE, { clientId: header.clientId, bytes, now: broker.shell.now() });
 }
 
-type Place = Pick<Exchange<unknown, never>, 'broker' | 'header'>;
-
-function write(exchange: Place, asked: Write, done: (answer: PartitionAnswer) => void): void {
+function write(exchange: RequestContext, request: Write, done: (response: PartitionResponse) => void): void {
   const { broker } = exchange;
-  const appended = append(broker, asked, null);
+  const appended = append(broker, request, null);
   if (appended !== 'unconfirmed') {
-    finish(broker, asked, appended, done);
+    finish(broker, request, appended, done);
     return;
   }
-  const { producerId, producerEpoch } = must(readHeader(asked.records ?? NOTHING), 'a batch that was checked');
-  const topic = must(findTopic(broker, asked.topic), 'the topic of a partition that is led here').info.name;
-  const { transactionalId } = asked;
+  const { producerId, producerEpoch } = must(readHeader(request.records ?? NOTHING), 'a batch that was checked');
+  const topic = must(findTopic(broker, request.topic), 'the topic of a partition that is led here').info.name;
+  const { transactionalId } = request;
   if (transactionalId === null) {
-    finish(broker, asked, ErrorCode.INVALID_TXN_STATE, done);
+    finish(broker, request, ErrorCode.INVALID_TXN_STATE, done);
     return;
   }
   const producer = { transactionalId, producerId, producerEpoch };
-  confirmPartition(exchange, producer, { topic, partition: asked.index }, (confirmed) => {
-    if (typeof confirmed === 'number') finish(broker, asked, confirmed, done);
+  confirmPartition(exchange, producer, { topic, partition: request.index }, (confirmed) => {
+    if (typeof confirmed === 'number') finish(broker, request, confirmed, done);
     else {
-      const next = append(broker, asked, confirmed.number);
-      finish(broker, asked, next === 'unconfirmed' ? ErrorCode.INVALID_TXN_STATE : next, done);
+      const next = append(broker, request, confirmed.number);
+      finish(broker, request, next === 'unconfirmed' ? ErrorCode.INVALID_TXN_STATE : next, done);
     }
   });
 }
 
 function finish(
   broker: Broker,
-  asked: Write,
+  request: Write,
   appended: Appended | ErrorNumber,
-  done: (answer: PartitionAnswer) => void,
+  done: (response: PartitionResponse) => void,
 ): void {
-  const { index, acks, deadline } = asked;
+  const { index, acks, deadline } = request;
   if (typeof appended === 'number') {
-    const reasons = appended === ErrorCode.INVALID_RECORD ? reasonsFor(broker, asked) : {};
+    const reasons = appended === ErrorCode.INVALID_RECORD ? reasonsFor(broker, request) : {};
     done({ index, errorCode: appended, baseOffset: -1, ...reasons });
     return;
   }
@@ -127,13 +141,11 @@ function finish(
   });
 }
 
-const NEEDS_KEY = 'A compacted topic takes no messages without a key.';
-
 /** Names the messages that make a batch invalid, so that the producer can send the others again. */
 function reasonsFor(
   broker: Broker,
   { topic, index, records }: Write,
-): Pick<PartitionAnswer, 'recordErrors' | 'errorMessage'> {
+): Pick<PartitionResponse, 'recordErrors' | 'errorMessage'> {
   const led = findLed(broker, topic, index);
   const isCompacted = typeof led !== 'number' && led.replica.state.compaction !== null;
   const places = isCompacted && records !== null && records.length > 0 ? findUnkeyed(records) : null;
@@ -142,7 +154,7 @@ function reasonsFor(
   return { recordErrors, errorMessage: NEEDS_KEY };
 }
 
-interface Appended extends Pick<PartitionAnswer, 'baseOffset' | 'logAppendTimeMs' | 'logStartOffset'> {
+interface Appended extends Pick<PartitionResponse, 'baseOffset' | 'logAppendTimeMs' | 'logStartOffset'> {
   readonly lastOffset: number;
   readonly leadership: Leadership;
 }

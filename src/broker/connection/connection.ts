@@ -1,7 +1,7 @@
 /**
- * The requests of one client and their answers, independent of the transport. As in Kafka, a request begins only once
- * the client has taken the previous answer. So answers come in order, and a client that asks for much and reads nothing
- * uses only the memory of one answer.
+ * The requests of one client and their responses, independent of the transport. As in Kafka, a request begins only once
+ * the client has taken the previous response. So responses come in order, and a client that asks for much and reads nothing
+ * uses only the memory of one response.
  */
 import { MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { FrameAssembler } from '../../kafka/protocol/frame-assembler.js';
@@ -16,43 +16,43 @@ export interface ClientSocket {
   send(chunks: readonly Uint8Array[], taken: () => void): void;
   pause(): void;
   resume(): void;
-  /** Ends the connection after `lastAnswer`: the client does not speak Kafka's protocol, or may not connect. */
-  refuse(reason: string, lastAnswer: readonly Uint8Array[]): void;
+  /** Ends the connection after `lastResponse`: the client does not speak Kafka's protocol, or may not connect. */
+  refuse(reason: string, lastResponse: readonly Uint8Array[]): void;
   /** Runs the work in its own turn, so that a client with many requests does not delay the others. */
   later(work: () => void): void;
 }
 
-/** Answers a request, once. Throws `MalformedMessage` and `ClientRefused`. */
-export type AnswerFrame = (frame: Uint8Array, answer: (chunks: readonly Uint8Array[]) => void) => void;
+/** Responds to a request, once. Throws `MalformedMessage` and `ClientRefused`. */
+export type HandleFrame = (frame: Uint8Array, respond: (chunks: readonly Uint8Array[]) => void) => void;
 
-/** What a client must do before its requests are answered. Until then, `answerFrame` gets all that it sends. */
+/** What a client must do before its requests are answered. Until then, `handleFrame` gets all that it sends. */
 export interface Authentication {
   readonly isComplete: boolean;
-  readonly answerFrame: AnswerFrame;
+  readonly handleFrame: HandleFrame;
 }
 
 /** The client may not connect. The message is the reason for the log. */
 export class ClientRefused extends Error {
-  readonly lastAnswer: readonly Uint8Array[];
+  readonly lastResponse: readonly Uint8Array[];
 
-  constructor(reason: string, lastAnswer: readonly Uint8Array[]) {
+  constructor(reason: string, lastResponse: readonly Uint8Array[]) {
     super(reason);
-    this.lastAnswer = lastAnswer;
+    this.lastResponse = lastResponse;
   }
 }
 
 export class ClientConnection {
   readonly #socket: ClientSocket;
-  readonly #answerFrame: AnswerFrame;
+  readonly #handleFrame: HandleFrame;
   readonly #frames = new FrameAssembler({ reusesMemory: true });
   readonly #authentication: Authentication | null;
   #isBusy = false;
   #isAbandoned = false;
 
   /** `authentication`: null if clients need no password. */
-  constructor(socket: ClientSocket, answerFrame: AnswerFrame, authentication: Authentication | null = null) {
+  constructor(socket: ClientSocket, handleFrame: HandleFrame, authentication: Authentication | null = null) {
     this.#socket = socket;
-    this.#answerFrame = answerFrame;
+    this.#handleFrame = handleFrame;
     this.#authentication = authentication;
   }
 
@@ -75,8 +75,8 @@ export class ClientConnection {
       const frame = this.#isBusy ? null : this.#frames.take(mostBytes);
       if (frame !== null) {
         this.#isBusy = true;
-        const answerFrame = authentication?.answerFrame ?? this.#answerFrame;
-        answerFrame(frame, (chunks) => {
+        const handleFrame = authentication?.handleFrame ?? this.#handleFrame;
+        handleFrame(frame, (chunks) => {
           this.#socket.send(chunks, () => {
             this.#taken();
           });
@@ -91,7 +91,7 @@ export class ClientConnection {
 
   #refuse(error: unknown): void {
     this.abandon();
-    if (error instanceof ClientRefused) this.#socket.refuse(error.message, error.lastAnswer);
+    if (error instanceof ClientRefused) this.#socket.refuse(error.message, error.lastResponse);
     else if (error instanceof MalformedMessage) this.#socket.refuse(error.message, []);
     else throw error;
   }

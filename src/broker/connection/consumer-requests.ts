@@ -9,7 +9,7 @@ import type { Request } from '../../kafka/protocol/frames.js';
 import { partitionId } from '../../metadata/model.js';
 import type { Broker } from '../broker.js';
 import type { ConsumerActivity } from '../host-messages.js';
-import { findLed } from '../apis/topics.js';
+import { findLed } from '../apis/shared/topics.js';
 
 export class ConsumerRequests {
   readonly #broker: Broker;

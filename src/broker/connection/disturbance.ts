@@ -1,13 +1,19 @@
 /**
  * Disturbs the requests of clients on purpose, for tests: the next ones of an API, a topic or a partition are answered
- * with an error, or late. Also keeps a record of all requests and answers while a test wants one.
+ * with an error, or late. Also keeps a record of all requests and responses while a test wants one.
  */
+import { wantsResponse } from '../apis/produce.js';
 import type { Broker } from '../broker.js';
 import type { ClientRequest, Disturbance } from '../host-messages.js';
-import { answerClient, type ReceivedRequest } from './dispatch.js';
-import { wantsResponse } from '../apis/produce.js';
-import { listsPartition, refuse, type IsChosen } from '../apis/refuse.js';
-import { findTopic } from '../apis/topics.js';
+import {
+  dispatch,
+  handlerOf,
+  listIn,
+  withRefusals,
+  type ReceivedRequest,
+  type Respond,
+  type Values,
+} from './dispatch.js';
 
 /** Older requests are forgotten. */
 const MAX_REQUESTS = 10_000;
@@ -29,21 +35,23 @@ export class DisturbedClients {
     return this.#record?.splice(0) ?? [];
   }
 
-  /** Does the same as `answerClient` unless the request is to be disturbed. */
-  answer(broker: Broker, request: ReceivedRequest, answer: (answer: object | null) => void): boolean {
-    const respond = this.#record === null ? answer : this.#recorded(broker, request, answer);
+  /** Does the same as the function `dispatch`, unless the request is to be disturbed. */
+  dispatch(broker: Broker, request: ReceivedRequest, send: Respond): void {
+    const respond = this.#record === null ? send : this.#recorded(broker, request, send);
     const found = this.#disturbances.find((each) => isMeant(broker, request, each) && takeOne(each.left));
-    if (found === undefined) return answerClient(broker, request, respond);
-    const begin = (): boolean => answerDisturbed(broker, request, found, respond);
-    if (found.delayMs === 0) return begin();
+    if (found === undefined) dispatch(broker, request, respond);
+    else if (found.delayMs === 0) dispatchDisturbed(broker, request, found, respond);
+    else this.#delay(broker, found.delayMs, () => dispatchDisturbed(broker, request, found, respond));
+  }
+
+  #delay(broker: Broker, delayMs: number, begin: () => void): void {
     const release = broker.deadlines.guard(() => {
       cancel();
       this.#delayed.delete(release);
       begin();
     });
-    const cancel = broker.deadlines.add(broker.shell.now() + found.delayMs, release);
+    const cancel = broker.deadlines.add(broker.shell.now() + delayMs, release);
     this.#delayed.add(release);
-    return true;
   }
 
   /** Begins all delayed requests now. */
@@ -51,39 +59,45 @@ export class DisturbedClients {
     for (const release of this.#delayed) release();
   }
 
-  #recorded(
-    broker: Broker,
-    received: ReceivedRequest,
-    answer: (answer: object | null) => void,
-  ): (answer: object | null) => void {
-    const {
-      header: { version, clientId },
-      api,
-      message,
-    } = received;
-    const asked = { at: broker.shell.unixMs(), broker: broker.options.id, api: api.name, version, clientId };
-    return (answered) => {
-      const sent = wantsResponse(received) ? answered : null;
-      const { request, answer: response } = plain({ request: message, answer: sent }) as Exchanged;
-      this.#record?.push({ ...asked, request, answer: response });
+  #recorded(broker: Broker, received: ReceivedRequest, respond: Respond): Respond {
+    const { version, clientId } = received.header;
+    const arrival = { at: broker.shell.unixMs(), broker: broker.options.id, api: received.api.name, version, clientId };
+    return (response) => {
+      const messages = plain({ request: received.message, answer: wantsResponse(received) ? response : null });
+      this.#record?.push({ ...arrival, ...(messages as Pick<ClientRequest, 'request' | 'answer'>) });
       if ((this.#record?.length ?? 0) > MAX_REQUESTS) this.#record?.shift();
-      answer(answered);
+      respond(response);
     };
   }
 }
 
-type Exchanged = Pick<ClientRequest, 'request' | 'answer'>;
-
-function chosenBy(broker: Broker, { topic, partition }: Disturbance): IsChosen {
-  return (named, number) =>
-    (partition === null || partition === number) &&
-    (topic === null || topic === (findTopic(broker, named)?.info.name ?? named.name));
+function isMeant(broker: Broker, request: ReceivedRequest, disturbance: Disturbance): boolean {
+  const isApi = disturbance.api === null || disturbance.api === request.api.name;
+  return isApi && split(broker, request, disturbance).selected !== null;
 }
 
-function isMeant(broker: Broker, { api, message }: ReceivedRequest, disturbance: Disturbance): boolean {
-  if (disturbance.api !== null && disturbance.api !== api.name) return false;
-  if (disturbance.topic === null && disturbance.partition === null) return true;
-  return listsPartition(api, message ?? {}, chosenBy(broker, disturbance));
+/** Divides a request into the partitions that the disturbance selects, and the rest. Null: the part is empty. */
+function split(
+  broker: Broker,
+  request: ReceivedRequest,
+  { topic, partition }: Disturbance,
+): Record<'selected' | 'rest', Values | null> {
+  const message = (request.message ?? {}) as Values;
+  if (topic === null && partition === null) return { selected: message, rest: null };
+  const path = handlerOf(request).partitions;
+  if (path === undefined) return { selected: null, rest: message };
+  const [topics, partitions, index] = path;
+  const part = (isSelected: boolean): Values | null => {
+    const kept = listIn(message, topics).flatMap((entry) => {
+      // Fetch calls the name `topic`. Newer versions contain the id instead.
+      const name = broker.findTopicById(entry['topicId'] as string)?.info.name ?? entry['name'] ?? entry['topic'];
+      const matches = (each: Values): boolean => (topic ?? name) === name && (partition ?? each[index]) === each[index];
+      const own = listIn(entry, partitions).filter((each) => matches(each) === isSelected);
+      return own.length === 0 ? [] : [{ ...entry, [partitions]: own }];
+    });
+    return kept.length === 0 ? null : { ...message, [topics]: kept };
+  };
+  return { selected: part(true), rest: part(false) };
 }
 
 function takeOne(left: Int32Array): boolean {
@@ -94,22 +108,15 @@ function takeOne(left: Int32Array): boolean {
   }
 }
 
-function answerDisturbed(
-  broker: Broker,
-  request: ReceivedRequest,
-  disturbance: Disturbance,
-  answer: (answer: object | null) => void,
-): boolean {
-  const { errorCode } = disturbance;
-  if (errorCode === null) return answerClient(broker, request, answer);
-  const asked = request.message ?? {};
-  const { rest, complete } = refuse(request.api, asked, errorCode, chosenBy(broker, disturbance));
-  const respond = (answered: object | null): void => {
-    answer(complete(answered));
-  };
-  if (rest !== null) return answerClient(broker, { ...request, message: rest }, respond);
-  respond(null);
-  return true;
+function dispatchDisturbed(broker: Broker, request: ReceivedRequest, disturbance: Disturbance, respond: Respond): void {
+  const { selected, rest } = split(broker, request, disturbance);
+  if (disturbance.errorCode === null || selected === null) {
+    dispatch(broker, request, respond);
+    return;
+  }
+  const refusal = handlerOf(request).errorResponse(selected, disturbance.errorCode);
+  if (rest === null) respond(refusal);
+  else dispatch(broker, { ...request, message: rest }, (response) => respond(withRefusals(response, [refusal])));
 }
 
 /** Copies a message for another thread. Records can be large, so only the size of bytes is kept. */

@@ -1,24 +1,17 @@
 /** Finds the APIs and errors that a test names. Throws `InvalidArgument` with the nearest known name. */
 import { ClusterError } from '../../errors.js';
-import { APIS } from '../../kafka/protocol/api-table.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { unknownName } from '../../known-names.js';
-import { canRefuse, namesPartitions } from '../apis/refuse.js';
+import { HANDLERS } from '../apis/handlers.js';
 
-const BY_NAME = new Map(Array.from(APIS.values(), (api) => [api.name, api]));
+const BY_NAME = new Map(Array.from(HANDLERS.values(), (handler) => [handler.api.name, handler]));
 const LARGEST_CODE = 2 ** 15 - 1;
 
-export interface Wanted {
-  readonly namesPartition: boolean;
-  readonly isRefused: boolean;
-}
-
-export function findApi(name: unknown, { namesPartition, isRefused }: Wanted): string {
-  const api = BY_NAME.get(String(name));
-  if (api === undefined) throw invalid(unknownName(String(name), [...BY_NAME.keys()], 'API'));
-  if (namesPartition && !namesPartitions(api)) throw invalid(`requests of ${api.name} name no partitions`);
-  if (isRefused && !canRefuse(api)) throw invalid(`${api.name} can be delayed, but not refused`);
-  return api.name;
+export function findApi(name: unknown, namesPartition: boolean): string {
+  const handler = BY_NAME.get(String(name));
+  if (handler === undefined) throw invalid(unknownName(String(name), [...BY_NAME.keys()], 'API'));
+  if (namesPartition && !handler.partitions) throw invalid(`requests of ${handler.api.name} name no partitions`);
+  return handler.api.name;
 }
 
 export function findError(error: unknown): number {

@@ -2,16 +2,16 @@
  * The authentication of one connection. Before it is complete, a client may only ask for the versions of the APIs, name
  * a mechanism, and exchange tokens. Anything else ends the connection, as in Kafka.
  */
-import type { ResponseOf, RequestOf } from '../../kafka/protocol/api.js';
-import { saslAuthenticate, saslHandshake } from '../../kafka/protocol/schemas/authentication.js';
-import { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { framed, readRequest, writeResponse, type Request } from '../../kafka/protocol/frames.js';
-import { ClientRefused, type AnswerFrame, type Authentication } from './connection.js';
-import type { Exchange } from '../apis/exchange.js';
+import { saslAuthenticate, saslHandshake } from '../../kafka/protocol/schemas/authentication.js';
+import { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
+import { APIS } from '../apis/handlers.js';
 import { beginExchange, WrongCredentials, type SaslExchange } from '../security/sasl-exchange.js';
 import type { SaslMechanism, SaslUsers } from '../security/sasl-users.js';
+import { ClientRefused, type Authentication, type HandleFrame } from './connection.js';
 
 const MAX_SHOWN = 40;
 
@@ -24,14 +24,14 @@ interface Begun {
 
 export class SaslSession implements Authentication {
   readonly #users: SaslUsers;
-  readonly #answerVersions: AnswerFrame;
+  readonly #handleApiVersions: HandleFrame;
   #begun: Begun | null = null;
   #user: string | null = null;
 
-  /** `answerVersions`: answers a request for the versions of the APIs. */
-  constructor(users: SaslUsers, answerVersions: AnswerFrame) {
+  /** `handleApiVersions`: handles a request for the versions of the APIs. */
+  constructor(users: SaslUsers, handleApiVersions: HandleFrame) {
     this.#users = users;
-    this.#answerVersions = answerVersions;
+    this.#handleApiVersions = handleApiVersions;
   }
 
   get isComplete(): boolean {
@@ -44,15 +44,16 @@ export class SaslSession implements Authentication {
   }
 
   /** Throws `ClientRefused` and `MalformedMessage`. */
-  readonly answerFrame: AnswerFrame = (frame, answer) => {
+  readonly handleFrame: HandleFrame = (frame, respond) => {
     if (this.#begun?.isBare === true) {
-      answer(framed([this.#take(this.#begun, frame, () => [])]));
+      respond(framed([this.#take(this.#begun, frame, () => [])]));
       return;
     }
-    const request = readRequest(frame);
-    if (request.api.key === apiVersions.key && this.#begun === null) this.#answerVersions(frame, answer);
-    else if (request.api.key === saslHandshake.key && this.#begun === null) answer(this.#begin(request));
-    else if (request.api.key === saslAuthenticate.key && this.#begun !== null) answer(this.#goOn(this.#begun, request));
+    const request = readRequest(frame, APIS);
+    if (request.api.key === apiVersions.key && this.#begun === null) this.#handleApiVersions(frame, respond);
+    else if (request.api.key === saslHandshake.key && this.#begun === null) respond(this.#begin(request));
+    else if (request.api.key === saslAuthenticate.key && this.#begun !== null)
+      respond(this.#goOn(this.#begun, request));
     else throw new MalformedMessage(`${request.api.name} before the client has authenticated`);
   };
 
@@ -61,19 +62,19 @@ export class SaslSession implements Authentication {
     const { mechanisms } = this.#users;
     const mechanism = mechanisms.find((known) => known === named);
     const errorCode = mechanism === undefined ? ErrorCode.UNSUPPORTED_SASL_MECHANISM : ErrorCode.NONE;
-    const answer = writeResponse(request, { errorCode, mechanisms } satisfies ResponseOf<typeof saslHandshake>);
+    const response = writeResponse(request, { errorCode, mechanisms } satisfies ResponseOf<typeof saslHandshake>);
     if (mechanism === undefined) {
       const wanted = JSON.stringify(named.slice(0, MAX_SHOWN));
-      throw new ClientRefused(`the client asks for ${wanted}; known are ${mechanisms.join(', ')}`, answer);
+      throw new ClientRefused(`the client asks for ${wanted}; known are ${mechanisms.join(', ')}`, response);
     }
     const exchange = beginExchange(this.#users, mechanism);
     this.#begun = { mechanism, exchange, isBare: request.header.version === 0 };
-    return answer;
+    return response;
   }
 
   #goOn(begun: Begun, request: Request): readonly Uint8Array[] {
-    const write = (answer: ResponseOf<typeof saslAuthenticate>): readonly Uint8Array[] =>
-      writeResponse(request, answer);
+    const write = (response: ResponseOf<typeof saslAuthenticate>): readonly Uint8Array[] =>
+      writeResponse(request, response);
     const { authBytes } = request.message as RequestOf<typeof saslAuthenticate>;
     const token = this.#take(begun, authBytes, () =>
       write({
@@ -85,7 +86,7 @@ export class SaslSession implements Authentication {
     return write({ errorCode: ErrorCode.NONE, errorMessage: null, authBytes: token });
   }
 
-  /** `refusal`: the answer to wrong credentials. */
+  /** `refusal`: the response to wrong credentials. */
   #take(begun: Begun, received: Uint8Array, refusal: () => readonly Uint8Array[]): Uint8Array {
     try {
       const { token, user } = begun.exchange(Buffer.from(received).toString());
@@ -96,14 +97,4 @@ export class SaslSession implements Authentication {
       throw new ClientRefused(`authentication failed: ${error.message}`, refusal());
     }
   }
-}
-
-/** Answers a client that authenticates a second time, or although the brokers have no users. */
-export function answerSaslHandshake(exchange: Exchange<unknown, ResponseOf<typeof saslHandshake>>): void {
-  exchange.answer({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, mechanisms: [] });
-}
-
-export function answerSaslAuthenticate(exchange: Exchange<unknown, ResponseOf<typeof saslAuthenticate>>): void {
-  const errorMessage = 'the client is already authenticated, or needs no password here';
-  exchange.answer({ errorCode: ErrorCode.ILLEGAL_SASL_STATE, errorMessage, authBytes: new Uint8Array(0) });
 }

@@ -3,12 +3,11 @@
  * version of the message.
  */
 import type { Api, RequestOf } from './api.js';
-import { APIS } from './api-table.js';
-import { apiVersions } from './schemas/cluster.js';
-import { produce } from './schemas/records.js';
 import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
 import type { Draft, Fields, Message } from './fields.js';
 import { checkBatches, checkEntries, RequestBudget } from './request-limits.js';
+import { apiVersions } from './schemas/cluster.js';
+import { produce } from './schemas/records.js';
 
 export interface RequestHeader {
   readonly apiKey: number;
@@ -27,12 +26,12 @@ export interface Request {
 class UnknownApi extends MalformedMessage {}
 
 /** The frame without its length. Unknown versions of ApiVersions are read as version 0 (KIP-511). */
-export function readRequest(frame: Uint8Array): Request {
+export function readRequest(frame: Uint8Array, apis: ReadonlyMap<number, Api>): Request {
   const from = new ByteReader(frame, 0, new RequestBudget());
   const apiKey = from.int16();
   const version = from.int16();
   const correlationId = from.int32();
-  const api = APIS.get(apiKey);
+  const api = apis.get(apiKey);
   if (api === undefined) throw new UnknownApi(`API ${apiKey} is not known here`);
   const isKnown = version >= api.oldest && version <= api.newest;
   if (!isKnown && api !== apiVersions) throw new UnknownApi(`${api.name} has no version ${version} here`);

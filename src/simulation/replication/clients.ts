@@ -2,7 +2,7 @@
  * How simulated clients find the leader of a partition and talk to it: in order on one connection, with a delay in each
  * direction.
  */
-import { answerClient } from '../../broker/connection/dispatch.js';
+import { dispatch } from '../../broker/connection/dispatch.js';
 import type { Api } from '../../kafka/protocol/api.js';
 import type { Draft, Fields } from '../../kafka/protocol/fields.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
@@ -18,7 +18,7 @@ export interface Connection {
   readonly topicId: string;
   readonly leaderEpoch: number;
   lastArrivalMs: number;
-  lastAnswerMs: number;
+  lastResponseMs: number;
 }
 
 export interface Target {
@@ -52,13 +52,13 @@ export function connect(
   const life = seats[leader - 1]?.life ?? null;
   const topicId = topicIdOf(topicOf(image, topic));
   const isOld = topicId === last?.topicId && leaderEpoch < last.leaderEpoch;
-  return life === null || isOld ? null : { life, topicId, leaderEpoch, lastArrivalMs: 0, lastAnswerMs: 0 };
+  return life === null || isOld ? null : { life, topicId, leaderEpoch, lastArrivalMs: 0, lastResponseMs: 0 };
 }
 
 /** For requests that any broker answers. Null: the chosen one is not running. */
 export function connectToAny({ seats }: BrokerWorld, random: Random): Connection | null {
   const life = seats[drawInteger(random, 0, seats.length)]?.life ?? null;
-  return life === null ? null : { life, topicId: '', leaderEpoch: 0, lastArrivalMs: 0, lastAnswerMs: 0 };
+  return life === null ? null : { life, topicId: '', leaderEpoch: 0, lastArrivalMs: 0, lastResponseMs: 0 };
 }
 
 /** The connection broke, or has been silent for too long. */
@@ -85,9 +85,9 @@ export function ask<Asked extends Fields, Answer extends Fields>(
   connection.lastArrivalMs = after(connection.lastArrivalMs);
   schedule(queue, connection.lastArrivalMs - queue.nowMs, () => {
     deliver(world, connection.life, () => {
-      answerClient(connection.life.broker, { header: { ...HEADER, version }, ...request }, (answer) => {
-        connection.lastAnswerMs = after(connection.lastAnswerMs);
-        schedule(queue, connection.lastAnswerMs - queue.nowMs, () => {
+      dispatch(connection.life.broker, { header: { ...HEADER, version }, ...request }, (answer) => {
+        connection.lastResponseMs = after(connection.lastResponseMs);
+        schedule(queue, connection.lastResponseMs - queue.nowMs, () => {
           answered(answer as Draft<Answer>);
         });
       });

@@ -2,12 +2,12 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
-import { askEach } from '../../../src/broker/apis/ask-each.js';
+import { mapConcurrently } from '../../../src/broker/apis/shared/map-concurrently.js';
 import {
   MAX_CLUSTER_PARTITIONS,
   MAX_REQUEST_PARTITIONS,
   PartitionReservation,
-} from '../../../src/broker/apis/partition-limits.js';
+} from '../../../src/broker/apis/shared/partition-limits.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { createPartitions, createTopics, describeConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
@@ -25,7 +25,7 @@ test('only some questions are open at a time, and immediate answers do not grow 
   const questions = Array.from({ length: 50_000 }, (_, place) => place);
   const open: (() => void)[] = [];
   const results: (readonly number[])[] = [];
-  askEach<number, number>(
+  mapConcurrently<number, number>(
     questions,
     (question, answer) => {
       if (question < 600) open.push(() => answer(question));

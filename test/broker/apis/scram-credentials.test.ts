@@ -4,13 +4,13 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import { SASL_MECHANISMS, SaslUsers } from '../../../src/broker/security/sasl-users.js';
-import { findScramKeys } from '../../../src/broker/apis/scram-credentials.js';
-import { scramKeys } from '../../../src/kafka/protocol/scram-proof.js';
+import { findScramKeys } from '../../../src/broker/security/scram-credentials.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import {
   alterUserScramCredentials,
   describeUserScramCredentials,
 } from '../../../src/kafka/protocol/schemas/security.js';
-import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
+import { scramKeys } from '../../../src/kafka/protocol/scram-proof.js';
 import { BrokerNetwork } from '../broker-network.js';
 
 const test = suite('users that tools create');

@@ -5,7 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
-import { APIS } from '../../../src/kafka/protocol/api-table.js';
+import { APIS } from '../../../src/broker/apis/handlers.js';
 import { ByteReader, ByteWriter } from '../../../src/kafka/protocol/bytes.js';
 import type { Fields } from '../../../src/kafka/protocol/fields.js';
 import { readRecorded, type Values } from './recorded.js';
@@ -48,5 +48,9 @@ for (const { key, version, kind, bytes, values } of readRecorded()) {
     assert.is(Buffer.concat(writer.finish()).toString('hex'), bytes.toString('hex'));
   });
 }
+
+test('every API that is served has recorded messages', () => {
+  assert.equal(new Set(readRecorded().map(({ key }) => key)), new Set(APIS.keys()));
+});
 
 test.run();

@@ -1,19 +1,20 @@
 /** Small inputs that stand for much: long lists, many records, and values that do not fit into a response. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { describeGroups, offsetFetch, syncGroup } from '../../../src/kafka/protocol/schemas/groups.js';
-import { produce } from '../../../src/kafka/protocol/schemas/records.js';
+import { APIS } from '../../../src/broker/apis/handlers.js';
 import { ByteWriter } from '../../../src/kafka/protocol/bytes.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { readRequest, writeRequest } from '../../../src/kafka/protocol/frames.js';
 import { faultOf, readHeader, setMaxTimestamp } from '../../../src/kafka/protocol/record-batch.js';
 import { batchOf, makeBatch } from '../../../src/kafka/protocol/records.js';
+import { describeGroups, offsetFetch, syncGroup } from '../../../src/kafka/protocol/schemas/groups.js';
+import { produce } from '../../../src/kafka/protocol/schemas/records.js';
 import { findUnkeyed, mendMaxTimestamp } from '../../../src/kafka/protocol/stored-records.js';
 import { decompressZstd } from '../../../src/kafka/protocol/zstd.js';
 
 const test = suite('limits of requests and batches');
 
-const read = (chunks: readonly Uint8Array[]): unknown => readRequest(Buffer.concat(chunks).subarray(4)).message;
+const read = (chunks: readonly Uint8Array[]): unknown => readRequest(Buffer.concat(chunks).subarray(4), APIS).message;
 const times = <T>(length: number, item: T): T[] => Array.from({ length }, () => item);
 
 test('entries, items and bytes are counted over the whole request', () => {

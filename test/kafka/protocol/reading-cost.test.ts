@@ -1,13 +1,14 @@
 /** Reading a few messages costs about the same, however many others there are. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { APIS } from '../../../src/broker/apis/handlers.js';
 import { KafkaClient } from '../../../src/kafka/client/client.js';
 import { collectMessages, type Selection } from '../../../src/kafka/client/collecting.js';
 import type { RequestOf } from '../../../src/kafka/protocol/api.js';
-import type { fetch, listOffsets } from '../../../src/kafka/protocol/schemas/records.js';
 import { readRequest, writeResponse, type Request } from '../../../src/kafka/protocol/frames.js';
 import { placeBatch } from '../../../src/kafka/protocol/record-batch.js';
 import { batchOf } from '../../../src/kafka/protocol/records.js';
+import type { fetch, listOffsets } from '../../../src/kafka/protocol/schemas/records.js';
 import { findTimeIn } from '../../../src/kafka/protocol/stored-records.js';
 import { assertGrowth } from '../../support/work.js';
 
@@ -32,7 +33,7 @@ function clientOf(count: number, size: number): KafkaClient {
   };
   return new KafkaClient({
     exchange: async (_, frame) => {
-      const request = readRequest(frame);
+      const request = readRequest(frame, APIS);
       return Buffer.concat(writeResponse(request, respond(request))).subarray(4);
     },
     pause: (reason) => Promise.reject(new Error(reason)),

@@ -1,5 +1,7 @@
 /** The messages of `messages.txt`, as Apache Kafka's client encodes them. */
 import { must } from '../../../src/assert.js';
+import { APIS } from '../../../src/broker/apis/handlers.js';
+import { txnOffsetCommit } from '../../../src/kafka/protocol/schemas/transactions.js';
 import { readProjectFile } from '../../support/repository.js';
 
 export type Values = Readonly<Record<string, unknown>>;
@@ -12,16 +14,24 @@ export interface Recorded {
   readonly values: Values;
 }
 
+/** Leaves out the versions that are not served here. */
 export function readRecorded(): Recorded[] {
   const lines = must(readProjectFile('test/kafka/protocol/messages.txt'), 'messages').trimEnd().split('\n');
-  return lines.map((line) => {
+  const all = lines.map((line): Recorded => {
     const [key, version, kind, hex = '', values = ''] = line.split(' ');
     return {
       key: Number(key),
       version: Number(version),
       kind: kind === 'request' ? 'request' : 'answer',
       bytes: Buffer.from(hex, 'hex'),
-      values: JSON.parse(values) as Values,
+      values: JSON.parse(withOurNames(Number(key), values)) as Values,
     };
   });
+  return all.filter(({ key, version }) => version <= (APIS.get(key)?.newest ?? -1));
+}
+
+/** Kafka has renamed some fields for versions that are not served here. */
+function withOurNames(key: number, json: string): string {
+  if (key === txnOffsetCommit.key) return json.replace('generationIdOrMemberEpoch', 'generationId');
+  return json.replace('ByTopicV3AndBelow', '').replaceAll(/v3AndBelow(.)/g, (_, first: string) => first.toLowerCase());
 }

@@ -1,0 +1,77 @@
+/** AlterPartitionReassignments: begins or cancels moves of replicas. Responds once every running broker knows them. */
+import { must } from '../../assert.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { alterPartitionReassignments } from '../../kafka/protocol/schemas/administration.js';
+import type { PartitionInfo } from '../../metadata/model.js';
+import { isReassigning } from '../../metadata/reassignment.js';
+import type { Broker } from '../broker.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler, topLevelError } from './shared/handler.js';
+import { mapConcurrently } from './shared/map-concurrently.js';
+import { errorNumberOf } from './shared/outcome.js';
+import { whenChanged } from './shared/topics.js';
+
+export const alterPartitionReassignmentsHandler = defineHandler({
+  api: alterPartitionReassignments,
+  authorize: (_, access) => access.cluster(Operation.Alter),
+  errorResponse: topLevelError,
+  handle({ broker, request, respond }) {
+    const { topics, timeoutMs, allowReplicationFactorChange } = request;
+    const wanted = topics.flatMap(({ name: topic, partitions }) =>
+      partitions.map(({ partitionIndex: partition, replicas }): Reassignment => ({ topic, partition, replicas })),
+    );
+    const reassign = (reassignment: Reassignment, done: (result: Reassigned) => void): void => {
+      const errorCode = refusal(broker, reassignment, allowReplicationFactorChange);
+      if (errorCode !== ErrorCode.NONE) {
+        done({ errorCode, errorMessage: null });
+        return;
+      }
+      const { replicas, ...place } = reassignment;
+      const change = { ...place, replicas: replicas === null ? null : [...replicas] };
+      broker.shell.callStore('alterReassignments', [[change], { timeoutMs: Math.max(1, timeoutMs) }], (reply) => {
+        if ('error' in reply) {
+          done({ errorCode: errorNumberOf(reply.error), errorMessage: reply.error.message });
+          return;
+        }
+        const [partition] = reply.value;
+        done({ errorCode: ErrorCode.NONE, errorMessage: null, ...(partition === undefined ? {} : { partition }) });
+      });
+    };
+    // One call for each partition, so that a refused move does not stop the others.
+    mapConcurrently(wanted, reassign, (results) => {
+      const inOrder = results.values();
+      const responses = topics.map(({ name, partitions }) => ({
+        name,
+        partitions: partitions.map(({ partitionIndex }) => {
+          const { errorCode, errorMessage } = must(inOrder.next().value, 'a result for each partition');
+          return { partitionIndex, errorCode, errorMessage };
+        }),
+      }));
+      const changed = results.flatMap(({ partition }) => partition ?? []);
+      const finish = (): void => respond({ allowReplicationFactorChange, errorCode: ErrorCode.NONE, responses });
+      whenChanged(broker, changed, finish, timeoutMs);
+    });
+  },
+});
+
+interface Reassignment {
+  readonly topic: string;
+  readonly partition: number;
+  /** Null: cancels the reassignment. */
+  readonly replicas: readonly number[] | null;
+}
+
+interface Reassigned {
+  readonly errorCode: ErrorNumber;
+  readonly errorMessage: string | null;
+  readonly partition?: PartitionInfo;
+}
+
+/** Errors that the metadata would not report, or not under the same code. */
+function refusal({ image }: Broker, { topic, partition, replicas }: Reassignment, mayResize: boolean): ErrorNumber {
+  const known = image.findPartition(topic, partition);
+  if (known === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  if (replicas === null) return isReassigning(known) ? ErrorCode.NONE : ErrorCode.NO_REASSIGNMENT_IN_PROGRESS;
+  const size = known.replicas.length - (known.removingReplicas?.length ?? 0);
+  return mayResize || replicas.length === size ? ErrorCode.NONE : ErrorCode.INVALID_REPLICATION_FACTOR;
+}

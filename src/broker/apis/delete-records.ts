@@ -1,0 +1,83 @@
+/** DeleteRecords: responds once every running replica has deleted the messages, so that no leader brings them back. */
+import type { ResponseOf } from '../../kafka/protocol/api.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { NO_UUID } from '../../kafka/protocol/fields.js';
+import { deleteRecords } from '../../kafka/protocol/schemas/records.js';
+import type { Broker } from '../broker.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler, errorForEachPartition } from './shared/handler.js';
+import { findLed, type Led } from './shared/topics.js';
+
+type DeleteResponse = ResponseOf<typeof deleteRecords>;
+type Deleted = Omit<DeleteResponse['topics'][number]['partitions'][number], 'partitionIndex'>;
+
+/** Kafka's value for "everything committed". */
+const ALL = -1;
+
+export const deleteRecordsHandler = defineHandler({
+  api: deleteRecords,
+  partitions: ['topics', 'partitions', 'partitionIndex'],
+  authorize: (_, access) => ({ topics: ({ name }) => access.topic(Operation.Delete, name) }),
+  errorResponse: errorForEachPartition,
+  handle({ broker, request, respond }) {
+    const deadline = broker.shell.now() + request.timeoutMs;
+    let open = 1;
+    const finishOne = (): void => {
+      open -= 1;
+      if (open === 0) respond({ topics });
+    };
+    const topics = request.topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex, offset }) => {
+        const led = findLed(broker, { name, topicId: NO_UUID }, partitionIndex);
+        const errorCode = typeof led === 'number' ? led : deleteBefore(broker, led, offset);
+        const result = { partitionIndex, errorCode, lowWatermark: -1 };
+        if (typeof led === 'number' || errorCode !== ErrorCode.NONE) return result;
+        open += 1;
+        awaitFollowers(broker, led, deadline, (deleted) => {
+          Object.assign(result, deleted);
+          finishOne();
+        });
+        return result;
+      }),
+    }));
+    finishOne();
+  },
+});
+
+function deleteBefore(broker: Broker, { replica }: Led, requested: number): ErrorNumber {
+  const { log, highWatermark, state } = replica;
+  if (!state.deletes) return ErrorCode.POLICY_VIOLATION;
+  const offset = requested === ALL ? highWatermark : requested;
+  if (offset < 0 || offset > highWatermark) return ErrorCode.OFFSET_OUT_OF_RANGE;
+  const remove = (): ErrorNumber => {
+    const { bytes } = log;
+    log.deleteBefore(offset);
+    broker.grew(replica, log.bytes - bytes);
+    return ErrorCode.NONE;
+  };
+  return broker.logs.attempt(replica, remove) ?? ErrorCode.KAFKA_STORAGE_ERROR;
+}
+
+function awaitFollowers(
+  broker: Broker,
+  { replica, leadership }: Led,
+  deadline: number,
+  done: (deleted: Deleted) => void,
+): void {
+  const [keys, { startOffset }] = [[replica.state.key], replica.log];
+  const isRunning = (id: number): boolean =>
+    broker.runningIds.has(id) && broker.image.brokers.get(id)?.status === 'alive';
+  const look = (isDue = false): boolean => {
+    const lowWatermark = leadership.lowWatermark(isRunning);
+    if (replica.leadership !== leadership) done({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, lowWatermark: -1 });
+    else if (lowWatermark >= startOffset) done({ errorCode: ErrorCode.NONE, lowWatermark });
+    else if (isDue) done({ errorCode: ErrorCode.REQUEST_TIMED_OUT, lowWatermark });
+    else return false;
+    broker.stopAwaiting(keys, look);
+    stopClock();
+    return true;
+  };
+  const stopClock = broker.deadlines.add(deadline, () => look(true));
+  if (!look()) broker.awaitMessages(keys, look);
+}

@@ -1,0 +1,28 @@
+/** DescribeAcls: lists the ACLs that match a filter. */
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { describeAcls } from '../../kafka/protocol/schemas/security.js';
+import { accessRulesIn, Operation, passesFilter } from '../security/access-rules.js';
+import { defineHandler, topLevelError } from './shared/handler.js';
+import { ACLS_DISABLED } from './shared/outcome.js';
+import { groupBy } from './shared/repeated-entries.js';
+
+export const describeAclsHandler = defineHandler({
+  api: describeAcls,
+  authorize: (_, access) => access.cluster(Operation.Describe),
+  errorResponse: topLevelError,
+  handle({ broker, request, respond }) {
+    if (broker.options.authorization === null) {
+      respond({ ...ACLS_DISABLED, resources: [] });
+      return;
+    }
+    const rules = accessRulesIn(broker.image).filter((rule) => passesFilter(rule, request));
+    const resources = groupBy(rules, (rule) => `${rule.resourceType} ${rule.patternType} ${rule.resourceName}`);
+    respond({
+      errorCode: ErrorCode.NONE,
+      resources: Array.from(resources.values(), (acls) => {
+        const { resourceType, resourceName, patternType } = acls[0];
+        return { resourceType, resourceName, patternType, acls };
+      }),
+    });
+  },
+});

@@ -1,0 +1,69 @@
+/** DescribeConfigs: the settings of topics, brokers and groups, under Kafka's names. */
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { describeConfigs } from '../../kafka/protocol/schemas/administration.js';
+import type { Broker } from '../broker.js';
+import { Operation } from '../security/access-rules.js';
+import { settingsOfBroker } from './shared/broker-configs.js';
+import { DOCUMENTATION } from './shared/config-documentation.js';
+import { authorizeResource, NO_SETTINGS, RESOURCE_KINDS, TOPIC_RESOURCE } from './shared/config-resources.js';
+import { settingsOfGroup } from './shared/group-configs.js';
+import { defineHandler } from './shared/handler.js';
+import { onceEach } from './shared/repeated-entries.js';
+import { settingsOf, synonymsOf } from './shared/topic-configs.js';
+import { errorOfName } from './shared/topics.js';
+
+type Described = ResponseOf<typeof describeConfigs>['results'][number];
+type RequestedResource = RequestOf<typeof describeConfigs>['resources'][number];
+type Details = Pick<RequestOf<typeof describeConfigs>, 'includeSynonyms' | 'includeDocumentation'>;
+
+export const describeConfigsHandler = defineHandler({
+  api: describeConfigs,
+  authorize: (_, access) => ({
+    resources: (resource) => authorizeResource(access, Operation.DescribeConfigs, resource),
+  }),
+  errorResponse: ({ resources }, errorCode) => ({
+    results: resources.map(({ resourceType, resourceName }) => ({ errorCode, resourceType, resourceName })),
+  }),
+  handle({ broker, request, respond }) {
+    const resources = onceEach(request.resources, (resource) => JSON.stringify(resource));
+    respond({ results: resources.map((resource) => describe(broker, resource, request)) });
+  },
+});
+
+function describe(
+  broker: Broker,
+  request: RequestedResource,
+  { includeSynonyms, includeDocumentation }: Details,
+): Described {
+  const { resourceType, resourceName, configurationKeys } = request;
+  const resource = { resourceType, resourceName, configs: [] };
+  const kind = RESOURCE_KINDS[resourceType];
+  if (kind !== undefined) {
+    const settings = kind === 'broker' ? settingsOfBroker(broker, resourceName) : settingsOfGroup(broker, resourceName);
+    if (settings === null) return { ...resource, errorCode: ErrorCode.INVALID_REQUEST };
+    const configs = settings
+      .filter(({ name }) => configurationKeys?.includes(name) ?? true)
+      .map((each) => (includeSynonyms ? each : { ...each, synonyms: [] }));
+    return { ...resource, errorCode: ErrorCode.NONE, configs };
+  }
+  if (resourceType !== TOPIC_RESOURCE)
+    return { ...resource, errorCode: ErrorCode.INVALID_REQUEST, errorMessage: NO_SETTINGS };
+  const info = broker.image.findTopic(resourceName)?.info;
+  if (info === undefined) return { ...resource, errorCode: errorOfName(resourceName) };
+  return {
+    resourceType,
+    resourceName,
+    errorCode: ErrorCode.NONE,
+    // The list is made while the response is written, since those of all topics together would not fit into the heap.
+    get configs() {
+      return settingsOf(info.config)
+        .filter(({ name }) => configurationKeys?.includes(name) ?? true)
+        .map((each) => ({
+          ...each,
+          synonyms: includeSynonyms ? synonymsOf(each) : [],
+          ...(includeDocumentation ? { documentation: DOCUMENTATION[each.name] ?? null } : {}),
+        }));
+    },
+  };
+}

@@ -1,0 +1,61 @@
+/** DescribeGroups: the members and assignments of classic groups. */
+import type { ResponseOf } from '../../kafka/protocol/api.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { describeGroups } from '../../kafka/protocol/schemas/groups.js';
+import { textToBytes } from '../../metadata/groups/bytes-as-text.js';
+import type { GroupDescription } from '../../metadata/groups/queries.js';
+import { Operation } from '../security/access-rules.js';
+import { callGroups } from './shared/groups.js';
+import { defineHandler } from './shared/handler.js';
+import { mapConcurrently } from './shared/map-concurrently.js';
+import { clientIdIn } from './shared/member-ids.js';
+
+type DescribedGroup = ResponseOf<typeof describeGroups>['groups'][number];
+
+/** Older clients treat a missing group as a dead one. */
+const KNOWS_MISSING_GROUPS = 6;
+
+export const describeGroupsHandler = defineHandler({
+  api: describeGroups,
+  authorize: (_, access) => ({ groups: (groupId) => access.group(Operation.Describe, groupId) }),
+  errorResponse: ({ groups }, errorCode) => ({ groups: groups.map((groupId) => ({ errorCode, groupId })) }),
+  handle({ broker, access, request, respond, header }) {
+    const describeOne = (groupId: string, described: (group: DescribedGroup) => void): void => {
+      callGroups(broker, 'describe', [groupId], (errorCode, group) => {
+        // ConsumerGroupDescribe describes the others.
+        const found = group?.type === 'consumer' ? undefined : group;
+        const isMissing = found === undefined && header.version >= KNOWS_MISSING_GROUPS;
+        described(describe(groupId, isMissing ? ErrorCode.GROUP_ID_NOT_FOUND : errorCode, found));
+      });
+    };
+    const withOperations = (group: DescribedGroup): DescribedGroup => ({
+      ...group,
+      authorizedOperations: access.operations(
+        request.includeAuthorizedOperations && !group.errorCode,
+        'Group',
+        group.groupId,
+      ),
+    });
+    mapConcurrently([...new Set(request.groups)], describeOne, (groups) =>
+      respond({ groups: groups.map(withOperations) }),
+    );
+  },
+});
+
+function describe(groupId: string, errorCode: ErrorNumber, found: GroupDescription | null | undefined): DescribedGroup {
+  return {
+    groupId,
+    errorCode,
+    groupState: found ? found.state : 'Dead',
+    protocolType: found?.protocolType ?? '',
+    protocolData: found?.protocol ?? '',
+    members: (found?.members ?? []).map(({ memberId, instanceId = null, metadata, assignment }) => ({
+      memberId,
+      groupInstanceId: instanceId,
+      clientId: clientIdIn(memberId),
+      clientHost: '',
+      memberMetadata: textToBytes(metadata),
+      memberAssignment: textToBytes(assignment),
+    })),
+  };
+}

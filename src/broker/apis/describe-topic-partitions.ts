@@ -1,0 +1,79 @@
+/**
+ * DescribeTopicPartitions: the partitions of many topics in pieces. Each piece ends with a cursor, at which the client
+ * continues.
+ */
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { NO_UUID } from '../../kafka/protocol/fields.js';
+import { describeTopicPartitions } from '../../kafka/protocol/schemas/cluster.js';
+import { compareCodeUnits } from '../../metadata/code-units.js';
+import { topicIdOf } from '../../metadata/topic-id.js';
+import type { ViewImage } from '../../metadata/watching/view-image.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler } from './shared/handler.js';
+import { describePartition, errorOfName, visibleTopics } from './shared/topics.js';
+
+type Request = RequestOf<typeof describeTopicPartitions>;
+type Response = ResponseOf<typeof describeTopicPartitions>;
+type TopicResponse = Response['topics'][number];
+
+/** Kafka's default of `max.request.partition.size.limit`. */
+const MAX_PARTITIONS = 2_000;
+
+export const describeTopicPartitionsHandler = defineHandler({
+  api: describeTopicPartitions,
+  authorize: (_, access) => ({ topics: ({ name }) => access.topic(Operation.Describe, name) }),
+  errorResponse: ({ topics }, errorCode) => ({ topics: topics.map(({ name }) => ({ errorCode, name })) }),
+  handle({ broker, access, request, respond }) {
+    if (!isSound(request)) {
+      // The response has no error code of its own.
+      const errorCode = ErrorCode.INVALID_REQUEST;
+      respond({ topics: request.topics.map(({ name }) => ({ errorCode, name, topicId: NO_UUID, partitions: [] })) });
+      return;
+    }
+    const { topics, nextCursor = null } = describe(broker.image, request);
+    respond({ topics: visibleTopics(access, topics, true), nextCursor });
+  },
+});
+
+/** A cursor must point into the topics of the request. */
+function isSound({ topics, cursor }: Request): boolean {
+  if (cursor === null) return true;
+  return cursor.partitionIndex >= 0 && (topics.length === 0 || topics.some(({ name }) => name === cursor.topicName));
+}
+
+function describe(image: ViewImage, { topics: requested, responsePartitionLimit, cursor }: Request): Response {
+  const first = cursor ?? { topicName: '', partitionIndex: 0 };
+  const names = (requested.length === 0 ? image.listTopics() : requested).map(({ name }) => name);
+  const topics: TopicResponse[] = [];
+  let left = Math.max(1, Math.min(MAX_PARTITIONS, responsePartitionLimit));
+  for (const name of [...new Set(names)].sort(compareCodeUnits)) {
+    if (name < first.topicName) continue;
+    if (left === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };
+    const start = name === first.topicName ? first.partitionIndex : 0;
+    const topic = describeTopic(image, name, [start, start + left]);
+    topics.push(topic);
+    left -= topic.partitions.length;
+    const next = start + topic.partitions.length;
+    if (next < image.listPartitions(name).length) {
+      return { topics, nextCursor: { topicName: name, partitionIndex: next } };
+    }
+  }
+  return { topics };
+}
+
+function describeTopic(image: ViewImage, name: string, [start, end]: readonly [number, number]): TopicResponse {
+  const info = image.findTopic(name)?.info;
+  if (info === undefined) return { errorCode: errorOfName(name), name, topicId: NO_UUID, partitions: [] };
+  const partitions = image
+    .listPartitions(name)
+    .slice(start, end)
+    .map((partition) => ({
+      errorCode: ErrorCode.NONE,
+      ...describePartition(partition),
+      // A replica outside the ISR can never lead here without a loss.
+      eligibleLeaderReplicas: [],
+      lastKnownElr: [],
+    }));
+  return { errorCode: ErrorCode.NONE, name, topicId: topicIdOf(info), partitions };
+}

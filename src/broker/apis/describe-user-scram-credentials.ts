@@ -1,0 +1,36 @@
+/** DescribeUserScramCredentials: the users that Kafka's tools have created, with their mechanisms. */
+import type { ResponseOf } from '../../kafka/protocol/api.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { describeUserScramCredentials } from '../../kafka/protocol/schemas/security.js';
+import { SCRAM_MECHANISMS } from '../../kafka/protocol/scram-proof.js';
+import { Operation } from '../security/access-rules.js';
+import { findScramKeys } from '../security/scram-credentials.js';
+import { defineHandler, topLevelError } from './shared/handler.js';
+import { groupBy } from './shared/repeated-entries.js';
+
+type Described = ResponseOf<typeof describeUserScramCredentials>['results'][number];
+
+export const describeUserScramCredentialsHandler = defineHandler({
+  api: describeUserScramCredentials,
+  authorize: (_, access) => access.cluster(Operation.Describe),
+  errorResponse: topLevelError,
+  handle({ broker: { image }, request, respond }) {
+    const named = groupBy(request.users ?? [], ({ name }) => name);
+    const known = [...image.settings.values()].filter(({ kind }) => kind === 'user').map(({ name }) => name);
+    const describe = (user: string): Described => {
+      if ((named.get(user)?.length ?? 0) > 1) {
+        const errorMessage = `user ${user} is listed twice`;
+        return { user, errorCode: ErrorCode.DUPLICATE_RESOURCE, errorMessage, credentialInfos: [] };
+      }
+      const credentialInfos = SCRAM_MECHANISMS.flatMap((mechanism, place) => {
+        const keys = findScramKeys(image, user, mechanism);
+        return keys === null ? [] : [{ mechanism: place + 1, iterations: keys.iterations }];
+      });
+      if (credentialInfos.length > 0) return { user, errorCode: ErrorCode.NONE, credentialInfos };
+      const errorMessage = `there is no user ${user} with a password that was set by a tool`;
+      return { user, errorCode: ErrorCode.RESOURCE_NOT_FOUND, errorMessage, credentialInfos };
+    };
+    const results = (named.size === 0 ? known : [...named.keys()]).map(describe);
+    respond({ errorCode: ErrorCode.NONE, results });
+  },
+});

@@ -1,0 +1,33 @@
+/** EndTxn: responds once all partitions have the outcome, so that a consumer that reads afterwards sees it. */
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { endTxn } from '../../kafka/protocol/schemas/transactions.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler, topLevelError } from './shared/handler.js';
+import { proposeToTransaction } from './shared/transactions.js';
+
+/** Since this version, the producer gets its next epoch with each transaction (KIP-890). */
+const RAISES_EPOCHS = 5;
+
+export const endTxnHandler = defineHandler({
+  api: endTxn,
+  authorize: ({ transactionalId }, access) => access.transactionalId(Operation.Write, transactionalId),
+  errorResponse: topLevelError,
+  handle(exchange) {
+    const { request, respond, broker, header } = exchange;
+    const { transactionalId, producerId, producerEpoch, committed: commits } = request;
+    const unusedProducerId = broker.takeProducerId();
+    if (unusedProducerId === null) {
+      respond({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
+      return;
+    }
+    const raisesEpoch = header.version >= RAISES_EPOCHS;
+    const data = { transactionalId, producerId, producerEpoch, commits, raisesEpoch, unusedProducerId };
+    proposeToTransaction(exchange, { type: 'end_transaction', data }, (errorCode, ending) => {
+      if (ending === null) respond({ errorCode });
+      else {
+        const next = { producerId: ending.producerId, producerEpoch: ending.producerEpoch };
+        broker.transactionEnds.finish(transactionalId, ending, () => respond({ errorCode, ...next }));
+      }
+    });
+  },
+});

@@ -1,0 +1,28 @@
+/** IncrementalAlterConfigs: changes the listed settings, and keeps the others. */
+import { incrementalAlterConfigs } from '../../kafka/protocol/schemas/administration.js';
+import { Operation } from '../security/access-rules.js';
+import { alterResources, authorizeResource } from './shared/config-resources.js';
+import { defineHandler } from './shared/handler.js';
+
+const OPERATIONS = ['set', 'delete', 'append', 'subtract'] as const;
+
+export const incrementalAlterConfigsHandler = defineHandler({
+  api: incrementalAlterConfigs,
+  authorize: (_, access) => ({ resources: (resource) => authorizeResource(access, Operation.AlterConfigs, resource) }),
+  errorResponse: ({ resources }, errorCode) => ({
+    responses: resources.map(({ resourceType, resourceName }) => ({ errorCode, resourceType, resourceName })),
+  }),
+  handle(exchange) {
+    const { request } = exchange;
+    const wanted = request.resources.map(({ resourceType, resourceName, configs }) => ({
+      resourceType,
+      resourceName,
+      changes: configs.map(({ name, configOperation, value }) => ({
+        key: name,
+        op: OPERATIONS[configOperation],
+        ...(value === null ? {} : { value }),
+      })),
+    }));
+    alterResources(exchange, request.validateOnly, wanted);
+  },
+});

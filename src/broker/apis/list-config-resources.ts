@@ -1,0 +1,30 @@
+/** ListConfigResources: all topics and brokers, since any of them may have settings, and the groups that have some. */
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { listConfigResources } from '../../kafka/protocol/schemas/administration.js';
+import { Operation } from '../security/access-rules.js';
+import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from './shared/config-resources.js';
+import { defineHandler, topLevelError } from './shared/handler.js';
+
+export const listConfigResourcesHandler = defineHandler({
+  api: listConfigResources,
+  authorize: (_, access) => access.cluster(Operation.DescribeConfigs),
+  errorResponse: topLevelError,
+  handle({ broker, header, request, respond }) {
+    if (header.version === 0) {
+      // It asks for settings of client metrics, and there are none.
+      respond({ errorCode: ErrorCode.NONE, configResources: [] });
+      return;
+    }
+    const known = [
+      ...broker.image.listTopics().map(({ name: resourceName }) => ({ resourceType: TOPIC_RESOURCE, resourceName })),
+      ...broker.image.listBrokers().map(({ id }) => ({ resourceType: BROKER_RESOURCE, resourceName: String(id) })),
+      ...[...broker.image.settings.values()]
+        .filter(({ kind }) => kind === 'group')
+        .map(({ name: resourceName }) => ({ resourceType: GROUP_RESOURCE, resourceName })),
+    ];
+    const types = new Set(request.resourceTypes);
+    const isWanted = ({ resourceType }: { readonly resourceType: number }): boolean =>
+      types.size === 0 || types.has(resourceType);
+    respond({ errorCode: ErrorCode.NONE, configResources: known.filter(isWanted) });
+  },
+});

@@ -1,0 +1,33 @@
+/** ListGroups: the groups that this broker coordinates, as far as the client may describe them. */
+import { listGroups } from '../../kafka/protocol/schemas/groups.js';
+import { isListedBy } from './shared/brokers.js';
+import { callGroups } from './shared/groups.js';
+import { allowEveryone, defineHandler, topLevelError } from './shared/handler.js';
+
+export const listGroupsHandler = defineHandler({
+  api: listGroups,
+  authorize: allowEveryone,
+  errorResponse: topLevelError,
+  handle({ broker, access, request, respond }) {
+    const [hasState, hasType] = [filterOf(request.statesFilter), filterOf(request.typesFilter)];
+    callGroups(broker, 'list', [], (errorCode, found) => {
+      const groups = (found ?? [])
+        .filter(({ groupId }) => isListedBy(broker, groupId))
+        .filter(({ groupId }) => access.mayDescribe('Cluster') || access.mayDescribe('Group', groupId))
+        .map(({ groupId, protocolType, state, type }) => ({
+          groupId,
+          protocolType,
+          groupState: state,
+          groupType: type ?? 'classic',
+        }))
+        .filter(({ groupState, groupType }) => hasState(groupState) && hasType(groupType));
+      respond({ errorCode, groups });
+    });
+  },
+});
+
+/** As in Kafka, upper and lower case are the same, and an empty filter lets everything pass. */
+function filterOf(values: readonly string[]): (value: string) => boolean {
+  const wanted = new Set(values.map((each) => each.toLowerCase()));
+  return (value) => wanted.size === 0 || wanted.has(value.toLowerCase());
+}

@@ -1,0 +1,31 @@
+/** ListPartitionReassignments: the partitions whose replicas are moving. */
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { listPartitionReassignments } from '../../kafka/protocol/schemas/administration.js';
+import { isReassigning } from '../../metadata/reassignment.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler, topLevelError } from './shared/handler.js';
+import { allPartitions } from './shared/topics.js';
+
+export const listPartitionReassignmentsHandler = defineHandler({
+  api: listPartitionReassignments,
+  authorize: (_, access) => access.cluster(Operation.Describe),
+  errorResponse: topLevelError,
+  handle({ broker, request, respond }) {
+    const wanted =
+      request.topics?.map(({ name: topic, partitionIndexes }) => ({ topic, partitions: partitionIndexes })) ??
+      allPartitions(broker, isReassigning);
+    const topics = wanted.map(({ topic, partitions }) => ({
+      name: topic,
+      partitions: partitions
+        .flatMap((partition) => broker.image.findPartition(topic, partition) ?? [])
+        .filter(isReassigning)
+        .map(({ partition, replicas, addingReplicas = [], removingReplicas = [] }) => ({
+          partitionIndex: partition,
+          replicas,
+          addingReplicas,
+          removingReplicas,
+        })),
+    }));
+    respond({ errorCode: ErrorCode.NONE, topics: topics.filter(({ partitions }) => partitions.length > 0) });
+  },
+});

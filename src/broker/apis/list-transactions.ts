@@ -1,0 +1,33 @@
+/** ListTransactions: the transactions that this broker coordinates, as far as the client may describe them. */
+import { listTransactions } from '../../kafka/protocol/schemas/transactions.js';
+import { isListedBy } from './shared/brokers.js';
+import { allowEveryone, defineHandler, topLevelError } from './shared/handler.js';
+import { readTransactions } from './shared/transactions.js';
+
+const STATES = new Set(['Empty', 'Ongoing', 'PrepareCommit', 'PrepareAbort', 'CompleteCommit', 'CompleteAbort']);
+
+export const listTransactionsHandler = defineHandler({
+  api: listTransactions,
+  authorize: allowEveryone,
+  errorResponse: topLevelError,
+  handle({ broker, access, request, respond }) {
+    const { stateFilters, producerIdFilters, durationFilter } = request;
+    const [states, producers] = [new Set(stateFilters), new Set(producerIdFilters)];
+    const unknownStateFilters = stateFilters.filter((state) => !STATES.has(state));
+    readTransactions(broker, (errorCode, found) => {
+      const now = broker.shell.unixMs();
+      const own = found.filter(
+        ({ transactionalId: id }) => isListedBy(broker, id) && access.mayDescribe('TransactionalId', id),
+      );
+      const wanted = own.filter(({ state, producerId, startedAt }) => {
+        const isState = stateFilters.length === 0 || states.has(state);
+        const isProducer = producerIdFilters.length === 0 || producers.has(producerId);
+        return isState && isProducer && (durationFilter < 0 || now - startedAt > durationFilter);
+      });
+      const transactionStates = wanted.map(({ transactionalId, producerId, state }) => {
+        return { transactionalId, producerId, transactionState: state };
+      });
+      respond({ errorCode, unknownStateFilters, transactionStates });
+    });
+  },
+});

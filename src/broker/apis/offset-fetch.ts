@@ -1,0 +1,165 @@
+/** OffsetFetch: returns the committed offsets of consumer groups. */
+import type { ResponseOf } from '../../kafka/protocol/api.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { NO_UUID } from '../../kafka/protocol/fields.js';
+import { offsetFetch } from '../../kafka/protocol/schemas/groups.js';
+import type { GroupQueryValue } from '../../metadata/groups/queries.js';
+import { topicIdOf } from '../../metadata/topic-id.js';
+import type { TransactionPartition } from '../../metadata/transactions/transaction.js';
+import type { Broker } from '../broker.js';
+import { Operation } from '../security/access-rules.js';
+import type { Access } from '../security/access.js';
+import { callGroups } from './shared/groups.js';
+import { defineHandler } from './shared/handler.js';
+import { mapConcurrently } from './shared/map-concurrently.js';
+import { indexByPartition } from './shared/partition-index.js';
+import { groupBy, mergeTopics } from './shared/repeated-entries.js';
+import { findTopic, type NamedTopic } from './shared/topics.js';
+
+type Committed = GroupQueryValue['fetch_offsets'];
+type FetchResponse = ResponseOf<typeof offsetFetch>;
+type FetchedGroup = FetchResponse['groups'][number];
+type FetchedTopic = FetchedGroup['topics'][number];
+type FetchedPartition = FetchedTopic['partitions'][number];
+
+export const offsetFetchHandler = defineHandler({
+  api: offsetFetch,
+  authorize: ({ groupId }, access) =>
+    groupId === ''
+      ? { groups: (group) => access.group(Operation.Describe, group.groupId) }
+      : access.group(Operation.Describe, groupId),
+  errorResponse: ({ groups }, errorCode) => ({
+    errorCode,
+    groups: groups.map(({ groupId }) => ({ groupId, errorCode })),
+  }),
+  handle({ broker, access, request, respond, header }) {
+    const byName = request.topics?.map((topic) => ({ ...topic, topicId: NO_UUID })) ?? null;
+    const wanted = header.version >= 8 ? mergeGroups(request.groups) : [{ groupId: request.groupId, topics: byName }];
+    const fetchGroup = (group: RequestedGroup, fetched: (group: FetchedGroup) => void): void => {
+      const { groupId, topics } = group;
+      checkMember(broker, group, (refusal) => {
+        if (refusal !== ErrorCode.NONE) {
+          fetched({ groupId, errorCode: refusal, topics: [] });
+          return;
+        }
+        const read = (pending: readonly TransactionPartition[] | null): void => {
+          if (pending === null) {
+            fetched({ groupId, errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, topics: [] });
+            return;
+          }
+          callGroups(broker, 'fetchOffsets', [groupId], (errorCode, committed) => {
+            const found = markUnstable(topicsOf(broker, topics, committed ?? []), pending);
+            fetched({ groupId, errorCode, topics: hideForbidden(access, found, topics !== null) });
+          });
+        };
+        // Read first: a transaction that ends in between has changed the offsets.
+        if (request.requireStable) readPending(broker, groupId, read);
+        else read([]);
+      });
+    };
+    mapConcurrently(wanted, fetchGroup, (groups) => {
+      respond({ topics: groups[0]?.topics ?? [], errorCode: groups[0]?.errorCode ?? ErrorCode.NONE, groups });
+    });
+  },
+});
+
+interface RequestedTopic extends NamedTopic {
+  readonly partitionIndexes: readonly number[];
+}
+
+interface RequestedGroup {
+  readonly groupId: string;
+  /** Only members of the consumer protocol tell who they are. */
+  readonly memberId?: string | null;
+  readonly memberEpoch?: number;
+  /** Null: all committed offsets. */
+  readonly topics: readonly RequestedTopic[] | null;
+}
+
+function mergeGroups(groups: readonly RequestedGroup[]): RequestedGroup[] {
+  return Array.from(groupBy(groups, ({ groupId }) => groupId).values(), (same) => ({
+    ...same[0],
+    topics: same.some(({ topics }) => topics === null) ? null : same.flatMap(({ topics }) => topics ?? []),
+  }));
+}
+
+/** The partitions whose offsets depend on an open transaction. Null: the metadata did not respond. */
+function readPending(
+  broker: Broker,
+  groupId: string,
+  done: (pending: readonly TransactionPartition[] | null) => void,
+): void {
+  broker.shell.callStore('query', [{ type: 'pending_offsets', groupId }], (result) =>
+    done('error' in result ? null : (result.value.value as TransactionPartition[])),
+  );
+}
+
+/** An open transaction may still change these offsets, so the client asks again. */
+function markUnstable(topics: FetchedTopic[], pending: readonly TransactionPartition[]): FetchedTopic[] {
+  if (pending.length === 0) return topics;
+  const findOpen = indexByPartition(pending);
+  return topics.map((topic) => ({
+    ...topic,
+    partitions: topic.partitions.map((found) =>
+      findOpen(topic.name, found.partitionIndex) ? refused(found, ErrorCode.UNSTABLE_OFFSET_COMMIT) : found,
+    ),
+  }));
+}
+
+function refused({ partitionIndex }: FetchedPartition, errorCode: ErrorNumber): FetchedPartition {
+  return { partitionIndex, errorCode, committedOffset: -1, committedLeaderEpoch: -1, metadata: '' };
+}
+
+/** A member that was removed, or does not know its newest epoch, must not go on from offsets of others. */
+function checkMember(
+  broker: Broker,
+  { groupId, memberId = null, memberEpoch = -1 }: RequestedGroup,
+  checked: (error: ErrorNumber) => void,
+): void {
+  if (memberId === null && memberEpoch < 0) {
+    checked(ErrorCode.NONE);
+    return;
+  }
+  callGroups(broker, 'describe', [groupId], (errorCode, group) => {
+    if (group?.type !== 'consumer') {
+      checked(errorCode);
+      return;
+    }
+    const member = group.members.find((each) => each.memberId === memberId)?.consumer;
+    if (member === undefined) checked(ErrorCode.UNKNOWN_MEMBER_ID);
+    else checked(member.memberEpoch === memberEpoch ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH);
+  });
+}
+
+/** `requested`: null means all committed offsets. */
+function topicsOf(broker: Broker, requested: readonly RequestedTopic[] | null, committed: Committed): FetchedTopic[] {
+  const findCommitted = indexByPartition(committed);
+  const wanted =
+    requested ??
+    committed.map(({ topic, partition }) => ({ name: topic, topicId: NO_UUID, partitionIndexes: [partition] }));
+  return mergeTopics(wanted).map((topic) => {
+    const info = findTopic(broker, topic)?.info;
+    const name = info?.name ?? topic.name;
+    const errorCode = info === undefined && topic.topicId !== NO_UUID ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.NONE;
+    const partitions = topic.partitionIndexes.map((partitionIndex) => {
+      const found = findCommitted(name, partitionIndex);
+      return {
+        partitionIndex,
+        committedOffset: found?.offset ?? -1,
+        committedLeaderEpoch: found?.leaderEpoch ?? -1,
+        metadata: found?.metadata ?? '',
+        errorCode,
+      };
+    });
+    return { name, topicId: info === undefined ? topic.topicId : topicIdOf(info), partitions };
+  });
+}
+
+/** A topic that the client has not named is left out, since the client must not learn of it. */
+function hideForbidden(access: Access, topics: readonly FetchedTopic[], areNamed: boolean): FetchedTopic[] {
+  return topics.flatMap((topic): FetchedTopic[] => {
+    const errorCode = access.topic(Operation.Describe, topic);
+    if (errorCode === ErrorCode.NONE) return [topic];
+    return areNamed ? [{ ...topic, partitions: topic.partitions.map((found) => refused(found, errorCode)) }] : [];
+  });
+}

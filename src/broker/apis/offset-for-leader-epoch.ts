@@ -1,0 +1,30 @@
+/** OffsetForLeaderEpoch: where a leader epoch ends. With it, a consumer finds out whether the log was truncated. */
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { NO_UUID } from '../../kafka/protocol/fields.js';
+import { offsetForLeaderEpoch } from '../../kafka/protocol/schemas/records.js';
+import { Operation } from '../security/access-rules.js';
+import { defineHandler } from './shared/handler.js';
+import { findLed } from './shared/topics.js';
+
+export const offsetForLeaderEpochHandler = defineHandler({
+  api: offsetForLeaderEpoch,
+  authorize: (_, access) => ({ topics: ({ topic }) => access.topic(Operation.Describe, topic) }),
+  errorResponse: ({ topics }, errorCode) => ({
+    topics: topics.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map(({ partition }) => ({ partition, errorCode, endOffset: -1 })),
+    })),
+  }),
+  handle({ broker, request, respond }) {
+    const topics = request.topics.map(({ topic, partitions }) => ({
+      topic,
+      partitions: partitions.map(({ partition, currentLeaderEpoch, leaderEpoch }) => {
+        const led = findLed(broker, { name: topic, topicId: NO_UUID }, partition, currentLeaderEpoch);
+        if (typeof led === 'number') return { errorCode: led, partition, leaderEpoch: -1, endOffset: -1 };
+        const { epoch, endOffset } = led.leadership.endOf(leaderEpoch);
+        return { errorCode: ErrorCode.NONE, partition, leaderEpoch: epoch, endOffset };
+      }),
+    }));
+    respond({ topics });
+  },
+});

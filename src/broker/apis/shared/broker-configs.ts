@@ -1,0 +1,66 @@
+/** The settings of a broker under Kafka's names: its options, and those that can change while it runs. */
+import { settingsKey } from '../../../metadata/model.js';
+import type { Broker } from '../../broker.js';
+import { CHANGING_SETTINGS } from '../../changing-settings.js';
+import { defaultsForTopics, type DescribedSetting, type Synonym } from './topic-configs.js';
+
+/** Kafka's numbers for where a value comes from. */
+const SET_FOR_BROKER = 2;
+const SET_FOR_CLUSTER = 3;
+const IS_OPTION = 4;
+const TYPES = { boolean: 1, string: 2, number: 3 } as const;
+const LONG = 5;
+
+interface BrokerSetting extends DescribedSetting {
+  readonly synonyms: readonly Synonym[];
+}
+
+/** `id`: '' = only what is set for all brokers. Null: there is no such broker. */
+export function settingsOfBroker(broker: Broker, id: string): BrokerSetting[] | null {
+  if (id !== '' && !broker.image.brokers.has(Number(id))) return null;
+  const changed = changedSettings(broker, id);
+  const names = new Set(changed.map(({ name }) => name));
+  const fixed = id === '' ? [] : [...optionsOf(broker, id), ...defaultsForTopics()];
+  return [...changed, ...fixed.filter(({ name }) => !names.has(name)).map(withSynonym)];
+}
+
+function changedSettings({ image }: Broker, id: string): BrokerSetting[] {
+  return Object.keys(CHANGING_SETTINGS.broker).flatMap((name) => {
+    const synonyms = (id === '' ? [''] : [id, '']).flatMap((each) => {
+      const value = image.settings.get(settingsKey({ kind: 'broker', name: each }))?.values[name];
+      return value === undefined ? [] : [{ name, value, source: each === '' ? SET_FOR_CLUSTER : SET_FOR_BROKER }];
+    });
+    const [first] = synonyms;
+    if (first === undefined) return [];
+    const { value, source: configSource } = first;
+    return [{ name, value, configSource, configType: LONG, readOnly: false, isSensitive: false, synonyms }];
+  });
+}
+
+/** Every broker has the same options, except for its rack and its folder. */
+function optionsOf({ image, options }: Broker, id: string): DescribedSetting[] {
+  const rack = image.brokers.get(Number(id))?.rack ?? '';
+  const values = {
+    'node.id': Number(id),
+    'broker.id': Number(id),
+    ...(rack === '' ? {} : { 'broker.rack': rack }),
+    'log.dirs': options.folder.replace(/\d+$/, id),
+    'auto.create.topics.enable': options.autoCreateTopics,
+    'num.partitions': options.defaultPartitions,
+    'default.replication.factor': options.defaultReplicationFactor,
+    'group.initial.rebalance.delay.ms': options.initialRebalanceDelayMs,
+  };
+  return Object.entries(values).map(([name, value]) => ({
+    name,
+    value: String(value),
+    configSource: IS_OPTION,
+    configType: TYPES[typeof value as keyof typeof TYPES],
+    readOnly: true,
+    isSensitive: false,
+  }));
+}
+
+function withSynonym(setting: DescribedSetting): BrokerSetting {
+  const { name, value, configSource: source } = setting;
+  return { ...setting, synonyms: [{ name, value, source }] };
+}

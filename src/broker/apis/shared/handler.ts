@@ -1,0 +1,69 @@
+/** What the file of each API exports. */
+import type { Api, RequestOf, ResponseOf } from '../../../kafka/protocol/api.js';
+import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
+import type { RequestHeader } from '../../../kafka/protocol/frames.js';
+import type { Broker } from '../../broker.js';
+import type { Access } from '../../security/access.js';
+
+export interface RequestContext {
+  readonly broker: Broker;
+  readonly header: RequestHeader;
+  /** A handler that lists resources leaves out those that the client may not see. */
+  readonly access: Access;
+}
+
+export interface Exchange<Of> extends RequestContext {
+  /** The part of the request that is authorized. */
+  readonly request: RequestOf<Of>;
+  /** Must be called exactly once. */
+  readonly respond: (response: ResponseOf<Of>) => void;
+}
+
+/** For each list of a request whose entries are authorized one by one, the check of an entry. */
+type EntryChecks<Request> = {
+  readonly [List in keyof Request]?: NonNullable<Request[List]> extends readonly (infer Entry)[]
+    ? (entry: Entry) => ErrorNumber
+    : never;
+};
+
+/** The fields that are left out are written with their defaults. */
+type Sparse<Value> = Value extends Uint8Array ? Value : { readonly [Name in keyof Value]?: Sparse<Value[Name]> };
+
+export interface Handler<Of = Api> {
+  readonly api: Of;
+  /** Returns an error for the whole request, `NONE`, or checks for its entries. Called only if the cluster has ACLs. */
+  readonly authorize: (
+    request: RequestOf<Of>,
+    access: Access,
+    broker: Broker,
+  ) => ErrorNumber | EntryChecks<RequestOf<Of>>;
+  /** Refuses everything in `request`. If that is a part of what the client sent, only the response's lists are used. */
+  readonly errorResponse: (request: RequestOf<Of>, errorCode: number) => Sparse<ResponseOf<Of>>;
+  readonly handle: (exchange: Exchange<Of>) => void;
+  /** The fields that lead to the request's partitions, so that a fault can select some of them. */
+  readonly partitions?: readonly [topics: keyof RequestOf<Of>, partitions: string, index: string];
+  /** `handle` runs even if every entry was refused, because the response has more than the entries. */
+  readonly handlesEmptyRest?: true;
+}
+
+/** Checks a handler against the schema of its API. */
+export function defineHandler<Of>(handler: Handler<Of>): Handler {
+  return handler as unknown as Handler;
+}
+
+export const allowEveryone = (): ErrorNumber => ErrorCode.NONE;
+
+export const topLevelError = (_request: unknown, errorCode: number): { errorCode: number } => ({ errorCode });
+
+interface WithPartitions {
+  readonly topics: readonly { readonly partitions: readonly { readonly partitionIndex: number }[] }[];
+}
+
+export function errorForEachPartition({ topics }: WithPartitions, errorCode: number): WithPartitions {
+  return {
+    topics: topics.map((topic) => ({
+      ...topic,
+      partitions: topic.partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+    })),
+  };
+}

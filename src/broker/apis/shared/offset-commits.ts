@@ -1,0 +1,70 @@
+/** Reads the offsets of a commit, with or without a transaction. */
+import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.js';
+import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
+import type { offsetCommit } from '../../../kafka/protocol/schemas/groups.js';
+import type { CommittedOffset } from '../../../metadata/groups/offsets.js';
+import type { RefusedOffset } from '../../../metadata/groups/operations.js';
+import { MAX_OFFSET_METADATA_LENGTH } from '../../../metadata/limits.js';
+import { partitionId, type TopicInfo } from '../../../metadata/model.js';
+import type { Broker } from '../../broker.js';
+import { indexByPartition } from './partition-index.js';
+import { onceEach } from './repeated-entries.js';
+import { findTopic, type NamedTopic } from './topics.js';
+
+type Committing = Omit<RequestOf<typeof offsetCommit>['topics'][number]['partitions'][number], 'commitTimestamp'>;
+
+interface Commit {
+  /** The offsets that can be stored, one for each partition. */
+  readonly offsets: readonly Omit<CommittedOffset, 'committedAt'>[];
+  /** Turns the response of the store into a result for each partition of the request. */
+  readonly resultsOf: (
+    error: ErrorNumber,
+    refused: readonly RefusedOffset[],
+  ) => ResponseOf<typeof offsetCommit>['topics'];
+}
+
+/** As in Kafka, each partition has its own result, and a missing one does not stop the others from being committed. */
+export function readCommit(
+  broker: Broker,
+  topics: readonly (NamedTopic & { readonly partitions: readonly Committing[] })[],
+): Commit {
+  const known = topics.map((topic) => findTopic(broker, topic)?.info);
+  const offsets = topics.flatMap(({ partitions }, place) => {
+    const info = known[place];
+    if (info === undefined) return [];
+    const good = partitions.filter((partition) => refuseOffset(partition, info) === undefined);
+    return good.map(({ partitionIndex, committedOffset, committedMetadata, committedLeaderEpoch }) => ({
+      topic: info.name,
+      partition: partitionIndex,
+      offset: committedOffset,
+      metadata: committedMetadata ?? '',
+      ...(committedLeaderEpoch < 0 ? {} : { leaderEpoch: committedLeaderEpoch }),
+    }));
+  });
+  const resultsOf: Commit['resultsOf'] = (errorCode, refused) => {
+    const findRefused = indexByPartition(refused);
+    const errorOf = (partition: Committing, info?: TopicInfo): ErrorNumber => {
+      const isGone = findRefused(info?.name ?? '', partition.partitionIndex) !== undefined;
+      return refuseOffset(partition, info) ?? (isGone ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode);
+    };
+    return topics.map(({ name, topicId, partitions }, place) => ({
+      name,
+      topicId,
+      partitions: partitions.map((partition) => ({
+        partitionIndex: partition.partitionIndex,
+        errorCode: errorOf(partition, known[place]),
+      })),
+    }));
+  };
+  return { offsets: onceEach(offsets, ({ topic, partition }) => partitionId(topic, partition)), resultsOf };
+}
+
+function refuseOffset(
+  { partitionIndex, committedOffset, committedMetadata }: Committing,
+  topic?: TopicInfo,
+): ErrorNumber | undefined {
+  if (partitionIndex < 0 || partitionIndex >= (topic?.numPartitions ?? 0)) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  if (!Number.isSafeInteger(committedOffset)) return ErrorCode.OFFSET_OUT_OF_RANGE;
+  const isTooLong = (committedMetadata ?? '').length > MAX_OFFSET_METADATA_LENGTH;
+  return isTooLong ? ErrorCode.OFFSET_METADATA_TOO_LARGE : undefined;
+}

@@ -1,0 +1,38 @@
+/** The result of a change of the metadata, with Kafka's error code. */
+import type { ErrorValue } from '../../../errors.js';
+import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
+import type { StoreAnswer } from '../../../store/broker-calls.js';
+
+export interface Outcome {
+  readonly errorCode: ErrorNumber;
+  readonly errorMessage?: string | null;
+}
+
+const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
+  TopicExists: ErrorCode.TOPIC_ALREADY_EXISTS,
+  TopicNotFound: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  PartitionNotFound: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+  NotEnoughBrokers: ErrorCode.INVALID_REPLICATION_FACTOR,
+  InvalidAssignment: ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+  InvalidArgument: ErrorCode.INVALID_REQUEST,
+  Timeout: ErrorCode.REQUEST_TIMED_OUT,
+  OutcomeUnknown: ErrorCode.REQUEST_TIMED_OUT,
+};
+
+export function errorNumberOf({ code }: Pick<ErrorValue, 'code'>): ErrorNumber {
+  return ERRORS[code] ?? ErrorCode.UNKNOWN_SERVER_ERROR;
+}
+
+export function outcomeOf(reply: StoreAnswer): Outcome {
+  if (!('error' in reply)) return { errorCode: ErrorCode.NONE, errorMessage: null };
+  return { errorCode: errorNumberOf(reply.error), errorMessage: reply.error.message };
+}
+
+export const ACLS_DISABLED = {
+  errorCode: ErrorCode.SECURITY_DISABLED,
+  errorMessage: 'there are no access control lists: start the cluster with brokers: { authorization: true }',
+} as const;
+
+export function invalidRequest(errorMessage: string): Outcome {
+  return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage };
+}

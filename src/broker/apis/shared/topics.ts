@@ -1,0 +1,113 @@
+/** Finds and describes the topics and partitions of a request. Newer versions name a topic by its id. */
+import type { ResponseOf } from '../../../kafka/protocol/api.js';
+import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
+import { NO_UUID } from '../../../kafka/protocol/fields.js';
+import type { metadata } from '../../../kafka/protocol/schemas/cluster.js';
+import type { TopicRecord } from '../../../metadata/image.js';
+import type { PartitionInfo } from '../../../metadata/model.js';
+import type { Broker } from '../../broker.js';
+import { kafkaEpochOf } from '../../log/partition-state.js';
+import type { Leadership } from '../../replication/leadership.js';
+import type { Replica } from '../../replication/replica.js';
+import type { Access } from '../../security/access.js';
+
+export interface NamedTopic {
+  readonly name: string;
+  readonly topicId: string;
+}
+
+export interface Led {
+  readonly replica: Replica;
+  readonly leadership: Leadership;
+}
+
+export function findTopic(broker: Broker, { name, topicId }: NamedTopic): TopicRecord | undefined {
+  return topicId === NO_UUID ? broker.image.findTopic(name) : broker.findTopicById(topicId);
+}
+
+/** `leaderEpoch`: the one that the client knows. -1: the request contains none. */
+export function findLed(broker: Broker, topic: NamedTopic, partition: number, leaderEpoch = -1): Led | ErrorNumber {
+  const record = findTopic(broker, topic);
+  if (record === undefined) {
+    const isNamed = topic.topicId === NO_UUID && topic.name !== '';
+    return isNamed ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.UNKNOWN_TOPIC_ID;
+  }
+  if (partition < 0 || partition >= record.info.numPartitions) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  const replica = broker.replicaOf(record.info, partition);
+  if (replica !== undefined) return checkEpoch(replica, leaderEpoch);
+  return broker.isUnopened(record.info, partition) ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+}
+
+/** As in Kafka, a follower checks the epoch too. */
+function checkEpoch(replica: Replica, leaderEpoch: number): Led | ErrorNumber {
+  const { leadership, state } = replica;
+  if (leaderEpoch > state.leaderEpoch) return ErrorCode.UNKNOWN_LEADER_EPOCH;
+  if (leaderEpoch !== -1 && leaderEpoch < state.leaderEpoch) return ErrorCode.FENCED_LEADER_EPOCH;
+  return leadership === null ? ErrorCode.NOT_LEADER_OR_FOLLOWER : { replica, leadership };
+}
+
+export const TOPIC_NAME = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/;
+
+/** The error for a topic that does not exist. */
+export function errorOfName(name: string): ErrorNumber {
+  return TOPIC_NAME.test(name) ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.INVALID_TOPIC_EXCEPTION;
+}
+
+export function describePartition(
+  partition: PartitionInfo,
+): Omit<ResponseOf<typeof metadata>['topics'][number]['partitions'][number], 'errorCode'> {
+  return {
+    partitionIndex: partition.partition,
+    leaderId: partition.leader === 0 ? -1 : partition.leader,
+    leaderEpoch: kafkaEpochOf(partition),
+    replicaNodes: partition.replicas,
+    isrNodes: partition.isr,
+    offlineReplicas: partition.offlineReplicas,
+  };
+}
+
+/** The isolation level of consumers that read only committed transactions. */
+export const READ_COMMITTED = 1;
+interface TopicPartitions {
+  readonly topic: string;
+  readonly partitions: readonly number[];
+}
+
+/** All partitions that match, by topic. Topics without a match are left out. */
+export function allPartitions({ image }: Broker, isWanted: (partition: PartitionInfo) => boolean): TopicPartitions[] {
+  return image
+    .listTopics()
+    .map(({ name: topic }) => ({
+      topic,
+      partitions: image
+        .listPartitions(topic)
+        .filter(isWanted)
+        .map(({ partition }) => partition),
+    }))
+    .filter(({ partitions }) => partitions.length > 0);
+}
+
+export function whenChanged(
+  broker: Broker,
+  changed: readonly PartitionInfo[],
+  done: () => void,
+  timeoutMs: number,
+): void {
+  const isKnown = ({ topic, partition, partitionEpoch }: PartitionInfo): boolean =>
+    (broker.image.findPartition(topic, partition)?.partitionEpoch ?? partitionEpoch) >= partitionEpoch;
+  broker.whenAllKnow(() => changed.every(isKnown), done, timeoutMs);
+}
+
+/** Leaves out the topics that the client may not describe, and adds its operations to the others. */
+export function visibleTopics<Topic extends { readonly name?: string | null | undefined }>(
+  access: Access,
+  topics: readonly Topic[],
+  withOperations: boolean,
+): Topic[] {
+  return topics
+    .filter(({ name }) => !name || access.mayDescribe('Topic', name))
+    .map((topic) => ({
+      ...topic,
+      topicAuthorizedOperations: access.operations(withOperations, 'Topic', topic.name ?? ''),
+    }));
+}
