@@ -140,7 +140,12 @@ class Automaton implements TopicPattern {
         first = this.#push({ type: 'either', next: this.#add(part, first), other: next });
       }
     }
-    for (let count = 0; count < least; count += 1) first = this.#add(part, first);
+    for (let count = 0; count < least; count += 1) {
+      const after = first;
+      first = this.#add(part, after);
+      // An empty part adds no steps, so `MAX_STEPS` would never end nested repetitions of it.
+      if (first === after) break;
+    }
     return first;
   }
 }

@@ -34,6 +34,19 @@ test('expressions that would keep a backtracking engine busy for years are decid
   }
 });
 
+test('nested repetitions of nothing are decided, although they never reach the limit of steps', () => {
+  for (const nothing of ['()', '(?i)', '(b{0})', '(\\Q\\E)']) {
+    const pattern = topicPattern(`(((${nothing}{1000}){1000}){1000}){1000}a`);
+    assert.equal([pattern.matches('a'), pattern.matches('ba')], [true, false]);
+  }
+});
+
+test('expressions that re2js reads differently keep their results, since logs may hold them', () => {
+  for (const text of ['a{01}', 'a|{2}', 'a|\\é', '(a{1,40}){1,40}']) assert.ok(topicPattern(text).matches('a'), text);
+  assert.is(topicPattern('.(?i)+').matches('aa'), false);
+  assert.equal(['\\ba', '\\pL', '\\141', '(?U)a', '[^[:space:]]+'].filter(isTopicPattern), []);
+});
+
 const atom = fc.constantFrom('a', 'b', '.', '[ab]', '[^a]', '\\.', '^', '$', '\\w');
 const { expression } = fc.letrec<{ expression: string }>((tie) => ({
   expression: fc.oneof(
