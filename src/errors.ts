@@ -90,6 +90,10 @@ export class ClusterError extends Error {
   }
 }
 
+export function invalid(message: string, details?: ErrorValue['details']): ClusterError {
+  return new ClusterError('InvalidArgument', message, details);
+}
+
 export function toClusterError(value: ErrorValue): ClusterError {
   return new ClusterError(value.code, value.message, value.details);
 }

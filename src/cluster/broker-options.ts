@@ -1,8 +1,9 @@
 /** The options for the brokers of a new cluster, with their defaults and checks. */
-import { refuseUnknown } from '../known-names.js';
-import { integer, invalid } from '../store/start-options.js';
 import type { AuthorizationConfig } from '../broker/security/access-rules.js';
 import type { SaslConfig } from '../broker/security/sasl-users.js';
+import { invalid } from '../errors.js';
+import { refuseUnknown } from '../known-names.js';
+import { integer } from '../store/start-options.js';
 import {
   authorizationOption,
   saslOption,
@@ -47,12 +48,15 @@ export interface BrokerOptions {
   initialRebalanceDelayMs?: number;
 }
 
-export interface ResolvedBrokerOptions extends Required<
-  Readonly<Omit<BrokerOptions, 'tls' | 'sasl' | 'authorization'>>
-> {
+type Placement = 'count' | 'ports' | 'host' | 'racks';
+
+export interface ResolvedBrokerOptions extends Required<Readonly<Pick<BrokerOptions, Placement>>> {
   readonly tls: ResolvedTls | null;
   readonly sasl: SaslConfig | null;
-  readonly authorization: AuthorizationConfig | null;
+  /** All other options. Every broker receives them unchanged. */
+  readonly settings: Required<Readonly<Omit<BrokerOptions, Placement | 'tls' | 'sasl' | 'authorization'>>> & {
+    readonly authorization: AuthorizationConfig | null;
+  };
 }
 
 export const MAX_RUNNING_BROKERS = 9;
@@ -90,12 +94,14 @@ export function brokerOptions(given: unknown = 0): ResolvedBrokerOptions {
     host,
     tls: tlsOption(options.tls, host),
     sasl: saslOption(options.sasl),
-    authorization: authorizationOption(options.authorization),
     racks: listOf('racks', options.racks, count).map(String),
-    autoCreateTopics,
-    defaultPartitions: number('defaultPartitions', 1, [1, MAX_PARTITIONS]),
-    defaultReplicationFactor: number('defaultReplicationFactor', 3, [1, MAX_RUNNING_BROKERS]),
-    initialRebalanceDelayMs: number('initialRebalanceDelayMs', 50, [0, MAX_REBALANCE_DELAY_MS]),
+    settings: {
+      authorization: authorizationOption(options.authorization),
+      autoCreateTopics,
+      defaultPartitions: number('defaultPartitions', 1, [1, MAX_PARTITIONS]),
+      defaultReplicationFactor: number('defaultReplicationFactor', 3, [1, MAX_RUNNING_BROKERS]),
+      initialRebalanceDelayMs: number('initialRebalanceDelayMs', 50, [0, MAX_REBALANCE_DELAY_MS]),
+    },
   };
 }
 

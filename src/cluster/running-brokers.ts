@@ -1,19 +1,19 @@
 /** The brokers that run in this process: those from the cluster's start, and those added since. */
 import { join } from 'node:path';
 import type { ConsumerActivity, CopiedMessage, NamedPartition } from '../broker/host-messages.js';
+import type { HeldLock } from '../consensus/storage/lock-file.js';
+import { createSharedMemory } from '../consensus/storage/shared-disk.js';
+import { ClusterError, invalid } from '../errors.js';
+import { MAX_BROKER_ID } from '../metadata/limits.js';
+import type { ActorSystem } from '../runtime/actor-system.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, type Wait } from '../store/options.js';
 import { integer, textOption } from '../store/start-options.js';
 import { callerDeadline, endsBy } from '../store/waiting.js';
-import { ClusterError } from '../errors.js';
-import { MAX_BROKER_ID } from '../metadata/limits.js';
-import type { ActorSystem } from '../runtime/actor-system.js';
-import type { HeldLock } from '../consensus/storage/lock-file.js';
-import { createSharedMemory } from '../consensus/storage/shared-disk.js';
 import { BrokerHost } from './broker-host.js';
+import { BrokerLinks } from './broker-links.js';
 import { MAX_PORT, MAX_RUNNING_BROKERS } from './broker-options.js';
 import { stepMs } from './cluster-folder.js';
-import { BrokerLinks } from './broker-links.js';
 import type { AddedBroker, BrokerHandle, BrokerLinkHandle } from './cluster.js';
 import { ClientDisturbances } from './disturbed-requests.js';
 import type { BrokerMetrics } from './metrics.js';
@@ -97,7 +97,7 @@ export class RunningBrokers {
     const port = integer(options['port'], 'port', 0, [0, MAX_PORT]);
     if (this.#hosts.has(id)) throw new ClusterError('BrokerExists', `broker ${id} already runs here`);
     if (this.#hosts.size >= MAX_RUNNING_BROKERS) {
-      throw new ClusterError('InvalidArgument', `at most ${MAX_RUNNING_BROKERS} brokers run in one process`);
+      throw invalid(`at most ${MAX_RUNNING_BROKERS} brokers run in one process`);
     }
     const host = this.#create(id, { port, rack });
     try {
@@ -210,7 +210,7 @@ export class RunningBrokers {
     const { id } = host;
     const deadline = callerDeadline(options, stepMs(this.#terms.options.files), `restart of broker ${id}`, ['wipe']);
     const isWiped = readFlag(options, 'wipe');
-    if (host.isRunning) throw new ClusterError('InvalidArgument', `broker ${id} is running; kill or stop it first`);
+    if (host.isRunning) throw invalid(`broker ${id} is running; kill or stop it first`);
     if (isWiped) host.wipe();
     await endsBy(this.#track(host.launch()), deadline);
   }
@@ -228,16 +228,7 @@ export class RunningBrokers {
 
   #create(id: number, given: { readonly port: number | undefined; readonly rack: string | undefined }): BrokerHost {
     const { system, nodes, clusterId, options, store, lock } = this.#terms;
-    const {
-      host: address,
-      tls,
-      sasl,
-      autoCreateTopics,
-      defaultPartitions,
-      defaultReplicationFactor,
-      initialRebalanceDelayMs,
-      authorization,
-    } = options.brokers;
+    const { host: address, tls, sasl, settings } = options.brokers;
     const { files, brokerSessionTimeoutMs, proposalTimeoutMs } = options;
     const host = new BrokerHost({
       system,
@@ -257,16 +248,12 @@ export class RunningBrokers {
         seed: (options.seed + id) >>> 0,
         memory: files === null ? createSharedMemory() : null,
         options: {
+          ...settings,
           id,
           clusterId,
           folder: files === null ? `broker-${id}` : join(files.dataDir, `broker-${id}`),
           heartbeatEveryMs: brokerSessionTimeoutMs / 4,
           maxLogBytes: files === null ? MAX_BYTES_IN_MEMORY : Number.POSITIVE_INFINITY,
-          autoCreateTopics,
-          defaultPartitions,
-          defaultReplicationFactor,
-          initialRebalanceDelayMs,
-          authorization,
         },
       },
     });
