@@ -2,7 +2,7 @@
  * Checks names that a caller passes in, such as options and members of a request. An unknown one is refused, since
  * ignoring it would not do what the caller asked for.
  */
-import { ClusterError } from './errors.js';
+import { invalid } from './errors.js';
 
 /** Long names are compared and shown only up to this length, which limits the time. */
 const MAX_COMPARED = 64;
@@ -17,7 +17,7 @@ const MAX_LISTED = 6;
 export function refuseUnknown(given: object, known: readonly string[], kind: string): void {
   for (const name of Object.keys(given)) {
     if (known.includes(name) || (given as Record<string, unknown>)[name] === undefined) continue;
-    throw new ClusterError('InvalidArgument', unknownName(name, known, kind));
+    throw invalid(unknownName(name, known, kind));
   }
 }
 

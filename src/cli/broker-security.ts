@@ -2,11 +2,10 @@
  * The options of `up` that protect the brokers. Certificates, keys and passwords come from files, since other users can
  * see the command line.
  */
-import { readFile } from 'node:fs/promises';
 import type { Command } from 'commander';
 import type { ClusterOptions } from '../index.js';
-import { decodeText } from '../text-input.js';
 import { usageError } from './errors.js';
+import { readTextFile } from './text-file.js';
 
 /** As commander returns them. */
 export interface ParsedSecurityOptions {
@@ -63,21 +62,10 @@ export function securityFiles(options: ParsedSecurityOptions & { check?: boolean
 /** Rejects with a usage `CommandError`, which never contains a password. */
 export async function readSecurity({ tls, saslUsers, superUsers }: SecurityFiles): Promise<Security> {
   return {
-    ...(tls === null ? {} : { tls: { cert: await readText(tls.cert), key: await readText(tls.key) } }),
-    ...(saslUsers === null ? {} : { sasl: { users: usersIn(await readText(saslUsers), saslUsers) } }),
+    ...(tls === null ? {} : { tls: { cert: await readTextFile(tls.cert), key: await readTextFile(tls.key) } }),
+    ...(saslUsers === null ? {} : { sasl: { users: usersIn(await readTextFile(saslUsers), saslUsers) } }),
     ...(superUsers === null ? {} : { authorization: { superUsers } }),
   };
-}
-
-async function readText(path: string): Promise<string> {
-  try {
-    return decodeText(await readFile(path));
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    throw usageError(
-      `cannot read ${path}: ${code === 'ERR_ENCODING_INVALID_ENCODED_DATA' ? 'it is not a text' : String(code)}`,
-    );
-  }
 }
 
 function usersIn(text: string, path: string): Record<string, string> {

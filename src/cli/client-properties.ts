@@ -6,9 +6,9 @@ import { readFile } from 'node:fs/promises';
 import type { Credentials } from '../kafka/client/authentication.js';
 import type { TlsTerms } from '../kafka/client/connection.js';
 import type { Security } from '../kafka/client/network.js';
-import { decodeText } from '../text-input.js';
 import { usageError } from './errors.js';
 import { expandHome } from './options.js';
+import { readTextFile } from './text-file.js';
 
 type Properties = ReadonlyMap<string, string>;
 
@@ -24,7 +24,7 @@ const PEM = /-----BEGIN [A-Z ]+-----/;
 /** Null: without TLS and password. Rejects with a usage `CommandError`, which never contains a password. */
 export async function readClientSecurity(path: string | null): Promise<Security> {
   if (path === null) return { tls: null, credentials: null };
-  const properties = parseProperties(await readText(path));
+  const properties = parseProperties(await readTextFile(expandHome(path), path));
   const given = properties.get('security.protocol') ?? 'PLAINTEXT';
   const protocol = PROTOCOLS[given.toUpperCase()];
   if (protocol === undefined) {
@@ -34,16 +34,6 @@ export async function readClientSecurity(path: string | null): Promise<Security>
     tls: protocol.tls ? await tlsIn(properties) : null,
     credentials: protocol.sasl ? credentialsIn(properties, path) : null,
   };
-}
-
-async function readText(path: string): Promise<string> {
-  try {
-    return decodeText(await readFile(expandHome(path)));
-  } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    const reason = code === 'ERR_ENCODING_INVALID_ENCODED_DATA' ? 'it is not a text' : String(code);
-    throw usageError(`cannot read ${path}: ${reason}`);
-  }
 }
 
 /** The format of Java: a line that ends with a backslash continues on the next one. */

@@ -25,6 +25,10 @@ export function usageError(message: string): CommandError {
   return new CommandError(message, ExitCode.usage);
 }
 
+export function isTimeout(error: unknown): boolean {
+  return error instanceof ClusterError && error.code === 'Timeout';
+}
+
 export function exitCodeOf(error: unknown): number {
   return error instanceof CommandError ? error.exitCode : ExitCode.failure;
 }

@@ -3,10 +3,16 @@
  * content and reports everything that would be refused. Only then does it make the rehearsed calls.
  */
 
-import { ClusterError, partitionId } from '../index.js';
-import type { ClusterMetadata, PartitionInfo, Reassignment, Wait } from '../index.js';
+import {
+  ClusterError,
+  partitionId,
+  type ClusterMetadata,
+  type PartitionInfo,
+  type Reassignment,
+  type Wait,
+} from '../index.js';
 import { printableJson } from '../printable.js';
-import { CommandError, ExitCode, remark } from './errors.js';
+import { CommandError, ExitCode, isTimeout, remark } from './errors.js';
 import type { ImportRequest } from './folder-commands.js';
 import { readImportFile, type FillingFile, type ImportFile } from './import-file.js';
 import { placeOf, type ImportedStore } from './import-place.js';
@@ -74,10 +80,6 @@ export async function importFile(request: ImportRequest, terminal: Terminal): Pr
   } finally {
     progress.stop();
   }
-}
-
-function isTimeout(error: unknown): boolean {
-  return error instanceof ClusterError && error.code === 'Timeout';
 }
 
 /** Prints a line for each, and throws the last one. */

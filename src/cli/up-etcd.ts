@@ -4,12 +4,19 @@
  * Whatever one of them has created first stays.
  */
 
-import { ClusterError, connectStore } from '../index.js';
-import type { ConnectedStore, ErrorCode, EtcdPlace, LogSink, Wait } from '../index.js';
+import {
+  connectStore,
+  type ConnectedStore,
+  type ErrorCode,
+  type EtcdPlace,
+  type LogSink,
+  type Wait,
+} from '../index.js';
 import { printableJson } from '../printable.js';
+import type { Service } from '../service/service.js';
 import { countsOf, elapsedMs } from './check.js';
 import { engineFacts } from './engine-text.js';
-import { CommandError, ExitCode, remark } from './errors.js';
+import { CommandError, ExitCode, isTimeout, remark } from './errors.js';
 import { readPlace, withAdvice } from './etcd-options.js';
 import { Heartbeats } from './heartbeats.js';
 import type { Filling } from './import-file.js';
@@ -24,7 +31,6 @@ import type { Terminal } from './terminal.js';
 import type { UpEtcdRequest } from './up-command.js';
 import { fillingOf, hasLocalBrokers, isSample } from './up-filling.js';
 import { packageVersion } from './version.js';
-import type { Service } from '../service/service.js';
 
 /** A reachable etcd answers sooner, or has no majority. */
 const LONGEST_CONNECT_MS = 10_000;
@@ -76,10 +82,6 @@ export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Pr
     await heartbeats.end();
     await store?.close();
   }
-}
-
-function isTimeout(error: unknown): boolean {
-  return error instanceof ClusterError && error.code === 'Timeout';
 }
 
 async function connect({ options, terminal, progress, wait }: Run, place: EtcdPlace): Promise<ConnectedStore> {

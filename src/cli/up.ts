@@ -4,31 +4,35 @@
  * in other files.
  */
 
-import { ClusterError, startCluster } from '../index.js';
+import {
+  startCluster,
+  type Cluster,
+  type ClusterOptions,
+  type ClusterStatus,
+  type LogSink,
+  type MetadataStore,
+  type Wait,
+} from '../index.js';
 import { printableJson } from '../printable.js';
+import type { Service } from '../service/service.js';
 import { readSecurity } from './broker-security.js';
-import { countsOf, drill, elapsedMs, pause } from './check.js';
-import type { DrillReport } from './check.js';
-import { CommandError, ExitCode, remark } from './errors.js';
+import { countsOf, drill, elapsedMs, pause, type DrillReport } from './check.js';
+import { CommandError, ExitCode, isTimeout, remark } from './errors.js';
 import { Heartbeats } from './heartbeats.js';
 import type { Filling } from './import-file.js';
 import { showUntil } from './live-status.js';
 import { logWriter } from './log-lines.js';
-import { createProgress } from './progress.js';
-import type { Progress } from './progress.js';
-import { coloursFor, withPlainText } from './screen.js';
-import { checkAddress, serve } from './serving.js';
 import { drillMessages, type MessageReport } from './message-drill.js';
+import { createProgress, type Progress } from './progress.js';
 import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
 import { brokersToRun, runBrokers } from './run-brokers.js';
+import { coloursFor, withPlainText } from './screen.js';
+import { checkAddress, serve } from './serving.js';
+import { countsText, formatDuration, nodeTable, plural, topicTable, type RecordCounts } from './tables.js';
 import type { Terminal } from './terminal.js';
-import { countsText, formatDuration, nodeTable, plural, topicTable } from './tables.js';
-import type { RecordCounts } from './tables.js';
 import { checkSurvivors, type UpRequest } from './up-command.js';
 import { fillingOf, isSample } from './up-filling.js';
 import { packageVersion } from './version.js';
-import type { Cluster, ClusterOptions, ClusterStatus, LogSink, MetadataStore, Wait } from '../index.js';
-import type { Service } from '../service/service.js';
 
 const DEFAULT_NODES = 3;
 interface Run {
@@ -124,10 +128,6 @@ function clusterOptions(options: UpRequest, log: LogSink['write'], signal: Abort
 async function troubleOf(cluster: Cluster | undefined): Promise<string[]> {
   const problems = (await cluster?.status().catch(() => undefined))?.problems ?? [];
   return problems.filter((problem) => problem.startsWith('node ')).slice(0, 1);
-}
-
-function isTimeout(error: unknown): boolean {
-  return error instanceof ClusterError && error.code === 'Timeout';
 }
 
 /** Wipes the requested nodes, and reports all others that cannot start because of their files. */

@@ -1,8 +1,8 @@
 /**
  * The links between the brokers in this process, and the faults set on each. A restarted broker finds the same faults.
  */
+import { invalid } from '../errors.js';
 import { integer } from '../store/start-options.js';
-import { ClusterError } from '../errors.js';
 import type { BrokerLinkHandle } from './cluster.js';
 
 export interface BrokerLinkFaults {
@@ -33,8 +33,7 @@ export class BrokerLinks {
   }
 
   handle<Broker extends LinkedBroker<Broker>>(one: Broker, other: Broker): BrokerLinkHandle {
-    if (one === other)
-      throw new ClusterError('InvalidArgument', `a link joins two brokers, not broker ${one.id} and itself`);
+    if (one === other) throw invalid(`a link joins two brokers, not broker ${one.id} and itself`);
     const change = async (faults: Partial<BrokerLinkFaults>): Promise<void> => {
       this.#faults.set(keyOf(one.id, other.id), { ...this.faultsBetween(one.id, other.id), ...faults });
       await one.connect(other);

@@ -3,10 +3,10 @@
  * do. Errors never contain secrets.
  */
 import { createSecureContext } from 'node:tls';
-import type { AuthorizationConfig } from '../broker/security/access-rules.js';
 import type { BrokerTls } from '../broker/host-messages.js';
+import type { AuthorizationConfig } from '../broker/security/access-rules.js';
 import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../broker/security/sasl-users.js';
-import { invalid } from '../store/start-options.js';
+import { invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
 import { makeCertificate } from './own-certificate.js';
 

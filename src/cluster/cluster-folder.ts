@@ -5,9 +5,8 @@
 import { randomUUID } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
-import { patienceMs } from '../store/waiting.js';
-import { ClusterError } from '../errors.js';
 import type { Configuration, Member } from '../consensus/raft/messages.js';
+import { corruptLog } from '../consensus/storage/corrupt-log.js';
 import {
   allowNewestRules,
   makeNodeFolder,
@@ -21,13 +20,14 @@ import {
   writeClusterFile,
   type ClusterFile,
 } from '../consensus/storage/data-folder.js';
-import { corruptLog } from '../consensus/storage/corrupt-log.js';
 import type { Disk } from '../consensus/storage/disk.js';
 import { lockFolder, type FolderLock } from '../consensus/storage/folder-lock.js';
 import type { HeldLock } from '../consensus/storage/lock-file.js';
 import { createLogFiles } from '../consensus/storage/log-files.js';
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import type { NodeFiles } from '../consensus/storage/storage.js';
+import { invalid, type ClusterError } from '../errors.js';
+import { patienceMs } from '../store/waiting.js';
 import type { ClusterStorage } from './cluster-storage.js';
 import { DEFAULT_NODES, type FileOptions } from './options.js';
 
@@ -89,7 +89,7 @@ export async function openClusterFolder(
 
 function checkWanted(stored: ClusterFile, wanted: WantedCluster): void {
   const differs = (what: string, here: unknown, given: unknown): ClusterError =>
-    new ClusterError('InvalidArgument', `${what}: the data folder holds ${String(here)}, not ${String(given)}`);
+    invalid(`${what}: the data folder holds ${String(here)}, not ${String(given)}`);
   if (wanted.nodes !== null && wanted.nodes !== stored.nodes.length) {
     throw differs('nodes', stored.nodes.length, wanted.nodes);
   }

@@ -5,16 +5,17 @@
  */
 import { clientIdIn } from '../broker/apis/member-ids.js';
 import type { ConsumerActivity } from '../broker/host-messages.js';
-import type { GroupApi } from '../store/group-calls.js';
-import { invalid, readOptions } from '../store/options.js';
-import { integer } from '../store/start-options.js';
-import { callerDeadline } from '../store/waiting.js';
+import { invalid } from '../errors.js';
 import type { KafkaClient } from '../kafka/client/client.js';
 import type { GroupDescription } from '../metadata/groups/queries.js';
 import { readersOf, subscriptionOf } from '../metadata/groups/readers.js';
 import { MAX_GROUP_MEMBERS } from '../metadata/limits.js';
 import { partitionId } from '../metadata/model.js';
 import { Date } from '../real-time.js';
+import type { GroupApi } from '../store/group-calls.js';
+import { readOptions } from '../store/options.js';
+import { integer } from '../store/start-options.js';
+import { callerDeadline } from '../store/waiting.js';
 import type { ConsumersWait } from './cluster.js';
 import { waitWithClient, type OwnBrokers } from './own-client.js';
 

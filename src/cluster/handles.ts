@@ -2,17 +2,17 @@
  * The objects through which users control a node or a link. They check arguments, and settle every promise within its
  * deadline.
  */
+import { ClusterError, invalid } from '../errors.js';
+import { contentOf } from '../offline/entry-content.js';
 import { readFlag, readOptions, type Wait } from '../store/options.js';
 import { integer } from '../store/start-options.js';
-import { ClusterError } from '../errors.js';
-import { contentOf } from '../offline/entry-content.js';
+import { callerDeadline, endsBy, remainingMs, type Deadline } from '../store/waiting.js';
 import { stepMs } from './cluster-folder.js';
 import type { ClusterHost } from './cluster-host.js';
 import type { LinkHandle, LogEntry, NodeHandle } from './cluster.js';
 import { checkDirection, checkFaults, type LinkFaults } from './link-faults.js';
 import type { LinkHost } from './link-host.js';
 import type { NodeHost } from './node-host.js';
-import { callerDeadline, endsBy, remainingMs, type Deadline } from '../store/waiting.js';
 
 const USUAL_ENTRIES = 20;
 const MAX_ENTRIES = 1_000;
@@ -33,8 +33,7 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
       const deadline = callerDeadline(given, stepMs(options.files), `restart of node ${node.id}`, ['wipe']);
       const isWiped = readFlag(given, 'wipe');
       if (host.stopped) throw new ClusterError('Stopped', 'the cluster is stopped');
-      if (node.life !== null)
-        throw new ClusterError('InvalidArgument', `node ${node.id} is running; kill or stop it first`);
+      if (node.life !== null) throw invalid(`node ${node.id} is running; kill or stop it first`);
       try {
         host.restartNode(node, isWiped);
         await endsBy(node.serving(remainingMs(deadline)), deadline);

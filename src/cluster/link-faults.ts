@@ -1,6 +1,6 @@
 /** The faults that a user can set on a link, and the checks of their values. */
 import type { LinkFaultSettings } from '../consensus/transport/messages.js';
-import { ClusterError } from '../errors.js';
+import { invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
 
 export interface LinkFaults {
@@ -17,7 +17,7 @@ export interface LinkFaults {
 export function checkDirection(from: unknown, ends: readonly [number, number]): number | null {
   if (from === undefined) return null;
   if (from === ends[0] || from === ends[1]) return from;
-  throw new ClusterError('InvalidArgument', `from must be one of the link's ends, ${ends[0]} or ${ends[1]}`);
+  throw invalid(`from must be one of the link's ends, ${ends[0]} or ${ends[1]}`);
 }
 
 const RATES = ['dropRate', 'duplicateRate', 'reorderRate'] as const;
@@ -26,8 +26,7 @@ const MAX_DELAY_MS = 3_600_000;
 
 /** Returns a checked copy. */
 export function checkFaults(given: unknown): LinkFaultSettings {
-  if (typeof given !== 'object' || given === null)
-    throw new ClusterError('InvalidArgument', 'faults must be an object');
+  if (typeof given !== 'object' || given === null) throw invalid('faults must be an object');
   const faults = given as Record<string, unknown>;
   refuseUnknown(faults, ['delayMs', ...RATES, ...COUNTS], 'fault');
   const checked: Record<string, unknown> = {};
@@ -47,7 +46,7 @@ function checkNumber(
   const value = from[name];
   if (value === undefined) return;
   if (typeof value !== 'number' || !allowed(value)) {
-    throw new ClusterError('InvalidArgument', `${name} is outside its range`);
+    throw invalid(`${name} is outside its range`);
   }
   into[name] = value;
 }
@@ -58,7 +57,7 @@ function checkDelay(delayMs: unknown): number | readonly [number, number] {
     const [least, most] = delayMs as readonly unknown[];
     if (isDelay(least) && isDelay(most) && least <= most) return [least, most];
   }
-  throw new ClusterError('InvalidArgument', 'delayMs must be milliseconds, or a pair of them in order');
+  throw invalid('delayMs must be milliseconds, or a pair of them in order');
 }
 
 function isDelay(value: unknown): value is number {

@@ -4,15 +4,15 @@
  * Only when it has caught up is the old voter removed, and only after that is committed is the new one promoted (thesis
  * 4; KIP-853 for (id, incarnation)).
  */
-import { checkDeadline, deadlineIn, remainingMs, type Changes, type Deadline } from '../store/waiting.js';
-import { ClusterError } from '../errors.js';
-import type { RaftNodeControl } from '../messages.js';
 import { includesMember, sameMember } from '../consensus/raft/configuration.js';
 import { defaultRaftLimits } from '../consensus/raft/limits.js';
 import type { Member, MembershipChange, RefusalReason } from '../consensus/raft/messages.js';
 import type { RaftStatus } from '../consensus/raft/status.js';
+import { ClusterError, invalid } from '../errors.js';
+import type { RaftNodeControl } from '../messages.js';
 import { performance } from '../real-time.js';
 import type { Actor } from '../runtime/actor-system.js';
+import { checkDeadline, deadlineIn, remainingMs, type Changes, type Deadline } from '../store/waiting.js';
 
 /** What the steps need from the cluster. */
 export interface MembershipHost {
@@ -66,7 +66,7 @@ async function repeat(
     const refused = await takeStep(host, deadline, nextStep);
     if (refused === 'done') return;
     if (refused === 'lastVoter') {
-      throw new ClusterError('InvalidArgument', 'the last voter of a cluster cannot be removed');
+      throw invalid('the last voter of a cluster cannot be removed');
     }
     if (performance.now() >= deadline.at && refused === 'changeInProgress') {
       throw new ClusterError('ConfigurationInProgress', 'another membership change has not been committed yet');

@@ -1,18 +1,11 @@
 /** The public options of `startCluster`, with their defaults and checks. */
 import { resolve } from 'node:path';
-import { refuseUnknown } from '../known-names.js';
-import { brokerOptions, type BrokerOptions, type ResolvedBrokerOptions } from './broker-options.js';
-import {
-  integer,
-  invalid,
-  loggerOption,
-  MAX_DELAY_MS,
-  MAX_ENTRIES,
-  signalOption,
-  startLimit,
-} from '../store/start-options.js';
-import type { HostLogger, LogLevel, LogSink } from '../runtime/logger.js';
 import type { FileDurability } from '../consensus/storage/storage.js';
+import { invalid } from '../errors.js';
+import { refuseUnknown } from '../known-names.js';
+import type { HostLogger, LogLevel, LogSink } from '../runtime/logger.js';
+import { integer, loggerOption, MAX_DELAY_MS, MAX_ENTRIES, signalOption, startLimit } from '../store/start-options.js';
+import { brokerOptions, type BrokerOptions, type ResolvedBrokerOptions } from './broker-options.js';
 
 export interface ClusterOptions {
   /** The number of voters, 1 to 9. Default: 3, or as stored in an existing `dataDir`. */

@@ -1,7 +1,7 @@
 /** Asks the brokers of this process as a Kafka client, within the deadline of a call. */
-import { checkDeadline, endsBy, type Changes, type Deadline } from '../store/waiting.js';
-import { ClusterError } from '../errors.js';
+import { ClusterError, invalid } from '../errors.js';
 import { KafkaClient, KafkaError } from '../kafka/client/client.js';
+import { checkDeadline, endsBy, type Changes, type Deadline } from '../store/waiting.js';
 import type { RunningBrokers } from './running-brokers.js';
 
 export interface OwnBrokers {
@@ -51,7 +51,7 @@ export async function withClient<Result>(
   try {
     return await endsBy(work(client), deadline);
   } catch (error) {
-    if (error instanceof KafkaError) throw new ClusterError('InvalidArgument', error.message, { kafka: error.code });
+    if (error instanceof KafkaError) throw invalid(error.message, { kafka: error.code });
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
     throw new ClusterError(late, `${error.message}${reason}`);
   }

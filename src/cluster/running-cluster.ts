@@ -2,12 +2,13 @@
  * The `Cluster` object of users. It checks arguments and enforces deadlines, and leaves the work to `ClusterHost` and
  * the router.
  */
+import { ClusterError, invalid } from '../errors.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
-import { createMetadataStore } from '../store/routed-store.js';
 import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, type Wait } from '../store/options.js';
 import { createProposer, type Proposer } from '../store/proposer.js';
-import { ClusterError } from '../errors.js';
+import { createMetadataStore } from '../store/routed-store.js';
+import { callerDeadline, deadlineIn, remainingMs, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './cluster-host.js';
 import type {
   AddedBroker,
@@ -26,12 +27,11 @@ import { createLinkHandle, createNodeHandle } from './handles.js';
 import { dismiss, enlist } from './membership.js';
 import type { ClusterMetrics } from './metrics.js';
 import { MAX_NODES } from './options.js';
+import type { MessageTerms } from './own-messages.js';
 import { resetCluster } from './reset.js';
 import type { ClusterStatus } from './status.js';
-import type { MessageTerms } from './own-messages.js';
 import { createTopicHandle } from './topic-handle.js';
 import type { GroupWait } from './topic-messages.js';
-import { callerDeadline, deadlineIn, remainingMs, type Deadline } from '../store/waiting.js';
 
 export class RunningCluster implements Cluster {
   readonly #host: ClusterHost;
@@ -63,7 +63,7 @@ export class RunningCluster implements Cluster {
   link(a: number, b: number): LinkHandle {
     this.node(a);
     this.node(b);
-    if (a === b) throw new ClusterError('InvalidArgument', `a link joins two nodes, not node ${a} and itself`);
+    if (a === b) throw invalid(`a link joins two nodes, not node ${a} and itself`);
     return createLinkHandle(this.#host, this.#host.links.between(a, b));
   }
 
@@ -210,7 +210,7 @@ export class RunningCluster implements Cluster {
       const transferred = leader.call('transferLeadership', [to], remainingMs(deadline));
       // The old leader may end or step down before it answers. The next look shows who leads.
       const refused = await transferred.catch(() => null);
-      if (refused === 'unknownMember') throw new ClusterError('InvalidArgument', `node ${to} is not a voter`);
+      if (refused === 'unknownMember') throw invalid(`node ${to} is not a voter`);
       return null;
     }, deadline);
   }
@@ -239,7 +239,7 @@ export class RunningCluster implements Cluster {
 
   #checkMetadata(): void {
     if (this.#host.options.stateMachine === null) return;
-    throw new ClusterError('InvalidArgument', 'this cluster runs your own state machine: use propose and query');
+    throw invalid('this cluster runs your own state machine: use propose and query');
   }
 
   #checkRuns(): void {
@@ -270,7 +270,7 @@ export class RunningCluster implements Cluster {
   async #addNode(deadline: Deadline): Promise<NodeHandle> {
     const host = this.#host;
     if (host.nodes.size >= MAX_NODES) {
-      throw new ClusterError('InvalidArgument', `a cluster has at most ${MAX_NODES} nodes`);
+      throw invalid(`a cluster has at most ${MAX_NODES} nodes`);
     }
     const added = host.addNode();
     const life = added.running();
@@ -301,13 +301,13 @@ function pairsBetween(
   check: (id: number) => unknown,
 ): (readonly [number, number])[] {
   if (!Array.isArray(groups) || !groups.every((group) => Array.isArray(group))) {
-    throw new ClusterError('InvalidArgument', 'groups must be lists of node ids');
+    throw invalid('groups must be lists of node ids');
   }
   const groupOf = new Map<number, number>();
   groups.forEach((group: readonly number[], position) => {
     for (const id of group) {
       check(id);
-      if (groupOf.has(id)) throw new ClusterError('InvalidArgument', `node ${id} is in two groups`);
+      if (groupOf.has(id)) throw invalid(`node ${id} is in two groups`);
       groupOf.set(id, position);
     }
   });

@@ -3,8 +3,11 @@
  * start never waits for an election time-out. In a new cluster that is any voter, in an existing one a voter with the
  * best log.
  */
+import type { RaftStatus } from '../consensus/raft/status.js';
+import { ClusterError, invalid } from '../errors.js';
+import { openHostLogger } from '../runtime/logger.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
-import { StartDeadline, checkDeadline, endsBy, type Deadline } from '../store/waiting.js';
+import { checkDeadline, endsBy, StartDeadline, type Deadline } from '../store/waiting.js';
 import { openClusterFolder, stepMs } from './cluster-folder.js';
 import { ClusterHost } from './cluster-host.js';
 import { ClusterMemory } from './cluster-memory.js';
@@ -13,9 +16,6 @@ import type { Cluster } from './cluster.js';
 import type { NodeHost } from './node-host.js';
 import { DEFAULT_NODES, resolveOptions, type ClusterOptions, type ResolvedOptions } from './options.js';
 import { RunningCluster } from './running-cluster.js';
-import { ClusterError } from '../errors.js';
-import type { RaftStatus } from '../consensus/raft/status.js';
-import { openHostLogger } from '../runtime/logger.js';
 
 /** Resolves once a leader has committed an entry of its own term, so that the cluster is ready for use. */
 export async function startCluster(options?: ClusterOptions): Promise<Cluster> {
@@ -171,9 +171,9 @@ async function reconcile(host: ClusterHost): Promise<void> {
 async function stateMachineName(module: string | null, deadline: Deadline): Promise<string | null> {
   if (module === null) return null;
   const loading = import(module).catch((error: unknown) => {
-    throw new ClusterError('InvalidArgument', `stateMachine: ${module} cannot be loaded: ${String(error)}`);
+    throw invalid(`stateMachine: ${module} cannot be loaded: ${String(error)}`);
   });
   const { name } = (await endsBy(loading, deadline)) as { readonly name?: unknown };
   if (typeof name === 'string' && name !== '') return name;
-  throw new ClusterError('InvalidArgument', `stateMachine: with a dataDir ${module} must export its name`);
+  throw invalid(`stateMachine: with a dataDir ${module} must export its name`);
 }

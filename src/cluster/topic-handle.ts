@@ -1,5 +1,5 @@
 /** The object with which users write and read the messages of a topic. */
-import { invalid } from '../store/options.js';
+import { invalid } from '../errors.js';
 import type { TopicHandle } from './cluster.js';
 import type { MessageTerms } from './own-messages.js';
 

@@ -1,12 +1,13 @@
 /** Messages as users write and read them, and the options that select some of a topic. */
 import { isUtf8 } from 'node:buffer';
 import type { CopiedMessage } from '../broker/host-messages.js';
-import { invalid, readOptions, type Wait } from '../store/options.js';
-import { integer } from '../store/start-options.js';
-import { refuseUnknown } from '../known-names.js';
+import { invalid } from '../errors.js';
 import type { Selection } from '../kafka/client/collecting.js';
 import type { ReadMessage } from '../kafka/client/reading.js';
 import type { SentMessage } from '../kafka/client/sending.js';
+import { refuseUnknown } from '../known-names.js';
+import { readOptions, type Wait } from '../store/options.js';
+import { integer } from '../store/start-options.js';
 
 export interface NewMessage {
   /** Messages with the same key go to the same partition, as with Kafka's producers. */

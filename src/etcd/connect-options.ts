@@ -1,15 +1,8 @@
 /** The public options of `connectStore`, with their defaults and checks. */
-import {
-  integer,
-  invalid,
-  loggerOption,
-  MAX_DELAY_MS,
-  MAX_ENTRIES,
-  signalOption,
-  startLimit,
-} from '../store/start-options.js';
+import { invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
 import type { HostLogger, LogLevel, LogSink } from '../runtime/logger.js';
+import { integer, loggerOption, MAX_DELAY_MS, MAX_ENTRIES, signalOption, startLimit } from '../store/start-options.js';
 import { originOf } from '../text-input.js';
 import type { EtcdAccess } from './etcd-access.js';
 

@@ -1,7 +1,7 @@
 /** The address and the credentials of etcd. */
 import { readFile } from 'node:fs/promises';
 import { must } from '../assert.js';
-import { ClusterError } from '../errors.js';
+import { invalid } from '../errors.js';
 import { decodeText } from '../text-input.js';
 import type { GrpcTls } from './grpc-connection.js';
 
@@ -34,6 +34,6 @@ async function readPem(path: string | null): Promise<Buffer | undefined> {
   try {
     return Buffer.from(decodeText(await readFile(path)));
   } catch (error) {
-    throw new ClusterError('InvalidArgument', `${path} cannot be read: ${(error as Error).message}`);
+    throw invalid(`${path} cannot be read: ${(error as Error).message}`);
   }
 }

@@ -263,7 +263,7 @@ function readRegistration(input: InputReader): Registration {
   };
 }
 
-function findRegistration(
+export function findRegistration(
   draft: ImageDraft,
   { brokerId, brokerEpoch }: Registration,
 ): OperationAnswer<Readonly<BrokerInfo>> {

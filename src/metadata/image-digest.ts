@@ -33,7 +33,7 @@ export function digestImage(image: Image): string {
   for (const bucket of image.groups) digests += digestBucket(bucket, groupParts);
   // Older rules know no transactions. Without any, an image keeps the digest that it had under them.
   if (image.transactions.some(({ size }) => size > 0)) {
-    for (const bucket of image.transactions) digests += digestBucket(bucket, transactionParts);
+    for (const bucket of image.transactions) digests += digestBucket(bucket, valueParts);
   }
   if (image.settings.size > 0) digests += canonicalJson(Object.fromEntries(image.settings));
   return digestOf([digests]);
@@ -69,7 +69,7 @@ function* groupParts(bucket: ReadonlyMap<string, GroupRecord>): Generator<string
   const records = [...bucket.values()].sort((a, b) => compareCodeUnits(a.group.groupId, b.group.groupId));
   for (const { group, offsets } of records) {
     yield* groupTexts(group);
-    yield offsets.map((shard) => digestBucket(shard, offsetParts)).join('');
+    yield offsets.map((shard) => digestBucket(shard, valueParts)).join('');
   }
 }
 
@@ -85,12 +85,7 @@ function* groupTexts(group: Group): Generator<string> {
   yield `]${after}`;
 }
 
-function* transactionParts(bucket: ReadonlyMap<string, Transaction>): Generator<string> {
-  const entries = [...bucket].sort(([a], [b]) => compareCodeUnits(a, b));
-  for (const [, transaction] of entries) yield canonicalJson(transaction);
-}
-
-function* offsetParts(shard: ReadonlyMap<string, CommittedOffset>): Generator<string> {
+function* valueParts(shard: ReadonlyMap<string, CommittedOffset | Transaction>): Generator<string> {
   const entries = [...shard].sort(([a], [b]) => compareCodeUnits(a, b));
-  for (const [, committed] of entries) yield canonicalJson(committed);
+  for (const [, value] of entries) yield canonicalJson(value);
 }

@@ -3,21 +3,19 @@
  * equal those of the metadata. A higher one is stale too: it was assigned to an earlier partition of this name, since
  * the applied log is never older than any assigned epoch.
  */
-import type { OperationAnswer } from './answer.js';
-import { malformed, rejected } from './answer.js';
-import type { Refusal } from './assignment.js';
-import { checkSubset } from './assignment.js';
+import { malformed, rejected, type OperationAnswer } from './answer.js';
+import { checkSubset, type Refusal } from './assignment.js';
+import { findRegistration } from './broker-operations.js';
 import { brokerStates } from './broker-states.js';
-import type { ImageDraft, ReadableImage } from './image.js';
-import { findBroker } from './image.js';
-import type { InputReader } from './input-reader.js';
+import { changeAndElect } from './change-and-elect.js';
 import { electionOf } from './elections.js';
 import { readReplicas } from './given-partition.js';
+import { findBroker, type ImageDraft, type ReadableImage } from './image.js';
+import type { InputReader } from './input-reader.js';
 import { MAX_BROKER_ID, MAX_REPLICATION_FACTOR } from './limits.js';
 import type { PartitionInfo } from './model.js';
-import type { AlterIsr } from './operations.js';
 import type { OperationContext } from './operation-handler.js';
-import { changeAndElect } from './change-and-elect.js';
+import type { AlterIsr } from './operations.js';
 import { findPlace, readPlace, writePartitions } from './partition-operations.js';
 import { withIsr } from './reassignment.js';
 
@@ -34,8 +32,8 @@ export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: O
     ...(draft.rules >= 10 && input.has('successor') ? { successor: input.integer('successor', 1, MAX_BROKER_ID) } : {}),
   };
   if (input.problem !== undefined) return malformed(input.problem);
-  const stale = checkBrokerEpoch(draft, report);
-  if (stale !== undefined) return stale;
+  const registration = findRegistration(draft, report);
+  if ('error' in registration) return registration;
   const found = findPlace(draft, report);
   if ('error' in found) return found;
   const { record, partition } = found.value;
@@ -61,13 +59,6 @@ function readIsrEpochs({ rules }: ImageDraft, input: InputReader, isr: readonly 
     input.complain(`isrEpochs has ${isrEpochs.length} epochs, and isr only ${isr.length} members`);
   }
   return { isrEpochs };
-}
-
-function checkBrokerEpoch(image: ReadableImage, { brokerId, brokerEpoch }: AlterIsr): Refusal {
-  const broker = findBroker(image, brokerId);
-  if (broker === undefined) return rejected('BrokerNotFound', `broker ${brokerId} is not registered`);
-  if (brokerEpoch === broker.brokerEpoch) return undefined;
-  return rejected('StaleEpoch', `broker ${brokerId} has epoch ${broker.brokerEpoch}, not ${brokerEpoch}`);
 }
 
 function checkReport(

@@ -2,10 +2,9 @@
  * Converts topic settings between Kafka's names, as its tools and files use them, and our `TopicConfig`. For users of
  * the library, who get an error instead of an answer.
  */
-import { ClusterError } from '../errors.js';
+import { invalid } from '../errors.js';
 import { InputReader } from './input-reader.js';
-import type { TopicConfig } from './model.js';
-import { defaultTopicConfig } from './model.js';
+import { defaultTopicConfig, type TopicConfig } from './model.js';
 import { isWholeConfig, setByName, settingText } from './topic-config.js';
 import { TYPED_FIELDS } from './topic-settings.js';
 
@@ -19,7 +18,7 @@ export function topicConfigOf(settings: Iterable<readonly [name: string, value: 
   const given = new Map(settings);
   const input = new InputReader(Object.fromEntries(given));
   const { extra, setToDefault, ...typed } = setByName(defaultTopicConfig(), input);
-  if (input.problem !== undefined) throw new ClusterError('InvalidArgument', input.problem);
+  if (input.problem !== undefined) throw invalid(input.problem);
   const config: Partial<TopicConfig> = {};
   for (const [name, field] of TYPED_FIELDS) if (given.has(name)) Object.assign(config, { [field]: typed[field] });
   if (Object.keys(extra).length > 0) config.extra = extra;

@@ -2,11 +2,11 @@
  * Reads the entries of a stored log as plain data, even if parts are damaged. It takes no lock: in a folder that is in
  * use, it sees what has been written so far.
  */
-import { ClusterError } from '../errors.js';
-import { refuseUnknown } from '../known-names.js';
 import { payloadAt } from '../consensus/raft/entries.js';
-import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import { segmentNumbers } from '../consensus/storage/log-segment.js';
+import { createNodeDisk } from '../consensus/storage/node-disk.js';
+import { invalid } from '../errors.js';
+import { refuseUnknown } from '../known-names.js';
 import { absolutePath } from './absolute-path.js';
 import { contentOf, type EntryContent } from './entry-content.js';
 import { entriesOf, readSurvivingLog, type SurvivingLog } from './surviving-log.js';
@@ -43,7 +43,7 @@ export function* dumpLog(folder: string, options: DumpOptions = {}): Generator<L
   const path = absolutePath(folder, 'folder');
   const folders = logFolders(path).filter(({ id }) => node === undefined || id === node);
   if (folders.length === 0) {
-    throw new ClusterError('InvalidArgument', `${path} holds no log${node === undefined ? '' : ` of node ${node}`}`);
+    throw invalid(`${path} holds no log${node === undefined ? '' : ` of node ${node}`}`);
   }
   for (const { id, folder: nodeFolder } of folders) yield* linesOf(id, readSurvivingLog(createNodeDisk(), nodeFolder));
 }

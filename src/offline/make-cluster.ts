@@ -3,7 +3,6 @@
  * `cluster.json` gets its name. Until then it is unusable.
  */
 import { existsSync } from 'node:fs';
-import { ClusterError } from '../errors.js';
 import {
   makeNodeFolder,
   newClusterFile,
@@ -17,6 +16,7 @@ import { lockFolder } from '../consensus/storage/folder-lock.js';
 import { createLogFiles } from '../consensus/storage/log-files.js';
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import type { SnapshotHeader } from '../consensus/storage/snapshot-files.js';
+import { invalid } from '../errors.js';
 import { absolutePath } from './absolute-path.js';
 
 export const DEFAULT_NODES = 3;
@@ -84,8 +84,4 @@ function makeNodes(
       createLogFiles(options, { term, vote: null, base: { index, term }, entries: [] });
     });
   }
-}
-
-function invalid(message: string): ClusterError {
-  return new ClusterError('InvalidArgument', message);
 }

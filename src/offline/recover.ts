@@ -4,22 +4,22 @@
  * cluster invalid.
  */
 import { randomUUID } from 'node:crypto';
-import { ClusterError } from '../errors.js';
-import { refuseUnknown } from '../known-names.js';
-import { operationToText } from '../metadata/operation-codec.js';
 import { packConfiguration } from '../consensus/raft/configuration.js';
-import type { LogPlace } from '../consensus/raft/log.js';
 import { packPayloads, type EntryRun } from '../consensus/raft/entries.js';
+import type { LogPlace } from '../consensus/raft/log.js';
 import type { Configuration, Member } from '../consensus/raft/messages.js';
-import { NEWEST_RULES } from '../rules.js';
 import { sealRules, sealUnaddressed } from '../consensus/state-machine/envelope.js';
 import { makeNewFolder, takeNewFolders, writeClusterFile } from '../consensus/storage/data-folder.js';
 import { createLogFiles } from '../consensus/storage/log-files.js';
+import { invalid } from '../errors.js';
+import { refuseUnknown } from '../known-names.js';
+import { operationToText } from '../metadata/operation-codec.js';
+import { NEWEST_RULES } from '../rules.js';
 import { copySnapshot } from './copy-snapshot.js';
 import {
+  changeStoredCluster,
   contentOf,
   readStoredNode,
-  changeStoredCluster,
   type StoredCluster,
   type StoredNode,
 } from './stored-cluster.js';
@@ -44,12 +44,12 @@ export interface RecoverReport {
  */
 export async function recover(dataDir: string, options: RecoverOptions): Promise<RecoverReport> {
   const { fromNode, acceptDataLoss } = readOptions(options);
-  if (acceptDataLoss !== true) throw new ClusterError('InvalidArgument', 'acceptDataLoss must be true');
+  if (acceptDataLoss !== true) throw invalid('acceptDataLoss must be true');
   return changeStoredCluster(dataDir, (cluster) => recoverFrom(cluster, fromNode));
 }
 
 function readOptions(options: unknown): { fromNode: unknown; acceptDataLoss: unknown } {
-  if (typeof options !== 'object' || options === null) throw new ClusterError('InvalidArgument', 'options are missing');
+  if (typeof options !== 'object' || options === null) throw invalid('options are missing');
   refuseUnknown(options, ['fromNode', 'acceptDataLoss'], 'option');
   const { fromNode, acceptDataLoss } = options as Partial<RecoverOptions>;
   return { fromNode, acceptDataLoss };
@@ -59,11 +59,11 @@ function recoverFrom(cluster: StoredCluster, fromNode: unknown): RecoverReport {
   const { disk, dataDir, file } = cluster;
   const id = file.nodes.find((each) => each === fromNode);
   if (id === undefined) {
-    throw new ClusterError('InvalidArgument', `fromNode: the nodes here are ${file.nodes.join(', ')}`);
+    throw invalid(`fromNode: the nodes here are ${file.nodes.join(', ')}`);
   }
   // Data loss was accepted, so an older copy may be used. Another folder id disables the mark that would refuse it.
   const node = readStoredNode({ ...cluster, disk: { ...disk, folderId: () => 'copy' } }, id);
-  if (node === null) throw new ClusterError('InvalidArgument', `fromNode: node ${id} has no files`);
+  if (node === null) throw invalid(`fromNode: node ${id} has no files`);
 
   const clusterId = randomUUID();
   const members = file.nodes.map((each): Member => ({ id: each, incarnation: randomUUID() }));

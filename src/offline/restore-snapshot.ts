@@ -2,7 +2,7 @@
  * Creates a new cluster from a snapshot. It has its own cluster id, incarnations and members. From the old cluster it
  * keeps the state, the exactly-once tables and the place in the log.
  */
-import { ClusterError } from '../errors.js';
+import { invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
 import { copySnapshot } from './copy-snapshot.js';
 import { inspectSnapshot, type SnapshotInspection } from './inspect-snapshot.js';
@@ -57,8 +57,4 @@ function checkMachine({ file, state }: SnapshotInspection, stateMachine: string 
   if (stateMachine !== undefined && state !== null) {
     throw invalid(`${file} belongs to the metadata state machine, not to ${stateMachine}`);
   }
-}
-
-function invalid(message: string): ClusterError {
-  return new ClusterError('InvalidArgument', message);
 }

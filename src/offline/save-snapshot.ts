@@ -1,10 +1,10 @@
 /** Copies the newest snapshot of a data folder to another place. */
 import fs from 'node:fs';
 import { dirname } from 'node:path';
-import { ClusterError } from '../errors.js';
 import { presentFolder } from '../consensus/storage/data-folder.js';
 import type { Disk } from '../consensus/storage/disk.js';
 import { newestSnapshot, verifySnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
+import { ClusterError, invalid } from '../errors.js';
 import { absolutePath } from './absolute-path.js';
 import { readStoredCluster, type StoredCluster } from './stored-cluster.js';
 
@@ -30,7 +30,7 @@ export async function saveSnapshot(dataDir: string, file: string): Promise<SaveR
 function demandPlainFile(target: string): void {
   const found = fs.statSync(target, { throwIfNoEntry: false });
   if (found === undefined || found.isFile()) return;
-  throw new ClusterError('InvalidArgument', `${target} exists and is not a file, so it cannot be replaced`);
+  throw invalid(`${target} exists and is not a file, so it cannot be replaced`);
 }
 
 function save(cluster: StoredCluster, target: string): SaveReport {
@@ -74,5 +74,5 @@ function newestOf({ disk, dataDir, file }: StoredCluster): { node: number; found
     }
   }
   if (newest !== null) return newest;
-  throw damaged ?? new ClusterError('InvalidArgument', `${dataDir}: no node has taken a snapshot yet`);
+  throw damaged ?? invalid(`${dataDir}: no node has taken a snapshot yet`);
 }

@@ -3,7 +3,6 @@
  * could start. Tools that change the folder lock it. Tools that only read leave no trace there.
  */
 import { existsSync } from 'node:fs';
-import { ClusterError } from '../errors.js';
 import type { EntryRun } from '../consensus/raft/entries.js';
 import type { LogPlace } from '../consensus/raft/log.js';
 import {
@@ -19,6 +18,7 @@ import { recoverLog, type RecoveredLog } from '../consensus/storage/log-recovery
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import { verifiedSnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
 import type { StorageIdentity } from '../consensus/storage/storage.js';
+import { invalid } from '../errors.js';
 import { absolutePath } from './absolute-path.js';
 import { entriesFrom } from './surviving-log.js';
 
@@ -55,12 +55,12 @@ export async function readStoredCluster<T>(folder: string, read: (cluster: Store
 function folderOfCluster(folder: string): string {
   const dataDir = absolutePath(folder, 'dataDir');
   if (existsSync(`${dataDir}/cluster.json`)) return dataDir;
-  throw new ClusterError('InvalidArgument', `${dataDir} contains no cluster`);
+  throw invalid(`${dataDir} contains no cluster`);
 }
 
 function openCluster(disk: Disk, dataDir: string): StoredCluster {
   const file = readClusterFile(disk, dataDir);
-  if (file === null) throw new ClusterError('InvalidArgument', `${dataDir} contains no cluster`);
+  if (file === null) throw invalid(`${dataDir} contains no cluster`);
   return { disk, dataDir, file };
 }
 

@@ -2,13 +2,13 @@
  * The replicated state in a data folder: the newest snapshot and the entries after it, applied as a node would apply
  * them. This includes metadata, sessions and request ids.
  */
-import { ClusterError } from '../errors.js';
-import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
 import { createReplicatedState, type ReplicatedState } from '../consensus/state-machine/exactly-once.js';
 import type { StateMachine } from '../consensus/state-machine/state-machine.js';
 import { hostUserMachine } from '../consensus/state-machine/user-machine.js';
 import { corruptLog } from '../consensus/storage/corrupt-log.js';
 import { readSnapshotContent, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
+import { ClusterError, invalid } from '../errors.js';
+import { createMetadataMachine } from '../metadata/metadata-state-machine.js';
 import {
   contentOf,
   readStoredNode,
@@ -37,7 +37,7 @@ interface ReadNode extends StoredContent {
 export function readStoredState(cluster: StoredCluster): StoredState {
   const { dataDir, file } = cluster;
   if (file.stateMachine !== null) {
-    throw new ClusterError('InvalidArgument', `${dataDir} is of the state machine ${file.stateMachine}`);
+    throw invalid(`${dataDir} is of the state machine ${file.stateMachine}`);
   }
   const { id, stored, entries, last } = furthestOf(cluster);
   const state = startingState(cluster, stored.snapshot);
@@ -76,7 +76,7 @@ function furthestOf(cluster: StoredCluster): ReadNode {
   if (first === undefined || readable.length * 2 <= file.nodes.length) {
     if (damaged !== null) throw damaged;
     const count = `${readable.length} of the ${file.nodes.length} nodes`;
-    throw new ClusterError('InvalidArgument', `${dataDir}: only ${count} have files; see conclave recover`);
+    throw invalid(`${dataDir}: only ${count} have files; see conclave recover`);
   }
   // The election restriction: the log with the later last term wins, and then the longer one (paper 5.4.1).
   return others.reduce(

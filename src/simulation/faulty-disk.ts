@@ -4,9 +4,8 @@
  * disk itself makes no choices: these come from `Survival` and `interfere`.
  */
 import { assert } from '../assert.js';
-import { ClusterError } from '../errors.js';
-import type { Disk, DiskFile } from '../consensus/storage/disk.js';
-import { SECTOR_BYTES, FaultyFile } from './faulty-file.js';
+import { diskFailure, type Disk, type DiskFile } from '../consensus/storage/disk.js';
+import { FaultyFile, SECTOR_BYTES } from './faulty-file.js';
 import { copyTree, FaultyFolder, inodesUnder, type Inode } from './faulty-folder.js';
 import type { Survival } from './survival.js';
 
@@ -65,7 +64,7 @@ export class FaultyDisk implements Disk {
       file = new FaultyFile();
       folder.rename([[name, file]], this.nextOrder);
     }
-    if (!(file instanceof FaultyFile)) throw failure('open', path, 'ENOENT');
+    if (!(file instanceof FaultyFile)) throw diskFailure('open', path, 'ENOENT');
     if (mode === 'create' && file.size > 0) file.truncate(0, this.nextOrder);
     const opened = new OpenFile(this, path, file);
     this.#openFiles.add(opened);
@@ -84,7 +83,7 @@ export class FaultyDisk implements Disk {
     for (const name of namesOf(path)) {
       const known = folder.get(name);
       const next = known ?? new FaultyFolder();
-      if (!(next instanceof FaultyFolder)) throw failure('make', path, 'EEXIST');
+      if (!(next instanceof FaultyFolder)) throw diskFailure('make', path, 'EEXIST');
       if (known === undefined) folder.rename([[name, next]], this.nextOrder);
       folder = next;
     }
@@ -96,7 +95,7 @@ export class FaultyDisk implements Disk {
     const target = this.#parent(to);
     assert(target.folder === folder, `${from} and ${to} are in different folders`);
     const moved = folder.get(name);
-    if (moved === undefined) throw failure('rename', from, 'ENOENT');
+    if (moved === undefined) throw diskFailure('rename', from, 'ENOENT');
     folder.rename(
       [
         [name, null],
@@ -116,9 +115,9 @@ export class FaultyDisk implements Disk {
   }
 
   syncFolder(path: string): void {
-    if (this.call('sync', path) === 'fail') throw failure('sync', path, 'EIO');
+    if (this.call('sync', path) === 'fail') throw diskFailure('sync', path, 'EIO');
     const folder = this.#find(path);
-    if (!(folder instanceof FaultyFolder)) throw failure('sync', path, 'ENOENT');
+    if (!(folder instanceof FaultyFolder)) throw diskFailure('sync', path, 'ENOENT');
     folder.sync();
   }
 
@@ -209,7 +208,7 @@ export class FaultyDisk implements Disk {
   #parent(path: string): { readonly folder: FaultyFolder; readonly name: string } {
     const cut = path.lastIndexOf('/');
     const folder = this.#find(path.slice(0, Math.max(cut, 0)));
-    if (!(folder instanceof FaultyFolder)) throw failure('open', path, 'ENOENT');
+    if (!(folder instanceof FaultyFolder)) throw diskFailure('open', path, 'ENOENT');
     return { folder, name: path.slice(cut + 1) };
   }
 
@@ -251,25 +250,25 @@ class OpenFile implements DiskFile {
     if (this.#call('write') === 'fail') {
       const first = parts[0]?.subarray(0, SECTOR_BYTES) ?? new Uint8Array(0);
       this.#file.write([first], offset, this.#disk.nextOrder);
-      throw failure('write', this.path, 'ENOSPC');
+      throw diskFailure('write', this.path, 'ENOSPC');
     }
     this.#file.write(parts, offset, this.#disk.nextOrder);
   }
 
   read(offset: number, length: number): Uint8Array {
-    if (this.#call('read') === 'fail') throw failure('read', this.path, 'EIO');
+    if (this.#call('read') === 'fail') throw diskFailure('read', this.path, 'EIO');
     return this.#file.read(offset, length);
   }
 
   truncate(size: number): void {
-    if (this.#call('truncate') === 'fail') throw failure('truncate', this.path, 'ENOSPC');
+    if (this.#call('truncate') === 'fail') throw diskFailure('truncate', this.path, 'ENOSPC');
     this.#file.truncate(size, this.#disk.nextOrder);
   }
 
   sync(): void {
     if (this.#call('sync') === 'fail') {
       this.#file.failSync();
-      throw failure('sync', this.path, 'EIO');
+      throw diskFailure('sync', this.path, 'EIO');
     }
     this.#file.sync();
   }
@@ -287,12 +286,4 @@ class OpenFile implements DiskFile {
 
 function namesOf(path: string): string[] {
   return path.split('/').filter((name) => name !== '');
-}
-
-function failure(operation: string, path: string, cause: string): ClusterError {
-  return new ClusterError('StorageFailed', `could not ${operation} ${path}: ${cause}`, {
-    file: path,
-    operation,
-    cause,
-  });
 }

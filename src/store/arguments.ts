@@ -2,11 +2,10 @@
  * Copies the arguments of a call: their known members, as plain JSON data. Each member is read only once, so that the
  * checked values are the ones sent.
  */
+import { ClusterError, invalid } from '../errors.js';
 import { unknownName } from '../known-names.js';
-import { clientLimits } from './limits.js';
-import { invalid } from './options.js';
 import type { Shape } from './known-arguments.js';
-import { ClusterError } from '../errors.js';
+import { clientLimits } from './limits.js';
 
 /** Types of values that JSON omits. */
 const LEFT_OUT: ReadonlySet<string> = new Set(['undefined', 'function', 'symbol']);

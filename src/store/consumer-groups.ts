@@ -1,11 +1,12 @@
 /** Consumer groups with their lag: the committed offsets, compared with the ends of the partitions. */
-import type { GroupDescription, GroupListing } from '../metadata/groups/queries.js';
-import type { CommittedOffset } from '../metadata/groups/offsets.js';
+import { invalid } from '../errors.js';
 import { compareCodeUnits } from '../metadata/code-units.js';
+import type { CommittedOffset } from '../metadata/groups/offsets.js';
+import type { GroupDescription, GroupListing } from '../metadata/groups/queries.js';
 import { readersOf } from '../metadata/groups/readers.js';
 import { partitionId } from '../metadata/model.js';
 import type { GroupApi } from './group-calls.js';
-import { invalid, readOptions, type ReadOptions } from './options.js';
+import { readOptions, type ReadOptions } from './options.js';
 
 export interface ConsumerGroup extends GroupListing {
   /** The number of members. */

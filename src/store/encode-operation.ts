@@ -3,16 +3,15 @@
  * refuse is refused here, so that it never reaches the log.
  */
 import { crc32 } from 'node:zlib';
-import { toClusterError } from '../errors.js';
+import { invalid, toClusterError } from '../errors.js';
+import { refuseMalformed } from '../metadata/apply.js';
 import { MAX_PLACEMENT_SEED } from '../metadata/limits.js';
 import { operationToText, type PlainOperation } from '../metadata/operation-codec.js';
 import type { OperationType } from '../metadata/operations.js';
-import { refuseMalformed } from '../metadata/apply.js';
 import { drawInteger, type Random } from '../random.js';
 import { Date } from '../real-time.js';
-import { clientLimits } from './limits.js';
-import { invalid } from './options.js';
 import { tooLarge } from './arguments.js';
+import { clientLimits } from './limits.js';
 import type { EncodedCommand } from './write.js';
 
 /** The operations that place replicas, which depends on a seed. */

@@ -2,7 +2,10 @@
  * The members that each operation and query accepts. A misspelt one is refused before the operation is encoded. Entries
  * of the log are applied as they are. The types ensure that these lists are complete.
  */
+import { invalid } from '../errors.js';
 import { unknownName } from '../known-names.js';
+import type { TopicPartitions } from '../metadata/groups/operations.js';
+import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../metadata/groups/queries.js';
 import { topicConfigOf } from '../metadata/kafka-settings.js';
 import type {
   BrokerChange,
@@ -17,13 +20,10 @@ import type {
   TopicConfig,
   TopicInfo,
 } from '../metadata/model.js';
-import type { TopicPartitions } from '../metadata/groups/operations.js';
-import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../metadata/groups/queries.js';
 import type { CreateTopic, OperationData, OperationType } from '../metadata/operations.js';
-import type { ProducerEpoch } from '../metadata/transactions/transaction.js';
 import type { ControllerRequestMembers, QueryMembers } from '../metadata/queries.js';
 import { TOPIC_SETTINGS, TYPED_FIELDS } from '../metadata/topic-settings.js';
-import { invalid } from './options.js';
+import type { ProducerEpoch } from '../metadata/transactions/transaction.js';
 
 /** Null: any value. A shape also applies to each object in a list. A function returns the value to send. */
 type Taken = Shape | null | ((value: unknown) => unknown);

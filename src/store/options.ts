@@ -1,5 +1,5 @@
 /** Reads and checks the options of one call. Invalid ones reject with `InvalidArgument`. */
-import { ClusterError } from '../errors.js';
+import { ClusterError, invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
 import { performance } from '../real-time.js';
 import type { CallTerms } from './call.js';
@@ -116,10 +116,6 @@ export function unreadable(thrown: unknown): ClusterError {
   return invalid('an argument cannot be read: a getter, a proxy or an iterator of it throws');
 }
 
-export function invalid(message: string): ClusterError {
-  return new ClusterError('InvalidArgument', message);
-}
-
 function readTimeout(timeoutMs: unknown, defaultTimeoutMs: number): number {
   if (timeoutMs === undefined) return defaultTimeoutMs;
   if (typeof timeoutMs === 'number' && Number.isFinite(timeoutMs) && timeoutMs > 0) return timeoutMs;
@@ -146,3 +142,5 @@ function readConsistency(consistency: unknown): boolean {
   if (consistency === 'local') return true;
   throw invalid("consistency must be 'linearizable' or 'local'");
 }
+
+export { invalid } from '../errors.js';

@@ -1,5 +1,5 @@
 /** The errors that end a call without an answer, with the same wording for writes and reads. */
-import { ClusterError, toClusterError, type ErrorValue } from '../errors.js';
+import { ClusterError, invalid, toClusterError, type ErrorValue } from '../errors.js';
 import type { Interruption } from './call.js';
 import type { Write } from './write.js';
 
@@ -17,7 +17,7 @@ export function outcomeUnknown(write: Write, cause: Interruption): ClusterError 
 }
 
 export function otherOperation({ terms: { requestId } }: Write): ClusterError {
-  return new ClusterError('InvalidArgument', 'the request id is that of another operation', { requestId });
+  return invalid('the request id is that of another operation', { requestId });
 }
 
 /** For reads, and for writes that were never sent: they have no effect. `problem`: why nothing could be done. */

@@ -5,11 +5,11 @@
 import { isUint8Array } from 'node:util/types';
 import { crc32 } from 'node:zlib';
 import { AssertionError } from '../assert.js';
+import { invalid } from '../errors.js';
+import { tooLarge } from './arguments.js';
 import type { AnswerForm } from './call.js';
 import { clientLimits } from './limits.js';
-import type { CallOptions, ReadOptions } from './options.js';
-import { invalid, readCallArguments, unreadable } from './options.js';
-import { tooLarge } from './arguments.js';
+import { readCallArguments, unreadable, type CallOptions, type ReadOptions } from './options.js';
 import type { Router } from './router.js';
 import type { Writer } from './write.js';
 

@@ -1,5 +1,5 @@
 /** Reads the options for starting anything. All functions throw `InvalidArgument`. */
-import { ClusterError } from '../errors.js';
+import { invalid } from '../errors.js';
 import type { HostLogger, LogLevel, LogSink } from '../runtime/logger.js';
 
 /** The longest delay that `setTimeout` accepts. */
@@ -48,8 +48,4 @@ function isLogLevel(value: unknown): value is LogLevel {
 export function signalOption(value: unknown): AbortSignal | undefined {
   if (value === undefined || value instanceof AbortSignal) return value;
   throw invalid('signal must be an AbortSignal');
-}
-
-export function invalid(message: string): ClusterError {
-  return new ClusterError('InvalidArgument', message);
 }

@@ -3,7 +3,7 @@
  * change what it returned, and must be plain data (`plain-data.ts`). A throw in `apply` is not caught, and ends the
  * node.
  */
-import { ClusterError } from '../../errors.js';
+import { invalid } from '../../errors.js';
 import { digestOf } from './digest.js';
 import { copyPlain } from './plain-data.js';
 import type { HostedStateMachine, StateMachine } from './state-machine.js';
@@ -14,13 +14,12 @@ export function hostUserMachine(machine: StateMachine): HostedStateMachine {
     end: () => undefined,
     apply: (command, context) => copyPlain(machine.apply(command, context)),
     query(request) {
-      if (machine.query === undefined)
-        throw new ClusterError('InvalidArgument', 'this state machine answers no queries');
-      if (!(request instanceof Uint8Array)) throw new ClusterError('InvalidArgument', 'a request must be bytes');
+      if (machine.query === undefined) throw invalid('this state machine answers no queries');
+      if (!(request instanceof Uint8Array)) throw invalid('a request must be bytes');
       try {
         return machine.query(request);
       } catch (error) {
-        throw new ClusterError('InvalidArgument', error instanceof Error ? error.message : String(error));
+        throw invalid(error instanceof Error ? error.message : String(error));
       }
     },
     // The machine changes its state in place, so the snapshot must be taken now and not on demand.

@@ -4,6 +4,7 @@
  * is a sequence of calls at each of which a crash may happen. A call that fails throws `StorageFailed` and names the
  * path.
  */
+import { ClusterError } from '../../errors.js';
 
 export interface DiskFile {
   readonly path: string;
@@ -45,5 +46,22 @@ export function closingOnFailure<T>(opened: { close(): void }, use: () => T): T 
   } catch (error) {
     opened.close();
     throw error;
+  }
+}
+
+export function diskFailure(operation: string, path: string, cause: string): ClusterError {
+  return new ClusterError('StorageFailed', `could not ${operation} ${path}: ${cause}`, {
+    file: path,
+    operation,
+    cause,
+  });
+}
+
+export function readDiskFile(disk: Disk, path: string, length?: number): Uint8Array {
+  const file = disk.open(path, 'read');
+  try {
+    return file.read(0, length ?? file.size());
+  } finally {
+    file.close();
   }
 }

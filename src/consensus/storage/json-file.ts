@@ -4,7 +4,7 @@
  */
 import { checksum } from './checksum.js';
 import { corruptLog } from './corrupt-log.js';
-import type { Disk } from './disk.js';
+import { readDiskFile, type Disk } from './disk.js';
 
 const FORMAT = 1;
 
@@ -36,21 +36,12 @@ export function writeJsonFile(disk: Disk, folder: string, name: string, content:
 export function readJsonFile(disk: Disk, folder: string, name: string, formats = [FORMAT]): Content | null {
   if (!disk.list(folder).includes(name)) return null;
   const path = `${folder}/${name}`;
-  const { checksum: expected, ...whole } = parse(readText(disk, path), path);
+  const { checksum: expected, ...whole } = parse(decoder.decode(readDiskFile(disk, path)), path);
   if (!matches(whole, expected)) throw corruptLog(path, 0, 'its checksum does not match');
   if (!formats.includes(whole['format'] as number)) {
     throw corruptLog(path, 0, `unsupported format; expected ${formats.join(' or ')}`);
   }
   return whole;
-}
-
-function readText(disk: Disk, path: string): string {
-  const file = disk.open(path, 'read');
-  try {
-    return decoder.decode(file.read(0, file.size()));
-  } finally {
-    file.close();
-  }
 }
 
 function parse(text: string, path: string): Content {

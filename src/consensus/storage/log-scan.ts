@@ -3,7 +3,7 @@
  * stretch was once safe (`synced`). `log-files.ts` decides whether a node may start.
  */
 import { identitySeed } from './checksum.js';
-import type { Disk } from './disk.js';
+import { readDiskFile, type Disk } from './disk.js';
 import {
   decodeHead,
   decodeRecord,
@@ -81,7 +81,7 @@ export function* scanLogFiles(disk: Disk, folder: string): Generator<ScanItem, v
 }
 
 function readHeader(disk: Disk, folder: string, number: number): Decoded {
-  return decodeHeader(readFile(disk, segmentPath(folder, number), SEGMENT_HEADER_BYTES));
+  return decodeHeader(readDiskFile(disk, segmentPath(folder, number), SEGMENT_HEADER_BYTES));
 }
 
 /** Null if no segment tells where it begins. Everything before a segment was synced when it was created. */
@@ -99,7 +99,7 @@ function* scanFile(
   { number, decoded, end }: { readonly number: number; readonly decoded: Decoded; readonly end: number | null },
 ): Generator<ScanItem, void, void> {
   const file = segmentPath(folder, number);
-  const bytes = readFile(disk, file);
+  const bytes = readDiskFile(disk, file);
   if (typeof decoded === 'string' || decoded.header.number !== number) {
     const reason = typeof decoded === 'string' ? decoded : `it is segment ${decoded.header.number} under another name`;
     yield { kind: 'damage', file, offset: 0, bytes: bytes.length, reason, synced: true };
@@ -131,15 +131,6 @@ function provenEnd(disk: Disk, folder: string, scan: SegmentScan): { position: n
   if (beside === null || beside.position <= inside) return { position: inside, reason: GONE };
   const later = `what the node stored later, up to entry ${beside.last.index}`;
   return { position: beside.position, reason: `the folder is an older copy, without ${later}` };
-}
-
-function readFile(disk: Disk, path: string, length?: number): Uint8Array {
-  const file = disk.open(path, 'read');
-  try {
-    return file.read(0, length ?? file.size());
-  } finally {
-    file.close();
-  }
 }
 
 /** Splits the bytes of one segment into records, from front to end. */

@@ -10,8 +10,7 @@
  * sizes of the files follow after the tables. Each size also changes in one step, and most writes change nothing else.
  */
 import { must } from '../../assert.js';
-import { ClusterError } from '../../errors.js';
-import { closingOnFailure, type Disk, type DiskFile } from './disk.js';
+import { closingOnFailure, diskFailure, type Disk, type DiskFile } from './disk.js';
 
 const BLOCK_BYTES = 32 * 1024;
 /** Reserved address space, not memory: blocks that are never written use none. V8 allows no more than this. */
@@ -99,7 +98,7 @@ class SharedDisk implements Disk {
     this.#load();
     let record = this.#files.get(path);
     if (record === undefined) {
-      if (mode !== 'create') throw failure('open', path, 'ENOENT');
+      if (mode !== 'create') throw diskFailure('open', path, 'ENOENT');
       record = { path, place: this.#freePlace(path), blocks: [] };
       Atomics.store(this.#sizes, record.place, 0n);
       this.#name(record, path);
@@ -118,7 +117,7 @@ class SharedDisk implements Disk {
   rename(from: string, to: string): void {
     this.#load();
     const record = this.#files.get(from);
-    if (record === undefined) throw failure('rename', from, 'ENOENT');
+    if (record === undefined) throw diskFailure('rename', from, 'ENOENT');
     if (from === to) return;
     const replaced = this.#files.get(to);
     if (replaced !== undefined) this.#drop(replaced);
@@ -254,7 +253,7 @@ class SharedDisk implements Disk {
   #allocate(count: number): number[] {
     this.#holes ??= this.#findHoles();
     const bytes = (this.#freshBlock + Math.max(0, count - this.#holes.length)) * BLOCK_BYTES;
-    if (bytes > MAX_BYTES) throw failure('write', 'memory', 'ENOSPC');
+    if (bytes > MAX_BYTES) throw diskFailure('write', 'memory', 'ENOSPC');
     const found = this.#holes.splice(-count);
     while (found.length < count) {
       found.push(this.#freshBlock);
@@ -284,7 +283,7 @@ class SharedDisk implements Disk {
       this.#freePlaces = all.filter((place) => !taken.has(place));
     }
     const free = this.#freePlaces.pop();
-    if (free === undefined) throw failure('open', path, 'ENOSPC');
+    if (free === undefined) throw diskFailure('open', path, 'ENOSPC');
     return free;
   }
 
@@ -365,7 +364,7 @@ class SharedDisk implements Disk {
   #saveAll(): void {
     // Even a table without files must say which blocks were used.
     const text = this.#linesOf([{ place: -1, path: null, blocks: [] }, ...this.#places.values()]);
-    if (text.length > TABLE_BYTES) throw failure('write', 'memory', 'ENOSPC');
+    if (text.length > TABLE_BYTES) throw diskFailure('write', 'memory', 'ENOSPC');
     this.#fullTableBytes = Math.min(TABLE_BYTES, 2 * text.length + SPARE_TABLE_BYTES);
     const turn = (this.#known.turn + 1) | 0;
     this.#bytes.set(text, COUNTERS_BYTES + (turn & 1) * TABLE_BYTES);
@@ -446,12 +445,4 @@ function placeOf(blocks: readonly number[], offset: number): { readonly start: n
   const within = offset % BLOCK_BYTES;
   const block = must(blocks[(offset - within) / BLOCK_BYTES], 'a block of the file');
   return { start: block * BLOCK_BYTES + within, room: BLOCK_BYTES - within };
-}
-
-function failure(operation: string, path: string, cause: string): ClusterError {
-  return new ClusterError('StorageFailed', `could not ${operation} ${path}: ${cause}`, {
-    file: path,
-    operation,
-    cause,
-  });
 }

@@ -1,6 +1,6 @@
 /** Why the log cannot be used at the moment, when to try again, and the error for the host. */
-import { ClusterError, toErrorValue, type ErrorValue } from '../../errors.js';
 import type { PackedPayloads } from '../../consensus/raft/entries.js';
+import { ClusterError, invalid, toErrorValue, type ErrorValue } from '../../errors.js';
 import type { KvFailure } from './kv.js';
 import type { Outbox } from './outbox.js';
 
@@ -101,6 +101,6 @@ export function errorOf({ kind, message }: KvFailure): ClusterError {
           'etcdctl compact REVISION, etcdctl defrag and etcdctl alarm disarm',
       );
     case 'refused':
-      return new ClusterError('InvalidArgument', `etcd refuses: ${message}`);
+      return invalid(`etcd refuses: ${message}`);
   }
 }

@@ -5,10 +5,10 @@
  */
 import { randomUUID } from 'node:crypto';
 import { must } from '../../assert.js';
-import { ClusterError } from '../../errors.js';
-import type { EtcdKeys } from './etcd-keys.js';
+import { invalid, type ClusterError } from '../../errors.js';
 import { get, put, unconditional, type KvOperation, type Txn } from '../log/kv.js';
 import { afterAll, chunkKey, encodeHead, encodeJson, encodeSnapshotRecord, keys } from '../log/layout.js';
+import type { EtcdKeys } from './etcd-keys.js';
 
 const CHUNK_BYTES = 512 * 1024;
 /** Sorts after every key. */
@@ -55,7 +55,7 @@ async function demandEmpty(etcd: EtcdKeys): Promise<void> {
   const { found } = await etcd.txn(unconditional(...ranges));
   const [first] = found.flat();
   if (first === undefined) return;
-  throw new ClusterError('InvalidArgument', `the prefix ${etcd.prefix} is not empty: it holds ${first.key}`);
+  throw invalid(`the prefix ${etcd.prefix} is not empty: it holds ${first.key}`);
 }
 
 /** `name`: unique for each import, so that the end of the log shows which one succeeded. */
@@ -89,5 +89,5 @@ interface Own {
 }
 
 function taken({ prefix }: EtcdKeys): ClusterError {
-  return new ClusterError('InvalidArgument', `another process has begun to use the prefix ${prefix}`);
+  return invalid(`another process has begun to use the prefix ${prefix}`);
 }

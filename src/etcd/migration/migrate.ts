@@ -3,18 +3,18 @@
  * request ids that make writes exactly once. The source stays unchanged. The target must be empty, and receives
  * everything or nothing. The report about the target is based on reading it back.
  */
-import { ClusterError } from '../../errors.js';
+import type { ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
+import { decodeSnapshot } from '../../consensus/state-machine/replicated-snapshot.js';
+import { invalid } from '../../errors.js';
 import { refuseUnknown } from '../../known-names.js';
 import type { ClusterMetadata } from '../../metadata/model.js';
 import { saveContent } from '../../offline/copy-snapshot.js';
 import { checkNodes, DEFAULT_NODES, emptyFolder, makeCluster } from '../../offline/make-cluster.js';
 import { readStoredCluster } from '../../offline/stored-cluster.js';
 import { readStoredState } from '../../offline/stored-state.js';
-import type { ReplicatedState } from '../../consensus/state-machine/exactly-once.js';
-import { decodeSnapshot } from '../../consensus/state-machine/replicated-snapshot.js';
 import { resolveAccess, type ConnectOptions } from '../connect-options.js';
-import { importState } from './import-state.js';
 import { withEtcdKeys } from './etcd-keys.js';
+import { importState } from './import-state.js';
 import { readStateInEtcd } from './state-in-etcd.js';
 
 /** The address and credentials of etcd, as for `connectStore`. */
@@ -123,8 +123,4 @@ function held(state: ReplicatedState): Held {
 function report(source: MigratedState, target: MigratedState, controller: string | null): MigrateReport {
   const equal = source.index === target.index && source.stateHash === target.stateHash;
   return { source, target, equal, controller };
-}
-
-function invalid(message: string): ClusterError {
-  return new ClusterError('InvalidArgument', message);
 }

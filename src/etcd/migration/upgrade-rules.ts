@@ -4,13 +4,13 @@
  */
 import { randomUUID } from 'node:crypto';
 import { must } from '../../assert.js';
-import { ClusterError } from '../../errors.js';
+import { packPayloads } from '../../consensus/raft/entries.js';
+import { sealRules } from '../../consensus/state-machine/envelope.js';
+import { ClusterError, invalid } from '../../errors.js';
+import { NEWEST_RULES, rulesSince } from '../../rules.js';
 import { resolveAccess } from '../connect-options.js';
 import { get, put } from '../log/kv.js';
 import { decodeHead, encodeBatch, encodeHead, headAfter, keys, logKey, type Head } from '../log/layout.js';
-import { packPayloads } from '../../consensus/raft/entries.js';
-import { NEWEST_RULES, rulesSince } from '../../rules.js';
-import { sealRules } from '../../consensus/state-machine/envelope.js';
 import { withEtcdKeys, type EtcdKeys } from './etcd-keys.js';
 import type { EtcdPlace } from './migrate.js';
 import { readStateInEtcd } from './state-in-etcd.js';
@@ -47,7 +47,7 @@ async function append(etcd: EtcdKeys, end: Head): Promise<void> {
     const { index, term, batch: previous } = head;
     if (index === 0) {
       const advice = 'a store that is connected there begins one with the newest rules';
-      throw new ClusterError('InvalidArgument', `there is no log below the prefix ${etcd.prefix}: ${advice}`);
+      throw invalid(`there is no log below the prefix ${etcd.prefix}: ${advice}`);
     }
     const place = { firstIndex: index + 1, term, previous, writer, batch: `${writer}/${attempt}` };
     const batch = { ...entry, ...place, changesRules: true };

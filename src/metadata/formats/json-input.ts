@@ -1,5 +1,5 @@
 /** Reads JSON from other tools member by member. Malformed input causes one `InvalidArgument` that names the member. */
-import { ClusterError } from '../../errors.js';
+import { invalid } from '../../errors.js';
 import { withoutMark } from '../../text-input.js';
 import { InputReader } from '../input-reader.js';
 
@@ -7,7 +7,7 @@ import { InputReader } from '../input-reader.js';
 export function readJson<T>(text: string, read: (input: InputReader) => T): T {
   const input = new InputReader(parseJson(text));
   const value = read(input);
-  if (input.problem !== undefined) throw new ClusterError('InvalidArgument', input.problem);
+  if (input.problem !== undefined) throw invalid(input.problem);
   return value;
 }
 
@@ -18,7 +18,7 @@ function parseJson(text: string): unknown {
     const message = error instanceof Error ? error.message : String(error);
     const position = /at position (\d+)/.exec(message)?.[1];
     const details = position === undefined ? {} : { line: text.slice(0, Number(position)).split('\n').length };
-    throw new ClusterError('InvalidArgument', `not valid JSON: ${message}`, details);
+    throw invalid(`not valid JSON: ${message}`, details);
   }
 }
 

@@ -5,7 +5,7 @@
  */
 import { isAlias, isMap, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import type { Document, YAMLMap } from 'yaml';
-import { ClusterError } from '../../errors.js';
+import { invalid, type ClusterError } from '../../errors.js';
 import { editDistance, unknownName } from '../../known-names.js';
 import { topicConfigOf } from '../kafka-settings.js';
 import type { TopicConfig } from '../model.js';
@@ -71,12 +71,12 @@ export function parseKafkaTopics(text: string): RequestedTopic[] {
   const topics = new Map<string, RequestedTopic>();
   for (const document of documents) {
     const problem = document.errors[0];
-    if (problem) throw invalid(`not valid YAML: ${problem.message}`, lineOf(problem.pos[0]));
+    if (problem) throw invalidAt(`not valid YAML: ${problem.message}`, lineOf(problem.pos[0]));
     for (const resource of located(undefined, () => resourcesIn(document), lineOf)) {
       const line = lineOf(resource.offset);
       const topic = located(line, () => topicOf(resource, line));
       const earlier = topics.get(topic.name);
-      if (earlier) throw invalid(`topic "${topic.name}" is already on line ${earlier.line}`, line);
+      if (earlier) throw invalidAt(`topic "${topic.name}" is already on line ${earlier.line}`, line);
       topics.set(topic.name, topic);
     }
   }
@@ -89,13 +89,13 @@ function located<T>(line: number | undefined, parse: () => T, lineOf?: (offset: 
   try {
     return parse();
   } catch (error) {
-    if (error instanceof Misread) throw invalid(error.message, lineOf?.(error.offset));
-    throw invalid(error instanceof Error ? error.message : String(error), line);
+    if (error instanceof Misread) throw invalidAt(error.message, lineOf?.(error.offset));
+    throw invalidAt(error instanceof Error ? error.message : String(error), line);
   }
 }
 
-function invalid(message: string, line?: number): ClusterError {
-  return new ClusterError('InvalidArgument', message, line === undefined ? {} : { line });
+function invalidAt(message: string, line?: number): ClusterError {
+  return invalid(message, line === undefined ? {} : { line });
 }
 
 /** An error in the resource that begins at this offset. */

@@ -17,7 +17,7 @@ import {
   rebalanceInProgress,
   unknownMember,
 } from './group-input.js';
-import { usesClassicProtocol, type GroupMember } from './group-member.js';
+import { metadataOf, usesClassicProtocol, type GroupMember } from './group-member.js';
 import { isConsumerGroup, type Group, type GroupRecord } from './group-record.js';
 import { memberKey } from './held-answers.js';
 import { listOffsets } from './offsets.js';
@@ -86,7 +86,7 @@ function describeGroup(group: Group): GroupDescription {
       ...idsOf(member),
       sessionTimeoutMs: member.sessionTimeoutMs,
       rebalanceTimeoutMs: member.rebalanceTimeoutMs,
-      metadata: metadataOf(member, group),
+      metadata: metadataOf(member, group.protocol),
       assignment: group.state === 'Stable' ? member.assignment : '',
       ...(member.consumer === undefined ? {} : { consumer: member.consumer }),
       ...(isConsumer(member) && usesClassicProtocol(member) ? { type: 'classic' } : {}),
@@ -96,10 +96,6 @@ function describeGroup(group: Group): GroupDescription {
 
 function idsOf({ memberId, instanceId }: GroupMember): Pick<GroupMember, 'memberId' | 'instanceId'> {
   return instanceId === undefined ? { memberId } : { memberId, instanceId };
-}
-
-function metadataOf({ protocols }: GroupMember, { protocol }: Group): string {
-  return protocols.find(({ name }) => name === protocol)?.metadata ?? '';
 }
 
 function fetchOffsets(image: Image, groupId: string): GroupQueryValue['fetch_offsets'] {
@@ -133,7 +129,7 @@ function awaitJoin(image: Image, groupId: string, memberId: string): OperationAn
   const { generation, protocol, leader } = group;
   const leads = memberId === leader;
   const told = leads ? [...group.members] : [];
-  const members = told.map((each) => ({ ...idsOf(each), metadata: metadataOf(each, group) }));
+  const members = told.map((each) => ({ ...idsOf(each), metadata: metadataOf(each, group.protocol) }));
   return { value: { memberId, generation, protocol, leader, members } };
 }
 

@@ -3,21 +3,15 @@
  * generation. Anyone else can commit only while the group has no members.
  */
 import { NEWEST_RULES } from '../../rules.js';
-import type { OperationAnswer } from '../answer.js';
-import { malformed, rejected } from '../answer.js';
+import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import type { Refusal } from '../assignment.js';
-import type { ImageDraft, ReadableImage } from '../image.js';
-import { findPartition, findTopic } from '../image.js';
+import { findPartition, findTopic, type ImageDraft, type ReadableImage } from '../image.js';
 import type { InputReader } from '../input-reader.js';
-import {
-  MAX_LEADER_EPOCH,
-  MAX_OFFSET_METADATA_LENGTH,
-  MAX_OFFSETS_PER_COMMIT,
-  MAX_PARTITIONS_PER_TOPIC,
-} from '../limits.js';
+import { MAX_LEADER_EPOCH, MAX_OFFSET_METADATA_LENGTH, MAX_OFFSETS_PER_COMMIT } from '../limits.js';
 import { partitionId } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
-import { readTopicName, topicNotFound } from '../topic-operations.js';
+import { readPlace, type PartitionPlace } from '../partition-operations.js';
+import { topicNotFound } from '../topic-operations.js';
 import { findGroup, putGroup } from './group-image.js';
 import {
   groupNotFound,
@@ -31,11 +25,9 @@ import {
   unknownMember,
 } from './group-input.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
-import type { Group } from './group-record.js';
-import { emptyGroup, GroupRecord, isConsumerGroup } from './group-record.js';
-import type { CommittedOffset } from './offsets.js';
+import { emptyGroup, GroupRecord, isConsumerGroup, type Group } from './group-record.js';
+import { findOffset, NO_OFFSETS, withOffsets, withoutOffsets, type CommittedOffset } from './offsets.js';
 import type { RefusedOffset } from './operations.js';
-import { NO_OFFSETS, findOffset, withOffsets, withoutOffsets } from './offsets.js';
 import { subscribedTopics } from './server-assignment.js';
 
 interface Committer {
@@ -132,7 +124,7 @@ export function readOffset(
 ): Omit<CommittedOffset, 'committedAt' | 'leaderEpoch'> {
   const wanted = `a text of at most ${MAX_OFFSET_METADATA_LENGTH} characters`;
   return {
-    ...readPartition(input),
+    ...readPlace(input),
     offset: input.integer('offset', rules >= 10 ? Number.MIN_SAFE_INTEGER : 0, Number.MAX_SAFE_INTEGER),
     metadata: input.has('metadata')
       ? input.text('metadata', wanted, (text) => text.length <= MAX_OFFSET_METADATA_LENGTH)
@@ -144,19 +136,12 @@ export function readLeaderEpoch(input: InputReader): Pick<CommittedOffset, 'lead
   return input.has('leaderEpoch') ? { leaderEpoch: input.integer('leaderEpoch', 0, MAX_LEADER_EPOCH) } : {};
 }
 
-function readPartition(input: InputReader): Pick<CommittedOffset, 'topic' | 'partition'> {
-  return {
-    topic: readTopicName(input, 'topic'),
-    partition: input.integer('partition', 0, MAX_PARTITIONS_PER_TOPIC - 1),
-  };
-}
-
 /**
  * As in Kafka's OffsetDelete, a topic that members are reading is refused, since they would commit its offsets again.
  */
 export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationAnswer {
   const groupId = readGroupId(input);
-  const removed = input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map(readPartition);
+  const removed = input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map(readPlace);
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   if (record === undefined) return groupNotFound(groupId);
@@ -220,7 +205,7 @@ function sortOut(
   return { known, refused };
 }
 
-function refusePartition(image: ReadableImage, { topic, partition }: CommittedOffset): Refusal {
+export function refusePartition(image: ReadableImage, { topic, partition }: PartitionPlace): Refusal {
   const record = findTopic(image, topic);
   if (record === undefined) return topicNotFound(topic);
   if (findPartition(record, partition) !== undefined) return undefined;

@@ -73,3 +73,7 @@ function freezeConsumer(consumer: ConsumerMember): void {
   Object.freeze(consumer.topics);
   Object.freeze(consumer);
 }
+
+export function metadataOf({ protocols }: GroupMember, protocol: string): string {
+  return protocols.find(({ name }) => name === protocol)?.metadata ?? '';
+}

@@ -5,13 +5,11 @@
  * partitions themselves.
  */
 import { canonicalJson } from '../../consensus/state-machine/canonical-json.js';
-import type { OperationAnswer } from '../answer.js';
-import { rejected } from '../answer.js';
+import { rejected, type OperationAnswer } from '../answer.js';
 import { MAX_ASSIGNED_PARTITIONS } from '../limits.js';
-import type { PartitionCount, Subscriber } from './assignors.js';
-import { assignRange, assignUniform } from './assignors.js';
+import { assignRange, assignUniform, type PartitionCount, type Subscriber } from './assignors.js';
 import { partitionsInJson, topicsInBytes, topicsInJson } from './consumer-data.js';
-import type { GroupMember } from './group-member.js';
+import { metadataOf } from './group-member.js';
 import { isConsumerGroup, type Group } from './group-record.js';
 
 const ASSIGNORS = new Map([
@@ -64,8 +62,4 @@ export function subscribedTopics(group: Group, rules: number): ReadonlySet<strin
 export function topicsIn(metadata: string, protocol: string, rules: number): readonly string[] | null {
   const ofServer = ASSIGNORS.has(protocol) ? topicsInJson(metadata) : null;
   return ofServer ?? (rules >= 5 ? topicsInBytes(metadata) : null);
-}
-
-function metadataOf({ protocols }: GroupMember, protocol: string): string {
-  return protocols.find(({ name }) => name === protocol)?.metadata ?? '';
 }

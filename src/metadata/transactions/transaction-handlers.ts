@@ -3,12 +3,10 @@
  * offsets of an open transaction with the group, and commits them by a marker. Here one operation decides the outcome
  * and commits the offsets.
  */
-import type { OperationAnswer } from '../answer.js';
-import { malformed, rejected } from '../answer.js';
+import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import type { Refusal } from '../assignment.js';
-import { commitPending, readPendingCommit } from '../groups/commit.js';
+import { commitPending, readPendingCommit, refusePartition } from '../groups/commit.js';
 import type { ImageDraft } from '../image.js';
-import { findPartition, findTopic } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import {
   MAX_PARTITIONS_PER_TRANSACTION,
@@ -19,11 +17,10 @@ import {
 } from '../limits.js';
 import { partitionId } from '../model.js';
 import { sinceRules, type OperationContext, type OperationHandler } from '../operation-handler.js';
-import { topicNotFound } from '../topic-operations.js';
 import { endingOf } from './ending.js';
 import type { TransactionOperationData } from './operations.js';
-import { readPartitions, readProducerEpoch, readTransactionalId } from './transaction-input.js';
 import { eachTransaction, findTransaction, putTransaction } from './transaction-image.js';
+import { readPartitions, readProducerEpoch, readTransactionalId } from './transaction-input.js';
 import {
   identityOf,
   isEnding,
@@ -114,7 +111,7 @@ function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: 
   if (input.problem !== undefined) return malformed(input.problem);
   const found = openFor(draft, producer, timestamp);
   if ('error' in found) return found;
-  const refusal = refusePartitions(draft, added);
+  const refusal = added.map((place) => refusePartition(draft, place)).find((each) => each !== undefined);
   if (refusal !== undefined) return refusal;
   const { transaction } = found;
   const known = new Set(transaction.partitions.map(idOf));
@@ -260,17 +257,6 @@ function producerFenced({ transactionalId }: Transaction): NonNullable<Refusal> 
 
 function unknownProducer(transactionalId: string): NonNullable<Refusal> {
   return rejected('UnknownProducer', `the transactional id ${transactionalId} does not belong to this producer`);
-}
-
-function refusePartitions(draft: ImageDraft, partitions: readonly TransactionPartition[]): Refusal {
-  for (const { topic, partition } of partitions) {
-    const record = findTopic(draft, topic);
-    if (record === undefined) return topicNotFound(topic);
-    if (findPartition(record, partition) === undefined) {
-      return rejected('PartitionNotFound', `partition ${partitionId(topic, partition)} does not exist`);
-    }
-  }
-  return undefined;
 }
 
 /** Aborted under the next epoch, so that its producer cannot write any more. */
