@@ -1,8 +1,8 @@
 /** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
 import type { ClientRequest, Disturbance } from '../broker/host-messages.js';
-import { invalid } from '../store/options.js';
-import { integer, textOption } from '../store/start-options.js';
+import { invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
+import { integer, textOption } from '../store/start-options.js';
 
 export interface RequestFault {
   /** Kafka's name, such as 'Produce' or 'OffsetCommit'. Default: any. */

@@ -142,5 +142,3 @@ function readConsistency(consistency: unknown): boolean {
   if (consistency === 'local') return true;
   throw invalid("consistency must be 'linearizable' or 'local'");
 }
-
-export { invalid } from '../errors.js';

@@ -1,5 +1,5 @@
 /** Finds the APIs and errors that a test names. Throws `InvalidArgument` with the nearest known name. */
-import { ClusterError } from '../../errors.js';
+import { invalid } from '../../errors.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { unknownName } from '../../known-names.js';
 import { HANDLERS } from '../apis/handlers.js';
@@ -20,8 +20,4 @@ export function findError(error: unknown): number {
   if (code !== undefined) return code;
   const nearest = unknownName(String(error), Object.keys(ErrorCode), 'error');
   throw invalid(`${nearest}; you can also use the number of any error in Kafka's protocol`);
-}
-
-function invalid(message: string): ClusterError {
-  return new ClusterError('InvalidArgument', message);
 }
