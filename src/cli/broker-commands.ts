@@ -61,7 +61,7 @@ export function brokerCommands(ask: AskRemote): Command {
       }),
   );
   broker.addCommand(
-    verb('register', 'add a broker')
+    verb('register', 'add a broker to the metadata, without starting it')
       .addArgument(id())
       .argument('<address>', 'host:port')
       .option('--rack <name>', 'the rack that it is in')

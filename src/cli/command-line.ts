@@ -35,15 +35,23 @@ interface Output {
   columns: number;
 }
 
+const EXAMPLES = `
+Examples:
+  $ conclave up                     start brokers, and print bootstrap.servers
+  $ conclave topic create orders    create a topic, from a second terminal
+  $ conclave broker kill 1          see how your service handles a failover
+  $ conclave group list             show the lag of its consumers`;
+
 /** Undefined: help or version was requested, and is printed. Throws a usage `CommandError`. */
 export function parseCommandLine(words: readonly string[], output: Output): Request | undefined {
   if (words.length === 0) throw usageError('a command is missing; try: conclave up');
   let request: Request | undefined;
   const program = new Command('conclave')
-    .description('A Raft cluster and its Kafka-like metadata store in one process.')
+    .description('A Kafka cluster for development and tests, in one process and without Docker or a JVM.')
+    .addHelpText('after', EXAMPLES)
     .version(packageVersion(), '-V, --version');
-  const ask = (asked: Request): void => {
-    request = asked;
+  const ask = (parsed: Request): void => {
+    request = parsed;
   };
   const groups = {
     'Start a cluster:': [upCommand(ask)],
@@ -51,7 +59,7 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
     'Use the files of a stopped cluster:': [...folderCommands(ask), migrateCommand(ask)],
     'Use a store on etcd:': [upgradeCommand(ask)],
     'Exchange files with other tools:': fileCommands(ask),
-    'Beside it:': [...programCommands(ask), completionCommand(ask)],
+    'Other commands:': [...programCommands(ask), completionCommand(ask)],
   };
   for (const [heading, commands] of Object.entries(groups)) {
     for (const command of commands) program.addCommand(command.helpGroup(heading));

@@ -19,7 +19,7 @@ Examples:
 export function completionCommand(ask: (request: CompletionRequest) => void): Command {
   return new Command('completion')
     .description('print a script that completes words in your shell')
-    .addArgument(new Argument('<shell>', 'whose').choices(Object.keys(SHELLS)))
+    .addArgument(new Argument('<shell>', 'your shell').choices(Object.keys(SHELLS)))
     .addHelpText('after', HELP)
     .action((shell: string, _options: object, command: Command) => {
       const script = SHELLS[shell]?.(placesOf(command.parent ?? command)) ?? '';

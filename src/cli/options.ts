@@ -80,12 +80,12 @@ export function parseListenAddress(typed: string): ListenAddress {
 }
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
-const LONGEST_TIMEOUT_MS = 2_147_483_647; // the longest delay of Node's timers
+const MAX_TIMEOUT_MS = 2_147_483_647; // the longest delay of Node's timers
 
 /** "30" means seconds. Units: ms, s, m, h. */
 export function parseDuration(text: string): number {
   const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text);
   const durationMs = match ? Math.round(Number(match[1]) * (UNIT_MS[match[2] ?? 's'] ?? NaN)) : NaN;
-  if (durationMs >= 1 && durationMs <= LONGEST_TIMEOUT_MS) return durationMs;
+  if (durationMs >= 1 && durationMs <= MAX_TIMEOUT_MS) return durationMs;
   throw new InvalidArgumentError('It must be a time such as 30, 500ms, 30s or 2m.');
 }

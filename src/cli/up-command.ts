@@ -66,13 +66,15 @@ type LogLevel = (typeof LOG_LEVELS)[number];
 
 const UP_HELP = `
 Examples:
-  $ conclave up                           three nodes, six brokers, sample topics
+  $ conclave up                           six brokers on three racks, sample topics
   $ conclave up --topics shop.yaml        your own topics
   $ conclave up --data ./cluster          keep it in a folder; the next start continues
   $ conclave up --listen 127.0.0.1:0      serve HTTP on any free port
-  $ conclave up --engine etcd             keep the log in an etcd cluster
+  $ conclave up --engine etcd             keep only metadata, in an etcd cluster
   $ conclave up --check                   run a failover drill; exit code 0 if it succeeds
   $ conclave up --check -o json | jq .failoverMs
+
+The first line of output has the bootstrap.servers for your Kafka client.
 
 A topic file contains Strimzi KafkaTopic resources in YAML (several documents, a List,
 or an OpenShift Template), or the output of kcat -L -J with topics and brokers. Without
@@ -87,14 +89,14 @@ Exit codes:
   2    wrong command line or topic file   143  stopped by SIGTERM`;
 
 export function upCommand(ask: (request: UpRequest | UpEtcdRequest) => void): Command {
-  const command = new Command('up')
-    .description('start a cluster with brokers on three racks, create topics, and run until Ctrl-C')
-    .addOption(
-      new Option('--engine <engine>', 'where the log is: in Raft nodes of this process, or in etcd')
-        .choices(['embedded', 'etcd'])
-        .default('embedded'),
-    );
-  addSecurityOptions(addEmbeddedOptions(addWorkOptions(command)));
+  const command = new Command('up').description(
+    'start Kafka brokers from 127.0.0.1:9092 on, create topics, and run until Ctrl-C',
+  );
+  addSecurityOptions(addEmbeddedOptions(addWorkOptions(command))).addOption(
+    new Option('--engine <engine>', 'where the metadata is stored; with etcd, Kafka clients cannot connect')
+      .choices(['embedded', 'etcd'])
+      .default('embedded'),
+  );
   return addEtcdOptions(command, 'with --engine etcd')
     .addHelpText('after', UP_HELP)
     .action((options: ParsedUpOptions) => {
@@ -108,7 +110,7 @@ function addWorkOptions(command: Command): Command {
     .addOption(
       new Option(
         '--brokers <count>',
-        'brokers to start; more than 9 are only registered (default: 6, or those of the topic file)',
+        'brokers to start; with more than 9, all are only registered (default: 6, or those of the topic file)',
       ).argParser(countUpTo(1_000)),
     )
     .option('--topics <file>', 'file with the topics to create (default: sample topics)')
@@ -134,7 +136,7 @@ function addEmbeddedOptions(command: Command): Command {
     .addOption(new Option('--nodes <count>', 'Raft nodes (default: 3, or those in --data)').argParser(countUpTo(9)))
     .option('--data <folder>', 'keep the cluster in this folder, and continue with the one in it')
     .addOption(
-      new Option('--durability <mode>', 'with --data: when a write is safe (default: "fsync")').choices([
+      new Option('--durability <mode>', 'with --data: when a metadata write is safe (default: "fsync")').choices([
         'fsync',
         'os',
       ]),
@@ -144,7 +146,7 @@ function addEmbeddedOptions(command: Command): Command {
         .argParser(parseIds)
         .default([], 'none'),
     )
-    .option('--check', 'run a failover drill: kill the leader, write, restart it, compare all nodes, exit');
+    .option('--check', 'run a failover drill: kill a broker and the Raft leader, verify the data, exit');
 }
 
 function embeddedRequest(options: ParsedUpOptions): UpRequest {

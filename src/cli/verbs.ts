@@ -100,7 +100,7 @@ export function givenToken(token: string | undefined): string | null {
 
 /** A verb that only reads. */
 export function lookingVerb(usage: string, description: string): Command {
-  return verb(usage, description).option('--watch', 'look again every second, and print changes');
+  return verb(usage, description).option('--watch', 'repeat every second, and print changes');
 }
 
 function parseUrl(text: string): string {
@@ -118,7 +118,7 @@ function parseUrl(text: string): string {
   return `${url.origin}${url.pathname}`.replace(/\/+$/, '');
 }
 
-/** Accepts any text that an HTTP header can contain. The error does not show the token. */
+/** Accepts any string that an HTTP header can contain. The error does not show the token. */
 export function parseToken(given: string): string {
   const text = secretIn(given);
   if (/^[\x21-\x7e]*$/.test(text)) return text;

@@ -328,4 +328,9 @@ test('--help and --version print and start nothing', () => {
   assert.is(parse('--version').printed, `${version}\n`);
 });
 
+test('the help leads with Kafka, and says how clients connect', () => {
+  assert.match(parse('--help').printed, /^Usage: .*\n\nA Kafka cluster/);
+  assert.match(parse('up --help').printed, 'bootstrap.servers');
+});
+
 test.run();
