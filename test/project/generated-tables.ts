@@ -1,0 +1,80 @@
+/**
+ * The tables of the compatibility page that come from the source. To add one, name it in `TABLES`, and put the comments
+ * `<!-- generated: NAME -->` and `<!-- end -->` on the page.
+ */
+import { fileURLToPath } from 'node:url';
+import { format, resolveConfig } from 'prettier';
+import { APIS } from '../../src/kafka/protocol/api-table.js';
+import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/setting-values.js';
+import { SETTING_EFFECTS, TOPIC_SETTINGS } from '../../src/metadata/topic-settings.js';
+import { repositoryRoot } from '../support/repository.js';
+
+export const COMPATIBILITY_PAGE = fileURLToPath(new URL('src/broker/compatibility.md', repositoryRoot));
+
+type Row = readonly string[];
+type Table = readonly [headings: Row, ...rows: Row[]];
+
+const TABLES: Readonly<Record<string, () => Table>> = { apis, 'topic-settings': topicSettings };
+
+/** Returns the page with current tables, formatted as `npm run fix` would. Throws if a marker is missing. */
+export async function withCurrentTables(page: string): Promise<string> {
+  let current = page;
+  for (const [name, table] of Object.entries(TABLES)) {
+    const between = new RegExp(`(?<=<!-- generated: ${name} -->)(?:(?!<!--).)*(?=<!-- end -->)`, 's');
+    if (!between.test(current)) throw new Error(`the page lacks a marker of the table ${name}`);
+    current = current.replace(between, () => `\n\n${markdownOf(table())}\n\n`);
+  }
+  return format(current, { ...(await resolveConfig(COMPATIBILITY_PAGE)), parser: 'markdown' });
+}
+
+function markdownOf([headings, ...rows]: Table): string {
+  return [headings, headings.map(() => '-'), ...rows].map((cells) => `| ${cells.join(' | ')} |`).join('\n');
+}
+
+function apis(): Table {
+  const rows = [...APIS.values()]
+    .sort((one, other) => one.key - other.key)
+    .map(({ key, name, oldest, newest }) => [`${key}`, name, oldest === newest ? `${oldest}` : `${oldest}–${newest}`]);
+  return [['key', 'API', 'versions'], ...rows];
+}
+
+function topicSettings(): Table {
+  const rows = [...TOPIC_SETTINGS]
+    .sort(([one], [other]) => (one < other ? -1 : 1))
+    .map(([name, setting]) => [
+      `\`${name}\`${setting.isFormer ? ' (3.9)' : ''}`,
+      SETTING_EFFECTS.get(name) ?? '**none**',
+      shownDefault(setting.default),
+      allowedValues(setting.rule),
+    ]);
+  return [['setting', 'effect', 'default', 'values'], ...rows];
+}
+
+function shownDefault(value: string): string {
+  if (value === String(MAX_LONG)) return 'no limit';
+  return value === '' ? 'empty' : `\`${value}\``;
+}
+
+function allowedValues(rule: ValueRule): string {
+  switch (rule.type) {
+    case 'boolean':
+      return 'true, false';
+    case 'enum':
+      return rule.choices.join(', ');
+    case 'list':
+      return `list of ${rule.choices.join(', ')}`;
+    case 'replicas':
+      return 'list of `partition:broker`, or `*`';
+    case 'version':
+      return 'a Kafka version';
+    case 'int':
+    case 'long':
+    case 'double':
+      return range(rule.from, rule.to) + ('also' in rule ? ` or ${rule.also}` : '');
+  }
+}
+
+function range(from: number | bigint, to: number | bigint): string {
+  if (from === MIN_LONG) return 'any';
+  return to === MAX_LONG ? `from ${from}` : `${from} to ${to}`;
+}
