@@ -4,7 +4,7 @@
  */
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
-import { APIS } from '../../src/kafka/protocol/api-table.js';
+import { APIS } from '../../src/broker/apis/handlers.js';
 import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/setting-values.js';
 import { SETTING_EFFECTS, TOPIC_SETTINGS } from '../../src/metadata/topic-settings.js';
 import { repositoryRoot } from '../support/repository.js';
