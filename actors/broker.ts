@@ -120,7 +120,9 @@ class BrokerActor implements BrokerControl {
     this.#store = new BrokerStore({ proposalTimeoutMs, random: createRandom(seed) }, (image, index) => {
       this.#input(() => this.#broker.learn(image, index));
     });
-    context.port('host').on('message', ({ id, life, nodePort, storePort }: NodePorts) => {
+    const host = context.port('host');
+    this.#broker.findings.onNew = (finding) => host.postMessage(finding);
+    host.on('message', ({ id, life, nodePort, storePort }: NodePorts) => {
       this.#store.attachNode(id, life, nodePort, storePort);
     });
     const sources = {
@@ -185,7 +187,8 @@ class BrokerActor implements BrokerControl {
     await new Promise<void>((resolve) => {
       this.#broker.awaitImage(() => this.#broker.imageIndex >= index, resolve);
     });
-    for (const part of [this.#broker.traffic, this.#broker.quotas, this.#consumers]) part.reset();
+    const { traffic, quotas, findings } = this.#broker;
+    for (const part of [traffic, quotas, findings, this.#consumers]) part.reset();
   }
 
   problems(): readonly string[] {

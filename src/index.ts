@@ -18,6 +18,7 @@ export type { GroupWait, MessageOptions, NewMessage, TopicMessage, TracedMessage
 export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/disturbed-requests.js';
 export type { ClusterEvent } from './cluster/events.js';
 export type { LinkFaults } from './cluster/link-faults.js';
+export type { Finding } from './broker/findings.js';
 export type { BrokerCounts, ClientRequest, CopiedMessage } from './broker/host-messages.js';
 export type { BrokerMetrics, ClusterMetrics, LinkMetrics, NodeMetrics, ProcessMetrics } from './cluster/metrics.js';
 export type { ClusterOptions } from './cluster/options.js';

@@ -25,6 +25,7 @@ const VERSIONS = [
   'Producers have transactions, and a consumer group can follow the consumer protocol of KIP-848.',
   'Brokers and clients have settings that change at run time, and groups with members change their protocol.',
   'A leader can name its successor, offsets may be negative, and a reset is one operation, after which members rejoin.',
+  'Topics, settings, groups and transactions follow Kafka 4.4 in the cases that the comparison with it has found.',
 ] as const;
 
 export const NEWEST_RULES = VERSIONS.length - 1;

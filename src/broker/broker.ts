@@ -12,6 +12,7 @@ import { topicIdOf } from '../metadata/topic-id.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
 import { ClientQuotas } from './client-quotas.js';
 import { Deadlines } from './deadlines.js';
+import { Findings } from './findings.js';
 import { abortHanging } from './hanging-transactions.js';
 import { LogCleaner } from './log-cleaner.js';
 import { LogFolder } from './log-folder.js';
@@ -56,6 +57,7 @@ export class Broker {
   readonly traffic = new Traffic();
   readonly transactionEnds = new TransactionEnds(this);
   readonly quotas = new ClientQuotas();
+  readonly findings = new Findings();
   readonly #throttle: ReplicationThrottle;
   /** By the id of a consumer group without members: joins that are waiting for others. */
   readonly gatheredJoins = new Map<string, (() => void)[]>();

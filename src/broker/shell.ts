@@ -18,6 +18,8 @@ export interface BrokerOptions {
   readonly defaultReplicationFactor: number;
   /** How long the first members of a consumer group wait for others. */
   readonly initialRebalanceDelayMs: number;
+  /** Refuses what Apache Kafka refuses by default. */
+  readonly strict: boolean;
   /** Null: clients may do everything. */
   readonly authorization: AuthorizationConfig | null;
 }

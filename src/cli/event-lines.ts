@@ -61,6 +61,8 @@ export function clusterText(event: ClusterEvent): string {
       return controllerText(details);
     case 'health':
       return healthText(details['healthy'] === true, (details['reasons'] ?? []) as readonly HealthProblem[]);
+    case 'finding':
+      return `client ${shown(details['clientId'] ?? 'without an id')}: ${shown(details['message'])}`;
     case 'node':
       return `node ${subject(node, change, details)}`;
     case 'link':

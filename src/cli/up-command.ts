@@ -51,6 +51,7 @@ export interface UpRequest extends UpWork {
   /** The nodes whose files are deleted before they start. */
   wipe: number[];
   check: boolean;
+  strict: boolean;
   /** Null: Kafka clients connect without TLS and passwords. */
   security: SecurityFiles | null;
 }
@@ -146,17 +147,19 @@ function addEmbeddedOptions(command: Command): Command {
         .argParser(parseIds)
         .default([], 'none'),
     )
+    .option('--strict', 'refuse what Apache Kafka refuses by default, instead of only reporting it')
     .option('--check', 'run a failover drill: kill a broker and the Raft leader, verify the data, exit');
 }
 
 function embeddedRequest(options: ParsedUpOptions): UpRequest {
-  const { nodes = null, data = null, durability = 'fsync', wipe, check = false } = options;
+  const { nodes = null, data = null, durability = 'fsync', wipe, check = false, strict = false } = options;
   const foreign = givenEtcdFlag(options);
   if (foreign !== undefined) throw usageError(`${foreign} requires --engine etcd`);
   if (check && nodes !== null) checkSurvivors(nodes);
   if (data === null && options.durability !== undefined) throw usageError('--durability requires --data');
   if (data === null && wipe.length > 0) throw usageError('--wipe requires --data');
-  return { command: 'up', ...workOf(options), nodes, data, durability, wipe, check, security: securityFiles(options) };
+  const security = securityFiles(options);
+  return { command: 'up', ...workOf(options), nodes, data, durability, wipe, check, strict, security };
 }
 
 function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
@@ -170,6 +173,7 @@ function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
   if (securityFiles(options) !== null) {
     throw usageError('--tls-cert, --tls-key and --sasl-users are for brokers, and none runs with --engine etcd');
   }
+  if (options.strict === true) throw usageError('--strict is for brokers, and none runs with --engine etcd');
   return { command: 'up etcd', ...workOf(options), etcd: etcdTarget(options) };
 }
 
@@ -186,6 +190,7 @@ interface ParsedUpOptions
   extends Pick<UpRequest, 'brokerOffset' | 'wipe' | 'output'>, ParsedEtcdOptions, ParsedSecurityOptions {
   engine: 'embedded' | 'etcd';
   check?: boolean;
+  strict?: boolean;
   nodes?: number;
   brokers?: number;
   topics?: string;

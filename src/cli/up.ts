@@ -75,7 +75,8 @@ export async function up(options: UpRequest, onTerminal: Terminal): Promise<numb
   try {
     progress.begin(startingText(options));
     const startedAtMs = performance.now();
-    cluster = await startCluster({ ...clusterOptions(options, log, wait.signal), brokers: { count: 0, ...security } });
+    const brokers = { count: 0, strict: options.strict, ...security };
+    cluster = await startCluster({ ...clusterOptions(options, log, wait.signal), brokers });
     const startMs = elapsedMs(startedAtMs);
     const nodes = cluster.nodeIds.length;
     if (options.check) checkSurvivors(nodes);

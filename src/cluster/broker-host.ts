@@ -3,8 +3,9 @@
  * registered with its address, and fenced once its thread has ended.
  */
 import { randomUUID } from 'node:crypto';
-import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { must } from '../assert.js';
+import type { Finding } from '../broker/findings.js';
 import { wipeLogs } from '../broker/log/checkpoints.js';
 import type {
   BrokerConfig,
@@ -48,13 +49,14 @@ export interface BrokerHostOptions {
   readonly others: () => Iterable<BrokerHost>;
   readonly faultsTo: (id: number) => BrokerLinkFaults;
   readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect'>;
+  readonly found: (finding: Finding) => void;
 }
 
 export class BrokerHost {
   readonly id: number;
   readonly #options: BrokerHostOptions;
   #actor: Actor<BrokerControl> | null = null;
-  /** Carries the ports of nodes to the thread, and closes with it. */
+  /** Carries the ports of nodes to the thread and its findings back, and closes with it. */
   #channel: MessagePort | null = null;
   #port: number;
   #incarnationId = '';
@@ -133,8 +135,7 @@ export class BrokerHost {
     this.#brokerEpoch = 0;
     this.#channel = channel.port1;
     for (const node of nodes.values()) this.attachNode(node);
-    // A port reports that it has closed only while it has a listener for messages.
-    channel.port1.on('message', () => undefined);
+    channel.port1.on('message', this.#options.found);
     system.hold(channel.port1);
     const silent = new Promise<void>((resolve) => {
       channel.port1.once('close', resolve);
@@ -224,6 +225,15 @@ export class BrokerHost {
       .catch(() => undefined);
     if (reported !== undefined && this.isServing) this.#problems = reported;
     return this.#problems.map((problem) => `broker ${this.id}: ${problem}`);
+  }
+
+  /** Takes the findings that are still on their way. A broker posts each before it responds to the client. */
+  takeFindings(): void {
+    while (this.#channel !== null) {
+      const received = receiveMessageOnPort(this.#channel);
+      if (received === undefined) return;
+      this.#options.found(received.message as Finding);
+    }
   }
 
   async consumerActivity(timeoutMs: number): Promise<ConsumerActivity> {

@@ -46,6 +46,11 @@ export interface BrokerOptions {
    * partitions. Default: 50. Kafka's default is 3,000.
    */
   initialRebalanceDelayMs?: number;
+  /**
+   * Refuses what Apache Kafka refuses by default, with the same error. Default: false, and `cluster.findings()` lists
+   * what would have been refused.
+   */
+  strict?: boolean;
 }
 
 type Placement = 'count' | 'ports' | 'host' | 'racks';
@@ -75,6 +80,7 @@ const NAMES = Object.keys({
   defaultPartitions: true,
   defaultReplicationFactor: true,
   initialRebalanceDelayMs: true,
+  strict: true,
 } satisfies Record<keyof BrokerOptions, true>);
 
 /** Without options, no broker runs until one is added. */
@@ -84,9 +90,13 @@ export function brokerOptions(given: unknown = 0): ResolvedBrokerOptions {
   refuseUnknown(options, NAMES, 'option of brokers');
   const number = (name: keyof BrokerOptions, absent: number, range: readonly [number, number]): number =>
     integer(options[name], `brokers: ${name}`, absent, range);
-  const { host = '127.0.0.1', autoCreateTopics = true } = options;
+  const flag = (name: keyof BrokerOptions, absent: boolean): boolean => {
+    const { [name]: value = absent } = options;
+    if (typeof value !== 'boolean') throw invalid(`brokers: ${name} must be true or false`);
+    return value;
+  };
+  const { host = '127.0.0.1' } = options;
   if (typeof host !== 'string' || host === '') throw invalid('brokers: host must be a host name or an address');
-  if (typeof autoCreateTopics !== 'boolean') throw invalid('brokers: autoCreateTopics must be true or false');
   const count = number('count', 3, [0, MAX_RUNNING_BROKERS]);
   return {
     count,
@@ -97,7 +107,8 @@ export function brokerOptions(given: unknown = 0): ResolvedBrokerOptions {
     racks: listOf('racks', options.racks, count).map(String),
     settings: {
       authorization: authorizationOption(options.authorization),
-      autoCreateTopics,
+      autoCreateTopics: flag('autoCreateTopics', true),
+      strict: flag('strict', false),
       defaultPartitions: number('defaultPartitions', 1, [1, MAX_PARTITIONS]),
       defaultReplicationFactor: number('defaultReplicationFactor', 3, [1, MAX_RUNNING_BROKERS]),
       initialRebalanceDelayMs: number('initialRebalanceDelayMs', 50, [0, MAX_REBALANCE_DELAY_MS]),

@@ -76,6 +76,7 @@ export class ClusterHost {
       options,
       store: createMetadataStore(this.router),
       lock: storage.lock,
+      found: (finding) => this.events.emit('finding', { ...finding }),
     });
     this.events.onEvent = eventLog(logger, () => this.router.leader()?.term);
     this.sources = { router: this.router, nodes: this.nodes, links: this.links, brokers: this.brokers, metadata };

@@ -2,6 +2,7 @@
  * The public interface of a running cluster. Types only, implemented in `running-cluster.ts`. Every promise settles
  * within its deadline, and every rejection is a `ClusterError`.
  */
+import type { Finding } from '../broker/findings.js';
 import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { CallOptions, ReadOptions, Wait } from '../store/options.js';
@@ -71,6 +72,11 @@ export interface Cluster extends AsyncDisposable {
    * `{ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: 2 }` refuses the next two writes.
    */
   disturbRequests(fault: RequestFault): Promise<DisturbedRequests>;
+  /**
+   * What clients have done since the last reset that Apache Kafka would have refused, once for each rule and client.
+   * With `brokers: { strict: true }` it is refused here too, and not listed.
+   */
+  findings(): Finding[];
   /** Keeps a record of what Kafka clients ask, and of the answers. */
   recordRequests(): Promise<RequestRecord>;
   /** The consumer groups, sorted by id, with their number of unread messages. */

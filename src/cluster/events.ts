@@ -1,6 +1,6 @@
 /**
- * Changes of leaders, nodes, links, members and health as async iterables, in the order in which the host learns of
- * them.
+ * Changes of leaders, nodes, links, members and health, and new findings, as async iterables, in the order in which the
+ * host learns of them.
  */
 import { ClusterError } from '../errors.js';
 import { Date } from '../real-time.js';
@@ -14,7 +14,7 @@ import type { HostLogger } from '../runtime/logger.js';
 export interface ClusterEvent {
   /** Unix ms. */
   at: number;
-  kind: 'leader' | 'controller' | 'node' | 'link' | 'membership' | 'health';
+  kind: 'leader' | 'controller' | 'node' | 'link' | 'membership' | 'health' | 'finding';
   [detail: string]: unknown;
 }
 

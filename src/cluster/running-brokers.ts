@@ -1,5 +1,6 @@
 /** The brokers that run in this process: those from the cluster's start, and those added since. */
 import { join } from 'node:path';
+import { Findings, type Finding } from '../broker/findings.js';
 import type { ConsumerActivity, CopiedMessage, NamedPartition } from '../broker/host-messages.js';
 import type { HeldLock } from '../consensus/storage/lock-file.js';
 import { createSharedMemory } from '../consensus/storage/shared-disk.js';
@@ -32,11 +33,13 @@ export interface RunningBrokersTerms {
   readonly options: ResolvedOptions;
   readonly store: MetadataStore;
   readonly lock: HeldLock | null;
+  readonly found: (finding: Finding) => void;
 }
 
 export class RunningBrokers {
   readonly #hosts = new Map<number, BrokerHost>();
   readonly #links = new BrokerLinks();
+  readonly #findings = new Findings();
   readonly disturbances = new ClientDisturbances(() => [...this.#hosts.values()]);
   /** The starts and stops in progress. */
   readonly #transitions = new Set<Promise<unknown>>();
@@ -44,6 +47,7 @@ export class RunningBrokers {
 
   constructor(terms: RunningBrokersTerms) {
     this.#terms = terms;
+    this.#findings.onNew = terms.found;
     const { count, ports, racks } = terms.options.brokers;
     for (let id = 1; id <= count; id += 1) this.#create(id, { port: ports[id - 1], rack: racks[id - 1] });
   }
@@ -78,6 +82,11 @@ export class RunningBrokers {
   /** Lines for the status, sorted by broker. */
   async problems(): Promise<string[]> {
     return (await Promise.all(this.ids.map((id) => this.#hostOf(id).problems(ANSWER_TIMEOUT_MS)))).flat();
+  }
+
+  findings(): Finding[] {
+    for (const host of this.#hosts.values()) host.takeFindings();
+    return this.#findings.list();
   }
 
   async consumerActivity(): Promise<ConsumerActivity> {
@@ -190,6 +199,8 @@ export class RunningBrokers {
     await Promise.all(hosts.map((host) => host.prepareReset()));
     const { index } = await this.#resetMetadata();
     await Promise.all(hosts.map((host) => host.completeReset(index)));
+    for (const host of hosts) host.takeFindings();
+    this.#findings.reset();
   }
 
   /**
@@ -238,6 +249,7 @@ export class RunningBrokers {
       callTimeoutMs: proposalTimeoutMs,
       others: () => this.#hosts.values(),
       disturbances: this.disturbances,
+      found: ({ rule, clientId, message }) => this.#findings.add(rule, clientId, () => message),
       faultsTo: (other) => this.#links.faultsBetween(id, other),
       config: {
         listen: { host: address, port: given.port ?? 0 },

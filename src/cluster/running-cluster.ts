@@ -2,6 +2,7 @@
  * The `Cluster` object of users. It checks arguments and enforces deadlines, and leaves the work to `ClusterHost` and
  * the router.
  */
+import type { Finding } from '../broker/findings.js';
 import { ClusterError, invalid } from '../errors.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
@@ -150,6 +151,10 @@ export class RunningCluster implements Cluster {
   async waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void> {
     const { waitForConsumers } = await import('./consumer-positions.js');
     return waitForConsumers(this.#messageTerms, this.store(), groupId, options);
+  }
+
+  findings(): Finding[] {
+    return this.#host.brokers.findings();
   }
 
   disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {

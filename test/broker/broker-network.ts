@@ -76,6 +76,7 @@ export class BrokerNetwork {
       defaultPartitions: 1,
       defaultReplicationFactor: 1,
       initialRebalanceDelayMs: 0,
+      strict: false,
       authorization: this.#authorization,
     };
     const inbox: (() => void)[] = [];

@@ -23,6 +23,7 @@ const CLUSTER = {
   defaultPartitions: 1,
   defaultReplicationFactor: 1,
   initialRebalanceDelayMs: 0,
+  strict: false,
   authorization: null,
 } satisfies Omit<BrokerOptions, 'id' | 'incarnationId'>;
 /** A store abandons a call after this many of its usual delays. */

@@ -1,0 +1,50 @@
+/**
+ * What Apache Kafka refuses and Conclave accepts by default. With `strict`, a broker refuses it too. Otherwise it
+ * reports a finding, once for each rule and client.
+ */
+import type { RequestHeader } from '../kafka/protocol/frames.js';
+
+export interface Finding {
+  /** Names the check, such as `short-session-timeout`. */
+  readonly rule: string;
+  /** Null: the client has not named itself. */
+  readonly clientId: string | null;
+  /** What the client did the first time, and what Apache Kafka does then. */
+  readonly message: string;
+}
+
+/** Clients that make up a new id for each connection would otherwise fill the memory. */
+const MAX_FINDINGS = 1_000;
+
+export class Findings {
+  readonly #known = new Map<string, Finding>();
+  onNew: (finding: Finding) => void = () => undefined;
+
+  /** `describe` is called only for a new finding. */
+  add(rule: string, clientId: string | null, describe: () => string): void {
+    const key = `${rule} ${clientId ?? ''}`;
+    if (this.#known.has(key) || this.#known.size >= MAX_FINDINGS) return;
+    const finding = { rule, clientId, message: describe() };
+    this.#known.set(key, finding);
+    this.onNew(finding);
+  }
+
+  list(): Finding[] {
+    return [...this.#known.values()];
+  }
+
+  reset(): void {
+    this.#known.clear();
+  }
+}
+
+interface CheckedRequest {
+  readonly broker: { readonly options: { readonly strict: boolean }; readonly findings: Findings };
+  readonly header: Pick<RequestHeader, 'clientId'>;
+}
+
+/** Call this for a request that Apache Kafka refuses. Returns whether this broker refuses it too. */
+export function refusesLikeKafka({ broker, header }: CheckedRequest, rule: string, describe: () => string): boolean {
+  if (!broker.options.strict) broker.findings.add(rule, header.clientId, describe);
+  return broker.options.strict;
+}
