@@ -11,6 +11,7 @@ import type { TopicInfo } from '../metadata/model.js';
 import { topicIdOf } from '../metadata/topic-id.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
 import { ClientQuotas } from './client-quotas.js';
+import { Coordinators } from './coordinators.js';
 import { Deadlines } from './deadlines.js';
 import { Findings } from './findings.js';
 import { abortHanging } from './hanging-transactions.js';
@@ -56,6 +57,7 @@ export class Broker {
   /** Counts the messages that Kafka clients have written and read. */
   readonly traffic = new Traffic();
   readonly transactionEnds = new TransactionEnds(this);
+  readonly coordinators = new Coordinators(this);
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
   readonly #throttle: ReplicationThrottle;
@@ -157,6 +159,7 @@ export class Broker {
     this.#imageIndex = index;
     if (this.#brokerEpoch > 0) {
       this.#learnTopics(before, 'new');
+      this.coordinators.learn(before);
       if (image.brokers !== before.brokers && this.#takesOver(before)) this.transactionEnds.resumeAll();
       if (image.brokers !== before.brokers) for (const key of this.#unproven.keys) this.#moved.add(key);
     }
@@ -179,6 +182,7 @@ export class Broker {
     const registered = (): void => {
       this.#brokerEpoch = brokerEpoch;
       this.#learnTopics(ViewImage.empty, 'stored');
+      this.coordinators.learn(ViewImage.empty);
       this.logs.keepOnly([...Array.from(this.#replicas.values(), ({ state }) => state), ...this.#unopened.values()]);
       for (const key of this.#unproven.keys) this.#unproven.compare(key, this.shell.now());
       const serve = (): void => {

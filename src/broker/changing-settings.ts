@@ -32,17 +32,6 @@ export const CHANGING_SETTINGS = {
 
 export type ChangingKind = keyof typeof CHANGING_SETTINGS;
 
-/**
- * What a group has without settings. Members learn by heartbeats what they have to give up or get. Kafka's default is
- * 5,000, which saves requests over a network. Here tests would wait for it.
- */
-export const GROUP_DEFAULTS = { [SESSION_TIMEOUT]: 45_000, [HEARTBEAT_INTERVAL]: 500 } as const;
-
-export function groupTime({ settings }: ViewImage, groupId: string, setting: keyof typeof GROUP_DEFAULTS): number {
-  const value = settings.get(settingsKey({ kind: 'group', name: groupId }))?.values[setting];
-  return value === undefined ? GROUP_DEFAULTS[setting] : Number(value);
-}
-
 /** In bytes per second. Null: there is no limit. */
 export function rateOf({ settings }: ViewImage, kind: ResourceKind, name: string, setting: string): number | null {
   const valueFor = (each: string): string | undefined =>

@@ -1,4 +1,5 @@
 /** What a broker is given by the thread or the simulator that runs it. */
+import type { GivenBrokerSettings } from './broker-settings.js';
 import type { AuthorizationConfig } from './security/access-rules.js';
 import type { PeerMessage } from './replication/peer-messages.js';
 import type { CallStore } from '../store/broker-calls.js';
@@ -18,6 +19,9 @@ export interface BrokerOptions {
   readonly defaultReplicationFactor: number;
   /** How long the first members of a consumer group wait for others. */
   readonly initialRebalanceDelayMs: number;
+  /** The cluster has started with the brokers from 1 to this id. They coordinate groups and transactions. */
+  readonly initialCount?: number;
+  readonly config?: GivenBrokerSettings;
   /** Refuses what Apache Kafka refuses by default. */
   readonly strict: boolean;
   /** Null: clients may do everything. */

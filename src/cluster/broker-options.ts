@@ -1,4 +1,5 @@
 /** The options for the brokers of a new cluster, with their defaults and checks. */
+import { BROKER_SETTINGS, type BrokerSettingName, type GivenBrokerSettings } from '../broker/broker-settings.js';
 import type { AuthorizationConfig } from '../broker/security/access-rules.js';
 import type { SaslConfig } from '../broker/security/sasl-users.js';
 import { invalid } from '../errors.js';
@@ -51,6 +52,11 @@ export interface BrokerOptions {
    * what would have been refused.
    */
   strict?: boolean;
+  /**
+   * Settings of Kafka's brokers under their own names, such as `{ 'group.min.session.timeout.ms': 100 }`. A limit that
+   * is given here is enforced even without `strict`.
+   */
+  config?: Readonly<Partial<Record<BrokerSettingName, number | string>>>;
 }
 
 type Placement = 'count' | 'ports' | 'host' | 'racks';
@@ -59,7 +65,11 @@ export interface ResolvedBrokerOptions extends Required<Readonly<Pick<BrokerOpti
   readonly tls: ResolvedTls | null;
   readonly sasl: SaslConfig | null;
   /** All other options. Every broker receives them unchanged. */
-  readonly settings: Required<Readonly<Omit<BrokerOptions, Placement | 'tls' | 'sasl' | 'authorization'>>> & {
+  readonly settings: Required<
+    Readonly<Omit<BrokerOptions, Placement | 'tls' | 'sasl' | 'authorization' | 'config'>>
+  > & {
+    readonly initialCount: number;
+    readonly config: GivenBrokerSettings;
     readonly authorization: AuthorizationConfig | null;
   };
 }
@@ -81,6 +91,7 @@ const NAMES = Object.keys({
   defaultReplicationFactor: true,
   initialRebalanceDelayMs: true,
   strict: true,
+  config: true,
 } satisfies Record<keyof BrokerOptions, true>);
 
 /** Without options, no broker runs until one is added. */
@@ -106,6 +117,8 @@ export function brokerOptions(given: unknown = 0): ResolvedBrokerOptions {
     sasl: saslOption(options.sasl),
     racks: listOf('racks', options.racks, count).map(String),
     settings: {
+      initialCount: count,
+      config: configOption(options.config),
       authorization: authorizationOption(options.authorization),
       autoCreateTopics: flag('autoCreateTopics', true),
       strict: flag('strict', false),
@@ -114,6 +127,17 @@ export function brokerOptions(given: unknown = 0): ResolvedBrokerOptions {
       initialRebalanceDelayMs: number('initialRebalanceDelayMs', 50, [0, MAX_REBALANCE_DELAY_MS]),
     },
   };
+}
+
+function configOption(given: unknown = {}): GivenBrokerSettings {
+  if (typeof given !== 'object' || given === null) throw invalid('brokers: config must be an object with settings');
+  refuseUnknown(given, Object.keys(BROKER_SETTINGS), 'setting of brokers');
+  const settings = Object.entries(given as Record<string, unknown>).flatMap(([name, value]) => {
+    if (value === undefined) return [];
+    const number = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
+    return [[name, integer(number, `brokers: ${name}`, 0, BROKER_SETTINGS[name as BrokerSettingName].range)] as const];
+  });
+  return Object.fromEntries(settings);
 }
 
 function listOf(name: string, given: unknown, count: number): readonly unknown[] {

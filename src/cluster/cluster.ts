@@ -77,6 +77,12 @@ export interface Cluster extends AsyncDisposable {
    * With `brokers: { strict: true }` it is refused here too, and not listed.
    */
   findings(): Finding[];
+  /**
+   * Makes another broker the coordinator of a group or a transactional id, and resolves with its id once all running
+   * brokers know that. The others then respond with NOT_COORDINATOR, even without `strict`. Default: the next running
+   * broker. The choice holds whenever that broker runs, until `reset()`.
+   */
+  moveCoordinator(target: { group: string } | { transactionalId: string }, brokerId?: number): Promise<number>;
   /** Keeps a record of what Kafka clients ask, and of the answers. */
   recordRequests(): Promise<RequestRecord>;
   /** The consumer groups, sorted by id, with their number of unread messages. */

@@ -157,6 +157,12 @@ export class RunningCluster implements Cluster {
     return this.#host.brokers.findings();
   }
 
+  async moveCoordinator(target: unknown, brokerId?: number): Promise<number> {
+    if (brokerId !== undefined) this.broker(brokerId);
+    const { moveCoordinator } = await import('./move-coordinator.js');
+    return moveCoordinator(this.#messageTerms, this.store(), { target, brokerId, brokerIds: this.brokerIds });
+  }
+
   disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {
     return this.#host.brokers.disturbances.disturb(fault);
   }

@@ -258,8 +258,11 @@ export function defaultTopicConfig(): TopicConfig {
   };
 }
 
-/** A user has the keys of its password as settings, and a rule of an access control list has its parts. */
-export type ResourceKind = 'acl' | 'broker' | 'client' | 'group' | 'user';
+/**
+ * A user has the keys of its password as settings, a rule of an access control list has its parts, and a coordinator
+ * that was moved has its broker.
+ */
+export type ResourceKind = 'acl' | 'broker' | 'client' | 'coordinator' | 'group' | 'user';
 
 export interface ResourceSettings {
   readonly kind: ResourceKind;

@@ -17,7 +17,16 @@ export interface AlterSettings {
   changes: readonly { setting: string; value: string | null }[];
 }
 
-const KINDS: readonly ResourceKind[] = ['acl', 'broker', 'client', 'group', 'user'];
+/** In the order of the key types of FindCoordinator. */
+export const COORDINATOR_KINDS = ['group', 'transactionalId'] as const;
+export type CoordinatorKind = (typeof COORDINATOR_KINDS)[number];
+
+/** Its setting `broker` is the id of the broker that an operator has chosen as coordinator. */
+export function coordinatorResource(kind: CoordinatorKind, key: string): Pick<ResourceSettings, 'kind' | 'name'> {
+  return { kind: 'coordinator', name: `${kind}:${key}` };
+}
+
+const KINDS: readonly ResourceKind[] = ['acl', 'broker', 'client', 'coordinator', 'group', 'user'];
 const SETTING = /^[a-z][a-z0-9._-]{0,127}$/;
 
 function findSettings(image: ReadableImage, key: string): ResourceSettings | undefined {
@@ -32,6 +41,7 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationA
     setting: readSetting(change),
     value: change.value('value') === null ? null : readValue(change, 'value'),
   }));
+  if (draft.rules < 11 && resource.kind === 'coordinator') input.complain('coordinators cannot be moved yet');
   if (input.problem !== undefined) return malformed(input.problem);
   const before = findSettings(draft, settingsKey(resource));
   const values = new Map(Object.entries(before?.values ?? {}));

@@ -5,8 +5,9 @@ import { consumerGroupHeartbeat } from '../../kafka/protocol/schemas/groups.js';
 import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer-groups.js';
 import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer } from '../../metadata/groups/operations.js';
 import { isTopicPattern } from '../../metadata/groups/topic-pattern.js';
-import { groupTime, HEARTBEAT_INTERVAL, SESSION_TIMEOUT } from '../changing-settings.js';
+import { HEARTBEAT_INTERVAL, SESSION_TIMEOUT } from '../changing-settings.js';
 import { Operation } from '../security/access-rules.js';
+import { groupTime } from './shared/group-configs.js';
 import { callAsMember, callGroups, type Callback } from './shared/groups.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
 import { makeMemberId } from './shared/member-ids.js';
@@ -33,7 +34,7 @@ export const consumerGroupHeartbeatHandler = defineHandler({
       respond({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
       return;
     }
-    const sessionTimeoutMs = groupTime(broker.image, request.groupId, SESSION_TIMEOUT);
+    const sessionTimeoutMs = groupTime(broker, request.groupId, SESSION_TIMEOUT);
     const call = { ...heartbeatOf({ ...request, memberId }, header.clientId), sessionTimeoutMs };
     const beat = (callback: Callback<ConsumerHeartbeatAnswer>): void =>
       callGroups(broker, 'consumerHeartbeat', [call], callback);
@@ -43,7 +44,7 @@ export const consumerGroupHeartbeatHandler = defineHandler({
         const { memberEpoch, assignment } = result;
         respond({
           ...{ errorCode, memberId, memberEpoch },
-          heartbeatIntervalMs: memberEpoch < 0 ? 0 : groupTime(broker.image, request.groupId, HEARTBEAT_INTERVAL),
+          heartbeatIntervalMs: memberEpoch < 0 ? 0 : groupTime(broker, request.groupId, HEARTBEAT_INTERVAL),
           assignment: assignment === null ? null : { topicPartitions: assignment },
         });
       }

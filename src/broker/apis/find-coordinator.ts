@@ -1,8 +1,9 @@
 /** FindCoordinator: the broker for a consumer group or a transactional id. */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { findCoordinator } from '../../kafka/protocol/schemas/groups.js';
+import { COORDINATOR_KINDS } from '../../metadata/resource-settings.js';
 import { Operation } from '../security/access-rules.js';
-import { addressOf, coordinatorOf } from './shared/brokers.js';
+import { addressOf } from './shared/brokers.js';
 import { defineHandler } from './shared/handler.js';
 
 /** The key types for coordinators of groups and of transactions. The next one is for share groups. */
@@ -26,8 +27,9 @@ export const findCoordinatorHandler = defineHandler({
   handle({ broker, request, respond, header }) {
     const keys = header.version >= 4 ? request.coordinatorKeys : [request.key];
     const coordinators = keys.map((key) => {
-      const chosen = coordinatorOf(broker, key);
-      if (chosen === undefined || (request.keyType !== GROUP_KEY && request.keyType !== TRANSACTION_KEY)) {
+      const kind = COORDINATOR_KINDS[request.keyType];
+      const chosen = kind === undefined ? undefined : broker.coordinators.find(kind, key);
+      if (chosen === undefined) {
         const isKnown = request.keyType >= GROUP_KEY && request.keyType <= LAST_KNOWN_KEY;
         const errorCode = isKnown ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST;
         return { key, nodeId: -1, host: '', port: -1, errorCode };

@@ -7,12 +7,15 @@ import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js
 import { joinGroup } from '../../kafka/protocol/schemas/groups.js';
 import { bytesToText, textToBytes } from '../../metadata/groups/bytes-as-text.js';
 import type { JoinedGroup } from '../../metadata/groups/queries.js';
-import { MAX_SESSION_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
+import { MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
 import type { QueryValue } from '../../metadata/queries.js';
+import { brokerSetting } from '../broker-settings.js';
 import type { Broker } from '../broker.js';
+import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
+import { isWrongCoordinator } from './shared/brokers.js';
 import { callAsMember, callGroups, type Callback } from './shared/groups.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
+import { defineHandler, topLevelError, type Exchange } from './shared/handler.js';
 import { isMadeHere, makeMemberId } from './shared/member-ids.js';
 
 type Request = RequestOf<typeof joinGroup>;
@@ -27,14 +30,15 @@ export const joinGroupHandler = defineHandler({
   api: joinGroup,
   authorize: ({ groupId }, access) => access.group(Operation.Read, groupId),
   errorResponse: topLevelError,
-  handle({ broker, header, request, respond }) {
+  handle(exchange) {
+    const { broker, header, request, respond } = exchange;
     const { groupId, groupInstanceId } = request;
     const isFirst = request.memberId === '';
     const memberId = isFirst ? makeMemberId(broker, header.clientId) : request.memberId;
     const refuse = (errorCode: ErrorNumber, id = request.memberId): void => {
       respond({ errorCode, protocolName: header.version >= KNOWS_NO_PROTOCOL ? null : '', memberId: id, members: [] });
     };
-    const fault = faultOf(request);
+    const fault = faultOf(exchange);
     if (fault !== undefined) refuse(fault);
     else if (memberId === null) refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
     else if (isFirst && groupInstanceId === null && header.version >= KNOWS_MEMBER_ID_REQUIRED) {
@@ -55,11 +59,25 @@ export const joinGroupHandler = defineHandler({
 });
 
 /** Checks in Kafka's order. */
-function faultOf({ groupId, sessionTimeoutMs, protocolType, protocols }: Request): ErrorNumber | undefined {
+function faultOf(exchange: Exchange<typeof joinGroup>): ErrorNumber | undefined {
+  const { groupId, protocolType, protocols } = exchange.request;
   if (groupId === '') return ErrorCode.INVALID_GROUP_ID;
-  const hasTimeout = sessionTimeoutMs >= MIN_SESSION_TIMEOUT_MS && sessionTimeoutMs <= MAX_SESSION_TIMEOUT_MS;
-  if (!hasTimeout) return ErrorCode.INVALID_SESSION_TIMEOUT;
+  if (refusesSession(exchange)) return ErrorCode.INVALID_SESSION_TIMEOUT;
+  if (isWrongCoordinator(exchange, 'group', groupId)) return ErrorCode.NOT_COORDINATOR;
   return protocolType === '' || protocols.length === 0 ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL : undefined;
+}
+
+function refusesSession(exchange: Exchange<typeof joinGroup>): boolean {
+  const { options } = exchange.broker;
+  const { sessionTimeoutMs } = exchange.request;
+  const least = brokerSetting(options, 'group.min.session.timeout.ms');
+  if (sessionTimeoutMs > brokerSetting(options, 'group.max.session.timeout.ms')) return true;
+  if (sessionTimeoutMs >= least) return false;
+  if (sessionTimeoutMs < (options.config?.['group.min.session.timeout.ms'] ?? MIN_SESSION_TIMEOUT_MS)) return true;
+  return refusesLikeKafka(exchange, 'short-session-timeout', () => {
+    const joined = `joined a group with a session timeout of ${sessionTimeoutMs} ms`;
+    return `${joined}; Kafka responds with INVALID_SESSION_TIMEOUT below ${least} ms (group.min.session.timeout.ms)`;
+  });
 }
 
 function responseOf({

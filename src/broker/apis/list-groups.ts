@@ -12,7 +12,7 @@ export const listGroupsHandler = defineHandler({
     const [hasState, hasType] = [filterOf(request.statesFilter), filterOf(request.typesFilter)];
     callGroups(broker, 'list', [], (errorCode, found) => {
       const groups = (found ?? [])
-        .filter(({ groupId }) => isListedBy(broker, groupId))
+        .filter(({ groupId }) => isListedBy(broker, groupId, 'group'))
         .filter(({ groupId }) => access.mayDescribe('Cluster') || access.mayDescribe('Group', groupId))
         .map(({ groupId, protocolType, state, type }) => ({
           groupId,

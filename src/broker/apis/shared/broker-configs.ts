@@ -1,6 +1,7 @@
 /** The settings of a broker under Kafka's names: its options, and those that can change while it runs. */
 import { settingsKey } from '../../../metadata/model.js';
 import type { Broker } from '../../broker.js';
+import { BROKER_SETTINGS, brokerSetting, type BrokerSettingName } from '../../broker-settings.js';
 import { CHANGING_SETTINGS } from '../../changing-settings.js';
 import { defaultsForTopics, type DescribedSetting, type Synonym } from './topic-configs.js';
 
@@ -8,6 +9,7 @@ import { defaultsForTopics, type DescribedSetting, type Synonym } from './topic-
 const SET_FOR_BROKER = 2;
 const SET_FOR_CLUSTER = 3;
 const IS_OPTION = 4;
+const DEFAULT = 5;
 const TYPES = { boolean: 1, string: 2, number: 3 } as const;
 const LONG = 5;
 
@@ -20,7 +22,7 @@ export function settingsOfBroker(broker: Broker, id: string): BrokerSetting[] | 
   if (id !== '' && !broker.image.brokers.has(Number(id))) return null;
   const changed = changedSettings(broker, id);
   const names = new Set(changed.map(({ name }) => name));
-  const fixed = id === '' ? [] : [...optionsOf(broker, id), ...defaultsForTopics()];
+  const fixed = id === '' ? [] : [...optionsOf(broker, id), ...configOf(broker), ...defaultsForTopics()];
   return [...changed, ...fixed.filter(({ name }) => !names.has(name)).map(withSynonym)];
 }
 
@@ -55,6 +57,17 @@ function optionsOf({ image, options }: Broker, id: string): DescribedSetting[] {
     value: String(value),
     configSource: IS_OPTION,
     configType: TYPES[typeof value as keyof typeof TYPES],
+    readOnly: true,
+    isSensitive: false,
+  }));
+}
+
+function configOf({ options }: Broker): DescribedSetting[] {
+  return (Object.keys(BROKER_SETTINGS) as BrokerSettingName[]).map((name) => ({
+    name,
+    value: String(brokerSetting(options, name)),
+    configSource: options.config?.[name] === undefined ? DEFAULT : IS_OPTION,
+    configType: TYPES.number,
     readOnly: true,
     isSensitive: false,
   }));

@@ -1,22 +1,35 @@
 /** The brokers that clients can reach, and which of them coordinates a group or a transaction. */
 import type { BrokerInfo } from '../../../metadata/model.js';
+import type { CoordinatorKind } from '../../../metadata/resource-settings.js';
 import type { Broker } from '../../broker.js';
+import { isServing } from '../../coordinators.js';
+import { refusesLikeKafka } from '../../findings.js';
+import type { RequestContext } from './handler.js';
 
-/** Returns the coordinator of a group or a transactional id. Every broker can do this work, so any choice is right. */
-export function coordinatorOf(broker: Broker, key: string): Readonly<BrokerInfo> | undefined {
-  const brokers = runningBrokers(broker);
-  return brokers[hash(key) % Math.max(1, brokers.length)];
+/**
+ * Whether the request must get NOT_COORDINATOR. Call this after the checks of ACLs. Without `strict`, every broker
+ * serves every key, unless `moveCoordinator` has chosen one.
+ */
+export function isWrongCoordinator(exchange: RequestContext, kind: CoordinatorKind, key: string): boolean {
+  const { coordinators, options } = exchange.broker;
+  const id = coordinators.find(kind, key)?.id;
+  if (id === undefined || id === options.id) return false;
+  if (id === coordinators.chosenId(kind, key)) return true;
+  // A client stays with a former coordinator until that one refuses it, so it has done nothing wrong.
+  if (coordinators.mayHaveMoved(kind, key, id)) return options.strict;
+  return refusesLikeKafka(exchange, 'not-coordinator', () => {
+    const sent = `sent a request about ${kind === 'group' ? 'group' : 'transactional id'} ${key} to broker ${options.id}`;
+    return `${sent}, but its coordinator is broker ${id}; Kafka responds with NOT_COORDINATOR`;
+  });
 }
 
 /** Clients join the lists of all brokers, so only one of them may list each group and each transaction. */
-export function isListedBy(broker: Broker, key: string): boolean {
-  return coordinatorOf(broker, key)?.id === broker.options.id;
-}
-
-function hash(text: string): number {
-  let value = 0;
-  for (let place = 0; place < text.length; place += 1) value = (Math.imul(value, 31) + text.charCodeAt(place)) >>> 0;
-  return value;
+export function isListedBy(
+  { coordinators, options }: Broker,
+  key: string,
+  kind: CoordinatorKind = 'transactionalId',
+): boolean {
+  return coordinators.find(kind, key)?.id === options.id;
 }
 
 /** The configured factor, limited by the number of running brokers. */
@@ -25,9 +38,8 @@ export function usualReplicationFactor(broker: Broker): number {
 }
 
 export function runningBrokers({ image, runningIds }: Broker): readonly Readonly<BrokerInfo>[] {
-  const isActive = ({ status }: Readonly<BrokerInfo>): boolean => status === 'alive' || status === 'draining';
   const ids = [...runningIds].sort((a, b) => a - b);
-  return ids.flatMap((id) => image.brokers.get(id) ?? []).filter(isActive);
+  return ids.flatMap((id) => image.brokers.get(id) ?? []).filter(isServing);
 }
 
 export interface Address {

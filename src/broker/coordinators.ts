@@ -1,0 +1,79 @@
+/**
+ * Which broker coordinates a group or a transactional id. Their state is in the metadata, so the choice only tells
+ * clients where to send their requests. All brokers that know the same metadata make the same choice.
+ */
+import { hashOf } from '../metadata/buckets.js';
+import { coordinatorResource, type CoordinatorKind } from '../metadata/resource-settings.js';
+import { settingsKey, type BrokerInfo } from '../metadata/model.js';
+import type { ViewImage } from '../metadata/watching/view-image.js';
+
+interface CoordinatingBroker {
+  readonly options: { readonly initialCount?: number };
+  readonly image: ViewImage;
+  readonly runningIds: ReadonlySet<number>;
+}
+
+/** A draining broker still serves its clients. */
+export function isServing(info: Readonly<BrokerInfo> | undefined): boolean {
+  return info?.status === 'alive' || info?.status === 'draining';
+}
+
+export class Coordinators {
+  readonly #broker: CoordinatingBroker;
+  /** The brokers that others have stood in for. */
+  readonly #replacedIds = new Set<number>();
+  /** The settings keys of all that `moveCoordinator` has ever moved. */
+  readonly #movedKeys = new Set<string>();
+
+  constructor(broker: CoordinatingBroker) {
+    this.#broker = broker;
+  }
+
+  /**
+   * Each key ranks the brokers in an order of its own (rendezvous hashing), so the end of a broker moves only the keys
+   * that it had. As in Kafka, a broker that was added later takes none from the others.
+   */
+  find(kind: CoordinatorKind, key: string): Readonly<BrokerInfo> | undefined {
+    const { image, options, runningIds } = this.#broker;
+    const chosen = image.brokers.get(this.chosenId(kind, key) ?? 0);
+    if (isServing(chosen)) return chosen;
+    const serving = image.listBrokers().filter(isServing);
+    const initial = serving.filter(({ id }) => id <= (options.initialCount ?? 0));
+    const candidates = initial.length > 0 ? initial : serving.filter(({ id }) => runningIds.has(id));
+    const hash = hashOf(key);
+    return candidates.sort((one, other) => rankOf(hash, one.id) - rankOf(hash, other.id))[0];
+  }
+
+  /** The broker that `moveCoordinator` has chosen. */
+  chosenId(kind: CoordinatorKind, key: string): number | undefined {
+    const id = this.#broker.image.settings.get(settingsKey(coordinatorResource(kind, key)))?.values['broker'];
+    return id === undefined ? undefined : Number(id);
+  }
+
+  /** Whether clients may have been sent to another broker than the present coordinator. */
+  mayHaveMoved(kind: CoordinatorKind, key: string, coordinatorId: number): boolean {
+    return this.#replacedIds.has(coordinatorId) || this.#movedKeys.has(settingsKey(coordinatorResource(kind, key)));
+  }
+
+  /** Call this with the image that was just replaced. */
+  learn(before: ViewImage): void {
+    const { image, runningIds } = this.#broker;
+    if (image.brokers !== before.brokers) {
+      for (const id of new Set([...before.brokers.keys(), ...image.brokers.keys()])) {
+        // A broker that runs and has not served yet is starting together with this one.
+        const isStarting = runningIds.has(id) && !isServing(before.brokers.get(id));
+        if (!isServing(image.brokers.get(id)) && !isStarting) this.#replacedIds.add(id);
+      }
+    }
+    if (image.settings === before.settings) return;
+    for (const [key, { kind }] of image.settings) if (kind === 'coordinator') this.#movedKeys.add(key);
+  }
+}
+
+/** The finalizer of MurmurHash3. Without it, keys that differ only at their end would rank the brokers alike. */
+function rankOf(hash: number, brokerId: number): number {
+  let rank = hash ^ Math.imul(brokerId, 0x9e3779b9);
+  rank = Math.imul(rank ^ (rank >>> 16), 0x85ebca6b);
+  rank = Math.imul(rank ^ (rank >>> 13), 0xc2b2ae35);
+  return (rank ^ (rank >>> 16)) >>> 0;
+}
