@@ -1,121 +1,136 @@
-/**
- * Compares brokers here with Apache Kafka: `node dist/test/comparison/run.js [--jars FOLDER] [PART OF A NAME]...`
- * starts one of each, sends both the same requests, and lists where their answers differ.
- */
-import { parseArgs } from 'node:util';
-import { Connection, type Outcome, type Values } from '../../bench/kafka/connection.js';
-import { SHORT_RUN } from '../../bench/kafka/jars.js';
-import { startKafka } from '../../bench/kafka/server.js';
-import { startCluster } from '../../src/index.js';
-import { createTopics } from '../../src/kafka/protocol/schemas/administration.js';
-import { apiVersions, metadata } from '../../src/kafka/protocol/schemas/cluster.js';
-import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
-import { initProducerId, produce } from '../../src/kafka/protocol/schemas/records.js';
-import { eventually } from '../support/deadline.js';
+/** `npm run compare`: compares generated sequences with Apache Kafka, or records its responses. */
+import { randomInt } from 'node:crypto';
+import { Command, Option } from 'commander';
+import { countUpTo } from '../../src/cli/options.js';
 import { findKafkaJars } from '../support/kafka-jars.js';
-import { CASES, KNOWN, WRITTEN, type Case, type World } from './cases.js';
-import { differencesOf, versionRanges } from './differences.js';
-import { batchOf } from './records.js';
+import { loadDepartures } from './departure.js';
+import { MAX_LANES } from './names.js';
+import { Reach } from './reach.js';
+import { keepScript, readScripts, writeRecordings, type Recording } from './recordings.js';
+import { drawSequence, loadScenarios, type Scenario } from './scenario.js';
+import { Search, type Compared } from './search.js';
+import { inLanes, scriptOf, signatureOf } from './sequence.js';
+import { startConclave, startKafka } from './sides.js';
 
-/** One of the two clusters, with the ids and versions that it reported. */
-interface Side {
-  readonly address: string;
-  readonly versions: ReadonlyMap<number, readonly [oldest: number, newest: number]>;
-  readonly ids: ReadonlyMap<string, string>;
-  readonly epoch: number;
+interface Options {
+  readonly count: number;
+  readonly seed: number;
+  readonly lanes: number;
+  readonly shrink: boolean;
+  readonly keep?: true;
+  readonly record?: true;
+  readonly serve?: true;
+  readonly kafka?: string;
+  readonly jars?: string;
 }
 
-async function prepare(address: string): Promise<Side> {
-  const connection = await Connection.open(address);
-  const ask = (api: unknown, version: number, message: Values): Promise<Values> =>
-    connection.mustAnswer(api, version, message);
-  const topics = [KNOWN, WRITTEN].map((name) => ({
-    ...{ name, numPartitions: 2, replicationFactor: 1 },
-    ...{ assignments: [], configs: [] },
+const USUAL_SHARE = 10;
+const PROGRESS_EVERY = 100;
+
+const all = await loadScenarios();
+const command = new Command('npm run compare --')
+  .description('Compares generated sequences of requests with Apache Kafka. Exits with 1 if one differs.')
+  .argument('[scenario...]', `default: all of ${all.map(({ name }) => name).join(', ')}`)
+  .option('--count <sequences>', 'how many sequences to run', countUpTo(1_000_000), 200)
+  .addOption(
+    new Option('--seed <first>', 'the seed of the first')
+      .argParser(countUpTo(2 ** 31))
+      .default(randomInt(1_000, 2 ** 30), 'random'),
+  )
+  .option('--lanes <count>', 'how many run at once', countUpTo(MAX_LANES), 6)
+  .option('--no-shrink', 'show only the last request of each difference')
+  .option('--keep', 'add the shrunk scripts to those that are recorded')
+  .option('--record', "record Kafka's responses for npm test instead")
+  .option('--serve', 'only start Kafka for --kafka, until Ctrl-C')
+  .option('--kafka <addresses>', 'use the Kafka of --serve')
+  .option('--jars <folder>', 'use another release of Kafka')
+  .parse();
+const options = command.opts<Options>();
+const chosen = all.filter(({ name }) => command.args.length === 0 || command.args.includes(name));
+for (const name of command.args) {
+  if (!chosen.some((scenario) => scenario.name === name)) command.error(`there is no scenario ${name}; see --help`);
+}
+
+async function record(search: Search, scenario: Scenario): Promise<void> {
+  const seeds = Array.from({ length: scenario.recordedSeeds }, (_, place) => place + 1);
+  const drawn = seeds.map((seed) => ({ title: `seed ${seed}`, steps: drawSequence(scenario, seed) }));
+  const scripts = [...readScripts(scenario), ...drawn].map((script, place) => ({ ...script, scenario, place }));
+  const recordings: (Recording | null)[] = [];
+  await inLanes(scripts, options.lanes, async (script, lane) => {
+    const responses = (await search.record(script, lane)) ?? (await search.record(script, lane));
+    recordings[script.place] = responses === null ? null : { title: script.title, steps: script.steps, responses };
+    if (responses === null) console.log(`${scenario.name}, ${script.title}: left out, since Kafka does not repeat it`);
+  });
+  const repeated = recordings.filter((recording) => recording !== null);
+  writeRecordings(scenario, repeated);
+  console.log(`${scenario.name}: ${repeated.length} sequences recorded`);
+}
+
+/** Returns the first sequence with each kind of difference. */
+async function explore(search: Search): Promise<Map<string, Compared & { readonly seed: number }>> {
+  const turns = chosen.flatMap((scenario) =>
+    Array.from({ length: scenario.share ?? USUAL_SHARE }, (_, turn) => ({
+      scenario,
+      at: (turn + 0.5) / (scenario.share ?? USUAL_SHARE),
+    })),
+  );
+  const order = turns.sort((a, b) => a.at - b.at).map(({ scenario }) => scenario);
+  const items = Array.from({ length: options.count }, (_, place) => ({
+    scenario: order[place % order.length] as Scenario,
+    seed: options.seed + place,
   }));
-  await ask(createTopics, 7, { topics, timeoutMs: 10_000 });
-  const asked = { topics: [{ name: KNOWN }, { name: WRITTEN }] };
-  const told = (await ask(metadata, 12, asked)) as unknown as {
-    readonly topics: readonly { name: string; topicId: string; partitions: readonly { leaderEpoch: number }[] }[];
-  };
-  // Apache Kafka answers before it has created topics and its internal topics for groups and transactions.
-  const succeed = (api: unknown, version: number, message: Values): Promise<unknown> =>
-    eventually(async () => !/"errorCode":-?[1-9]/.test(JSON.stringify(await ask(api, version, message))), address);
-  for (const values of [['one'], ['two', 'three']]) {
-    const partitionData = [{ index: 0, records: batchOf(values) }];
-    await succeed(produce, 9, { acks: -1, timeoutMs: 10_000, topicData: [{ name: KNOWN, partitionData }] });
-  }
-  await succeed(findCoordinator, 1, { key: 'group' });
-  await succeed(findCoordinator, 1, { key: 'transaction', keyType: 1 });
-  await succeed(initProducerId, 1, { transactionalId: null, transactionTimeoutMs: 1_000 });
-  const { apiKeys } = (await ask(apiVersions, 0, {})) as unknown as {
-    readonly apiKeys: readonly { apiKey: number; minVersion: number; maxVersion: number }[];
-  };
-  connection.close();
-  return {
-    address,
-    versions: new Map(apiKeys.map(({ apiKey, minVersion, maxVersion }) => [apiKey, [minVersion, maxVersion]])),
-    ids: new Map(told.topics.map(({ name, topicId }) => [name, topicId])),
-    epoch: told.topics[0]?.partitions[0]?.leaderEpoch ?? 0,
-  };
-}
-
-function worldOf({ ids, epoch }: Side, { api }: Case, fresh: string): World {
-  return { topicId: ids.get(api.key === produce.key ? WRITTEN : KNOWN) ?? '', epoch, fresh };
-}
-
-async function ask(side: Side, each: Case, version: number): Promise<Outcome> {
-  const connection = await Connection.open(side.address);
-  const fresh = `${each.api.name}-${version}-${each.name.replaceAll(/\W/g, '-')}`;
-  const answer = await connection.ask(each.api, version, each.ask(worldOf(side, each, fresh)));
-  connection.close();
-  return answer;
-}
-
-/** The differences of one API, with the requests that show them. Most appear in many requests. */
-const told = new Map<string, string[]>();
-
-async function compare(kafka: Side, conclave: Side, each: Case): Promise<void> {
-  const { key, name } = each.api;
-  const [ours, theirs] = [conclave.versions.get(key), kafka.versions.get(key)];
-  if (ours === undefined || theirs === undefined) return;
-  const found = new Map<string, number[]>();
-  // For the sake of old clients, Apache Kafka lists older versions of Produce, but it closes the connection on them.
-  const oldest = Math.max(ours[0], theirs[0], each.api.key === produce.key ? 3 : 0);
-  for (let version = oldest; version <= Math.min(ours[1], theirs[1]); version += 1) {
-    const [wanted, given] = await Promise.all([kafka, conclave].map((side) => ask(side, each, version)));
-    for (const difference of differencesOf([wanted, kafka.epoch], [given, conclave.epoch])) {
-      found.set(difference, [...(found.get(difference) ?? []), version]);
+  const found = new Map<string, Compared & { readonly seed: number }>();
+  const reach = new Reach();
+  const counts = { done: 0, differing: 0, unrepeatable: [] as string[] };
+  await inLanes(items, options.lanes, async ({ scenario, seed }, lane) => {
+    const sequence = { scenario, steps: drawSequence(scenario, seed) };
+    const compared = await search
+      .compare(sequence, lane, (difference) => found.has(signatureOf(difference)))
+      .catch((cause: unknown) => {
+        throw new Error(`${scenario.name} --seed ${seed} could not be run`, { cause });
+      });
+    reach.add(compared.here.observations);
+    for (const signature of compared.here.differences.map(signatureOf)) {
+      if (!found.has(signature)) found.set(signature, { ...compared, seed });
     }
-  }
-  for (const [difference, versions] of found) {
-    const line = `${name} ${versionRanges(versions)}, ${difference}`;
-    told.set(line, [...(told.get(line) ?? []), each.name]);
-  }
+    if (compared.isUnrepeatable) counts.unrepeatable.push(`${scenario.name} ${seed}`);
+    counts.differing += Math.sign(compared.here.differences.length);
+    counts.done += 1;
+    if (counts.done % PROGRESS_EVERY === 0) console.error(`${counts.done} sequences, ${counts.differing} differ`);
+  });
+  console.log(
+    `From seed ${options.seed}: ${reach.toString()}. ${counts.differing} sequences differ, in ${found.size} ways.`,
+  );
+  const { unrepeatable } = counts;
+  if (unrepeatable.length > 0)
+    console.log(`Kafka did not repeat ${unrepeatable.length}, and one of its runs agreed: ${unrepeatable.join(', ')}`);
+  return found;
 }
 
-const { values, positionals } = parseArgs({ allowPositionals: true, options: { jars: { type: 'string' } } });
-const chosen = CASES.filter(({ api, name }) => {
-  const title = `${api.name}, ${name}`.toLowerCase();
-  return positionals.length === 0 || positionals.some((part) => title.includes(part.toLowerCase()));
-});
-const kafka = await startKafka({
-  jars: values.jars ?? (await findKafkaJars()),
-  count: 1,
-  flags: SHORT_RUN,
-});
-const cluster = await startCluster({
-  nodes: 1,
-  brokers: { count: 1, autoCreateTopics: false },
-  proposalTimeoutMs: 30_000,
-});
-try {
-  const sides = await Promise.all([...kafka.addresses, ...cluster.bootstrapServers].map(prepare));
-  const [theirs, ours] = sides as [Side, Side];
-  for (const each of chosen) await compare(theirs, ours, each);
-  for (const [line, requests] of told) console.log(`${line}\n    ${requests.join('; ')}`);
-  console.log(`\n${chosen.length} requests, ${told.size} differences`);
-} finally {
-  await cluster.stop();
-  await kafka[Symbol.asyncDispose]();
+async function compare(search: Search): Promise<void> {
+  const found = Array.from(await explore(search), ([signature, compared]) => ({ ...compared, signature }));
+  await inLanes(found, options.lanes, async ({ signature, seed, ...first }, lane) => {
+    const { scenario, steps, here, kafka } = options.shrink ? await search.shrink(first, signature, lane) : first;
+    const difference = here.differences.find((each) => signatureOf(each) === signature);
+    if (difference === undefined) return;
+    const lines = scriptOf(here, difference, kafka).split('\n');
+    console.log(
+      `\n${signature} (${scenario.name} --seed ${seed} --count 1)\n${lines.slice(options.shrink ? 0 : -4).join('\n')}`,
+    );
+    if (options.keep) keepScript(scenario, { title: signature, steps });
+  });
+  if (found.length > 0) process.exitCode = 1;
+}
+
+if (options.kafka === undefined) console.error('Starting Apache Kafka');
+const kafka = options.kafka === undefined ? await startKafka(options.jars ?? (await findKafkaJars()), all) : null;
+const addresses = kafka?.addresses ?? options.kafka?.split(',') ?? [];
+if (options.serve)
+  console.log(`--kafka ${addresses.join()}\nWithout a password: ${kafka?.plainAddresses.join() ?? ''}`);
+else {
+  await using conclave = await startConclave(all);
+  await using _kafka = kafka;
+  const search = new Search(addresses, conclave.addresses, await loadDepartures());
+  if (options.record) for (const scenario of chosen) await record(search, scenario);
+  else await compare(search);
 }

@@ -1,0 +1,254 @@
+/** The connections of one run to one cluster. Operations send all their requests through it. */
+import { must } from '../../src/assert.js';
+import { authenticate } from '../../src/kafka/client/authentication.js';
+import { Connection, ConnectionLost } from '../../src/kafka/client/connection.js';
+import type { Api } from '../../src/kafka/protocol/api.js';
+import { NO_UUID, type Draft, type Fields, type Message } from '../../src/kafka/protocol/fields.js';
+import { readResponse, writeRequest } from '../../src/kafka/protocol/frames.js';
+import { apiVersions, metadata } from '../../src/kafka/protocol/schemas/cluster.js';
+import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
+import { alterClientQuotas, describeClientQuotas } from '../../src/kafka/protocol/schemas/quotas.js';
+import { pause, within } from '../support/pause.js';
+import { Names, PASSWORD } from './names.js';
+import { Normaliser } from './normaliser.js';
+import { Transcript } from './transcript.js';
+
+export const BROKER_IDS = [1, 2, 3] as const;
+
+/** Only catches a hang. */
+const RESPONSE_TIMEOUT_MS = 30_000;
+const IDLE_TIMEOUT_MS = 600_000;
+const MAX_POLL_MS = 50;
+/** After these, the next request waits until every broker knows the change. */
+const CHANGES_METADATA = /^(Create|Alter|IncrementalAlter|Elect|DeleteTopics|DeleteAcls)/;
+
+export interface Route<Response = never> {
+  /** Default: 1. */
+  readonly broker?: number;
+  /** `admin`, who may do everything, `%alice` or `%bob`. Null: the connection does not authenticate. Default: `admin`. */
+  readonly user?: string | null;
+  /** The client id. Each has connections of its own. Default: `client`. */
+  readonly client?: string;
+  /** Removes more of what Kafka does not repeat, such as the broker that it has chosen as a coordinator. */
+  readonly normalise?: (response: Response) => unknown;
+}
+
+/** A request to which the broker may respond only after later steps. */
+export interface Pending<Response> {
+  /** Records whether the broker has responded by now. Null: it has closed the connection. */
+  poll(): Promise<Response | 'waiting' | null>;
+  /** Waits for the response, and records it. */
+  finish(): Promise<Response | null>;
+  close(): void;
+}
+
+export interface ClientsTerms {
+  readonly addresses: readonly string[];
+  readonly lane: number;
+  readonly transcript?: Transcript;
+  /** How long Kafka may take before a request counts as waiting. */
+  readonly patienceMs?: number;
+}
+
+type Outcome<Response> = Response | 'closed' | 'waiting';
+
+export class Clients {
+  readonly names: Names;
+  readonly #terms: Required<ClientsTerms>;
+  readonly #normaliser: Normaliser;
+  /** The connections that carry no request now. */
+  readonly #idle = new Map<string, Connection>();
+  readonly #all = new Set<Connection>();
+  #marks = 0;
+
+  constructor(terms: ClientsTerms) {
+    this.#terms = { transcript: new Transcript(), patienceMs: 0, ...terms };
+    this.names = new Names(terms.lane);
+    this.#normaliser = new Normaliser(this.names);
+  }
+
+  /** Sends a request, and records the response. Null: the broker has closed the connection, or is silent. */
+  async ask<Request extends Fields, Response extends Fields>(
+    api: Api<Request, Response>,
+    version: number,
+    request: Draft<Request>,
+    route: Route<Message<Response>> = {},
+  ): Promise<Message<Response> | null> {
+    const { outcome } = await this.#send(api, version, request, route);
+    const response = this.#record(
+      `${api.name} ${version}`,
+      request,
+      route,
+      await within(outcome, RESPONSE_TIMEOUT_MS, 'waiting'),
+    );
+    if (CHANGES_METADATA.test(api.name)) await this.settle();
+    return response === 'waiting' ? null : response;
+  }
+
+  /** Sends a request that may wait, such as JoinGroup. Poll it before a step that must come after it. */
+  async begin<Request extends Fields, Response extends Fields>(
+    api: Api<Request, Response>,
+    version: number,
+    request: Draft<Request>,
+    route: Route<Message<Response>> = {},
+  ): Promise<Pending<Message<Response>>> {
+    const { outcome, connection } = await this.#send(api, version, request, route);
+    const { transcript, patienceMs } = this.#terms;
+    const take = async (timeoutMs: number): Promise<Message<Response> | 'waiting' | null> =>
+      this.#record(`${api.name} ${version}`, request, route, await within(outcome, timeoutMs, 'waiting'));
+    return {
+      poll: async () => {
+        if (transcript.next !== undefined && transcript.next !== 'waiting') return take(RESPONSE_TIMEOUT_MS);
+        // The broker has handled the request once it has handled these.
+        await Promise.race([
+          outcome,
+          this.look(apiVersions, 0, {}, route.broker === undefined ? {} : { broker: route.broker }),
+        ]);
+        if (transcript.next === 'waiting') await this.settle(route.broker);
+        return take(patienceMs);
+      },
+      finish: async () => {
+        const response = await take(RESPONSE_TIMEOUT_MS);
+        return response === 'waiting' ? null : response;
+      },
+      close: () => {
+        for (const [key, idle] of this.#idle) if (idle === connection) this.#idle.delete(key);
+        connection.close();
+      },
+    };
+  }
+
+  /** Sends a request without recording it. Rejects if there is no response. */
+  async look<Request extends Fields, Response extends Fields>(
+    api: Api<Request, Response>,
+    version: number,
+    request: Draft<Request>,
+    route: Route = {},
+  ): Promise<Message<Response>> {
+    const { outcome } = await this.#send(api, version, request, route);
+    const response = await within(outcome, RESPONSE_TIMEOUT_MS, 'waiting');
+    if (typeof response === 'string') throw new Error(`${api.name} ${version} has no response: ${response}`);
+    return response;
+  }
+
+  /** Records something that an operation has worked out itself. */
+  observe(label: string, value: unknown): void {
+    this.#record(label, null, {}, value);
+  }
+
+  /** Waits for the condition. If it never holds, the run goes on, and a later response shows the difference. */
+  async until(isSo: () => Promise<boolean>, timeoutMs = RESPONSE_TIMEOUT_MS): Promise<boolean> {
+    const deadline = performance.now() + timeoutMs;
+    for (let pauseMs = 1; !(await isSo()); pauseMs = Math.min(2 * pauseMs, MAX_POLL_MS)) {
+      if (performance.now() > deadline) return false;
+      await pause(pauseMs);
+    }
+    return true;
+  }
+
+  /**
+   * Waits until every broker has applied all earlier changes of the metadata: it writes a mark after them, and looks
+   * for it. Kafka shows a change before it has acted on it, so a second mark follows, which removes the first.
+   */
+  async settle(through = 1): Promise<void> {
+    this.#marks += 1;
+    const [entityType, entityName] = ['client-id', `${this.names.hidden}${this.#marks}`];
+    const filter = { components: [{ entityType, matchType: 0, match: entityName }], strict: true };
+    for (const remove of [false, true]) {
+      const entries = [
+        { entity: [{ entityType, entityName }], ops: [{ key: 'producer_byte_rate', value: 1e9, remove }] },
+      ];
+      await this.look(alterClientQuotas, 1, { entries, validateOnly: false }, { broker: through });
+      const knows = async (broker: number): Promise<boolean> =>
+        (await this.look(describeClientQuotas, 1, filter, { broker })).entries?.length === (remove ? 0 : 1);
+      await Promise.all(BROKER_IDS.map((broker) => this.until(() => knows(broker))));
+    }
+  }
+
+  /** Broker 1 if the partition has no leader. */
+  async leaderOf(name: string, partition: number): Promise<number> {
+    const { topics } = await this.look(metadata, 12, {
+      topics: [{ name, topicId: NO_UUID }],
+      allowAutoTopicCreation: false,
+    });
+    return Math.max(1, topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === partition)?.leaderId ?? 1);
+  }
+
+  async coordinatorOf(kind: 'group' | 'transaction', key: string): Promise<number> {
+    const request = { key, keyType: kind === 'group' ? 0 : 1, coordinatorKeys: [] };
+    return Math.max(1, (await this.look(findCoordinator, 3, request)).nodeId);
+  }
+
+  close(): void {
+    for (const connection of this.#all) connection.close();
+  }
+
+  async #send<Request extends Fields, Response extends Fields>(
+    api: Api<Request, Response>,
+    version: number,
+    request: Draft<Request>,
+    { broker = 1, user = 'admin', client = 'client' }: Omit<Route, 'normalise'>,
+  ): Promise<{ readonly connection: Connection; readonly outcome: Promise<Outcome<Message<Response>>> }> {
+    const frame = withClientId(
+      writeRequest(api as unknown as Api<Request>, version, this.names.forCluster(request)),
+      this.names.forCluster(client),
+    );
+    const key = `${broker} ${user ?? ''} ${client}`;
+    const idle = this.#idle.get(key);
+    this.#idle.delete(key);
+    const connection = idle ?? (await this.#connect(broker, user));
+    const outcome = connection.exchange(frame).then(
+      (bytes) => {
+        this.#idle.set(key, connection);
+        return this.names.localised(readResponse(api as unknown as Api<Fields, Response>, version, bytes));
+      },
+      (error: unknown) => {
+        if (error instanceof ConnectionLost) return 'closed' as const;
+        throw error;
+      },
+    );
+    return { connection, outcome };
+  }
+
+  async #connect(broker: number, user: string | null): Promise<Connection> {
+    const address = must(this.#terms.addresses[broker - 1], `broker ${broker}`);
+    const connection = await Connection.open(address, { limitMs: IDLE_TIMEOUT_MS });
+    this.#all.add(connection);
+    if (user === null) return connection;
+    await authenticate(connection, { mechanism: 'PLAIN', username: this.names.forCluster(user), password: PASSWORD });
+    return connection;
+  }
+
+  #record<Response>(
+    label: string,
+    request: unknown,
+    route: Route<Response>,
+    outcome: Outcome<Response>,
+  ): Response | 'waiting' | null {
+    const { broker = 1, user = 'admin', client = 'client', normalise = (response: unknown) => response } = route;
+    const isResponse = outcome !== 'closed' && outcome !== 'waiting';
+    this.#terms.transcript.add({
+      label,
+      sender: `${client}${user === 'admin' ? '' : ` as ${user ?? 'nobody'}`} to broker ${broker}`,
+      request: this.#normaliser.request(request),
+      response: this.#normaliser.response(isResponse ? normalise(outcome) : outcome),
+      remark: messagesIn(outcome).join('; '),
+    });
+    return outcome === 'closed' ? null : outcome;
+  }
+}
+
+const CLIENT_ID_AT = 12;
+
+/** Returns the frame without its length. */
+function withClientId(chunks: readonly Uint8Array[], clientId: string): Uint8Array {
+  const [frame, id] = [Buffer.concat(chunks), Buffer.from(clientId)];
+  frame.writeInt16BE(id.length, CLIENT_ID_AT);
+  return Buffer.concat([frame.subarray(4, CLIENT_ID_AT + 2), id, frame.subarray(CLIENT_ID_AT + 2)]);
+}
+
+function messagesIn(value: unknown, name = ''): string[] {
+  if (typeof value === 'string') return /errorMessage$/i.test(name) && value !== '' ? [value] : [];
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
+  return Object.entries(value).flatMap(([field, each]) => messagesIn(each, field));
+}

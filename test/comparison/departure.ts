@@ -1,0 +1,43 @@
+/** A deliberate departure from Apache Kafka. The files in `departures` list them, and the manual's table is made from those. */
+import { readdirSync } from 'node:fs';
+import type { Json } from './normaliser.js';
+
+/** One place where two normalised responses differ. */
+export interface Difference {
+  readonly api: string;
+  readonly version: number;
+  readonly request: Json;
+  /** Kafka's and Conclave's. */
+  readonly responses: readonly [Json, Json];
+  /** The names of the fields that lead to the place. Empty: the whole response. */
+  readonly path: string;
+  readonly kafka: Json | undefined;
+  readonly here: Json | undefined;
+}
+
+export interface Departure {
+  /** The four columns of the table. */
+  readonly request: string;
+  readonly kafka: string;
+  readonly here: string;
+  readonly reason: string;
+  /** Absent: the normaliser removes the difference. */
+  readonly matches?: (difference: Difference) => boolean;
+  /** The states of the clusters differ afterwards, so the rest of the sequence is not compared. */
+  readonly endsRun?: true;
+}
+
+/** The exports named `name` of the files in a folder beside this file. */
+export async function importAll<Export>(folder: string, name: string): Promise<Export[]> {
+  const files = readdirSync(new URL(`../../../test/comparison/${folder}/`, import.meta.url)).filter((file) =>
+    file.endsWith('.ts'),
+  );
+  const modules = files
+    .sort()
+    .map((file) => import(`./${folder}/${file.replace(/ts$/, 'js')}`) as Promise<Record<string, Export>>);
+  return (await Promise.all(modules)).flatMap((module) => module[name] ?? []);
+}
+
+export function loadDepartures(): Promise<Departure[]> {
+  return importAll('departures', 'departures');
+}

@@ -1,0 +1,37 @@
+/** Counts what sequences have reached. */
+import { APIS } from '../../src/broker/apis/handlers.js';
+import { errorsIn } from './sequence.js';
+import type { Observation } from './transcript.js';
+
+const API_NAMES = new Set(Array.from(APIS.values(), ({ name }) => name));
+
+export class Reach {
+  #sequences = 0;
+  #requests = 0;
+  readonly #labels = new Set<string>();
+  readonly #pairs = new Set<string>();
+
+  add(observations: readonly Observation[]): void {
+    this.#sequences += 1;
+    for (const [label, response] of observations) {
+      const [api = ''] = label.split(' ');
+      if (!API_NAMES.has(api) || response === 'waiting') continue;
+      this.#requests += 1;
+      this.#labels.add(label);
+      const errors = errorsIn(response);
+      for (const code of errors.length === 0 ? [0] : errors) if (code !== 'closed') this.#pairs.add(`${api} ${code}`);
+    }
+  }
+
+  /** The versions of APIs that no request has had. */
+  get missed(): string[] {
+    const labels = [...APIS.values()].flatMap(({ name, oldest, newest }) =>
+      Array.from({ length: newest - oldest + 1 }, (_, place) => `${name} ${oldest + place}`),
+    );
+    return labels.filter((label) => !this.#labels.has(label));
+  }
+
+  toString(): string {
+    return `${this.#sequences} sequences, ${this.#requests} requests, ${this.#pairs.size} pairs of API and error code`;
+  }
+}

@@ -1,0 +1,42 @@
+/**
+ * The files in `recordings`. `NAME.jsonl` has the kept scripts of a scenario, each of which once showed a difference.
+ * `NAME.json.br` has these and the first seeds with the responses of Apache Kafka.
+ */
+import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
+import type { Scenario, Step } from './scenario.js';
+import type { Observation } from './transcript.js';
+
+export interface Script {
+  /** A seed, or the difference that the script showed. */
+  readonly title: string;
+  readonly steps: readonly Step[];
+}
+
+export interface Recording extends Script {
+  readonly responses: readonly Observation[];
+}
+
+function fileOf({ name }: Scenario, ending: string): URL {
+  return new URL(`../../../test/comparison/recordings/${name}.${ending}`, import.meta.url);
+}
+
+export function readScripts(scenario: Scenario): Script[] {
+  const file = fileOf(scenario, 'jsonl');
+  const lines = existsSync(file) ? readFileSync(file, 'utf8').split('\n') : [];
+  return lines.filter((line) => line !== '').map((line) => JSON.parse(line) as Script);
+}
+
+export function keepScript(scenario: Scenario, script: Script): void {
+  if (readScripts(scenario).some(({ steps }) => JSON.stringify(steps) === JSON.stringify(script.steps))) return;
+  appendFileSync(fileOf(scenario, 'jsonl'), `${JSON.stringify(script)}\n`);
+}
+
+export function readRecordings(scenario: Scenario): Recording[] {
+  return JSON.parse(brotliDecompressSync(readFileSync(fileOf(scenario, 'json.br'))).toString()) as Recording[];
+}
+
+export function writeRecordings(scenario: Scenario, recordings: readonly Recording[]): void {
+  const params = { [constants.BROTLI_PARAM_QUALITY]: 9 };
+  writeFileSync(fileOf(scenario, 'json.br'), brotliCompressSync(JSON.stringify(recordings), { params }));
+}

@@ -1,0 +1,136 @@
+/** Starts the two clusters that are compared: three brokers each, with the same users and settings. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { javaArguments } from '../../bench/kafka/jars.js';
+import { findFreePorts } from '../../bench/peers/free-ports.js';
+import { ServerProcesses } from '../../bench/peers/server-processes.js';
+import { startCluster } from '../../src/index.js';
+import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
+import { initProducerId } from '../../src/kafka/protocol/schemas/records.js';
+import { eventually } from '../support/deadline.js';
+import { BROKER_IDS, Clients } from './clients.js';
+import { PASSWORD, USERS } from './names.js';
+import type { Scenario, Settings } from './scenario.js';
+
+export interface Side extends AsyncDisposable {
+  readonly addresses: readonly string[];
+}
+
+const CLUSTER_ID = 'Y29uY2xhdmUtdGVzdHMwMA';
+const CONTROLLER_ID = 100;
+const START_MS = 300_000;
+const JVM_FLAGS = ['-Xmx2g', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
+const LAUNCHER = fileURLToPath(new URL('../../../test/comparison/Brokers.java', import.meta.url));
+const SECURITY = 'org.apache.kafka.common.security';
+
+/** Kafka's defaults, except where Conclave has others, and where a timer would make responses depend on the time. */
+const KAFKA_SETTINGS: Settings = {
+  'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+  'super.users': 'User:admin;User:ANONYMOUS',
+  'default.replication.factor': 3,
+  'offsets.topic.num.partitions': 3,
+  'transaction.state.log.num.partitions': 3,
+  'group.initial.rebalance.delay.ms': 0,
+  'group.consumer.assignment.interval.ms': 0,
+  'group.consumer.min.assignment.interval.ms': 0,
+  'group.consumer.assignor.offload.enable': false,
+  'auto.leader.rebalance.enable': false,
+  'log.retention.check.interval.ms': 2 ** 31,
+  'log.initial.task.delay.ms': 0,
+  'log.cleaner.dedupe.buffer.size': 2 ** 21,
+  // A follower learns of a new partition only when its fetch returns, and would pause after each error.
+  'replica.fetch.wait.max.ms': 100,
+  'replica.fetch.backoff.ms': 10,
+  // A busy machine must not fence a broker.
+  'broker.session.timeout.ms': 60_000,
+  'num.io.threads': 4,
+  'num.network.threads': 1,
+};
+
+const BROKER_SETTINGS: Settings = {
+  'process.roles': 'broker',
+  'inter.broker.listener.name': 'PLAINTEXT',
+  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512',
+  'listener.name.sasl_plaintext.plain.sasl.jaas.config': [
+    `${SECURITY}.plain.PlainLoginModule required`,
+    ...USERS.map((user) => `user_${user}="${PASSWORD}"`),
+    ';',
+  ].join(' '),
+  'listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config': `${SECURITY}.scram.ScramLoginModule required;`,
+  'listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config': `${SECURITY}.scram.ScramLoginModule required;`,
+};
+
+function merged(settings: readonly (Settings | undefined)[]): Settings {
+  return Object.fromEntries(settings.flatMap((each) => Object.entries(each ?? {})));
+}
+
+/** `plainAddresses` need no password. */
+export async function startKafka(
+  jars: string,
+  scenarios: readonly Scenario[],
+): Promise<Side & { readonly plainAddresses: readonly string[] }> {
+  const processes = new ServerProcesses('kafka');
+  const [controller, ...others] = (await findFreePorts(7)).map((port) => `127.0.0.1:${port}`);
+  const [addresses, plainAddresses] = [others.slice(0, 3), others.slice(3)];
+  const common = {
+    ...KAFKA_SETTINGS,
+    ...merged(scenarios.flatMap(({ settings, kafkaSettings }) => [settings, kafkaSettings])),
+    'controller.quorum.voters': `${CONTROLLER_ID}@${controller ?? ''}`,
+    'controller.listener.names': 'CONTROLLER',
+    'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT',
+  };
+  const fileOf = (id: number, own: Settings): string => {
+    const path = join(processes.folder, `${id}.properties`);
+    const settings = { ...common, ...own, 'node.id': id, 'log.dirs': join(processes.folder, `logs-${id}`) };
+    const lines = Object.entries(settings).map(([name, value]) => `${name}=${String(value)}\n`);
+    writeFileSync(path, lines.join(''));
+    return path;
+  };
+  const files = [
+    fileOf(CONTROLLER_ID, { 'process.roles': 'controller', listeners: `CONTROLLER://${controller ?? ''}` }),
+    ...BROKER_IDS.map((id, place) => {
+      const listeners = `SASL_PLAINTEXT://${addresses[place] ?? ''},PLAINTEXT://${plainAddresses[place] ?? ''}`;
+      return fileOf(id, { ...BROKER_SETTINGS, listeners });
+    }),
+  ];
+  processes.start('java', javaArguments(jars, JVM_FLAGS, [LAUNCHER, CLUSTER_ID, ...files]));
+  const isReady = (): Promise<boolean> => hasCoordinators(addresses).catch(() => false);
+  await processes.whenReady(() => eventually(isReady, 'Apache Kafka serves', START_MS), START_MS);
+  return { addresses, plainAddresses, [Symbol.asyncDispose]: () => processes[Symbol.asyncDispose]() };
+}
+
+/** Kafka creates its internal topics, and takes its first producer ids, only when a client needs them. */
+async function hasCoordinators(addresses: readonly string[]): Promise<boolean> {
+  const clients = new Clients({ addresses, lane: 0 });
+  try {
+    const responses = [];
+    for (const broker of BROKER_IDS) {
+      const producer = { transactionalId: null, transactionTimeoutMs: 1_000 };
+      responses.push(await clients.look(initProducerId, 1, producer, { broker }));
+      for (const keyType of [0, 1])
+        responses.push(await clients.look(findCoordinator, 1, { key: 'a', keyType, coordinatorKeys: [] }));
+    }
+    return responses.every(({ errorCode }) => errorCode === 0);
+  } finally {
+    clients.close();
+  }
+}
+
+export async function startConclave(scenarios: readonly Scenario[]): Promise<Side> {
+  const config = merged(scenarios.map(({ settings }) => settings));
+  const cluster = await startCluster({
+    nodes: 1,
+    proposalTimeoutMs: 60_000,
+    brokerSessionTimeoutMs: 60_000,
+    brokers: {
+      count: BROKER_IDS.length,
+      strict: true,
+      initialRebalanceDelayMs: 0,
+      sasl: { users: Object.fromEntries(USERS.map((user) => [user, PASSWORD])) },
+      authorization: { superUsers: ['admin'] },
+      ...(Object.keys(config).length > 0 ? { config } : {}),
+    },
+  });
+  return { addresses: cluster.bootstrapServers, [Symbol.asyncDispose]: () => cluster.stop() };
+}
