@@ -10,6 +10,7 @@ import { APIS } from '../src/broker/apis/handlers.js';
 import { findLogEnd } from '../src/broker/apis/list-offsets.js';
 import { findProduceError, wantsResponse } from '../src/broker/apis/produce.js';
 import { Broker } from '../src/broker/broker.js';
+import { admit } from '../src/broker/connection/admission.js';
 import { ClientConnection, type ClientSocket, type HandleFrame } from '../src/broker/connection/connection.js';
 import { ConsumerRequests } from '../src/broker/connection/consumer-requests.js';
 import { dispatch, type ReceivedRequest } from '../src/broker/connection/dispatch.js';
@@ -17,6 +18,7 @@ import { DisturbedClients } from '../src/broker/connection/disturbance.js';
 import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
 import { SaslSession } from '../src/broker/connection/sasl-session.js';
 import { CopyRecords } from '../src/broker/copy-records.js';
+import { refusesLikeKafka } from '../src/broker/findings.js';
 import type {
   BrokerConfig,
   BrokerControl,
@@ -30,6 +32,7 @@ import type {
   NodePorts,
 } from '../src/broker/host-messages.js';
 import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
+import { subjectOf } from '../src/broker/security/certificate-name.js';
 import { SaslUsers } from '../src/broker/security/sasl-users.js';
 import { findScramKeys } from '../src/broker/security/scram-credentials.js';
 import { lockKeeper } from '../src/consensus/storage/lock-file.js';
@@ -42,7 +45,7 @@ import { ThreadMeter } from '../src/metrics/thread-meter.js';
 import { createRandom } from '../src/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
-import { readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';
+import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import type { StoreAnswer, StoreCall } from '../src/store/broker-calls.js';
 import { BrokerStore } from '../src/store/broker-store.js';
@@ -127,6 +130,7 @@ class BrokerActor implements BrokerControl {
     });
     const sources = {
       randomBytes: () => randomBytes(SALT_BYTES),
+      unixMs: () => Date.now(),
       findKeys: (...names: readonly [string, ScramMechanism]) => findScramKeys(this.#broker.image, ...names),
     };
     this.#users = sasl === null ? null : new SaslUsers(sasl, sources);
@@ -309,14 +313,20 @@ class BrokerActor implements BrokerControl {
     const run = (work: () => void): void => {
       if (this.#resets <= resetsAtClose) this.#guard.run(fail, work);
     };
+    const broker = this.#broker;
+    const certificate = this.#users === null ? certificateOf(socket) : null;
+    let subject: string | null = null;
     const handleFrame: HandleFrame = (frame, send) => {
-      const client = { principal: `User:${session?.user ?? 'ANONYMOUS'}`, host };
-      this.#handle(socket, { ...readRequest(frame, APIS), client }, send, close);
+      if (certificate !== null) subject ??= subjectOf(certificate);
+      this.#handle(socket, admit(broker, frame, { host, user: session?.user ?? null, subject }), send, close);
     };
-    const session = this.#users === null ? null : new SaslSession(this.#users, handleFrame);
+    const session =
+      this.#users === null
+        ? null
+        : new SaslSession(this.#users, handleFrame, (header, ...rule) => refusesLikeKafka({ broker, header }, ...rule));
     const connection = new ClientConnection(this.#wrap(socket, session, run), handleFrame, session);
     const demandPassword = (): void => {
-      if (session?.isComplete === false) close('the client has not authenticated in time');
+      if (session?.user === null) close('the client has not authenticated in time');
     };
     const timer = session === null ? undefined : setTimeout(demandPassword, AUTHENTICATION_TIMEOUT_MS);
     socket.on('close', () => {

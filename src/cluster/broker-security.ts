@@ -5,7 +5,12 @@
 import { createSecureContext } from 'node:tls';
 import type { BrokerTls } from '../broker/host-messages.js';
 import type { AuthorizationConfig } from '../broker/security/access-rules.js';
-import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../broker/security/sasl-users.js';
+import {
+  PASSWORD_MECHANISMS,
+  SASL_MECHANISMS,
+  type SaslConfig,
+  type SaslMechanism,
+} from '../broker/security/sasl-users.js';
 import { invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
 import { makeCertificate } from './own-certificate.js';
@@ -22,14 +27,17 @@ export interface BrokerTlsOptions {
 }
 
 export interface BrokerSaslOptions {
-  /** The password of each user. */
-  users: Readonly<Record<string, string>>;
-  /** Default: all of them. */
+  /** The password of each user. Required unless `mechanisms` has OAUTHBEARER. */
+  users?: Readonly<Record<string, string>>;
+  /** Default: PLAIN and SCRAM. OAUTHBEARER takes tokens without a signature, so any client can be any user. */
   mechanisms?: readonly SaslMechanism[];
 }
 
 export interface BrokerAuthorizationOptions {
-  /** The names of users that may do everything. `ANONYMOUS` stands for all clients, if they need no password. */
+  /**
+   * The names of users that may do everything. `ANONYMOUS` stands for all clients, if they need no password. With
+   * `strict`, a client with a certificate has the name of its subject instead, such as `CN=admin,O=Example`.
+   */
   superUsers: readonly string[];
 }
 
@@ -75,7 +83,9 @@ export function saslOption(given: unknown): SaslConfig | null {
   if (typeof given !== 'object' || given === null) throw invalid('brokers: sasl must be { users: { name: password } }');
   const options = { ...given } as Record<keyof BrokerSaslOptions, unknown>;
   refuseUnknown(options, ['users', 'mechanisms'], 'option of sasl');
-  return { passwords: passwordsOf(options.users), mechanisms: mechanismsOf(options.mechanisms) };
+  const mechanisms = mechanismsOf(options.mechanisms);
+  const hasUsers = options.users !== undefined || !mechanisms.includes('OAUTHBEARER');
+  return { passwords: hasUsers ? passwordsOf(options.users) : new Map(), mechanisms };
 }
 
 function passwordsOf(users: unknown): Map<string, string> {
@@ -92,7 +102,7 @@ function passwordsOf(users: unknown): Map<string, string> {
 }
 
 function mechanismsOf(given: unknown): readonly SaslMechanism[] {
-  if (given === undefined) return SASL_MECHANISMS;
+  if (given === undefined) return PASSWORD_MECHANISMS;
   const isKnown = (name: unknown): name is SaslMechanism => SASL_MECHANISMS.some((known) => known === name);
   if (Array.isArray(given) && given.length > 0 && given.every(isKnown)) return [...new Set(given)];
   throw invalid(`brokers: sasl.mechanisms must be a list of some of ${SASL_MECHANISMS.join(', ')}`);

@@ -1,7 +1,7 @@
 /** The sockets on which a thread serves clients, with or without TLS. */
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
-import type { TlsOptions } from 'node:tls';
+import type { TlsOptions, TLSSocket } from 'node:tls';
 
 /** A client that has not finished its TLS handshake by then is disconnected. */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
@@ -62,6 +62,12 @@ export class SocketServer {
     });
     return server;
   }
+}
+
+/** The DER of the client's certificate. Null: the server has not asked for one. */
+export function certificateOf(socket: Socket): Buffer | null {
+  const isVerified = 'authorized' in socket && socket.authorized === true;
+  return isVerified ? ((socket as TLSSocket).getPeerX509Certificate()?.raw ?? null) : null;
 }
 
 /** Calls `taken` once the socket has room for more, or has closed. A closed socket discards the chunks. */

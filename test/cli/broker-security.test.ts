@@ -6,7 +6,7 @@ import { Kafka, logLevel, type KafkaJSAggregateError } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
-import { readSecurity } from '../../src/cli/broker-security.js';
+import { readSecurity, securityFiles } from '../../src/cli/broker-security.js';
 import { makeCertificates, opensslProgram } from '../support/certificates.js';
 import { startCommand } from '../support/command.js';
 
@@ -28,6 +28,13 @@ test('a file of users has a name and a password on each line', async () => {
   assert.match(await read(Uint8Array.of(0xff, 0xff)), `cannot read ${usersFile}: it is not a text`);
   const missing = readSecurity({ tls: null, saslUsers: join(folder, 'none'), superUsers: null });
   assert.match(await missing.then(() => '', String), /cannot read .*none: ENOENT/);
+});
+
+test('only OAUTHBEARER needs no file of users', async () => {
+  const files = must(securityFiles({ saslMechanisms: ['OAUTHBEARER'], superUsers: ['alice'] }), 'options');
+  const expected = { sasl: { mechanisms: ['OAUTHBEARER'] }, authorization: { superUsers: ['alice'] } };
+  assert.equal(await readSecurity(files), expected);
+  assert.throws(() => securityFiles({ saslMechanisms: ['PLAIN'] }), /requires --sasl-users/);
 });
 
 test('Kafka clients connect to up with TLS and a password, and only super users may do everything', async () => {

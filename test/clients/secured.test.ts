@@ -1,16 +1,17 @@
 /**
- * Kafka's clients as their users run them, with TLS and a password that they take from a file with settings.
+ * Kafka's clients as their users run them, with TLS and a password or a token, which they take from a file with settings.
  * @long It starts a dozen programs, and fetches those that are missing.
  */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import type { Cluster } from '../../src/index.js';
 import { withCluster } from '../support/clusters.js';
 import { CONFIGURED_CLIENTS } from './clients.js';
-import { endAll } from './line-process.js';
+import { endAll, startLines } from './line-process.js';
 import { tryClient } from './try-client.js';
 
 const test = suite('Kafka clients with TLS and passwords');
@@ -32,6 +33,12 @@ const SETTINGS: Readonly<Record<string, (caFile: string) => readonly string[]>> 
     `sasl.jaas.config=${SCRAM_MODULE} required username="alice" password="secret";`,
   ],
 };
+const TOKEN_MODULE = 'org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule';
+/** The settings of a client that makes its own unsigned token. */
+const TOKEN_SETTINGS: Readonly<Record<string, string>> = {
+  kcat: 'enable.sasl.oauthbearer.unsecure.jwt=true\nsasl.oauthbearer.config=principal=alice scope=a,b extension_a=b',
+  "Apache Kafka's console": `sasl.jaas.config=${TOKEN_MODULE} required unsecuredLoginStringClaim_sub="alice";`,
+};
 
 for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
   test(name, async () => {
@@ -48,6 +55,30 @@ for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
     };
     try {
       await withCluster(name, { brokers, proposalTimeoutMs: 30_000 }, tryWithSettings);
+    } finally {
+      rmSync(folder, { recursive: true });
+    }
+  });
+
+  test(`${name} with a token`, async () => {
+    const folder = mkdtempSync(join(tmpdir(), 'conclave-client-settings-'));
+    const settingsFile = join(folder, 'client.properties');
+    const login = must(TOKEN_SETTINGS[name], 'settings');
+    writeFileSync(settingsFile, `security.protocol=SASL_PLAINTEXT\nsasl.mechanism=OAUTHBEARER\n${login}\n`);
+    const security = { sasl: { mechanisms: ['OAUTHBEARER'] }, authorization: { superUsers: ['alice'] } } as const;
+    const write = async (cluster: Cluster): Promise<void> => {
+      const client = await find(cluster.bootstrapServers.join(','), settingsFile).catch(String);
+      if (typeof client === 'string') {
+        console.log(`skipped: ${name}: ${client}`);
+        return;
+      }
+      const producer = startLines(client.produce('tokens'));
+      producer.write('one');
+      await producer.end();
+      assert.is((await cluster.topic('tokens').messages()).length, 1);
+    };
+    try {
+      await withCluster(name, { nodes: 1, brokers: { count: 1, strict: true, ...security } }, write);
     } finally {
       rmSync(folder, { recursive: true });
     }

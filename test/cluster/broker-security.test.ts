@@ -144,6 +144,47 @@ test('with requestCert, only clients with a certificate of the authority can con
   }
 });
 
+test('a strict broker knows a client by the subject of its certificate, and others report that', async () => {
+  const openssl = opensslProgram('principals of certificates');
+  if (openssl === null) return;
+  const own = makeCertificates(openssl, '/C=DE/O=Shop, Inc./OU=a+OU=b/CN= alice/emailAddress=a@b');
+  // This is how Java's X500Principal writes it.
+  const name = '1.2.840.113549.1.9.1=#1603614062,CN=\\ alice,OU=a+OU=b,O=Shop\\, Inc.,C=DE';
+  const ssl = { ca: readFileSync(own.caFile), cert: readFileSync(own.certFile), key: readFileSync(own.keyFile) };
+  own.remove();
+  for (const strict of [true, false]) {
+    const brokers = { count: 1, strict, tls: { ...ssl, requestCert: true }, authorization: { superUsers: [name] } };
+    await withCluster('principals', { nodes: 1, brokers }, async (cluster) => {
+      const outcome = await refusalOf(write(clientOf(cluster, { ssl }), 'one'));
+      assert.match(outcome, strict ? 'it is not refused' : 'authorization failed');
+      if (strict) return;
+      const { rule, message } = must(await eventually(() => cluster.findings()[0], 'a finding'), 'a finding');
+      assert.equal([rule, message.endsWith(`User:${name}.`)], ['certificate-principal', true]);
+    });
+  }
+});
+
+test('with OAUTHBEARER, the subject of an unsigned token is the user; by default there is no such mechanism', async () => {
+  const writeAs = (cluster: Cluster, sub: string): Promise<string> => {
+    const parts = [{ alg: 'none' }, { sub, exp: Date.now() / 1_000 + 3_600 }];
+    const value = `${parts.map((part) => Buffer.from(JSON.stringify(part)).toString('base64url')).join('.')}.`;
+    const sasl = { mechanism: 'oauthbearer', oauthBearerProvider: async () => ({ value }) } as const;
+    return refusalOf(write(clientOf(cluster, { sasl }), 'one'));
+  };
+  const brokers = {
+    count: 1,
+    sasl: { mechanisms: ['OAUTHBEARER'] },
+    authorization: { superUsers: ['alice'] },
+  } as const;
+  await withCluster('tokens', { nodes: 1, brokers }, async (cluster) => {
+    assert.is(await writeAs(cluster, 'alice'), 'it is not refused');
+    assert.match(await writeAs(cluster, 'bob'), 'authorization failed');
+  });
+  await withCluster('no tokens', { nodes: 1, brokers: { count: 1, sasl: { users } } }, async (cluster) => {
+    assert.match(await writeAs(cluster, 'alice'), 'does not support the requested SASL mechanism');
+  });
+});
+
 test('wrong options are refused with their name, and without a secret', async () => {
   const pem = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----';
   const cases: readonly [object, string][] = [
@@ -154,6 +195,7 @@ test('wrong options are refused with their name, and without a secret', async ()
     [{ tls: { cert: pem, key: pem, requestCert: true } }, 'tls.requestCert requires tls.ca'],
     [{ sasl: true }, 'sasl must be { users'],
     [{ sasl: { users: {} } }, 'sasl.users must name at least one user'],
+    [{ sasl: { mechanisms: ['PLAIN'] } }, 'sasl.users must name at least one user'],
     [{ sasl: { users: ['hidden'] } }, 'sasl.users must name at least one user'],
     [{ sasl: { users: { alice: '' } } }, 'the password of alice'],
     [{ sasl: { users, mechanisms: ['GSSAPI'] } }, 'sasl.mechanisms must be a list'],

@@ -21,7 +21,7 @@ export function opensslProgram(what: string): string | null {
 }
 
 /** Signed by a new authority that signs nothing else. */
-export function makeCertificates(openssl: string): Certificates {
+export function makeCertificates(openssl: string, subject = '/CN=127.0.0.1'): Certificates {
   const folder = fs.mkdtempSync(join(tmpdir(), 'conclave-certificates-'));
   const file = (name: string): string => join(folder, name);
   const run = (...words: string[]): void => {
@@ -39,7 +39,7 @@ export function makeCertificates(openssl: string): Certificates {
   run('x509', '-new', ...authority, ...extend('basicConstraints=CA:TRUE'), '-out', file('ca.pem'));
   makeKey(file('own.key'));
   run('pkey', '-in', file('own.key'), '-pubout', '-out', file('own.pub'));
-  const own = ['-subj', '/CN=127.0.0.1', '-force_pubkey', file('own.pub')];
+  const own = ['-subj', subject, '-force_pubkey', file('own.pub')];
   const signer = ['-CA', file('ca.pem'), '-CAkey', file('ca.key')];
   const uses = extend('subjectAltName=IP:127.0.0.1', 'extendedKeyUsage=serverAuth,clientAuth');
   run('x509', '-new', ...own, ...signer, ...uses, '-out', file('own.pem'));

@@ -25,9 +25,11 @@ export interface ClientSocket {
 /** Responds to a request, once. Throws `MalformedMessage` and `ClientRefused`. */
 export type HandleFrame = (frame: Uint8Array, respond: (chunks: readonly Uint8Array[]) => void) => void;
 
-/** What a client must do before its requests are answered. Until then, `handleFrame` gets all that it sends. */
+/** What a client must do before its requests are answered. */
 export interface Authentication {
   readonly isComplete: boolean;
+  /** Whether the frame belongs to the authentication, and so to `handleFrame`. Throws `ClientRefused`. */
+  takes(frame: Uint8Array): boolean;
   readonly handleFrame: HandleFrame;
 }
 
@@ -70,12 +72,12 @@ export class ClientConnection {
   #goOn(): void {
     if (this.#isAbandoned) return;
     try {
-      const authentication = this.#authentication?.isComplete === false ? this.#authentication : null;
-      const mostBytes = authentication === null ? undefined : MAX_BYTES_TO_AUTHENTICATE;
+      const authentication = this.#authentication;
+      const mostBytes = authentication?.isComplete === false ? MAX_BYTES_TO_AUTHENTICATE : undefined;
       const frame = this.#isBusy ? null : this.#frames.take(mostBytes);
       if (frame !== null) {
         this.#isBusy = true;
-        const handleFrame = authentication?.handleFrame ?? this.#handleFrame;
+        const handleFrame = authentication?.takes(frame) === true ? authentication.handleFrame : this.#handleFrame;
         handleFrame(frame, (chunks) => {
           this.#socket.send(chunks, () => {
             this.#taken();

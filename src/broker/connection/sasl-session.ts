@@ -1,63 +1,109 @@
 /**
  * The authentication of one connection. Before it is complete, a client may only ask for the versions of the APIs, name
- * a mechanism, and exchange tokens. Anything else ends the connection, as in Kafka.
+ * a mechanism, and exchange tokens. Anything else ends the connection, as in Kafka. A client whose token expires must
+ * authenticate again before then (KIP-368).
  */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
-import { MalformedMessage } from '../../kafka/protocol/bytes.js';
+import { ByteReader, MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import { framed, readRequest, writeResponse, type Request } from '../../kafka/protocol/frames.js';
+import { framed, readRequest, writeResponse, type Request, type RequestHeader } from '../../kafka/protocol/frames.js';
 import { saslAuthenticate, saslHandshake } from '../../kafka/protocol/schemas/authentication.js';
 import { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
+import { isValidRequest } from '../apis/api-versions.js';
 import { APIS } from '../apis/handlers.js';
-import { beginExchange, WrongCredentials, type SaslExchange } from '../security/sasl-exchange.js';
+import { beginExchange, WrongCredentials, type SaslAnswer, type SaslExchange } from '../security/sasl-exchange.js';
 import type { SaslMechanism, SaslUsers } from '../security/sasl-users.js';
 import { ClientRefused, type Authentication, type HandleFrame } from './connection.js';
+import { handlerOf, type Values } from './dispatch.js';
 
 const MAX_SHOWN = 40;
+/** Kafka answers an earlier attempt like that of a client whose session does not expire. */
+const MIN_RENEWAL_PAUSE_MS = 1_000;
 
 interface Begun {
   readonly mechanism: SaslMechanism;
   readonly exchange: SaslExchange;
-  /** Tokens are frames of their own, without the header of a request. Older clients, such as kafka-python, do this. */
-  readonly isBare: boolean;
+  readonly header: RequestHeader;
 }
+
+interface Login {
+  readonly user: string;
+  readonly mechanism: SaslMechanism;
+  /** Unix ms. Null: never. */
+  readonly expiresAt: number | null;
+}
+
+/** Returns whether this broker refuses what Kafka refuses. See `refusesLikeKafka`. */
+type Refuses = (header: RequestHeader, rule: string, describe: () => string) => boolean;
 
 export class SaslSession implements Authentication {
   readonly #users: SaslUsers;
   readonly #handleApiVersions: HandleFrame;
+  readonly #refuses: Refuses;
+  #knowsVersions = false;
+  /** Null: no exchange is under way. */
   #begun: Begun | null = null;
-  #user: string | null = null;
+  #login: Login | null = null;
+  #renewedAt = Number.NEGATIVE_INFINITY;
 
   /** `handleApiVersions`: handles a request for the versions of the APIs. */
-  constructor(users: SaslUsers, handleApiVersions: HandleFrame) {
+  constructor(users: SaslUsers, handleApiVersions: HandleFrame, refuses: Refuses) {
     this.#users = users;
     this.#handleApiVersions = handleApiVersions;
+    this.#refuses = refuses;
   }
 
   get isComplete(): boolean {
-    return this.#user !== null;
+    return this.#login !== null && this.#begun === null;
   }
 
   /** Null: the client has not authenticated yet. */
   get user(): string | null {
-    return this.#user;
+    return this.#login?.user ?? null;
+  }
+
+  takes(frame: Uint8Array): boolean {
+    if (!this.isComplete) return true;
+    const expiresAt = this.#login?.expiresAt ?? null;
+    if (expiresAt === null) return false;
+    const now = this.#users.unixMs();
+    if (new ByteReader(frame).int16() === saslHandshake.key && now - this.#renewedAt >= MIN_RENEWAL_PAUSE_MS) {
+      this.#renewedAt = now;
+      return true;
+    }
+    if (now > expiresAt) throw new ClientRefused('the token of the client has expired', []);
+    return false;
   }
 
   /** Throws `ClientRefused` and `MalformedMessage`. */
   readonly handleFrame: HandleFrame = (frame, respond) => {
-    if (this.#begun?.isBare === true) {
-      respond(framed([this.#take(this.#begun, frame, () => [])]));
+    const begun = this.#begun;
+    // After the first version of the handshake, which kafka-python sends, tokens are frames without a header.
+    if (begun?.header.version === 0) {
+      respond(framed([this.#take(begun, frame, () => []).token]));
       return;
     }
     const request = readRequest(frame, APIS);
-    if (request.api.key === apiVersions.key && this.#begun === null) this.#handleApiVersions(frame, respond);
-    else if (request.api.key === saslHandshake.key && this.#begun === null) respond(this.#begin(request));
-    else if (request.api.key === saslAuthenticate.key && this.#begun !== null)
-      respond(this.#goOn(this.#begun, request));
-    else throw new MalformedMessage(`${request.api.name} before the client has authenticated`);
+    const { key, name } = request.api;
+    const unexpected = `${name} before the client has authenticated`;
+    if (begun !== null && key === saslAuthenticate.key) respond(this.#goOn(begun, request));
+    else if (begun !== null) {
+      const refusal = handlerOf(request).errorResponse(request.message as Values, ErrorCode.ILLEGAL_SASL_STATE);
+      throw new ClientRefused(unexpected, writeResponse(request, refusal));
+    } else if (key === saslHandshake.key) respond(this.#begin(request));
+    else if (key === apiVersions.key && this.#mayAskVersions(request)) this.#handleApiVersions(frame, respond);
+    else throw new MalformedMessage(unexpected);
   };
 
+  #mayAskVersions({ header, message }: Request): boolean {
+    const describe = (): string => 'It sends ApiVersions twice before it authenticates. Apache Kafka disconnects it.';
+    if (this.#knowsVersions) return !this.#refuses(header, 'repeated-api-versions', describe);
+    this.#knowsVersions = message !== null && isValidRequest(message as RequestOf<typeof apiVersions>, header.version);
+    return true;
+  }
+
   #begin(request: Request): readonly Uint8Array[] {
+    const { header } = request;
     const { mechanism: named } = request.message as RequestOf<typeof saslHandshake>;
     const { mechanisms } = this.#users;
     const mechanism = mechanisms.find((known) => known === named);
@@ -67,8 +113,7 @@ export class SaslSession implements Authentication {
       const wanted = JSON.stringify(named.slice(0, MAX_SHOWN));
       throw new ClientRefused(`the client asks for ${wanted}; known are ${mechanisms.join(', ')}`, response);
     }
-    const exchange = beginExchange(this.#users, mechanism);
-    this.#begun = { mechanism, exchange, isBare: request.header.version === 0 };
+    this.#begun = { mechanism, exchange: beginExchange(this.#users, mechanism), header };
     return response;
   }
 
@@ -76,25 +121,40 @@ export class SaslSession implements Authentication {
     const write = (response: ResponseOf<typeof saslAuthenticate>): readonly Uint8Array[] =>
       writeResponse(request, response);
     const { authBytes } = request.message as RequestOf<typeof saslAuthenticate>;
-    const token = this.#take(begun, authBytes, () =>
-      write({
-        errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED,
-        errorMessage: `wrong user name or password (${begun.mechanism})`,
-        authBytes: new Uint8Array(0),
-      }),
+    const { token, expiresAt } = this.#take(begun, authBytes, (errorMessage) =>
+      write({ errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage, authBytes: new Uint8Array(0) }),
     );
-    return write({ errorCode: ErrorCode.NONE, errorMessage: null, authBytes: token });
+    const leftMs = expiresAt === undefined ? 0 : expiresAt - this.#users.unixMs();
+    const sessionLifetimeMs = Math.min(Math.max(0, leftMs), Number.MAX_SAFE_INTEGER);
+    return write({ errorCode: ErrorCode.NONE, errorMessage: '', authBytes: token, sessionLifetimeMs });
   }
 
   /** `refusal`: the response to wrong credentials. */
-  #take(begun: Begun, received: Uint8Array, refusal: () => readonly Uint8Array[]): Uint8Array {
+  #take(begun: Begun, received: Uint8Array, refusal: (message: string) => readonly Uint8Array[]): SaslAnswer {
+    const { mechanism, exchange } = begun;
+    if (mechanism !== (this.#login?.mechanism ?? mechanism)) {
+      throw new ClientRefused('the client authenticates again with another mechanism', []);
+    }
     try {
-      const { token, user } = begun.exchange(Buffer.from(received).toString());
-      this.#user = user;
-      return token;
+      const answer = exchange(Buffer.from(received).toString());
+      if (answer.user !== null) this.#complete(begun, answer.user, answer);
+      return answer;
     } catch (error) {
       if (!(error instanceof WrongCredentials)) throw error;
-      throw new ClientRefused(`authentication failed: ${error.message}`, refusal());
+      const forClient = error.forClient ?? `wrong user name or password (${mechanism})`;
+      throw new ClientRefused(`authentication failed: ${error.message}`, refusal(forClient));
     }
+  }
+
+  #complete({ mechanism, header }: Begun, user: string, { expiresAt, repeatsNonce = false }: SaslAnswer): void {
+    const describe = (): string =>
+      'It repeats its part of the nonce in SCRAM, like librdkafka before 2.6.1. Apache Kafka 4 refuses the login.';
+    if (repeatsNonce && this.#refuses(header, 'scram-nonce', describe)) {
+      throw new WrongCredentials('the client repeats its part of the nonce', 'the nonce is wrong: update the client');
+    }
+    const changed = 'a client cannot change its user when it authenticates again';
+    if (user !== (this.user ?? user)) throw new WrongCredentials(changed, changed);
+    this.#login = { user, mechanism, expiresAt: expiresAt ?? null };
+    this.#begun = null;
   }
 }

@@ -1,21 +1,34 @@
 /**
- * The server's side of the SASL mechanisms PLAIN (RFC 4616) and SCRAM (RFC 5802). Their messages are tokens: the client
- * sends the first one, and the server answers each.
+ * The server's side of the SASL mechanisms PLAIN (RFC 4616), SCRAM (RFC 5802) and OAUTHBEARER (RFC 7628). Their
+ * messages are tokens: the client sends the first one, and the server answers each.
  */
 import type { SaslMechanism, SaslUsers } from './sasl-users.js';
 import { isProof, serverSignature, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
+import { readUnsignedToken } from './unsigned-token.js';
 
 export interface SaslAnswer {
   readonly token: Uint8Array;
-  /** The client has proved that it knows the password of this user. Null: more tokens follow. */
+  /** The client has authenticated as this user. Null: more tokens follow. */
   readonly user: string | null;
+  /** Unix ms. The client must authenticate again by then. */
+  readonly expiresAt?: number;
+  /** Older versions of librdkafka send their own part of the nonce twice. */
+  readonly repeatsNonce?: boolean;
 }
 
 /** Answers the next token. Throws `WrongCredentials`. */
 export type SaslExchange = (token: string) => SaslAnswer;
 
 /** The message is for the log of the broker. The client must not learn which users exist. */
-export class WrongCredentials extends Error {}
+export class WrongCredentials extends Error {
+  /** Null: the client only learns that its name or its password is wrong. */
+  readonly forClient: string | null;
+
+  constructor(message: string, forClient: string | null = null) {
+    super(message);
+    this.forClient = forClient;
+  }
+}
 
 const MAX_SHOWN = 40;
 
@@ -25,6 +38,7 @@ export function beginExchange(
   mechanism: SaslMechanism,
   serverNonce = users.randomBytes().toString('base64'),
 ): SaslExchange {
+  if (mechanism === 'OAUTHBEARER') return bearer(users);
   return mechanism === 'PLAIN' ? plain(users) : scram(users, mechanism, serverNonce);
 }
 
@@ -58,15 +72,47 @@ function scram(users: SaslUsers, mechanism: ScramMechanism, serverNonce: string)
     const nonce = clientNonce + serverNonce;
     const serverFirst = `r=${nonce},s=${Buffer.from(keys.salt).toString('base64')},i=${keys.iterations}`;
     finish = (last) => {
-      // Older versions of librdkafka send their own part of the nonce twice.
       const [, clientFinal = '', repeated = '', proof = ''] = CLIENT_FINAL.exec(last) ?? [];
       const signed = `${clientFirst},${serverFirst},${clientFinal}`;
       const given = Buffer.from(proof, 'base64');
       if (!repeated.endsWith(nonce) || !isProof(given, signed, keys)) throw wrongPassword(user);
-      return { token: Buffer.from(`v=${serverSignature(signed, keys)}`), user };
+      return { token: Buffer.from(`v=${serverSignature(signed, keys)}`), user, repeatsNonce: repeated !== nonce };
     };
     return { token: Buffer.from(serverFirst), user: null };
   };
+}
+
+const BEARER_HEADER = /^n,(?:a=((?:[^=,]|=2C|=3D)+))?,$/;
+const BEARER_PAIR = /^[A-Za-z]+=[ -~\t\r\n]+$/;
+const BEARER_TOKEN = /^auth=bearer +([\w~+/.-]+=*)$/i;
+const SEPARATOR = '\x01';
+/** Clients read this text. */
+const INVALID_TOKEN = '{"status":"invalid_token"}';
+
+/** An invalid token is answered with a challenge. The exchange fails once the client has confirmed that. */
+function bearer(users: SaslUsers): SaslExchange {
+  let fault: string | null = null;
+  return (message) => {
+    if (fault !== null && message === SEPARATOR) throw new WrongCredentials(`wrong token: ${fault}`, INVALID_TOKEN);
+    const { actingFor, token } = readBearerMessage(message);
+    const owner = readUnsignedToken(token, users.unixMs());
+    if (typeof owner === 'string') {
+      fault = owner;
+      return { token: Buffer.from(INVALID_TOKEN), user: null };
+    }
+    checkActing(owner.user, actingFor);
+    return { token: new Uint8Array(0), ...owner };
+  };
+}
+
+/** The pairs beside `auth` are extensions. Like Kafka without a validator, brokers accept all of them. */
+function readBearerMessage(message: string): { readonly actingFor: string; readonly token: string } {
+  const [start = '', ...pairs] = message.slice(0, -2).split(SEPARATOR);
+  const header = BEARER_HEADER.exec(start);
+  const token = BEARER_TOKEN.exec(pairs.findLast((pair) => pair.startsWith('auth=')) ?? '')?.[1];
+  const isWellFormed = message.endsWith(SEPARATOR + SEPARATOR) && pairs.every((pair) => BEARER_PAIR.test(pair));
+  if (isWellFormed && header !== null && token !== undefined) return { actingFor: header[1] ?? '', token };
+  throw new WrongCredentials('it does not send what OAUTHBEARER requires', 'this is not a message of OAUTHBEARER');
 }
 
 function unescaped(name: string): string {

@@ -4,7 +4,9 @@
  */
 import { isSameSecret, scramKeys, type ScramKeys, type ScramMechanism } from '../../kafka/protocol/scram-proof.js';
 
-export const SASL_MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
+export const PASSWORD_MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
+/** With OAUTHBEARER, any client can claim to be any user. So it is never a default. */
+export const SASL_MECHANISMS = [...PASSWORD_MECHANISMS, 'OAUTHBEARER'] as const;
 export type SaslMechanism = (typeof SASL_MECHANISMS)[number];
 
 export interface SaslConfig {
@@ -15,6 +17,7 @@ export interface SaslConfig {
 export interface SaslSources {
   /** Returns bytes that nobody can predict, for salts and nonces. */
   readonly randomBytes: () => Buffer;
+  readonly unixMs: () => number;
   /** The keys that a tool has set. Null: there are none. */
   readonly findKeys: (user: string, mechanism: ScramMechanism) => ScramKeys | null;
 }
@@ -22,14 +25,16 @@ export interface SaslSources {
 export class SaslUsers {
   readonly mechanisms: readonly SaslMechanism[];
   readonly randomBytes: SaslSources['randomBytes'];
+  readonly unixMs: SaslSources['unixMs'];
   readonly #findKeys: SaslSources['findKeys'];
   readonly #passwords: ReadonlyMap<string, string>;
   /** Computed when a user first connects with a mechanism. */
   readonly #keys = new Map<string, ScramKeys>();
 
-  constructor({ mechanisms, passwords }: SaslConfig, { randomBytes, findKeys }: SaslSources) {
+  constructor({ mechanisms, passwords }: SaslConfig, { randomBytes, unixMs, findKeys }: SaslSources) {
     this.mechanisms = mechanisms;
     this.randomBytes = randomBytes;
+    this.unixMs = unixMs;
     this.#findKeys = findKeys;
     this.#passwords = passwords;
   }

@@ -88,7 +88,7 @@ test('a password that a tool has set replaces the one of the options until it is
   const { alter, image } = createScene();
   const users = new SaslUsers(
     { mechanisms: SASL_MECHANISMS, passwords: new Map([['alice', 'of the options']]) },
-    { randomBytes: () => salt, findKeys: (...names) => findScramKeys(image(), ...names) },
+    { randomBytes: () => salt, unixMs: () => 0, findKeys: (...names) => findScramKeys(image(), ...names) },
   );
   const isPassword = (password: string): boolean => {
     const { storedKey } = must(users.scramKeys('alice', 'SCRAM-SHA-256'), 'keys');

@@ -8,6 +8,7 @@ import { SASL_MECHANISMS, SaslUsers } from '../../../src/broker/security/sasl-us
 import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.js';
 import { apiVersions, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
+import { makeProof, saltPassword, scramKeys } from '../../../src/kafka/protocol/scram-proof.js';
 import { framed, readResponse, writeRequest } from '../../../src/kafka/protocol/frames.js';
 
 const test = suite('SASL');
@@ -17,9 +18,10 @@ const passwords = new Map([
   ['a,b=c', 'secret'],
 ]);
 const salt = Buffer.from('W22ZaJ0SNY7soEsUEjb6gQ==', 'base64');
+let now = 1_000_000;
 const users = new SaslUsers(
   { mechanisms: SASL_MECHANISMS, passwords },
-  { randomBytes: () => salt, findKeys: () => null },
+  { randomBytes: () => salt, unixMs: () => now, findKeys: () => null },
 );
 
 const refusalOf = (act: () => unknown): string => {
@@ -78,14 +80,19 @@ test('PLAIN takes the password of the user, and nothing else', () => {
   for (const token of ['', 'user', '\0user', '\0user\0pencil\0']) assert.match(refusal(token), 'PLAIN requires', token);
 });
 
-function createScene() {
+function createScene(isStrict = false) {
+  const findings: string[] = [];
   const sent: Uint8Array[] = [];
   const served: string[] = [];
   let refusal = '';
-  const session = new SaslSession(users, (_, answer) => {
-    served.push('versions');
-    answer([]);
-  });
+  const session = new SaslSession(
+    users,
+    (_, answer) => {
+      served.push('versions');
+      answer([]);
+    },
+    (_, rule) => findings.push(rule) > 0 && isStrict,
+  );
   const connection = new ClientConnection(
     {
       send(chunks, taken) {
@@ -113,7 +120,7 @@ function createScene() {
     connection.receive(Buffer.concat(chunks));
     return Buffer.concat(sent).subarray(4);
   };
-  return { receive, served, refusal: () => refusal };
+  return { receive, served, findings, refusal: () => refusal };
 }
 
 const handshake = (mechanism: string, version = 1) => writeRequest(saslHandshake, version, { mechanism });
@@ -172,6 +179,79 @@ test('anything else before the authentication ends the connection', () => {
     for (const request of requests) receive(request);
     assert.equal([served, refusal()], [[], reason]);
   }
+});
+
+test('a request in the middle of the exchange gets ILLEGAL_SASL_STATE', () => {
+  const { receive } = createScene();
+  receive(handshake('PLAIN'));
+  assert.is(readResponse(saslHandshake, 1, receive(handshake('PLAIN'))).errorCode, ErrorCode.ILLEGAL_SASL_STATE);
+});
+
+test('only strict brokers refuse a second ApiVersions', () => {
+  for (const isStrict of [false, true]) {
+    const { receive, served, findings } = createScene(isStrict);
+    const ask = (name: string) =>
+      writeRequest(apiVersions, 3, { clientSoftwareName: name, clientSoftwareVersion: '1' });
+    for (const name of ['not valid', 'valid', 'again']) receive(ask(name));
+    assert.equal([served.length, findings], [isStrict ? 2 : 3, ['repeated-api-versions']]);
+  }
+});
+
+test('only strict brokers refuse the nonce of older versions of librdkafka', () => {
+  for (const isStrict of [false, true]) {
+    const { receive, findings } = createScene(isStrict);
+    const send = (text: string) => readResponse(saslAuthenticate, 2, receive(token(text)));
+    receive(handshake('SCRAM-SHA-256'));
+    const challenge = Buffer.from(send('n,,n=user,r=mine').authBytes).toString();
+    const final = `c=biws,r=mine${challenge.slice(2, challenge.indexOf(','))}`;
+    const keys = scramKeys('pencil', 'SCRAM-SHA-256', salt);
+    const salted = saltPassword('pencil', 'SCRAM-SHA-256', keys);
+    const proof = makeProof(salted, `n=user,r=mine,${challenge},${final}`, keys).toString('base64');
+    const expected = isStrict ? ErrorCode.SASL_AUTHENTICATION_FAILED : ErrorCode.NONE;
+    assert.equal([send(`${final},p=${proof}`).errorCode, findings], [expected, ['scram-nonce']]);
+  }
+});
+
+function bearer(claims: object, { alg = 'none', signature = '', actingFor = '', extensions = '' } = {}): string {
+  const parts = [{ alg }, claims].map((part) => Buffer.from(JSON.stringify(part)).toString('base64url'));
+  return `n,${actingFor},\x01auth=Bearer ${parts.join('.')}.${signature}\x01${extensions}\x01`;
+}
+
+test('OAUTHBEARER takes unsigned tokens with any scope and extensions, and challenges all others', () => {
+  now = 1_000_000;
+  const valid = { sub: 'eve', exp: 1_060.5, iat: 1_000, scope: ['a', 'b'] };
+  const answer = beginExchange(
+    users,
+    'OAUTHBEARER',
+  )(bearer(valid, { actingFor: 'a=eve', extensions: 'trace=a b\x01' }));
+  assert.equal([answer.user, answer.expiresAt], ['eve', 1_060_500]);
+  const changes = [{ exp: 1_000 }, { exp: '2000' }, { exp: undefined }, { iat: 1_001 }, { sub: ' ' }, { scope: 1 }];
+  const invalid = changes.map((change) => bearer({ ...valid, ...change }));
+  for (const message of [...invalid, bearer(valid, { alg: 'HS256' }), bearer(valid, { signature: 'AA' })]) {
+    const take = beginExchange(users, 'OAUTHBEARER');
+    const { token: challenge, user } = take(message);
+    assert.equal([String(challenge), user], ['{"status":"invalid_token"}', null]);
+    assert.throws(() => take('\x01'), /^wrong token: it/);
+  }
+  const others = [bearer(valid, { actingFor: 'a=bob' }), bearer(valid, { extensions: 'a1=b\x01' }), '\x01', ''];
+  for (const message of others) assert.throws(() => beginExchange(users, 'OAUTHBEARER')(message));
+});
+
+test('a session ends with its token, unless the same user authenticates again', () => {
+  const logIn = ({ receive }: ReturnType<typeof createScene>, sub: string) => {
+    receive(handshake('OAUTHBEARER'));
+    return readResponse(saslAuthenticate, 2, receive(token(bearer({ sub, exp: now / 1_000 + 60 }))));
+  };
+  const scenes = [createScene(), createScene(), createScene()] as const;
+  const [renewed, silent, changed] = scenes;
+  for (const scene of scenes) assert.is(logIn(scene, 'eve').sessionLifetimeMs, 60_000);
+  now += 50_000;
+  assert.is(logIn(renewed, 'eve').sessionLifetimeMs, 60_000);
+  assert.is(logIn(changed, 'bob').errorCode, ErrorCode.SASL_AUTHENTICATION_FAILED);
+  now += 20_000;
+  for (const { receive } of scenes) receive(askMetadata);
+  assert.equal([renewed.served, silent.served, changed.served], [['request'], [], []]);
+  assert.is(silent.refusal(), 'the token of the client has expired');
 });
 
 test.run();

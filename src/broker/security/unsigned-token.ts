@@ -1,0 +1,34 @@
+/**
+ * The tokens of OAUTHBEARER that Kafka accepts unless it is given a validator: JSON Web Tokens without a signature
+ * (RFC 7519, section 6). Anyone can make one for any user, so they are for tests only.
+ */
+
+export interface TokenOwner {
+  readonly user: string;
+  /** Unix ms. */
+  readonly expiresAt: number;
+}
+
+const UNSIGNED = /^([\w-]+=*)\.([\w-]+=*)\.$/;
+
+/** Returns the reason if the token is not valid at this time. Every scope is accepted. */
+export function readUnsignedToken(token: string, unixMs: number): TokenOwner | string {
+  const [, header = '', payload = ''] = UNSIGNED.exec(token) ?? [];
+  const claims = membersOf(payload);
+  if (membersOf(header)?.['alg'] !== 'none' || claims === null) return 'it is not a JSON Web Token without a signature';
+  const { sub, exp, iat = 0, scope } = claims;
+  if (typeof sub !== 'string' || sub.trim() === '') return 'its claim "sub" does not name a user';
+  if (typeof scope === 'number') return 'its claim "scope" is neither a text nor a list';
+  if (typeof exp !== 'number' || typeof iat !== 'number') return 'its claims "exp" and "iat" must be times in seconds';
+  if (iat * 1_000 > unixMs) return 'it was issued in the future';
+  return exp * 1_000 > unixMs ? { user: sub, expiresAt: Math.round(exp * 1_000) } : 'it has expired';
+}
+
+function membersOf(base64: string): Readonly<Record<string, unknown>> | null {
+  try {
+    const value: unknown = JSON.parse(Buffer.from(base64, 'base64url').toString());
+    return typeof value === 'object' ? (value as Record<string, unknown> | null) : null;
+  } catch {
+    return null;
+  }
+}
