@@ -197,7 +197,11 @@ export class LogFolder {
     this.#bytes = 0;
     for (const replica of replicas) {
       const { log, state, highWatermark, isWhole } = replica;
-      if (isWhole && log.bytes > 0) this.attempt(replica, () => expire(log, state, { unixMs, highWatermark, isFull }));
+      const look = (): void => {
+        log.look(unixMs, state);
+        if (isWhole) expire(log, state, { unixMs, highWatermark, isFull, isStrict: this.#options.strict });
+      };
+      if (log.bytes > 0) this.attempt(replica, look);
       this.#bytes += log.bytes;
     }
     if (this.#bytes < before || this.#failure === null) this.#isFull = false;

@@ -10,7 +10,7 @@ spec:
   config:
     min.insync.replicas: 2
     retention.ms: 1209600000
-    compression.type: zstd
+    compression.type: gzip
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -22,7 +22,7 @@ spec:
   config:
     min.insync.replicas: 2
     retention.ms: 604800000
-    compression.type: zstd
+    compression.type: gzip
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -84,7 +84,6 @@ spec:
   config:
     retention.ms: 172800000
     retention.bytes: 1073741824
-    compression.type: lz4
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic
@@ -97,7 +96,6 @@ spec:
     retention.ms: 86400000
     retention.bytes: 5368709120
     segment.bytes: 268435456
-    compression.type: lz4
 ---
 apiVersion: kafka.strimzi.io/v1beta2
 kind: KafkaTopic

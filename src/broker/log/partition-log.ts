@@ -7,9 +7,11 @@ import { readHeader, readMarker, type BatchHeader } from '../../kafka/protocol/r
 import { findTimeIn, type PlaceInTime } from '../../kafka/protocol/stored-records.js';
 import { closingOnFailure, type Disk } from '../../consensus/storage/disk.js';
 import { countBefore } from './binary-search.js';
+import { Flushing, type FlushSettings } from './flushing.js';
 import { COPY, findDamage, openSegments, rescueSegments, type Damage, type Opening } from './log-recovery.js';
 import { LogTransactions } from './log-transactions.js';
 import { Producers } from './producers.js';
+import { Rolling, type RollingSettings } from './rolling.js';
 import { isIntact, offsetName, Segment } from './segment.js';
 
 export interface EpochStart {
@@ -23,11 +25,7 @@ export interface EpochEnd {
   readonly endOffset: number;
 }
 
-/** A segment is full at this size, or this long after its first batch, by the topic's settings. */
-export interface Rolling {
-  readonly segmentBytes: number;
-  readonly segmentMs: number;
-}
+export type WriteSettings = RollingSettings & FlushSettings;
 
 export interface LogOptions extends Opening {
   /** Called before the log loses messages on purpose, so that a crash in the middle is not taken for damage. */
@@ -64,6 +62,10 @@ export class PartitionLog {
   readonly #options: LogOptions;
   #damage: Damage | null = null;
   #isHalfChanged = false;
+  #rolling: Rolling | null = null;
+  readonly #flushing = new Flushing(this, () => {
+    for (const folder of [this.#folder, this.#folder.replace(/\/[^/]*$/, '')]) this.#disk.syncFolder(folder);
+  });
 
   constructor(disk: Disk, folder: string, options = NO_CHECKPOINT) {
     this.#disk = disk;
@@ -183,10 +185,19 @@ export class PartitionLog {
   }
 
   /** Appends one batch that already contains its offset: see `placeBatch`. */
-  append(batch: Uint8Array, rolling: Rolling): void {
+  append(batch: Uint8Array, settings: WriteSettings): void {
     const header = must(readHeader(batch), 'a batch');
-    this.#segmentFor(header, rolling).append(batch, header);
+    const rolling = this.#rollFor(header, settings);
+    rolling.segment.append(batch, header);
+    rolling.count(header);
     this.#count(header, () => batch);
+    this.#flushing.count(header.baseOffset, settings);
+  }
+
+  /** Must be called regularly, for the settings that depend on the clock. */
+  look(unixMs: number, settings: WriteSettings): void {
+    this.#rolling?.look(unixMs);
+    this.#flushing.look(unixMs, settings);
   }
 
   /**
@@ -387,14 +398,16 @@ export class PartitionLog {
     return Math.max(0, countBefore(this.#segments, ({ baseOffset }) => baseOffset <= offset) - 1);
   }
 
-  #segmentFor({ bytes, maxTimestamp }: BatchHeader, { segmentBytes, segmentMs }: Rolling): Segment {
+  #rollFor(header: BatchHeader, settings: RollingSettings): Rolling {
     const last = this.#segments.at(-1);
-    const isYoung = last !== undefined && maxTimestamp - last.firstTimestamp <= segmentMs;
-    if (isYoung && (last.bytes === 0 || last.bytes + bytes <= segmentBytes)) return last;
     if (last === undefined) this.#disk.makeFolder(this.#folder);
-    const next = Segment.create(this.#disk, this.#folder, this.#endOffset);
-    this.#segments.push(next);
-    return next;
+    else {
+      if (this.#rolling?.segment !== last) this.#rolling = new Rolling(last, settings);
+      if (this.#rolling.hasRoomFor(header, settings)) return this.#rolling;
+    }
+    this.#rolling = new Rolling(Segment.create(this.#disk, this.#folder, this.#endOffset), settings);
+    this.#segments.push(this.#rolling.segment);
+    return this.#rolling;
   }
 
   #dropLast(): void {

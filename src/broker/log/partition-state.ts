@@ -1,17 +1,17 @@
 /** The state of a partition in the metadata, with the settings of its topic that concern the log. */
+import { CODECS } from '../../kafka/protocol/compression.js';
 import { MAX_LEADER_EPOCH } from '../../metadata/limits.js';
 import type { PartitionInfo, TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import { TOPIC_SETTINGS } from '../../metadata/topic-settings.js';
+import type { FlushSettings } from './flushing.js';
+import type { RollingSettings } from './rolling.js';
 
 /**
  * Identifies a partition. It contains the topic's id, which distinguishes the topic from an earlier one of the same
  * name.
  */
 export type PartitionKey = string;
-
-/** Kafka's default of `max.message.bytes`: 1 MiB plus the header of a batch. */
-const MAX_MESSAGE_BYTES = 1_048_588;
 
 export interface CompactionSettings {
   /** Compaction begins when more than this part of the log has been written since the last time. */
@@ -24,7 +24,19 @@ export interface CompactionSettings {
   readonly deleteRetentionMs: number;
 }
 
-export interface PartitionState {
+/** The settings for which a broker must read the records of a new batch. */
+export interface IntakeSettings {
+  /** How far a timestamp may lie before and after the broker's clock. */
+  readonly beforeMaxMs: number;
+  readonly afterMaxMs: number;
+  /** For one record of a compressed batch. */
+  readonly maxDecompressedBytes: number;
+  /** The number of the codec with which batches are stored. Null: that of the producer. */
+  readonly compression: number | null;
+  readonly gzipLevel: number;
+}
+
+export interface PartitionState extends RollingSettings, FlushSettings {
   readonly key: PartitionKey;
   readonly topicId: string;
   readonly topic: string;
@@ -40,8 +52,7 @@ export interface PartitionState {
   /** As in Kafka, never more than the number of replicas. */
   readonly minInsyncReplicas: number;
   readonly maxMessageBytes: number;
-  readonly segmentBytes: number;
-  readonly segmentMs: number;
+  readonly intake: IntakeSettings;
   /** Below 0: unlimited. */
   readonly retentionMs: number;
   readonly retentionBytes: number;
@@ -68,8 +79,6 @@ export function kafkaEpochOf({ leaderEpoch }: Pick<PartitionInfo, 'leaderEpoch'>
 export function stateOf(topic: Readonly<TopicInfo>, info: Readonly<PartitionInfo>): PartitionState {
   const { config } = topic;
   const topicId = topicIdOf(topic);
-  const compaction = compactionOf(topic);
-  const deletes = config.extra['cleanup.policy']?.includes('delete') ?? true;
   return {
     key: partitionKey(topicId, info.partition),
     topicId,
@@ -82,22 +91,53 @@ export function stateOf(topic: Readonly<TopicInfo>, info: Readonly<PartitionInfo
     replicas: info.replicas,
     isr: info.isr,
     minInsyncReplicas: Math.min(config.minInsyncReplicas, info.replicas.length),
-    maxMessageBytes: Number(config.extra['max.message.bytes'] ?? MAX_MESSAGE_BYTES),
+    ...settingsOf(config),
+  };
+}
+
+type Config = TopicInfo['config'];
+
+/** A topic may have thousands of partitions, which share its settings. */
+const knownSettings = new WeakMap<Config, ReturnType<typeof readSettings>>();
+
+function settingsOf(config: Config): ReturnType<typeof readSettings> {
+  const settings = knownSettings.get(config) ?? readSettings(config);
+  knownSettings.set(config, settings);
+  return settings;
+}
+
+function readSettings(config: Config) {
+  const { extra } = config;
+  const setting = (name: string): number => Number(extra[name] ?? TOPIC_SETTINGS.get(name)?.default);
+  const policy = extra['cleanup.policy'] ?? 'delete';
+  const deletes = policy.includes('delete');
+  const compaction = policy.includes('compact') ? compactionOf(setting) : null;
+  const compression = CODECS.findIndex(({ name }) => name === config.compressionType);
+  return {
+    maxMessageBytes: setting('max.message.bytes'),
+    intake: {
+      beforeMaxMs: setting('message.timestamp.before.max.ms'),
+      afterMaxMs: setting('message.timestamp.after.max.ms'),
+      maxDecompressedBytes: setting('max.decompressed.message.bytes'),
+      compression: compression === -1 ? null : compression,
+      gzipLevel: setting('compression.gzip.level'),
+    },
     segmentBytes: config.segmentBytes,
     // Messages of the newest segment are never compacted, so it must not outlast their longest wait.
     segmentMs: Math.min(config.segmentMs, compaction?.maxLagMs ?? Infinity),
+    segmentJitterMs: setting('segment.jitter.ms'),
+    index: { bytes: setting('segment.index.bytes'), intervalBytes: setting('index.interval.bytes') },
+    flushMessages: setting('flush.messages'),
+    flushMs: setting('flush.ms'),
     retentionMs: deletes ? config.retentionMs : -1,
     retentionBytes: deletes ? config.retentionBytes : -1,
     deletes,
     compaction,
-    stampsOnAppend: config.extra['message.timestamp.type'] === 'LogAppendTime',
+    stampsOnAppend: extra['message.timestamp.type'] === 'LogAppendTime',
   };
 }
 
-function compactionOf({ config }: Readonly<TopicInfo>): CompactionSettings | null {
-  const { extra } = config;
-  if (!(extra['cleanup.policy']?.includes('compact') ?? false)) return null;
-  const setting = (name: string): number => Number(extra[name] ?? TOPIC_SETTINGS.get(name)?.default);
+function compactionOf(setting: (name: string) => number): CompactionSettings {
   return {
     minDirtyRatio: setting('min.cleanable.dirty.ratio'),
     minLagMs: setting('min.compaction.lag.ms'),

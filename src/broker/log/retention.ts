@@ -10,7 +10,14 @@ export interface RetentionCheck {
   readonly highWatermark: number;
   /** The broker has had to refuse a write. It then deletes all that it may, and not only whole segments. */
   readonly isFull: boolean;
+  /** The broker also deletes messages that Kafka would have deleted by now, and that a program may still expect. */
+  readonly isStrict?: boolean;
 }
+
+/** Kafka's default of `log.retention.check.interval.ms`. */
+const KAFKA_CHECKS_EVERY_MS = 300_000;
+/** With `retention.bytes=0`, consumers that keep up still get each message, as they do between Kafka's checks. */
+const NEWEST_STAYS_MS = 2_000;
 
 export function expire(log: PartitionLog, retention: Retention, check: RetentionCheck): void {
   const { segments } = log;
@@ -21,13 +28,18 @@ export function expire(log: PartitionLog, retention: Retention, check: Retention
   let start = 0;
   for (let [place, excess] = [0, excessOf(log, retention)]; place < segments.length; place += 1) {
     const [segment, next] = [segments[place] as Segment, segments[place + 1]];
-    const isDue = (next !== undefined && segment.bytes <= excess) || hasExpired(segment, next, retention, check);
+    const isExcess = segment.bytes <= excess && (next !== undefined || mayDeleteNewest(segment, check));
+    const isDue = isExcess || hasExpired(segment, next, retention, check);
     if (!isDue || segment.endOffset > check.highWatermark) break;
     excess -= segment.bytes;
     start = segment.endOffset;
   }
   log.deleteBefore(start);
   if (check.isFull) expireBatches(log, retention, check);
+}
+
+function mayDeleteNewest({ heldSinceMs }: Segment, { unixMs, isStrict = false }: RetentionCheck): boolean {
+  return isStrict && unixMs - (heldSinceMs ?? unixMs) >= NEWEST_STAYS_MS;
 }
 
 function excessOf({ bytes }: PartitionLog, { retentionBytes }: Retention): number {
@@ -43,15 +55,19 @@ function hasExpired(
   segment: Segment,
   next: Segment | undefined,
   { retentionMs, segmentMs }: Retention,
-  { unixMs, isFull }: RetentionCheck,
+  check: RetentionCheck,
 ): boolean {
+  const { unixMs } = check;
   if (retentionMs < 0 || unixMs - segment.maxTimestamp <= retentionMs) return false;
   const heldMs = unixMs - (segment.heldSinceMs ?? unixMs);
   if (heldMs > retentionMs) return true;
   if (segment.maxTimestamp < 0) return false;
-  return (
-    isFull || (next !== undefined && (next.firstTimestamp - segment.firstTimestamp <= segmentMs || heldMs > segmentMs))
-  );
+  if (isUrgent(heldMs, check)) return true;
+  return next !== undefined && (next.firstTimestamp - segment.firstTimestamp <= segmentMs || heldMs > segmentMs);
+}
+
+function isUrgent(heldMs: number, { isFull, isStrict = false }: RetentionCheck): boolean {
+  return isFull || (isStrict && heldMs > KAFKA_CHECKS_EVERY_MS);
 }
 
 /** A segment of the default size can fill the whole memory of a broker. */

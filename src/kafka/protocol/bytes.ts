@@ -184,6 +184,12 @@ export class ByteWriter {
     this.unsignedVarint(zigzag(value));
   }
 
+  /** See `ByteReader.littleEndian`. */
+  littleEndian(value: number, bytes: number): void {
+    const at = this.#take(bytes);
+    this.#buffer.writeUIntLE(value, at, bytes);
+  }
+
   /** The caller passes the length in bytes. */
   text(value: string, length: number): void {
     const at = this.#take(length);

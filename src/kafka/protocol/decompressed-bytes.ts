@@ -5,9 +5,16 @@ const FIRST_BYTES = 16 * 1024;
 /** A batch with more content is treated as damaged, since a few compressed bytes can stand for any amount. */
 export const MAX_DECOMPRESSED_BYTES = 64 * 1024 * 1024;
 
+/** The data may be valid, but is beyond the limits of this broker. */
+export class TooMuchContent extends MalformedMessage {}
+
 export class DecompressedBytes {
   #bytes = Buffer.allocUnsafe(FIRST_BYTES);
   #end = 0;
+
+  get length(): number {
+    return this.#end;
+  }
 
   append(part: Uint8Array): void {
     this.#makeRoom(part.length);
@@ -32,7 +39,7 @@ export class DecompressedBytes {
 
   #makeRoom(length: number): void {
     const needed = this.#end + length;
-    if (needed > MAX_DECOMPRESSED_BYTES) throw new MalformedMessage('compressed data is too large');
+    if (needed > MAX_DECOMPRESSED_BYTES) throw new TooMuchContent('compressed data is too large');
     if (needed <= this.#bytes.length) return;
     const larger = Buffer.allocUnsafe(2 * needed);
     larger.set(this.#bytes.subarray(0, this.#end));

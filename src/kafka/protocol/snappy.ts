@@ -1,25 +1,52 @@
-/** Decompresses Snappy, either as one block or in the frames of the Java library, which Kafka's clients use. */
-import { ByteReader } from './bytes.js';
+/** Reads and writes Snappy, either as one block or in the frames of the Java library, which Kafka's clients use. */
+import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
 import { DecompressedBytes } from './decompressed-bytes.js';
 
 const FRAMED = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0]);
-/** The mark above and two version numbers. */
-const FRAME_HEADER_BYTES = 16;
+const FRAME_VERSION = 1;
+const BLOCK_BYTES = 32 * 1024;
 /** Longer literals have their length in the bytes that follow. */
 const LONGEST_SHORT_LITERAL = 60;
 
-export function decompressSnappy(bytes: Uint8Array): Uint8Array {
+/** `likeKafka`: also refuses wrong lengths and versions, which are not needed to read the data. */
+export function decompressSnappy(bytes: Uint8Array, likeKafka = false): Uint8Array {
   const to = new DecompressedBytes();
-  if (FRAMED.compare(bytes, 0, FRAMED.length) !== 0) readBlock(new ByteReader(bytes), to);
+  const read = (block: Uint8Array): void => {
+    const from = new ByteReader(block);
+    const end = to.length + from.unsignedVarint();
+    readBlock(from, to);
+    if (likeKafka && to.length !== end) throw new MalformedMessage('a Snappy block does not have the length it states');
+  };
+  if (!FRAMED.equals(bytes.subarray(0, FRAMED.length))) read(bytes);
   else {
-    const from = new ByteReader(bytes, FRAME_HEADER_BYTES);
-    while (from.left > 0) readBlock(new ByteReader(from.bytes(from.int32())), to);
+    const from = new ByteReader(bytes, FRAMED.length);
+    if (from.int32() < FRAME_VERSION && likeKafka) throw new MalformedMessage('a Snappy frame has an unknown version');
+    from.skip(4); // the oldest version that can read it
+    while (from.left > 0) read(from.bytes(from.int32()));
   }
   return to.finish();
 }
 
+/** Writes a frame in which each block is a single literal. */
+export function frameSnappy(bytes: Uint8Array): Uint8Array {
+  const to = new ByteWriter();
+  to.bytes(FRAMED);
+  to.int32(FRAME_VERSION);
+  to.int32(FRAME_VERSION);
+  for (let at = 0; at < bytes.length; at += BLOCK_BYTES) {
+    const literal = bytes.subarray(at, at + BLOCK_BYTES);
+    const head = new ByteWriter();
+    head.unsignedVarint(literal.length);
+    head.littleEndian((LONGEST_SHORT_LITERAL + 1) << 2, 1); // the length follows in two bytes
+    head.littleEndian(literal.length - 1, 2);
+    const block = Buffer.concat([...head.finish(), literal]);
+    to.int32(block.length);
+    to.bytes(block);
+  }
+  return Buffer.concat(to.finish());
+}
+
 function readBlock(from: ByteReader, to: DecompressedBytes): void {
-  from.unsignedVarint(); // the decompressed length
   while (from.left > 0) {
     const tag = from.uint8();
     const length = (tag >> 2) + 1;

@@ -1,10 +1,10 @@
 /**
- * Decompresses frames of Zstandard. For each block, the package that does it moves as much memory as the frame asks
- * for, up to 2 GiB. So the frame gets a new header here, with a window that is not larger than its content.
+ * Reads and writes frames of Zstandard. For each block, the package that decompresses moves as much memory as the frame
+ * asks for, up to 2 GiB. So the frame gets a new header here, with a window that is not larger than its content.
  */
 import { Decompress } from 'fzstd';
-import { ByteReader, MalformedMessage } from './bytes.js';
-import { DecompressedBytes, MAX_DECOMPRESSED_BYTES } from './decompressed-bytes.js';
+import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
+import { DecompressedBytes, MAX_DECOMPRESSED_BYTES, TooMuchContent } from './decompressed-bytes.js';
 
 const MAGIC = 0xfd2fb528;
 const IS_SINGLE_SEGMENT = 0x20;
@@ -17,8 +17,23 @@ const RUN_LENGTH_BLOCK = 1;
 const SKIPPABLE = 0x184d2a50;
 /** What the largest content moves in full blocks. Many tiny blocks in a large window would take hours. */
 const MAX_MOVED_BYTES = (MAX_DECOMPRESSED_BYTES / MAX_BLOCK_BYTES + 1) * MAX_DECOMPRESSED_BYTES;
+/** The descriptor of a window that holds one full block. */
+const WINDOW_OF_ONE_BLOCK = 7 << 3;
+/** The library that Kafka uses refuses larger windows. */
+const KAFKA_MAX_WINDOW_BYTES = 2 ** 27;
+const RESERVED_FLAG = 0x08;
 
-export function decompressZstd(bytes: Uint8Array): Uint8Array {
+interface Frame {
+  /** With the new header. */
+  readonly bytes: Uint8Array;
+  readonly movedBytes: number;
+  /** Null: the frame does not state it. */
+  readonly contentBytes: number | null;
+  readonly hasValidHeader: boolean;
+}
+
+/** `likeKafka`: also refuses headers that are wrong in fields which are not needed to read the data. */
+export function decompressZstd(bytes: Uint8Array, likeKafka = false): Uint8Array {
   const from = new ByteReader(bytes);
   const output = new DecompressedBytes();
   let moved = 0;
@@ -26,26 +41,47 @@ export function decompressZstd(bytes: Uint8Array): Uint8Array {
     const frame = readFrame(from);
     if (frame === null) continue;
     moved += frame.movedBytes;
-    if (moved > MAX_MOVED_BYTES) throw new MalformedMessage('the compressed data has too many blocks');
+    if (moved > MAX_MOVED_BYTES) throw new TooMuchContent('the compressed data has too many blocks');
+    const start = output.length;
     new Decompress((part) => output.append(part)).push(frame.bytes, true);
+    const isRight = frame.hasValidHeader && (frame.contentBytes ?? output.length - start) === output.length - start;
+    if (likeKafka && !isRight) throw new MalformedMessage('a Zstandard frame has a wrong size, window or flag');
   }
   return output.finish();
 }
 
-/** Returns the next frame with its new header, or null if it has no content. */
-function readFrame(from: ByteReader): { readonly bytes: Uint8Array; readonly movedBytes: number } | null {
-  const start = from.rest().subarray(0, 4);
+/** Writes a frame whose blocks are not compressed. `bytes` must not be empty. */
+export function frameZstd(bytes: Uint8Array): Uint8Array {
+  const to = new ByteWriter();
+  to.littleEndian(MAGIC, 4);
+  to.bytes(Uint8Array.of(0, WINDOW_OF_ONE_BLOCK));
+  for (let at = 0; at < bytes.length; at += MAX_BLOCK_BYTES) {
+    const block = bytes.subarray(at, at + MAX_BLOCK_BYTES);
+    to.littleEndian((block.length << 3) | Number(at + block.length === bytes.length), 3);
+    to.bytes(block);
+  }
+  return Buffer.concat(to.finish());
+}
+
+/** Returns false for a frame without content. */
+export function readZstdMagic(from: ByteReader): boolean {
   const magic = from.littleEndian(4);
-  if ((magic & ~0xf) === SKIPPABLE) {
+  if (magic === MAGIC || (magic & ~0xf) === SKIPPABLE) return magic === MAGIC;
+  throw new MalformedMessage('the compressed data is not Zstandard');
+}
+
+/** Returns the next frame, or null if it has no content. */
+function readFrame(from: ByteReader): Frame | null {
+  const start = from.rest().subarray(0, 4);
+  if (!readZstdMagic(from)) {
     from.skip(from.littleEndian(4));
     return null;
   }
-  if (magic !== MAGIC) throw new MalformedMessage('the compressed data is not Zstandard');
   const flags = from.uint8();
   if ((flags & DICTIONARY_ID) !== 0) throw new MalformedMessage('Zstandard with a dictionary is not supported');
   const isSingle = (flags & IS_SINGLE_SEGMENT) !== 0;
   const askedBytes = isSingle ? Infinity : windowBytes(from.uint8());
-  from.bytes(CONTENT_SIZE_BYTES[flags >> 6] || Number(isSingle));
+  const contentBytes = readContentSize(from.bytes(CONTENT_SIZE_BYTES[flags >> 6] || Number(isSingle)));
   const rest = from.rest();
   const count = countBlocks(from);
   if ((flags & HAS_CHECKSUM) !== 0) from.skip(4);
@@ -54,7 +90,15 @@ function readFrame(from: ByteReader): { readonly bytes: Uint8Array; readonly mov
   let window = 0;
   while (windowBytes(window) < neededBytes) window += 1;
   const bytes = Buffer.concat([start, Uint8Array.of(flags & HAS_CHECKSUM, window), blocks]);
-  return { bytes, movedBytes: count * windowBytes(window) };
+  const hasValidHeader =
+    (flags & RESERVED_FLAG) === 0 && (contentBytes !== null || askedBytes <= KAFKA_MAX_WINDOW_BYTES);
+  return { bytes, movedBytes: count * windowBytes(window), contentBytes, hasValidHeader };
+}
+
+/** A field of two bytes counts from 256. */
+function readContentSize(field: Uint8Array): number | null {
+  if (field.length === 0) return null;
+  return field.reduceRight((size, byte) => 256 * size + byte, 0) + (field.length === 2 ? 256 : 0);
 }
 
 /** The upper five bits are an exponent, and the others add eighths. */

@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
-import { PartitionLog } from '../../../src/broker/log/partition-log.js';
+import { PartitionLog, type WriteSettings } from '../../../src/broker/log/partition-log.js';
 import { expire } from '../../../src/broker/log/retention.js';
 import { createRandom, drawInteger } from '../../../src/random.js';
 import { placeBatch, readHeader } from '../../../src/kafka/protocol/record-batch.js';
@@ -279,6 +279,77 @@ test('a lookup by time finds the first message that reaches it', () => {
   placeBatch(batch, log.endOffset, 1);
   log.append(batch, ROLLING);
   assert.is(log.findTime(1_150)?.offset, 155);
+});
+
+test('only a strict broker deletes the newest segment for its size, or old messages as early as Kafka', () => {
+  const startsOf = (retention: typeof HOUR, isStrict: boolean): number[] => {
+    const log = new PartitionLog(newDisk(), FOLDER);
+    write(log, { content: 'a' });
+    return [0, 2_000, 300_001].map((ms) => {
+      expire(log, retention, { unixMs: YEAR_MS + ms, highWatermark: 1, isFull: false, isStrict });
+      return log.startOffset;
+    });
+  };
+  const nothing = { ...HOUR, retentionMs: -1, retentionBytes: 0 };
+  assert.equal(startsOf(nothing, true), [0, 1, 1]);
+  assert.equal(startsOf(HOUR, true), [0, 0, 1]);
+  for (const retention of [nothing, HOUR]) assert.equal(startsOf(retention, false), [0, 0, 0]);
+});
+
+const LARGE = { segmentBytes: 1e6, segmentMs: 100 };
+
+/** Returns the offsets at which the segments begin. */
+function append(log: PartitionLog, settings: WriteSettings, timestamps: readonly number[]): number[] {
+  for (const timestamp of timestamps) {
+    const batch = makeBatch('a', { timestamp });
+    placeBatch(batch, log.endOffset, 1);
+    log.append(batch, settings);
+  }
+  return log.segments.map(({ baseOffset }) => baseOffset);
+}
+
+test('a segment is full when an index of Kafka would be', () => {
+  const basesOf = (bytes: number, intervalBytes: number, step: number): number[] => {
+    const timestamps = Array.from({ length: 12 }, (_, place) => 1 + step * place);
+    return append(new PartitionLog(newDisk(), FOLDER), { ...LARGE, index: { bytes, intervalBytes } }, timestamps);
+  };
+  assert.equal(basesOf(36, 0, 0), [0, 5, 10], 'four offsets');
+  assert.equal(basesOf(36, 0, 1), [0, 3, 6, 9], 'two timestamps');
+  assert.equal(basesOf(36, 100, 1), [0, 5, 10], 'an entry for every second batch');
+});
+
+test('jitter closes segments at different ages, but never late', () => {
+  const timestamps = Array.from({ length: 1_000 }, (_, place) => place);
+  const bases = append(new PartitionLog(newDisk(), FOLDER), { ...LARGE, segmentJitterMs: 50 }, timestamps);
+  const lengths = bases.slice(1).map((base, place) => base - (bases[place] ?? 0));
+  assert.ok(new Set(lengths).size > 3 && lengths.every((length) => length > 50 && length <= 101), lengths.join());
+});
+
+test('a segment whose first batch has no timestamp ages by the clock', () => {
+  const log = new PartitionLog(newDisk(), FOLDER);
+  assert.equal(append(log, LARGE, [-1, 5_000]), [0]);
+  for (const unixMs of [1_000, 1_101]) log.look(unixMs, LARGE);
+  assert.equal(append(log, LARGE, [-1]), [0, 2]);
+});
+
+test('flush.messages and flush.ms sync the files and the names of new ones', () => {
+  const syncsOf = (settings: Partial<WriteSettings>): string[] => {
+    const disk = new FaultyDisk();
+    const log = new PartitionLog(disk, FOLDER);
+    const syncs: string[] = [];
+    disk.interfere = ({ operation, path }) => {
+      if (operation === 'sync') syncs.push(`${path.endsWith('.log') ? 'file' : 'folder'} ${log.endOffset}`);
+      return null;
+    };
+    for (let place = 0; place < 5; place += 1) {
+      append(log, { ...LARGE, ...settings }, [1]);
+      log.look(100 * place, { ...LARGE, ...settings });
+    }
+    return [...new Set(syncs)];
+  };
+  assert.equal(syncsOf({}), []);
+  assert.equal(syncsOf({ flushMessages: 2 }), ['file 2', 'folder 2', 'file 4']);
+  assert.equal(syncsOf({ flushMs: 250 }), ['file 4', 'folder 4']);
 });
 
 test.run();

@@ -25,6 +25,13 @@ const state: PartitionState = {
   isr: [1],
   minInsyncReplicas: 1,
   maxMessageBytes: 1_000,
+  intake: {
+    beforeMaxMs: Infinity,
+    afterMaxMs: Infinity,
+    maxDecompressedBytes: 1_000,
+    compression: null,
+    gzipLevel: -1,
+  },
   segmentBytes: 1_000,
   segmentMs: 1_000,
   retentionMs: -1,

@@ -1,0 +1,50 @@
+/** Syncs the files of a log as often as `flush.messages` and `flush.ms` demand. By default, that is never. */
+import { countBefore } from './binary-search.js';
+import type { Segment } from './segment.js';
+
+export interface FlushSettings {
+  readonly flushMessages?: number;
+  readonly flushMs?: number;
+}
+
+interface FlushedLog {
+  readonly segments: readonly Segment[];
+  readonly endOffset: number;
+}
+
+export class Flushing {
+  readonly #log: FlushedLog;
+  readonly #syncFolders: () => void;
+  /** The first offset that was written since the last sync. Null: nothing was. */
+  #unsyncedFrom: number | null = null;
+  #unsyncedSinceMs: number | null = null;
+  /** The newest segment at the last sync. */
+  #named: Segment | undefined;
+
+  constructor(log: FlushedLog, syncFolders: () => void) {
+    this.#log = log;
+    this.#syncFolders = syncFolders;
+  }
+
+  /** Must be called after each batch that the log has taken. */
+  count(baseOffset: number, { flushMessages = Infinity }: FlushSettings): void {
+    this.#unsyncedFrom = Math.min(this.#unsyncedFrom ?? baseOffset, baseOffset);
+    if (this.#log.endOffset - this.#unsyncedFrom >= flushMessages) this.#sync(this.#unsyncedFrom);
+  }
+
+  look(unixMs: number, { flushMs = Infinity }: FlushSettings): void {
+    if (this.#unsyncedFrom === null) return;
+    this.#unsyncedSinceMs ??= unixMs;
+    if (unixMs - this.#unsyncedSinceMs >= flushMs) this.#sync(this.#unsyncedFrom);
+  }
+
+  #sync(from: number): void {
+    const { segments } = this.#log;
+    const written = segments.slice(countBefore(segments, ({ endOffset }) => endOffset <= from));
+    for (const segment of written) segment.sync();
+    // A new file survives a power failure only if its name does.
+    if (written.some((segment) => segment !== this.#named)) this.#syncFolders();
+    this.#named = written.at(-1);
+    this.#unsyncedFrom = this.#unsyncedSinceMs = null;
+  }
+}

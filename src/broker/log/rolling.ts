@@ -1,0 +1,70 @@
+/** Decides when the newest segment of a log is full, by the rules of Kafka. */
+import { crc32 } from 'node:zlib';
+import type { BatchHeader } from '../../kafka/protocol/record-batch.js';
+import type { Segment } from './segment.js';
+
+/** The sizes of an entry in Kafka's two index files. */
+const OFFSET_ENTRY_BYTES = 8;
+const TIME_ENTRY_BYTES = 12;
+
+export interface RollingSettings {
+  readonly segmentBytes: number;
+  readonly segmentMs: number;
+  /** Each segment is full up to this much earlier than `segmentMs`. */
+  readonly segmentJitterMs?: number;
+  /** The size of Kafka's index files, and the distance between their entries. */
+  readonly index?: { readonly bytes: number; readonly intervalBytes: number };
+}
+
+/**
+ * This broker has no index files, so it counts the entries that Kafka would write. After a restart, the count and the
+ * age begin again.
+ */
+export class Rolling {
+  readonly segment: Segment;
+  /** From 0 to 1. It is the same on all replicas, and differs between partitions and segments. */
+  readonly #jitter: number;
+  readonly #intervalBytes: number;
+  #freeOffsetEntries: number;
+  #freeTimeEntries: number;
+  #unindexedBytes = 0;
+  #indexedTimestamp = -1;
+  #firstLookAt: number | null = null;
+  #ageMs = 0;
+
+  /** As in Kafka, a change of the index settings applies from the next segment on. */
+  constructor(segment: Segment, { index = { bytes: Infinity, intervalBytes: Infinity } }: RollingSettings) {
+    this.segment = segment;
+    this.#jitter = crc32(segment.path.split('/').slice(-2).join()) / 2 ** 32;
+    this.#intervalBytes = index.intervalBytes;
+    this.#freeOffsetEntries = Math.floor(index.bytes / OFFSET_ENTRY_BYTES);
+    // Kafka reserves the last entry for the moment when it closes the segment.
+    this.#freeTimeEntries = Math.floor(index.bytes / TIME_ENTRY_BYTES) - 1;
+  }
+
+  hasRoomFor({ bytes, maxTimestamp }: BatchHeader, settings: RollingSettings): boolean {
+    const { segment } = this;
+    if (segment.bytes === 0) return true;
+    const { segmentBytes, segmentMs, segmentJitterMs = 0 } = settings;
+    const ageMs = segment.firstTimestamp < 0 ? this.#ageMs : maxTimestamp - segment.firstTimestamp;
+    const isYoung = ageMs <= segmentMs - Math.floor(this.#jitter * Math.min(segmentJitterMs, segmentMs));
+    return isYoung && segment.bytes + bytes <= segmentBytes && this.#freeOffsetEntries > 0 && this.#freeTimeEntries > 0;
+  }
+
+  /** Must be called after each batch that the segment has taken. */
+  count({ bytes }: BatchHeader): void {
+    if (this.#unindexedBytes > this.#intervalBytes) {
+      this.#freeOffsetEntries -= 1;
+      if (this.segment.maxTimestamp > this.#indexedTimestamp) this.#freeTimeEntries -= 1;
+      this.#indexedTimestamp = this.segment.maxTimestamp;
+      this.#unindexedBytes = 0;
+    }
+    this.#unindexedBytes += bytes;
+  }
+
+  /** A segment whose first batch has no timestamp ages by the clock. */
+  look(unixMs: number): void {
+    this.#firstLookAt ??= unixMs;
+    this.#ageMs = unixMs - this.#firstLookAt;
+  }
+}
