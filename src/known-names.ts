@@ -8,7 +8,7 @@ import { invalid } from './errors.js';
 const MAX_COMPARED = 64;
 const MAX_SHOWN = 40;
 /** Up to this many known names are all listed in the message. */
-const MAX_LISTED = 6;
+const MAX_LISTED = 7;
 
 /**
  * Throws `InvalidArgument` for a member of `given` that is not among the `known` ones. Members that are undefined count

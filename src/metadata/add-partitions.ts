@@ -13,7 +13,7 @@ import type { OperationContext } from './operation-handler.js';
 import { writePartitions } from './partition-operations.js';
 import { placeReplicas, type PlacementRequest } from './placement/place-replicas.js';
 import { replicationFactorOf } from './replication-factor.js';
-import { readTopicName, topicNotFound } from './topic-operations.js';
+import { readFirstLeaderEpoch, readTopicName, topicNotFound } from './topic-operations.js';
 
 export function addPartitions(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const { timestamp, placementSeed } = context;
@@ -22,6 +22,7 @@ export function addPartitions(draft: ImageDraft, input: InputReader, context: Op
   const assignment = input.has('assignment')
     ? input.integerLists('assignment', { from: 1, to: MAX_BROKER_ID }, MAX_PARTITIONS_PER_TOPIC)
     : undefined;
+  const leaderEpoch = readFirstLeaderEpoch(input, draft.rules);
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findTopic(draft, topic);
   if (record === undefined) return topicNotFound(topic);
@@ -36,7 +37,7 @@ export function addPartitions(draft: ImageDraft, input: InputReader, context: Op
       : checked(draft, assignment, added, replicationFactor);
   if ('error' in lists) return lists;
   const partitions = lists.value.map((replicas, place) =>
-    newPartition({ topic, partition: first + place, replicas, ...beginOn(draft, replicas) }, timestamp),
+    newPartition({ topic, partition: first + place, replicas, ...beginOn(draft, replicas) }, timestamp, leaderEpoch),
   );
   growTopic(draft, record, { ...info, numPartitions: total, modifiedAt: Math.max(info.modifiedAt, timestamp) });
   writePartitions(draft, partitions);

@@ -154,9 +154,9 @@ function judgePartition(image: Image, partition: PartitionInfo, judge: Judge): v
   );
   judge(leader === 0 || isr.includes(leader), 'leader in the ISR', tell('its leader is in its ISR'));
   judge(
-    Number.isSafeInteger(leaderEpoch) && leaderEpoch >= 1,
+    Number.isSafeInteger(leaderEpoch) && leaderEpoch >= 0,
     'leader epoch only grows',
-    tell('its epoch is at least 1'),
+    tell('its epoch is not negative'),
   );
   judge(
     partition.modifiedAt >= partition.createdAt,

@@ -143,6 +143,8 @@ export interface NewTopic {
   assignment?: 'auto' | 'none' | readonly (readonly number[])[] | readonly GivenPlace[];
   /** Only for 'auto'. Default: 'striped'. */
   strategy?: Strategy;
+  /** The leader epoch with which its partitions begin. Default: 1. Topics of Kafka clients have 0, as in Kafka. */
+  firstLeaderEpoch?: 0 | 1;
 }
 
 export interface TopicInfo {

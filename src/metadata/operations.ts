@@ -169,6 +169,8 @@ export interface AddPartitions {
   total: number;
   /** The replicas of each new partition, in order. Default: the cluster places them. */
   assignment?: readonly (readonly number[])[];
+  /** As for a new topic. */
+  firstLeaderEpoch?: 0 | 1;
 }
 /**
  * A leader's report of the replicas in sync, with KRaft's checks in KRaft's order. Answer: the PartitionInfo, which has

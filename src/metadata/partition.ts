@@ -5,7 +5,7 @@ import { isReassigning, type Assignment } from './reassignment.js';
 export type BeginningPartition = NewPartition & Pick<PartitionInfo, 'isr' | 'offlineReplicas'>;
 
 /** The first replica in the ISR leads, unless `wanted` names another. */
-export function newPartition(wanted: BeginningPartition, timestamp: number): PartitionInfo {
+export function newPartition(wanted: BeginningPartition, timestamp: number, leaderEpoch = 1): PartitionInfo {
   return {
     topic: wanted.topic,
     partition: wanted.partition,
@@ -13,7 +13,7 @@ export function newPartition(wanted: BeginningPartition, timestamp: number): Par
     replicas: [...wanted.replicas],
     isr: [...wanted.isr],
     offlineReplicas: [...wanted.offlineReplicas],
-    leaderEpoch: 1,
+    leaderEpoch,
     partitionEpoch: 0,
     createdAt: timestamp,
     modifiedAt: timestamp,

@@ -44,7 +44,7 @@ export function readPartition(record: unknown): PartitionInfo {
     replicas: input.integers('replicas', BROKERS, MAX_REPLICATION_FACTOR),
     isr: input.integers('isr', BROKERS, MAX_REPLICATION_FACTOR),
     offlineReplicas: input.integers('offlineReplicas', BROKERS, MAX_REPLICATION_FACTOR),
-    leaderEpoch: input.integer('leaderEpoch', 1, MAX_STORED_EPOCH),
+    leaderEpoch: input.integer('leaderEpoch', 0, MAX_STORED_EPOCH),
     partitionEpoch: input.integer('partitionEpoch', 0, MAX_STORED_EPOCH),
     ...readReassignment(input),
     ...readTimes(input),

@@ -41,6 +41,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   const name = readTopicName(input, 'name');
   const shape = readTopicShape(input);
   const assignment = readAssignment(input, draft.rules);
+  const leaderEpoch = readFirstLeaderEpoch(input, draft.rules);
   const initial = initialConfig(draft.rules);
   const config = input.has('config') ? mergeConfig(initial, input.nested('config'), draft.rules) : initial;
   const isReserved = draft.rules >= 6 && name === CLUSTER_METADATA_TOPIC;
@@ -66,7 +67,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
     createdAt: timestamp,
     modifiedAt: timestamp,
   };
-  const partitions = beginnings.value.map((beginning) => newPartition(beginning, timestamp));
+  const partitions = beginnings.value.map((beginning) => newPartition(beginning, timestamp, leaderEpoch));
   addTopic(draft, info, partitions);
   return { value: info };
 }
@@ -79,6 +80,10 @@ export function deleteTopic(draft: ImageDraft, input: InputReader): OperationAns
   removeOffsetsOfTopic(draft, record.info);
   removeTopic(draft, record);
   return { value: null };
+}
+
+export function readFirstLeaderEpoch(input: InputReader, rules: number): number {
+  return rules >= 11 && input.has('firstLeaderEpoch') ? input.integer('firstLeaderEpoch', 0, 1) : 1;
 }
 
 function readAssignment(input: InputReader, rules: number): WantedAssignment {

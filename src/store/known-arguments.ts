@@ -121,6 +121,7 @@ const TOPIC = shape<CreateTopic>(
     config: readConfig,
     assignment: GIVEN_PLACE,
     strategy: null,
+    firstLeaderEpoch: null,
   },
   TOPIC_RECORD,
 );
@@ -211,7 +212,12 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
   }),
   update_isr: shape<OperationData['update_isr']>({ topic: null, partition: null, isr: null }),
   update_replica_list: shape<OperationData['update_replica_list']>({ topic: null, partition: null, replicas: null }),
-  add_partitions: shape<OperationData['add_partitions']>({ topic: null, total: null, assignment: null }),
+  add_partitions: shape<OperationData['add_partitions']>({
+    topic: null,
+    total: null,
+    assignment: null,
+    firstLeaderEpoch: null,
+  }),
   alter_isr: shape<OperationData['alter_isr']>(
     {
       brokerId: null,

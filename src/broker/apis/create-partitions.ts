@@ -7,6 +7,7 @@ import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { outcomeOf } from './shared/outcome.js';
 import { PartitionReservation } from './shared/partition-limits.js';
+import { AS_IN_KAFKA } from './shared/topics.js';
 
 type RequestedGrowth = RequestOf<typeof createPartitions>['topics'][number];
 type Grown = ResponseOf<typeof createPartitions>['results'][number];
@@ -27,7 +28,7 @@ export const createPartitionsHandler = defineHandler({
       else if (validateOnly) done({ name, errorCode: ErrorCode.NONE });
       else {
         const assignment = assignments?.map(({ brokerIds }) => brokerIds);
-        const data = { topic: name, total: count, ...(assignment === undefined ? {} : { assignment }) };
+        const data = { topic: name, total: count, ...AS_IN_KAFKA, ...(assignment === undefined ? {} : { assignment }) };
         broker.shell.callStore('propose', [{ type: 'add_partitions', data }], (reply) => {
           reservation.noteOutcome(reply);
           done({ name, ...outcomeOf(reply) });

@@ -16,6 +16,7 @@ import { errorNumberOf } from './shared/outcome.js';
 import { PartitionReservation } from './shared/partition-limits.js';
 import { groupBy } from './shared/repeated-entries.js';
 import { settingsOf } from './shared/topic-configs.js';
+import { AS_IN_KAFKA } from './shared/topics.js';
 
 type RequestedTopic = RequestOf<typeof createTopics>['topics'][number];
 type CreatedTopic = ResponseOf<typeof createTopics>['topics'][number];
@@ -41,7 +42,7 @@ export const createTopicsHandler = defineHandler({
       try {
         const isNew = broker.image.findTopic(topic.name) === undefined;
         const excess = isNew ? reservation.take(partitionsOf(topic, broker)) : null;
-        if (excess === null) wanted.push(newTopicOf(topic, broker));
+        if (excess === null) wanted.push({ ...newTopicOf(topic, broker), ...AS_IN_KAFKA });
         else results.set(topic.name, refused(topic.name, ErrorCode.INVALID_PARTITIONS, excess));
       } catch (error) {
         if (!(error instanceof ClusterError)) throw error;

@@ -14,7 +14,7 @@ import { addressOf, runningBrokers, usualReplicationFactor } from './shared/brok
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { PartitionReservation } from './shared/partition-limits.js';
 import { onceEach } from './shared/repeated-entries.js';
-import { describePartition, errorOfName, findTopic, TOPIC_NAME, visibleTopics } from './shared/topics.js';
+import { AS_IN_KAFKA, describePartition, errorOfName, findTopic, TOPIC_NAME, visibleTopics } from './shared/topics.js';
 
 type Request = RequestOf<typeof metadata>;
 type Response = ResponseOf<typeof metadata>;
@@ -61,7 +61,7 @@ function createTopics(broker: Broker, names: readonly string[], respond: () => v
   const reservation = new PartitionReservation(broker);
   // The others are reported as unknown, so the client asks for them again.
   const admitted = names.slice(0, MAX_AUTO_CREATED_TOPICS).filter(() => reservation.take(partitions) === null);
-  const topics = admitted.map((name) => ({ name, partitions, replicationFactor }));
+  const topics = admitted.map((name) => ({ name, partitions, replicationFactor, ...AS_IN_KAFKA }));
   const done = (): void => {
     reservation.release();
     respond();

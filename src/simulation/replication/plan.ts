@@ -22,6 +22,7 @@ export interface TopicPlan {
   readonly name: string;
   readonly partitions: number;
   readonly replicationFactor: number;
+  readonly firstLeaderEpoch: 0 | 1;
   readonly config: {
     readonly minInsyncReplicas: number;
     readonly segmentBytes: number;
@@ -118,6 +119,7 @@ function drawTopic(random: Random, name: string, brokers: number): TopicPlan {
     name,
     partitions: drawInteger(random, 1, 3),
     replicationFactor,
+    firstLeaderEpoch: name === 't0' ? 0 : 1,
     config: {
       minInsyncReplicas: drawInteger(random, 1, replicationFactor + 1),
       segmentBytes: drawInteger(random, SEGMENT_BYTES.from, SEGMENT_BYTES.to),

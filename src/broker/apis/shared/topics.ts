@@ -11,6 +11,9 @@ import type { Leadership } from '../../replication/leadership.js';
 import type { Replica } from '../../replication/replica.js';
 import type { Access } from '../../security/access.js';
 
+/** Kafka's partitions begin with this leader epoch. */
+export const AS_IN_KAFKA = { firstLeaderEpoch: 0 } as const;
+
 export interface NamedTopic {
   readonly name: string;
   readonly topicId: string;
