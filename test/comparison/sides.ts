@@ -5,6 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { javaArguments } from '../../bench/kafka/jars.js';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { ServerProcesses } from '../../bench/peers/server-processes.js';
+import { SASL_MECHANISMS } from '../../src/broker/security/sasl-users.js';
 import { startCluster } from '../../src/index.js';
 import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
 import { initProducerId } from '../../src/kafka/protocol/schemas/records.js';
@@ -51,12 +52,13 @@ const KAFKA_SETTINGS: Settings = {
 const BROKER_SETTINGS: Settings = {
   'process.roles': 'broker',
   'inter.broker.listener.name': 'PLAINTEXT',
-  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512',
+  'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER',
   'listener.name.sasl_plaintext.plain.sasl.jaas.config': [
     `${SECURITY}.plain.PlainLoginModule required`,
     ...USERS.map((user) => `user_${user}="${PASSWORD}"`),
     ';',
   ].join(' '),
+  'listener.name.sasl_plaintext.oauthbearer.sasl.jaas.config': `${SECURITY}.oauthbearer.OAuthBearerLoginModule required;`,
   'listener.name.sasl_plaintext.scram-sha-256.sasl.jaas.config': `${SECURITY}.scram.ScramLoginModule required;`,
   'listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config': `${SECURITY}.scram.ScramLoginModule required;`,
 };
@@ -127,7 +129,7 @@ export async function startConclave(scenarios: readonly Scenario[]): Promise<Sid
       count: BROKER_IDS.length,
       strict: true,
       initialRebalanceDelayMs: 0,
-      sasl: { users: Object.fromEntries(USERS.map((user) => [user, PASSWORD])) },
+      sasl: { users: Object.fromEntries(USERS.map((user) => [user, PASSWORD])), mechanisms: SASL_MECHANISMS },
       authorization: { superUsers: ['admin'] },
       ...(Object.keys(config).length > 0 ? { config } : {}),
     },
