@@ -13,6 +13,7 @@ import { ViewImage } from '../metadata/watching/view-image.js';
 import { ClientQuotas } from './client-quotas.js';
 import { Coordinators } from './coordinators.js';
 import { Deadlines } from './deadlines.js';
+import { FetchSessions } from './fetch-sessions.js';
 import { Findings } from './findings.js';
 import { abortHanging } from './hanging-transactions.js';
 import { LogCleaner } from './log-cleaner.js';
@@ -60,6 +61,7 @@ export class Broker {
   readonly coordinators = new Coordinators(this);
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
+  readonly fetchSessions: FetchSessions;
   readonly #throttle: ReplicationThrottle;
   /** By the id of a consumer group without members: joins that are waiting for others. */
   readonly gatheredJoins = new Map<string, (() => void)[]>();
@@ -108,6 +110,7 @@ export class Broker {
     this.logs = new LogFolder(options, disk, shell);
     this.#cleaner = new LogCleaner(this.logs);
     this.shell = shell;
+    this.fetchSessions = new FetchSessions(`${options.id} ${options.incarnationId}`);
     this.logsId = this.logs.id;
     this.runningIds = new Set([options.id]);
     this.#throttle = new ReplicationThrottle(options.id, () => this.#image);
@@ -161,7 +164,7 @@ export class Broker {
       this.#learnTopics(before, 'new');
       this.coordinators.learn(before);
       if (image.brokers !== before.brokers && this.#takesOver(before)) this.transactionEnds.resumeAll();
-      if (image.brokers !== before.brokers) for (const key of this.#unproven.keys) this.#moved.add(key);
+      if (image.brokers !== before.brokers) for (const key of this.#unproven.keys) this.#move(key);
     }
     this.#lookAgain();
   }
@@ -207,7 +210,7 @@ export class Broker {
     switch (message.kind) {
       case 'fetch':
         this.#peer(id).session.ask(message, this.shell.now());
-        if (!this.#unproven.isEmpty) for (const { key } of message.followed) this.#moved.add(key);
+        if (!this.#unproven.isEmpty) for (const { key } of message.followed) this.#move(key);
         return;
       case 'fetched':
         this.#follow(id, message.partitions);
@@ -245,7 +248,7 @@ export class Broker {
       if (replica === undefined || leadership === null) continue;
       this.logs.attempt(replica, () => leadership.endTransaction({ commits, number }, writer, this.shell.unixMs()));
       if (!replica.log.transactions.hasEnded(writer.producerId, number)) continue;
-      this.#moved.add(replica.state.key);
+      this.#move(replica.state.key);
       const deadline = this.shell.now() + MAX_COMMIT_WAIT_MS;
       leadership.whenCommitted(replica.log.endOffset - 1, this.deadlines, deadline, (error) => {
         if (error !== ErrorCode.NONE) return;
@@ -283,7 +286,12 @@ export class Broker {
   /** The partition's log has grown by this many bytes, or shrunk. */
   grew({ state }: Replica, bytes: number): void {
     this.logs.grew(state, bytes);
-    this.#moved.add(state.key);
+    this.#move(state.key);
+  }
+
+  #move(key: PartitionKey): void {
+    this.#moved.add(key);
+    this.fetchSessions.moved(key);
   }
 
   /**
@@ -398,7 +406,7 @@ export class Broker {
     for (const state of this.#unopened.values()) this.#open(state, 'again');
     for (const { state } of this.#stalled) this.#peers.get(state.leader)?.following.answered(state.key);
     this.#stalled.clear();
-    for (const key of this.#unproven.keys) this.#moved.add(key);
+    for (const key of this.#unproven.keys) this.#move(key);
     for (const replica of this.#replicas.values()) this.#reportIsr(replica, now);
     abortHanging(this, this.#newLeaders);
     this.logs.expire(this.#replicas.values());
@@ -451,7 +459,7 @@ export class Broker {
       else if (this.#unopened.has(state.key)) this.#unopened.set(state.key, state);
       else if (known === undefined) this.#open(state, origin);
       else if (known.learn(state, now)) this.#begin(known);
-      else if (state.leader === own) this.#moved.add(state.key);
+      else if (state.leader === own) this.#move(state.key);
     }
   }
 
@@ -465,7 +473,7 @@ export class Broker {
       this.#newLeaders.add(replica);
       if (!replica.isWhole) this.#unproven.add(replica, needsNewEpoch);
     } else if (state.leader !== 0) this.#peer(state.leader).following.follow(replica);
-    this.#moved.add(state.key);
+    this.#move(state.key);
   }
 
   #drop(record: TopicRecord): void {
@@ -492,7 +500,7 @@ export class Broker {
 
   #open(state: PartitionState, origin: Origin): void {
     const { key } = state;
-    const moved = (): void => void this.#moved.add(key);
+    const moved = (): void => this.#move(key);
     const willShrink = (): void => {
       const replica = this.#replicas.get(key);
       if (replica !== undefined) this.logs.note(replica, true);

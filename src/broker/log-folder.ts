@@ -176,6 +176,13 @@ export class LogFolder {
 
   // ------------------------------------------------------------ space
 
+  /** The size of the disk, or of the memory for logs, and how much of it is free. -1: that is unknown. */
+  get space(): { readonly totalBytes: number; readonly usableBytes: number } {
+    const { maxLogBytes } = this.#options;
+    if (maxLogBytes < Infinity) return { totalBytes: maxLogBytes, usableBytes: Math.max(0, maxLogBytes - this.#bytes) };
+    return this.#shell.diskSpace?.() ?? { totalBytes: -1, usableBytes: -1 };
+  }
+
   /** Whether the logs may grow by this many bytes. Only retention deletes acknowledged messages to make space. */
   hasRoom(bytes: number): boolean {
     const { maxLogBytes } = this.#options;

@@ -35,6 +35,8 @@ export interface BrokerShell {
   unixMs(): number;
   sendToBroker(id: number, message: PeerMessage): void;
   log(level: 'warn' | 'error', message: string, fields: Readonly<Record<string, unknown>>): void;
+  /** Of the disk that has the broker's folder. Null: it cannot be read. */
+  diskSpace?(): { readonly totalBytes: number; readonly usableBytes: number } | null;
   /** Calls the metadata store. */
   readonly callStore: CallStore;
 }

@@ -6,6 +6,7 @@ import { deleteRecords } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, errorForEachPartition } from './shared/handler.js';
+import { groupBy, onceEach } from './shared/repeated-entries.js';
 import { findLed, type Led } from './shared/topics.js';
 
 type DeleteResponse = ResponseOf<typeof deleteRecords>;
@@ -26,28 +27,37 @@ export const deleteRecordsHandler = defineHandler({
       open -= 1;
       if (open === 0) respond({ topics });
     };
-    const topics = request.topics.map(({ name, partitions }) => ({
-      name,
-      partitions: partitions.map(({ partitionIndex, offset }) => {
-        const led = findLed(broker, { name, topicId: NO_UUID }, partitionIndex);
-        const errorCode = typeof led === 'number' ? led : deleteBefore(broker, led, offset);
-        const result = { partitionIndex, errorCode, lowWatermark: -1 };
-        if (typeof led === 'number' || errorCode !== ErrorCode.NONE) return result;
-        open += 1;
-        awaitFollowers(broker, led, deadline, (deleted) => {
-          Object.assign(result, deleted);
-          finishOne();
-        });
-        return result;
+    const topics = Array.from(
+      groupBy(
+        request.topics.filter(({ partitions }) => partitions.length > 0),
+        ({ name }) => name,
+      ),
+      ([name, entries]) => ({
+        name,
+        partitions: onceEach(
+          entries.flatMap(({ partitions }) => partitions),
+          ({ partitionIndex }) => String(partitionIndex),
+        ).map(({ partitionIndex, offset }) => {
+          const led = findLed(broker, { name, topicId: NO_UUID }, partitionIndex);
+          const errorCode = typeof led === 'number' ? led : deleteBefore(broker, led, offset);
+          const result = { partitionIndex, errorCode, lowWatermark: -1 };
+          if (typeof led === 'number' || errorCode !== ErrorCode.NONE) return result;
+          open += 1;
+          awaitFollowers(broker, led, deadline, (deleted) => {
+            Object.assign(result, deleted);
+            finishOne();
+          });
+          return result;
+        }),
       }),
-    }));
+    );
     finishOne();
   },
 });
 
 function deleteBefore(broker: Broker, { replica }: Led, requested: number): ErrorNumber {
   const { log, highWatermark, state } = replica;
-  if (!state.deletes) return ErrorCode.POLICY_VIOLATION;
+  if (!state.deletes && state.compaction !== null) return ErrorCode.POLICY_VIOLATION;
   const offset = requested === ALL ? highWatermark : requested;
   if (offset < 0 || offset > highWatermark) return ErrorCode.OFFSET_OUT_OF_RANGE;
   const remove = (): ErrorNumber => {

@@ -4,6 +4,7 @@ import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { describeLogDirs } from '../../kafka/protocol/schemas/cluster.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
+import { mergeTopics } from './shared/repeated-entries.js';
 
 type LogFolder = ResponseOf<typeof describeLogDirs>['results'][number];
 
@@ -13,14 +14,14 @@ export const describeLogDirsHandler = defineHandler({
   errorResponse: topLevelError,
   handle({ broker, request, respond }) {
     const wanted =
-      request.topics ??
+      request.topics?.map(({ topic, partitions }) => ({ name: topic, partitionIndexes: partitions })) ??
       broker.image.listTopics().map(({ name, numPartitions }) => ({
-        topic: name,
-        partitions: Array.from({ length: numPartitions }, (_, partition) => partition),
+        name,
+        partitionIndexes: Array.from({ length: numPartitions }, (_, partition) => partition),
       }));
-    const topics = wanted.map(({ topic: name, partitions }): LogFolder['topics'][number] => {
+    const topics = mergeTopics(wanted).map(({ name, partitionIndexes }): LogFolder['topics'][number] => {
       const info = broker.image.findTopic(name)?.info;
-      const logs = partitions.flatMap((partitionIndex) => {
+      const logs = partitionIndexes.flatMap((partitionIndex) => {
         const replica = info && broker.replicaOf(info, partitionIndex);
         if (replica === undefined) return [];
         const { log, highWatermark } = replica;
@@ -32,6 +33,7 @@ export const describeLogDirsHandler = defineHandler({
     const folder = {
       errorCode: ErrorCode.NONE,
       logDir: broker.options.folder,
+      ...broker.logs.space,
       topics: topics.filter(({ partitions }) => partitions.length > 0),
     };
     respond({ errorCode: ErrorCode.NONE, results: [folder] });

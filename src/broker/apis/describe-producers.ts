@@ -7,6 +7,7 @@ import type { PartitionLog } from '../log/partition-log.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
 import { mergeTopics } from './shared/repeated-entries.js';
+import { errorOfName } from './shared/topics.js';
 
 type Response = ResponseOf<typeof describeProducers>;
 type DescribedPartition = Response['topics'][number]['partitions'][number];
@@ -40,7 +41,7 @@ function describe(broker: Broker, topic: string, partitionIndex: number): Descri
     return { partitionIndex, errorCode: ErrorCode.NONE, activeProducers: producersOf(replica.log) };
   }
   const isKnown = broker.image.findPartition(topic, partitionIndex) !== undefined;
-  const errorCode = isKnown ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  const errorCode = isKnown ? ErrorCode.NOT_LEADER_OR_FOLLOWER : errorOfName(topic);
   return { partitionIndex, errorCode, activeProducers: [] };
 }
 

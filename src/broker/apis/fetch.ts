@@ -1,169 +1,260 @@
-/**
- * Fetch: returns committed messages from an offset on. Waits until there are enough, or until the client's timeout.
- * Sessions are not supported: a client that requests one gets none, and lists all partitions each time.
- */
-import { must } from '../../assert.js';
+/** Fetch: returns committed messages from an offset on. Waits until there are enough, or until the client's timeout. */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
-import { batchesIn, countRecords, endOfBatches, readHeader } from '../../kafka/protocol/record-batch.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import type { Request as ReadRequest } from '../../kafka/protocol/frames.js';
+import { countRecords } from '../../kafka/protocol/record-batch.js';
 import { fetch } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import { READ_RATE } from '../changing-settings.js';
-import type { EpochEnd, PartitionLog } from '../log/partition-log.js';
-import { Operation } from '../security/access-rules.js';
-import { defineHandler } from './shared/handler.js';
-import { findLed, READ_COMMITTED, type Led, type NamedTopic } from './shared/topics.js';
+import {
+  CLOSING_EPOCH,
+  isIncremental,
+  NO_SESSION,
+  OPENING_EPOCH,
+  wantedIn,
+  type FetchSession,
+  type SessionPartition,
+  type WantedPartition,
+} from '../fetch-sessions.js';
+import type { PartitionKey } from '../log/partition-state.js';
+import { allowEveryone, defineHandler, type Exchange } from './shared/handler.js';
+import { endpointsFor } from './shared/leader-hints.js';
+import {
+  carryOut,
+  isEarlyError,
+  planRead,
+  type PartitionResponse,
+  type PlannedRead,
+} from './shared/partition-reads.js';
+import { READ_COMMITTED, USES_IDS } from './shared/topics.js';
 
 type Request = RequestOf<typeof fetch>;
-type RequestedPartition = Request['topics'][number]['partitions'][number];
 type Response = ResponseOf<typeof fetch>;
-type PartitionResponse = Response['responses'][number]['partitions'][number];
+type FetchExchange = Exchange<typeof fetch>;
 
-const NOTHING = new Uint8Array(0);
 /** Kafka's default of `fetch.max.bytes`. It limits every response, whatever the client allows. */
 const MAX_FETCHED_BYTES = 57_671_680;
 
 export const fetchHandler = defineHandler({
   api: fetch,
   partitions: ['topics', 'partitions', 'partition'],
-  authorize: (_, access) => ({ topics: (topic) => access.topic(Operation.Read, named(topic)) }),
+  // A request need not name the partitions of its session, so each is authorized when it is read.
+  authorize: allowEveryone,
   errorResponse: ({ topics }, errorCode) => ({
     responses: topics.map(({ topic, topicId, partitions }) => ({
       topic,
       topicId,
-      partitions: partitions.map(({ partition }) => ({ partitionIndex: partition, errorCode })),
+      partitions: partitions.map(({ partition }) => ({ partitionIndex: partition, errorCode, highWatermark: -1 })),
     })),
   }),
-  handle({ broker, header, request, respond }) {
-    if (request.sessionId !== 0) {
-      respond({ errorCode: ErrorCode.FETCH_SESSION_ID_NOT_FOUND, responses: [] });
-      return;
-    }
-    const keys = request.topics.flatMap((topic) =>
-      topic.partitions.flatMap(({ partition }) => {
-        const led = findLed(broker, named(topic), partition);
-        return typeof led === 'number' ? [] : [led.replica.state.key];
-      }),
-    );
-    let isOpen = true;
-    const respondIf = (isDue: boolean): boolean => {
-      if (!isOpen) return true;
-      const { responses, bytes, hasNews } = read(broker, request);
-      if (!isDue && !hasNews && bytes < Math.min(request.minBytes, MAX_FETCHED_BYTES)) return false;
-      isOpen = false;
-      broker.stopAwaiting(keys, look);
-      stopClock();
-      if (bytes > 0) countRead(broker, responses, bytes);
-      const taken = { clientId: header.clientId, bytes, now: broker.shell.now() };
-      respond({ responses, throttleTimeMs: broker.quotas.charge(broker.image, READ_RATE, taken) });
-      return true;
-    };
-    const look = (): boolean => respondIf(false);
-    let stopClock = (): unknown => undefined;
-    if (look()) return;
-    stopClock = broker.deadlines.add(broker.shell.now() + request.maxWaitMs, () => {
-      broker.stopAwaiting(keys, look); // even if the last read throws
-      respondIf(true);
-    });
-    broker.awaitMessages(keys, look);
+  handle(exchange) {
+    const { broker, header, request, respond } = exchange;
+    const { fetchSessions } = broker;
+    if (!isIncremental(request)) fetchSessions.close(request.sessionId);
+    const session = isIncremental(request)
+      ? fetchSessions.resume(request, header.version >= USES_IDS, broker.shell.now())
+      : null;
+    if (typeof session === 'number') respond({ errorCode: session, responses: [] });
+    else if (session === null) fetchAll(exchange);
+    else fetchNews(exchange, session);
   },
 });
 
-function countRead(broker: Broker, responses: Response['responses'], bytes: number): void {
-  let messages = 0;
-  for (const { partitions } of responses) {
-    for (const { records } of partitions) messages += countRecords(records ?? NOTHING);
+function fetchAll(exchange: FetchExchange): void {
+  const { broker, header, request } = exchange;
+  const wanted = wantedIn(request);
+  whenDue(
+    exchange,
+    null,
+    () => wanted,
+    (reads) => {
+      const results = readAll(exchange, reads);
+      const opens = request.sessionEpoch === OPENING_EPOCH;
+      const session = opens
+        ? broker.fetchSessions.open(
+            results.map(({ read }) => read.wanted),
+            header.version >= USES_IDS,
+            broker.shell.now(),
+          )
+        : null;
+      const partitions = [...(session?.partitions.values() ?? [])];
+      for (const [place, result] of results.entries()) {
+        const partition = partitions[place];
+        if (partition !== undefined) note(broker, partition, result);
+      }
+      send(exchange, session?.id ?? NO_SESSION, results);
+    },
+  );
+}
+
+function fetchNews(exchange: FetchExchange, session: FetchSession): void {
+  const { broker, access, respond } = exchange;
+  const { epoch } = session;
+  // The ACLs may have changed, or another user may have sent the request.
+  if (!access.isUnrestricted) for (const partition of session.partitions.values()) broker.fetchSessions.wake(partition);
+  const awake = (): SessionPartition[] => [...session.awake].sort((one, other) => one.turn - other.turn);
+  whenDue(exchange, session, awake, (reads) => {
+    if (session.epoch !== epoch) {
+      respond({ errorCode: ErrorCode.INVALID_FETCH_SESSION_EPOCH, sessionId: session.id, responses: [] });
+      return;
+    }
+    const news = readAll(exchange, reads).filter((result) => note(broker, result.read.wanted, result));
+    // Partitions with messages go to the end, so that none starves when responses are full.
+    for (const { read } of news) if (read.bytes > 0) read.wanted.turn = session.turns += 1;
+    send(exchange, session.id, news);
+  });
+}
+
+/** Calls `done` once. `wanted` returns the partitions that may have news. */
+function whenDue<Wanted extends WantedPartition>(
+  exchange: FetchExchange,
+  session: FetchSession | null,
+  wanted: () => readonly Wanted[],
+  done: (reads: readonly PlannedRead<Wanted>[]) => void,
+): void {
+  const { broker, request } = exchange;
+  const minBytes = Math.min(request.minBytes, request.maxBytes, MAX_FETCHED_BYTES);
+  const first = plan(exchange, wanted());
+  const isPointless = first.every(isEarlyError) && first.length === (session?.partitions.size ?? first.length);
+  const bytes = first.reduce((sum, read) => sum + read.bytes, 0);
+  if (
+    request.maxWaitMs <= 0 ||
+    isPointless ||
+    bytes >= minBytes ||
+    isEnough(
+      first.filter((read) => !isEarlyError(read)),
+      minBytes,
+    )
+  ) {
+    done(first);
+    return;
   }
-  broker.traffic.read.add(messages, bytes, broker.shell.now());
+  const known = new Set(first.filter(isEarlyError).map((read) => read.wanted));
+  const keys = first.flatMap(({ replica }) => replica?.state.key ?? []);
+  const onWake = (key: PartitionKey): void => {
+    keys.push(key);
+    broker.awaitMessages([key], look);
+  };
+  let isOpen = true;
+  const stop = (): void => {
+    isOpen = false;
+    stopClock();
+    broker.stopAwaiting(keys, look);
+    if (session?.onWake === onWake) session.onWake = null;
+  };
+  const look = (): boolean => {
+    if (!isOpen) return true;
+    const reads = plan(exchange, wanted());
+    if (
+      !isEnough(
+        reads.filter((read) => !known.has(read.wanted)),
+        minBytes,
+      )
+    )
+      return false;
+    stop();
+    done(reads);
+    return true;
+  };
+  const stopClock = broker.deadlines.add(broker.shell.now() + request.maxWaitMs, () => {
+    stop();
+    done(plan(exchange, wanted()));
+  });
+  broker.awaitMessages(keys, look);
+  if (session !== null) session.onWake = onWake;
 }
 
-function named({ topic, topicId }: Request['topics'][number]): NamedTopic {
-  return { name: topic, topicId };
-}
-
-interface Read {
-  readonly responses: Response['responses'];
-  readonly bytes: number;
-  /** The response contains something that the client must learn at once. */
-  readonly hasNews: boolean;
-}
-
-function read(broker: Broker, { topics, isolationLevel, ...request }: Request): Read {
-  const maxBytes = Math.min(request.maxBytes, MAX_FETCHED_BYTES);
-  const isCommitted = isolationLevel === READ_COMMITTED;
+/** A response ends with the segment, so waiting cannot add to a partition that is behind by one. */
+function isEnough(reads: readonly PlannedRead[], minBytes: number): boolean {
   let bytes = 0;
-  let hasNews = false;
-  const responses = topics.map((topic) => ({
-    topic: topic.topic,
-    topicId: topic.topicId,
-    partitions: topic.partitions.map((partition) => {
-      const response = readPartition(broker, named(topic), partition, { maxBytes: maxBytes - bytes, isCommitted });
-      bytes += response.records?.length ?? 0;
-      hasNews ||= response.errorCode !== ErrorCode.NONE || (response.divergingEpoch ?? null) !== null;
-      return { abortedTransactions: isCommitted ? [] : null, ...response };
-    }),
-  }));
-  return { responses, bytes, hasNews };
+  for (const { errorCode, diverging, extent, wanted } of reads) {
+    if (errorCode !== ErrorCode.NONE || diverging !== undefined || extent?.isBehind === true) return true;
+    bytes += Math.min(extent?.readable ?? 0, Math.max(1, wanted.request.partitionMaxBytes));
+  }
+  return bytes >= minBytes;
 }
 
-function readPartition(
-  broker: Broker,
-  topic: NamedTopic,
-  request: RequestedPartition,
-  { maxBytes, isCommitted }: { readonly maxBytes: number; readonly isCommitted: boolean },
-): PartitionResponse {
-  const { partition, currentLeaderEpoch, fetchOffset, partitionMaxBytes } = request;
-  const led = findLed(broker, topic, partition, currentLeaderEpoch);
-  const nothing = { partitionIndex: partition, highWatermark: -1, records: NOTHING };
-  if (typeof led === 'number') return { ...nothing, errorCode: led };
-  const { log, highWatermark } = led.replica;
-  const diverging = checkPosition(led, request);
-  if (typeof diverging === 'number') return { ...nothing, errorCode: diverging };
-  const { stableEnd } = led.replica;
-  const state = { highWatermark, lastStableOffset: stableEnd, logStartOffset: log.startOffset };
-  if (diverging !== null) return { ...nothing, ...state, errorCode: ErrorCode.NONE, divergingEpoch: diverging };
-  const limit = isCommitted ? stableEnd : highWatermark;
-  const readLog = (): Uint8Array => readMessages(log, fetchOffset, Math.min(maxBytes, partitionMaxBytes), limit);
-  const records = maxBytes <= 0 || fetchOffset >= limit ? NOTHING : broker.logs.attempt(led.replica, readLog);
-  if (records === undefined) return { ...nothing, errorCode: broker.logs.errorOf(led.replica) };
-  const response = { partitionIndex: partition, errorCode: ErrorCode.NONE, ...state, records };
-  if (!isCommitted) return response;
-  const abortedTransactions = log.transactions.abortedWithin(fetchOffset, endOfBatches(records, fetchOffset));
-  return { ...response, abortedTransactions };
+function plan<Wanted extends WantedPartition>(
+  exchange: FetchExchange,
+  wanted: readonly Wanted[],
+): PlannedRead<Wanted>[] {
+  const isCommitted = exchange.request.isolationLevel === READ_COMMITTED;
+  let [maxBytes, isFirst] = [Math.min(exchange.request.maxBytes, MAX_FETCHED_BYTES), true];
+  const reads = wanted.map((partition) => {
+    const read = planRead(exchange, partition, { maxBytes, isFirst, isCommitted });
+    if (!isEarlyError(read)) maxBytes = Math.max(0, maxBytes - read.bytes);
+    isFirst &&= read.bytes === 0;
+    return read;
+  });
+  const rankOf = (read: PlannedRead): number =>
+    read.errorCode === ErrorCode.UNKNOWN_TOPIC_ID ? 1 : 2 * Number(isEarlyError(read));
+  return reads.some(isEarlyError) ? reads.sort((one, other) => rankOf(one) - rankOf(other)) : reads;
 }
 
-/** Returns an error, or where the log departs from what the client has read, or null if the client may read on. */
-function checkPosition(
-  { replica: { log }, leadership }: Led,
-  { fetchOffset, lastFetchedEpoch }: RequestedPartition,
-): ErrorNumber | EpochEnd | null {
-  // Messages of a later epoch can only have come from another log.
-  if (fetchOffset < log.startOffset || lastFetchedEpoch > leadership.epoch) return ErrorCode.OFFSET_OUT_OF_RANGE;
-  const end = lastFetchedEpoch < 0 ? null : leadership.endOf(lastFetchedEpoch);
-  if (end !== null && (end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset)) return end;
-  return fetchOffset > log.endOffset ? ErrorCode.OFFSET_OUT_OF_RANGE : null;
+interface Result<Wanted extends WantedPartition = WantedPartition> {
+  readonly read: PlannedRead<Wanted>;
+  readonly response: PartitionResponse;
+}
+
+function readAll<Wanted extends WantedPartition>(
+  exchange: FetchExchange,
+  reads: readonly PlannedRead<Wanted>[],
+): Result<Wanted>[] {
+  const isCommitted = exchange.request.isolationLevel === READ_COMMITTED;
+  return reads.map((read) => ({ read, response: carryOut(exchange, read, isCommitted) }));
+}
+
+/** Notes what the consumer learns of a partition of its session. Returns whether that is news. */
+function note(broker: Broker, partition: SessionPartition, { read, response }: Result): boolean {
+  const { errorCode, highWatermark, logStartOffset = -1 } = response;
+  const hasMoved = highWatermark !== partition.highWatermark || logStartOffset !== partition.logStartOffset;
+  Object.assign(partition, { highWatermark, logStartOffset });
+  if (errorCode !== ErrorCode.NONE || read.replica === undefined || read.diverging !== undefined) return true;
+  if (partition.request.fetchOffset >= highWatermark) broker.fetchSessions.rest(partition, read.replica.state.key);
+  return hasMoved || read.bytes > 0;
+}
+
+function send({ broker, header, respond }: FetchExchange, sessionId: number, results: readonly Result[]): void {
+  const partitions = results.map(({ response }) => response);
+  let [messages, bytes] = [0, 0];
+  for (const { records } of partitions) {
+    messages += records ? countRecords(records) : 0;
+    bytes += records?.length ?? 0;
+  }
+  const now = broker.shell.now();
+  if (bytes > 0) broker.traffic.read.add(messages, bytes, now);
+  const throttleTimeMs = broker.quotas.charge(broker.image, READ_RATE, { clientId: header.clientId, bytes, now });
+  const responses: Response['responses'] = byTopic(results.map(({ read, response }) => [read.wanted.topic, response]));
+  respond({ sessionId, responses, throttleTimeMs, ...endpointsFor(broker, partitions) });
+}
+
+/** Only neighbours share an entry, since the order of partitions has a meaning. */
+function byTopic<Partition>(entries: readonly (readonly [WantedPartition['topic'], Partition])[]) {
+  const topics: { topic: string; topicId: string; partitions: Partition[] }[] = [];
+  for (const [{ name, topicId }, partition] of entries) {
+    const last = topics.at(-1);
+    if (last?.topic === name && last.topicId === topicId) last.partitions.push(partition);
+    else topics.push({ topic: name, topicId, partitions: [partition] });
+  }
+  return topics;
 }
 
 /**
- * Reads on where compaction has left only batches without messages. Some clients would ask for the same offset again,
- * since they do not look at the offsets of a batch.
+ * Turns a Fetch into one that names all its partitions and has no session. The consumer learns from the response that
+ * its session has ended. Other requests stay as they are.
  */
-function readMessages(log: PartitionLog, offset: number, maxBytes: number, limit: number): Uint8Array {
-  const parts: Uint8Array[] = [];
-  for (let from = offset; ;) {
-    const batches = log.read(from, maxBytes, limit);
-    parts.push(batches);
-    if (batches.length === 0 || hasMessages(batches, offset)) break;
-    from = endOfBatches(batches, from);
-  }
-  return parts.length === 1 && parts[0] !== undefined ? parts[0] : Buffer.concat(parts);
-}
-
-/** Whether there certainly is a message from this offset on. */
-function hasMessages(batches: Uint8Array, from: number): boolean {
-  for (const batch of batchesIn(batches)) {
-    const { baseOffset, lastOffset, count } = must(readHeader(batch), 'a batch');
-    if (count > 0 && (baseOffset >= from || count === lastOffset - baseOffset + 1)) return true;
-  }
-  return false;
+export function withoutSession<Received extends ReadRequest>(broker: Broker, received: Received): Received {
+  if (received.api.key !== fetch.key) return received;
+  const request = received.message as Request;
+  const { fetchSessions } = broker;
+  const usesIds = received.header.version >= USES_IDS;
+  const session = isIncremental(request) ? fetchSessions.resume(request, usesIds, broker.shell.now()) : null;
+  if (typeof session === 'number') return received;
+  const wanted = session === null ? wantedIn(request) : [...session.partitions.values()];
+  fetchSessions.close(request.sessionId);
+  const topics = byTopic(wanted.map(({ topic, request }) => [topic, request]));
+  return {
+    ...received,
+    message: { ...request, topics, forgottenTopicsData: [], sessionId: NO_SESSION, sessionEpoch: CLOSING_EPOCH },
+  };
 }

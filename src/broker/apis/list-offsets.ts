@@ -1,18 +1,27 @@
 /** ListOffsets: the start or the end of a partition, or its first message from a timestamp on. */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
-import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { UNCOMPRESSED } from '../../kafka/protocol/compression.js';
+import { MAX_DECOMPRESSED_BYTES } from '../../kafka/protocol/decompressed-bytes.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
+import { readHeader } from '../../kafka/protocol/record-batch.js';
 import { listOffsets } from '../../kafka/protocol/schemas/records.js';
+import { openValidRecords, type PlaceInTime } from '../../kafka/protocol/stored-records.js';
 import type { Broker } from '../broker.js';
 import type { LogEnd } from '../host-messages.js';
+import type { Replica } from '../replication/replica.js';
 import { Operation } from '../security/access-rules.js';
-import { defineHandler, errorForEachPartition } from './shared/handler.js';
-import { findLed, READ_COMMITTED, type Led } from './shared/topics.js';
+import { defineHandler, errorForEachPartition, type Exchange } from './shared/handler.js';
+import { findLed, READ_COMMITTED } from './shared/topics.js';
 
+type ListExchange = Exchange<typeof listOffsets>;
 type ListResponse = ResponseOf<typeof listOffsets>;
 type ListedPartition = ListResponse['topics'][number]['partitions'][number];
 type RequestedPartition = RequestOf<typeof listOffsets>['topics'][number]['partitions'][number];
 
+/** Values of `replicaId`. All but a consumer see uncommitted messages, and tools may ask a follower too. */
+const CONSUMER = -1;
+const ANY_REPLICA = -2;
 const LATEST = -1;
 const EARLIEST = -2;
 const LARGEST_TIMESTAMP = -3;
@@ -31,23 +40,23 @@ export const listOffsetsHandler = defineHandler({
   partitions: ['topics', 'partitions', 'partitionIndex'],
   authorize: (_, access) => ({ topics: ({ name }) => access.topic(Operation.Describe, name) }),
   errorResponse: errorForEachPartition,
-  handle({ broker, request, respond, header }) {
+  handle(exchange) {
+    const { broker, request, respond, header } = exchange;
     const list = (
       name: string,
       { partitionIndex, currentLeaderEpoch, timestamp }: RequestedPartition,
     ): ListedPartition => {
-      const led = findLed(broker, { name, topicId: NO_UUID }, partitionIndex, currentLeaderEpoch);
-      if (typeof led === 'number') return { partitionIndex, errorCode: led };
       const isKnown = timestamp >= 0 || header.version >= (SINCE[timestamp] ?? Infinity);
       if (!isKnown) return { partitionIndex, errorCode: ErrorCode.UNSUPPORTED_VERSION };
-      const end = request.isolationLevel === READ_COMMITTED ? led.replica.stableEnd : led.replica.highWatermark;
-      const place = broker.logs.attempt(led.replica, () => placeOf(led, { timestamp, end }, header.version));
-      return { partitionIndex, ...(place ?? { errorCode: broker.logs.errorOf(led.replica) }) };
+      const replica = findListed(exchange, name, partitionIndex, currentLeaderEpoch);
+      if (typeof replica === 'number') return { partitionIndex, errorCode: replica };
+      const place = broker.logs.attempt(replica, () => placeOf(exchange, replica, timestamp));
+      return { partitionIndex, ...(place ?? { errorCode: broker.logs.errorOf(replica) }) };
     };
     const topics = new Map<string, Map<number, ListedPartition>>();
     for (const { name, partitions } of request.topics) {
       const listed = topics.get(name) ?? new Map<number, ListedPartition>();
-      topics.set(name, listed);
+      if (partitions.length > 0) topics.set(name, listed);
       for (const partition of partitions) {
         const { partitionIndex } = partition;
         const isTwice = listed.has(partitionIndex);
@@ -59,28 +68,72 @@ export const listOffsetsHandler = defineHandler({
   },
 });
 
-function placeOf(
-  { replica: { log }, leadership }: Led,
-  { timestamp, end }: { readonly timestamp: number; readonly end: number },
-  version: number,
-): Omit<ListedPartition, 'partitionIndex'> {
-  const at = (offset: number, time = -1): Omit<ListedPartition, 'partitionIndex'> => ({
+function findListed(
+  { broker, request }: ListExchange,
+  name: string,
+  partition: number,
+  epoch: number,
+): Replica | ErrorNumber {
+  const led = findLed(broker, { name, topicId: NO_UUID }, partition, epoch);
+  if (typeof led !== 'number') return led.replica;
+  const info = broker.image.findTopic(name)?.info;
+  const mayFollow = led === ErrorCode.NOT_LEADER_OR_FOLLOWER && request.replicaId === ANY_REPLICA;
+  return (mayFollow && info !== undefined ? broker.replicaOf(info, partition) : undefined) ?? led;
+}
+
+type Place = Omit<ListedPartition, 'partitionIndex'>;
+
+function placeOf(exchange: ListExchange, replica: Replica, timestamp: number): Place {
+  const { log, state } = replica;
+  const at = (offset: number, time = -1): Place => ({
     errorCode: ErrorCode.NONE,
     timestamp: time,
     offset,
-    leaderEpoch: timestamp === LATEST ? leadership.epoch : (log.epochAt(offset) ?? leadership.epoch),
+    leaderEpoch: timestamp === LATEST ? state.leaderEpoch : (log.epochAt(offset) ?? state.leaderEpoch),
     oldStyleOffsets: [offset],
   });
   if (timestamp === EARLIEST || timestamp === EARLIEST_LOCAL) return at(log.startOffset);
   if (timestamp < LARGEST_TIMESTAMP) return NOWHERE;
-  const found =
-    timestamp === LATEST ? null : log.findTime(timestamp === LARGEST_TIMESTAMP ? log.maxTimestamp : timestamp);
-  if (found !== null && found.offset < end) return at(found.offset, found.timestamp);
-  if (!leadership.knowsItsEnd) {
-    const isNew = version >= KNOWS_OFFSET_NOT_AVAILABLE;
-    return { errorCode: isNew ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE };
+  const end = visibleEnd(exchange.request, replica);
+  const found = timestamp === LATEST ? null : findTime(log, timestamp);
+  if (found !== null && found.offset < end) {
+    return isUnreadable(exchange, replica, found.offset)
+      ? { errorCode: ErrorCode.INVALID_RECORD }
+      : at(found.offset, found.timestamp);
   }
-  return timestamp === LATEST ? at(end) : NOWHERE;
+  return errorOfUnknownEnd(exchange, replica) ?? (timestamp === LATEST ? at(end) : NOWHERE);
+}
+
+/** As in Kafka, the largest timestamp may be that of a deleted message, as long as its segment exists. */
+function findTime(log: Replica['log'], timestamp: number): PlaceInTime | null {
+  if (timestamp !== LARGEST_TIMESTAMP) return log.findTime(timestamp);
+  return log.maxTimestamp < 0 ? null : log.findTime(log.maxTimestamp, 0);
+}
+
+function visibleEnd({ replicaId, isolationLevel }: ListExchange['request'], replica: Replica): number {
+  if (replicaId !== CONSUMER) return replica.log.endOffset;
+  return isolationLevel === READ_COMMITTED ? replica.stableEnd : replica.highWatermark;
+}
+
+function errorOfUnknownEnd({ request, header }: ListExchange, { leadership }: Replica): Place | null {
+  if (request.replicaId !== CONSUMER || leadership?.knowsItsEnd === true) return null;
+  return {
+    errorCode:
+      header.version >= KNOWS_OFFSET_NOT_AVAILABLE ? ErrorCode.OFFSET_NOT_AVAILABLE : ErrorCode.LEADER_NOT_AVAILABLE,
+  };
+}
+
+/** Kafka applies `max.decompressed.message.bytes` to the records of the batch up to the one that it finds. */
+function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: number): boolean {
+  const { maxDecompressedBytes } = state.intake;
+  if (!broker.options.strict || maxDecompressedBytes >= MAX_DECOMPRESSED_BYTES) return false;
+  const batch = log.read(found, 1, Infinity);
+  if (readHeader(batch)?.compression === UNCOMPRESSED) return false;
+  for (const { content } of openValidRecords(batch)?.((offset) => offset <= found) ?? []) {
+    // The attributes and the timestamp take at least two bytes.
+    if (content.length + 2 > maxDecompressedBytes) return true;
+  }
+  return false;
 }
 
 /** Null: another broker leads the partition, or this one does not know the end of the committed messages yet. */

@@ -1,75 +1,209 @@
 /** Produce: appends a batch to each partition, and responds once as many replicas have it as the client requested. */
 import { must } from '../../assert.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
+import { CODECS, ZSTD } from '../../kafka/protocol/compression.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import type { Request } from '../../kafka/protocol/frames.js';
-import { readHeader } from '../../kafka/protocol/record-batch.js';
+import { HEADER_BYTES, onlyBatchIn, readHeader, sizeOfBatch } from '../../kafka/protocol/record-batch.js';
 import { produce } from '../../kafka/protocol/schemas/records.js';
-import { findUnkeyed } from '../../kafka/protocol/stored-records.js';
 import type { Broker } from '../broker.js';
 import { WRITE_RATE } from '../changing-settings.js';
-import type { Leadership } from '../replication/leadership.js';
+import { refusesLikeKafka } from '../findings.js';
+import { takeIn, type Refusal } from '../log/intake.js';
+import type { Appended } from '../replication/leadership.js';
 import { Operation } from '../security/access-rules.js';
-import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
-import { findLed, findTopic, type NamedTopic } from './shared/topics.js';
+import { defineHandler, type Exchange } from './shared/handler.js';
+import { currentLeaderOf, endpointsFor } from './shared/leader-hints.js';
+import { findLed, findLedIn, findTopic, isUnknownPartition, type Led, type NamedTopic } from './shared/topics.js';
 import { confirmPartition } from './shared/transactions.js';
 
+type ProduceExchange = Exchange<typeof produce>;
 type Response = ResponseOf<typeof produce>;
 type PartitionResponse = Response['responses'][number]['partitionResponses'][number];
 
 const ALL_IN_SYNC = -1;
 const NO_ACKS = 0;
 const NOTHING = new Uint8Array(0);
-const NEEDS_KEY = 'A compacted topic takes no messages without a key.';
+/** The versions that introduced format 2, Zstandard, and hints at the new leader. */
+const NEEDS_FORMAT_2 = 3;
+const KNOWS_ZSTD = 7;
+const NAMES_LEADER = 10;
+/** With these errors, Kafka does not say where the log starts. */
+const WITHOUT_LOG_START: readonly number[] = [
+  ErrorCode.MESSAGE_TOO_LARGE,
+  ErrorCode.RECORD_LIST_TOO_LARGE,
+  ErrorCode.CORRUPT_MESSAGE,
+  ErrorCode.KAFKA_STORAGE_ERROR,
+];
 
 export const produceHandler = defineHandler({
   api: produce,
   partitions: ['topicData', 'partitionData', 'index'],
-  authorize: ({ transactionalId }, access) =>
-    (transactionalId === null ? ErrorCode.NONE : access.transactionalId(Operation.Write, transactionalId)) || {
+  authorize: (request, access) =>
+    (request.transactionalId !== null && isTransactional(request)
+      ? access.transactionalId(Operation.Write, request.transactionalId)
+      : ErrorCode.NONE) || {
       topicData: (topic) => access.topic(Operation.Write, topic),
     },
-  errorResponse: ({ topicData }, errorCode) => ({
-    responses: topicData.map(({ name, topicId, partitionData }) => ({
-      name,
-      topicId,
-      partitionResponses: partitionData.map(({ index }) => ({ index, errorCode })),
-    })),
-  }),
+  errorResponse,
   handle(exchange) {
     const { broker, request, respond } = exchange;
-    const { acks, timeoutMs, topicData, transactionalId } = request;
-    const deadline = broker.shell.now() + timeoutMs;
-    const responses = topicData.map(({ name, topicId }) => ({
-      name,
-      topicId,
-      partitionResponses: [] as PartitionResponse[],
-    }));
-    let open = topicData.reduce((sum, { partitionData }) => sum + partitionData.length, 0);
+    const errorOfAll = findErrorOfAll(exchange);
+    if (errorOfAll !== null) {
+      respond(errorResponse(request, errorOfAll));
+      return;
+    }
+    const deadline = broker.shell.now() + request.timeoutMs;
+    const topics = collectWrites(exchange);
+    const responses = topics.map(({ topic }) => ({ ...topic, partitionResponses: [] as PartitionResponse[] }));
+    let open = topics.reduce((sum, { writes }) => sum + writes.length, 0);
     const respondIfDone = (): void => {
-      if (open === 0) respond({ responses, throttleTimeMs: throttleTimeOf(exchange) });
+      if (open > 0) return;
+      const endpoints = endpointsFor(
+        broker,
+        responses.flatMap(({ partitionResponses }) => partitionResponses),
+      );
+      respond({ responses, throttleTimeMs: throttleTimeOf(exchange), ...endpoints });
     };
     respondIfDone();
-    for (const [place, topic] of topicData.entries()) {
-      for (const { index, records } of topic.partitionData) {
-        write(exchange, { topic, index, records, acks, deadline, transactionalId }, (partition) => {
-          responses[place]?.partitionResponses.push(partition);
+    for (const [place, { topic, writes }] of topics.entries()) {
+      for (const { index, batch, errorCode } of writes) {
+        const done = (outcome: Outcome): void => {
+          const refused = errorCode === null ? outcome : { errorCode };
+          responses[place]?.partitionResponses.push(responseOf(exchange, topic, index, refused));
           open -= 1;
           respondIfDone();
-        });
+        };
+        if (batch === null) done({ errorCode: ErrorCode.NONE });
+        else write(exchange, { topic, index, batch, deadline, done });
       }
     }
   },
 });
 
+function errorResponse({ topicData }: RequestOf<typeof produce>, errorCode: number): Response {
+  return {
+    responses: topicData.map(({ name, topicId, partitionData }) => ({
+      name,
+      topicId,
+      partitionResponses: partitionData.map(({ index }) => ({ index, errorCode, baseOffset: -1 })),
+    })),
+  };
+}
+
+function isTransactional({ topicData }: RequestOf<typeof produce>): boolean {
+  return topicData.some(({ partitionData }) =>
+    partitionData.some(({ records }) => readHeader(records ?? NOTHING)?.isTransactional),
+  );
+}
+
+/** Some flaws of one batch make Kafka refuse all batches of the request. */
+function findErrorOfAll(exchange: ProduceExchange): ErrorNumber | null {
+  const { broker, header, request } = exchange;
+  if (
+    request.transactionalId === null &&
+    isTransactional(request) &&
+    refusesLikeKafka(exchange, 'no-transactional-id', describeNoId)
+  ) {
+    return ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED;
+  }
+  if (!broker.options.strict) return null;
+  for (const topic of request.topicData) {
+    for (const { index, records } of topic.partitionData) {
+      if (sizeOfBatch(records ?? NOTHING, 0) === 'corrupt') return ErrorCode.CORRUPT_MESSAGE;
+      const batch = onlyBatchIn(records ?? NOTHING);
+      if (typeof batch === 'string' || isUnknownPartition(findLedIn(exchange, topic, index))) continue;
+      const compression = readHeader(batch)?.compression;
+      const isUnreadable = compression === undefined || (header.version < KNOWS_ZSTD && compression >= CODECS.length);
+      if (isUnreadable) return ErrorCode.UNKNOWN_SERVER_ERROR;
+    }
+  }
+  return null;
+}
+
+function describeNoId(): string {
+  return 'sent a transactional batch without a transactional id; Apache Kafka responds with TRANSACTIONAL_ID_AUTHORIZATION_FAILED';
+}
+
+/** Of a partition that a request repeats, Kafka writes the last readable batch, and reports the last error. */
+interface Entry {
+  readonly index: number;
+  batch: Uint8Array | null;
+  errorCode: ErrorNumber | null;
+}
+
+function collectWrites(exchange: ProduceExchange): { readonly topic: NamedTopic; readonly writes: Entry[] }[] {
+  const topics = new Map<string, { topic: NamedTopic; writes: Entry[]; known: Map<number, Entry> }>();
+  for (const { name, topicId, partitionData } of exchange.request.topicData) {
+    const own = topics.get(name || topicId) ?? {
+      topic: { name, topicId },
+      writes: [],
+      known: new Map<number, Entry>(),
+    };
+    if (partitionData.length > 0) topics.set(name || topicId, own);
+    for (const { index, records } of partitionData) {
+      let entry = own.known.get(index);
+      if (entry === undefined || !refusesLikeKafka(exchange, 'repeated-partition', describeRepetition)) {
+        entry = { index, batch: null, errorCode: null };
+        own.known.set(index, entry);
+        own.writes.push(entry);
+      }
+      const batch = unwrap(exchange, own.topic, index, records ?? NOTHING);
+      if (typeof batch === 'number') entry.errorCode = batch;
+      else entry.batch = batch;
+    }
+  }
+  return [...topics.values()];
+}
+
+function describeRepetition(): string {
+  return 'sent several batches for one partition in one request; Apache Kafka writes only the last';
+}
+
+/** Makes the checks that Kafka makes before it looks for the partition's leader. */
+function unwrap(
+  exchange: ProduceExchange,
+  topic: NamedTopic,
+  index: number,
+  records: Uint8Array,
+): Uint8Array | ErrorNumber {
+  const { version } = exchange.header;
+  const led = findLedIn(exchange, topic, index);
+  if (isUnknownPartition(led)) return led;
+  const batch = onlyBatchIn(records);
+  if (batch === 'oldFormat')
+    return version < NEEDS_FORMAT_2 ? ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT : ErrorCode.INVALID_RECORD;
+  if (version < KNOWS_ZSTD && sizeOfBatch(records, 0) !== 0 && readHeader(records)?.compression === ZSTD) {
+    const describe = (): string =>
+      `sent Zstandard in version ${version} of Produce; Apache Kafka responds with UNSUPPORTED_COMPRESSION_TYPE`;
+    if (refusesLikeKafka(exchange, 'zstd-in-old-version', describe)) return ErrorCode.UNSUPPORTED_COMPRESSION_TYPE;
+  }
+  if (batch === 'corrupt') return ErrorCode.CORRUPT_MESSAGE;
+  return batch === 'invalid' ? ErrorCode.INVALID_RECORD : batch;
+}
+
+type Outcome = Refusal & Partial<Pick<PartitionResponse, 'baseOffset' | 'logAppendTimeMs' | 'logStartOffset'>>;
+
 interface Write {
   readonly topic: NamedTopic;
   readonly index: number;
-  readonly records: Uint8Array | null;
-  readonly acks: number;
+  readonly batch: Uint8Array;
   /** If not all in-sync replicas have the batch by then, the client learns that the outcome is unknown. */
   readonly deadline: number;
-  readonly transactionalId: string | null;
+  readonly done: (outcome: Outcome) => void;
+}
+
+function responseOf(
+  { broker, header: { version } }: ProduceExchange,
+  topic: NamedTopic,
+  index: number,
+  outcome: Outcome,
+): PartitionResponse {
+  const response = { index, baseOffset: -1, ...outcome };
+  const hasMoved = outcome.errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER && version >= NAMES_LEADER;
+  return hasMoved
+    ? { ...response, currentLeader: currentLeaderOf(broker, findTopic(broker, topic)?.info.name ?? '', index) }
+    : response;
 }
 
 /** With `acks=0` the response is not sent. */
@@ -95,91 +229,71 @@ function throttleTimeOf({ broker, header, request }: Exchange<typeof produce>): 
   return broker.quotas.charge(broker.image, WRITE_RATE, { clientId: header.clientId, bytes, now: broker.shell.now() });
 }
 
-function write(exchange: RequestContext, request: Write, done: (response: PartitionResponse) => void): void {
+/** `transaction`: see `Leadership.append`. */
+function write(exchange: ProduceExchange, request: Write, transaction: number | null = null): void {
   const { broker } = exchange;
-  const appended = append(broker, request, null);
-  if (appended !== 'unconfirmed') {
-    finish(broker, request, appended, done);
+  const { acks } = exchange.request;
+  const { topic, index, deadline, done } = request;
+  const led = acks < ALL_IN_SYNC || acks > 1 ? ErrorCode.INVALID_REQUIRED_ACKS : findLed(broker, topic, index);
+  if (typeof led === 'number') {
+    done({ errorCode: led });
     return;
   }
-  const { producerId, producerEpoch } = must(readHeader(request.records ?? NOTHING), 'a batch that was checked');
-  const topic = must(findTopic(broker, request.topic), 'the topic of a partition that is led here').info.name;
-  const { transactionalId } = request;
+  const appended = append(exchange, led, request.batch, transaction);
+  const logStartOffset = led.replica.log.startOffset;
+  if (appended === 'unconfirmed') confirm(exchange, request);
+  else if ('errorCode' in appended)
+    done(WITHOUT_LOG_START.includes(appended.errorCode) ? appended : { ...appended, logStartOffset });
+  else {
+    const { baseOffset, lastOffset, logAppendTimeMs } = appended;
+    const finish = (errorCode: ErrorNumber): void => done({ errorCode, baseOffset, logAppendTimeMs, logStartOffset });
+    if (acks === ALL_IN_SYNC) led.leadership.whenCommitted(lastOffset, broker.deadlines, deadline, finish);
+    else finish(ErrorCode.NONE);
+  }
+}
+
+/** Writes the first batch of a transaction once the metadata has confirmed its partition. */
+function confirm(exchange: ProduceExchange, request: Write): void {
+  const { transactionalId } = exchange.request;
   if (transactionalId === null) {
-    finish(broker, request, ErrorCode.INVALID_TXN_STATE, done);
+    request.done({ errorCode: ErrorCode.INVALID_TXN_STATE });
     return;
   }
+  const { producerId, producerEpoch } = must(readHeader(request.batch), 'a batch that was checked');
+  const topic = must(findTopic(exchange.broker, request.topic), 'the topic of a partition that is led here').info.name;
   const producer = { transactionalId, producerId, producerEpoch };
   confirmPartition(exchange, producer, { topic, partition: request.index }, (confirmed) => {
-    if (typeof confirmed === 'number') finish(broker, request, confirmed, done);
-    else {
-      const next = append(broker, request, confirmed.number);
-      finish(broker, request, next === 'unconfirmed' ? ErrorCode.INVALID_TXN_STATE : next, done);
-    }
+    if (typeof confirmed === 'number') request.done({ errorCode: confirmed });
+    else write(exchange, request, confirmed.number);
   });
 }
 
-function finish(
-  broker: Broker,
-  request: Write,
-  appended: Appended | ErrorNumber,
-  done: (response: PartitionResponse) => void,
-): void {
-  const { index, acks, deadline } = request;
-  if (typeof appended === 'number') {
-    const reasons = appended === ErrorCode.INVALID_RECORD ? reasonsFor(broker, request) : {};
-    done({ index, errorCode: appended, baseOffset: -1, ...reasons });
-    return;
-  }
-  const { lastOffset, leadership, ...placed } = appended;
-  if (acks !== ALL_IN_SYNC) {
-    done({ index, errorCode: ErrorCode.NONE, ...placed });
-    return;
-  }
-  leadership.whenCommitted(lastOffset, broker.deadlines, deadline, (errorCode) => {
-    done({ index, errorCode, ...(errorCode === ErrorCode.NONE ? placed : { baseOffset: -1 }) });
-  });
-}
-
-/** Names the messages that make a batch invalid, so that the producer can send the others again. */
-function reasonsFor(
-  broker: Broker,
-  { topic, index, records }: Write,
-): Pick<PartitionResponse, 'recordErrors' | 'errorMessage'> {
-  const led = findLed(broker, topic, index);
-  const isCompacted = typeof led !== 'number' && led.replica.state.compaction !== null;
-  const places = isCompacted && records !== null && records.length > 0 ? findUnkeyed(records) : null;
-  if (places === null || places.length === 0) return {};
-  const recordErrors = places.map((batchIndex) => ({ batchIndex, batchIndexErrorMessage: NEEDS_KEY }));
-  return { recordErrors, errorMessage: NEEDS_KEY };
-}
-
-interface Appended extends Pick<PartitionResponse, 'baseOffset' | 'logAppendTimeMs' | 'logStartOffset'> {
-  readonly lastOffset: number;
-  readonly leadership: Leadership;
-}
-
-/** `transaction`: see `Leadership.append`. */
 function append(
-  broker: Broker,
-  { topic, index, records, acks }: Write,
+  exchange: ProduceExchange,
+  { replica, leadership }: Led,
+  given: Uint8Array,
   transaction: number | null,
-): Appended | ErrorNumber | 'unconfirmed' {
-  if (acks < ALL_IN_SYNC || acks > 1) return ErrorCode.INVALID_REQUIRED_ACKS;
-  const led = findLed(broker, topic, index);
-  if (typeof led === 'number') return led;
-  const { replica, leadership } = led;
-  if (records === null || records.length === 0) return ErrorCode.INVALID_RECORD;
-  if (!broker.logs.hasRoom(records.length)) return ErrorCode.KAFKA_STORAGE_ERROR;
-  const { endOffset } = replica.log;
-  const appended =
-    broker.logs.attempt(replica, () =>
-      leadership.append(records, { acks, unixMs: broker.shell.unixMs(), transaction }),
-    ) ?? ErrorCode.KAFKA_STORAGE_ERROR;
-  if (typeof appended === 'number' || appended === 'unconfirmed') return appended;
-  const messages = replica.log.endOffset - endOffset;
-  // A repeated batch is already in the log, and is not counted again.
-  if (messages > 0) broker.traffic.written.add(messages, records.length, broker.shell.now());
-  broker.grew(replica, records.length);
-  return { ...appended, leadership, logStartOffset: replica.log.startOffset };
+): Appended | Refusal | 'unconfirmed' {
+  const { broker, request } = exchange;
+  const { state, log } = replica;
+  if (request.acks === ALL_IN_SYNC && state.isr.length < state.minInsyncReplicas)
+    return { errorCode: ErrorCode.NOT_ENOUGH_REPLICAS };
+  if (given.length < HEADER_BYTES) return { errorCode: ErrorCode.CORRUPT_MESSAGE };
+  const unixMs = broker.shell.unixMs();
+  const refuses = (rule: string, describe: () => string): boolean => refusesLikeKafka(exchange, rule, describe);
+  const batch = takeIn(given, state, { unixMs, isStrict: broker.options.strict, refuses });
+  if ('errorCode' in batch) return batch;
+  if (!broker.logs.hasRoom(batch.length)) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
+  const { endOffset } = log;
+  const appended = broker.logs.attempt(replica, () => leadership.append(batch, { unixMs, transaction }));
+  countWritten(broker, replica, log.endOffset - endOffset, batch.length);
+  if (appended === undefined) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
+  return typeof appended === 'number' ? { errorCode: appended } : appended;
+}
+
+/** A repeated batch is already in the log, and is not counted again. */
+function countWritten(broker: Broker, replica: Led['replica'], messages: number, bytes: number): void {
+  if (messages === 0) return;
+  broker.traffic.written.add(messages, bytes, broker.shell.now());
+  broker.grew(replica, bytes);
 }

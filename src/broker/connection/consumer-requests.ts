@@ -8,6 +8,7 @@ import { fetch } from '../../kafka/protocol/schemas/records.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import { partitionId } from '../../metadata/model.js';
 import type { Broker } from '../broker.js';
+import { isIncremental, wantedIn } from '../fetch-sessions.js';
 import type { ConsumerActivity } from '../host-messages.js';
 import { findLed } from '../apis/shared/topics.js';
 
@@ -35,9 +36,10 @@ export class ConsumerRequests {
     this.#syncs.delete(connection);
   }
 
-  /** The generations of groups begin again after a reset. */
+  /** The generations of groups begin again after a reset, and no fetch session outlives it. */
   reset(): void {
     this.#syncs.clear();
+    this.#broker.fetchSessions.reset();
   }
 
   describe(): ConsumerActivity {
@@ -49,14 +51,14 @@ export class ConsumerRequests {
   }
 
   /** A consumer whose offset is out of range will take another position. */
-  *#validPartitions({ topics }: RequestOf<typeof fetch>): Generator<string, void, void> {
-    for (const { topic: name, topicId, partitions } of topics) {
-      for (const { partition, currentLeaderEpoch, fetchOffset } of partitions) {
-        const led = findLed(this.#broker, { name, topicId }, partition, currentLeaderEpoch);
-        if (typeof led === 'number') continue;
-        const { log, state } = led.replica;
-        if (fetchOffset >= log.startOffset && fetchOffset <= log.endOffset) yield partitionId(state.topic, partition);
-      }
+  *#validPartitions(request: RequestOf<typeof fetch>): Generator<string, void, void> {
+    const session = isIncremental(request) ? this.#broker.fetchSessions.find(request.sessionId) : undefined;
+    for (const { topic, request: wanted } of session?.partitions.values() ?? wantedIn(request)) {
+      const { partition, currentLeaderEpoch, fetchOffset } = wanted;
+      const led = findLed(this.#broker, topic, partition, currentLeaderEpoch);
+      if (typeof led === 'number') continue;
+      const { log, state } = led.replica;
+      if (fetchOffset >= log.startOffset && fetchOffset <= log.endOffset) yield partitionId(state.topic, partition);
     }
   }
 }

@@ -2,6 +2,7 @@
  * Disturbs the requests of clients on purpose, for tests: the next ones of an API, a topic or a partition are answered
  * with an error, or late. Also keeps a record of all requests and responses while a test wants one.
  */
+import { withoutSession } from '../apis/fetch.js';
 import { wantsResponse } from '../apis/produce.js';
 import type { Broker } from '../broker.js';
 import type { ClientRequest, Disturbance } from '../host-messages.js';
@@ -36,8 +37,13 @@ export class DisturbedClients {
   }
 
   /** Does the same as the function `dispatch`, unless the request is to be disturbed. */
-  dispatch(broker: Broker, request: ReceivedRequest, send: Respond): void {
-    const respond = this.#record === null ? send : this.#recorded(broker, request, send);
+  dispatch(broker: Broker, received: ReceivedRequest, send: Respond): void {
+    const respond = this.#record === null ? send : this.#recorded(broker, received, send);
+    // A fault can select and refuse only the partitions that a request names.
+    const isAtRisk = this.#disturbances.some(
+      ({ api, left }) => (api ?? 'Fetch') === 'Fetch' && Atomics.load(left, 0) > 0,
+    );
+    const request = isAtRisk ? withoutSession(broker, received) : received;
     const found = this.#disturbances.find((each) => isMeant(broker, request, each) && takeOne(each.left));
     if (found === undefined) dispatch(broker, request, respond);
     else if (found.delayMs === 0) dispatchDisturbed(broker, request, found, respond);

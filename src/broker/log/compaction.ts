@@ -22,6 +22,8 @@ const MAX_KEY_BYTES = 64 * 1024 * 1024;
 const ENTRY_BYTES = 64;
 /** A producer that was silent for this long may lose its sequence numbers. Kafka's `producer.id.expiration.ms`. */
 const PRODUCER_EXPIRES_MS = 86_400_000;
+/** In the year 37,000. Timestamps are stored relative to the horizon, and clients may add them up as doubles. */
+const LATEST_HORIZON_MS = 2 ** 50;
 
 export interface CompactionTerms extends CompactionSettings {
   readonly unixMs: number;
@@ -145,7 +147,7 @@ export class Compaction {
   }
 
   get #newHorizon(): number {
-    return this.#terms.unixMs + this.#terms.deleteRetentionMs;
+    return Math.min(this.#terms.unixMs + this.#terms.deleteRetentionMs, LATEST_HORIZON_MS);
   }
 
   /** The end of what was compacted, for the next time. */

@@ -12,7 +12,7 @@ import { COPY, findDamage, openSegments, rescueSegments, type Damage, type Openi
 import { LogTransactions } from './log-transactions.js';
 import { Producers } from './producers.js';
 import { Rolling, type RollingSettings } from './rolling.js';
-import { isIntact, offsetName, Segment } from './segment.js';
+import { isIntact, offsetName, Segment, type Extent } from './segment.js';
 
 export interface EpochStart {
   readonly epoch: number;
@@ -23,6 +23,14 @@ export interface EpochEnd {
   /** The highest epoch in the log that is not above the requested one. -1: there is none. */
   readonly epoch: number;
   readonly endOffset: number;
+}
+
+export interface LogExtent extends Extent {
+  readonly segment: Segment;
+  /** The size of all batches of the segment from `position` up to the limit. */
+  readonly readable: number;
+  /** The limit lies in a later segment. */
+  readonly isBehind: boolean;
 }
 
 export type WriteSettings = RollingSettings & FlushSettings;
@@ -205,13 +213,22 @@ export class PartitionLog {
    * `limit`.
    */
   read(offset: number, maxBytes: number, limit: number): Uint8Array {
+    const found = this.find(offset, maxBytes, limit);
+    return found === null ? new Uint8Array(0) : found.segment.read(found.position, found.length);
+  }
+
+  /** Finds what `read` would return. Null: nothing. */
+  find(offset: number, maxBytes: number, limit: number): LogExtent | null {
     for (let place = this.#placeOf(offset); place < this.#segments.length; place += 1) {
       const segment = must(this.#segments[place], 'a segment');
       const found = segment.find(offset, maxBytes, limit);
-      if (found !== null) return segment.read(found.position, found.length);
+      if (found !== null) {
+        const isBehind = segment.endOffset <= limit && place < this.#segments.length - 1;
+        return { ...found, segment, readable: segment.bytesBefore(limit, found), isBehind };
+      }
       if (segment.endOffset >= limit) break;
     }
-    return new Uint8Array(0);
+    return null;
   }
 
   /** Returns where an epoch ends in this log, for followers whose log may have diverged (KIP-101). */
@@ -228,12 +245,12 @@ export class PartitionLog {
   }
 
   /** Finds the first record with this timestamp or a later one. */
-  findTime(timestamp: number): PlaceInTime | null {
+  findTime(timestamp: number, from = this.#startOffset): PlaceInTime | null {
     for (const segment of this.#segments) {
       if (segment.maxTimestamp < timestamp) continue;
       for (const { position, bytes, lastOffset } of segment.batchesSince(timestamp)) {
-        if (lastOffset < this.#startOffset) continue;
-        const found = findTimeIn(segment.read(position, bytes), timestamp, this.#startOffset);
+        if (lastOffset < from) continue;
+        const found = findTimeIn(segment.read(position, bytes), timestamp, from);
         if (found !== null) return found;
       }
     }

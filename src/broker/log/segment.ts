@@ -162,6 +162,11 @@ export class Segment {
     return end === start ? null : { position: start, length: end - start };
   }
 
+  /** The size of the batches from the start of the extent on that do not reach `limit`. */
+  bytesBefore(limit: number, { position }: Extent): number {
+    return (this.#endOffset <= limit ? this.#bytes : this.#lastEnd(position, Infinity, limit)) - position;
+  }
+
   /** The end of the complete batches from `start` to `most`, or of the first one. None of them reaches `limit`. */
   #lastEnd(start: number, most: number, limit: number): number {
     // All batches before an entry are complete. Those after it are checked one by one.

@@ -6,16 +6,14 @@ import { must } from '../../assert.js';
 import type { ErrorValue } from '../../errors.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import {
-  faultOf,
   markerBatch,
   placeBatch,
   readHeader,
   stampBatch,
-  type BatchFault,
   type BatchHeader,
   type Marker,
 } from '../../kafka/protocol/record-batch.js';
-import { findUnkeyed, mendMaxTimestamp } from '../../kafka/protocol/stored-records.js';
+import { mendMaxTimestamp } from '../../kafka/protocol/stored-records.js';
 import type { Deadlines } from '../deadlines.js';
 import type { EpochEnd, PartitionLog } from '../log/partition-log.js';
 import type { PartitionState } from '../log/partition-state.js';
@@ -74,7 +72,6 @@ const UNHEARD: Readonly<Follower> = {
 };
 
 export interface AppendTerms {
-  readonly acks: number;
   readonly unixMs: number;
   readonly transaction: number | null;
 }
@@ -91,12 +88,6 @@ interface CommitWait {
   readonly lastOffset: number;
   readonly done: (error: ErrorNumber) => void;
 }
-
-const FAULTS: Readonly<Record<BatchFault, ErrorNumber>> = {
-  oldFormat: ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT,
-  corrupt: ErrorCode.CORRUPT_MESSAGE,
-  invalid: ErrorCode.INVALID_RECORD,
-};
 
 export interface LeadershipTerms {
   readonly brokerId: number;
@@ -147,8 +138,10 @@ export class Leadership {
 
   /** Where an epoch ends, for clients. As in Kafka, that is also known for epochs in which nothing was written. */
   endOf(epoch: number): EpochEnd {
-    if (epoch < 0 || epoch > this.epoch) return { epoch: -1, endOffset: -1 };
+    if (epoch === -1 || epoch > this.epoch) return { epoch: -1, endOffset: -1 };
     const end = this.#log.endOf(epoch);
+    // Kafka forgets the epochs of deleted messages.
+    if (end.endOffset <= this.#log.startOffset) return { epoch, endOffset: this.#log.startOffset };
     return epoch === this.epoch || end.epoch === -1 ? { epoch, endOffset: end.endOffset } : end;
   }
 
@@ -175,14 +168,12 @@ export class Leadership {
   }
 
   /**
+   * The batch must have passed `takeIn`.
    * `transaction`: the number of the producer's open transaction, if the metadata confirmed that it has this partition.
    * Returns 'unconfirmed' for the first batch of a transaction without that.
    */
-  append(batch: Uint8Array, { acks, unixMs, transaction }: AppendTerms): Appended | ErrorNumber | 'unconfirmed' {
-    const { isr, minInsyncReplicas, stampsOnAppend } = this.#state;
-    if (acks === -1 && isr.length < minInsyncReplicas) return ErrorCode.NOT_ENOUGH_REPLICAS;
-    const error = errorIn(batch, this.#state);
-    if (error !== null) return error;
+  append(batch: Uint8Array, { unixMs, transaction }: AppendTerms): Appended | ErrorNumber | 'unconfirmed' {
+    const { stampsOnAppend } = this.#state;
     const header = must(readHeader(batch), 'a batch');
     const verdict = this.#log.producers.judge(header);
     if (verdict.kind === 'outOfOrder') return ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
@@ -370,12 +361,4 @@ function keepsUp({ caughtUpAt }: Follower, now: number): boolean {
 
 function forgetProgress(follower: Follower): void {
   Object.assign(follower, UNHEARD, { startOffset: follower.startOffset });
-}
-
-/** Null: the topic accepts the batch. */
-function errorIn(batch: Uint8Array, { maxMessageBytes, compaction }: PartitionState): ErrorNumber | null {
-  if (batch.length > maxMessageBytes) return ErrorCode.MESSAGE_TOO_LARGE;
-  const fault = faultOf(batch);
-  if (fault !== null) return FAULTS[fault];
-  return compaction === null || findUnkeyed(batch)?.length === 0 ? null : ErrorCode.INVALID_RECORD;
 }

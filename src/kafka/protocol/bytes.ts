@@ -82,13 +82,25 @@ export class ByteReader {
 
   /** At most 64 bits, of which numbers above 2^53 lose the lowest. n is stored as 2n, and -n as 2n - 1. */
   signedVarint(): number {
-    let value = 0;
-    for (let shift = 0; shift < 70; shift += 7) {
-      const byte = this.uint8();
-      value += (byte & 0x7f) * 2 ** shift;
-      if (byte < 0x80) return value % 2 === 0 ? value / 2 : -(value + 1) / 2;
+    let byte = this.uint8();
+    const isNegative = (byte & 1) === 1;
+    let value = (byte & 0x7f) >> 1;
+    for (let weight = 0x40; byte >= 0x80; weight *= 0x80) {
+      if (weight > TWO_TO_63) throw new MalformedMessage('a number of variable length does not end');
+      byte = this.uint8();
+      value += (byte & 0x7f) * weight;
     }
-    throw new MalformedMessage('a number of variable length does not end');
+    return isNegative ? -value - 1 : value;
+  }
+
+  /** As `signedVarint`, but exact and slow. */
+  signedVarlong(): bigint {
+    const start = this.#at;
+    this.signedVarint();
+    const value = this.#bytes
+      .subarray(start, this.#at)
+      .reduceRight((sum, byte) => (sum << 7n) | BigInt(byte & 0x7f), 0n);
+    return BigInt.asIntN(64, (value >> 1n) ^ -(value & 1n));
   }
 
   /** An unsigned number of up to four bytes, the lowest first. */
@@ -239,6 +251,14 @@ function lengthOfVarint(value: number): number {
   let length = 1;
   for (let bound = 0x80; value >= bound; bound *= 0x80) length += 1;
   return length;
+}
+
+/** See `ByteReader.signedVarlong`. */
+export function encodeSignedVarlong(value: bigint): Uint8Array {
+  const bytes: number[] = [];
+  let rest = BigInt.asUintN(64, (value << 1n) ^ (BigInt.asIntN(64, value) >> 63n));
+  for (; rest >= 0x80n; rest >>= 7n) bytes.push(Number(rest & 0x7fn) | 0x80);
+  return Uint8Array.of(...bytes, Number(rest));
 }
 
 function zigzag(value: number): number {

@@ -1,5 +1,5 @@
 /** The compression of the records in a batch, by the number that its header contains. */
-import { constants, gunzipSync, gzipSync } from 'node:zlib';
+import { constants, gunzipSync, gzipSync, inflateRawSync } from 'node:zlib';
 import { type ByteReader, MalformedMessage } from './bytes.js';
 import { MAX_DECOMPRESSED_BYTES, TooMuchContent } from './decompressed-bytes.js';
 import { decompressLz4, frameLz4, readLz4Descriptor } from './lz4.js';
@@ -10,6 +10,8 @@ export const UNCOMPRESSED = 0;
 export const GZIP = 1;
 export const ZSTD = 4;
 const GZIP_MAGIC = 0x1f8b;
+const GZIP_HEADER_BYTES = 10;
+const GZIP_TRAILER_BYTES = 8;
 
 interface Codec {
   /** As in the setting `compression.type`. */
@@ -50,8 +52,17 @@ export function compressGzip(bytes: Uint8Array, level: number = constants.Z_BEST
   return gzipSync(bytes, { level });
 }
 
+/** Java ignores bytes after the data, and Node does not. */
 function decompressGzip(bytes: Uint8Array): Uint8Array {
-  return gunzipSync(bytes, { maxOutputLength: MAX_DECOMPRESSED_BYTES });
+  const limit = { maxOutputLength: MAX_DECOMPRESSED_BYTES };
+  try {
+    return gunzipSync(bytes, limit);
+  } catch (error) {
+    if ((error as { readonly code?: unknown }).code !== 'Z_DATA_ERROR') throw error;
+    const inflated: unknown = inflateRawSync(bytes.subarray(GZIP_HEADER_BYTES), { ...limit, info: true });
+    const { bytesWritten } = (inflated as { readonly engine: { readonly bytesWritten: number } }).engine;
+    return gunzipSync(bytes.subarray(0, GZIP_HEADER_BYTES + bytesWritten + GZIP_TRAILER_BYTES), limit);
+  }
 }
 
 function readGzipMagic(from: ByteReader): void {

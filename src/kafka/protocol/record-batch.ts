@@ -84,12 +84,14 @@ export function readHeader(bytes: Uint8Array, at = 0): BatchHeader | null {
   };
 }
 
-/** `batches`: complete batches, one after another. */
+/** `batches`: one after another. An incomplete one at the end is ignored. */
 export function countRecords(batches: Uint8Array): number {
   const view = new DataView(batches.buffer, batches.byteOffset, batches.length);
   let count = 0;
-  for (let at = 0; at < batches.length; at += view.getInt32(at + LENGTH) + PREFIX_BYTES) {
-    count += view.getInt32(at + COUNT);
+  for (let at = 0; at + HEADER_BYTES <= batches.length;) {
+    const end = at + view.getInt32(at + LENGTH) + PREFIX_BYTES;
+    if (end <= batches.length) count += view.getInt32(at + COUNT);
+    at = end;
   }
   return count;
 }
@@ -113,13 +115,34 @@ export function endOfBatches(batches: Uint8Array, start: number): number {
 
 export type BatchFault = 'oldFormat' | 'corrupt' | 'invalid';
 
+/** The length of a message of the oldest format without key and value. */
+const SMALLEST_LENGTH = 14;
+
+/** The size of the batch that begins here. 0: it is incomplete. */
+export function sizeOfBatch(bytes: Uint8Array, at: number): number | 'corrupt' {
+  if (bytes.length - at < PREFIX_BYTES) return 0;
+  const length = new DataView(bytes.buffer, bytes.byteOffset + at, PREFIX_BYTES).getInt32(LENGTH);
+  if (length < SMALLEST_LENGTH || (bytes[at + MAGIC] ?? 0) > 2) return 'corrupt';
+  return at + PREFIX_BYTES + length > bytes.length ? 0 : PREFIX_BYTES + length;
+}
+
+/** Returns the single batch that a client sent. As in Kafka, an incomplete one after it is ignored. */
+export function onlyBatchIn(bytes: Uint8Array): Uint8Array | BatchFault {
+  const size = sizeOfBatch(bytes, 0);
+  if (size === 'corrupt') return size;
+  if (size === 0) return 'invalid';
+  if (bytes[MAGIC] !== 2) return 'oldFormat';
+  const next = sizeOfBatch(bytes, size);
+  if (next !== 0) return next === 'corrupt' ? next : 'invalid';
+  return size === bytes.length ? bytes : bytes.subarray(0, size);
+}
+
 /** Checks the single batch that a client sent. Null: it is valid. */
-export function faultOf(bytes: Uint8Array): BatchFault | null {
-  if (bytes.length > MAGIC && (bytes[MAGIC] as number) < 2) return 'oldFormat';
+export function faultOf(given: Uint8Array): BatchFault | null {
+  const bytes = onlyBatchIn(given);
+  if (typeof bytes === 'string') return bytes;
   const header = readHeader(bytes);
-  if (header === null || bytes[MAGIC] !== 2) return 'corrupt';
-  if (header.bytes !== bytes.length) return 'invalid'; // exactly one complete batch for each partition
-  if (!hasRightChecksum(bytes)) return 'corrupt';
+  if (header === null || !hasRightChecksum(bytes)) return 'corrupt';
   const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
   const fits = header.count > 0 && header.count === view.getInt32(LAST_OFFSET_DELTA) + 1;
   return header.isControl || !fits || header.count > MAX_BATCH_RECORDS ? 'invalid' : null;
@@ -142,12 +165,19 @@ export function placeBatch(bytes: Uint8Array, baseOffset: number, leaderEpoch: n
 export function stampBatch(bytes: Uint8Array, timestamp: number): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
   view.setInt16(ATTRIBUTES, view.getInt16(ATTRIBUTES) | LOG_APPEND_TIME);
-  for (const place of [BASE_TIMESTAMP, MAX_TIMESTAMP]) setInt64(view, place, timestamp);
+  setInt64(view, MAX_TIMESTAMP, timestamp);
   view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
 }
 
+/** The base timestamp without the rounding of numbers above 2^53. */
+export function exactBaseTimestamp(bytes: Uint8Array): bigint {
+  return new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES).getBigInt64(BASE_TIMESTAMP);
+}
+
+/** The records then have their own timestamps, whatever the batch said before. */
 export function setMaxTimestamp(bytes: Uint8Array, timestamp: number): void {
   const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
+  view.setInt16(ATTRIBUTES, view.getInt16(ATTRIBUTES) & ~LOG_APPEND_TIME);
   setInt64(view, MAX_TIMESTAMP, timestamp);
   view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
 }
@@ -167,22 +197,26 @@ export function resentBatch(batch: Uint8Array, { producerId, producerEpoch, base
   return bytes;
 }
 
-export type Rewritten = Pick<BatchHeader, 'count' | 'compression' | 'deleteHorizonMs'>;
+export interface Rewritten extends Pick<BatchHeader, 'count' | 'compression' | 'deleteHorizonMs'> {
+  /** Default: the delete horizon, or that of the batch. */
+  readonly baseTimestamp?: bigint;
+}
 
 /** Copies a batch with other records. Its offsets and its producer's sequence numbers stay. */
 export function rewriteBatch(
   batch: Uint8Array,
   records: Uint8Array,
-  { count, compression, deleteHorizonMs }: Rewritten,
+  { count, compression, deleteHorizonMs, baseTimestamp }: Rewritten,
 ): Uint8Array {
   const bytes = new Uint8Array(HEADER_BYTES + records.length);
   bytes.set(batch.subarray(0, HEADER_BYTES));
   bytes.set(records, HEADER_BYTES);
   const view = new DataView(bytes.buffer);
-  const attributes = (view.getInt16(ATTRIBUTES) & ~COMPRESSION) | compression;
+  const attributes = (view.getInt16(ATTRIBUTES) & ~COMPRESSION & ~DELETE_HORIZON) | compression;
   view.setInt32(LENGTH, bytes.length - PREFIX_BYTES);
   view.setInt16(ATTRIBUTES, deleteHorizonMs === null ? attributes : attributes | DELETE_HORIZON);
-  if (deleteHorizonMs !== null) setInt64(view, BASE_TIMESTAMP, deleteHorizonMs);
+  if (baseTimestamp !== undefined) view.setBigInt64(BASE_TIMESTAMP, baseTimestamp);
+  else if (deleteHorizonMs !== null) setInt64(view, BASE_TIMESTAMP, deleteHorizonMs);
   view.setInt32(COUNT, count);
   view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
   return bytes;

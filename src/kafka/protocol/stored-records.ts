@@ -1,14 +1,14 @@
 /** The records of a batch in a log, with any compression: their keys, and copies of the batch with fewer of them. */
 import { must } from '../../assert.js';
-import { ByteReader, ByteWriter, lengthOfSignedVarint, MalformedMessage } from './bytes.js';
+import { ByteReader, ByteWriter, encodeSignedVarlong, lengthOfSignedVarint, MalformedMessage } from './bytes.js';
 import { compressGzip, decompress, GZIP, UNCOMPRESSED } from './compression.js';
 import {
+  exactBaseTimestamp,
   HEADER_BYTES,
   MAX_BATCH_RECORDS,
   readHeader,
   rewriteBatch,
   setMaxTimestamp,
-  type BatchHeader,
 } from './record-batch.js';
 
 export interface StoredRecord {
@@ -17,9 +17,14 @@ export interface StoredRecord {
   /** Null: it is a tombstone, which deletes its key. */
   readonly value: Uint8Array | null;
   readonly timestamp: number;
+  /** Present only where `timestamp` may be rounded. */
+  readonly exactTimestamp?: bigint;
   /** Everything that follows the timestamp. */
   readonly content: Uint8Array;
 }
+
+/** Sums and differences of times below this are exact, and so is their encoding. */
+const EXACT_BELOW = 2 ** 51;
 
 type RecordFilter = (offset: number, timestamp: number, hasKey: boolean) => boolean;
 
@@ -31,13 +36,12 @@ export type RecordScan = (isWanted?: RecordFilter) => Generator<StoredRecord, vo
  * can hold millions. This call and the scans throw `MalformedMessage` if the records cannot be read.
  */
 export function openRecords(batch: Uint8Array): RecordScan {
-  const header = must(readHeader(batch), 'a batch');
-  const bytes = decompress(header.compression, batch.subarray(HEADER_BYTES));
-  return (isWanted = () => true) => scanRecords(header, bytes, isWanted);
+  const bytes = decompress(must(readHeader(batch), 'a batch').compression, batch.subarray(HEADER_BYTES));
+  return (isWanted = () => true) => scanRecords(batch, bytes, isWanted);
 }
 
-function* scanRecords(header: BatchHeader, bytes: Uint8Array, isWanted: RecordFilter): ReturnType<RecordScan> {
-  const { count, baseOffset, baseTimestamp, maxTimestamp, hasAppendTime } = header;
+function* scanRecords(batch: Uint8Array, bytes: Uint8Array, isWanted: RecordFilter): ReturnType<RecordScan> {
+  const { count, baseOffset, baseTimestamp, maxTimestamp, hasAppendTime } = must(readHeader(batch), 'a batch');
   const from = new ByteReader(bytes);
   const position = (): number => bytes.length - from.left;
   const field = (length: number, end: number): Uint8Array | null =>
@@ -45,7 +49,13 @@ function* scanRecords(header: BatchHeader, bytes: Uint8Array, isWanted: RecordFi
   for (let place = 0; place < count; place += 1) {
     const end = from.signedVarint() + position();
     from.int8(); // attributes, of which none exist
-    const sentAt = baseTimestamp + from.signedVarint();
+    const deltaAt = position();
+    const delta = from.signedVarint();
+    const isExact = hasAppendTime || Math.abs(baseTimestamp) + Math.abs(delta) < EXACT_BELOW;
+    const exact = isExact
+      ? null
+      : BigInt.asIntN(64, exactBaseTimestamp(batch) + new ByteReader(bytes, deltaAt).signedVarlong());
+    const sentAt = exact === null ? baseTimestamp + delta : Number(exact);
     const start = position();
     const offset = baseOffset + from.signedVarint();
     const keyLength = skipField(from);
@@ -56,7 +66,8 @@ function* scanRecords(header: BatchHeader, bytes: Uint8Array, isWanted: RecordFi
     const timestamp = hasAppendTime ? maxTimestamp : sentAt;
     if (!isWanted(offset, timestamp, keyLength >= 0)) continue;
     const content = bytes.subarray(start, end);
-    yield { offset, key: field(keyLength, keyEnd), value: field(valueLength, valueEnd), timestamp, content };
+    const record = { offset, key: field(keyLength, keyEnd), value: field(valueLength, valueEnd), timestamp, content };
+    yield exact === null || Number.isSafeInteger(sentAt) ? record : { ...record, exactTimestamp: exact };
   }
   if (from.left > 0) throw new MalformedMessage('a batch has more records than its header says');
 }
@@ -98,7 +109,7 @@ export function readField(record: ByteReader): Uint8Array | null {
 }
 
 /** Each place becomes a sentence in the response. */
-const MAX_UNKEYED_PLACES = 100;
+export const MAX_NAMED_RECORDS = 100;
 
 /** The places of the first records without a key in any bytes that a client sent. Null: they are not a valid batch. */
 export function findUnkeyed(batch: Uint8Array): readonly number[] | null {
@@ -107,7 +118,7 @@ export function findUnkeyed(batch: Uint8Array): readonly number[] | null {
   const places: number[] = [];
   let place = 0;
   const scan = openValidRecords(batch, (_offset, _timestamp, hasKey) => {
-    if (!hasKey && places.length < MAX_UNKEYED_PLACES) places.push(place);
+    if (!hasKey && places.length < MAX_NAMED_RECORDS) places.push(place);
     place += 1;
   });
   return scan === null ? null : places;
@@ -120,12 +131,12 @@ export function findUnkeyed(batch: Uint8Array): readonly number[] | null {
  */
 export function mendMaxTimestamp(batch: Uint8Array): void {
   const { baseTimestamp, maxTimestamp, hasAppendTime } = must(readHeader(batch), 'a batch');
-  if (maxTimestamp >= 0 && maxTimestamp >= baseTimestamp) return;
+  if (hasAppendTime || (maxTimestamp >= 0 && maxTimestamp >= baseTimestamp)) return;
   let latest = -1;
   const scan = openValidRecords(batch, (_offset, timestamp) => {
     latest = Math.max(latest, timestamp);
   });
-  if (scan === null || hasAppendTime) latest = Math.max(-1, baseTimestamp);
+  if (scan === null) latest = Math.max(-1, baseTimestamp);
   setMaxTimestamp(batch, Math.min(latest, Number.MAX_SAFE_INTEGER));
 }
 
@@ -159,22 +170,56 @@ export function keepRecords(
   deleteHorizonMs: number | null,
 ): Uint8Array {
   const header = must(readHeader(batch), 'a batch');
-  const baseTimestamp = deleteHorizonMs ?? header.baseTimestamp;
-  const writer = new ByteWriter();
-  let count = 0;
-  for (const { timestamp, content } of records) {
-    count += 1;
-    const delta = timestamp - baseTimestamp;
-    writer.signedVarint(1 + lengthOfSignedVarint(delta) + content.length);
-    writer.int8(0); // attributes
-    writer.signedVarint(delta);
-    writer.bytes(content);
+  const isMoved = deleteHorizonMs !== null && deleteHorizonMs !== header.deleteHorizonMs;
+  const baseTimestamp = isMoved ? BigInt(deleteHorizonMs) : exactBaseTimestamp(batch);
+  const { count, bytes } = writeRecords(records, baseTimestamp);
+  const compression = header.compression === UNCOMPRESSED ? UNCOMPRESSED : GZIP;
+  const content = compression === GZIP ? compressGzip(bytes) : bytes;
+  return rewriteBatch(batch, content, { count, compression, deleteHorizonMs, baseTimestamp });
+}
+
+/**
+ * Copies a batch without compression, as Kafka's own encoder would write it: offsets count up from 0, and timestamps
+ * from that of the first record. `decompressed`: its records, which must be valid.
+ */
+export function renumberRecords(batch: Uint8Array, decompressed: Uint8Array): Uint8Array {
+  const scan = (): ReturnType<RecordScan> => scanRecords(batch, decompressed, () => true);
+  function* renumbered(): ReturnType<RecordScan> {
+    let place = 0;
+    for (const record of scan()) {
+      yield record.offset === place ? record : { ...record, content: withOffset(record.content, place) };
+      place += 1;
+    }
   }
-  const whole = Buffer.concat(writer.finish());
-  const isCompressed = header.compression !== UNCOMPRESSED;
-  return rewriteBatch(batch, isCompressed ? compressGzip(whole) : whole, {
-    count,
-    compression: isCompressed ? GZIP : UNCOMPRESSED,
-    deleteHorizonMs,
-  });
+  const [first] = scan();
+  const baseTimestamp = exactTimeOf(must(first, 'a record'));
+  const { count, bytes } = writeRecords(renumbered(), baseTimestamp);
+  return rewriteBatch(batch, bytes, { count, compression: UNCOMPRESSED, deleteHorizonMs: null, baseTimestamp });
+}
+
+function withOffset(content: Uint8Array, offsetDelta: number): Uint8Array {
+  const from = new ByteReader(content);
+  from.signedVarint();
+  return Buffer.concat([encodeSignedVarlong(BigInt(offsetDelta)), from.rest()]);
+}
+
+function exactTimeOf({ timestamp, exactTimestamp }: StoredRecord): bigint {
+  return exactTimestamp ?? BigInt(timestamp);
+}
+
+function writeRecords(records: Iterable<StoredRecord>, baseTimestamp: bigint): { count: number; bytes: Uint8Array } {
+  const [writer, base] = [new ByteWriter(), Number(baseTimestamp)];
+  let count = 0;
+  for (const record of records) {
+    const { timestamp, content } = record;
+    const isExact = Math.abs(base) + Math.abs(timestamp) < EXACT_BELOW;
+    const large = isExact ? null : encodeSignedVarlong(exactTimeOf(record) - baseTimestamp);
+    writer.signedVarint(1 + (large?.length ?? lengthOfSignedVarint(timestamp - base)) + content.length);
+    writer.int8(0); // attributes
+    if (large === null) writer.signedVarint(timestamp - base);
+    else writer.bytes(large);
+    writer.bytes(content);
+    count += 1;
+  }
+  return { count, bytes: Buffer.concat(writer.finish()) };
 }

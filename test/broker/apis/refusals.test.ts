@@ -49,7 +49,10 @@ function errorsIn(value: unknown): number[] {
 }
 
 /** Later versions name topics by their ids. An unknown id is no secret. */
-const NAMES_TOPICS = new Map<unknown, number>([[fetch, 12]]);
+const NAMES_TOPICS = new Map<unknown, number>([
+  [fetch, 12],
+  [produce, 12],
+]);
 
 const recorded = readRecorded().filter(({ kind }) => kind === 'request');
 
@@ -59,7 +62,8 @@ for (const api of APIS.values()) {
     recorded.find((each) => each.key === api.key && each.version === version),
     'a request',
   );
-  const message = api.request(version).read(new ByteReader(bytes));
+  // An unknown fetch session is refused before any permission is checked.
+  const message = { ...api.request(version).read(new ByteReader(bytes)), sessionEpoch: -1 };
 
   test(`${api.name} can be refused by a fault`, () => {
     const clients = new DisturbedClients();

@@ -173,7 +173,7 @@ test('a transaction whose marker is lost does not block its readers', () => {
     baseSequence: 0,
     isTransactional: true,
   });
-  partition.replica(1, 't')?.leadership?.append(batch, { acks: 1, unixMs: 1, transaction: 1 });
+  partition.replica(1, 't')?.leadership?.append(batch, { unixMs: 1, transaction: 1 });
   assert.is(partition.replica(1, 't')?.stableEnd, 9);
   partition.restartAll();
   assert.is(partition.replica(1, 't')?.stableEnd, 11);

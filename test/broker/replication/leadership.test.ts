@@ -50,7 +50,7 @@ function propose() {
   leadership.hear(follower, 0, 0);
   const report = must(leadership.takeIsrReport(0, registrations(true)), 'a report');
   assert.equal(report.isr, [1, 2]);
-  leadership.append(makeBatch('a'), { acks: 1, unixMs: 0, transaction: null });
+  leadership.append(makeBatch('a'), { unixMs: 0, transaction: null });
   return { leadership, report };
 }
 
@@ -107,7 +107,7 @@ function followSteadily(isr: number[]) {
     0,
   );
   const writeAt = (second: number, heard: number) => {
-    leadership.append(makeBatch('a'), { acks: 1, unixMs: 0, transaction: null });
+    leadership.append(makeBatch('a'), { unixMs: 0, transaction: null });
     leadership.hear(follower, heard, 1_000 * second);
     return leadership.takeIsrReport(1_000 * second, registrations(true))?.isr ?? [];
   };
@@ -132,7 +132,7 @@ test('a batch without a maximum timestamp is found by the time of its messages',
   const log = new PartitionLog(createSharedDisk(createSharedMemory()), 'logs/t-0');
   const leadership = new Leadership({ brokerId: 1, log, highWatermark: 0, moved: () => undefined }, state, 0);
   const batch = makeBatch(batchOf(['a']).subarray(HEADER_BYTES), { timestamp: 500, maxTimestamp: -1 });
-  leadership.append(batch, { acks: 1, unixMs: 0, transaction: null });
+  leadership.append(batch, { unixMs: 0, transaction: null });
   assert.is(log.findTime(500)?.offset, 0);
 });
 

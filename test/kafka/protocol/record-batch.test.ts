@@ -48,7 +48,7 @@ test('a valid batch has no fault; damage, a wrong count and other data do', () =
   assert.is(faultOf(changed(16, 1)), 'oldFormat');
   assert.is(faultOf(changed(16, 3)), 'corrupt');
   assert.is(faultOf(batch.subarray(0, batch.length - 1)), 'invalid');
-  assert.is(faultOf(batch.subarray(0, 30)), 'corrupt');
+  assert.is(faultOf(batch.subarray(0, 30)), 'invalid');
   assert.is(faultOf(Buffer.concat([batch, batch])), 'invalid', 'one for each partition');
   const miscounted = changed(60, 3);
   miscounted.writeUInt32BE(crc32c(miscounted, 21), 17);

@@ -10,6 +10,7 @@ import { kafkaEpochOf } from '../../log/partition-state.js';
 import type { Leadership } from '../../replication/leadership.js';
 import type { Replica } from '../../replication/replica.js';
 import type { Access } from '../../security/access.js';
+import type { RequestContext } from './handler.js';
 
 /** Kafka's partitions begin with this leader epoch. */
 export const AS_IN_KAFKA = { firstLeaderEpoch: 0 } as const;
@@ -31,14 +32,30 @@ export function findTopic(broker: Broker, { name, topicId }: NamedTopic): TopicR
 /** `leaderEpoch`: the one that the client knows. -1: the request contains none. */
 export function findLed(broker: Broker, topic: NamedTopic, partition: number, leaderEpoch = -1): Led | ErrorNumber {
   const record = findTopic(broker, topic);
-  if (record === undefined) {
-    const isNamed = topic.topicId === NO_UUID && topic.name !== '';
-    return isNamed ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.UNKNOWN_TOPIC_ID;
-  }
+  if (record === undefined)
+    return topic.topicId === NO_UUID ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.UNKNOWN_TOPIC_ID;
   if (partition < 0 || partition >= record.info.numPartitions) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   const replica = broker.replicaOf(record.info, partition);
   if (replica !== undefined) return checkEpoch(replica, leaderEpoch);
   return broker.isUnopened(record.info, partition) ? ErrorCode.KAFKA_STORAGE_ERROR : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+}
+
+/** From this version on, Produce and Fetch name topics by their ids. */
+export const USES_IDS = 13;
+
+/** As `findLed`, for Produce and Fetch. */
+export function findLedIn(
+  { broker, header }: RequestContext,
+  topic: NamedTopic,
+  partition: number,
+  leaderEpoch = -1,
+): Led | ErrorNumber {
+  const lacksId = header.version >= USES_IDS && topic.topicId === NO_UUID && topic.name === '';
+  return lacksId ? ErrorCode.UNKNOWN_TOPIC_ID : findLed(broker, topic, partition, leaderEpoch);
+}
+
+export function isUnknownPartition(led: Led | ErrorNumber): led is ErrorNumber {
+  return led === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION || led === ErrorCode.UNKNOWN_TOPIC_ID;
 }
 
 /** As in Kafka, a follower checks the epoch too. */

@@ -1,0 +1,27 @@
+/** Tells a client who leads a partition now, so that it needs no Metadata request (KIP-951). */
+import type { Broker } from '../../broker.js';
+import { kafkaEpochOf } from '../../log/partition-state.js';
+import { addressOf, runningBrokers } from './brokers.js';
+
+interface CurrentLeader {
+  readonly leaderId: number;
+  readonly leaderEpoch: number;
+}
+
+export function currentLeaderOf(broker: Broker, topic: string, partition: number): CurrentLeader | null {
+  const info = broker.image.findPartition(topic, partition);
+  if (info === undefined) return null;
+  return { leaderId: info.leader === 0 ? -1 : info.leader, leaderEpoch: kafkaEpochOf(info) };
+}
+
+/** The field of a response with the addresses of the leaders that its partitions name. */
+export function endpointsFor(
+  broker: Broker,
+  partitions: readonly { readonly currentLeader?: CurrentLeader | null | undefined }[],
+) {
+  const ids = partitions.flatMap(({ currentLeader }) => currentLeader?.leaderId ?? []);
+  const named = ids.length === 0 ? [] : runningBrokers(broker).filter(({ id }) => ids.includes(id));
+  return named.length === 0
+    ? {}
+    : { nodeEndpoints: named.map((info) => ({ nodeId: info.id, ...addressOf(info), rack: info.rack || null })) };
+}

@@ -1,0 +1,188 @@
+/** What one partition adds to the response to a Fetch. It is planned from the index, and read only when the response is due. */
+import { must } from '../../../assert.js';
+import type { ResponseOf } from '../../../kafka/protocol/api.js';
+import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
+import { batchesIn, endOfBatches, readHeader } from '../../../kafka/protocol/record-batch.js';
+import type { fetch } from '../../../kafka/protocol/schemas/records.js';
+import type { WantedPartition } from '../../fetch-sessions.js';
+import { refusesLikeKafka } from '../../findings.js';
+import type { EpochEnd, LogExtent, PartitionLog } from '../../log/partition-log.js';
+import type { Replica } from '../../replication/replica.js';
+import { Operation } from '../../security/access-rules.js';
+import type { RequestContext } from './handler.js';
+import { currentLeaderOf } from './leader-hints.js';
+import { findLedIn, type Led } from './topics.js';
+
+export type PartitionResponse = ResponseOf<typeof fetch>['responses'][number]['partitions'][number];
+
+const NOTHING = new Uint8Array(0);
+const NAMES_LEADER = 16;
+const KNOWS_STORAGE_ERROR = 6;
+/** Kafka finds these errors before it looks at a log. Their partitions come last in the response. */
+const EARLY_ERRORS: readonly number[] = [
+  ErrorCode.TOPIC_AUTHORIZATION_FAILED,
+  ErrorCode.UNKNOWN_TOPIC_ID,
+  ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+];
+
+export interface ReadLimits {
+  /** What the earlier partitions have left of the response's limit. */
+  readonly maxBytes: number;
+  /** No earlier partition has messages, so this one gets a batch of any size. */
+  readonly isFirst: boolean;
+  readonly isCommitted: boolean;
+}
+
+export interface PlannedRead<Wanted extends WantedPartition = WantedPartition> {
+  readonly wanted: Wanted;
+  readonly errorCode: ErrorNumber;
+  readonly replica?: Replica;
+  readonly diverging?: EpochEnd;
+  /** Absent: there are no messages to read. */
+  readonly extent?: LogExtent;
+  /** Its share of the response. As in Kafka, that may end within a batch. */
+  readonly bytes: number;
+  /** The next batch is larger than its share may be. */
+  readonly isCrowdedOut?: boolean;
+}
+
+export function isEarlyError({ errorCode }: PlannedRead): boolean {
+  return EARLY_ERRORS.includes(errorCode);
+}
+
+export function planRead<Wanted extends WantedPartition>(
+  context: RequestContext,
+  wanted: Wanted,
+  limits: ReadLimits,
+): PlannedRead<Wanted> {
+  const { broker, access } = context;
+  const { topic, request } = wanted;
+  const led = access.topic(Operation.Read, topic) || findWanted(context, wanted);
+  if (typeof led === 'number') return { wanted, errorCode: led, bytes: 0 };
+  const { replica } = led;
+  const diverging = checkPosition(led, request);
+  if (typeof diverging === 'number') return { wanted, errorCode: diverging, bytes: 0 };
+  const empty = { wanted, errorCode: ErrorCode.NONE, replica, bytes: 0 };
+  if (diverging !== null) return { ...empty, diverging };
+  const limit = endFor(replica, limits.isCommitted);
+  if (request.fetchOffset >= limit) return empty;
+  const maxBytes = Math.min(limits.maxBytes, request.partitionMaxBytes);
+  if (maxBytes < 0 && refusesLikeKafka(context, 'negative-fetch-size', describeNegativeSize)) {
+    return { wanted, errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, bytes: 0 };
+  }
+  const extent = broker.logs.attempt(replica, () => replica.log.find(request.fetchOffset, maxBytes, limit));
+  if (extent === undefined) return { wanted, errorCode: broker.logs.errorOf(replica), bytes: 0 };
+  return extent === null ? empty : { ...empty, extent, ...shareOf(extent, maxBytes, limits.isFirst) };
+}
+
+/** As in Kafka, an id keeps its name while a request waits and in a session, even if the topic is deleted. */
+function findWanted(context: RequestContext, wanted: WantedPartition): Led | ErrorNumber {
+  const { broker } = context;
+  const { topic, request } = wanted;
+  wanted.knownName ??= broker.findTopicById(topic.topicId)?.info.name;
+  const led = findLedIn(context, topic, request.partition, request.currentLeaderEpoch);
+  if (led !== ErrorCode.UNKNOWN_TOPIC_ID || wanted.knownName === undefined) return led;
+  const successor = broker.image.findPartition(wanted.knownName, request.partition);
+  if (successor === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+  return successor.replicas.includes(broker.options.id)
+    ? ErrorCode.INCONSISTENT_TOPIC_ID
+    : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+}
+
+function shareOf(
+  { length, readable }: LogExtent,
+  maxBytes: number,
+  isFirst: boolean,
+): Pick<PlannedRead, 'bytes' | 'isCrowdedOut'> {
+  if (length <= maxBytes) return { bytes: Math.min(readable, maxBytes) };
+  return isFirst ? { bytes: length } : { bytes: 0, isCrowdedOut: maxBytes > 0 };
+}
+
+function describeNegativeSize(): string {
+  return 'fetched with a negative limit of bytes; Apache Kafka responds with UNKNOWN_SERVER_ERROR';
+}
+
+function endFor(replica: Replica, isCommitted: boolean): number {
+  return isCommitted ? replica.stableEnd : replica.highWatermark;
+}
+
+/** Returns an error, or where the log departs from what the client has read, or null if the client may read on. */
+function checkPosition(
+  { replica: { log }, leadership }: Led,
+  { fetchOffset, lastFetchedEpoch }: WantedPartition['request'],
+): ErrorNumber | EpochEnd | null {
+  // Messages of a later epoch can only have come from another log.
+  if (fetchOffset < log.startOffset || lastFetchedEpoch > leadership.epoch) return ErrorCode.OFFSET_OUT_OF_RANGE;
+  const end = lastFetchedEpoch < 0 ? null : leadership.endOf(lastFetchedEpoch);
+  if (end !== null && (end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset)) return end;
+  return fetchOffset > log.endOffset ? ErrorCode.OFFSET_OUT_OF_RANGE : null;
+}
+
+export function carryOut(context: RequestContext, read: PlannedRead, isCommitted: boolean): PartitionResponse {
+  const { broker } = context;
+  const { wanted, replica, extent, bytes, diverging } = read;
+  if (replica === undefined) return refusalOf(context, read);
+  const { log, highWatermark, stableEnd } = replica;
+  const { partition, fetchOffset } = wanted.request;
+  const readLog = (found: LogExtent): Uint8Array => {
+    // Only a strict broker sends the beginning of a batch that does not fit.
+    const batches = found.segment.read(found.position, broker.options.strict ? bytes : found.length);
+    return hasMessages(batches, fetchOffset) ? batches : readOn(log, fetchOffset, bytes, endFor(replica, isCommitted));
+  };
+  const records = extent === undefined || bytes === 0 ? NOTHING : broker.logs.attempt(replica, () => readLog(extent));
+  if (records === undefined) return refusalOf(context, { ...read, errorCode: broker.logs.errorOf(replica) });
+  const listsAborted = isCommitted && diverging === undefined && read.isCrowdedOut !== true;
+  return {
+    partitionIndex: partition,
+    errorCode: ErrorCode.NONE,
+    highWatermark,
+    lastStableOffset: stableEnd,
+    logStartOffset: log.startOffset,
+    divergingEpoch: diverging ?? null,
+    abortedTransactions: listsAborted
+      ? log.transactions.abortedWithin(fetchOffset, endOfBatches(records, fetchOffset))
+      : null,
+    records,
+  };
+}
+
+function refusalOf({ broker, header: { version } }: RequestContext, read: PlannedRead): PartitionResponse {
+  const { wanted, errorCode } = read;
+  const { partition } = wanted.request;
+  const hasMoved = errorCode === ErrorCode.NOT_LEADER_OR_FOLLOWER || errorCode === ErrorCode.FENCED_LEADER_EPOCH;
+  const isUnknown = errorCode === ErrorCode.KAFKA_STORAGE_ERROR && version < KNOWS_STORAGE_ERROR;
+  return {
+    partitionIndex: partition,
+    errorCode: isUnknown ? ErrorCode.NOT_LEADER_OR_FOLLOWER : errorCode,
+    highWatermark: -1,
+    currentLeader:
+      hasMoved && version >= NAMES_LEADER
+        ? currentLeaderOf(broker, wanted.knownName ?? wanted.topic.name, partition)
+        : null,
+    abortedTransactions: isEarlyError(read) ? [] : null,
+    records: NOTHING,
+  };
+}
+
+/**
+ * Reads on where compaction has left only batches without messages. Some clients would ask for the same offset again,
+ * since they do not look at the offsets of a batch.
+ */
+function readOn(log: PartitionLog, offset: number, maxBytes: number, limit: number): Uint8Array {
+  const parts: Uint8Array[] = [];
+  for (let from = offset; ;) {
+    const batches = log.read(from, maxBytes, limit);
+    parts.push(batches);
+    if (batches.length === 0 || hasMessages(batches, offset)) return Buffer.concat(parts);
+    from = endOfBatches(batches, from);
+  }
+}
+
+/** Whether there certainly is a message from this offset on. */
+function hasMessages(batches: Uint8Array, from: number): boolean {
+  for (const batch of batchesIn(batches)) {
+    const { baseOffset, lastOffset, count } = must(readHeader(batch), 'a batch');
+    if (count > 0 && (baseOffset >= from || count === lastOffset - baseOffset + 1)) return true;
+  }
+  return false;
+}

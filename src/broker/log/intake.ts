@@ -1,0 +1,221 @@
+/**
+ * Decides whether a topic takes a batch, and in which form. A strict broker reads every record, as Kafka does.
+ * Otherwise the findings come from the header, from the start of a compressed frame, and from small batches.
+ */
+import { must } from '../../assert.js';
+import { ByteReader, MalformedMessage } from '../../kafka/protocol/bytes.js';
+import { CODECS, compressGzip, decompress, GZIP, UNCOMPRESSED } from '../../kafka/protocol/compression.js';
+import { TooMuchContent } from '../../kafka/protocol/decompressed-bytes.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import {
+  faultOf,
+  HEADER_BYTES,
+  readHeader,
+  rewriteBatch,
+  setMaxTimestamp,
+  type BatchHeader,
+} from '../../kafka/protocol/record-batch.js';
+import { checkRecords } from '../../kafka/protocol/record-checks.js';
+import { findUnkeyed, MAX_NAMED_RECORDS, renumberRecords } from '../../kafka/protocol/stored-records.js';
+import type { PartitionState } from './partition-state.js';
+
+/** Reading the records of a batch up to this size takes a small part of the time for writing it. */
+const SMALL_BATCH_BYTES = 1_024;
+const NO_TIMESTAMP = -1;
+const NEEDS_KEY = 'A compacted topic takes no messages without a key.';
+
+export interface IntakeTerms {
+  readonly unixMs: number;
+  readonly isStrict: boolean;
+  /** See `refusesLikeKafka`. */
+  readonly refuses: (rule: string, describe: () => string) => boolean;
+}
+
+export interface Refusal {
+  readonly errorCode: ErrorNumber;
+  readonly errorMessage?: string;
+  /** The records that are to blame, so that the producer can send the others again. */
+  readonly recordErrors?: readonly { readonly batchIndex: number; readonly batchIndexErrorMessage: string }[];
+}
+
+/** Returns the batch to append, which may be the given one with a corrected header. It must be a complete batch. */
+export function takeIn(batch: Uint8Array, state: PartitionState, terms: IntakeTerms): Uint8Array | Refusal {
+  return new Intake(batch, state, terms).run();
+}
+
+class Intake {
+  readonly #batch: Uint8Array;
+  readonly #header: BatchHeader;
+  readonly #state: PartitionState;
+  readonly #terms: IntakeTerms;
+
+  constructor(batch: Uint8Array, state: PartitionState, terms: IntakeTerms) {
+    this.#batch = batch;
+    this.#header = must(readHeader(batch), 'a batch');
+    this.#state = state;
+    this.#terms = terms;
+  }
+
+  run(): Uint8Array | Refusal {
+    const refusal = this.#checkHeader();
+    if (refusal !== null) return refusal;
+    return this.#terms.isStrict ? this.#takeLikeKafka() : this.#takeUnread();
+  }
+
+  #checkHeader(): Refusal | null {
+    const { baseOffset, producerId, baseSequence, bytes } = this.#header;
+    if (baseOffset !== 0) {
+      const refusal = this.#refuse(
+        'batch-base-offset',
+        'INVALID_RECORD',
+        `has the base offset ${baseOffset} and not 0`,
+      );
+      if (refusal !== null) return refusal;
+    }
+    if (bytes > this.#state.maxMessageBytes) return { errorCode: ErrorCode.MESSAGE_TOO_LARGE };
+    const fault = faultOf(this.#batch);
+    if (fault !== null)
+      return { errorCode: fault === 'invalid' ? ErrorCode.INVALID_RECORD : ErrorCode.CORRUPT_MESSAGE };
+    if (producerId < 0 || baseSequence >= 0) return null;
+    return this.#refuse('negative-sequence', 'INVALID_RECORD', 'has a producer id, but no sequence number');
+  }
+
+  /** Null: the broker is not strict, and has a finding instead. */
+  #refuse(rule: string, error: keyof typeof ErrorCode, flaw: string): Refusal | null {
+    const { topic } = this.#state;
+    const describe = (): string => `sent a batch to topic ${topic} that ${flaw}; Apache Kafka responds with ${error}`;
+    return this.#terms.refuses(rule, describe)
+      ? { errorCode: ErrorCode[error], errorMessage: `The batch ${flaw}.` }
+      : null;
+  }
+
+  #refuseMalformed(error: unknown, part: 'records' | 'compression'): Refusal | null {
+    if (!(error instanceof MalformedMessage)) throw error;
+    const name = part === 'records' ? 'INVALID_RECORD' : 'UNKNOWN_SERVER_ERROR';
+    return this.#refuse(`malformed-${part}`, name, `has malformed ${part}: ${error.message}`);
+  }
+
+  #checkSegment(bytes: number): Refusal | null {
+    const { segmentBytes } = this.#state;
+    if (bytes <= segmentBytes) return null;
+    return this.#refuse(
+      'batch-above-segment',
+      'RECORD_LIST_TOO_LARGE',
+      `has ${bytes} bytes, and segment.bytes is ${segmentBytes}`,
+    );
+  }
+
+  /** Returns what is wrong with the timestamp of a record, or null. */
+  #judgeTime(timestamp: number): string | null {
+    const { stampsOnAppend, intake } = this.#state;
+    if (stampsOnAppend || timestamp === NO_TIMESTAMP) {
+      return this.#header.hasAppendTime ? 'is marked as LogAppendTime, which only a broker may do' : null;
+    }
+    const aheadMs = timestamp - this.#terms.unixMs;
+    if (aheadMs <= intake.afterMaxMs && -aheadMs <= intake.beforeMaxMs) return null;
+    const [side, limitMs] = aheadMs > 0 ? ['after', intake.afterMaxMs] : ['before', intake.beforeMaxMs];
+    return `has the timestamp ${timestamp}, more than ${limitMs} ms ${side} now (message.timestamp.${side}.max.ms)`;
+  }
+
+  // ------------------------------------------------------------ without reading the records
+
+  #takeUnread(): Uint8Array | Refusal {
+    const [batch, { compaction }] = [this.#batch, this.#state];
+    const unkeyed = compaction === null ? [] : findUnkeyed(batch);
+    if (unkeyed === null) return { errorCode: ErrorCode.INVALID_RECORD };
+    if (unkeyed.length > 0) {
+      const recordErrors = unkeyed.map((batchIndex) => ({ batchIndex, batchIndexErrorMessage: NEEDS_KEY }));
+      return { errorCode: ErrorCode.INVALID_RECORD, errorMessage: NEEDS_KEY, recordErrors };
+    }
+    const { baseTimestamp, maxTimestamp, deleteHorizonMs } = this.#header;
+    const flaw = this.#judgeTime(maxTimestamp) ?? (deleteHorizonMs === null ? this.#judgeTime(baseTimestamp) : null);
+    const untimely = flaw === null ? null : this.#refuse('timestamp-out-of-range', 'INVALID_TIMESTAMP', flaw);
+    return this.#glance() ?? untimely ?? this.#checkSegment(batch.length) ?? batch;
+  }
+
+  #glance(): Refusal | null {
+    const { compression, bytes } = this.#header;
+    const content = this.#batch.subarray(HEADER_BYTES);
+    try {
+      const codec = CODECS[compression];
+      if (codec === undefined) throw new MalformedMessage(`unknown compression ${compression}`);
+      codec.checkStart?.(new ByteReader(content));
+      if (compression === UNCOMPRESSED && bytes <= SMALL_BATCH_BYTES) {
+        checkRecords(this.#header, content, { checksLengths: true, maxRecordBytes: Infinity }, () => undefined);
+      }
+      return null;
+    } catch (error) {
+      return this.#refuseMalformed(error, compression === UNCOMPRESSED ? 'records' : 'compression');
+    }
+  }
+
+  // ------------------------------------------------------------ as Kafka does
+
+  #takeLikeKafka(): Uint8Array | Refusal {
+    let part: 'compression' | 'records' = 'compression';
+    try {
+      const records = decompress(this.#header.compression, this.#batch.subarray(HEADER_BYTES), true);
+      part = 'records';
+      return this.#takeRecords(records);
+    } catch (error) {
+      if (error instanceof TooMuchContent) return this.#takeUnread();
+      return must(this.#refuseMalformed(error, part), 'the refusal of a strict broker');
+    }
+  }
+
+  #takeRecords(records: Uint8Array): Uint8Array | Refusal {
+    const [header, { intake, compaction }] = [this.#header, this.#state];
+    const isCompressed = header.compression !== UNCOMPRESSED;
+    const target = intake.compression ?? header.compression;
+    const checksLengths = !isCompressed || target !== header.compression;
+    const recordErrors: NonNullable<Refusal['recordErrors']>[number][] = [];
+    const found = {
+      errorCode: ErrorCode.INVALID_RECORD as ErrorNumber,
+      earliest: 0,
+      latest: NO_TIMESTAMP,
+      isInOrder: true,
+    };
+    const checks = { checksLengths, maxRecordBytes: isCompressed ? intake.maxDecompressedBytes : Infinity };
+    checkRecords(header, records, checks, (batchIndex, offsetDelta, timestamp, hasKey) => {
+      found.earliest = Math.min(found.earliest, timestamp);
+      found.latest = Math.max(found.latest, timestamp);
+      found.isInOrder &&= offsetDelta === batchIndex;
+      const lacksKey = compaction !== null && !hasKey;
+      const flaw = lacksKey ? null : this.#judgeTime(timestamp);
+      if (flaw !== null) found.errorCode = ErrorCode.INVALID_TIMESTAMP;
+      if ((lacksKey || flaw !== null) && recordErrors.length < MAX_NAMED_RECORDS) {
+        recordErrors.push({ batchIndex, batchIndexErrorMessage: flaw === null ? NEEDS_KEY : `The message ${flaw}.` });
+      }
+    });
+    const [first] = recordErrors;
+    if (first !== undefined)
+      return { errorCode: found.errorCode, errorMessage: first.batchIndexErrorMessage, recordErrors };
+    if (target !== header.compression) {
+      if (found.earliest < NO_TIMESTAMP)
+        return failure('A batch with a negative timestamp cannot be compressed again.');
+      return this.#recompress(records, target, found.latest);
+    }
+    if (isCompressed && !found.isInOrder) return failure('The offsets in a compressed batch must count up from 0.');
+    if (header.hasAppendTime || header.maxTimestamp !== found.latest) setMaxTimestamp(this.#batch, found.latest);
+    return this.#checkSegment(header.bytes) ?? this.#batch;
+  }
+
+  /** A frame of uncompressed blocks must not be refused for its size, so it counts as large as with gzip. */
+  #recompress(records: Uint8Array, compression: number, maxTimestamp: number): Uint8Array | Refusal {
+    const { intake, maxMessageBytes, segmentBytes } = this.#state;
+    const plain = renumberRecords(this.#batch, records);
+    const content = plain.subarray(HEADER_BYTES);
+    const frame = must(CODECS[compression], 'a codec').compress(content, intake.gzipLevel);
+    const isEstimated = compression > GZIP && HEADER_BYTES + frame.length > Math.min(maxMessageBytes, segmentBytes);
+    const bytes = HEADER_BYTES + (isEstimated ? compressGzip(content) : frame).length;
+    if (bytes > maxMessageBytes) return { errorCode: ErrorCode.MESSAGE_TOO_LARGE };
+    const batch = rewriteBatch(plain, frame, { count: this.#header.count, compression, deleteHorizonMs: null });
+    setMaxTimestamp(batch, maxTimestamp);
+    return this.#checkSegment(bytes) ?? batch;
+  }
+}
+
+/** Kafka has no error code for these. */
+function failure(errorMessage: string): Refusal {
+  return { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage };
+}

@@ -1,0 +1,43 @@
+/** Departures in producing and fetching. */
+import type { Departure } from '../departure.js';
+
+export const departures: readonly Departure[] = [
+  {
+    request: 'Fetch 11 or later at a follower',
+    kafka: 'messages',
+    here: '`NOT_LEADER_OR_FOLLOWER`',
+    reason: 'fetching from followers is missing',
+  },
+  {
+    request: 'Fetch of a topic with `compression.type`',
+    kafka: 'compressed blocks',
+    here: 'the same codec; only gzip saves space',
+    reason: 'Node has no encoder for the others',
+  },
+  {
+    request: 'Produce with null for a batch',
+    kafka: 'no response',
+    here: '`INVALID_RECORD`',
+    reason: 'the client would wait for its timeout',
+  },
+  {
+    request: 'sizes and the largest timestamp after DeleteRecords',
+    kafka: 'count deleted segments for up to five minutes',
+    here: 'do not',
+    reason: 'the memory is freed at once',
+  },
+  {
+    request: 'DescribeProducers that repeats a topic',
+    kafka: 'repeats its producers',
+    here: 'describes each partition once',
+    reason: 'a small request could fill the memory',
+    matches: ({ api, path, request }) => {
+      if (api !== 'DescribeProducers') return false;
+      const { topics = [] } = request as { readonly topics?: readonly { name: string; partitionIndexes: number[] }[] };
+      const repeats = (list: readonly unknown[]): boolean => new Set(list).size < list.length;
+      const isRepeated = (): boolean =>
+        repeats(topics.map(({ name }) => name)) || topics.some((topic) => repeats(topic.partitionIndexes));
+      return ['topics', 'topics.partitions'].includes(path) && isRepeated();
+    },
+  },
+];
