@@ -3,12 +3,14 @@ import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
 import { DecompressedBytes } from './decompressed-bytes.js';
 
 const FRAMED = Buffer.from([0x82, 0x53, 0x4e, 0x41, 0x50, 0x50, 0x59, 0]);
+/** The mark above and two version numbers. */
+const FRAME_HEADER_BYTES = 16;
 const FRAME_VERSION = 1;
 const BLOCK_BYTES = 32 * 1024;
 /** Longer literals have their length in the bytes that follow. */
 const LONGEST_SHORT_LITERAL = 60;
 
-/** `likeKafka`: also refuses wrong lengths and versions, which are not needed to read the data. */
+/** `likeKafka`: also refuses a wrong length, which is not needed to read the data. */
 export function decompressSnappy(bytes: Uint8Array, likeKafka = false): Uint8Array {
   const to = new DecompressedBytes();
   const read = (block: Uint8Array): void => {
@@ -19,9 +21,7 @@ export function decompressSnappy(bytes: Uint8Array, likeKafka = false): Uint8Arr
   };
   if (!FRAMED.equals(bytes.subarray(0, FRAMED.length))) read(bytes);
   else {
-    const from = new ByteReader(bytes, FRAMED.length);
-    if (from.int32() < FRAME_VERSION && likeKafka) throw new MalformedMessage('a Snappy frame has an unknown version');
-    from.skip(4); // the oldest version that can read it
+    const from = new ByteReader(bytes, FRAME_HEADER_BYTES);
     while (from.left > 0) read(from.bytes(from.int32()));
   }
   return to.finish();
