@@ -13,14 +13,14 @@ export type Refusal = { readonly error: ErrorValue } | undefined;
 
 /** For a new partition. As in KRaft, a caller may choose fenced and draining brokers, but not only those. */
 export function checkAssignment(image: ReadableImage, replicas: readonly number[]): Refusal {
-  const refusal = checkRegistered(image, replicas);
+  const refusal = checkRegistered(replicas, (id) => findBroker(image, id) !== undefined);
   if (refusal !== undefined || replicas.some((id) => isActiveBroker(image, id))) return refusal;
   return rejected('InvalidAssignment', `all of the replicas ${shown(replicas)} are fenced or draining`);
 }
 
 /** For an existing partition. `current`: brokers that already hold a replica, and may be in any state. */
 export function checkReplicas(image: ReadableImage, replicas: readonly number[], current: readonly number[]): Refusal {
-  const refusal = checkRegistered(image, replicas);
+  const refusal = checkRegistered(replicas, (id) => findBroker(image, id) !== undefined);
   if (refusal !== undefined) return refusal;
   const inactive = replicas.find((id) => !isActiveBroker(image, id) && !current.includes(id));
   if (inactive === undefined) return undefined;
@@ -32,10 +32,10 @@ export function checkCount({ length }: readonly number[], replicationFactor: num
   return rejected('InvalidAssignment', `${length} replicas, but the replication factor is ${replicationFactor}`);
 }
 
-function checkRegistered(image: ReadableImage, replicas: readonly number[]): Refusal {
+export function checkRegistered(replicas: readonly number[], isRegistered: (id: number) => boolean): Refusal {
   if (replicas.length === 0) return rejected('InvalidAssignment', 'a partition needs at least one replica');
   if (!areDistinct(replicas)) return rejected('InvalidAssignment', `replicas ${shown(replicas)} are not distinct`);
-  const unknown = replicas.find((id) => findBroker(image, id) === undefined);
+  const unknown = replicas.find((id) => !isRegistered(id));
   if (unknown === undefined) return undefined;
   return rejected('InvalidAssignment', `replica ${unknown} is not a registered broker`);
 }

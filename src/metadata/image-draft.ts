@@ -157,6 +157,7 @@ function emptyChunks(numPartitions: number): Chunk[] {
 function frozenTopic(info: TopicInfo): Readonly<TopicInfo> {
   Object.freeze(info.config.extra);
   Object.freeze(info.config.setToDefault);
+  Object.freeze(info.config.exactValues);
   Object.freeze(info.config);
   return Object.freeze(info);
 }

@@ -10,18 +10,19 @@ import { TYPED_FIELDS } from './topic-settings.js';
 
 /**
  * Converts settings to a config for `createTopic`. Six of them become typed fields, and all others go to `extra` in
- * their canonical text. Whole numbers that a double cannot hold exactly become the largest one that it can. Throws
+ * their canonical text. Whole numbers that a double cannot hold exactly are in `exactValues` too. Throws
  * InvalidArgument for a name that is no topic setting of Kafka 3.9 to 4.4, and suggests the nearest one. Also throws it
  * for values that the setting does not allow.
  */
 export function topicConfigOf(settings: Iterable<readonly [name: string, value: string]>): Partial<TopicConfig> {
   const given = new Map(settings);
   const input = new InputReader(Object.fromEntries(given));
-  const { extra, setToDefault, ...typed } = setByName(defaultTopicConfig(), input);
+  const { extra, setToDefault, exactValues, ...typed } = setByName(defaultTopicConfig(), input);
   if (input.problem !== undefined) throw invalid(input.problem);
   const config: Partial<TopicConfig> = {};
   for (const [name, field] of TYPED_FIELDS) if (given.has(name)) Object.assign(config, { [field]: typed[field] });
   if (Object.keys(extra).length > 0) config.extra = extra;
+  if (exactValues !== undefined) config.exactValues = exactValues;
   if (setToDefault !== undefined && isWholeConfig((member) => member in config)) config.setToDefault = setToDefault;
   return config;
 }

@@ -110,10 +110,12 @@ export interface TopicConfig {
   extra: Record<string, string>;
   /** The typed settings that were explicitly set to their default, in the order above. Absent: there are none. */
   setToDefault?: TypedField[];
+  /** The typed settings whose value is beyond ±(2^53 − 1), as text. Their fields hold that limit. Absent: none. */
+  exactValues?: Partial<Record<TypedField, string>>;
 }
 
 /** One of the six typed settings. */
-export type TypedField = Exclude<keyof TopicConfig, 'extra' | 'setToDefault'>;
+export type TypedField = Exclude<keyof TopicConfig, 'extra' | 'setToDefault' | 'exactValues'>;
 
 /** One change of a setting under Kafka's name (KIP-339). */
 export interface ConfigChange {

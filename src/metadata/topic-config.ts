@@ -18,6 +18,8 @@ import {
 
 const CHANGE_KINDS: readonly ConfigChange['op'][] = ['set', 'delete', 'append', 'subtract'];
 
+const RULES_WITH_EXACT_VALUES = 11;
+
 const TYPED_NAMES: ReadonlySet<string> = new Set([...TYPED_FIELDS.keys(), ...TYPED_FIELDS.values()]);
 const FIELDS: readonly TypedField[] = [...TYPED_FIELDS.values()];
 
@@ -31,6 +33,7 @@ export function initialConfig(rules: number): TopicConfig {
 export function mergeConfig(base: Readonly<TopicConfig>, input: InputReader, rules: number): TopicConfig {
   const config = copyOf(base);
   putFields(config, input, rules);
+  if (rules >= RULES_WITH_EXACT_VALUES) putExactValues(config, input);
   if (input.has('extra')) putExtra(config, input.nested('extra'), rules);
   if (rules < RULES_OF_KAFKA_4_4) return config;
   const listed = readSetToDefault(input);
@@ -49,6 +52,7 @@ export function isWholeConfig(has: (member: keyof TopicConfig) => boolean): bool
 export function readStoredConfig(input: InputReader): TopicConfig {
   const config = defaultTopicConfig();
   putFields(config, input, RULES_OF_KAFKA_4_4);
+  putExactValues(config, input);
   if (input.has('extra')) putExtra(config, input.nested('extra'), RULES_OF_KAFKA_4_4);
   if (input.has('setToDefault')) config.setToDefault = readSetToDefault(input);
   return config;
@@ -66,6 +70,26 @@ function putFields(config: TopicConfig, input: InputReader, rules: number): void
       }
     }
   }
+}
+
+/** A text counts only for a field that is given with it, and that holds its limit. */
+function putExactValues(config: TopicConfig, input: InputReader): void {
+  const texts = input.has('exactValues') ? input.nested('exactValues') : null;
+  for (const [name, field] of TYPED_FIELDS) {
+    if (!input.has(field)) continue;
+    const [rule, text] = [TOPIC_SETTINGS.get(name)?.rule, texts?.value(field)];
+    const canonical = rule !== undefined && typeof text === 'string' ? canonicalText(rule, text) : undefined;
+    keepExact(config, field, canonical);
+  }
+}
+
+/** Keeps `text` if the field is only the nearest number to it. */
+function keepExact(config: TopicConfig, field: TypedField, text?: string): void {
+  const isNeeded = text !== undefined && exactNumber(text) === config[field] && text !== String(config[field]);
+  const texts = { ...config.exactValues, [field]: isNeeded ? text : undefined };
+  const kept = FIELDS.flatMap((each) => (texts[each] === undefined ? [] : [[each, texts[each]] as const]));
+  delete config.exactValues;
+  if (kept.length > 0) config.exactValues = Object.fromEntries(kept);
 }
 
 function putExtra(config: TopicConfig, extra: InputReader, rules: number): void {
@@ -88,17 +112,18 @@ function readSetToDefault(input: InputReader): TypedField[] {
 /** A field that differs from its default was certainly set. */
 function withSetFields(config: TopicConfig, isSet: (field: TypedField) => boolean): TopicConfig {
   const usual = defaultTopicConfig();
-  const { setToDefault: _, ...rest } = config;
+  const { setToDefault: _, exactValues, ...rest } = config;
   if (rest.compressionType === 'none') rest.compressionType = usual.compressionType;
   const setToDefault = FIELDS.filter((field) => rest[field] === usual[field] && isSet(field));
-  return setToDefault.length === 0 ? rest : { ...rest, setToDefault };
+  // The order of the members is that of a snapshot, so that equal configs have equal digests.
+  return { ...rest, ...(exactValues && { exactValues }), ...(setToDefault.length > 0 && { setToDefault }) };
 }
 
 /** Returns `base` with the values in `input`, by Kafka's names. Invalid if the input has a problem. */
 export function setByName(base: Readonly<TopicConfig>, input: InputReader): TopicConfig {
   const config = copyOf(base);
   for (const name of input.names()) {
-    putGiven(config, name, input, RULES_OF_KAFKA_4_4);
+    putGiven(config, name, input, RULES_WITH_EXACT_VALUES);
     if (input.problem !== undefined) break;
   }
   const fields = new Set(input.names().map((name) => TYPED_FIELDS.get(name)));
@@ -125,14 +150,14 @@ export function alterConfig(base: Readonly<TopicConfig>, input: InputReader, rul
 export function settingText(config: Readonly<TopicConfig>, name: string): string {
   const field = TYPED_FIELDS.get(name);
   if (field === 'compressionType' && config.compressionType === 'none') return defaultTopicConfig().compressionType;
-  if (field !== undefined) return String(config[field]);
+  if (field !== undefined) return config.exactValues?.[field] ?? String(config[field]);
   return config.extra[name] ?? TOPIC_SETTINGS.get(name)?.default ?? '';
 }
 
 export function equalConfigs(a: Readonly<TopicConfig>, b: Readonly<TopicConfig>): boolean {
   const extraNames = Object.keys(a.extra);
   return (
-    FIELDS.every((field) => a[field] === b[field]) &&
+    FIELDS.every((field) => a[field] === b[field] && a.exactValues?.[field] === b.exactValues?.[field]) &&
     String(a.setToDefault) === String(b.setToDefault) &&
     extraNames.length === Object.keys(b.extra).length &&
     extraNames.every((name) => Object.hasOwn(b.extra, name) && a.extra[name] === b.extra[name])
@@ -152,7 +177,7 @@ function putGiven(config: TopicConfig, name: string, input: InputReader, rules: 
   const { rule } = setting;
   const wanted = typeof input.value(name) === 'string' ? allowedValues(rule) : 'a text';
   const text = input.text(name, wanted, (given) => canonicalText(rule, given) !== undefined);
-  put(config, name, canonicalText(rule, text) ?? setting.default);
+  put(config, name, canonicalText(rule, text) ?? setting.default, rules);
 }
 
 function alterSetting(config: TopicConfig, key: string, change: InputReader, rules: number): void {
@@ -171,7 +196,7 @@ function alterSetting(config: TopicConfig, key: string, change: InputReader, rul
   const text = op === 'set' ? value : withElements(settingText(config, key), op === 'append', elementsOf(value));
   const canonical = canonicalText(setting.rule, text);
   if (canonical === undefined) change.report(key, allowedValues(setting.rule), text);
-  else put(config, key, canonical);
+  else put(config, key, canonical, rules);
 }
 
 /** Each element occurs only once in a list. */
@@ -183,11 +208,12 @@ function withElements(text: string, isAppended: boolean, elements: readonly stri
   return [...next].join(',');
 }
 
-function put(config: TopicConfig, name: string, canonical: string): void {
+function put(config: TopicConfig, name: string, canonical: string, rules: number): void {
   const field = TYPED_FIELDS.get(name);
   if (field === undefined) config.extra[name] = canonical;
   else if (field === 'compressionType') config.compressionType = canonical as TopicConfig['compressionType'];
   else config[field] = exactNumber(canonical);
+  if (field !== undefined && rules >= RULES_WITH_EXACT_VALUES) keepExact(config, field, canonical);
 }
 
 /** Unlimited values in Kafka end here where a double is no longer exact: 285,000 years, or eight petabytes. */
@@ -199,4 +225,5 @@ function reset(config: TopicConfig, name: string, rules: number): void {
   const field = TYPED_FIELDS.get(name);
   if (field === undefined) Reflect.deleteProperty(config.extra, name);
   else Object.assign(config, { [field]: initialConfig(rules)[field] });
+  if (field !== undefined) keepExact(config, field);
 }

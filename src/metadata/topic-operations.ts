@@ -51,9 +51,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
 
   const existing = findCollision(draft, name)?.info.name;
   if (existing === name) return rejected('TopicExists', `topic ${name} already exists`);
-  if (existing !== undefined) {
-    return malformed(`topic ${name} collides with ${existing}: '.' and '_' are the same in metric names`);
-  }
+  if (existing !== undefined) return malformed(collisionText(name, existing));
   const beginnings = beginPartitions(draft, { ...shape, topic: name, seed, config, existing: [] }, assignment);
   if ('error' in beginnings) return beginnings;
 
@@ -70,6 +68,10 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   const partitions = beginnings.value.map((beginning) => newPartition(beginning, timestamp, leaderEpoch));
   addTopic(draft, info, partitions);
   return { value: info };
+}
+
+export function collisionText(name: string, existing: string): string {
+  return `topic ${name} collides with ${existing}: '.' and '_' are the same in metric names`;
 }
 
 export function deleteTopic(draft: ImageDraft, input: InputReader): OperationAnswer {

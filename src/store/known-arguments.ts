@@ -372,7 +372,12 @@ export const QUERIES: { readonly [Type in keyof Asked]: Shape } = {
   consumer_heartbeat: query<Asked['consumer_heartbeat']>(CONSUMER_HEARTBEAT, ['assignment']),
 };
 
-const OWN_NAMES: ReadonlySet<string> = new Set<keyof TopicConfig>([...TYPED_FIELDS.values(), 'extra', 'setToDefault']);
+const OWN_NAMES: ReadonlySet<string> = new Set<keyof TopicConfig>([
+  ...TYPED_FIELDS.values(),
+  'extra',
+  'setToDefault',
+  'exactValues',
+]);
 const SETTING_NAMES = [...OWN_NAMES, ...TOPIC_SETTINGS.keys()];
 
 /**
@@ -384,6 +389,7 @@ function readConfig(given: unknown): unknown {
   if (typeof given !== 'object' || given === null || Array.isArray(given)) return given;
   const config: Record<string, unknown> = {};
   const extra: Record<string, unknown> = {};
+  const exact: Record<string, unknown> = {};
   for (const [name, value] of Object.entries(given) as [string, unknown][]) {
     if (value === undefined) continue;
     const field = OWN_NAMES.has(name) ? name : TYPED_FIELDS.get(name);
@@ -392,19 +398,22 @@ function readConfig(given: unknown): unknown {
       extra[name] = textOf(value);
     } else {
       if (field in config) throw invalid(`the topic setting ${field} is given twice, also by its name in Kafka`);
-      config[field] = field === name ? value : typedValue(name, textOf(value));
+      const { exactValues, ...typed } = field === name ? { [field]: value } : typedSetting(name, field, textOf(value));
+      Object.assign(config, typed);
+      Object.assign(exact, exactValues);
     }
   }
   if (Object.keys(extra).length > 0) config['extra'] = { ...(config['extra'] as object | undefined), ...extra };
+  if (Object.keys(exact).length > 0) config['exactValues'] = exact;
   return config;
 }
 
 /** Converts a text to the type of our own field. */
-function typedValue(name: string, text: unknown): unknown {
+function typedSetting(name: string, field: string, text: unknown): Record<string, unknown> {
   try {
-    return typeof text === 'string' ? Object.values(topicConfigOf([[name, text]]))[0] : text;
+    return typeof text === 'string' ? topicConfigOf([[name, text]]) : { [field]: text };
   } catch {
-    return text;
+    return { [field]: text };
   }
 }
 

@@ -2,6 +2,7 @@
 import { must } from '../../assert.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { alterPartitionReassignments } from '../../kafka/protocol/schemas/administration.js';
+import { checkRegistered } from '../../metadata/assignment.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 import { isReassigning } from '../../metadata/reassignment.js';
 import type { Broker } from '../broker.js';
@@ -48,7 +49,9 @@ export const alterPartitionReassignmentsHandler = defineHandler({
         }),
       }));
       const changed = results.flatMap(({ partition }) => partition ?? []);
-      const finish = (): void => respond({ allowReplicationFactorChange, errorCode: ErrorCode.NONE, responses });
+      // Kafka responds to an empty request with the defaults of all fields.
+      const echo = topics.length === 0 ? { errorMessage: '' } : { allowReplicationFactorChange };
+      const finish = (): void => respond({ ...echo, errorCode: ErrorCode.NONE, responses });
       whenChanged(broker, changed, finish, timeoutMs);
     });
   },
@@ -72,6 +75,9 @@ function refusal({ image }: Broker, { topic, partition, replicas }: Reassignment
   const known = image.findPartition(topic, partition);
   if (known === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   if (replicas === null) return isReassigning(known) ? ErrorCode.NONE : ErrorCode.NO_REASSIGNMENT_IN_PROGRESS;
+  if (checkRegistered(replicas, (id) => image.brokers.has(id)) !== undefined) {
+    return ErrorCode.INVALID_REPLICA_ASSIGNMENT;
+  }
   const size = known.replicas.length - (known.removingReplicas?.length ?? 0);
   return mayResize || replicas.length === size ? ErrorCode.NONE : ErrorCode.INVALID_REPLICATION_FACTOR;
 }

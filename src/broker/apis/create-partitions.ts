@@ -2,12 +2,14 @@
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { createPartitions } from '../../kafka/protocol/schemas/administration.js';
+import { replicationFactorOf } from '../../metadata/replication-factor.js';
 import { Operation } from '../security/access-rules.js';
-import { defineHandler } from './shared/handler.js';
+import { defineHandler, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
-import { outcomeOf } from './shared/outcome.js';
+import { outcomeOf, SUCCESS, type Outcome } from './shared/outcome.js';
 import { PartitionReservation } from './shared/partition-limits.js';
-import { AS_IN_KAFKA } from './shared/topics.js';
+import { LISTED_TWICE, splitRepeated } from './shared/repeated-entries.js';
+import { AS_IN_KAFKA, assignmentRefusal } from './shared/topics.js';
 
 type RequestedGrowth = RequestOf<typeof createPartitions>['topics'][number];
 type Grown = ResponseOf<typeof createPartitions>['results'][number];
@@ -16,16 +18,15 @@ export const createPartitionsHandler = defineHandler({
   api: createPartitions,
   authorize: (_, access) => ({ topics: ({ name }) => access.topic(Operation.Alter, name) }),
   errorResponse: ({ topics }, errorCode) => ({ results: topics.map(({ name }) => ({ name, errorCode })) }),
-  handle({ broker, request, respond }) {
-    const { topics, validateOnly, timeoutMs } = request;
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
+    const { validateOnly, timeoutMs } = request;
+    const { once: topics, repeated } = splitRepeated(exchange, request.topics, ({ name }) => name);
     const reservation = new PartitionReservation(broker);
-    const grow = ({ name, count, assignments }: RequestedGrowth, done: (grown: Grown) => void): void => {
-      const present = broker.image.findTopic(name)?.info.numPartitions;
-      const excess = reservation.take(count - (present ?? count));
-      if (present === undefined) done({ name, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION });
-      else if (count <= present) done({ name, errorCode: ErrorCode.INVALID_PARTITIONS });
-      else if (excess !== null) done({ name, errorCode: ErrorCode.INVALID_PARTITIONS, errorMessage: excess });
-      else if (validateOnly) done({ name, errorCode: ErrorCode.NONE });
+    const grow = (topic: RequestedGrowth, done: (grown: Grown) => void): void => {
+      const { name, count, assignments } = topic;
+      const refusal = refusalOf(exchange, topic, reservation);
+      if (refusal !== null || validateOnly) done({ name, ...(refusal ?? SUCCESS) });
       else {
         const assignment = assignments?.map(({ brokerIds }) => brokerIds);
         const data = { topic: name, total: count, ...AS_IN_KAFKA, ...(assignment === undefined ? {} : { assignment }) };
@@ -43,10 +44,32 @@ export const createPartitionsHandler = defineHandler({
         () => grown.every(isGrown),
         () => {
           reservation.release();
-          respond({ results });
+          respond({ results: [...repeated.map(([{ name }]) => ({ name, ...LISTED_TWICE })), ...results] });
         },
         timeoutMs,
       );
     });
   },
 });
+
+function refusalOf(
+  context: RequestContext,
+  { name, count, assignments }: RequestedGrowth,
+  reservation: PartitionReservation,
+): Outcome | null {
+  const record = context.broker.image.findTopic(name);
+  if (record === undefined) return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
+  const present = record.info.numPartitions;
+  if (count <= present) {
+    return { errorCode: ErrorCode.INVALID_PARTITIONS, errorMessage: `topic ${name} already has ${present} partitions` };
+  }
+  const added = count - present;
+  if (assignments !== null && assignments.length !== added) {
+    return {
+      errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT,
+      errorMessage: `${assignments.length} replica lists for ${added} more partitions`,
+    };
+  }
+  const lists = assignments?.map(({ brokerIds }) => brokerIds) ?? [];
+  return assignmentRefusal(context.broker, lists, replicationFactorOf(record)) ?? reservation.take(added);
+}

@@ -1,22 +1,29 @@
 /** CreateTopics: responds once every running broker knows the new topics. */
-import { ClusterError, type ErrorValue } from '../../errors.js';
+import { must } from '../../assert.js';
+import type { ErrorValue } from '../../errors.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { createTopics } from '../../kafka/protocol/schemas/administration.js';
+import { collisionKey } from '../../metadata/image.js';
+import { InputReader } from '../../metadata/input-reader.js';
 import { topicConfigOf } from '../../metadata/kafka-settings.js';
 import { CLUSTER_METADATA_TOPIC, type NewTopic, type TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
+import { collisionText, readTopicName } from '../../metadata/topic-operations.js';
+import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { Broker } from '../broker.js';
+import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
 import type { Access } from '../security/access.js';
 import { usualReplicationFactor } from './shared/brokers.js';
-import { defineHandler } from './shared/handler.js';
-import { errorNumberOf } from './shared/outcome.js';
-import { PartitionReservation } from './shared/partition-limits.js';
+import { defineHandler, type RequestContext } from './shared/handler.js';
+import { invalidRequest, outcomeOf, type Outcome } from './shared/outcome.js';
+import { MAX_REQUEST_PARTITIONS, PartitionReservation, TOO_MANY_IN_REQUEST } from './shared/partition-limits.js';
 import { groupBy } from './shared/repeated-entries.js';
+import { refuseSettings } from './shared/setting-checks.js';
 import { settingsOf } from './shared/topic-configs.js';
-import { AS_IN_KAFKA } from './shared/topics.js';
+import { AS_IN_KAFKA, assignmentRefusal } from './shared/topics.js';
 
 type RequestedTopic = RequestOf<typeof createTopics>['topics'][number];
 type CreatedTopic = ResponseOf<typeof createTopics>['topics'][number];
@@ -28,46 +35,52 @@ export const createTopicsHandler = defineHandler({
   api: createTopics,
   authorize: (_, access) => ({ topics: ({ name }) => access.createTopic(name) }),
   errorResponse: ({ topics }, errorCode) => ({ topics: topics.map(({ name }) => ({ name, errorCode })) }),
-  handle({ broker, access, request, respond }) {
+  handle(exchange) {
+    const { broker, access, request, respond } = exchange;
     const results = new Map<string, CreatedTopic>();
     const wanted: ({ name: string } & NewTopic)[] = [];
     const topics = groupBy(request.topics, ({ name }) => name);
-    const reservation = new PartitionReservation(broker);
+    const candidates: RequestedTopic[] = [];
     for (const [topic, repeated] of topics.values()) {
-      const fault = faultOf(topic, repeated !== undefined);
-      if (fault !== null) {
-        results.set(topic.name, refused(topic.name, ...fault));
-        continue;
-      }
-      try {
-        const isNew = broker.image.findTopic(topic.name) === undefined;
-        const excess = isNew ? reservation.take(partitionsOf(topic, broker)) : null;
-        if (excess === null) wanted.push({ ...newTopicOf(topic, broker), ...AS_IN_KAFKA });
-        else results.set(topic.name, refused(topic.name, ErrorCode.INVALID_PARTITIONS, excess));
-      } catch (error) {
-        if (!(error instanceof ClusterError)) throw error;
-        results.set(topic.name, refused(topic.name, ErrorCode.INVALID_CONFIG, error.message));
-      }
+      const { name } = topic;
+      if (repeated !== undefined) results.set(name, refused(name, invalidRequest('the topic is listed twice')));
+      else if (name === CLUSTER_METADATA_TOPIC)
+        results.set(name, refused(name, invalidRequest('the name is reserved')));
+      else candidates.push(topic);
+    }
+    const total = candidates.reduce((sum, topic) => sum + Math.max(0, partitionsOf(topic, broker)), 0);
+    const reservation = new PartitionReservation(broker);
+    for (const topic of candidates) {
+      const { name } = topic;
+      const isNew = broker.image.findTopic(name) === undefined;
+      const fault = refusalOf(exchange, topic) ?? (isNew ? reservation.take(partitionsOf(topic, broker)) : null);
+      // A fault of the name comes first. By itself it is left to the store, whose metadata may be newer.
+      const refusal = refuseTotal(exchange, total) ?? (fault && (nameRefusal(broker, name) ?? fault));
+      if (refusal === null) wanted.push({ ...newTopicOf(topic, broker), ...AS_IN_KAFKA });
+      else results.set(name, refused(name, refusal));
     }
     const finish = (): void => {
       reservation.release();
       respond({
-        topics: [...topics.keys()].map((name) => results.get(name) ?? refused(name, ErrorCode.INVALID_REQUEST, '')),
+        topics: [...topics.keys()].map((name) => must(results.get(name), 'a result for each topic')),
       });
     };
     const { timeoutMs, validateOnly } = request;
     broker.shell.callStore('createTopics', [wanted, { timeoutMs: Math.max(1, timeoutMs), validateOnly }], (reply) => {
       reservation.noteOutcome(reply);
       if ('error' in reply) {
-        const { error } = reply;
-        for (const { name } of wanted) results.set(name, refused(name, errorNumberOf(error), error.message));
+        for (const { name } of wanted) results.set(name, refused(name, outcomeOf(reply)));
         finish();
         return;
       }
       for (const result of reply.value) {
         const { name } = result;
-        if ('error' in result) results.set(name, refused(name, nameErrorOf(result.error), result.error.message));
-        else results.set(name, created(access, result.topic, validateOnly));
+        if ('error' in result) results.set(name, refused(name, outcomeOfTopic(broker, name, result.error)));
+        else
+          results.set(
+            name,
+            created(access, result.topic, { validateOnly, given: topics.get(name)?.[0].configs ?? [] }),
+          );
       }
       const made = reply.value.filter((result) => !validateOnly && !('error' in result)).map(({ name }) => name);
       broker.whenAllKnow(() => made.every((name) => broker.image.findTopic(name) !== undefined), finish, timeoutMs);
@@ -75,34 +88,72 @@ export const createTopicsHandler = defineHandler({
   },
 });
 
-/** Checks for requests that the cluster would accept but Kafka refuses. */
-function faultOf(topic: RequestedTopic, isRepeated: boolean): [ErrorNumber, string] | null {
-  const { name, numPartitions, replicationFactor, assignments, configs } = topic;
-  if (isRepeated) return [ErrorCode.INVALID_REQUEST, 'the topic is listed twice'];
-  if (name === CLUSTER_METADATA_TOPIC) return [ErrorCode.INVALID_REQUEST, `topic ${name} cannot be created`];
-  const isCounted = numPartitions !== AS_CONFIGURED || replicationFactor !== AS_CONFIGURED;
-  if (assignments.length > 0 && isCounted) {
-    return [ErrorCode.INVALID_REQUEST, 'with an assignment, numPartitions and replicationFactor must be -1'];
+/** Kafka refuses all topics of such a request. Otherwise only those beyond the limit are refused. */
+function refuseTotal(context: RequestContext, total: number): Outcome | null {
+  if (total <= MAX_REQUEST_PARTITIONS) return null;
+  const describe = (): string =>
+    `It creates ${total} partitions in one request. Apache Kafka responds with POLICY_VIOLATION.`;
+  if (!refusesLikeKafka(context, 'too-many-partitions', describe)) return null;
+  return { errorCode: ErrorCode.POLICY_VIOLATION, errorMessage: TOO_MANY_IN_REQUEST };
+}
+
+/** The names of the topics by their collision key. It is made only for requests with faults. */
+const namesByKey = new WeakMap<ViewImage, ReadonlyMap<string, string>>();
+
+function nameRefusal({ image }: Broker, name: string): Outcome | null {
+  const reader = new InputReader({ name });
+  readTopicName(reader, 'name');
+  const names =
+    namesByKey.get(image) ?? new Map(image.listTopics().map((topic) => [collisionKey(topic.name), topic.name]));
+  namesByKey.set(image, names);
+  const existing = names.get(collisionKey(name));
+  if (existing === name)
+    return { errorCode: ErrorCode.TOPIC_ALREADY_EXISTS, errorMessage: `topic ${name} already exists` };
+  const errorMessage = reader.problem ?? (existing === undefined ? undefined : collisionText(name, existing));
+  return errorMessage === undefined ? null : { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage };
+}
+
+/** The checks are in Kafka's order. */
+function refusalOf(context: RequestContext, topic: RequestedTopic): Outcome | null {
+  const { numPartitions, replicationFactor, assignments, configs } = topic;
+  const refusal = refuseSettings(context, configs);
+  if (refusal !== null) return refusal;
+  if (assignments.length > 0) {
+    const isCounted = numPartitions !== AS_CONFIGURED || replicationFactor !== AS_CONFIGURED;
+    if (isCounted) return invalidRequest('with an assignment, numPartitions and replicationFactor must be -1');
+    const lists = assignments.map(({ brokerIds }) => brokerIds);
+    return assignmentRefusal(context.broker, lists, lists[0]?.length ?? 0) ?? refuseGaps(context, topic);
   }
-  if (replicationFactor === 0)
-    return [ErrorCode.INVALID_REPLICATION_FACTOR, 'each partition needs at least one replica'];
-  return configs.some(({ value }) => value === null)
-    ? [ErrorCode.INVALID_CONFIG, 'the value of a setting must not be null']
+  if (replicationFactor < 1 && replicationFactor !== AS_CONFIGURED) {
+    return {
+      errorCode: ErrorCode.INVALID_REPLICATION_FACTOR,
+      errorMessage: 'each partition needs at least one replica',
+    };
+  }
+  if (numPartitions >= 1 || numPartitions === AS_CONFIGURED) return null;
+  return { errorCode: ErrorCode.INVALID_PARTITIONS, errorMessage: 'a topic needs at least one partition' };
+}
+
+function refuseGaps(context: RequestContext, { name, assignments }: RequestedTopic): Outcome | null {
+  const indexes = new Set(assignments.map(({ partitionIndex }) => partitionIndex));
+  if (assignments.every((_, place) => indexes.has(place))) return null;
+  const errorMessage = `the partitions of topic ${name} must be numbered from 0, without gaps`;
+  const describe = (): string => `Apache Kafka responds with INVALID_REPLICA_ASSIGNMENT: ${errorMessage}.`;
+  return refusesLikeKafka(context, 'partition-numbers', describe)
+    ? { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT, errorMessage }
     : null;
 }
 
-/** Kafka has a separate error code for invalid names. */
-function nameErrorOf({ code, message }: ErrorValue): ErrorNumber {
-  if (code !== 'InvalidArgument') return errorNumberOf({ code });
-  if (/\bname\b|collides/.test(message)) return ErrorCode.INVALID_TOPIC_EXCEPTION;
-  return /\bpartitions\b/.test(message) ? ErrorCode.INVALID_PARTITIONS : ErrorCode.INVALID_CONFIG;
+/** Everything but the name has been checked, so an invalid argument is a fault of the name. */
+function outcomeOfTopic(broker: Broker, name: string, error: ErrorValue): Outcome {
+  if (error.code !== 'InvalidArgument') return outcomeOf({ error });
+  return nameRefusal(broker, name) ?? { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: error.message };
 }
 
 function partitionsOf({ numPartitions, assignments }: RequestedTopic, { options }: Broker): number {
   return assignments.length || (numPartitions === AS_CONFIGURED ? options.defaultPartitions : numPartitions);
 }
 
-/** Throws `InvalidArgument` for unknown settings. */
 function newTopicOf(topic: RequestedTopic, broker: Broker): { name: string } & NewTopic {
   const { name, replicationFactor, assignments, configs } = topic;
   const config = topicConfigOf(configs.flatMap(({ name: key, value }) => (value === null ? [] : [[key, value]])));
@@ -119,15 +170,21 @@ function newTopicOf(topic: RequestedTopic, broker: Broker): { name: string } & N
   return { name, config, partitions: assignment.length, replicationFactor: assignment[0]?.length ?? 0, assignment };
 }
 
-function created(access: Access, info: Readonly<TopicInfo>, validateOnly: boolean): CreatedTopic {
+/** As in Kafka, the response repeats the given settings as they were written. */
+function created(
+  access: Access,
+  info: Readonly<TopicInfo>,
+  { validateOnly, given }: { readonly validateOnly: boolean; readonly given: RequestedTopic['configs'] },
+): CreatedTopic {
   const { name, numPartitions, replicationFactor, config } = info;
   const topicId = validateOnly ? NO_UUID : topicIdOf(info);
   const topicConfigErrorCode = access.topic(Operation.DescribeConfigs, name);
   if (topicConfigErrorCode) return { name, topicId, errorCode: ErrorCode.NONE, topicConfigErrorCode };
-  const configs = settingsOf(config);
+  const texts = new Map(given.map((each) => [each.name, each.value]));
+  const configs = settingsOf(config).map((each) => ({ ...each, value: texts.get(each.name) ?? each.value }));
   return { name, topicId, errorCode: ErrorCode.NONE, numPartitions, replicationFactor, configs };
 }
 
-function refused(name: string, errorCode: ErrorNumber, errorMessage: string): CreatedTopic {
-  return { name, topicId: NO_UUID, errorCode, errorMessage: errorMessage === '' ? null : errorMessage, configs: [] };
+function refused(name: string, outcome: Outcome): CreatedTopic {
+  return { name, topicId: NO_UUID, ...outcome, configs: [] };
 }

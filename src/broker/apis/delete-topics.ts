@@ -3,13 +3,14 @@ import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { deleteTopics } from '../../kafka/protocol/schemas/administration.js';
+import type { TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
-import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
-import { outcomeOf } from './shared/outcome.js';
-import { findTopic } from './shared/topics.js';
+import { invalidRequest, outcomeOf } from './shared/outcome.js';
+import { LISTED_TWICE, splitRepeated } from './shared/repeated-entries.js';
+import { findTopic, type NamedTopic } from './shared/topics.js';
 
 type RequestedDeletion = RequestOf<typeof deleteTopics>['topics'][number];
 type Deleted = ResponseOf<typeof deleteTopics>['responses'][number];
@@ -23,43 +24,47 @@ export const deleteTopicsHandler = defineHandler({
   errorResponse: ({ topics, topicNames }, errorCode) => ({
     responses: [...topics, ...topicNames.map((name) => ({ name }))].map((topic) => ({ ...topic, errorCode })),
   }),
-  handle({ broker, request, respond, header }) {
-    const wanted =
-      header.version >= 6 ? request.topics : request.topicNames.map((name) => ({ name, topicId: NO_UUID }));
+  handle(exchange) {
+    const { broker, request, respond, header } = exchange;
     const { timeoutMs } = request;
-    const finish = (responses: readonly Deleted[]): void => {
-      const deleted = responses.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
-      const areGone = (): boolean =>
-        deleted.every(({ topicId }) => findTopic(broker, { name: '', topicId }) === undefined);
-      broker.whenAllKnow(areGone, () => respond({ responses }), timeoutMs);
-    };
-    mapConcurrently<RequestedDeletion, Deleted>(
-      wanted,
-      (topic, done) => deleteTopic(broker, topic, timeoutMs, done),
-      finish,
+    const listed =
+      header.version >= 6 ? request.topics : request.topicNames.map((name) => ({ name, topicId: NO_UUID }));
+    const isNamedOnce = ({ name, topicId }: RequestedDeletion): boolean => (name === null) !== (topicId === NO_UUID);
+    const unclear = listed.filter((topic) => !isNamedOnce(topic));
+    const byText = splitRepeated(
+      exchange,
+      listed.filter(isNamedOnce),
+      ({ name, topicId }) => `${topicId} ${name ?? ''}`,
     );
+    const infoOf = ({ name, topicId }: RequestedDeletion): Readonly<TopicInfo> | undefined =>
+      findTopic(broker, { name: name ?? '', topicId })?.info;
+    const unknown = byText.once.filter((topic) => infoOf(topic) === undefined);
+    // A topic may be listed once by its name, and once by its id.
+    const known = byText.once
+      .flatMap((topic) => infoOf(topic) ?? [])
+      .map((info) => ({ name: info.name, topicId: topicIdOf(info) }));
+    const { once, repeated } = splitRepeated(exchange, known, ({ name }) => name);
+    const refusals = [
+      ...unclear.map((topic) => ({ ...topic, ...invalidRequest('name a topic either by name or by id') })),
+      ...[...byText.repeated, ...repeated].map(([topic]) => ({ ...topic, ...LISTED_TWICE })),
+      ...unknown.map((topic) => ({
+        ...topic,
+        errorCode: topic.name === null ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+      })),
+    ];
+    const deleteOne = (topic: NamedTopic, done: (deleted: Deleted) => void): void => {
+      broker.shell.callStore('deleteTopic', [topic.name, { timeoutMs: Math.max(1, timeoutMs) }], (reply) =>
+        done({ ...topic, ...outcomeOf(reply) }),
+      );
+    };
+    mapConcurrently(once, deleteOne, (results) => {
+      const deleted = results.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
+      const areGone = (): boolean => deleted.every(({ topicId }) => broker.findTopicById(topicId) === undefined);
+      const positions = new Map(listed.map(({ name, topicId }, place) => [name ?? topicId, place]));
+      const positionOf = ({ name, topicId }: Deleted): number =>
+        positions.get(name ?? '') ?? positions.get(topicId) ?? 0;
+      const responses = [...results, ...refusals].sort((a, b) => positionOf(a) - positionOf(b));
+      broker.whenAllKnow(areGone, () => respond({ responses }), timeoutMs);
+    });
   },
 });
-
-function deleteTopic(
-  broker: Broker,
-  topic: RequestedDeletion,
-  timeoutMs: number,
-  done: (deleted: Deleted) => void,
-): void {
-  const isById = topic.topicId !== NO_UUID;
-  if (isById === (topic.name !== null)) {
-    done({ ...topic, errorCode: ErrorCode.INVALID_REQUEST, errorMessage: 'name a topic either by name or by id' });
-    return;
-  }
-  const info = findTopic(broker, { name: topic.name ?? '', topicId: topic.topicId })?.info;
-  if (info === undefined) {
-    done({ ...topic, errorCode: isById ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION });
-    return;
-  }
-  const { name } = info;
-  const topicId = topicIdOf(info);
-  broker.shell.callStore('deleteTopic', [name, { timeoutMs: Math.max(1, timeoutMs) }], (reply) =>
-    done({ name, topicId, ...outcomeOf(reply) }),
-  );
-}

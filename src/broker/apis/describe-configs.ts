@@ -2,20 +2,26 @@
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { describeConfigs } from '../../kafka/protocol/schemas/administration.js';
-import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
 import { settingsOfBroker } from './shared/broker-configs.js';
 import { DOCUMENTATION } from './shared/config-documentation.js';
-import { authorizeResource, NO_SETTINGS, RESOURCE_KINDS, TOPIC_RESOURCE } from './shared/config-resources.js';
+import {
+  authorizeResource,
+  NO_SETTINGS,
+  refuseOtherBroker,
+  refusesTypes,
+  RESOURCE_KINDS,
+  TOPIC_RESOURCE,
+} from './shared/config-resources.js';
 import { settingsOfGroup } from './shared/group-configs.js';
-import { defineHandler } from './shared/handler.js';
+import { defineHandler, type Exchange } from './shared/handler.js';
+import { invalidRequest } from './shared/outcome.js';
 import { onceEach } from './shared/repeated-entries.js';
 import { settingsOf, synonymsOf } from './shared/topic-configs.js';
 import { errorOfName } from './shared/topics.js';
 
 type Described = ResponseOf<typeof describeConfigs>['results'][number];
 type RequestedResource = RequestOf<typeof describeConfigs>['resources'][number];
-type Details = Pick<RequestOf<typeof describeConfigs>, 'includeSynonyms' | 'includeDocumentation'>;
 
 export const describeConfigsHandler = defineHandler({
   api: describeConfigs,
@@ -25,26 +31,38 @@ export const describeConfigsHandler = defineHandler({
   errorResponse: ({ resources }, errorCode) => ({
     results: resources.map(({ resourceType, resourceName }) => ({ errorCode, resourceType, resourceName })),
   }),
-  handle({ broker, request, respond }) {
+  handle(exchange) {
+    const { request, respond } = exchange;
+    if (
+      refusesTypes(
+        exchange,
+        request.resources.map(({ resourceType }) => resourceType),
+      )
+    ) {
+      respond({
+        results: request.resources.map((resource) => ({ ...resource, ...invalidRequest(NO_SETTINGS), configs: [] })),
+      });
+      return;
+    }
     const resources = onceEach(request.resources, (resource) => JSON.stringify(resource));
-    respond({ results: resources.map((resource) => describe(broker, resource, request)) });
+    respond({ results: resources.map((resource) => describe(exchange, resource)) });
   },
 });
 
-function describe(
-  broker: Broker,
-  request: RequestedResource,
-  { includeSynonyms, includeDocumentation }: Details,
-): Described {
-  const { resourceType, resourceName, configurationKeys } = request;
-  const resource = { resourceType, resourceName, configs: [] };
+function describe(exchange: Exchange<typeof describeConfigs>, requested: RequestedResource): Described {
+  const { broker } = exchange;
+  const { includeSynonyms, includeDocumentation } = exchange.request;
+  const { resourceType, resourceName, configurationKeys: keys } = requested;
+  const isWanted = ({ name }: { readonly name: string }): boolean =>
+    keys === null || keys.length === 0 || keys.includes(name);
+  const resource = { resourceType, resourceName, errorMessage: '', configs: [] };
+  const refusal = refuseOtherBroker(exchange, requested);
+  if (refusal !== null) return { ...resource, ...refusal };
   const kind = RESOURCE_KINDS[resourceType];
   if (kind !== undefined) {
     const settings = kind === 'broker' ? settingsOfBroker(broker, resourceName) : settingsOfGroup(broker, resourceName);
     if (settings === null) return { ...resource, errorCode: ErrorCode.INVALID_REQUEST };
-    const configs = settings
-      .filter(({ name }) => configurationKeys?.includes(name) ?? true)
-      .map((each) => (includeSynonyms ? each : { ...each, synonyms: [] }));
+    const configs = settings.filter(isWanted).map((each) => (includeSynonyms ? each : { ...each, synonyms: [] }));
     return { ...resource, errorCode: ErrorCode.NONE, configs };
   }
   if (resourceType !== TOPIC_RESOURCE)
@@ -52,13 +70,12 @@ function describe(
   const info = broker.image.findTopic(resourceName)?.info;
   if (info === undefined) return { ...resource, errorCode: errorOfName(resourceName) };
   return {
-    resourceType,
-    resourceName,
+    ...resource,
     errorCode: ErrorCode.NONE,
     // The list is made while the response is written, since those of all topics together would not fit into the heap.
     get configs() {
       return settingsOf(info.config)
-        .filter(({ name }) => configurationKeys?.includes(name) ?? true)
+        .filter(isWanted)
         .map((each) => ({
           ...each,
           synonyms: includeSynonyms ? synonymsOf(each) : [],

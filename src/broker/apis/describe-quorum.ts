@@ -5,19 +5,24 @@ import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { describeQuorum } from '../../kafka/protocol/schemas/cluster.js';
 import { CLUSTER_METADATA_TOPIC } from '../../metadata/model.js';
 import type { Quorum, QuorumNode } from '../../store/broker-calls.js';
+import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
 
 type Response = ResponseOf<typeof describeQuorum>;
 type Partition = Response['topics'][number]['partitions'][number];
 
+const SEVERAL = 'It describes several partitions of the quorum. Apache Kafka responds with UNKNOWN_TOPIC_OR_PARTITION.';
 const NOBODY = { leaderId: -1, leaderEpoch: -1, highWatermark: -1, currentVoters: [], observers: [] };
 
 export const describeQuorumHandler = defineHandler({
   api: describeQuorum,
   authorize: (_, access) => access.cluster(Operation.Describe),
   errorResponse: topLevelError,
-  handle({ broker, request, respond }) {
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
+    const count = request.topics.flatMap(({ partitions }) => partitions).length;
+    const isRefused = count > 1 && refusesLikeKafka(exchange, 'several-quorums', () => SEVERAL);
     broker.shell.callStore('describeQuorum', [], (reply) => {
       const quorum = 'error' in reply ? null : reply.value;
       const leader = quorum?.leader ?? null;
@@ -26,7 +31,8 @@ export const describeQuorumHandler = defineHandler({
         topicName,
         partitions: partitions.map(({ partitionIndex }): Partition => {
           const isMetadata = topicName === CLUSTER_METADATA_TOPIC && partitionIndex === 0;
-          if (!isMetadata) return { ...NOBODY, partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
+          if (!isMetadata || isRefused)
+            return { ...NOBODY, partitionIndex, errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
           if (described === null) return { ...NOBODY, partitionIndex, errorCode: ErrorCode.LEADER_NOT_AVAILABLE };
           return { partitionIndex, errorCode: ErrorCode.NONE, ...described };
         }),

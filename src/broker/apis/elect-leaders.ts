@@ -1,10 +1,11 @@
 /** ElectLeaders: preferred and unclean elections. Responds once every running broker knows the new leaders. */
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { electLeaders } from '../../kafka/protocol/schemas/administration.js';
 import { needsElection } from '../../metadata/elections.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 import { Operation } from '../security/access-rules.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
+import { defineHandler } from './shared/handler.js';
 import { errorNumberOf } from './shared/outcome.js';
 import { indexByPartition } from './shared/partition-index.js';
 import { allPartitions, whenChanged } from './shared/topics.js';
@@ -15,15 +16,26 @@ const ELECTIONS = [
   { kind: 'unclean', noCandidate: ErrorCode.ELIGIBLE_LEADERS_NOT_AVAILABLE },
 ] as const;
 
+function errorResponse(
+  { topicPartitions }: RequestOf<typeof electLeaders>,
+  errorCode: number,
+): ResponseOf<typeof electLeaders> {
+  const replicaElectionResults = (topicPartitions ?? []).map(({ topic, partitions }) => ({
+    topic,
+    partitionResult: partitions.map((partitionId) => ({ partitionId, errorCode })),
+  }));
+  return { errorCode, replicaElectionResults };
+}
+
 export const electLeadersHandler = defineHandler({
   api: electLeaders,
   authorize: (_, access) => access.cluster(Operation.Alter),
-  errorResponse: topLevelError,
+  errorResponse,
   handle({ broker, request, respond }) {
     const { electionType, timeoutMs } = request;
     const election = ELECTIONS[electionType];
     if (election === undefined) {
-      respond({ errorCode: ErrorCode.INVALID_REQUEST, replicaElectionResults: [] });
+      respond(errorResponse(request, ErrorCode.INVALID_REQUEST));
       return;
     }
     const { kind, noCandidate } = election;

@@ -1,4 +1,6 @@
 /** IncrementalAlterConfigs: changes the listed settings, and keeps the others. */
+import { must } from '../../assert.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { incrementalAlterConfigs } from '../../kafka/protocol/schemas/administration.js';
 import { Operation } from '../security/access-rules.js';
 import { alterResources, authorizeResource } from './shared/config-resources.js';
@@ -14,12 +16,19 @@ export const incrementalAlterConfigsHandler = defineHandler({
   }),
   handle(exchange) {
     const { request } = exchange;
+    if (
+      request.resources.some(({ configs }) => configs.some(({ configOperation }) => !(configOperation in OPERATIONS)))
+    ) {
+      const outcome = { errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: 'unknown operation on a setting' };
+      exchange.respond({ responses: request.resources.map((resource) => ({ ...resource, ...outcome })) });
+      return;
+    }
     const wanted = request.resources.map(({ resourceType, resourceName, configs }) => ({
       resourceType,
       resourceName,
       changes: configs.map(({ name, configOperation, value }) => ({
         key: name,
-        op: OPERATIONS[configOperation],
+        op: must(OPERATIONS[configOperation], 'a known operation'),
         ...(value === null ? {} : { value }),
       })),
     }));

@@ -2,17 +2,22 @@
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { listConfigResources } from '../../kafka/protocol/schemas/administration.js';
 import { Operation } from '../security/access-rules.js';
-import { BROKER_RESOURCE, GROUP_RESOURCE, TOPIC_RESOURCE } from './shared/config-resources.js';
+import { BROKER_RESOURCE, GROUP_RESOURCE, refusesTypes, TOPIC_RESOURCE } from './shared/config-resources.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
 
 export const listConfigResourcesHandler = defineHandler({
   api: listConfigResources,
   authorize: (_, access) => access.cluster(Operation.DescribeConfigs),
   errorResponse: topLevelError,
-  handle({ broker, header, request, respond }) {
+  handle(exchange) {
+    const { broker, header, request, respond } = exchange;
     if (header.version === 0) {
       // It asks for settings of client metrics, and there are none.
       respond({ errorCode: ErrorCode.NONE, configResources: [] });
+      return;
+    }
+    if (refusesTypes(exchange, request.resourceTypes)) {
+      respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION, configResources: [] });
       return;
     }
     const known = [

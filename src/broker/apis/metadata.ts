@@ -3,24 +3,36 @@
  * enabled.
  */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
-import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { MalformedMessage } from '../../kafka/protocol/bytes.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { metadata } from '../../kafka/protocol/schemas/cluster.js';
 import { listPartitionsOf, type TopicRecord } from '../../metadata/image.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { Broker } from '../broker.js';
+import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
 import { addressOf, runningBrokers, usualReplicationFactor } from './shared/brokers.js';
-import { defineHandler, type Exchange } from './shared/handler.js';
+import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
 import { PartitionReservation } from './shared/partition-limits.js';
 import { onceEach } from './shared/repeated-entries.js';
-import { AS_IN_KAFKA, describePartition, errorOfName, findTopic, TOPIC_NAME, visibleTopics } from './shared/topics.js';
+import {
+  AS_IN_KAFKA,
+  describePartition,
+  errorOfName,
+  findTopic,
+  INTERNAL_TOPICS,
+  TOPIC_NAME,
+  visibleTopics,
+} from './shared/topics.js';
 
 type Request = RequestOf<typeof metadata>;
 type Response = ResponseOf<typeof metadata>;
 type TopicResponse = Response['topics'][number];
 type RequestedTopic = NonNullable<Request['topics']>[number];
 
+const FIRST_VERSION_WITH_ID_FIELD = 10;
+const FIRST_VERSION_WITH_IDS = 12;
 const MAX_WAIT_MS = 5_000;
 const MAX_AUTO_CREATED_TOPICS = 2_000;
 
@@ -38,21 +50,64 @@ export const metadataHandler = defineHandler({
     errorCode,
     topics: (topics ?? []).map((topic) => ({ ...topic, errorCode })),
   }),
-  handle({ broker, access, header, request, respond }) {
+  handle(exchange) {
+    const { broker, header, request, respond } = exchange;
     const { topics, allowAutoTopicCreation } = request;
-    const wanted = topics === null || (header.version === 0 && topics.length === 0) ? null : onceEach(topics, keyOf);
-    const missing = (wanted ?? []).filter(
-      ({ name, topicId }) => topicId === NO_UUID && name !== null && TOPIC_NAME.test(name) && !isKnown(broker, name),
-    );
-    const finish = (): void => respond(describeCluster({ broker, access, request }, wanted));
-    if (missing.length === 0 || !allowAutoTopicCreation || !broker.options.autoCreateTopics) {
-      finish();
+    const errorCode = refusalOf(exchange);
+    if (errorCode !== ErrorCode.NONE) {
+      const refused = (topics ?? []).map(({ name, topicId }) => ({
+        errorCode,
+        name: name ?? '',
+        topicId,
+        partitions: [],
+      }));
+      respond({ errorCode, brokers: [], topics: refused });
       return;
     }
-    const names = missing.map(({ name }) => name ?? '');
-    createTopics(broker, names, finish);
+    const wanted = topics === null || (header.version === 0 && topics.length === 0) ? null : wantedOf(exchange, topics);
+    const mayCreate = allowAutoTopicCreation && broker.options.autoCreateTopics;
+    const missing = (mayCreate ? (wanted ?? []) : []).flatMap(({ name, topicId }) =>
+      topicId === NO_UUID && name !== null && isCreatable(broker, name) ? [name] : [],
+    );
+    if (missing.length === 0) respond(describeCluster(exchange, wanted));
+    else {
+      // Kafka reports the topics as unknown while it creates them, and not every client asks again.
+      const before = broker.options.strict ? describeCluster(exchange, wanted) : null;
+      createTopics(broker, missing, () => respond(before ?? describeCluster(exchange, wanted)));
+    }
   },
 });
+
+/** Kafka fails the whole request if a topic is not named as its version demands. Throws `MalformedMessage`. */
+function refusalOf(exchange: Exchange<typeof metadata>): ErrorNumber {
+  const { version } = exchange.header;
+  const topics = exchange.request.topics ?? [];
+  const [hasIds, lacksNames] = [topics.some(hasId), topics.some(({ name }) => name === null)];
+  const isWrong = version < FIRST_VERSION_WITH_IDS ? hasIds || lacksNames : lacksNames && !hasIds;
+  const problem = `a topic without a name, or with an id, in Metadata ${version}`;
+  if (
+    !isWrong ||
+    !refusesLikeKafka(exchange, 'unnamed-topic', () => `It asks for ${problem}. Apache Kafka fails the whole request.`)
+  )
+    return ErrorCode.NONE;
+  if (version < FIRST_VERSION_WITH_ID_FIELD) throw new MalformedMessage(problem);
+  return version < FIRST_VERSION_WITH_IDS ? ErrorCode.INVALID_REQUEST : ErrorCode.UNKNOWN_SERVER_ERROR;
+}
+
+function wantedOf(context: RequestContext, topics: readonly RequestedTopic[]): RequestedTopic[] {
+  const byId = topics.filter(hasId);
+  const describe = (): string => 'It names some topics of a Metadata request by id. Apache Kafka ignores the others.';
+  const isMixed = byId.length > 0 && byId.length < topics.length;
+  return onceEach(isMixed && refusesLikeKafka(context, 'names-beside-ids', describe) ? byId : topics, keyOf);
+}
+
+function hasId({ topicId }: RequestedTopic): boolean {
+  return topicId !== NO_UUID;
+}
+
+function isCreatable(broker: Broker, name: string): boolean {
+  return TOPIC_NAME.test(name) && !INTERNAL_TOPICS.has(name) && !isKnown(broker, name);
+}
 
 /** Responds only once this broker knows the topics and their leaders, so that the client need not ask again. */
 function createTopics(broker: Broker, names: readonly string[], respond: () => void): void {
@@ -82,7 +137,7 @@ function isKnown({ image }: Broker, name: string): boolean {
 }
 
 function describeCluster(
-  { broker, access, request }: Omit<Exchange<typeof metadata>, 'header' | 'respond'>,
+  { broker, access, request }: Exchange<typeof metadata>,
   wanted: readonly RequestedTopic[] | null,
 ): Response {
   const brokers = runningBrokers(broker);
@@ -112,8 +167,14 @@ function everyTopic(broker: Broker): TopicResponse[] {
 function responseFor(broker: Broker, { name, topicId }: RequestedTopic): TopicResponse {
   const record = findTopic(broker, { name: name ?? '', topicId });
   if (record !== undefined) return describe(record);
-  const errorCode = topicId === NO_UUID ? errorOfName(name ?? '') : ErrorCode.UNKNOWN_TOPIC_ID;
-  return { errorCode, name, topicId, partitions: [] };
+  if (topicId !== NO_UUID) return { errorCode: ErrorCode.UNKNOWN_TOPIC_ID, name: null, topicId, partitions: [] };
+  return {
+    errorCode: errorOfName(name ?? ''),
+    name,
+    topicId,
+    isInternal: INTERNAL_TOPICS.has(name ?? ''),
+    partitions: [],
+  };
 }
 
 function describe(record: TopicRecord): TopicResponse {

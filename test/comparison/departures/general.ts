@@ -8,4 +8,56 @@ export const departures: readonly Departure[] = [
     here: 'the same code with another message',
     reason: 'the message says what to do in Conclave',
   },
+  {
+    request: 'DescribeConfigs and AlterConfigs of a broker',
+    kafka: 'hundreds of settings, many of which can change',
+    here: 'those that Conclave has, most of them read-only',
+    reason: 'the others configure the JVM, its threads and its files',
+    matches: ({ api, path, request }) =>
+      api === 'DescribeConfigs' &&
+      /^results.configs(.readOnly|.documentation)?$/.test(path) &&
+      JSON.stringify(request).includes('"resourceType":4'),
+  },
+  {
+    request: 'DescribeConfigs that repeats a resource with the same keys',
+    kafka: 'repeats the result',
+    here: 'one result',
+    reason: 'a small request must not make a response that fills the heap',
+    matches: ({ api, path, request }) => {
+      const { resources = [] } = (api === 'DescribeConfigs' ? request : {}) as {
+        readonly resources?: readonly object[];
+      };
+      return path === 'results' && new Set(resources.map((each) => JSON.stringify(each))).size < resources.length;
+    },
+  },
+  {
+    request: 'AlterConfigs that lists a resource twice',
+    kafka: 'no response',
+    here: '`INVALID_REQUEST`, with `strict`',
+    reason: 'the client would wait for its timeout',
+    matches: ({ api, kafka }) => api === 'AlterConfigs' && kafka === 'waiting',
+  },
+  {
+    request: 'the authorized operations of a topic with an empty name',
+    kafka: 'with ACLs, `UNKNOWN_SERVER_ERROR` for the whole request',
+    here: '`INVALID_TOPIC_EXCEPTION` for that topic',
+    reason: 'Kafka does the same without ACLs',
+    matches: ({ api, request, responses: [kafka] }) =>
+      ['Metadata', 'DescribeTopicPartitions'].includes(api) &&
+      JSON.stringify(request).includes('"name":""') &&
+      JSON.stringify(kafka).includes('"errorCode":-1'),
+  },
+  {
+    request: 'ListConfigResources of the loggers of brokers',
+    kafka: 'every broker',
+    here: 'none',
+    reason: 'brokers have no Log4j',
+    matches: ({ api, kafka }) => api === 'ListConfigResources' && JSON.stringify(kafka).includes('"resourceType":8'),
+  },
+  {
+    request: 'Metadata, DescribeTopicPartitions and ListConfigResources of all topics',
+    kafka: 'lists `__consumer_offsets` and `__transaction_state`',
+    here: 'does not',
+    reason: 'groups and transactions are in the metadata',
+  },
 ];

@@ -13,6 +13,14 @@ const DEFAULT = 5;
 const TYPES = { boolean: 1, string: 2, number: 3 } as const;
 const LONG = 5;
 
+const DEFAULTS_OF_KAFKA = new Map([
+  ['node.id', '-1'],
+  ['auto.create.topics.enable', 'true'],
+  ['num.partitions', '1'],
+  ['default.replication.factor', '1'],
+  ['group.initial.rebalance.delay.ms', '3000'],
+]);
+
 interface BrokerSetting extends DescribedSetting {
   readonly synonyms: readonly Synonym[];
 }
@@ -55,7 +63,7 @@ function optionsOf({ image, options }: Broker, id: string): DescribedSetting[] {
   return Object.entries(values).map(([name, value]) => ({
     name,
     value: String(value),
-    configSource: IS_OPTION,
+    configSource: String(value) === DEFAULTS_OF_KAFKA.get(name) ? DEFAULT : IS_OPTION,
     configType: TYPES[typeof value as keyof typeof TYPES],
     readOnly: true,
     isSensitive: false,
@@ -75,5 +83,7 @@ function configOf({ options }: Broker): DescribedSetting[] {
 
 function withSynonym(setting: DescribedSetting): BrokerSetting {
   const { name, value, configSource: source } = setting;
-  return { ...setting, synonyms: [{ name, value, source }] };
+  const usual = source === SET_FOR_CLUSTER ? value : DEFAULTS_OF_KAFKA.get(name);
+  const defaults = source === DEFAULT || usual === undefined ? [] : [{ name, value: usual, source: DEFAULT }];
+  return { ...setting, synonyms: [{ name, value, source }, ...defaults] };
 }

@@ -3,11 +3,17 @@ import type { ResponseOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { alterConfigs } from '../../../kafka/protocol/schemas/administration.js';
 import type { ConfigChange } from '../../../metadata/model.js';
+import { isList } from '../../../metadata/setting-values.js';
+import { TOPIC_SETTINGS } from '../../../metadata/topic-settings.js';
+import { refusesLikeKafka } from '../../findings.js';
 import type { Access } from '../../security/access.js';
 import { changeSettings } from './alter-settings.js';
-import type { Exchange } from './handler.js';
+import type { Exchange, RequestContext } from './handler.js';
 import { mapConcurrently } from './map-concurrently.js';
-import { errorNumberOf, type Outcome } from './outcome.js';
+import { invalidRequest, outcomeOf, type Outcome } from './outcome.js';
+import { LISTED_TWICE, splitRepeated } from './repeated-entries.js';
+import { refuseChanges } from './setting-checks.js';
+import { TOPIC_NAME } from './topics.js';
 
 type Altered = ResponseOf<typeof alterConfigs>['responses'][number];
 
@@ -19,63 +25,115 @@ export const RESOURCE_KINDS: Readonly<Partial<Record<number, 'broker' | 'group'>
   [BROKER_RESOURCE]: 'broker',
   [GROUP_RESOURCE]: 'group',
 };
+/** Kafka also has the loggers of brokers, and subscriptions to the metrics of clients. */
+const TYPES_OF_KAFKA = new Set([TOPIC_RESOURCE, BROKER_RESOURCE, GROUP_RESOURCE, 8, 16]);
 export const NO_SETTINGS = 'only topics, brokers and groups have settings';
+
 interface Alteration {
   readonly resourceType: number;
   readonly resourceName: string;
-  readonly changes: readonly (Omit<ConfigChange, 'op'> & { readonly op: ConfigChange['op'] | undefined })[];
+  readonly changes: readonly ConfigChange[];
 }
 
 export function alterResources(
-  { broker, respond }: Pick<Exchange<typeof alterConfigs>, 'broker' | 'respond'>,
+  exchange: RequestContext & Pick<Exchange<typeof alterConfigs>, 'respond'>,
   validateOnly: boolean,
   wanted: readonly Alteration[],
 ): void {
+  const { broker, respond } = exchange;
+  const keyOf = ({ resourceType, resourceName }: Alteration): string => `${resourceType} ${resourceName}`;
+  const repeated = new Set(splitRepeated(exchange, wanted, keyOf).repeated.flat());
   const alterOne = (alteration: Alteration, done: (altered: Altered) => void): void => {
     const { resourceType, resourceName, changes } = alteration;
     const finish = (outcome: Outcome): void => done({ resourceType, resourceName, ...outcome });
-    const refusal = refusalOf(alteration);
-    if (refusal !== null) {
-      finish(refusal);
-      return;
-    }
     const kind = RESOURCE_KINDS[resourceType];
-    if (kind !== undefined) {
+    const refusal = repeated.has(alteration) ? LISTED_TWICE : refusalOf(exchange, alteration);
+    if (refusal !== null) finish(refusal);
+    else if (kind === undefined) alterTopic(exchange, alteration, validateOnly, finish);
+    else {
       const settings = changes.map(({ key, op, value }) => {
         return { setting: key, value: op === 'delete' ? null : (value ?? null) };
       });
       changeSettings(broker, { kind, name: resourceName, changes: settings }, { validateOnly }, finish);
-      return;
     }
-    const parameters = [resourceName, changes as readonly ConfigChange[], { validateOnly }] as const;
-    broker.shell.callStore('alterTopicConfigs', [...parameters], (reply) => {
-      if (!('error' in reply)) finish({ errorCode: ErrorCode.NONE });
-      else {
-        const { error } = reply;
-        const errorCode = error.code === 'InvalidArgument' ? ErrorCode.INVALID_CONFIG : errorNumberOf(error);
-        finish({ errorCode, errorMessage: error.message });
-      }
-    });
   };
   mapConcurrently<Alteration, Altered>(wanted, alterOne, (responses) => respond({ responses }));
 }
 
-/** Null: the store must decide. */
-function refusalOf({ resourceType, resourceName, changes }: Alteration): Outcome | null {
+/** The checks are in Kafka's order. */
+function refusalOf(context: RequestContext, alteration: Alteration): Outcome | null {
+  const { resourceType, resourceName, changes } = alteration;
   const kind = RESOURCE_KINDS[resourceType];
-  const refuse = (errorMessage: string, errorCode: ErrorNumber = ErrorCode.INVALID_REQUEST): Outcome => {
-    return { errorCode, errorMessage };
-  };
-  if (resourceType !== TOPIC_RESOURCE && kind === undefined) return refuse(NO_SETTINGS);
-  if (kind === 'group' && resourceName === '') return refuse('settings are possible for single groups only');
-  const isList = changes.some(({ op }) => op === 'append' || op === 'subtract');
-  if (kind !== undefined && isList) {
-    const errorCode = kind === 'group' ? ErrorCode.INVALID_CONFIG : ErrorCode.INVALID_REQUEST;
-    return refuse(`no setting of a ${kind} that can be changed is a list`, errorCode);
+  const isTwice = kind === undefined && new Set(changes.map(({ key }) => key)).size < changes.length;
+  if (isTwice) return invalidRequest('a setting is listed more than once');
+  if (changes.some(({ op, value }) => op !== 'delete' && value === undefined)) {
+    return invalidRequest('the value of a setting must not be null');
   }
-  if (changes.some(({ op }) => op === undefined)) return refuse('unknown operation on a setting');
-  const isNull = changes.some(({ op, value }) => op !== 'delete' && value === undefined);
-  return isNull ? refuse('the value of a setting must not be null') : null;
+  if (resourceType !== TOPIC_RESOURCE && kind === undefined) return invalidRequest(NO_SETTINGS);
+  const other = refuseOtherBroker(context, alteration);
+  if (other !== null) return other;
+  const notList = changes.find(
+    ({ key, op }) => (op === 'append' || op === 'subtract') && (kind !== undefined || !isListSetting(key)),
+  );
+  if (notList !== undefined) {
+    return {
+      errorCode: ErrorCode.INVALID_CONFIG,
+      errorMessage: `${notList.key} is not a list: it can only be set or deleted`,
+    };
+  }
+  if (kind !== 'broker' && resourceName === '') return invalidRequest('there are no settings for all topics or groups');
+  return null;
+}
+
+function isListSetting(name: string): boolean {
+  const rule = TOPIC_SETTINGS.get(name)?.rule;
+  return rule !== undefined && isList(rule);
+}
+
+/** In Kafka only a broker itself describes and changes its settings. */
+export function refuseOtherBroker(
+  context: RequestContext,
+  { resourceType, resourceName }: Omit<Alteration, 'changes'>,
+): Outcome | null {
+  const { id } = context.broker.options;
+  if (resourceType !== BROKER_RESOURCE || resourceName === '' || resourceName === String(id)) return null;
+  const describe = (): string =>
+    `It asks broker ${id} about the settings of another broker. Apache Kafka responds with INVALID_REQUEST.`;
+  return refusesLikeKafka(context, 'settings-of-other-broker', describe)
+    ? invalidRequest(`this is broker ${id}; ask the broker itself`)
+    : null;
+}
+
+function alterTopic(
+  context: RequestContext,
+  { resourceName, changes: all }: Alteration,
+  validateOnly: boolean,
+  done: (outcome: Outcome) => void,
+): void {
+  const { broker } = context;
+  if (!TOPIC_NAME.test(resourceName)) {
+    done({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: 'this is not a valid name for a topic' });
+    return;
+  }
+  // As in Kafka, deleting an unknown setting changes nothing.
+  const changes = all.filter(({ key, op }) => op !== 'delete' || TOPIC_SETTINGS.has(key));
+  const refusal = refuseChanges(context, broker.image.findTopic(resourceName)?.info.config, changes);
+  if (refusal !== null) {
+    done(refusal);
+    return;
+  }
+  broker.shell.callStore('alterTopicConfigs', [resourceName, changes, { validateOnly }], (reply) => {
+    const isInvalid = 'error' in reply && reply.error.code === 'InvalidArgument';
+    done({ ...outcomeOf(reply), ...(isInvalid && { errorCode: ErrorCode.INVALID_CONFIG }) });
+  });
+}
+
+/** Kafka fails a whole request for settings if it does not know one of the types. */
+export function refusesTypes(context: RequestContext, types: readonly number[]): boolean {
+  const describe = (): string => 'It names an unknown type of resource. Apache Kafka fails the whole request.';
+  return (
+    !types.every((type) => TYPES_OF_KAFKA.has(type)) && refusesLikeKafka(context, 'unknown-resource-type', describe)
+  );
 }
 
 export function authorizeResource(

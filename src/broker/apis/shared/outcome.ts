@@ -24,7 +24,7 @@ export function errorNumberOf({ code }: Pick<ErrorValue, 'code'>): ErrorNumber {
 }
 
 export function outcomeOf(reply: StoreAnswer): Outcome {
-  if (!('error' in reply)) return { errorCode: ErrorCode.NONE, errorMessage: null };
+  if (!('error' in reply)) return SUCCESS;
   return { errorCode: errorNumberOf(reply.error), errorMessage: reply.error.message };
 }
 
@@ -32,6 +32,8 @@ export const ACLS_DISABLED = {
   errorCode: ErrorCode.SECURITY_DISABLED,
   errorMessage: 'there are no access control lists: start the cluster with brokers: { authorization: true }',
 } as const;
+
+export const SUCCESS: Outcome = { errorCode: ErrorCode.NONE, errorMessage: null };
 
 export function invalidRequest(errorMessage: string): Outcome {
   return { errorCode: ErrorCode.INVALID_REQUEST, errorMessage };

@@ -1,11 +1,14 @@
 /** Limits the partitions that Kafka requests create, since a few bytes can ask for more than a broker can hold. */
+import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import { listPartitionsOf } from '../../../metadata/image.js';
 import type { ViewImage } from '../../../metadata/watching/view-image.js';
 import type { Broker } from '../../broker.js';
 import type { StoreAnswer } from '../../../store/broker-calls.js';
+import type { Outcome } from './outcome.js';
 
 export const MAX_REQUEST_PARTITIONS = 10_000;
 export const MAX_CLUSTER_PARTITIONS = 30_000;
+export const TOO_MANY_IN_REQUEST = `one request can create at most ${MAX_REQUEST_PARTITIONS} partitions; add more with further requests`;
 /** Partitions whose creation timed out may still appear, so they stay reserved this long. */
 const UNKNOWN_OUTCOME_MS = 5_000;
 
@@ -43,15 +46,17 @@ export class PartitionReservation {
     }
   }
 
-  /** Returns the reason if there is no room for this many more. The store refuses counts below 1. */
-  take(count: number): string | null {
+  /** Returns the refusal if there is no room for this many more. The store refuses counts below 1. */
+  take(count: number): Outcome | null {
     if (count < 1) return null;
-    if (this.#taken + count > MAX_REQUEST_PARTITIONS) {
-      return `one request can create at most ${MAX_REQUEST_PARTITIONS} partitions; add more with further requests`;
-    }
+    const errorCode = ErrorCode.INVALID_PARTITIONS;
+    if (this.#taken + count > MAX_REQUEST_PARTITIONS) return { errorCode, errorMessage: TOO_MANY_IN_REQUEST };
     const pending = (reserved.get(this.#broker) ?? 0) + count;
     if (this.#existing + pending > MAX_CLUSTER_PARTITIONS) {
-      return `the cluster can have at most ${MAX_CLUSTER_PARTITIONS} partitions; delete topics first`;
+      return {
+        errorCode,
+        errorMessage: `the cluster can have at most ${MAX_CLUSTER_PARTITIONS} partitions; delete topics first`,
+      };
     }
     reserved.set(this.#broker, pending);
     this.#taken += count;

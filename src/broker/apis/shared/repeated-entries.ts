@@ -1,4 +1,7 @@
 /** Joins the entries of a request that name the same thing, so that repeating a name does not multiply the response. */
+import { refusesLikeKafka } from '../../findings.js';
+import type { RequestContext } from './handler.js';
+import { invalidRequest } from './outcome.js';
 
 /** The keys are in the order in which they first appear. */
 export function groupBy<Entry>(
@@ -13,6 +16,25 @@ export function groupBy<Entry>(
     else group.push(entry);
   }
   return groups;
+}
+
+export const LISTED_TWICE = invalidRequest('it is listed more than once');
+
+/** For requests in which Kafka refuses such entries. Only strict brokers take them out, grouped as `repeated`. */
+export function splitRepeated<Entry>(
+  context: RequestContext,
+  entries: readonly Entry[],
+  keyOf: (entry: Entry) => string,
+): { readonly once: readonly Entry[]; readonly repeated: readonly (readonly [Entry, ...Entry[]])[] } {
+  const groups = [...groupBy(entries, keyOf).values()];
+  const describe = (): string =>
+    'It lists a topic or a resource twice in one request. Apache Kafka responds with INVALID_REQUEST.';
+  if (groups.length === entries.length || !refusesLikeKafka(context, 'repeated-entry', describe))
+    return { once: entries, repeated: [] };
+  return {
+    once: groups.filter(({ length }) => length === 1).flat(),
+    repeated: groups.filter(({ length }) => length > 1),
+  };
 }
 
 /** Keeps the last entry with each key. */

@@ -73,12 +73,20 @@ export function settingsOf(config: Readonly<TopicConfig>): DescribedSetting[] {
   const present = [...TOPIC_SETTINGS].filter(([name, { isFormer }]) => isFormer !== true || name in changed);
   return present.map(([name, setting]) => ({
     name,
-    value: values[name] ?? setting.default,
+    value: asInJava(setting, values[name] ?? setting.default),
     readOnly: false,
     isSensitive: false,
     configSource: name in changed ? SET_FOR_TOPIC : name === IS_SET_FOR_CLUSTER ? SET_FOR_CLUSTER : DEFAULT,
     configType: TYPES[setting.rule.type],
   }));
+}
+
+/** Kafka prints a ratio as Java prints a double: `1.0`, and `1.0E-4` below a thousandth. */
+function asInJava({ rule }: TopicSetting, text: string): string {
+  if (rule.type !== 'double') return text;
+  const value = Number(text);
+  const digits = value === 0 || value >= 1e-3 ? text : value.toExponential().replace('e', 'E');
+  return digits.replace(/^\d(?=E|$)/, '$&.0');
 }
 
 /** Where the value of a topic setting comes from, and what it would be without that. */

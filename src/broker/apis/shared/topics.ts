@@ -3,6 +3,7 @@ import type { ResponseOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../kafka/protocol/fields.js';
 import type { metadata } from '../../../kafka/protocol/schemas/cluster.js';
+import { checkCount, checkRegistered } from '../../../metadata/assignment.js';
 import type { TopicRecord } from '../../../metadata/image.js';
 import type { PartitionInfo } from '../../../metadata/model.js';
 import type { Broker } from '../../broker.js';
@@ -11,6 +12,7 @@ import type { Leadership } from '../../replication/leadership.js';
 import type { Replica } from '../../replication/replica.js';
 import type { Access } from '../../security/access.js';
 import type { RequestContext } from './handler.js';
+import type { Outcome } from './outcome.js';
 
 /** Kafka's partitions begin with this leader epoch. */
 export const AS_IN_KAFKA = { firstLeaderEpoch: 0 } as const;
@@ -67,6 +69,22 @@ function checkEpoch(replica: Replica, leaderEpoch: number): Led | ErrorNumber {
 }
 
 export const TOPIC_NAME = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/;
+
+/** Kafka keeps groups and transactions in these topics. They are never created automatically. */
+export const INTERNAL_TOPICS = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state']);
+
+/** Checks the replicas that a client has chosen for new partitions. Null: they are valid. */
+export function assignmentRefusal(
+  { image }: Broker,
+  lists: readonly (readonly number[])[],
+  size: number,
+): Outcome | null {
+  for (const replicas of lists) {
+    const error = (checkCount(replicas, size) ?? checkRegistered(replicas, (id) => image.brokers.has(id)))?.error;
+    if (error !== undefined) return { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT, errorMessage: error.message };
+  }
+  return null;
+}
 
 /** The error for a topic that does not exist. */
 export function errorOfName(name: string): ErrorNumber {
@@ -128,6 +146,6 @@ export function visibleTopics<Topic extends { readonly name?: string | null | un
     .filter(({ name }) => !name || access.mayDescribe('Topic', name))
     .map((topic) => ({
       ...topic,
-      topicAuthorizedOperations: access.operations(withOperations, 'Topic', topic.name ?? ''),
+      topicAuthorizedOperations: access.operations(withOperations && topic.name !== null, 'Topic', topic.name ?? ''),
     }));
 }
