@@ -15,6 +15,7 @@ export const BROKER_SETTINGS = {
   'group.consumer.heartbeat.interval.ms': { default: 500, range: INTERVAL },
   'group.consumer.min.heartbeat.interval.ms': { default: 5_000, range: INTERVAL },
   'group.consumer.max.heartbeat.interval.ms': { default: 15_000, range: INTERVAL },
+  'transaction.max.timeout.ms': { default: 900_000, range: [1, 2 ** 31 - 1] },
 } as const;
 
 export type BrokerSettingName = keyof typeof BROKER_SETTINGS;

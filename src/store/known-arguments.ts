@@ -295,17 +295,20 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     timeoutMs: null,
     unusedProducerId: null,
     current: shape<ProducerEpoch>(PRODUCER),
+    abortsAny: null,
   }),
   add_to_transaction: shape<OperationData['add_to_transaction']>({
     transactionalId: null,
     ...PRODUCER,
     partitions: PLACE,
+    groupId: null,
   }),
   add_offsets_to_transaction: shape<OperationData['add_offsets_to_transaction']>({
     transactionalId: null,
     ...PRODUCER,
     ...MEMBERSHIP,
     offsets: COMMITTED,
+    needsGroup: null,
   }),
   end_transaction: shape<OperationData['end_transaction']>({
     transactionalId: null,

@@ -18,6 +18,11 @@ export interface InitProducer {
   unusedProducerId: number;
   /** The producer continues with its next epoch. Absent: it begins, and fences its earlier lives. */
   current?: ProducerEpoch;
+  /**
+   * Since rules 11. As in Kafka, an open transaction is aborted even if `current` has been fenced. Default: false, and
+   * such a request gets InvalidTransaction.
+   */
+  abortsAny?: boolean;
 }
 
 interface ByProducer extends ProducerEpoch {
@@ -31,10 +36,15 @@ interface ByProducer extends ProducerEpoch {
 export interface AddToTransaction extends ByProducer {
   /** May be empty. */
   partitions: readonly TransactionPartition[];
+  /** Since rules 11. A group whose offsets follow. */
+  groupId?: string;
 }
 
 /** The offsets are committed with the transaction. Answer and errors as for `commit_offsets`, and TransactionEnding. */
-export interface AddOffsetsToTransaction extends ByProducer, CommitOffsets {}
+export interface AddOffsetsToTransaction extends ByProducer, CommitOffsets {
+  /** Since rules 11. InvalidTransaction unless the group has been added to the open transaction. Default: false. */
+  needsGroup?: boolean;
+}
 
 /**
  * Decides the outcome, and commits the offsets. Answer: an `EndingTransaction`. InvalidTransaction if none is open.
