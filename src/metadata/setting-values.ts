@@ -14,8 +14,8 @@ export type ValueRule =
   | { readonly type: 'enum'; readonly choices: readonly string[] }
   /** Distinct elements separated by commas. The list may be empty. */
   | { readonly type: 'list'; readonly choices: readonly string[] }
-  /** A list of partition:broker, or * alone. */
-  | { readonly type: 'replicas' }
+  /** A list of partition:broker, or * alone. `mayBeEmpty`: its elements, as after a last comma. */
+  | { readonly type: 'replicas'; readonly mayBeEmpty?: true }
   /** A release of Kafka. */
   | { readonly type: 'version' };
 
@@ -102,7 +102,9 @@ function decimal(rule: ValueRule & { type: 'double' }, text: string): string | u
 
 function list(rule: ValueRule & { type: 'list' | 'replicas' }, elements: readonly string[]): string | undefined {
   const isElement = (element: string): boolean =>
-    rule.type === 'list' ? rule.choices.includes(element) : REPLICA.test(element);
+    rule.type === 'list'
+      ? rule.choices.includes(element)
+      : REPLICA.test(element) || (element === '' && rule.mayBeEmpty === true);
   const isWildcard = rule.type === 'replicas' && elements.length === 1 && elements[0] === '*';
   return isWildcard || elements.every(isElement) ? elements.join(',') : undefined;
 }

@@ -3,6 +3,7 @@
  * Kafka's names, and compares settings. `topic-settings.ts` defines the allowed values. Each entry of `extra` has a
  * setting's name and a canonical text. Names of typed fields are refused there, in our spelling and in Kafka's.
  */
+import { NEWEST_RULES } from '../rules.js';
 import type { InputReader } from './input-reader.js';
 import type { ConfigChange, TopicConfig, TypedField } from './model.js';
 import { defaultTopicConfig } from './model.js';
@@ -53,7 +54,7 @@ export function readStoredConfig(input: InputReader): TopicConfig {
   const config = defaultTopicConfig();
   putFields(config, input, RULES_OF_KAFKA_4_4);
   putExactValues(config, input);
-  if (input.has('extra')) putExtra(config, input.nested('extra'), RULES_OF_KAFKA_4_4);
+  if (input.has('extra')) putExtra(config, input.nested('extra'), NEWEST_RULES);
   if (input.has('setToDefault')) config.setToDefault = readSetToDefault(input);
   return config;
 }
@@ -123,7 +124,7 @@ function withSetFields(config: TopicConfig, isSet: (field: TypedField) => boolea
 export function setByName(base: Readonly<TopicConfig>, input: InputReader): TopicConfig {
   const config = copyOf(base);
   for (const name of input.names()) {
-    putGiven(config, name, input, RULES_WITH_EXACT_VALUES);
+    putGiven(config, name, input, NEWEST_RULES);
     if (input.problem !== undefined) break;
   }
   const fields = new Set(input.names().map((name) => TYPED_FIELDS.get(name)));

@@ -78,8 +78,8 @@ export const TOPIC_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map<string,
   ['message.timestamp.difference.max.ms', { ...long(MAX_LONG, 0), isFormer: true }],
   ['errors.deadletterqueue.group.enable', flag('false')],
   // Replication.
-  ['follower.replication.throttled.replicas', { rule: { type: 'replicas' }, default: '' }],
-  ['leader.replication.throttled.replicas', { rule: { type: 'replicas' }, default: '' }],
+  ['follower.replication.throttled.replicas', { rule: { type: 'replicas', mayBeEmpty: true }, default: '' }],
+  ['leader.replication.throttled.replicas', { rule: { type: 'replicas', mayBeEmpty: true }, default: '' }],
   ['unclean.leader.election.enable', flag('false')],
   // Tiered storage. A local retention of -2 means the same as the topic's.
   ['local.retention.bytes', long(-2, -2)],
@@ -142,6 +142,7 @@ const EARLIER_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map([
 /** Finds a setting by Kafka's name under this version of the metadata's rules. */
 export function findSetting(name: string, rules: number): TopicSetting | undefined {
   const newest = TOPIC_SETTINGS.get(name);
+  if (rules < 11 && newest?.rule.type === 'replicas') return { ...newest, rule: { type: 'replicas' } };
   if (rules >= RULES_OF_KAFKA_4_4) return newest;
   return SINCE_KAFKA_4_1.has(name) ? undefined : (EARLIER_SETTINGS.get(name) ?? newest);
 }

@@ -31,6 +31,7 @@ test('the config contains only given settings: typed fields as numbers, and all 
     retentionMs: Number.MAX_SAFE_INTEGER,
     compressionType: 'lz4',
     extra: { preallocate: 'true' },
+    exactValues: { retentionMs: '9223372036854775807' },
   });
 });
 

@@ -7,6 +7,7 @@ import { format, resolveConfig } from 'prettier';
 import { APIS } from '../../src/broker/apis/handlers.js';
 import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/setting-values.js';
 import { SETTING_EFFECTS, TOPIC_SETTINGS } from '../../src/metadata/topic-settings.js';
+import { loadDepartures } from '../comparison/departure.js';
 import { repositoryRoot } from '../support/repository.js';
 
 export const COMPATIBILITY_PAGE = fileURLToPath(new URL('src/broker/compatibility.md', repositoryRoot));
@@ -14,7 +15,11 @@ export const COMPATIBILITY_PAGE = fileURLToPath(new URL('src/broker/compatibilit
 type Row = readonly string[];
 type Table = readonly [headings: Row, ...rows: Row[]];
 
-const TABLES: Readonly<Record<string, () => Table>> = { apis, 'topic-settings': topicSettings };
+const TABLES: Readonly<Record<string, () => Table | Promise<Table>>> = {
+  apis,
+  'topic-settings': topicSettings,
+  departures,
+};
 
 /** Returns the page with current tables, formatted as `npm run fix` would. Throws if a marker is missing. */
 export async function withCurrentTables(page: string): Promise<string> {
@@ -22,7 +27,8 @@ export async function withCurrentTables(page: string): Promise<string> {
   for (const [name, table] of Object.entries(TABLES)) {
     const between = new RegExp(`(?<=<!-- generated: ${name} -->)(?:(?!<!--).)*(?=<!-- end -->)`, 's');
     if (!between.test(current)) throw new Error(`the page lacks a marker of the table ${name}`);
-    current = current.replace(between, () => `\n\n${markdownOf(table())}\n\n`);
+    const markdown = markdownOf(await table());
+    current = current.replace(between, () => `\n\n${markdown}\n\n`);
   }
   return format(current, { ...(await resolveConfig(COMPATIBILITY_PAGE)), parser: 'markdown' });
 }
@@ -48,6 +54,11 @@ function topicSettings(): Table {
       allowedValues(setting.rule),
     ]);
   return [['setting', 'effect', 'default', 'values'], ...rows];
+}
+
+async function departures(): Promise<Table> {
+  const rows = (await loadDepartures()).map(({ request, kafka, here, reason }) => [request, kafka, here, reason]);
+  return [['request', 'Apache Kafka', 'here', 'reason'], ...rows];
 }
 
 function shownDefault(value: string): string {

@@ -9,15 +9,14 @@ import { collisionKey } from '../../metadata/image.js';
 import { InputReader } from '../../metadata/input-reader.js';
 import { topicConfigOf } from '../../metadata/kafka-settings.js';
 import { CLUSTER_METADATA_TOPIC, type NewTopic, type TopicInfo } from '../../metadata/model.js';
-import { topicIdOf } from '../../metadata/topic-id.js';
+import { makeTopicId, topicIdOf } from '../../metadata/topic-id.js';
 import { collisionText, readTopicName } from '../../metadata/topic-operations.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
-import type { Access } from '../security/access.js';
 import { usualReplicationFactor } from './shared/brokers.js';
-import { defineHandler, type RequestContext } from './shared/handler.js';
+import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
 import { invalidRequest, outcomeOf, type Outcome } from './shared/outcome.js';
 import { MAX_REQUEST_PARTITIONS, PartitionReservation, TOO_MANY_IN_REQUEST } from './shared/partition-limits.js';
 import { groupBy } from './shared/repeated-entries.js';
@@ -36,7 +35,7 @@ export const createTopicsHandler = defineHandler({
   authorize: (_, access) => ({ topics: ({ name }) => access.createTopic(name) }),
   errorResponse: ({ topics }, errorCode) => ({ topics: topics.map(({ name }) => ({ name, errorCode })) }),
   handle(exchange) {
-    const { broker, access, request, respond } = exchange;
+    const { broker, request, respond } = exchange;
     const results = new Map<string, CreatedTopic>();
     const wanted: ({ name: string } & NewTopic)[] = [];
     const topics = groupBy(request.topics, ({ name }) => name);
@@ -76,11 +75,7 @@ export const createTopicsHandler = defineHandler({
       for (const result of reply.value) {
         const { name } = result;
         if ('error' in result) results.set(name, refused(name, outcomeOfTopic(broker, name, result.error)));
-        else
-          results.set(
-            name,
-            created(access, result.topic, { validateOnly, given: topics.get(name)?.[0].configs ?? [] }),
-          );
+        else results.set(name, created(exchange, result.topic, topics.get(name)?.[0].configs ?? []));
       }
       const made = reply.value.filter((result) => !validateOnly && !('error' in result)).map(({ name }) => name);
       broker.whenAllKnow(() => made.every((name) => broker.image.findTopic(name) !== undefined), finish, timeoutMs);
@@ -172,12 +167,13 @@ function newTopicOf(topic: RequestedTopic, broker: Broker): { name: string } & N
 
 /** As in Kafka, the response repeats the given settings as they were written. */
 function created(
-  access: Access,
+  { broker, access, request }: Exchange<typeof createTopics>,
   info: Readonly<TopicInfo>,
-  { validateOnly, given }: { readonly validateOnly: boolean; readonly given: RequestedTopic['configs'] },
+  given: RequestedTopic['configs'],
 ): CreatedTopic {
   const { name, numPartitions, replicationFactor, config } = info;
-  const topicId = validateOnly ? NO_UUID : topicIdOf(info);
+  // Kafka gives an id even to a topic that it only validates. No topic has a space in its name, so none gets this one.
+  const topicId = request.validateOnly ? makeTopicId(`${name} ${broker.shell.now()}`, 1) : topicIdOf(info);
   const topicConfigErrorCode = access.topic(Operation.DescribeConfigs, name);
   if (topicConfigErrorCode) return { name, topicId, errorCode: ErrorCode.NONE, topicConfigErrorCode };
   const texts = new Map(given.map((each) => [each.name, each.value]));

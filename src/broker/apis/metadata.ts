@@ -82,7 +82,8 @@ export const metadataHandler = defineHandler({
 function refusalOf(exchange: Exchange<typeof metadata>): ErrorNumber {
   const { version } = exchange.header;
   const topics = exchange.request.topics ?? [];
-  const [hasIds, lacksNames] = [topics.some(hasId), topics.some(({ name }) => name === null)];
+  const hasIds = topics.some(hasId);
+  const lacksNames = topics.some(({ name }) => name === null) || (version === 0 && exchange.request.topics === null);
   const isWrong = version < FIRST_VERSION_WITH_IDS ? hasIds || lacksNames : lacksNames && !hasIds;
   const problem = `a topic without a name, or with an id, in Metadata ${version}`;
   if (

@@ -128,7 +128,7 @@ const replace = operation(
 );
 
 const change = fc
-  .tuple(setting, mostly(fc.constantFrom(0, 0, 0, 0, 0, 1, 2, 3), 0, 4))
+  .tuple(setting, fc.constantFrom(0, 0, 0, 0, 0, 0, 1, 2, 3))
   .map(([each, configOperation]) => ({ ...each, configOperation }));
 
 const alter = operation(
@@ -147,6 +147,13 @@ const alter = operation(
       { broker },
     ),
 );
+
+/** Which error Kafka finds first depends on a hash table, so the request has no other. */
+const alterUnknown = operation(1, versionOf(incrementalAlterConfigs), (clients, version) => {
+  const configs = [{ name: 'retention.ms', value: '1', configOperation: 4 }];
+  const resources = [{ resourceType: TOPIC, resourceName: '@a', configs }];
+  return clients.ask(incrementalAlterConfigs, version, { resources, validateOnly: false });
+});
 
 const details = {
   version: versionOf(describeConfigs),
@@ -274,7 +281,19 @@ export const scenarios = [
   defineScenario({
     name: 'settings',
     state: () => null,
-    operations: { start, create, replace, alter, describe, describeBroker, alterBroker, list, quorum, describeAll },
+    operations: {
+      start,
+      create,
+      replace,
+      alter,
+      alterUnknown,
+      describe,
+      describeBroker,
+      alterBroker,
+      list,
+      quorum,
+      describeAll,
+    },
     opening: ['start'],
     closing: ['describeAll'],
     length: [8, 20],

@@ -1,5 +1,6 @@
 /** Topics are created, grown, described, moved and deleted. */
 import fc from 'fast-check';
+import { INTERNAL_TOPICS } from '../../../src/broker/apis/shared/topics.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import {
   alterPartitionReassignments,
@@ -167,10 +168,10 @@ const describe = operation(
 );
 
 /** Kafka's internal topics are a listed departure. They are removed, so that the other topics can be compared. */
-function withoutInternal<Response extends { readonly topics: readonly { readonly isInternal: boolean }[] }>(
+function withoutInternal<Response extends { readonly topics: readonly { readonly name: string | null }[] }>(
   response: Response,
 ): Response {
-  return { ...response, topics: response.topics.filter(({ isInternal }) => !isInternal) };
+  return { ...response, topics: response.topics.filter(({ name }) => !INTERNAL_TOPICS.has(name ?? '')) };
 }
 
 const autoCreate = operation(

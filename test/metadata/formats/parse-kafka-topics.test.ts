@@ -152,9 +152,12 @@ test('anchors, aliases and merges are followed', () => {
   );
 });
 
-test('a retention beyond what a double counts exactly is the largest one', () => {
+test('a retention beyond what a double counts exactly is the largest one, and keeps its text', () => {
   const topic = only(kafkaTopic('a', ['config:', '  retention.ms: 9223372036854775807']));
-  assert.equal(topic.config, { retentionMs: Number.MAX_SAFE_INTEGER });
+  assert.equal(topic.config, {
+    retentionMs: Number.MAX_SAFE_INTEGER,
+    exactValues: { retentionMs: '9223372036854775807' },
+  });
 });
 
 const wrong: readonly (readonly [what: string, text: string, message: string])[] = [

@@ -14,7 +14,6 @@ const TYPES = { boolean: 1, string: 2, number: 3 } as const;
 const LONG = 5;
 
 const DEFAULTS_OF_KAFKA = new Map([
-  ['node.id', '-1'],
   ['auto.create.topics.enable', 'true'],
   ['num.partitions', '1'],
   ['default.replication.factor', '1'],
