@@ -264,9 +264,9 @@ export function defaultTopicConfig(): TopicConfig {
 
 /**
  * A user has the keys of its password as settings, a rule of an access control list has its parts, and a coordinator
- * that was moved has its broker.
+ * that was moved has its broker. Quotas that name a user or an address are a `quota`, and the others a `client`.
  */
-export type ResourceKind = 'acl' | 'broker' | 'client' | 'coordinator' | 'group' | 'user';
+export type ResourceKind = 'acl' | 'broker' | 'client' | 'coordinator' | 'group' | 'quota' | 'user';
 
 export interface ResourceSettings {
   readonly kind: ResourceKind;

@@ -26,7 +26,7 @@ export function coordinatorResource(kind: CoordinatorKind, key: string): Pick<Re
   return { kind: 'coordinator', name: `${kind}:${key}` };
 }
 
-const KINDS: readonly ResourceKind[] = ['acl', 'broker', 'client', 'coordinator', 'group', 'user'];
+const KINDS: readonly ResourceKind[] = ['acl', 'broker', 'client', 'coordinator', 'group', 'quota', 'user'];
 const SETTING = /^[a-z][a-z0-9._-]{0,127}$/;
 
 function findSettings(image: ReadableImage, key: string): ResourceSettings | undefined {
@@ -42,6 +42,7 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationA
     value: change.value('value') === null ? null : readValue(change, 'value'),
   }));
   if (draft.rules < 11 && resource.kind === 'coordinator') input.complain('coordinators cannot be moved yet');
+  if (draft.rules < 11 && resource.kind === 'quota') input.complain('only client ids can have quotas yet');
   if (input.problem !== undefined) return malformed(input.problem);
   const before = findSettings(draft, settingsKey(resource));
   const values = new Map(Object.entries(before?.values ?? {}));
