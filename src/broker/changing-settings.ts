@@ -26,11 +26,10 @@ export const CHANGING_SETTINGS = {
     'sasl.kerberos.min.time.before.relogin': [0, 2 ** 63],
   },
   client: { [WRITE_RATE]: RATE, [READ_RATE]: RATE },
-  /** Kafka's defaults for the limits that its brokers set. */
-  group: { [SESSION_TIMEOUT]: [45_000, 60_000], [HEARTBEAT_INTERVAL]: [5_000, 15_000] },
 } as const satisfies Readonly<Partial<Record<ResourceKind, Readonly<Record<string, Range>>>>>;
 
-export type ChangingKind = keyof typeof CHANGING_SETTINGS;
+/** The limits for groups are settings of the brokers. */
+export type ChangingKind = keyof typeof CHANGING_SETTINGS | 'group';
 
 /** In bytes per second. Null: there is no limit. */
 export function rateOf({ settings }: ViewImage, kind: ResourceKind, name: string, setting: string): number | null {

@@ -3,7 +3,7 @@
  * assignment, and with `auto.offset.reset=latest` it misses what is sent before that. Its next Fetch proves that it has
  * a position. A Fetch names no group, so it is matched to a member by the client id.
  */
-import { clientIdIn } from '../broker/apis/shared/member-ids.js';
+import { clientOf } from '../broker/apis/shared/member-ids.js';
 import type { ConsumerActivity } from '../broker/host-messages.js';
 import { invalid } from '../errors.js';
 import type { KafkaClient } from '../kafka/client/client.js';
@@ -148,8 +148,6 @@ class Positions {
 
 /** Client ids by partition. */
 function clientsOf(group: GroupDescription): ReadonlyMap<string, string | undefined> {
-  const byMember = new Map(
-    group.members.map(({ memberId, consumer }) => [memberId, clientIdIn(memberId) || (consumer?.clientId ?? '')]),
-  );
+  const byMember = new Map(group.members.map((member) => [member.memberId, clientOf(member).id]));
   return new Map(Array.from(readersOf(group), ([id, memberId]) => [id, byMember.get(memberId)]));
 }

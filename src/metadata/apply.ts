@@ -102,7 +102,8 @@ function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry): Ope
   // Built member by member, since this runs for every operation and an object from a spread is much slower to copy.
   const { index, replicas } = entry;
   const context = { index: uniqueIndex(draft, index), timestamp, placementSeed, replicas };
-  const answer = handler(draft, new InputReader(operation.value('data')), context);
+  const input = new InputReader(operation.value('data'), '', { problem: undefined, rules: draft.rules });
+  const answer = handler(draft, input, context);
   if (draft.changes.length > 0) {
     assert('value' in answer, `a refused ${type} changes nothing`);
     if (draft.rules >= 6) followReplicas(draft, timestamp);

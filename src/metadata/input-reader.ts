@@ -3,6 +3,7 @@
  * substitute. Callers check `problem` before they use any value. So there are no exceptions, and no operation is read
  * only in part.
  */
+import { NEWEST_RULES } from '../rules.js';
 
 const SHOWN_LENGTH = 40;
 
@@ -14,6 +15,7 @@ export interface IntegerRange {
 /** Shared by a reader and those of its nested objects. */
 interface Findings {
   problem: string | undefined;
+  readonly rules?: number;
 }
 
 export class InputReader {
@@ -34,6 +36,11 @@ export class InputReader {
 
   get problem(): string | undefined {
     return this.#findings.problem;
+  }
+
+  /** The version of the rules whose limits apply to the input. */
+  get rules(): number {
+    return this.#findings.rules ?? NEWEST_RULES;
   }
 
   has(name: string): boolean {

@@ -36,14 +36,10 @@ export const MAX_REPLICAS_PER_OPERATION = 1_000_000;
 export const MAX_TOPICS_PER_OPERATION = 10_000;
 export const MAX_SETTING_LENGTH = 32_767;
 
-/** In Kafka only the length of a string limits it. Control characters are refused too. */
-export const MAX_GROUP_ID_LENGTH = 255;
-/** Also for protocol names, protocol types and member ids. A generated member id adds numbers to the protocol type. */
-export const MAX_MEMBER_ID_LENGTH = 255;
+/** For the ids and names in a group. It is the longest string of Kafka's protocol. */
+export const MAX_GROUP_NAME_LENGTH = 32_767;
 /** Kafka's group.max.size, which is unlimited by default. Here a change of one member copies the list of all. */
 export const MAX_GROUP_MEMBERS = 10_000;
-export const MAX_GROUP_PROTOCOLS = 16;
-export const MAX_PROTOCOL_METADATA_LENGTH = 65_536;
 /** Kafka's generations are int32. */
 export const MAX_GENERATION = 2_147_483_647;
 /**
@@ -54,8 +50,6 @@ export const MIN_SESSION_TIMEOUT_MS = 10;
 export const MAX_SESSION_TIMEOUT_MS = 1_800_000;
 /** An int32 in Kafka. */
 export const MAX_REBALANCE_TIMEOUT_MS = 2_147_483_647;
-/** Topics that one member of the consumer protocol names. */
-export const MAX_SUBSCRIBED_TOPICS = 10_000;
 /** Of a regular expression for the names of topics. */
 export const MAX_PATTERN_LENGTH = 4_096;
 /** Partitions that the server assigns in one operation. A user's own leader may assign more. */

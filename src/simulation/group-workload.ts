@@ -48,18 +48,25 @@ function heartbeat(random: Random): ConsumerHeartbeat {
   };
 }
 
+const join = (random: Random): GroupOperationData['join_group'] => ({
+  groupId: groupId(random),
+  memberId: drawChance(random, 0.6) ? '' : guessedMember(random),
+  sessionTimeoutMs: 10_000,
+  rebalanceTimeoutMs: 10_000,
+  protocolType: 'consumer',
+  protocols: ['uniform', 'range'].map((name) => ({
+    name,
+    metadata: JSON.stringify({ topics: [pick(random, TOPICS)] }),
+  })),
+});
+
 export const GROUP_DATA: { readonly [Type in keyof GroupOperationData]: (random: Random) => GroupOperationData[Type] } =
   {
-    join_group: (random) => ({
-      groupId: groupId(random),
-      memberId: drawChance(random, 0.6) ? '' : guessedMember(random),
-      sessionTimeoutMs: 10_000,
-      rebalanceTimeoutMs: 10_000,
-      protocolType: 'consumer',
-      protocols: ['uniform', 'range'].map((name) => ({
-        name,
-        metadata: JSON.stringify({ topics: [pick(random, TOPICS)] }),
-      })),
+    join_group: join,
+    reserve_member: (random) => ({ ...join(random), memberId: guessedMember(random) }),
+    remove_members: (random) => ({
+      groupId: consumerGroupId(random),
+      members: [pick(random, CONSUMERS), guessedMember(random)].map((memberId) => ({ memberId })),
     }),
     sync_group: (random) => ({
       groupId: groupId(random),

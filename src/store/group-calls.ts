@@ -86,11 +86,16 @@ export class GroupCalls implements GroupApi {
   }
 
   join(request: JoinGroup, o?: CallOptions): Promise<JoinedGroup> {
-    const sequel = ({ groupId }: JoinGroup, { memberId }: { memberId: string }): Sequel => ({
-      query: { type: 'await_join', groupId, memberId },
-      failed: (error) => unfinished(error, memberId),
-    });
-    return this.#calls.writeThenRead('join_group', () => request, sequel, o);
+    let replaced: Pick<JoinedGroup, 'formerLeader'> = {};
+    const sequel = (
+      { groupId }: JoinGroup,
+      { memberId, ...rest }: Pick<JoinedGroup, 'memberId' | 'formerLeader'>,
+    ): Sequel => {
+      replaced = rest;
+      return { query: { type: 'await_join', groupId, memberId }, failed: (error) => unfinished(error, memberId) };
+    };
+    const joined: Promise<JoinedGroup> = this.#calls.writeThenRead('join_group', () => request, sequel, o);
+    return joined.then((group) => ({ ...group, ...replaced }));
   }
 
   sync(request: SyncGroup, o?: CallOptions): Promise<{ assignment: string }> {

@@ -4,6 +4,7 @@
  */
 import { invalid } from '../errors.js';
 import { unknownName } from '../known-names.js';
+import type { Claims } from '../metadata/groups/claims.js';
 import type { TopicPartitions } from '../metadata/groups/operations.js';
 import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../metadata/groups/queries.js';
 import { topicConfigOf } from '../metadata/kafka-settings.js';
@@ -100,6 +101,10 @@ const GROUP_RECORD: readonly (keyof GroupDescription | keyof GroupMemberDescript
   'type',
   'consumer',
   'subscribed',
+  'assignmentEpoch',
+  'client',
+  'lastAssignment',
+  'formerLeader',
 ];
 const OFFSET_RECORD = ['offset', 'metadata', 'leaderEpoch', 'committedAt', 'endOffset', 'lag'];
 
@@ -132,7 +137,12 @@ const NEW_PARTITION = shape<NewPartition>(
 const PLACE = shape<{ topic: string; partition: number }>({ topic: null, partition: null }, PARTITION_RECORD);
 const REGISTRATION = shape<{ brokerId: number; brokerEpoch: number }>({ brokerId: null, brokerEpoch: null });
 const PRODUCER = { producerId: null, producerEpoch: null };
+const claims = shape<Claims>({ instanceId: null, protocolType: null, protocol: null, isClassic: null, isFirst: null });
+const client = shape<{ id: string; host: string }>({ id: null, host: null });
 const CONSUMER_HEARTBEAT = {
+  claims,
+  client,
+  permitted: null,
   groupId: null,
   memberId: null,
   memberEpoch: null,
@@ -147,6 +157,21 @@ const CONSUMER_HEARTBEAT = {
   owned: shape<TopicPartitions>({ topicId: null, partitions: null }),
 };
 const MEMBERSHIP = { groupId: null, memberId: null, generation: null };
+const JOIN = shape<OperationData['join_group']>(
+  {
+    groupId: null,
+    memberId: null,
+    isNew: null,
+    client,
+    claims,
+    instanceId: null,
+    protocolType: null,
+    protocols: shape<OperationData['join_group']['protocols'][number]>({ name: null, metadata: null }),
+    sessionTimeoutMs: null,
+    rebalanceTimeoutMs: null,
+  },
+  GROUP_RECORD,
+);
 
 const COMMITTED = shape<OperationData['commit_offsets']['offsets'][number]>(
   { topic: null, partition: null, offset: null, leaderEpoch: null, metadata: null },
@@ -240,22 +265,16 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     ),
   }),
   begin_after_recovery: shape<object>({}),
-  join_group: shape<OperationData['join_group']>(
-    {
-      groupId: null,
-      memberId: null,
-      isNew: null,
-      instanceId: null,
-      protocolType: null,
-      protocols: shape<OperationData['join_group']['protocols'][number]>({ name: null, metadata: null }),
-      sessionTimeoutMs: null,
-      rebalanceTimeoutMs: null,
-    },
-    GROUP_RECORD,
-  ),
+  join_group: JOIN,
+  reserve_member: JOIN,
+  remove_members: shape<OperationData['remove_members']>({
+    groupId: null,
+    members: shape<OperationData['remove_members']['members'][number]>({ memberId: null, instanceId: null }),
+  }),
   sync_group: shape<OperationData['sync_group']>(
     {
       ...MEMBERSHIP,
+      claims,
       assignments: shape<{ memberId: string; assignment: string }>({ memberId: null, assignment: null }, GROUP_RECORD),
     },
     GROUP_RECORD,
@@ -265,6 +284,8 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     {
       ...MEMBERSHIP,
       offsets: COMMITTED,
+      createsGroup: null,
+      claims,
     },
     GROUP_RECORD,
   ),
@@ -309,6 +330,8 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     ...MEMBERSHIP,
     offsets: COMMITTED,
     needsGroup: null,
+    createsGroup: null,
+    claims,
   }),
   end_transaction: shape<OperationData['end_transaction']>({
     transactionalId: null,
@@ -371,7 +394,7 @@ export const QUERIES: { readonly [Type in keyof Asked]: Shape } = {
     { brokerId: null, brokerEpoch: null, appliedIndex: null, shuttingDown: null, resources: RESOURCES },
     BROKER_RECORD,
   ),
-  group_heartbeat: query<Asked['group_heartbeat']>(MEMBERSHIP, GROUP_RECORD),
+  group_heartbeat: query<Asked['group_heartbeat']>({ ...MEMBERSHIP, claims }, GROUP_RECORD),
   consumer_heartbeat: query<Asked['consumer_heartbeat']>(CONSUMER_HEARTBEAT, ['assignment']),
 };
 

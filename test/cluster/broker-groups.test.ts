@@ -59,7 +59,7 @@ test('a new member first gets its id, and is forgotten if it never returns', () 
   withCluster('ids', { nodes: 1, brokers: 1 }, async (cluster) => {
     const first = await join(cluster, '');
     assert.is(first.errorCode, ErrorCode.MEMBER_ID_REQUIRED);
-    assert.is(await cluster.store().groups.describe(GROUP), undefined);
+    assert.equal((await cluster.store().groups.describe(GROUP))?.members, []);
     const joined = await join(cluster, first.memberId);
     assert.equal([joined.errorCode, joined.memberId, joined.leader], [0, first.memberId, first.memberId]);
     assert.is((await join(cluster, 'unknown')).errorCode, ErrorCode.UNKNOWN_MEMBER_ID);

@@ -6,15 +6,16 @@ import type { Assignment } from '../../metadata/groups/assignors.js';
 import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer-groups.js';
 import type { ConsumerMember } from '../../metadata/groups/group-member.js';
 import type { GroupDescription, GroupMemberDescription } from '../../metadata/groups/queries.js';
+import type { Broker } from '../broker.js';
+import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
-import { callGroups } from './shared/groups.js';
-import { defineHandler } from './shared/handler.js';
+import { callGroups, refuseGroup, stateOf } from './shared/groups.js';
+import { defineHandler, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
-import { clientIdIn } from './shared/member-ids.js';
+import { clientOf } from './shared/member-ids.js';
 
 type DescribedGroup = ResponseOf<typeof consumerGroupDescribe>['groups'][number];
 type DescribedMember = DescribedGroup['members'][number];
-type Topics = NonNullable<GroupDescription['subscribed']>;
 
 /** The types of members in a description. */
 const CLASSIC_MEMBER = 0;
@@ -24,10 +25,16 @@ export const consumerGroupDescribeHandler = defineHandler({
   api: consumerGroupDescribe,
   authorize: (_, access) => ({ groupIds: (groupId) => access.group(Operation.Describe, groupId) }),
   errorResponse: ({ groupIds }, errorCode) => ({ groups: groupIds.map((groupId) => ({ errorCode, groupId })) }),
-  handle({ broker, access, request, respond }) {
+  handle(exchange) {
+    const { broker, access, request, respond } = exchange;
     const describeOne = (groupId: string, described: (group: DescribedGroup) => void): void => {
+      const refusal = refuseGroup(exchange, groupId);
+      if (refusal !== undefined) {
+        described({ groupId, errorCode: refusal, members: [] });
+        return;
+      }
       callGroups(broker, 'describe', [groupId], (errorCode, found) => {
-        if (found?.type === 'consumer') described(describe(found));
+        if (found?.type === 'consumer') described(hideForbidden(exchange, describe(broker, found)));
         else if (errorCode !== ErrorCode.NONE) described({ groupId, errorCode, members: [] });
         else {
           const errorMessage = `Group ${groupId} ${found === undefined ? 'not found' : 'is not a consumer group'}.`;
@@ -49,42 +56,59 @@ export const consumerGroupDescribeHandler = defineHandler({
   },
 });
 
-function describe(group: GroupDescription): DescribedGroup {
-  const { groupId, state, generation, protocol, members, subscribed = [] } = group;
+/** A client that may not describe one of the assigned topics learns nothing about the group. */
+function hideForbidden(exchange: RequestContext, group: DescribedGroup): DescribedGroup {
+  const { groupId, members } = group;
+  const topics = members.flatMap((each) => [
+    ...each.assignment.topicPartitions,
+    ...each.targetAssignment.topicPartitions,
+  ]);
+  const errorCode = exchange.access.allTopics(
+    Operation.Describe,
+    topics.map(({ topicName }) => topicName),
+  );
+  const describeFinding = (): string =>
+    `described group ${groupId} without permission to describe all its topics; Kafka responds with TOPIC_AUTHORIZATION_FAILED`;
+  if (errorCode === ErrorCode.NONE || !refusesLikeKafka(exchange, 'forbidden-group-topics', describeFinding))
+    return group;
+  return { groupId, errorCode, errorMessage: 'the group has topics that this client may not describe', members: [] };
+}
+
+function describe(broker: Broker, group: GroupDescription): DescribedGroup {
+  const { groupId, generation, assignmentEpoch = generation, protocol, members } = group;
   return {
-    errorCode: ErrorCode.NONE,
-    groupId,
-    groupState: state,
-    groupEpoch: generation,
-    assignmentEpoch: generation,
+    ...{ errorCode: ErrorCode.NONE, groupId, groupState: stateOf(group), groupEpoch: generation, assignmentEpoch },
     assignorName: protocol === '' ? (ASSIGNOR_NAMES[0] ?? '') : protocol,
     members: members.flatMap((member) =>
-      member.consumer === undefined ? [] : [describeMember(subscribed, member, member.consumer)],
+      member.consumer === undefined ? [] : [describeMember(broker, member, member.consumer)],
     ),
   };
 }
 
 function describeMember(
-  topicsOfGroup: Topics,
-  { memberId, instanceId, type }: GroupMemberDescription,
-  { clientId, rackId, topics, pattern, memberEpoch, assigned, target }: ConsumerMember,
+  broker: Broker,
+  member: GroupMemberDescription,
+  { rackId, topics, pattern, memberEpoch, assigned, revoking, target }: ConsumerMember,
 ): DescribedMember {
+  const { id: clientId, host: clientHost } = clientOf(member);
   return {
-    ...{ memberId, memberEpoch, clientId: clientId || clientIdIn(memberId), clientHost: '' },
-    instanceId: instanceId ?? null,
+    ...{ memberId: member.memberId, memberEpoch, clientId, clientHost },
+    instanceId: member.instanceId ?? null,
     rackId: rackId ?? null,
     subscribedTopicNames: topics,
     subscribedTopicRegex: pattern ?? '',
-    assignment: { topicPartitions: named(topicsOfGroup, assigned) },
-    targetAssignment: { topicPartitions: named(topicsOfGroup, target) },
-    memberType: type === 'classic' ? CLASSIC_MEMBER : CONSUMER_MEMBER,
+    assignment: named(broker, assigned, revoking),
+    targetAssignment: named(broker, target),
+    memberType: member.type === 'classic' ? CLASSIC_MEMBER : CONSUMER_MEMBER,
   };
 }
 
-/** Leaves out topics that were deleted. */
-function named(topics: Topics, partitions: Assignment): DescribedMember['assignment']['topicPartitions'] {
-  return topics.flatMap(({ topicId, name }) => {
-    const numbers = partitions[topicId];
-    return numbers === undefined ? [] : [{ topicId, topicName: name, partitions: numbers }];
+/** Joins the assignments, and leaves out topics that were deleted. */
+function named(broker: Broker, ...assignments: readonly Assignment[]): DescribedMember['assignment'] {
+  const topicPartitions = [...new Set(assignments.flatMap((each) => Object.keys(each)))].flatMap((topicId) => {
+    const topicName = broker.findTopicById(topicId)?.info.name;
+    const partitions = assignments.flatMap((each) => each[topicId] ?? []);
+    return topicName === undefined ? [] : [{ topicId, topicName, partitions }];
   });
+  return { topicPartitions };
 }

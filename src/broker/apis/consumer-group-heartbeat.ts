@@ -3,14 +3,17 @@ import type { RequestOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { consumerGroupHeartbeat } from '../../kafka/protocol/schemas/groups.js';
 import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer-groups.js';
-import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer } from '../../metadata/groups/operations.js';
-import { isTopicPattern } from '../../metadata/groups/topic-pattern.js';
+import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer, TopicPartitions } from '../../metadata/groups/operations.js';
+import { isTopicPattern, topicPattern } from '../../metadata/groups/topic-pattern.js';
+import { MAX_PARTITIONS_PER_TOPIC } from '../../metadata/limits.js';
 import { HEARTBEAT_INTERVAL, SESSION_TIMEOUT } from '../changing-settings.js';
+import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
+import { isWrongCoordinator } from './shared/brokers.js';
 import { groupTime } from './shared/group-configs.js';
-import { callAsMember, callGroups, type Callback } from './shared/groups.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
-import { makeMemberId } from './shared/member-ids.js';
+import { callAsMember, callWithClaims, type Callback } from './shared/groups.js';
+import { defineHandler, topLevelError, type Exchange, type RequestContext } from './shared/handler.js';
+import { makeMemberId, senderOf } from './shared/member-ids.js';
 
 type Request = RequestOf<typeof consumerGroupHeartbeat>;
 type Fault = readonly [error: ErrorNumber, message: string];
@@ -23,8 +26,9 @@ export const consumerGroupHeartbeatHandler = defineHandler({
   authorize: ({ groupId, subscribedTopicNames }, access) =>
     access.group(Operation.Read, groupId) || access.allTopics(Operation.Describe, subscribedTopicNames ?? []),
   errorResponse: topLevelError,
-  handle({ broker, request, respond, header }) {
-    const fault = faultOf(request, header.version);
+  handle(exchange) {
+    const { broker, request, respond, header } = exchange;
+    const fault = faultOf(request, header.version) ?? faultOfPlace(exchange) ?? faultOfPattern(exchange);
     if (fault !== undefined) {
       respond({ errorCode: fault[0], errorMessage: fault[1] });
       return;
@@ -34,23 +38,42 @@ export const consumerGroupHeartbeatHandler = defineHandler({
       respond({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
       return;
     }
-    const sessionTimeoutMs = groupTime(broker, request.groupId, SESSION_TIMEOUT);
-    const call = { ...heartbeatOf({ ...request, memberId }, header.clientId), sessionTimeoutMs };
     const beat = (callback: Callback<ConsumerHeartbeatAnswer>): void =>
-      callGroups(broker, 'consumerHeartbeat', [call], callback);
-    callAsMember(broker, { ...request, memberId, groupInstanceId: request.instanceId }, beat, (errorCode, result) => {
-      if (result === null) respond({ errorCode });
-      else {
-        const { memberEpoch, assignment } = result;
-        respond({
-          ...{ errorCode, memberId, memberEpoch },
-          heartbeatIntervalMs: memberEpoch < 0 ? 0 : groupTime(broker, request.groupId, HEARTBEAT_INTERVAL),
-          assignment: assignment === null ? null : { topicPartitions: assignment },
-        });
-      }
-    });
+      send(exchange, heartbeatOf(exchange, memberId), callback);
+    callAsMember(
+      broker,
+      { ...request, memberId, groupInstanceId: request.instanceId },
+      beat,
+      (errorCode, result, error) => {
+        if (result === null) respond({ errorCode, errorMessage: error?.message ?? null });
+        else {
+          const { memberEpoch, assignment } = result;
+          respond({
+            ...{ errorCode, memberId, memberEpoch },
+            heartbeatIntervalMs: memberEpoch < 0 ? 0 : groupTime(broker, request.groupId, HEARTBEAT_INTERVAL),
+            assignment: assignment === null ? null : { topicPartitions: assignment },
+          });
+        }
+      },
+    );
   },
 });
+
+/** Under ACLs, an expression stands only for the topics that the client may describe. */
+function send(exchange: RequestContext, call: ConsumerHeartbeat, done: Callback<ConsumerHeartbeatAnswer>): void {
+  const { broker, access } = exchange;
+  const asking = access.isUnrestricted ? call : { ...call, permitted: null };
+  callWithClaims(exchange, 'consumerHeartbeat', [asking], (errorCode, result, error) => {
+    const pattern = error?.details?.['pattern'];
+    if (typeof pattern !== 'string') {
+      done(errorCode, result, error);
+      return;
+    }
+    const names = broker.image.listTopics().map(({ name }) => name);
+    const permitted = names.filter((name) => topicPattern(pattern).matches(name) && access.mayDescribe('Topic', name));
+    callWithClaims(exchange, 'consumerHeartbeat', [{ ...call, permitted }], done);
+  });
+}
 
 /** Checks in Kafka's order. */
 function faultOf(request: Request, version: number): Fault | undefined {
@@ -76,29 +99,50 @@ function faultOfFirst(request: Request): Fault | undefined {
   return [ErrorCode.INVALID_REQUEST, 'SubscribedTopicNames or SubscribedTopicRegex must be set in first request.'];
 }
 
-function faultOfChoice({ serverAssignor, subscribedTopicRegex }: Request): Fault | undefined {
+function faultOfChoice({ serverAssignor }: Request): Fault | undefined {
   const names: readonly string[] = ASSIGNOR_NAMES;
   if (serverAssignor !== null && !names.includes(serverAssignor)) {
     const known = `Supported assignors: ${names.join(', ')}.`;
     return [ErrorCode.UNSUPPORTED_ASSIGNOR, `ServerAssignor ${serverAssignor} is not supported. ${known}`];
   }
-  if (subscribedTopicRegex === null || isTopicPattern(subscribedTopicRegex)) return undefined;
-  return [
-    ErrorCode.INVALID_REGULAR_EXPRESSION,
-    `SubscribedTopicRegex \`${subscribedTopicRegex}\` is not a valid regular expression.`,
-  ];
+  return undefined;
 }
 
-function heartbeatOf(request: Request, clientId: string | null): ConsumerHeartbeat {
-  const { groupId, memberId, memberEpoch, rebalanceTimeoutMs } = request;
+function faultOfPlace(exchange: Exchange<typeof consumerGroupHeartbeat>): Fault | undefined {
+  const isWrong = isWrongCoordinator(exchange, 'group', exchange.request.groupId);
+  return isWrong ? [ErrorCode.NOT_COORDINATOR, 'another broker coordinates this group'] : undefined;
+}
+
+function faultOfPattern(exchange: Exchange<typeof consumerGroupHeartbeat>): Fault | undefined {
+  const { subscribedTopicRegex: pattern } = exchange.request;
+  if (pattern === null) return undefined;
+  const describe = (): string =>
+    `subscribed to the expression ${pattern}; Kafka responds with INVALID_REGULAR_EXPRESSION`;
+  const isValid =
+    isTopicPattern(pattern) &&
+    !(topicPattern(pattern).isLenient && refusesLikeKafka(exchange, 'invalid-pattern', describe));
+  const message = `SubscribedTopicRegex \`${pattern}\` is not a valid regular expression.`;
+  return isValid ? undefined : [ErrorCode.INVALID_REGULAR_EXPRESSION, message];
+}
+
+function heartbeatOf(exchange: Exchange<typeof consumerGroupHeartbeat>, memberId: string): ConsumerHeartbeat {
+  const { broker, request } = exchange;
+  const { groupId, memberEpoch, instanceId, rebalanceTimeoutMs, topicPartitions } = request;
+  const client = senderOf(exchange);
   return {
-    ...{ groupId, memberId, memberEpoch, clientId: clientId ?? '' },
-    ...(request.instanceId === null ? {} : { instanceId: request.instanceId }),
+    ...{ groupId, memberId, memberEpoch, client, clientId: client.id },
+    sessionTimeoutMs: groupTime(broker, groupId, SESSION_TIMEOUT),
+    ...(instanceId === null ? {} : { instanceId, claims: { isFirst: true } }),
     ...(request.rackId === null ? {} : { rackId: request.rackId }),
     ...(rebalanceTimeoutMs < 1 ? {} : { rebalanceTimeoutMs }),
     ...(request.subscribedTopicNames === null ? {} : { topics: request.subscribedTopicNames }),
     ...(request.subscribedTopicRegex === null ? {} : { pattern: request.subscribedTopicRegex }),
     ...(request.serverAssignor === null ? {} : { assignor: request.serverAssignor }),
-    ...(request.topicPartitions === null ? {} : { owned: request.topicPartitions }),
+    ...(topicPartitions === null ? {} : { owned: topicPartitions.map(withPossiblePartitions) }),
   };
+}
+
+/** Nobody can have a partition with another number. */
+function withPossiblePartitions({ topicId, partitions }: TopicPartitions): TopicPartitions {
+  return { topicId, partitions: partitions.filter((number) => number >= 0 && number < MAX_PARTITIONS_PER_TOPIC) };
 }

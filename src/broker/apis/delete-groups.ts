@@ -1,7 +1,9 @@
 /** DeleteGroups: deletes empty groups with their offsets. */
 import type { ResponseOf } from '../../kafka/protocol/api.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { deleteGroups } from '../../kafka/protocol/schemas/groups.js';
 import { Operation } from '../security/access-rules.js';
+import { isWrongCoordinator } from './shared/brokers.js';
 import { callGroups } from './shared/groups.js';
 import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
@@ -12,10 +14,12 @@ export const deleteGroupsHandler = defineHandler({
   api: deleteGroups,
   authorize: (_, access) => ({ groupsNames: (groupId) => access.group(Operation.Delete, groupId) }),
   errorResponse: ({ groupsNames }, errorCode) => ({ results: groupsNames.map((groupId) => ({ errorCode, groupId })) }),
-  handle({ broker, request, respond }) {
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
     const remove = (groupId: string, removed: (result: DeletedGroup) => void): void => {
-      callGroups(broker, 'delete', [groupId], (errorCode) => removed({ groupId, errorCode }));
+      if (isWrongCoordinator(exchange, 'group', groupId)) removed({ groupId, errorCode: ErrorCode.NOT_COORDINATOR });
+      else callGroups(broker, 'delete', [groupId], (errorCode) => removed({ groupId, errorCode }));
     };
-    mapConcurrently(request.groupsNames, remove, (results) => respond({ results }));
+    mapConcurrently([...new Set(request.groupsNames)], remove, (results) => respond({ results }));
   },
 });

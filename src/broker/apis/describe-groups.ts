@@ -5,10 +5,11 @@ import { describeGroups } from '../../kafka/protocol/schemas/groups.js';
 import { textToBytes } from '../../metadata/groups/bytes-as-text.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { Operation } from '../security/access-rules.js';
+import { isWrongCoordinator } from './shared/brokers.js';
 import { callGroups } from './shared/groups.js';
 import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
-import { clientIdIn } from './shared/member-ids.js';
+import { clientOf } from './shared/member-ids.js';
 
 type DescribedGroup = ResponseOf<typeof describeGroups>['groups'][number];
 
@@ -19,8 +20,13 @@ export const describeGroupsHandler = defineHandler({
   api: describeGroups,
   authorize: (_, access) => ({ groups: (groupId) => access.group(Operation.Describe, groupId) }),
   errorResponse: ({ groups }, errorCode) => ({ groups: groups.map((groupId) => ({ errorCode, groupId })) }),
-  handle({ broker, access, request, respond, header }) {
+  handle(exchange) {
+    const { broker, access, request, respond, header } = exchange;
     const describeOne = (groupId: string, described: (group: DescribedGroup) => void): void => {
+      if (isWrongCoordinator(exchange, 'group', groupId)) {
+        described({ ...describe(groupId, ErrorCode.NOT_COORDINATOR, null), groupState: '' });
+        return;
+      }
       callGroups(broker, 'describe', [groupId], (errorCode, group) => {
         // ConsumerGroupDescribe describes the others.
         const found = group?.type === 'consumer' ? undefined : group;
@@ -42,20 +48,22 @@ export const describeGroupsHandler = defineHandler({
   },
 });
 
+/** As in Kafka, only a stable group shows its protocol and the subscriptions. */
 function describe(groupId: string, errorCode: ErrorNumber, found: GroupDescription | null | undefined): DescribedGroup {
+  const isStable = found?.state === 'Stable';
   return {
     groupId,
     errorCode,
     groupState: found ? found.state : 'Dead',
     protocolType: found?.protocolType ?? '',
-    protocolData: found?.protocol ?? '',
-    members: (found?.members ?? []).map(({ memberId, instanceId = null, metadata, assignment }) => ({
-      memberId,
-      groupInstanceId: instanceId,
-      clientId: clientIdIn(memberId),
-      clientHost: '',
-      memberMetadata: textToBytes(metadata),
-      memberAssignment: textToBytes(assignment),
+    protocolData: isStable ? found.protocol : '',
+    members: (found?.members ?? []).map((member) => ({
+      memberId: member.memberId,
+      groupInstanceId: member.instanceId ?? null,
+      clientId: clientOf(member).id,
+      clientHost: clientOf(member).host,
+      memberMetadata: textToBytes(isStable ? member.metadata : ''),
+      memberAssignment: textToBytes(member.lastAssignment ?? member.assignment),
     })),
   };
 }

@@ -6,36 +6,43 @@ import { Operation } from '../security/access-rules.js';
 import { addressOf } from './shared/brokers.js';
 import { defineHandler } from './shared/handler.js';
 
-/** The key types for coordinators of groups and of transactions. The next one is for share groups. */
-const GROUP_KEY = 0;
+/** The key types for coordinators of transactions, and of share groups. */
 const TRANSACTION_KEY = 1;
-const LAST_KNOWN_KEY = 2;
+const SHARE_KEY = 2;
+const KNOWS_SEVERAL_KEYS = 4;
+
+const NO_NODE = { nodeId: -1, host: '', port: -1 };
 
 export const findCoordinatorHandler = defineHandler({
   api: findCoordinator,
-  authorize: ({ key, keyType }, access) => {
-    const check = (each: string): ErrorNumber =>
-      keyType === TRANSACTION_KEY
-        ? access.transactionalId(Operation.Describe, each)
-        : access.group(Operation.Describe, each);
-    return key === '' ? { coordinatorKeys: check } : check(key);
+  authorize: ({ key, keyType, coordinatorKeys }, access) => {
+    const check = (each: string): ErrorNumber => {
+      if (keyType === TRANSACTION_KEY) return access.transactionalId(Operation.Describe, each);
+      return access.group(Operation.Describe, each);
+    };
+    return coordinatorKeys.length > 0 ? { coordinatorKeys: check } : check(key);
   },
   errorResponse: ({ coordinatorKeys }, errorCode) => ({
     errorCode,
-    coordinators: coordinatorKeys.map((key) => ({ key, nodeId: -1, host: '', port: -1, errorCode })),
+    coordinators: coordinatorKeys.map((key) => ({ key, ...NO_NODE, errorCode })),
   }),
   handle({ broker, request, respond, header }) {
-    const keys = header.version >= 4 ? request.coordinatorKeys : [request.key];
+    const kind = COORDINATOR_KINDS[request.keyType];
+    const keys = header.version >= KNOWS_SEVERAL_KEYS ? request.coordinatorKeys : [request.key];
     const coordinators = keys.map((key) => {
-      const kind = COORDINATOR_KINDS[request.keyType];
       const chosen = kind === undefined ? undefined : broker.coordinators.find(kind, key);
       if (chosen === undefined) {
-        const isKnown = request.keyType >= GROUP_KEY && request.keyType <= LAST_KNOWN_KEY;
-        const errorCode = isKnown ? ErrorCode.COORDINATOR_NOT_AVAILABLE : ErrorCode.INVALID_REQUEST;
-        return { key, nodeId: -1, host: '', port: -1, errorCode };
+        const errorCode = kind === undefined ? ErrorCode.INVALID_REQUEST : ErrorCode.COORDINATOR_NOT_AVAILABLE;
+        return {
+          key,
+          ...NO_NODE,
+          errorCode,
+          errorMessage: request.keyType === SHARE_KEY ? 'there are no share groups' : null,
+        };
       }
-      return { key, nodeId: chosen.id, ...addressOf(chosen), errorCode: ErrorCode.NONE };
+      return { key, nodeId: chosen.id, ...addressOf(chosen), errorCode: ErrorCode.NONE, errorMessage: '' };
     });
-    respond({ ...coordinators[0], coordinators });
+    const [first] = coordinators;
+    respond({ ...first, errorMessage: first?.errorCode === ErrorCode.NONE ? 'NONE' : null, coordinators });
   },
 });

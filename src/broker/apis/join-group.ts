@@ -2,69 +2,74 @@
  * JoinGroup. A new member first receives its id, and then joins with it (KIP-394). So a client that disappears in
  * between, or repeats the request because it missed the response, leaves no unused member behind.
  */
-import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
+import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { joinGroup } from '../../kafka/protocol/schemas/groups.js';
 import { bytesToText, textToBytes } from '../../metadata/groups/bytes-as-text.js';
+import type { JoinGroup } from '../../metadata/groups/operations.js';
 import type { JoinedGroup } from '../../metadata/groups/queries.js';
-import { MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
+import { MAX_REBALANCE_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
 import type { QueryValue } from '../../metadata/queries.js';
 import { brokerSetting } from '../broker-settings.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
-import { isWrongCoordinator } from './shared/brokers.js';
-import { callAsMember, callGroups, type Callback } from './shared/groups.js';
-import { defineHandler, topLevelError, type Exchange } from './shared/handler.js';
-import { isMadeHere, makeMemberId } from './shared/member-ids.js';
-
-type Request = RequestOf<typeof joinGroup>;
+import { callAsMember, callWithClaims, groupErrorOf, instanceOf, refuseGroup, type Callback } from './shared/groups.js';
+import { defineHandler, type Exchange } from './shared/handler.js';
+import { isMadeHere, makeMemberId, senderOf } from './shared/member-ids.js';
 
 /** How long a rebalance waits for members that do not specify a time. */
 const DEFAULT_REBALANCE_MS = 60_000;
 /** Older clients do not know that they must repeat the request with the new id. */
 const KNOWS_MEMBER_ID_REQUIRED = 4;
 const KNOWS_NO_PROTOCOL = 7;
+const KNOWS_SKIPPING = 9;
 
 export const joinGroupHandler = defineHandler({
   api: joinGroup,
   authorize: ({ groupId }, access) => access.group(Operation.Read, groupId),
-  errorResponse: topLevelError,
+  errorResponse: (_, errorCode, version = 0) => ({ errorCode, protocolName: noProtocol(version) }),
   handle(exchange) {
     const { broker, header, request, respond } = exchange;
-    const { groupId, groupInstanceId } = request;
     const isFirst = request.memberId === '';
     const memberId = isFirst ? makeMemberId(broker, header.clientId) : request.memberId;
     const refuse = (errorCode: ErrorNumber, id = request.memberId): void => {
-      respond({ errorCode, protocolName: header.version >= KNOWS_NO_PROTOCOL ? null : '', memberId: id, members: [] });
+      respond({ errorCode, protocolName: noProtocol(header.version), memberId: id, members: [] });
     };
     const fault = faultOf(exchange);
-    if (fault !== undefined) refuse(fault);
-    else if (memberId === null) refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-    else if (isFirst && groupInstanceId === null && header.version >= KNOWS_MEMBER_ID_REQUIRED) {
-      refuse(ErrorCode.MEMBER_ID_REQUIRED, memberId);
-    } else {
-      // For a static member only the first join counts as new. If another client has replaced it, its id is refused.
-      const isNew = isFirst || (groupInstanceId === null && isMadeHere(memberId));
-      const goOn = (): void => {
-        join(broker, { ...request, memberId }, isNew, (errorCode, joined) => {
-          if (joined === null) refuse(errorCode);
-          else respond({ errorCode, protocolType: request.protocolType, ...responseOf(joined) });
-        });
-      };
-      if (isNew) gather(broker, groupId, goOn);
-      else goOn();
+    if (fault !== undefined || memberId === null) {
+      refuse(fault ?? ErrorCode.COORDINATOR_NOT_AVAILABLE);
+      return;
     }
+    const call = callOf(exchange, memberId);
+    if (isFirst && request.groupInstanceId === null && header.version >= KNOWS_MEMBER_ID_REQUIRED) {
+      broker.shell.callStore('propose', [{ type: 'reserve_member', data: call }], (result) => {
+        if ('error' in result) refuse(groupErrorOf(result.error, 'join'));
+        else refuse(ErrorCode.MEMBER_ID_REQUIRED, memberId);
+      });
+      return;
+    }
+    const goOn = (): void => {
+      join(exchange, call, (errorCode, joined) => {
+        if (joined === null) refuse(errorCode);
+        else respond({ errorCode, protocolType: request.protocolType, ...responseOf(joined, header.version) });
+      });
+    };
+    if (isFirst || (request.groupInstanceId === null && isMadeHere(memberId))) gather(broker, request.groupId, goOn);
+    else goOn();
   },
 });
+
+function noProtocol(version: number): string | null {
+  return version >= KNOWS_NO_PROTOCOL ? null : '';
+}
 
 /** Checks in Kafka's order. */
 function faultOf(exchange: Exchange<typeof joinGroup>): ErrorNumber | undefined {
   const { groupId, protocolType, protocols } = exchange.request;
-  if (groupId === '') return ErrorCode.INVALID_GROUP_ID;
-  if (refusesSession(exchange)) return ErrorCode.INVALID_SESSION_TIMEOUT;
-  if (isWrongCoordinator(exchange, 'group', groupId)) return ErrorCode.NOT_COORDINATOR;
-  return protocolType === '' || protocols.length === 0 ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL : undefined;
+  if (groupId !== '' && refusesSession(exchange)) return ErrorCode.INVALID_SESSION_TIMEOUT;
+  const hasProtocol = protocolType !== '' && protocols.length > 0;
+  return refuseGroup(exchange, groupId) ?? (hasProtocol ? undefined : ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
 }
 
 function refusesSession(exchange: Exchange<typeof joinGroup>): boolean {
@@ -80,52 +85,49 @@ function refusesSession(exchange: Exchange<typeof joinGroup>): boolean {
   });
 }
 
-function responseOf({
-  memberId,
-  generation,
-  protocol,
-  leader,
-  members,
-}: JoinedGroup): Omit<ResponseOf<typeof joinGroup>, 'errorCode'> {
+function callOf(exchange: Exchange<typeof joinGroup>, memberId: string): JoinGroup {
+  const { request, header } = exchange;
+  const { groupId, sessionTimeoutMs, protocolType, protocols } = request;
+  const unnamedMs = header.version === 0 ? sessionTimeoutMs : DEFAULT_REBALANCE_MS;
   return {
-    memberId,
-    generationId: generation,
-    protocolName: protocol,
-    leader,
-    members: members.map((member) => ({
-      memberId: member.memberId,
-      groupInstanceId: member.instanceId ?? null,
-      metadata: textToBytes(member.metadata),
-    })),
+    ...{ groupId, memberId, isNew: request.memberId === '', ...instanceOf(request), claims: instanceOf(request) },
+    ...{ client: senderOf(exchange), sessionTimeoutMs, protocolType },
+    rebalanceTimeoutMs: request.rebalanceTimeoutMs > 0 ? request.rebalanceTimeoutMs : unnamedMs,
+    protocols: protocols.map(({ name, metadata }) => ({ name, metadata: bytesToText(metadata) })),
   };
 }
 
-function join(broker: Broker, request: Request, isNew: boolean, done: Callback<JoinedGroup>): void {
-  const { groupId, memberId, groupInstanceId, sessionTimeoutMs, protocolType } = request;
-  const rebalanceTimeoutMs = request.rebalanceTimeoutMs > 0 ? request.rebalanceTimeoutMs : DEFAULT_REBALANCE_MS;
-  const call = {
-    groupId,
-    memberId,
-    isNew,
-    ...(groupInstanceId === null ? {} : { instanceId: groupInstanceId }),
-    sessionTimeoutMs,
-    rebalanceTimeoutMs,
-    protocolType,
-    protocols: request.protocols.map(({ name, metadata }) => ({ name, metadata: bytesToText(metadata) })),
-  };
-  const deadline = broker.shell.now() + rebalanceTimeoutMs + sessionTimeoutMs;
-  const attempt = (): void => {
-    const timeoutMs = Math.max(1, deadline - broker.shell.now());
+/** A leader that has only restarted must not assign. An older client cannot be told so, and takes itself for a follower. */
+function responseOf(joined: JoinedGroup, version: number): Omit<ResponseOf<typeof joinGroup>, 'errorCode'> {
+  const { memberId, generation: generationId, protocol: protocolName, leader, formerLeader } = joined;
+  const common = { memberId, generationId, protocolName };
+  // '': the group has just returned from the consumer protocol.
+  if (formerLeader === '' || (formerLeader !== undefined && version < KNOWS_SKIPPING))
+    return { ...common, leader: formerLeader, members: [] };
+  const members = joined.members.map((member) => ({
+    memberId: member.memberId,
+    groupInstanceId: member.instanceId ?? null,
+    metadata: textToBytes(member.metadata),
+  }));
+  return { ...common, leader, members, skipAssignment: formerLeader !== undefined };
+}
+
+function join(exchange: Exchange<typeof joinGroup>, call: JoinGroup, done: Callback<JoinedGroup>): void {
+  const { broker, request } = exchange;
+  const deadline = broker.shell.now() + call.rebalanceTimeoutMs + call.sessionTimeoutMs;
+  const attempt = (isNew: boolean): void => {
+    const timeoutMs = Math.min(Math.max(1, deadline - broker.shell.now()), MAX_REBALANCE_TIMEOUT_MS);
     const write = (callback: Callback<JoinedGroup>): void =>
-      callGroups(broker, 'join', [call, { timeoutMs }], callback);
-    callAsMember(broker, request, write, (errorCode, joined) => {
+      callWithClaims(exchange, 'join', [{ ...call, isNew }, { timeoutMs }], callback);
+    callAsMember(broker, { ...request, memberId: call.memberId }, write, (errorCode, joined, error) => {
       // Another member has joined in the meantime. This one joins again for its client, which is still waiting for the
-      // result.
-      if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS && broker.shell.now() < deadline) attempt();
+      // result. Under the consumer protocol, the client itself must say what it still reads.
+      const isOvertaken = errorCode === ErrorCode.REBALANCE_IN_PROGRESS && error?.details?.['type'] !== 'consumer';
+      if (isOvertaken && broker.shell.now() < deadline) attempt(false);
       else done(errorCode, joined);
     });
   };
-  attempt();
+  attempt(call.isNew === true);
 }
 
 /**

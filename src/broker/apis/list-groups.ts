@@ -1,7 +1,7 @@
 /** ListGroups: the groups that this broker coordinates, as far as the client may describe them. */
 import { listGroups } from '../../kafka/protocol/schemas/groups.js';
 import { isListedBy } from './shared/brokers.js';
-import { callGroups } from './shared/groups.js';
+import { callGroups, stateOf } from './shared/groups.js';
 import { allowEveryone, defineHandler, topLevelError } from './shared/handler.js';
 
 export const listGroupsHandler = defineHandler({
@@ -9,16 +9,19 @@ export const listGroupsHandler = defineHandler({
   authorize: allowEveryone,
   errorResponse: topLevelError,
   handle({ broker, access, request, respond }) {
-    const [hasState, hasType] = [filterOf(request.statesFilter), filterOf(request.typesFilter)];
+    const [hasState, hasType] = [
+      filterOf(request.statesFilter.map((state) => state.trim())),
+      filterOf(request.typesFilter),
+    ];
     callGroups(broker, 'list', [], (errorCode, found) => {
       const groups = (found ?? [])
         .filter(({ groupId }) => isListedBy(broker, groupId, 'group'))
         .filter(({ groupId }) => access.mayDescribe('Cluster') || access.mayDescribe('Group', groupId))
-        .map(({ groupId, protocolType, state, type }) => ({
-          groupId,
-          protocolType,
-          groupState: state,
-          groupType: type ?? 'classic',
+        .map((group) => ({
+          groupId: group.groupId,
+          protocolType: group.protocolType,
+          groupState: stateOf(group),
+          groupType: group.type ?? 'classic',
         }))
         .filter(({ groupState, groupType }) => hasState(groupState) && hasType(groupType));
       respond({ errorCode, groups });

@@ -3,7 +3,8 @@ import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js
 import { offsetCommit } from '../../kafka/protocol/schemas/groups.js';
 import type { RefusedOffset } from '../../metadata/groups/operations.js';
 import { Operation } from '../security/access-rules.js';
-import { callAsMember, callGroups, type Callback } from './shared/groups.js';
+import { isWrongCoordinator } from './shared/brokers.js';
+import { callAsMember, callWithClaims, instanceOf, type Callback } from './shared/groups.js';
 import { defineHandler, errorForEachPartition } from './shared/handler.js';
 import { readCommit } from './shared/offset-commits.js';
 
@@ -18,22 +19,28 @@ export const offsetCommitHandler = defineHandler({
   authorize: ({ groupId }, access) =>
     access.group(Operation.Read, groupId) || { topics: (topic) => access.topic(Operation.Read, topic) },
   errorResponse: errorForEachPartition,
-  handle({ broker, request, respond, header }) {
-    const { groupId, memberId, generationIdOrMemberEpoch: generation } = request;
-    const { offsets, resultsOf } = readCommit(broker, request.topics);
+  handle(exchange) {
+    const { broker, request, respond, header } = exchange;
+    const { groupId, memberId } = request;
+    const { offsets, reachesGroup, resultsOf } = readCommit(broker, request.topics);
     const done = (errorCode: ErrorNumber, refused: readonly RefusedOffset[] = []): void =>
       respond({ topics: resultsOf(errorCode, refused) });
-    if (offsets.length === 0) {
-      done(ErrorCode.NONE);
+    if (!reachesGroup || isWrongCoordinator(exchange, 'group', groupId)) {
+      done(ErrorCode.NOT_COORDINATOR);
       return;
     }
-    const member = memberId === '' && generation < 0 ? {} : { memberId, generation };
+    const generation = Math.max(-1, request.generationIdOrMemberEpoch);
+    const isClassic = header.version < KNOWS_MEMBER_EPOCHS;
+    const call = {
+      ...{ groupId, memberId, generation, offsets },
+      ...(offsets.length === 0 ? { createsGroup: true } : {}),
+      ...(memberId === '' ? {} : { claims: { ...instanceOf(request), isClassic } }),
+    };
     const commit = (callback: Callback<RefusedOffset[]>): void =>
-      callGroups(broker, 'commitOffsets', [{ groupId, ...member, offsets }], callback);
-    callAsMember(broker, request, commit, (errorCode, refused) => {
+      callWithClaims(exchange, 'commitOffsets', [call], callback);
+    callAsMember(broker, { ...request, isCommit: true }, commit, (errorCode, refused) => {
       const isNews = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && header.version < KNOWS_MISSING_GROUPS;
-      const isTooOld = errorCode === ErrorCode.STALE_MEMBER_EPOCH && header.version < KNOWS_MEMBER_EPOCHS;
-      const older = isTooOld ? ErrorCode.UNSUPPORTED_VERSION : errorCode;
+      const older = errorCode === ErrorCode.STALE_MEMBER_EPOCH && isClassic ? ErrorCode.UNSUPPORTED_VERSION : errorCode;
       done(isNews ? ErrorCode.ILLEGAL_GENERATION : older, refused ?? []);
     });
   },

@@ -1,50 +1,68 @@
 /** OffsetDelete: deletes committed offsets of topics that the group does not read. */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
-import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { offsetDelete } from '../../kafka/protocol/schemas/groups.js';
+import { CONSUMER_TYPE } from '../../metadata/groups/migration.js';
+import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
-import { callGroups } from './shared/groups.js';
-import { defineHandler, errorForEachPartition } from './shared/handler.js';
+import { callGroups, refuseGroup } from './shared/groups.js';
+import { defineHandler, topLevelError, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
-import { findTopic } from './shared/topics.js';
 
 export const offsetDeleteHandler = defineHandler({
   api: offsetDelete,
-  authorize: ({ groupId }, access) =>
-    access.group(Operation.Delete, groupId) || { topics: ({ name }) => access.topic(Operation.Read, name) },
-  errorResponse: (request, errorCode) =>
-    errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED
-      ? { errorCode, ...errorForEachPartition(request, errorCode) }
-      : { errorCode },
-  handle({ broker, request, respond }) {
+  authorize: ({ groupId }, access) => access.group(Operation.Delete, groupId),
+  errorResponse: topLevelError,
+  handle(exchange) {
+    const { broker, access, request, respond } = exchange;
     const { groupId } = request;
+    const refusal = refuseGroup(exchange, groupId);
+    const refuse = (errorCode: ErrorNumber): void => respond({ errorCode, topics: [] });
+    if (refusal !== undefined) {
+      refuse(refusal);
+      return;
+    }
+    const refuseOffset = (name: string, partition: number): ErrorNumber =>
+      access.topic(Operation.Read, name) ||
+      (broker.image.findPartition(name, partition) === undefined
+        ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION
+        : ErrorCode.NONE);
     type Topic = (typeof request.topics)[number];
     const remove = ({ name, partitions }: Topic, removed: (error: ErrorNumber) => void): void => {
       const numbers = [...new Set(partitions.map(({ partitionIndex }) => partitionIndex))];
-      const known = numbers.filter((partition) => broker.image.findPartition(name, partition) !== undefined);
-      const offsets = known.map((partition) => ({ topic: name, partition }));
+      const offsets = numbers
+        .filter((each) => !refuseOffset(name, each))
+        .map((partition) => ({ topic: name, partition }));
       callGroups(broker, 'deleteOffsets', [{ groupId, offsets }], removed);
     };
-    mapConcurrently(request.topics, remove, (errors) => {
-      // Kafka reports a missing group once for all topics.
-      const errorCode = errors.find((error) => error !== ErrorCode.NONE && error !== ErrorCode.NON_EMPTY_GROUP);
-      if (errorCode !== undefined) {
-        respond({ errorCode, topics: [] });
-        return;
-      }
+    const finish = (errors: readonly ErrorNumber[]): void => {
       const topics = request.topics.map(({ name, partitions }, place) => {
-        const count = findTopic(broker, { name, topicId: NO_UUID })?.info.numPartitions ?? 0;
-        const isRead = errors[place] === ErrorCode.NON_EMPTY_GROUP;
-        const errorOf = (partition: number): ErrorNumber => {
-          if (partition < 0 || partition >= count) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-          return isRead ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : ErrorCode.NONE;
+        const error =
+          errors[place] === ErrorCode.NON_EMPTY_GROUP ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : (errors[place] ?? 0);
+        const resultOf = ({
+          partitionIndex,
+        }: Topic['partitions'][number]): { partitionIndex: number; errorCode: number } => {
+          return { partitionIndex, errorCode: refuseOffset(name, partitionIndex) || error };
         };
-        return {
-          name,
-          partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode: errorOf(partitionIndex) })),
-        };
+        return { name, partitions: partitions.map(resultOf) };
       });
-      respond({ errorCode: ErrorCode.NONE, topics });
+      const isRefused = (name: string): boolean =>
+        broker.image.findTopic(name) === undefined || access.topic(Operation.Read, name) !== ErrorCode.NONE;
+      respond({
+        errorCode: ErrorCode.NONE,
+        topics: topics.filter(({ name, partitions }) => partitions.length > 0 || isRefused(name)),
+      });
+    };
+    callGroups(broker, 'describe', [groupId], (errorCode, group) => {
+      if (!group) refuse(errorCode || ErrorCode.GROUP_ID_NOT_FOUND);
+      else if (group.state !== 'Empty' && group.protocolType !== CONSUMER_TYPE && refusesOtherType(exchange)) {
+        refuse(ErrorCode.NON_EMPTY_GROUP);
+      } else mapConcurrently(request.topics, remove, finish);
     });
   },
 });
+
+function refusesOtherType(exchange: RequestContext): boolean {
+  return refusesLikeKafka(exchange, 'offsets-of-active-group', () => {
+    return 'deleted offsets of a group whose members are not consumers; Kafka responds with NON_EMPTY_GROUP';
+  });
+}

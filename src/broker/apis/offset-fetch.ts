@@ -1,5 +1,5 @@
 /** OffsetFetch: returns the committed offsets of consumer groups. */
-import type { ResponseOf } from '../../kafka/protocol/api.js';
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { offsetFetch } from '../../kafka/protocol/schemas/groups.js';
@@ -9,8 +9,9 @@ import type { TransactionPartition } from '../../metadata/transactions/transacti
 import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
 import type { Access } from '../security/access.js';
+import { isWrongCoordinator } from './shared/brokers.js';
 import { callGroups } from './shared/groups.js';
-import { defineHandler } from './shared/handler.js';
+import { defineHandler, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { indexByPartition } from './shared/partition-index.js';
 import { groupBy, mergeTopics } from './shared/repeated-entries.js';
@@ -22,22 +23,27 @@ type FetchedGroup = FetchResponse['groups'][number];
 type FetchedTopic = FetchedGroup['topics'][number];
 type FetchedPartition = FetchedTopic['partitions'][number];
 
+/** Older versions have errors only for partitions. */
+const KNOWS_GROUP_ERRORS = 2;
+
 export const offsetFetchHandler = defineHandler({
   api: offsetFetch,
-  authorize: ({ groupId }, access) =>
-    groupId === ''
+  authorize: ({ groupId, groups }, access) =>
+    groups.length > 0
       ? { groups: (group) => access.group(Operation.Describe, group.groupId) }
       : access.group(Operation.Describe, groupId),
-  errorResponse: ({ groups }, errorCode) => ({
+  errorResponse: ({ groups, topics }, errorCode, version = KNOWS_GROUP_ERRORS) => ({
     errorCode,
+    topics: version < KNOWS_GROUP_ERRORS ? refusedTopics(topics, errorCode) : [],
     groups: groups.map(({ groupId }) => ({ groupId, errorCode })),
   }),
-  handle({ broker, access, request, respond, header }) {
+  handle(exchange) {
+    const { broker, access, request, respond, header } = exchange;
     const byName = request.topics?.map((topic) => ({ ...topic, topicId: NO_UUID })) ?? null;
     const wanted = header.version >= 8 ? mergeGroups(request.groups) : [{ groupId: request.groupId, topics: byName }];
     const fetchGroup = (group: RequestedGroup, fetched: (group: FetchedGroup) => void): void => {
       const { groupId, topics } = group;
-      checkMember(broker, group, (refusal) => {
+      checkMember(exchange, group, (refusal) => {
         if (refusal !== ErrorCode.NONE) {
           fetched({ groupId, errorCode: refusal, topics: [] });
           return;
@@ -58,7 +64,9 @@ export const offsetFetchHandler = defineHandler({
       });
     };
     mapConcurrently(wanted, fetchGroup, (groups) => {
-      respond({ topics: groups[0]?.topics ?? [], errorCode: groups[0]?.errorCode ?? ErrorCode.NONE, groups });
+      const { topics = [], errorCode = ErrorCode.NONE } = groups[0] ?? {};
+      const hasOwnError = errorCode === ErrorCode.NONE || header.version >= KNOWS_GROUP_ERRORS;
+      respond({ topics: hasOwnError ? topics : refusedTopics(request.topics, errorCode), errorCode, groups });
     });
   },
 });
@@ -106,28 +114,37 @@ function markUnstable(topics: FetchedTopic[], pending: readonly TransactionParti
   }));
 }
 
-function refused({ partitionIndex }: FetchedPartition, errorCode: ErrorNumber): FetchedPartition {
+function refusedTopics(topics: RequestOf<typeof offsetFetch>['topics'], errorCode: number): FetchedTopic[] {
+  return mergeTopics(topics ?? []).map(({ name, partitionIndexes }) => ({
+    ...{ name, topicId: NO_UUID },
+    partitions: partitionIndexes.map((partitionIndex) => refused({ partitionIndex }, errorCode)),
+  }));
+}
+
+function refused({ partitionIndex }: Pick<FetchedPartition, 'partitionIndex'>, errorCode: number): FetchedPartition {
   return { partitionIndex, errorCode, committedOffset: -1, committedLeaderEpoch: -1, metadata: '' };
 }
 
 /** A member that was removed, or does not know its newest epoch, must not go on from offsets of others. */
 function checkMember(
-  broker: Broker,
+  exchange: RequestContext,
   { groupId, memberId = null, memberEpoch = -1 }: RequestedGroup,
   checked: (error: ErrorNumber) => void,
 ): void {
-  if (memberId === null && memberEpoch < 0) {
-    checked(ErrorCode.NONE);
+  const isElsewhere = isWrongCoordinator(exchange, 'group', groupId);
+  if (isElsewhere || (memberId === null && memberEpoch < 0)) {
+    checked(isElsewhere ? ErrorCode.NOT_COORDINATOR : ErrorCode.NONE);
     return;
   }
-  callGroups(broker, 'describe', [groupId], (errorCode, group) => {
+  callGroups(exchange.broker, 'describe', [groupId], (errorCode, group) => {
     if (group?.type !== 'consumer') {
       checked(errorCode);
       return;
     }
-    const member = group.members.find((each) => each.memberId === memberId)?.consumer;
+    const member = group.members.find((each) => each.memberId === memberId);
     if (member === undefined) checked(ErrorCode.UNKNOWN_MEMBER_ID);
-    else checked(member.memberEpoch === memberEpoch ? ErrorCode.NONE : ErrorCode.STALE_MEMBER_EPOCH);
+    else if (member.consumer?.memberEpoch === memberEpoch) checked(ErrorCode.NONE);
+    else checked(member.type === 'classic' ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH);
   });
 }
 

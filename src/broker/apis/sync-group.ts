@@ -1,31 +1,49 @@
 /** SyncGroup: the group's leader sends the assignments, and every member receives its own. */
-import type { ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { syncGroup } from '../../kafka/protocol/schemas/groups.js';
 import { bytesToText, textToBytes } from '../../metadata/groups/bytes-as-text.js';
+import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
-import { callAsMember, callGroups } from './shared/groups.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
+import { callAsMember, callWithClaims, instanceOf, refuseGroup, type Callback } from './shared/groups.js';
+import { defineHandler, topLevelError, type Exchange } from './shared/handler.js';
 
 /** Must be shorter than the request timeout of Kafka's consumers. */
 const MAX_SYNC_WAIT_MS = 30_000;
+const KNOWS_PROTOCOLS = 5;
 
 export const syncGroupHandler = defineHandler({
   api: syncGroup,
   authorize: ({ groupId }, access) => access.group(Operation.Read, groupId),
   errorResponse: topLevelError,
-  handle({ broker, request, respond }) {
-    const { groupId, memberId, generationId, protocolName, protocolType } = request;
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
+    const { groupId, memberId, protocolName, protocolType } = request;
     const assignments = request.assignments.map((each) => ({
       memberId: each.memberId,
       assignment: bytesToText(each.assignment),
     }));
-    const call = { groupId, memberId, generation: generationId, ...(assignments.length === 0 ? {} : { assignments }) };
-    const done = (errorCode: ErrorNumber, synced: { readonly assignment: string } | null): void => {
+    const claims = {
+      ...instanceOf(request),
+      ...(protocolType === null ? {} : { protocolType }),
+      ...(protocolName === null ? {} : { protocol: protocolName }),
+    };
+    const call = { groupId, memberId, generation: Math.max(-1, request.generationId), assignments, claims };
+    const done: Callback<{ readonly assignment: string }> = (errorCode, synced) => {
       const assignment = textToBytes(synced?.assignment ?? '');
-      respond(synced === null ? { errorCode, assignment } : { errorCode, protocolName, protocolType, assignment });
+      respond(synced === null ? { errorCode } : { errorCode, protocolName, protocolType, assignment });
     };
     const sync = (callback: typeof done): void =>
-      callGroups(broker, 'sync', [call, { timeoutMs: MAX_SYNC_WAIT_MS }], callback);
-    callAsMember(broker, request, sync, done);
+      callWithClaims(exchange, 'sync', [call, { timeoutMs: MAX_SYNC_WAIT_MS }], callback);
+    const refusal = lacksProtocol(exchange) ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL : refuseGroup(exchange, groupId);
+    if (refusal === undefined) callAsMember(broker, request, sync, done);
+    else done(refusal, null);
   },
 });
+
+function lacksProtocol(exchange: Exchange<typeof syncGroup>): boolean {
+  const { protocolType, protocolName } = exchange.request;
+  if (exchange.header.version < KNOWS_PROTOCOLS || (protocolType !== null && protocolName !== null)) return false;
+  return refusesLikeKafka(exchange, 'sync-without-protocol', () => {
+    return 'sent SyncGroup 5 without the protocol and its type; Kafka responds with INCONSISTENT_GROUP_PROTOCOL';
+  });
+}

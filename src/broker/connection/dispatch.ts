@@ -28,7 +28,8 @@ export function dispatch(broker: Broker, received: ReceivedRequest, respond: Res
   const exchange = { broker, header: received.header, access, request: received.message as Values, respond };
   const verdict = access.isUnrestricted ? ErrorCode.NONE : handler.authorize(exchange.request, access, broker);
   if (verdict === ErrorCode.NONE) handler.handle(exchange);
-  else if (typeof verdict === 'number') respond(handler.errorResponse(exchange.request, verdict));
+  else if (typeof verdict === 'number')
+    respond(handler.errorResponse(exchange.request, verdict, received.header.version));
   else handleAllowedEntries(handler, exchange, verdict);
 }
 

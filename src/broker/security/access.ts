@@ -23,12 +23,15 @@ const OPERATIONS = {
 
 /** All methods with an error code return `NONE` if the client may perform the operation. */
 export class Access {
+  /** The address of the client. '' for the cluster itself. */
+  readonly host: string;
   readonly #broker: Broker;
   readonly #subject: readonly [AuthorizationConfig, Client] | null;
 
   /** `client` undefined: the cluster itself. */
   constructor(broker: Broker, client: Client | undefined) {
     const { authorization } = broker.options;
+    this.host = client?.host ?? '';
     this.#broker = broker;
     this.#subject = authorization === null || client === undefined ? null : [authorization, client];
   }

@@ -9,6 +9,7 @@ import { GroupTimers } from './group-timers.js';
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import { readResources } from '../broker-operations.js';
 import { isControllerRequest } from '../controller-requests.js';
+import { readClaims } from '../groups/claims.js';
 import { answerUnwritten } from '../groups/consumer-heartbeat.js';
 import { readConsumerHeartbeat, type HeartbeatRead } from '../groups/consumer-input.js';
 import { readGeneration, readGroupId, readMemberId } from '../groups/group-input.js';
@@ -179,7 +180,8 @@ function readBrokerHeartbeat(input: InputReader): BrokerHeartbeat {
 }
 
 function readGroupHeartbeat(input: InputReader): ControllerRequestMembers['group_heartbeat'] {
-  return { groupId: readGroupId(input), memberId: readMemberId(input), generation: readGeneration(input) };
+  const ids = { groupId: readGroupId(input), memberId: readMemberId(input) };
+  return { ...ids, generation: readGeneration(input), claims: readClaims(input) };
 }
 
 /**

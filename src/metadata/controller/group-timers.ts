@@ -7,6 +7,7 @@
 import { must } from '../../assert.js';
 import type { ErrorValue } from '../../errors.js';
 import { findGroup } from '../groups/group-image.js';
+import { refuseInstance } from '../groups/claims.js';
 import { shouldJoinAgain } from '../groups/classic-members.js';
 import { isConsumer } from '../groups/consumer-groups.js';
 import { illegalGeneration, memberOf, rebalanceInProgress, unknownMember } from '../groups/group-input.js';
@@ -20,7 +21,8 @@ import type { Image } from '../image.js';
 
 /** Kafka's offsets.retention.check.interval.ms. */
 const RETENTION_CHECK_INTERVAL_MS = 600_000;
-/** With the longest ids, this many members stay below the 1 MiB of an operation, above which etcd accepts none. */
+/** Members whose ids have this length in total stay below the 1 MiB of an operation, above which etcd accepts none. */
+const ID_LENGTH_PER_OPERATION = 128_000;
 const MEMBERS_PER_OPERATION = 500;
 /** A proposal without effect after this time was lost, or will have no effect, and is repeated. */
 const PROPOSE_AGAIN_MS = 1_000;
@@ -87,10 +89,16 @@ export class GroupTimers {
    * Follows Kafka's Heartbeat. Null: the heartbeat is accepted. UnknownMember, IllegalGeneration. After
    * RebalanceInProgress the member must join again, but it still counts as heard.
    */
-  heartbeat(image: Image, { groupId, memberId, generation }: GroupHeartbeat, now: number): ErrorValue | null {
+  heartbeat(
+    image: Image,
+    { groupId, memberId, generation, claims = {} }: GroupHeartbeat,
+    now: number,
+  ): ErrorValue | null {
     const found = memberOf(findGroup(image, groupId)?.group, memberId);
     if (found === undefined) return unknownMember(groupId, memberId).error;
     const { group, member } = found;
+    const refusal = refuseInstance(claims, member);
+    if (refusal !== undefined) return refusal.error;
     const current = isConsumer(member) ? member.consumer.memberEpoch : group.generation;
     if (generation !== current) return illegalGeneration({ ...group, generation: current }, generation).error;
     must(this.#watch(group, now).members.get(memberId), 'every member is watched').heardAt = now;
@@ -201,10 +209,10 @@ function followMembers({ members, group: before }: WatchedGroup, group: Group, n
   return changed;
 }
 
-function isBehind({ generation }: Group, member: GroupMember): boolean {
+function isBehind({ generation, assignmentEpoch = generation }: Group, member: GroupMember): boolean {
   if (!isConsumer(member)) return false;
   const { memberEpoch, revoking } = member.consumer;
-  return !isEmptySet(revoking) || (usesClassicProtocol(member) && memberEpoch < generation);
+  return !isEmptySet(revoking) || (usesClassicProtocol(member) && memberEpoch < assignmentEpoch);
 }
 
 /** Returns one proposal at a time, since its effect decides what is due next. */
@@ -216,7 +224,10 @@ function dueOf(watched: WatchedGroup, now: number): GroupProposal | null {
   }
   const overdue = [...members].filter((member) => now >= memberDeadline(watched, member));
   if (overdue.length === 0) return null;
-  const removed = overdue.slice(0, MEMBERS_PER_OPERATION);
+  let length = 0;
+  const removed = overdue
+    .slice(0, MEMBERS_PER_OPERATION)
+    .filter(({ memberId }) => (length += memberId.length) <= ID_LENGTH_PER_OPERATION);
   if (isConsumerGroup(watched.group)) {
     const consumers = removed.map(({ memberId, consumer }) => ({ memberId, memberEpoch: consumer?.memberEpoch ?? 0 }));
     return { type: 'fence_consumers', data: { groupId, members: consumers } };

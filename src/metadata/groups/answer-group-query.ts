@@ -5,6 +5,7 @@ import type { OperationAnswer } from '../answer.js';
 import { compareCodeUnits } from '../code-units.js';
 import { findTopic, type Image } from '../image.js';
 import type { InputReader } from '../input-reader.js';
+import { isBytes } from './bytes-as-text.js';
 import { assignmentOfClassicMember, joinedClassicMember, refuseClassicMember } from './classic-members.js';
 import { isConsumer } from './consumer-groups.js';
 import { findGroup, listGroups } from './group-image.js';
@@ -70,8 +71,10 @@ function groupsAsked(image: Image, input: InputReader): readonly GroupRecord[] {
 }
 
 function listingOf(group: Group): GroupListing {
-  const { groupId, state, protocolType } = group;
-  return { groupId, state, protocolType, ...(isConsumerGroup(group) ? { type: 'consumer' } : {}) };
+  const { groupId, state, protocolType, assignmentEpoch } = group;
+  const listing = { groupId, state, protocolType };
+  if (!isConsumerGroup(group)) return listing;
+  return { ...listing, type: 'consumer', ...(assignmentEpoch === undefined ? {} : { assignmentEpoch }) };
 }
 
 /** Returns the same as Kafka's DescribeGroups. */
@@ -88,6 +91,8 @@ function describeGroup(group: Group): GroupDescription {
       rebalanceTimeoutMs: member.rebalanceTimeoutMs,
       metadata: metadataOf(member, group.protocol),
       assignment: group.state === 'Stable' ? member.assignment : '',
+      ...(group.state !== 'Stable' && isBytes(member.assignment) ? { lastAssignment: member.assignment } : {}),
+      ...(member.client === undefined ? {} : { client: member.client }),
       ...(member.consumer === undefined ? {} : { consumer: member.consumer }),
       ...(isConsumer(member) && usesClassicProtocol(member) ? { type: 'classic' } : {}),
     })),

@@ -9,6 +9,10 @@ export function bytesToText(bytes: Uint8Array): string {
   return bytes.length === 0 ? '' : MARK + Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString('base64');
 }
 
+export function isBytes(text: string): boolean {
+  return text.startsWith(MARK);
+}
+
 export function textToBytes(text: string): Uint8Array {
-  return text.startsWith(MARK) ? Buffer.from(text.slice(MARK.length), 'base64') : Buffer.from(text);
+  return isBytes(text) ? Buffer.from(text.slice(MARK.length), 'base64') : Buffer.from(text);
 }

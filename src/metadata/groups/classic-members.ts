@@ -3,6 +3,7 @@
  * member leads and no answer waits for others: the server assigns, and each member joins again for its next step
  * towards its partitions.
  */
+import { must } from '../../assert.js';
 import type { OperationAnswer } from '../answer.js';
 import { rejected } from '../answer.js';
 import type { Refusal } from '../assignment.js';
@@ -10,12 +11,12 @@ import type { ReadableImage } from '../image.js';
 import { isConsumer, NEW_CONSUMER, withReconciled, withSubscription, type Consumer } from './consumer-groups.js';
 import type { Subscription } from './consumer-data.js';
 import { illegalGeneration, rebalanceInProgress } from './group-input.js';
-import { usesClassicProtocol, type GroupMember } from './group-member.js';
+import { usesClassicProtocol, type GroupMember, type GroupProtocol } from './group-member.js';
 import type { Group } from './group-record.js';
-import { assignmentFor, CONSUMER_TYPE, consumerOf, subscriptionOf, withIds } from './migration.js';
+import { assignmentFor, CONSUMER_TYPE, consumerOf, subscriptionOf, toClassicGroup, withIds } from './migration.js';
 import { isEmptySet, lookUpIn, selectFrom } from './partition-sets.js';
 import type { JoinedGroup } from './queries.js';
-import { sameProtocols } from './rebalance.js';
+import { sameProtocols, withJoined } from './rebalance.js';
 import { freeFor, hasArrived } from './reconciliation.js';
 
 export interface Joining {
@@ -32,28 +33,55 @@ export function withClassicMember(
   { before, member, protocolType }: Joining,
   timestamp: number,
 ): OperationAnswer<Group> {
-  const others = [...group.members].filter((each) => each !== before && usesClassicProtocol(each));
-  const isCommon = (name: string): boolean =>
-    others.every(({ protocols }) => protocols.some((each) => each.name === name));
-  const subscription = subscriptionOf(member.protocols);
-  if (protocolType !== CONSUMER_TYPE || subscription === null || !member.protocols.some(({ name }) => isCommon(name))) {
+  const others = [...group.members].filter((each) => each !== before);
+  const subscription = subscriptionOf(member.protocols, image.rules);
+  if (subscription === null || !supportsClassicProtocols({ members: others }, protocolType, member.protocols)) {
     return rejected('InvalidArgument', `group ${group.groupId} has members that support none of these protocols`);
   }
   const known = before !== undefined && isConsumer(before) ? before : undefined;
-  const joined = joinedMember(known, member, subscription);
+  const joined = joinedMember(known, member, subscription, image.rules);
   const subscribed = withSubscription(image, group, { before: known, member: joined }, timestamp);
-  const owned = withIds(image, subscription.owned);
-  return { value: withReconciled(subscribed, member.memberId, owned, timestamp).group };
+  const hearing = { memberId: member.memberId, owned: withIds(image, subscription.owned), rules: image.rules };
+  const reconciled = withReconciled(subscribed, hearing, timestamp).group;
+  if (image.rules < 11 || known === undefined || !others.every(usesClassicProtocol)) return { value: reconciled };
+  // It has replaced the last member of the consumer protocol.
+  const isCurrent = reconciled.state === 'Stable' && reconciled.generation === group.generation;
+  const classic = toClassicGroup(reconciled, reconciled.members, image.rules);
+  return {
+    value: isCurrent
+      ? classic
+      : withJoined(classic, must(classic.members.find(member.memberId), 'it has joined'), timestamp),
+  };
+}
+
+/** The members that use the classic protocol need one of its protocols in common. */
+export function supportsClassicProtocols(
+  { members }: { readonly members: Iterable<GroupMember> },
+  protocolType: string,
+  protocols: readonly GroupProtocol[],
+): boolean {
+  const classic = [...members].filter(usesClassicProtocol);
+  const isCommon = ({ name }: GroupProtocol): boolean =>
+    classic.every((member) => member.protocols.some((each) => each.name === name));
+  return protocolType === CONSUMER_TYPE && protocols.some(isCommon);
 }
 
 /** Returns the same member if it brings no news. One that replaces another has its partitions, but no epoch yet. */
-function joinedMember(known: Consumer | undefined, member: Joining['member'], subscription: Subscription): Consumer {
-  const { memberEpoch, previousMemberEpoch, assigned, revoking, target } = known?.consumer ?? NEW_CONSUMER;
+function joinedMember(
+  known: Consumer | undefined,
+  member: Joining['member'],
+  subscription: Subscription,
+  rules: number,
+): Consumer {
+  const { memberEpoch, previousMemberEpoch, assigned, revoking, target, received, assignor } =
+    known?.consumer ?? NEW_CONSUMER;
   const isSame = known?.memberId === member.memberId && memberEpoch >= 0;
   if (isSame && isSameJoin(known, member)) return known;
   const epochs = isSame ? { memberEpoch, previousMemberEpoch } : { memberEpoch: 0, previousMemberEpoch: 0 };
-  const partitions = { assigned, revoking, target };
-  return { ...member, ready: false, consumer: { ...consumerOf(subscription), ...epochs, ...partitions } };
+  const partitions = { assigned, revoking, target, ...(received === undefined ? {} : { received }) };
+  // As in Kafka, it keeps the assignor that the member before it has asked for.
+  const kept = rules < 11 || assignor === undefined ? {} : { assignor };
+  return { ...member, ready: false, consumer: { ...consumerOf(subscription), ...epochs, ...partitions, ...kept } };
 }
 
 function isSameJoin(known: GroupMember, { protocols, ...member }: Joining['member']): boolean {
@@ -69,11 +97,13 @@ function isSameJoin(known: GroupMember, { protocols, ...member }: Joining['membe
 export function refuseClassicMember(group: Group, { consumer }: Consumer, generation: number): Refusal {
   const { memberEpoch, revoking } = consumer;
   if (generation !== memberEpoch) return illegalGeneration({ ...group, generation: memberEpoch }, generation);
-  return memberEpoch < group.generation && isEmptySet(revoking) ? rebalanceInProgress(group) : undefined;
+  const isBehind = memberEpoch < (group.assignmentEpoch ?? group.generation) && isEmptySet(revoking);
+  return isBehind ? { error: { ...rebalanceInProgress(group).error, details: { type: 'consumer' } } } : undefined;
 }
 
 /** Whether the member can take a step towards its partitions by joining again. */
-export function shouldJoinAgain({ generation, members }: Group, { memberId, consumer }: Consumer): boolean {
+export function shouldJoinAgain(group: Group, { memberId, consumer }: Consumer): boolean {
+  const { members, assignmentEpoch: generation = group.generation } = group;
   const { memberEpoch, revoking, assigned, target } = consumer;
   if (hasArrived(consumer, generation)) return false;
   if (memberEpoch < generation || !isEmptySet(revoking)) return true;

@@ -11,7 +11,9 @@ import { MAX_LEADER_EPOCH, MAX_OFFSET_METADATA_LENGTH, MAX_OFFSETS_PER_COMMIT } 
 import { partitionId } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
 import { readPlace, type PartitionPlace } from '../partition-operations.js';
+import { topicIdOf } from '../topic-id.js';
 import { topicNotFound } from '../topic-operations.js';
+import { readClaims, refuseInstance, refuseVersion, type Claims } from './claims.js';
 import { findGroup, putGroup } from './group-image.js';
 import {
   groupNotFound,
@@ -28,17 +30,22 @@ import { usesClassicProtocol, type GroupMember } from './group-member.js';
 import { emptyGroup, GroupRecord, isConsumerGroup, type Group } from './group-record.js';
 import { findOffset, NO_OFFSETS, withOffsets, withoutOffsets, type CommittedOffset } from './offsets.js';
 import type { RefusedOffset } from './operations.js';
+import { lookUpIn } from './partition-sets.js';
+import { heldSince } from './reconciliation.js';
 import { subscribedTopics } from './server-assignment.js';
 
 interface Committer {
   readonly memberId: string;
   readonly generation: number;
+  readonly claims: Claims;
+  readonly image: ReadableImage;
 }
 
 export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
   const groupId = readGroupId(input);
-  const committer = readCommitter(input);
+  const committer = readCommitter(draft, input);
   const offsets = readOffsets(input, draft.rules, timestamp);
+  const creates = draft.rules >= 11 && input.flag('createsGroup');
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   if (record === undefined && committer.generation >= 0) return groupNotFound(groupId);
@@ -48,8 +55,9 @@ export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp
   const { known, refused } = sortOut(draft, offsets);
   const [first] = refused;
   if (first !== undefined && (draft.rules < 6 || known.length === 0)) return { error: first.error };
-  putOffsets(draft, group, known);
-  if (committer.generation !== NO_GENERATION) draft.committers.push({ groupId, ...committer });
+  putOffsets(draft, group, known, creates && record === undefined);
+  const { memberId, generation } = committer;
+  if (generation !== NO_GENERATION) draft.committers.push({ groupId, memberId, generation });
   return { value: refused.length === 0 ? null : refused };
 }
 
@@ -67,7 +75,7 @@ export function readPendingCommit(
   timestamp: number,
 ): PendingCommit | NonNullable<Refusal> {
   const groupId = readGroupId(input);
-  const committer = readCommitter(input);
+  const committer = readCommitter(draft, input);
   const offsets = readOffsets(input, draft.rules, timestamp);
   if (input.problem !== undefined) return malformed(input.problem);
   const isNamed = committer.memberId !== '' || committer.generation !== NO_GENERATION;
@@ -96,10 +104,10 @@ export function commitPending(
   );
 }
 
-function putOffsets(draft: ImageDraft, group: Group, committed: readonly CommittedOffset[]): void {
+function putOffsets(draft: ImageDraft, group: Group, committed: readonly CommittedOffset[], isNew = false): void {
   const before = findGroup(draft, group.groupId)?.offsets ?? NO_OFFSETS;
   const after = withOffsets(before, committed);
-  if (after !== before) putGroup(draft, new GroupRecord(group, after));
+  if (after !== before || isNew) putGroup(draft, new GroupRecord(group, after));
 }
 
 function readOffsets(input: InputReader, rules: number, committedAt: number): CommittedOffset[] {
@@ -110,10 +118,12 @@ function readOffsets(input: InputReader, rules: number, committedAt: number): Co
   }));
 }
 
-function readCommitter(input: InputReader): Committer {
+function readCommitter(image: ReadableImage, input: InputReader): Committer {
   return {
     memberId: input.has('memberId') ? readMemberId(input) : '',
     generation: input.has('generation') ? readGeneration(input) : NO_GENERATION,
+    claims: readClaims(input),
+    image,
   };
 }
 
@@ -153,37 +163,40 @@ export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationA
   return { value: null };
 }
 
-function refuseCommitter(
-  group: Group,
-  { memberId, generation }: Committer,
-  offsets: readonly CommittedOffset[],
-): Refusal {
+function refuseCommitter(group: Group, committer: Committer, offsets: readonly CommittedOffset[]): Refusal {
+  const { memberId, generation, claims } = committer;
   if (generation === NO_GENERATION && group.state === 'Empty') return undefined;
   const member = group.members.find(memberId);
   if (member === undefined) return unknownMember(group.groupId, memberId);
-  if (isConsumerGroup(group)) return refuseConsumer(group, member, generation, offsets);
+  if (isConsumerGroup(group)) return refuseVersion(claims, member) ?? refuseConsumer(group, member, committer, offsets);
+  const refusal = refuseInstance(claims, member);
+  if (refusal !== undefined) return refusal;
   if (generation !== group.generation) return illegalGeneration(group, generation);
   // The member has joined, and does not know yet whether it keeps its partitions.
   return group.state === 'CompletingRebalance' ? rebalanceInProgress(group) : undefined;
 }
 
 /**
- * A member that has just reached its next epoch may not know it yet. It may still commit what it reads, since no other
- * member has that.
+ * A member that has reached a later epoch may not know it yet. It may still commit what it has read ever since, as no
+ * other member has had that.
  */
 function refuseConsumer(
   group: Group,
   member: GroupMember,
-  epoch: number,
+  { generation: epoch, image }: Committer,
   offsets: readonly CommittedOffset[],
 ): Refusal {
+  const { rules } = image;
   const { memberId, consumer } = member;
   if (consumer === undefined || consumer.memberEpoch === epoch) return undefined;
-  const ids = new Map((group.subscribed ?? []).map(({ name, topicId }) => [name, topicId]));
-  const reads = ({ topic, partition }: CommittedOffset): boolean =>
-    consumer.assigned[ids.get(topic) ?? '']?.includes(partition) === true;
-  const isLate = epoch === consumer.previousMemberEpoch && epoch > 0 && offsets.every(reads);
-  if (isLate) return undefined;
+  const subscribed = new Map((group.subscribed ?? []).map(({ name, topicId }) => [name, topicId]));
+  const idOf = (name: string): string => {
+    const record = rules < 11 ? undefined : findTopic(image, name);
+    return record === undefined ? (subscribed.get(name) ?? '') : topicIdOf(record.info);
+  };
+  const reads = rules < 11 ? lookUpIn(consumer.assigned) : heldSince(consumer, epoch);
+  const isLate = rules < 11 ? epoch === consumer.previousMemberEpoch && epoch > 0 : epoch < consumer.memberEpoch;
+  if (isLate && offsets.every(({ topic, partition }) => reads(idOf(topic), partition))) return undefined;
   return usesClassicProtocol(member)
     ? illegalGeneration({ ...group, generation: consumer.memberEpoch }, epoch)
     : staleMemberEpoch(memberId, consumer.memberEpoch, epoch);

@@ -7,11 +7,12 @@ import type { ReadableImage } from '../image.js';
 import { MAX_GENERATION } from '../limits.js';
 import { assignRange, assignUniform, type Assignment } from './assignors.js';
 import { usesClassicProtocol, type ConsumerMember, type GroupMember } from './group-member.js';
-import type { Group, SubscribedTopic } from './group-record.js';
+import type { Group } from './group-record.js';
 import { emptyGroup } from './group-record.js';
 import type { MemberList } from './member-list.js';
 import { toClassicGroup } from './migration.js';
 import { NO_PARTITIONS } from './partition-sets.js';
+import { withoutMembers } from './rebalance.js';
 import { freeFor, hasArrived, reconciled } from './reconciliation.js';
 import { areSameTopics, hasSameSubscription, subscribedTopicsOf, topicIdsFor } from './subscriptions.js';
 
@@ -38,33 +39,42 @@ export function isConsumer(member: GroupMember): member is Consumer {
   return member.consumer !== undefined;
 }
 
-/** Distributes all partitions among these members again. */
+function nextEpoch({ generation }: Group): number {
+  return (generation % MAX_GENERATION) + 1;
+}
+
+/** Distributes all partitions among the members again, for the group's generation. */
 function withTargets(
-  group: Group,
+  { assignmentEpoch: _, ...group }: Group,
   members: MemberList,
-  subscribed: readonly SubscribedTopic[],
+  rules: number,
   timestamp: number,
 ): Group {
-  const generation = (group.generation % MAX_GENERATION) + 1;
+  const { generation, subscribed = [] } = group;
   const consumers = [...members].filter(isConsumer);
-  const assignor = assignorOf(consumers);
+  const assignor = assignorOf(members);
   const counts = new Map(subscribed.map(({ topicId, partitions }) => [topicId, partitions]));
-  const subscribers = consumers.map(({ memberId, consumer }) => {
-    return { memberId, topics: topicIdsFor(consumer, subscribed), owned: consumer.target };
+  // Kafka's ranges begin with the static members, so that a restart under another id moves no partitions.
+  const keyOf = ({ memberId, instanceId }: Consumer): string => {
+    if (rules < 11 || assignor !== 'range') return memberId;
+    return instanceId === undefined ? `1${memberId}` : `0${instanceId}`;
+  };
+  const subscribers = consumers.map((member) => {
+    return { memberId: keyOf(member), topics: topicIdsFor(member.consumer, subscribed), owned: member.consumer.target };
   });
   const targets = ASSIGNORS[assignor](subscribers, (topic) => counts.get(topic));
   const next = members.map((member) => {
     if (!isConsumer(member)) return member;
-    const consumer = { ...member.consumer, target: targets.get(member.memberId) ?? NO_PARTITIONS };
+    const consumer = { ...member.consumer, target: targets.get(keyOf(member)) ?? NO_PARTITIONS };
     return { ...member, consumer, ready: hasArrived(consumer, generation) };
   });
   const protocol = members.length === 0 ? '' : assignor;
-  return withState({ ...group, generation, protocol, protocolType: 'consumer', subscribed }, next, timestamp);
+  return withState({ ...group, protocol, protocolType: 'consumer' }, next, timestamp);
 }
 
 /**
- * Members leave or are removed. The others get their partitions. If all others still use the classic protocol, the
- * group returns to it.
+ * Members leave or are removed. As in Kafka, their partitions are distributed at the next heartbeat. If all others
+ * still use the classic protocol, the group returns to it.
  */
 export function withoutConsumers(
   image: ReadableImage,
@@ -74,8 +84,19 @@ export function withoutConsumers(
 ): Group {
   const members = group.members.without(removed);
   const isClassic = members.length > 0 && [...members].every(usesClassicProtocol);
-  if (isClassic) return toClassicGroup(group, members, timestamp);
-  return withTargets(group, members, subscribedTopicsOf(image, members), timestamp);
+  if (isClassic) return withoutMembers(toClassicGroup(group, members, image.rules), [], timestamp);
+  const next = { ...group, generation: nextEpoch(group), subscribed: subscribedTopicsOf(image, members) };
+  if (image.rules < 11 || members.length === 0) return withTargets(next, members, image.rules, timestamp);
+  const waiting = {
+    ...next,
+    protocol: assignorOf(members),
+    assignmentEpoch: group.assignmentEpoch ?? group.generation,
+  };
+  return withState(
+    waiting,
+    members.map((member) => ({ ...member, ready: false })),
+    timestamp,
+  );
 }
 
 export interface ChangedConsumer {
@@ -84,32 +105,54 @@ export interface ChangedConsumer {
   readonly member: Consumer;
 }
 
-/** Begins a generation if the member's subscription or the topics of the group have changed. */
+/** Begins a generation if the member's subscription, or the topics or the assignor of the group have changed. */
 export function withSubscription(
   image: ReadableImage,
   group: Group,
-  { before, member }: ChangedConsumer,
+  change: ChangedConsumer,
   timestamp: number,
 ): Group {
-  const isSame = before !== undefined && hasSameSubscription(before.consumer, member.consumer);
+  const { before, member } = change;
   const members = member === before ? group.members : group.members.with(member, before?.memberId);
   const subscribed = subscribedTopicsOf(image, members);
-  if (!isSame || !areSameTopics(subscribed, group.subscribed ?? [])) {
-    return withTargets(group, members, subscribed, timestamp);
+  if (isNews(image, { ...group, members }, change) || !areSameTopics(subscribed, group.subscribed ?? [])) {
+    return withTargets({ ...group, generation: nextEpoch(group), subscribed }, members, image.rules, timestamp);
   }
+  if (group.assignmentEpoch !== undefined) return withTargets(group, members, image.rules, timestamp);
+  if (before === undefined) return withConsumer({ ...group, protocolType: 'consumer' }, member, timestamp);
   return member === before ? group : withConsumer(group, member, timestamp, before.memberId);
 }
 
-/** Leads the member as far towards its target as the others allow. `owned`: what it says that it reads. */
+function isNews({ rules }: ReadableImage, { members, protocol }: Group, { before, member }: ChangedConsumer): boolean {
+  const known = before?.consumer ?? NEW_CONSUMER;
+  if (!hasSameSubscription(known, member.consumer)) return true;
+  if (rules < 11) return before === undefined;
+  return known.assignor !== member.consumer.assignor && assignorOf(members) !== (protocol || ASSIGNOR_NAMES[0]);
+}
+
+export interface Reconciling {
+  readonly memberId: string;
+  /** What the member says that it reads. */
+  readonly owned: Assignment | null;
+  readonly rules: number;
+}
+
+/** Leads the member as far towards its target as the others allow. */
 export function withReconciled(
   group: Group,
-  memberId: string,
-  owned: Assignment | null,
+  { memberId, owned, rules }: Reconciling,
   timestamp: number,
 ): { readonly group: Group; readonly member: Consumer } {
-  const member = group.members.find(memberId) as Consumer;
-  const isFree = freeFor(group.members, memberId);
-  const consumer = reconciled(member.consumer, { generation: group.generation, owned, isFree });
+  const { generation, members, subscribed = [] } = group;
+  const member = members.find(memberId) as Consumer;
+  const topicIds = (): string[] => topicIdsFor(member.consumer, subscribed);
+  const consumer = reconciled(member.consumer, {
+    generation,
+    owned,
+    rules,
+    topicIds,
+    isFree: freeFor(members, memberId),
+  });
   if (consumer === member.consumer) return { group, member };
   const moved = { ...member, consumer };
   return { group: withConsumer(group, moved, timestamp), member: moved };
@@ -129,7 +172,8 @@ function withState(group: Group, members: MemberList, timestamp: number): Group 
 }
 
 /** The one that most members ask for. If several are asked for equally often, the first in the list. */
-function assignorOf(consumers: readonly Consumer[]): AssignorName {
+function assignorOf(members: Iterable<GroupMember>): AssignorName {
+  const consumers = [...members].filter(isConsumer);
   const votes = (name: AssignorName): number => consumers.filter(({ consumer }) => consumer.assignor === name).length;
   return ASSIGNOR_NAMES.reduce((best, name) => (votes(name) > votes(best) ? name : best));
 }

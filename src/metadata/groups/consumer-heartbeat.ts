@@ -11,6 +11,7 @@ import type { InputReader } from '../input-reader.js';
 import { MAX_GROUP_MEMBERS, MAX_REBALANCE_TIMEOUT_MS } from '../limits.js';
 import type { OperationContext } from '../operation-handler.js';
 import type { Assignment } from './assignors.js';
+import { refuseSecond } from './claims.js';
 import {
   emptyConsumerGroup,
   isConsumer,
@@ -30,6 +31,7 @@ import { toConsumerGroup } from './migration.js';
 import { NO_OFFSETS } from './offsets.js';
 import type { ConsumerHeartbeatAnswer } from './operations.js';
 import { areSameSets, isSubset, NO_PARTITIONS } from './partition-sets.js';
+import { areSameNames } from './subscriptions.js';
 
 /** Kafka's group.consumer.session.timeout.ms. */
 const DEFAULT_SESSION_TIMEOUT_MS = 45_000;
@@ -76,8 +78,8 @@ function hear(
   if (group === undefined && beat.memberEpoch > 0 && image.rules >= 10)
     return unknownMember(beat.groupId, beat.memberId);
   if (group === undefined || !isConsumerGroup(group)) return groupNotFound(beat.groupId);
-  const before = findMember(group, beat);
-  const refusal = refuseBeat(group, beat, before);
+  const before = findMember(group, beat, image.rules);
+  const refusal = refuseBeat(group, beat, before) ?? askForPermitted(beat, before);
   if (refusal !== undefined) return refusal;
   const hearing = { image, group, beat, before, timestamp };
   return { value: beat.memberEpoch < 0 ? left(hearing) : stayed(hearing) };
@@ -106,8 +108,13 @@ interface Hearing {
 
 function stayed(hearing: Hearing): Heard {
   const { image, beat, before, timestamp } = hearing;
-  const subscribed = withSubscription(image, hearing.group, { before, member: changed(beat, before) }, timestamp);
-  const { group, member } = withReconciled(subscribed, beat.memberId, beat.owned, timestamp);
+  const subscribed = withSubscription(
+    image,
+    hearing.group,
+    { before, member: changed(beat, before, image.rules) },
+    timestamp,
+  );
+  const { group, member } = withReconciled(subscribed, { ...beat, rules: image.rules }, timestamp);
   const { memberId, consumer } = member;
   const isFull = beat.rebalanceTimeoutMs !== undefined && beat.owned !== null && subscribes(beat);
   const isNews = !areSameSets(consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);
@@ -119,8 +126,11 @@ function subscribes({ changes }: HeartbeatRead): boolean {
   return changes.topics !== undefined || changes.pattern !== undefined;
 }
 
-function findMember({ members }: Group, { memberId, instanceId }: HeartbeatRead): Consumer | undefined {
-  const found = instanceId === undefined ? members.find(memberId) : members.findInstance(instanceId);
+function findMember({ members }: Group, beat: HeartbeatRead, rules: number): Consumer | undefined {
+  const { memberId, instanceId, memberEpoch } = beat;
+  const mayBecomeStatic = rules >= 11 && memberEpoch === 0;
+  const ofInstance = instanceId === undefined ? undefined : members.findInstance(instanceId);
+  const found = ofInstance ?? (instanceId === undefined || mayBecomeStatic ? members.find(memberId) : undefined);
   return found !== undefined && isConsumer(found) ? found : undefined;
 }
 
@@ -130,7 +140,8 @@ function refuseBeat(group: Group, beat: HeartbeatRead, member: Consumer | undefi
     if (member === undefined && group.members.length >= MAX_GROUP_MEMBERS) {
       return rejected('Overloaded', `group ${groupId} has ${MAX_GROUP_MEMBERS} members, which is the maximum`);
     }
-    if (member === undefined || member.memberId === memberId || isReplaceable(member)) return undefined;
+    if (member === undefined || member.instanceId !== instanceId || isReplaceable(member)) return undefined;
+    if (member.memberId === memberId) return refuseSecond(beat.claims, member);
     return rejected(
       'MemberExists',
       `${member.memberId} is still the member of group ${groupId} for ${instanceId ?? ''}`,
@@ -138,6 +149,16 @@ function refuseBeat(group: Group, beat: HeartbeatRead, member: Consumer | undefi
   }
   if (member?.memberId !== memberId) return unknownMember(groupId, memberId);
   return memberEpoch < 0 ? undefined : refuseEpoch(member, beat);
+}
+
+/** Only the first heartbeat names the expression, and only a broker knows what ACLs allow. */
+function askForPermitted(
+  { lacksPermitted, memberEpoch, changes }: HeartbeatRead,
+  member: Consumer | undefined,
+): Refusal {
+  const { pattern = member?.consumer.pattern ?? '' } = changes;
+  if (!lacksPermitted || pattern === '' || memberEpoch < 0) return undefined;
+  return { error: { ...malformed('permitted must list the matching topics').error, details: { pattern } } };
 }
 
 /** Under the classic protocol, static members do not leave before their next life begins. */
@@ -159,35 +180,54 @@ function left({ image, group, beat, before, timestamp }: Hearing): Heard {
   if (memberEpoch === LEAVES || before === undefined) {
     return { group: withoutConsumers(image, group, [memberId], timestamp), answer };
   }
-  const consumer = { ...before.consumer, memberEpoch, revoking: NO_PARTITIONS };
+  const consumer = {
+    ...before.consumer,
+    memberEpoch,
+    revoking: NO_PARTITIONS,
+    ...(image.rules < 11 ? {} : { received: [] }),
+  };
   return { group: withConsumer(group, { ...before, consumer }, timestamp), answer };
 }
 
 /** Returns the same member if the heartbeat brings no news. */
-function changed(beat: HeartbeatRead, before: Consumer | undefined): Consumer {
-  const { memberId, instanceId, changes } = beat;
+function changed(beat: HeartbeatRead, before: Consumer | undefined, rules: number): Consumer {
+  const { memberId, instanceId, client, changes } = beat;
   const known = knownConsumer(beat, before);
-  const isSame =
-    known.memberId === memberId &&
-    known.sessionTimeoutMs === (beat.sessionTimeoutMs ?? known.sessionTimeoutMs) &&
-    known.rebalanceTimeoutMs === (beat.rebalanceTimeoutMs ?? known.rebalanceTimeoutMs) &&
-    Object.entries(changes).every(([name, value]) => isSameValue(known.consumer[name as keyof typeof changes], value));
-  if (isSame) return known;
-  const isReplaced = known.memberId !== memberId;
+  const isReplaced = known.memberId !== memberId || (rules >= 11 && known.consumer.memberEpoch === LEAVES_FOR_A_MOMENT);
+  if (!isReplaced && bringsNothing(beat, known)) return known;
   const consumer = { ...known.consumer, ...changes, ...(isReplaced ? { memberEpoch: 0, previousMemberEpoch: 0 } : {}) };
   return {
     ...known,
     memberId,
     ...(instanceId === undefined ? {} : { instanceId }),
+    ...(client === undefined ? {} : { client }),
     sessionTimeoutMs: beat.sessionTimeoutMs ?? known.sessionTimeoutMs,
     rebalanceTimeoutMs: beat.rebalanceTimeoutMs ?? known.rebalanceTimeoutMs,
     consumer: withoutEmptyPattern(consumer),
   };
 }
 
+function bringsNothing(beat: HeartbeatRead, known: Consumer): boolean {
+  const { changes, instanceId = known.instanceId, client = known.client } = beat;
+  const { sessionTimeoutMs = known.sessionTimeoutMs, rebalanceTimeoutMs = known.rebalanceTimeoutMs } = beat;
+  const given = [instanceId, client?.id, client?.host, sessionTimeoutMs, rebalanceTimeoutMs];
+  const stored = [
+    known.instanceId,
+    known.client?.id,
+    known.client?.host,
+    known.sessionTimeoutMs,
+    known.rebalanceTimeoutMs,
+  ];
+  return (
+    given.every((value, place) => value === stored[place]) &&
+    Object.entries(changes).every(([name, value]) => isSameValue(known.consumer[name as keyof typeof changes], value))
+  );
+}
+
 /** An empty expression takes the subscription back. */
-function withoutEmptyPattern({ pattern, ...consumer }: ConsumerMember): ConsumerMember {
-  return pattern === undefined || pattern === '' ? consumer : { ...consumer, pattern };
+function withoutEmptyPattern(member: ConsumerMember): ConsumerMember {
+  const { pattern = '', permitted: _, ...consumer } = member;
+  return pattern === '' ? consumer : member;
 }
 
 /** One that comes from the classic protocol keeps only its partitions. */
@@ -207,8 +247,7 @@ function knownConsumer(beat: HeartbeatRead, before: Consumer | undefined): Consu
 }
 
 function isSameValue(known: string | readonly string[] | undefined, given: string | readonly string[]): boolean {
-  if (typeof given === 'string' || known === undefined) return (known ?? '') === given;
-  return known.length === given.length && given.every((each, place) => each === known[place]);
+  return typeof given === 'string' || typeof known === 'string' ? (known ?? '') === given : areSameNames(known, given);
 }
 
 function listed(partitions: Assignment): NonNullable<ConsumerHeartbeatAnswer['assignment']> {

@@ -2,22 +2,18 @@
 import type { InputReader } from '../input-reader.js';
 import {
   MAX_GENERATION,
-  MAX_MEMBER_ID_LENGTH,
-  MAX_NAME_LENGTH,
   MAX_PARTITIONS_PER_TOPIC,
   MAX_PATTERN_LENGTH,
-  MAX_RACK_LENGTH,
   MAX_REBALANCE_TIMEOUT_MS,
   MAX_SESSION_TIMEOUT_MS,
-  MAX_SUBSCRIBED_TOPICS,
   MIN_SESSION_TIMEOUT_MS,
 } from '../limits.js';
 import { isTopicId } from '../topic-id.js';
 import type { Assignment } from './assignors.js';
+import { readClaims, type Claims } from './claims.js';
 import { ASSIGNOR_NAMES } from './consumer-groups.js';
-import { readGroupId } from './group-input.js';
-import type { ConsumerMember } from './group-member.js';
-import { readInstanceId } from './join.js';
+import { limitOf, readClient, readGroupId, readInstanceId, readName } from './group-input.js';
+import type { ConsumerMember, GroupMember } from './group-member.js';
 import { isTopicPattern } from './topic-pattern.js';
 
 /** In the place of a member's epoch: it leaves the group. */
@@ -26,19 +22,28 @@ export const LEAVES = -1;
 export const LEAVES_FOR_A_MOMENT = -2;
 
 /** What is absent has not changed since the heartbeat before. */
-export interface HeartbeatRead {
+export interface HeartbeatRead extends Pick<GroupMember, 'client'> {
   readonly groupId: string;
   readonly memberId: string;
   readonly memberEpoch: number;
   readonly instanceId?: string;
   readonly sessionTimeoutMs?: number;
   readonly rebalanceTimeoutMs?: number;
-  readonly changes: Partial<Pick<ConsumerMember, 'clientId' | 'rackId' | 'assignor' | 'topics' | 'pattern'>>;
+  readonly changes: Partial<
+    Pick<ConsumerMember, 'clientId' | 'rackId' | 'assignor' | 'topics' | 'pattern' | 'permitted'>
+  >;
+  /** ACLs restrict the member, and the heartbeat does not say to which topics. */
+  readonly lacksPermitted: boolean;
+  readonly claims: Claims;
   readonly owned: Assignment | null;
 }
 
 export function readConsumerHeartbeat(input: InputReader): HeartbeatRead {
-  const ids = { groupId: readGroupId(input), memberId: readConsumerId(input), ...readInstanceId(input) };
+  const ids = {
+    groupId: readGroupId(input, { isJoined: true }),
+    memberId: readName(input, 'memberId', 1),
+    ...readInstanceId(input),
+  };
   const memberEpoch = input.has('memberEpoch') ? input.integer('memberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION) : 0;
   if (memberEpoch === LEAVES_FOR_A_MOMENT && !input.has('instanceId')) {
     input.complain('only a static member can leave for a moment');
@@ -50,25 +55,26 @@ export function readConsumerHeartbeat(input: InputReader): HeartbeatRead {
     ...readWhere(input, 'rebalanceTimeoutMs', (name) => input.integer(name, 1, MAX_REBALANCE_TIMEOUT_MS)),
   };
   const owned = input.has('owned') ? readPartitions(input, 'owned') : null;
-  return { ...ids, memberEpoch, ...times, changes: readChanges(input), owned };
-}
-
-function readConsumerId(input: InputReader): string {
-  const isId = (text: string): boolean => text !== '' && text.length <= MAX_MEMBER_ID_LENGTH;
-  return input.text('memberId', `a text of 1 to ${MAX_MEMBER_ID_LENGTH} characters`, isId);
+  const lacksPermitted = input.rules >= 11 && input.value('permitted') === null;
+  const sender = { ...readClient(input), claims: readClaims(input), lacksPermitted };
+  return { ...ids, memberEpoch, ...times, ...sender, changes: readChanges(input), owned };
 }
 
 /** They are also read from snapshots. */
 export function readChanges(input: InputReader): HeartbeatRead['changes'] {
-  const textOf = (name: string, length: number): string =>
-    input.text(name, `a text of at most ${length} characters`, (text) => text.length <= length);
+  const isRestricted = input.rules >= 11 && (input.value('permitted') ?? null) !== null;
   return {
-    ...readWhere(input, 'clientId', (name) => textOf(name, MAX_MEMBER_ID_LENGTH)),
-    ...readWhere(input, 'rackId', (name) => textOf(name, MAX_RACK_LENGTH)),
+    ...readWhere(input, 'clientId', (name) => readName(input, name)),
+    ...readWhere(input, 'rackId', (name) => readName(input, name)),
     ...readWhere(input, 'assignor', (name) => input.choice(name, ASSIGNOR_NAMES) ?? ''),
-    ...readWhere(input, 'topics', () => readTopics(input)),
+    ...readWhere(input, 'topics', (name) => readTopics(input, name)),
+    ...(isRestricted ? { permitted: readTopics(input, 'permitted') } : {}),
     ...readWhere(input, 'pattern', (name) =>
-      input.text(name, 'a regular expression', (text) => text.length <= MAX_PATTERN_LENGTH && isTopicPattern(text)),
+      input.text(
+        name,
+        'a regular expression',
+        (text) => text.length <= MAX_PATTERN_LENGTH && isTopicPattern(text, input.rules),
+      ),
     ),
   };
 }
@@ -82,11 +88,11 @@ function readWhere<Name extends string, Value>(
 }
 
 /** Distinct and sorted, so that another order is no change. */
-function readTopics(input: InputReader): readonly string[] {
-  const names = input.list('topics', MAX_SUBSCRIBED_TOPICS);
+function readTopics(input: InputReader, member: string): readonly string[] {
+  const names = input.list(member, limitOf(input.rules, 'topics'));
   for (const name of names) {
-    const isName = typeof name === 'string' && name.length <= MAX_NAME_LENGTH;
-    if (!isName) input.report('topics', 'a list of names', name);
+    const isName = typeof name === 'string' && name.length <= limitOf(input.rules, 'topic');
+    if (!isName) input.report(member, 'a list of names', name);
   }
   return [...new Set(names as readonly string[])].sort();
 }

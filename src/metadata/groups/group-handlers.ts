@@ -3,8 +3,8 @@ import { sinceRules, type OperationHandler } from '../operation-handler.js';
 import { commitOffsets, deleteOffsets } from './commit.js';
 import { consumerGroupHeartbeat } from './consumer-heartbeat.js';
 import { fenceConsumers } from './fence-consumers.js';
-import { joinGroup } from './join.js';
-import { completeRebalance, expireGroupMembers, leaveGroup } from './leave.js';
+import { joinGroup, reserveMember } from './join.js';
+import { completeRebalance, expireGroupMembers, leaveGroup, removeNamedMembers } from './leave.js';
 import type { GroupOperationData } from './operations.js';
 import { deleteGroup, expireOffsets } from './retention.js';
 import { syncGroup } from './sync.js';
@@ -13,6 +13,8 @@ export const GROUP_HANDLERS: Readonly<Record<keyof GroupOperationData, Operation
   join_group: joinGroup,
   sync_group: syncGroup,
   leave_group: leaveGroup,
+  reserve_member: sinceRules(11, reserveMember),
+  remove_members: sinceRules(11, removeNamedMembers),
   commit_offsets: commitOffsets,
   delete_offsets: sinceRules(5, deleteOffsets),
   delete_group: deleteGroup,

@@ -5,7 +5,9 @@
 import type { ImageDraft, ReadableImage } from '../image.js';
 import { groupBucket, isDraft } from '../image.js';
 import { compareCodeUnits } from '../code-units.js';
-import type { GroupRecord } from './group-record.js';
+import { isBytes } from './bytes-as-text.js';
+import { GroupRecord, isConsumerGroup, type Group } from './group-record.js';
+import { NO_OFFSETS } from './offsets.js';
 
 export function findGroup(image: ReadableImage, groupId: string): GroupRecord | undefined {
   if (!isDraft(image)) return image.groups[groupBucket(groupId)]?.get(groupId);
@@ -17,6 +19,21 @@ export function putGroup(draft: ImageDraft, record: GroupRecord): void {
   const { groupId } = record.group;
   draft.changes.push({ kind: 'group', before: findGroup(draft, groupId), after: record });
   draft.changedGroups.set(groupId, record);
+}
+
+/**
+ * Stores a group whose members have changed. As in Kafka, clients lose their last assignments if a generation ends
+ * before its leader has assigned. The server's own assignors still need theirs.
+ */
+export function putMembers(draft: ImageDraft, group: Group): void {
+  const { group: before, offsets = NO_OFFSETS } = findGroup(draft, group.groupId) ?? {};
+  const isAbandoned =
+    before?.state === 'CompletingRebalance' && !isConsumerGroup(group) && group.members !== before.members;
+  const members =
+    draft.rules >= 11 && isAbandoned
+      ? group.members.map((member) => (isBytes(member.assignment) ? { ...member, assignment: '' } : member))
+      : group.members;
+  putGroup(draft, new GroupRecord(members === group.members ? group : Object.freeze({ ...group, members }), offsets));
 }
 
 export function removeGroup(draft: ImageDraft, record: GroupRecord): void {

@@ -2,30 +2,61 @@
 import { rejected } from '../answer.js';
 import type { Refusal } from '../assignment.js';
 import type { InputReader } from '../input-reader.js';
-import { MAX_GENERATION, MAX_GROUP_ID_LENGTH, MAX_MEMBER_ID_LENGTH } from '../limits.js';
+import { MAX_GENERATION, MAX_GROUP_NAME_LENGTH } from '../limits.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
 import { isConsumerGroup, type Group } from './group-record.js';
 
-const GROUP_ID = new RegExp(`^[^\\p{Cc}]{1,${MAX_GROUP_ID_LENGTH}}$`, 'u');
+/** Before rules 11. Since then, only the size of an operation limits the protocols and topics of a member. */
+const EARLIER_GROUP_LIMITS = { name: 255, protocols: 16, metadata: 65_536, topics: 10_000, topic: 249 } as const;
 
-export function readGroupId(input: InputReader): string {
-  const wanted = `1 to ${MAX_GROUP_ID_LENGTH} characters, none of them a control character`;
-  return input.text('groupId', wanted, (text) => GROUP_ID.test(text));
+export function limitOf(rules: number, what: keyof typeof EARLIER_GROUP_LIMITS): number {
+  if (rules < 11) return EARLIER_GROUP_LIMITS[what];
+  return what === 'name' || what === 'topic' ? MAX_GROUP_NAME_LENGTH : Number.MAX_SAFE_INTEGER;
+}
+
+/** `least`: the shortest length. */
+export function readName(input: InputReader, member: string, least = 0): string {
+  const most = limitOf(input.rules, 'name');
+  return input.text(
+    member,
+    `a text of ${least} to ${most} characters`,
+    ({ length }) => length >= least && length <= most,
+  );
+}
+
+const EARLIER_GROUP_ID = new RegExp(`^[^\\p{Cc}]{1,${EARLIER_GROUP_LIMITS.name}}$`, 'u');
+
+/** As in Kafka, a group with an empty id can have offsets, but no members. The character U+0000 separates keys. */
+export function readGroupId(input: InputReader, { isJoined = false } = {}): string {
+  if (input.rules < 11) return input.text('groupId', 'a short name', (text) => EARLIER_GROUP_ID.test(text));
+  const groupId = readName(input, 'groupId', isJoined ? 1 : 0);
+  if (groupId.includes('\u0000')) input.report('groupId', 'a text without the character U+0000', groupId);
+  return groupId;
 }
 
 /** The ids that `join_group` generates: a protocol type, a time, an index and sometimes a count. */
-const GENERATED_ID = new RegExp(`^[^]{1,${MAX_MEMBER_ID_LENGTH}}-\\d{1,16}-\\d{1,16}(?:-\\d{1,5})?$`);
+const GENERATED_ID = /^([^]+?)-\d{1,16}-\d{1,16}(?:-\d{1,5})?$/;
 
 /**
  * A generated id may be longer than a given one, since it contains a protocol type, which may itself have the maximum
  * length.
  */
-export function isMemberId(text: string): boolean {
-  return text.length <= MAX_MEMBER_ID_LENGTH || GENERATED_ID.test(text);
+export function readMemberId(input: InputReader, member = 'memberId'): string {
+  const most = limitOf(input.rules, 'name');
+  const fits = (text: string): boolean => text.length <= most || (GENERATED_ID.exec(text)?.[1] ?? text).length <= most;
+  return input.text(member, `a text of at most ${most} characters`, fits);
 }
 
-export function readMemberId(input: InputReader): string {
-  return input.text('memberId', `a text of at most ${MAX_MEMBER_ID_LENGTH} characters`, isMemberId);
+/** Most members have none. */
+export function readInstanceId(input: InputReader): Pick<GroupMember, 'instanceId'> {
+  return input.has('instanceId') ? { instanceId: readName(input, 'instanceId', input.rules < 11 ? 1 : 0) } : {};
+}
+
+/** Only members that a broker serves have one. */
+export function readClient(input: InputReader): Pick<GroupMember, 'client'> {
+  if (input.rules < 11 || !input.has('client')) return {};
+  const client = input.nested('client');
+  return { client: Object.freeze({ id: readName(client, 'id'), host: readName(client, 'host') }) };
 }
 
 /** Stands for a missing generation. */

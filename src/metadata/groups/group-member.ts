@@ -11,6 +11,8 @@ export interface GroupMember {
   readonly memberId: string;
   /** Only for static members. The next member that joins with the same instance id replaces this one (KIP-345). */
   readonly instanceId?: string;
+  /** Only for Kafka clients. `host` has Kafka's form, such as `/127.0.0.1`. */
+  readonly client?: { readonly id: string; readonly host: string };
   readonly sessionTimeoutMs: number;
   readonly rebalanceTimeoutMs: number;
   /** In order of preference, with distinct names. */
@@ -44,6 +46,8 @@ export interface ConsumerMember {
   readonly topics: readonly string[];
   /** It also subscribes to all topics whose names match this regular expression. */
   readonly pattern?: string;
+  /** Only where ACLs restrict the member: the matching topics that it may describe. */
+  readonly permitted?: readonly string[];
   /** The generation that the member has reached. 0: none. -2: the static member has left for a moment. */
   readonly memberEpoch: number;
   /** A request may still name it, since the member may have missed the answer with the next one. */
@@ -53,6 +57,8 @@ export interface ConsumerMember {
   readonly revoking: Assignment;
   /** What it should have in the current generation of the group. */
   readonly target: Assignment;
+  /** The epochs in which it received what it has or is revoking. Since then, no other member has read that. */
+  readonly received?: readonly { readonly memberEpoch: number; readonly partitions: Assignment }[];
 }
 
 export function frozenMember(member: GroupMember): GroupMember {
@@ -65,12 +71,14 @@ export function frozenMember(member: GroupMember): GroupMember {
 }
 
 function freezeConsumer(consumer: ConsumerMember): void {
-  for (const partitions of [consumer.assigned, consumer.revoking, consumer.target]) {
+  const received = Object.freeze(consumer.received)?.map((each) => Object.freeze(each).partitions) ?? [];
+  for (const partitions of [consumer.assigned, consumer.revoking, consumer.target, ...received]) {
     if (Object.isFrozen(partitions)) continue;
     Object.values(partitions).forEach(Object.freeze);
     Object.freeze(partitions);
   }
   Object.freeze(consumer.topics);
+  Object.freeze(consumer.permitted);
   Object.freeze(consumer);
 }
 

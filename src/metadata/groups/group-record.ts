@@ -41,6 +41,10 @@ export interface Group {
    * `generation` is then Kafka's group epoch, `protocol` the assignor, and there is no leader.
    */
   readonly subscribed?: readonly SubscribedTopic[];
+  /** Only after members of that protocol have left, until the next heartbeat: the generation of the targets. */
+  readonly assignmentEpoch?: number;
+  /** The ids with which Kafka clients are about to join (KIP-394). `until` is in Unix ms. */
+  readonly reserved?: readonly { readonly memberId: string; readonly until: number }[];
 }
 
 export class GroupRecord {
@@ -68,6 +72,18 @@ export function emptyGroup(groupId: string, timestamp: number): Group {
 
 export function isConsumerGroup(group: Group): group is Group & Required<Pick<Group, 'subscribed'>> {
   return group.subscribed !== undefined;
+}
+
+export function isReserved({ reserved = [] }: Group, memberId: string): boolean {
+  return reserved.some((each) => each.memberId === memberId);
+}
+
+/** Returns the same group if none of the ids is reserved. */
+export function withoutReserved(group: Group, memberIds: readonly string[]): Group {
+  const { reserved = [], ...rest } = group;
+  const kept = Object.freeze(reserved.filter(({ memberId }) => !memberIds.includes(memberId)));
+  if (kept.length === reserved.length) return group;
+  return Object.freeze(kept.length === 0 ? rest : { ...rest, reserved: kept });
 }
 
 /** With a plain list of members, as it is stored and shown. */

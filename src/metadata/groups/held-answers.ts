@@ -4,7 +4,7 @@
  */
 import type { Group } from './group-record.js';
 
-/** No group id contains a control character. */
+/** No group id contains U+0000. */
 export function memberKey(groupId: string, memberId: string): string {
   return `${groupId}\u0000${memberId}`;
 }

@@ -9,21 +9,27 @@ import type { ImageDraft } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import {
   MAX_GROUP_MEMBERS,
-  MAX_GROUP_PROTOCOLS,
-  MAX_MEMBER_ID_LENGTH,
-  MAX_PROTOCOL_METADATA_LENGTH,
   MAX_REBALANCE_TIMEOUT_MS,
   MAX_SESSION_TIMEOUT_MS,
   MIN_SESSION_TIMEOUT_MS,
 } from '../limits.js';
 import type { OperationContext } from '../operation-handler.js';
-import { withClassicMember, type Joining } from './classic-members.js';
+import { readClaims, refuseInstance } from './claims.js';
+import { supportsClassicProtocols, withClassicMember, type Joining } from './classic-members.js';
 import { withoutConsumers } from './consumer-groups.js';
-import { findGroup, putGroup } from './group-image.js';
-import { readGroupId, readMemberId, unknownMember } from './group-input.js';
+import { findGroup, putGroup, putMembers } from './group-image.js';
+import {
+  limitOf,
+  readClient,
+  readGroupId,
+  readInstanceId,
+  readMemberId,
+  readName,
+  unknownMember,
+} from './group-input.js';
 import { usesClassicProtocol, type GroupMember, type GroupProtocol } from './group-member.js';
 import type { Group } from './group-record.js';
-import { emptyGroup, GroupRecord, isConsumerGroup } from './group-record.js';
+import { emptyGroup, GroupRecord, isConsumerGroup, isReserved, withoutReserved } from './group-record.js';
 import { NO_OFFSETS } from './offsets.js';
 import { sameProtocols, supportsProtocols, withJoined, withReplaced } from './rebalance.js';
 
@@ -35,31 +41,55 @@ interface JoinRequest extends Omit<GroupMember, 'assignment' | 'ready'> {
 }
 
 export function joinGroup(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
-  const request = readJoin(draft, input);
+  const request = readJoin(input);
+  const claims = readClaims(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const { groupId, protocolType } = request;
-  const record = findGroup(draft, groupId);
-  const group = groupToJoin(draft, record?.group, request, context.timestamp);
+  const group = groupToJoin(draft, findGroup(draft, groupId)?.group, request, context.timestamp);
   const before = findKnown(group, request);
-  const refusal = refuseJoin(draft, group, request, before);
+  const refusal = refuseJoin(draft, group, request, before) ?? (before && refuseInstance(claims, before));
   if (refusal !== undefined) return refusal;
   const memberId = request.memberId === '' ? newMemberId(group, protocolType, context) : request.memberId;
   if (before?.memberId === memberId && !bringsNews(group, before, request)) return { value: { memberId } };
   const member = joinedMember(memberId, request, before);
-  const joined = withMember(draft, group, { before, member, protocolType }, context.timestamp);
+  const joining = { before, member, protocolType };
+  const joined = withMember(draft, withoutReserved(group, [memberId]), joining, context.timestamp);
   if ('error' in joined) return joined;
-  if (joined.value !== group) putGroup(draft, new GroupRecord(joined.value, record?.offsets ?? NO_OFFSETS));
-  return { value: { memberId } };
+  if (joined.value !== group) putMembers(draft, joined.value);
+  return { value: { memberId, ...formerLeaderOf(draft, group, joined.value) } };
+}
+
+/** A static member has replaced the leader, and the assignments stay. */
+function formerLeaderOf({ rules }: ImageDraft, before: Group, after: Group): { formerLeader?: string } {
+  const isReplaced = rules >= 11 && after.state === 'Stable' && after.leader !== before.leader;
+  return isReplaced ? { formerLeader: before.leader } : {};
+}
+
+/** `reserve_member`. A group of the consumer protocol accepts every id, so it records none. */
+export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+  const request = { ...readJoin(input), isNew: true };
+  if (input.problem !== undefined) return malformed(input.problem);
+  const { groupId, memberId, sessionTimeoutMs } = request;
+  const record = findGroup(draft, groupId);
+  const group = groupToJoin(draft, record?.group, request, timestamp);
+  const refusal = refuseJoin(draft, group, request, undefined);
+  if (refusal !== undefined || isConsumerGroup(group)) return refusal ?? { value: null };
+  const others = (group.reserved ?? []).filter(({ until }) => until > timestamp).slice(1 - MAX_GROUP_MEMBERS);
+  const until = Math.min(timestamp + sessionTimeoutMs, Number.MAX_SAFE_INTEGER);
+  const reserved = Object.freeze([...others, Object.freeze({ memberId, until })]);
+  putGroup(draft, new GroupRecord(Object.freeze({ ...group, reserved }), record?.offsets ?? NO_OFFSETS));
+  return { value: null };
 }
 
 /**
- * A group of the consumer protocol becomes a classic one if it is empty, or if this member replaces the last one of
- * that protocol. Its offsets stay.
+ * A group of the consumer protocol becomes a classic one if it is empty. Before rules 11 it also did so here if this
+ * member replaced the last one of that protocol. Its offsets stay.
  */
 function groupToJoin(draft: ImageDraft, known: Group | undefined, request: JoinRequest, timestamp: number): Group {
   const { groupId } = request;
   if (known === undefined) return emptyGroup(groupId, timestamp);
   if (!isConsumerGroup(known)) return known;
+  if (draft.rules >= 11) return known.state === 'Empty' ? emptyGroup(groupId, timestamp) : known;
   const before = findKnown(known, request);
   const isLast = [...known.members].every((member) => (member === before) !== usesClassicProtocol(member));
   const left =
@@ -95,22 +125,26 @@ function joinedMember(
   before: GroupMember | undefined,
 ): Omit<GroupMember, 'ready'> {
   const instanceId = before === undefined ? request.instanceId : before.instanceId;
-  const member = { memberId, sessionTimeoutMs, rebalanceTimeoutMs, protocols, assignment: before?.assignment ?? '' };
-  return instanceId === undefined ? member : { ...member, instanceId };
+  const { client = before?.client } = request;
+  return {
+    ...{ memberId, sessionTimeoutMs, rebalanceTimeoutMs, protocols, assignment: before?.assignment ?? '' },
+    ...(instanceId === undefined ? {} : { instanceId }),
+    ...(client === undefined ? {} : { client }),
+  };
 }
 
-function readJoin({ rules }: ImageDraft, input: InputReader): JoinRequest {
-  const isName = (text: string): boolean => text !== '' && text.length <= MAX_MEMBER_ID_LENGTH;
-  const knowsStatic = rules >= 3;
+function readJoin(input: InputReader): JoinRequest {
+  const knowsStatic = input.rules >= 3;
   const request = {
-    groupId: readGroupId(input),
+    groupId: readGroupId(input, { isJoined: true }),
     memberId: readMemberId(input),
     sessionTimeoutMs: input.integer('sessionTimeoutMs', MIN_SESSION_TIMEOUT_MS, MAX_SESSION_TIMEOUT_MS),
     rebalanceTimeoutMs: input.integer('rebalanceTimeoutMs', 1, MAX_REBALANCE_TIMEOUT_MS),
-    protocolType: input.text('protocolType', `a name of at most ${MAX_MEMBER_ID_LENGTH} characters`, isName),
-    protocols: input.readers('protocols', MAX_GROUP_PROTOCOLS).map(readProtocol),
+    protocolType: readName(input, 'protocolType', 1),
+    protocols: readProtocols(input),
     isNew: knowsStatic && input.flag('isNew'),
     ...(knowsStatic ? readInstanceId(input) : {}),
+    ...readClient(input),
   };
   const names = new Set(request.protocols.map(({ name }) => name));
   if (names.size === 0 || names.size < request.protocols.length) {
@@ -119,46 +153,35 @@ function readJoin({ rules }: ImageDraft, input: InputReader): JoinRequest {
   return request;
 }
 
-/** Most members have none. */
-export function readInstanceId(input: InputReader): Pick<GroupMember, 'instanceId'> {
-  if (!input.has('instanceId')) return {};
-  const wanted = `a name of at most ${MAX_MEMBER_ID_LENGTH} characters`;
-  const isName = (text: string): boolean => text !== '' && text.length <= MAX_MEMBER_ID_LENGTH;
-  return { instanceId: input.text('instanceId', wanted, isName) };
+export function readProtocols(input: InputReader): GroupProtocol[] {
+  const most = limitOf(input.rules, 'metadata');
+  return input.readers('protocols', limitOf(input.rules, 'protocols')).map((each) => ({
+    name: readName(each, 'name', input.rules < 11 ? 1 : 0),
+    metadata: each.text('metadata', 'a text', ({ length }) => length <= most),
+  }));
 }
 
-export function readProtocol(input: InputReader): GroupProtocol {
-  return {
-    name: input.text(
-      'name',
-      `a name of at most ${MAX_MEMBER_ID_LENGTH} characters`,
-      (text) => text !== '' && text.length <= MAX_MEMBER_ID_LENGTH,
-    ),
-    metadata: input.text(
-      'metadata',
-      `a text of at most ${MAX_PROTOCOL_METADATA_LENGTH} characters`,
-      (text) => text.length <= MAX_PROTOCOL_METADATA_LENGTH,
-    ),
-  };
-}
-
-function refuseJoin(
-  { rules }: ImageDraft,
-  group: Group,
-  request: JoinRequest,
-  known: GroupMember | undefined,
-): Refusal {
+function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known: GroupMember | undefined): Refusal {
   const { groupId, memberId, protocolType, protocols, isNew, instanceId } = request;
   if (known === undefined && group.members.length >= MAX_GROUP_MEMBERS) {
     return rejected('Overloaded', `group ${groupId} has ${MAX_GROUP_MEMBERS} members, which is the maximum`);
   }
-  const isMixed = isConsumerGroup(group) && rules >= 9;
-  if (!isMixed && (isConsumerGroup(group) || !supportsProtocols(group, protocolType, protocols))) {
+  const isMixed = isConsumerGroup(group) && image.rules >= 9;
+  // As in Kafka, a member that was removed from a group of the consumer protocol may join again with its id.
+  const mayBeNew = memberId === '' || isNew || (instanceId === undefined && (isMixed || isReserved(group, memberId)));
+  if (!supports(image, group, { protocolType, protocols })) {
     return rejected('InvalidArgument', `group ${groupId} has members that support none of these protocols`);
   }
-  // As in Kafka, a member that was removed from a group of the consumer protocol may join again with its id.
-  const mustBeKnown = memberId !== '' && !isNew && !(isMixed && instanceId === undefined);
-  return known === undefined && mustBeKnown ? unknownMember(groupId, memberId) : undefined;
+  return known === undefined && !mayBeNew ? unknownMember(groupId, memberId) : undefined;
+}
+
+function supports(
+  { rules }: ImageDraft,
+  group: Group,
+  { protocolType, protocols }: Pick<JoinRequest, 'protocolType' | 'protocols'>,
+): boolean {
+  if (!isConsumerGroup(group)) return supportsProtocols(group, protocolType, protocols);
+  return rules >= 11 ? supportsClassicProtocols(group, protocolType, protocols) : rules >= 9;
 }
 
 /**

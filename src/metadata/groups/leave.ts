@@ -1,5 +1,5 @@
 /**
- * Removes members: on request (`leave_group`), after a whole session of silence (`expire_group_members`), or because
+ * Removes members: on request (`leave_group`, `remove_members`), after a whole session of silence (`expire_group_members`), or because
  * they delayed a rebalance for too long (`complete_rebalance`). The controller proposes the last two.
  */
 import type { OperationAnswer } from '../answer.js';
@@ -9,51 +9,85 @@ import type { InputReader } from '../input-reader.js';
 import { MAX_GROUP_MEMBERS } from '../limits.js';
 import type { OperationContext } from '../operation-handler.js';
 import { withoutConsumers } from './consumer-groups.js';
-import { findGroup, putGroup } from './group-image.js';
+import { findGroup, putMembers } from './group-image.js';
 import {
   groupNotFound,
   illegalGeneration,
   readGeneration,
   readGroupId,
+  readInstanceId,
   readMemberId,
   unknownMember,
 } from './group-input.js';
 import type { GroupMember } from './group-member.js';
 import type { Group } from './group-record.js';
-import { GroupRecord, isConsumerGroup } from './group-record.js';
-import { withoutMembers } from './rebalance.js';
+import { isConsumerGroup, isReserved, withoutReserved } from './group-record.js';
+import type { Removal } from './operations.js';
+import { withoutLate, withoutMembers } from './rebalance.js';
 
 export function leaveGroup(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
   const groupId = readGroupId(input);
   const memberId = readMemberId(input);
   if (input.problem !== undefined) return malformed(input.problem);
-  const record = findGroup(draft, groupId);
-  if (record?.group.members.find(memberId) === undefined) return unknownMember(groupId, memberId);
-  const { group, offsets } = record;
-  // Members of the consumer protocol leave by a heartbeat, but an administrator removes them by this request.
-  const next = isConsumerGroup(group)
-    ? withoutConsumers(draft, group, [memberId], timestamp)
-    : withoutMembers(group, [memberId], timestamp);
-  putGroup(draft, new GroupRecord(next, offsets));
+  const group = findGroup(draft, groupId)?.group;
+  if (group?.members.find(memberId) === undefined) return unknownMember(groupId, memberId);
+  putMembers(draft, withoutLeavers(draft, group, [memberId], timestamp));
   return { value: null };
+}
+
+/** `remove_members`. They leave together, so the group rebalances once. */
+export function removeNamedMembers(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  const groupId = readGroupId(input);
+  const named = input
+    .readers('members', Number.MAX_SAFE_INTEGER)
+    .map((each) => ({ memberId: readMemberId(each), ...readInstanceId(each) }));
+  if (input.problem !== undefined) return malformed(input.problem);
+  const group = findGroup(draft, groupId)?.group;
+  if (group === undefined) return { value: named.map((): Removal => 'unknown') };
+  const removed = new Set<string>();
+  const value = named.map(({ memberId, instanceId }): Removal => {
+    if (isReserved(group, memberId)) return 'removed';
+    const found = instanceId === undefined ? group.members.find(memberId) : group.members.findInstance(instanceId);
+    if (found === undefined || (removed.has(found.memberId) && !isConsumerGroup(group))) return 'unknown';
+    if (memberId !== '' && memberId !== found.memberId) return 'fenced';
+    removed.add(found.memberId);
+    return 'removed';
+  });
+  const left = withoutReserved(
+    group,
+    named.map(({ memberId }) => memberId),
+  );
+  const next = removed.size === 0 ? left : withoutLeavers(draft, left, removed, context.timestamp);
+  if (next !== group) putMembers(draft, next);
+  return { value };
+}
+
+/** Members of the consumer protocol leave by a heartbeat, but an administrator removes them like the others. */
+function withoutLeavers(draft: ImageDraft, group: Group, memberIds: Iterable<string>, timestamp: number): Group {
+  return isConsumerGroup(group)
+    ? withoutConsumers(draft, group, memberIds, timestamp)
+    : withoutMembers(group, memberIds, timestamp);
 }
 
 /** As in Kafka, a member that waits for others does not expire, since it sends nothing until they have joined. */
 export function expireGroupMembers(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const silent = readMemberIds(input);
-  return removeMembers(draft, input, context, ({ state }, { memberId, ready }) => {
-    return silent.has(memberId) && (state === 'Stable' || !ready);
+  return removeMembers(draft, input, context, {
+    goes: ({ state }, { memberId, ready }) => silent.has(memberId) && (state === 'Stable' || !ready),
   });
 }
 
 /**
- * Phase 'join': the generation begins without the members that have not joined. 'sync': members that have not synced
+ * Phase 'join': the generation begins without the dynamic members that have not joined. 'sync': members that have not synced
  * are removed.
  */
 export function completeRebalance(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const phase = input.choice('phase', ['join', 'sync']);
-  return removeMembers(draft, input, context, ({ state }, { ready }) => {
-    return !ready && (state === 'PreparingRebalance') === (phase === 'join');
+  const keepsStatic = phase === 'join' && draft.rules >= 11;
+  return removeMembers(draft, input, context, {
+    goes: ({ state }, { ready, instanceId }) =>
+      !ready && (state === 'PreparingRebalance') === (phase === 'join') && !(keepsStatic && instanceId !== undefined),
+    endsJoining: keepsStatic,
   });
 }
 
@@ -67,18 +101,19 @@ function removeMembers(
   draft: ImageDraft,
   input: InputReader,
   { timestamp }: OperationContext,
-  goes: (group: Group, member: GroupMember) => boolean,
+  { goes, endsJoining = false }: { goes: (group: Group, member: GroupMember) => boolean; endsJoining?: boolean },
 ): OperationAnswer {
   const groupId = readGroupId(input);
   const generation = readGeneration(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   if (record === undefined) return groupNotFound(groupId);
-  const { group, offsets } = record;
+  const { group } = record;
   if (generation !== group.generation) return illegalGeneration(group, generation);
   if (isConsumerGroup(group)) return { value: [] };
   const removed = [...group.members].filter((member) => goes(group, member)).map(({ memberId }) => memberId);
-  if (removed.length === 0) return { value: [] };
-  putGroup(draft, new GroupRecord(withoutMembers(group, removed, timestamp), offsets));
+  if (removed.length === 0 && !endsJoining) return { value: [] };
+  const next = (endsJoining ? withoutLate : withoutMembers)(group, removed, timestamp);
+  if (next !== group) putMembers(draft, next);
   return { value: removed };
 }

@@ -4,22 +4,22 @@
  * consumer protocol. A member that still uses the classic one is known by its `protocols`.
  */
 import { findTopic, type ReadableImage } from '../image.js';
-import { MAX_NAME_LENGTH, MAX_RACK_LENGTH, MAX_SUBSCRIBED_TOPICS } from '../limits.js';
 import { topicIdOf } from '../topic-id.js';
 import type { Assignment } from './assignors.js';
 import { readAssignment, readSubscription, writeAssignment, type Subscription } from './consumer-data.js';
+import { limitOf } from './group-input.js';
 import type { ConsumerMember, GroupMember, GroupProtocol } from './group-member.js';
 import type { Group, SubscribedTopic } from './group-record.js';
 import { MemberList } from './member-list.js';
 import { NO_PARTITIONS } from './partition-sets.js';
-import { withoutMembers } from './rebalance.js';
+import { selectProtocol } from './rebalance.js';
+import { subscribedTopicsOf } from './subscriptions.js';
 
 /** Only groups with this type of protocol consist of consumers. */
 export const CONSUMER_TYPE = 'consumer';
 
 /**
- * Every member keeps its partitions and its generation. The group has no topics yet, so that its next heartbeat begins
- * a generation. Null: its members are no consumers, or have data that cannot be read.
+ * Every member keeps its partitions and its generation. Null: its members are no consumers, or have data that cannot be read.
  */
 export function toConsumerGroup(image: ReadableImage, group: Group): Group | null {
   if (group.protocolType !== CONSUMER_TYPE) return null;
@@ -27,7 +27,7 @@ export function toConsumerGroup(image: ReadableImage, group: Group): Group | nul
   const isTaken = new Set<string>();
   const members: GroupMember[] = [];
   for (const member of group.members) {
-    const subscription = subscriptionOf(member.protocols);
+    const subscription = subscriptionOf(member.protocols, image.rules);
     const held = readAssignment(member.assignment);
     if (subscription === null || held === null) return null;
     // The clients have assigned the partitions, so any of them may be in two assignments.
@@ -37,31 +37,37 @@ export function toConsumerGroup(image: ReadableImage, group: Group): Group | nul
     }
     const epochs = { memberEpoch: generation, previousMemberEpoch: generation };
     const partitions = { assigned, revoking: NO_PARTITIONS, target: assigned };
-    const consumer = { ...consumerOf(subscription), ...epochs, ...partitions };
+    const received = image.rules < 11 ? {} : { received: [{ memberEpoch: generation, partitions: assigned }] };
+    const consumer = { ...consumerOf(subscription), ...epochs, ...partitions, ...received };
     members.push({ ...member, assignment: '', ready: true, consumer });
   }
   const list = MemberList.of(members);
-  return Object.freeze({ ...group, state: 'Stable', protocol: '', leader: '', subscribed: [], members: list });
+  const subscribed = image.rules < 11 ? [] : subscribedTopicsOf(image, list);
+  return Object.freeze({ ...group, state: 'Stable', protocol: '', leader: '', subscribed, members: list });
 }
 
-/** All remaining members use the classic protocol. They must join again. */
-export function toClassicGroup(group: Group, members: MemberList, timestamp: number): Group {
+/** All remaining members use the classic protocol. The result is Stable, and the caller begins a rebalance if needed. */
+export function toClassicGroup(group: Group, members: MemberList, rules: number): Group {
   const { groupId, stateSince, generation, subscribed = [] } = group;
   const classic = members.map(({ consumer, ...member }) => {
-    const assignment = assignmentFor(subscribed, member, consumer?.assigned ?? NO_PARTITIONS);
-    return { ...member, assignment };
+    const partitions = consumer?.assigned ?? NO_PARTITIONS;
+    return { ...member, ready: true, assignment: assignmentFor(subscribed, member, partitions) };
   });
-  const settled = { groupId, stateSince, generation, protocolType: CONSUMER_TYPE, protocol: '', leader: '' };
-  return withoutMembers({ ...settled, state: 'Stable', members: classic }, [], timestamp);
+  const [first] = classic;
+  const chosen =
+    rules < 11 ? { protocol: '', leader: '' } : { protocol: selectProtocol(classic), leader: first?.memberId ?? '' };
+  const settled = { groupId, stateSince, generation, protocolType: CONSUMER_TYPE, ...chosen };
+  return Object.freeze({ ...settled, state: 'Stable', members: classic });
 }
 
 /** All protocols of a consumer have the same subscription. Null: it cannot be read, or is too large. */
-export function subscriptionOf([first]: readonly GroupProtocol[]): Subscription | null {
+export function subscriptionOf([first]: readonly GroupProtocol[], rules: number): Subscription | null {
   const subscription = readSubscription(first?.metadata ?? '');
   if (subscription === null) return null;
   const { topics, rackId = '' } = subscription;
-  const fits = topics.length <= MAX_SUBSCRIBED_TOPICS && topics.every((name) => name.length <= MAX_NAME_LENGTH);
-  return fits && rackId.length <= MAX_RACK_LENGTH ? subscription : null;
+  const fits =
+    topics.length <= limitOf(rules, 'topics') && topics.every(({ length }) => length <= limitOf(rules, 'topic'));
+  return fits && rackId.length <= limitOf(rules, 'name') ? subscription : null;
 }
 
 /** The part of a member's state that its subscription determines. */

@@ -3,6 +3,7 @@
  * controller proposes as time passes. Types only. For ids and limits see `group-input.ts` and `../limits.ts`.
  */
 import type { ErrorValue } from '../../errors.js';
+import type { Claims } from './claims.js';
 import type { GroupMember } from './group-member.js';
 import type { CommittedOffset } from './offsets.js';
 
@@ -11,7 +12,10 @@ import type { CommittedOffset } from './offsets.js';
  * if necessary. UnknownMember. InvalidArgument for a protocol type or protocols that the other members do not support.
  * Overloaded if the group is full.
  */
-export interface JoinGroup extends Pick<GroupMember, 'sessionTimeoutMs' | 'rebalanceTimeoutMs' | 'protocols'> {
+export interface JoinGroup extends Pick<
+  GroupMember,
+  'sessionTimeoutMs' | 'rebalanceTimeoutMs' | 'protocols' | 'client'
+> {
   groupId: string;
   /** '' for the first join, unless `isNew` is set. */
   memberId: string;
@@ -24,7 +28,13 @@ export interface JoinGroup extends Pick<GroupMember, 'sessionTimeoutMs' | 'rebal
   instanceId?: string;
   /** 'consumer' for consumers. All members of a group must have the same. */
   protocolType: string;
+  claims?: Claims;
 }
+/**
+ * Checks a join, and lets the member join with this id within its session (KIP-394). Creates the group if necessary.
+ * Answer: null. InvalidArgument, Overloaded.
+ */
+export type ReserveMember = JoinGroup;
 /**
  * Answer: null. `await_sync` returns the assignment. The leader sends the assignments of all members, and those that it
  * omits get ''. Without `assignments` the server assigns (`server-assignment.ts`). UnknownMember, IllegalGeneration,
@@ -35,12 +45,20 @@ export interface SyncGroup {
   memberId: string;
   generation: number;
   assignments?: readonly { memberId: string; assignment: string }[];
+  claims?: Claims;
 }
 /** Answer: null. UnknownMember. */
 export interface LeaveGroup {
   groupId: string;
   memberId: string;
 }
+/** Answer: a Removal for each. A static member is found by its instance id, and then `memberId` may be ''. */
+export interface RemoveMembers {
+  groupId: string;
+  members: readonly { memberId: string; instanceId?: string }[];
+}
+/** 'fenced': another member has this instance id. */
+export type Removal = 'removed' | 'unknown' | 'fenced';
 /** The error for an offset of a missing partition: TopicNotFound or PartitionNotFound. */
 export interface RefusedOffset extends Pick<CommittedOffset, 'topic' | 'partition'> {
   error: ErrorValue;
@@ -56,6 +74,9 @@ export interface CommitOffsets {
   memberId?: string;
   generation?: number;
   offsets: readonly (Pick<CommittedOffset, 'topic' | 'partition' | 'offset' | 'leaderEpoch'> & { metadata?: string })[];
+  /** A missing group is created even if there are no offsets. */
+  createsGroup?: boolean;
+  claims?: Claims;
 }
 /**
  * Deletes all of them or none. Missing offsets cause no error. Answer: null. GroupNotFound. GroupNotEmpty for a topic
@@ -75,7 +96,7 @@ export interface DeleteGroup {
  * the classic protocol. UnknownMember. StaleMemberEpoch: the member must stop reading and join again. MemberExists: an
  * earlier member with this instance id has not left. Overloaded if the group is full.
  */
-export interface ConsumerHeartbeat {
+export interface ConsumerHeartbeat extends Pick<GroupMember, 'client'> {
   groupId: string;
   /** The member makes it up, and keeps it as long as it lives. */
   memberId: string;
@@ -94,7 +115,13 @@ export interface ConsumerHeartbeat {
   topics?: readonly string[];
   /** Subscribes to all topics whose whole names match this regular expression, in the syntax of RE2. '' to end that. */
   pattern?: string;
+  /**
+   * Limits `pattern` to these topics. Null: there is such a limit, and the caller needs the member's expression to list
+   * them. It is in `details.pattern` of an InvalidArgument.
+   */
+  permitted?: readonly string[] | null;
   assignor?: string;
+  claims?: Claims;
   /** The partitions that the member reads. */
   owned?: readonly TopicPartitions[];
 }
@@ -145,6 +172,8 @@ export interface GroupOperationData {
   join_group: JoinGroup;
   sync_group: SyncGroup;
   leave_group: LeaveGroup;
+  reserve_member: ReserveMember;
+  remove_members: RemoveMembers;
   commit_offsets: CommitOffsets;
   delete_offsets: DeleteOffsets;
   delete_group: DeleteGroup;

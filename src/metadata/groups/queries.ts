@@ -1,5 +1,6 @@
 /** The queries about consumer groups and the types of their answers. `answer-group-query.ts` answers them. */
-import type { ConsumerMember } from './group-member.js';
+import type { Claims } from './claims.js';
+import type { ConsumerMember, GroupMember } from './group-member.js';
 import type { GroupState, SubscribedTopic } from './group-record.js';
 import type { CommittedOffset } from './offsets.js';
 
@@ -10,6 +11,8 @@ export interface GroupListing {
   protocolType: string;
   /** Only in groups of the consumer protocol (KIP-848). */
   type?: 'consumer';
+  /** Only after members of that protocol have left, until the next heartbeat: the generation of the targets. */
+  assignmentEpoch?: number;
 }
 
 export interface GroupDescription extends GroupListing {
@@ -24,7 +27,7 @@ export interface GroupDescription extends GroupListing {
   subscribed?: readonly SubscribedTopic[];
 }
 
-export interface GroupMemberDescription {
+export interface GroupMemberDescription extends Pick<GroupMember, 'client'> {
   memberId: string;
   /** Only for static members. */
   instanceId?: string;
@@ -34,6 +37,8 @@ export interface GroupMemberDescription {
   metadata: string;
   /** '' unless the group is Stable. */
   assignment: string;
+  /** Only for Kafka clients, while the group rebalances. */
+  lastAssignment?: string;
   /** Only under the consumer protocol. `metadata` and `assignment` are then empty. */
   consumer?: ConsumerMember;
   /** Only in groups of the consumer protocol, for members that still use the classic one. */
@@ -48,6 +53,8 @@ export interface JoinedGroup {
   leader: string;
   /** The members to assign partitions to. Empty for all but the leader. */
   members: { memberId: string; instanceId?: string; metadata: string }[];
+  /** Only if a static member has replaced the leader of a stable group. It need not assign partitions. */
+  formerLeader?: string;
 }
 
 /** What a member sends to the leader's controller several times in each session. */
@@ -55,6 +62,7 @@ export interface GroupHeartbeat {
   groupId: string;
   memberId: string;
   generation: number;
+  claims?: Claims;
 }
 
 /** A topic that a group reads. */

@@ -38,6 +38,18 @@ export function withoutMembers(group: Group, removed: Iterable<string>, timestam
   return completedIfAllJoined(preparing, preparing.members.without(removed), timestamp);
 }
 
+/**
+ * The time to join is over. As in Kafka, static members stay until their sessions end, and one that has joined leads.
+ * Returns the same group if nothing can change yet.
+ */
+export function withoutLate(group: Group, removed: readonly string[], timestamp: number): Group {
+  const next = removed.length === 0 ? group : withoutMembers(group, removed, timestamp);
+  if (next.state !== 'PreparingRebalance') return next;
+  const joined = [...next.members].filter(({ ready }) => ready).map(({ memberId }) => memberId);
+  const leader = joined.includes(next.leader) ? next.leader : joined[0];
+  return leader === undefined ? next : Object.freeze(nextGeneration({ ...next, leader }, timestamp));
+}
+
 /** A member has requested its assignment. */
 export function withSynced(group: Group, member: GroupMember): Group {
   return Object.freeze({ ...group, members: group.members.with({ ...member, ready: true }) });
@@ -105,7 +117,7 @@ function nextGeneration(group: Group, timestamp: number): Group {
  * Each member votes for the first of its protocols that all members support. If several have the most votes, the one
  * that was voted for first wins.
  */
-function selectProtocol(members: MemberList): string {
+export function selectProtocol(members: MemberList): string {
   const votes = new Map<string, number>();
   for (const { protocols } of members) {
     const choice = protocols.find(({ name }) => members.allKnow(name))?.name;

@@ -22,44 +22,80 @@ interface Circumstances {
   readonly owned: Assignment | null;
   /** Whether no other member has the partition. */
   readonly isFree: Holds;
+  /** The topics that the member subscribes to. */
+  readonly topicIds: () => readonly string[];
+  readonly rules: number;
 }
+
+type Step = Pick<ConsumerMember, 'memberEpoch' | 'assigned' | 'revoking'>;
 
 /** Returns the same object if the member cannot go on yet, or has arrived. */
 export function reconciled(member: ConsumerMember, circumstances: Circumstances): ConsumerMember {
-  const { generation, owned, isFree } = circumstances;
-  const { assigned, revoking, target } = member;
-  if (hasArrived(member, generation)) return member;
-  const stillReads = (partitions: Assignment): boolean => owned === null || haveCommon(owned, partitions);
-  const isRevoking = !isEmptySet(revoking);
-  if (isRevoking && stillReads(revoking)) return member;
+  const step = hasArrived(member, circumstances.generation) ? null : nextStep(member, circumstances);
+  if (step === null) return member;
+  const { memberEpoch, assigned, revoking } = step;
+  const isSameEpoch = memberEpoch === member.memberEpoch;
+  const previousMemberEpoch = isSameEpoch && circumstances.rules < 11 ? member.previousMemberEpoch : member.memberEpoch;
+  const isSame = areSameSets(assigned, member.assigned) && areSameSets(revoking, member.revoking);
+  if (isSame && isSameEpoch && previousMemberEpoch === member.previousMemberEpoch) return member;
+  const received = circumstances.rules < 11 ? {} : { received: receivedAfter(member, step) };
+  return { ...member, ...step, previousMemberEpoch, ...received };
+}
+
+/** Null: the member must first stop reading what it has lost. */
+function nextStep(member: ConsumerMember, circumstances: Circumstances): Step | null {
+  const { generation, owned, isFree, rules } = circumstances;
+  const { memberEpoch, assigned, revoking, target } = member;
+  const stillReads = (partitions: Assignment): boolean =>
+    !isEmptySet(partitions) && (owned === null || haveCommon(owned, partitions));
+  if (stillReads(revoking)) return rules < 11 ? null : withoutUnsubscribed(member, new Set(circumstances.topicIds()));
   const isWanted = lookUpIn(target);
   const lost = selectFrom(assigned, (topic, partition) => !isWanted(topic, partition));
-  if (!isEmptySet(lost) && stillReads(lost)) {
-    const epoch = isRevoking ? Math.min(member.memberEpoch + 1, generation) : member.memberEpoch;
-    return moved(member, epoch, { assigned: selectFrom(assigned, isWanted), revoking: lost });
+  if (stillReads(lost)) {
+    const epoch = rules < 11 && !isEmptySet(revoking) ? Math.min(memberEpoch + 1, generation) : memberEpoch;
+    return { memberEpoch: epoch, assigned: selectFrom(assigned, isWanted), revoking: lost };
   }
   const hasAlready = lookUpIn(assigned);
   const available = selectFrom(target, (topic, partition) => hasAlready(topic, partition) || isFree(topic, partition));
-  return moved(member, generation, { assigned: available, revoking: NO_PARTITIONS });
+  return { memberEpoch: generation, assigned: available, revoking: NO_PARTITIONS };
+}
+
+/** A member loses the topics that it no longer subscribes to even while it gives up other partitions. */
+function withoutUnsubscribed({ memberEpoch, assigned, revoking }: Step, topicIds: ReadonlySet<string>): Step | null {
+  const lost = Object.entries(assigned).filter(([topic]) => !topicIds.has(topic));
+  if (lost.length === 0) return null;
+  const more = lost.map(
+    ([topic, numbers]) => [topic, [...numbers, ...(revoking[topic] ?? [])].sort((a, b) => a - b)] as const,
+  );
+  const kept = selectFrom(assigned, (topic) => topicIds.has(topic));
+  return { memberEpoch, assigned: kept, revoking: { ...revoking, ...Object.fromEntries(more) } };
+}
+
+function receivedAfter(
+  { received = [], assigned: before }: ConsumerMember,
+  step: Step,
+): NonNullable<ConsumerMember['received']> {
+  const [had, has, isRevoking] = [lookUpIn(before), lookUpIn(step.assigned), lookUpIn(step.revoking)];
+  const stays: Holds = (topic, partition) =>
+    isRevoking(topic, partition) || (has(topic, partition) && had(topic, partition));
+  const gained = selectFrom(step.assigned, (topic, partition) => !had(topic, partition));
+  return [
+    ...received.map(({ memberEpoch, partitions }) => ({ memberEpoch, partitions: selectFrom(partitions, stays) })),
+    { memberEpoch: step.memberEpoch, partitions: gained },
+  ].filter(({ partitions }) => !isEmptySet(partitions));
+}
+
+/** Whether the member has had the partition since this epoch, or longer. */
+export function heldSince({ assigned, revoking, received = [] }: ConsumerMember, epoch: number): Holds {
+  const held = [assigned, revoking].map(lookUpIn);
+  const later = received.filter(({ memberEpoch }) => memberEpoch > epoch).map(({ partitions }) => lookUpIn(partitions));
+  return (topic, partition) =>
+    epoch >= 0 && held.some((holds) => holds(topic, partition)) && !later.some((holds) => holds(topic, partition));
 }
 
 /** Whether the member has exactly what it should have in this generation. */
 export function hasArrived({ memberEpoch, revoking, assigned, target }: ConsumerMember, generation: number): boolean {
   return memberEpoch === generation && isEmptySet(revoking) && areSameSets(assigned, target);
-}
-
-function moved(
-  member: ConsumerMember,
-  memberEpoch: number,
-  { assigned, revoking }: Pick<ConsumerMember, 'assigned' | 'revoking'>,
-): ConsumerMember {
-  const isSame =
-    memberEpoch === member.memberEpoch &&
-    areSameSets(assigned, member.assigned) &&
-    areSameSets(revoking, member.revoking);
-  if (isSame) return member;
-  const previousMemberEpoch = memberEpoch === member.memberEpoch ? member.previousMemberEpoch : member.memberEpoch;
-  return { ...member, memberEpoch, previousMemberEpoch, assigned, revoking };
 }
 
 type Owners = ReadonlyMap<string, ReadonlyMap<number, string>>;

@@ -10,8 +10,6 @@ import { InputReader } from '../input-reader.js';
 import {
   MAX_GENERATION,
   MAX_GROUP_MEMBERS,
-  MAX_GROUP_PROTOCOLS,
-  MAX_MEMBER_ID_LENGTH,
   MAX_PARTITIONS_PER_TOPIC,
   MAX_REBALANCE_TIMEOUT_MS,
   MAX_SESSION_TIMEOUT_MS,
@@ -24,12 +22,12 @@ import { readLeaderEpoch, readOffset } from './commit.js';
 import { LEAVES_FOR_A_MOMENT, readChanges } from './consumer-input.js';
 import { findRecordFault } from './group-faults.js';
 import { findGroup, listGroups, putGroup } from './group-image.js';
-import { isMemberId, readGroupId, readMemberId } from './group-input.js';
+import { readClient, readGroupId, readInstanceId, readMemberId, readName } from './group-input.js';
 import type { ConsumerMember, GroupMember } from './group-member.js';
 import type { Group, GroupState, SubscribedTopic } from './group-record.js';
 import { GroupRecord, plainGroup } from './group-record.js';
 import { MemberList } from './member-list.js';
-import { readInstanceId, readProtocol } from './join.js';
+import { readProtocols } from './join.js';
 import type { CommittedOffset } from './offsets.js';
 import { NO_OFFSETS, withOffsets } from './offsets.js';
 
@@ -41,7 +39,7 @@ type Entry = readonly [key: string, record: unknown];
 const RECORD_LENGTH = 1 << 24;
 
 /**
- * Sorted by key in code-unit order. Further records of a group have a number after a control character, which no id
+ * Sorted by key in code-unit order. Further records of a group have a number after U+0000, which no id
  * contains.
  */
 export function* groupEntries(groups: Iterable<GroupRecord>): Generator<Entry, void, void> {
@@ -63,6 +61,7 @@ function membersByRecord({ members }: Group): GroupMember[][] {
     }
     records.at(-1)?.push(member);
     length += member.protocols.reduce((sum, { metadata }) => sum + metadata.length, member.assignment.length);
+    length += member.memberId.length + (member.instanceId?.length ?? 0) + (member.client?.id.length ?? 0);
     if (member.consumer !== undefined) length += lengthOf(member.consumer);
   }
   return records;
@@ -133,17 +132,18 @@ function readGroupRecord(draft: ImageDraft, record: unknown): Group {
 }
 
 function readGroup(input: InputReader): Group {
-  const isName = (text: string): boolean => text.length <= MAX_MEMBER_ID_LENGTH;
   const group: Group = {
     groupId: readGroupId(input),
     state: input.choice('state', STATES) ?? 'Empty',
     stateSince: input.integer('stateSince', 0, Number.MAX_SAFE_INTEGER),
-    protocolType: input.text('protocolType', 'a name', isName),
-    protocol: input.text('protocol', 'a name', isName),
+    protocolType: readName(input, 'protocolType'),
+    protocol: readName(input, 'protocol'),
     generation: input.integer('generation', 0, MAX_GENERATION),
-    leader: input.text('leader', 'a member id', isMemberId),
+    leader: readMemberId(input, 'leader'),
     members: MemberList.of(input.readers('members', MAX_GROUP_MEMBERS).map(readMember)),
     ...(input.has('subscribed') ? { subscribed: readSubscribed(input) } : {}),
+    ...(input.has('assignmentEpoch') ? { assignmentEpoch: input.integer('assignmentEpoch', 0, MAX_GENERATION) } : {}),
+    ...(input.has('reserved') ? { reserved: readReserved(input) } : {}),
   };
   assert(input.problem === undefined, `a group of the snapshot is none: ${input.problem ?? ''}`);
   return Object.freeze(group);
@@ -155,13 +155,27 @@ function readMember(input: InputReader): GroupMember {
   return {
     memberId: readMemberId(input),
     ...readInstanceId(input),
+    ...readClient(input),
     sessionTimeoutMs: input.integer('sessionTimeoutMs', MIN_SESSION_TIMEOUT_MS, MAX_SESSION_TIMEOUT_MS),
     rebalanceTimeoutMs: input.integer('rebalanceTimeoutMs', 1, MAX_REBALANCE_TIMEOUT_MS),
-    protocols: input.readers('protocols', MAX_GROUP_PROTOCOLS).map(readProtocol),
+    protocols: readProtocols(input),
     assignment: input.text('assignment', 'a text', () => true),
     ready: ready === true,
     ...(input.has('consumer') ? { consumer: readConsumer(input.nested('consumer')) } : {}),
   };
+}
+
+function readReserved(input: InputReader): NonNullable<Group['reserved']> {
+  const read = (each: InputReader): { memberId: string; until: number } =>
+    Object.freeze({ memberId: readMemberId(each), until: each.integer('until', 0, Number.MAX_SAFE_INTEGER) });
+  return Object.freeze(input.readers('reserved', MAX_GROUP_MEMBERS).map(read));
+}
+
+function readReceived(input: InputReader): NonNullable<ConsumerMember['received']> {
+  return input.readers('received', Number.MAX_SAFE_INTEGER).map((each) => ({
+    memberEpoch: each.integer('memberEpoch', 0, MAX_GENERATION),
+    partitions: readAssignment(each.nested('partitions')),
+  }));
 }
 
 function readSubscribed(input: InputReader): SubscribedTopic[] {
@@ -181,6 +195,7 @@ function readConsumer(input: InputReader): ConsumerMember {
     assigned: readAssignment(input.nested('assigned')),
     revoking: readAssignment(input.nested('revoking')),
     target: readAssignment(input.nested('target')),
+    ...(input.has('received') ? { received: readReceived(input) } : {}),
   };
 }
 

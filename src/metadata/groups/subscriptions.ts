@@ -43,8 +43,8 @@ function wantedBy(members: MemberList): Wanted {
   const names = new Set<string>();
   const patterns = new Set<string>();
   for (const { consumer } of members) {
-    for (const name of consumer?.topics ?? []) names.add(name);
-    if (consumer?.pattern !== undefined) patterns.add(consumer.pattern);
+    for (const name of [...(consumer?.topics ?? []), ...(consumer?.permitted ?? [])]) names.add(name);
+    if (consumer?.pattern !== undefined && consumer.permitted === undefined) patterns.add(consumer.pattern);
   }
   return { names, patterns: [...patterns].map(topicPattern) };
 }
@@ -64,16 +64,23 @@ export function areSameTopics(one: readonly SubscribedTopic[], other: readonly S
 
 /** The ids of the topics that one member subscribes to. */
 export function topicIdsFor(
-  { topics, pattern }: ConsumerMember,
+  { topics, pattern, permitted }: ConsumerMember,
   subscribedTopics: readonly SubscribedTopic[],
 ): string[] {
-  const names = new Set(topics);
-  const matching = pattern === undefined ? undefined : topicPattern(pattern);
+  const names = new Set([...topics, ...(permitted ?? [])]);
+  const matching = pattern === undefined || permitted !== undefined ? undefined : topicPattern(pattern);
   const isWanted = ({ name }: SubscribedTopic): boolean => names.has(name) || matching?.matches(name) === true;
   return subscribedTopics.filter(isWanted).map(({ topicId }) => topicId);
 }
 
 export function hasSameSubscription(one: ConsumerMember, other: ConsumerMember): boolean {
-  const isSame = one.topics.length === other.topics.length && one.topics.every((name, at) => name === other.topics[at]);
-  return isSame && one.pattern === other.pattern;
+  return (
+    one.pattern === other.pattern &&
+    areSameNames(one.topics, other.topics) &&
+    areSameNames(one.permitted, other.permitted)
+  );
+}
+
+export function areSameNames(one: readonly string[] | undefined, other: readonly string[] | undefined): boolean {
+  return one?.length === other?.length && (one ?? []).every((name, at) => name === other?.[at]);
 }

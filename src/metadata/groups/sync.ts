@@ -10,6 +10,7 @@ import { findTopic } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_GROUP_MEMBERS } from '../limits.js';
 import type { OperationContext } from '../operation-handler.js';
+import { readClaims, refuseInstance, refuseProtocol, type Claims } from './claims.js';
 import { refuseClassicMember } from './classic-members.js';
 import { isConsumer } from './consumer-groups.js';
 import { findGroup, putGroup } from './group-image.js';
@@ -33,14 +34,14 @@ export function syncGroup(draft: ImageDraft, input: InputReader, { timestamp }: 
   const memberId = readMemberId(input);
   const generation = readGeneration(input);
   const given = input.has('assignments') ? readAssignments(input) : undefined;
+  const claims = readClaims(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   const found = memberOf(record?.group, memberId);
   if (record === undefined || found === undefined) return unknownMember(groupId, memberId);
   const { group, member } = found;
-  if (isConsumer(member)) return refuseClassicMember(group, member, generation) ?? { value: null };
-  const refusal = refuseGeneration(group, generation);
-  if (refusal !== undefined) return refusal;
+  const refusal = refuseSync(group, member, generation, claims);
+  if (refusal !== undefined || isConsumer(member)) return refusal ?? { value: null };
   const synced = sync(draft, { group, member, given }, timestamp);
   if ('error' in synced) return synced;
   if (synced.value !== group) putGroup(draft, new GroupRecord(synced.value, record.offsets));
@@ -62,8 +63,16 @@ function sync(image: ReadableImage, { group, member, given }: Syncing, timestamp
   return 'error' in assignments ? assignments : { value: withAssigned(group, assignments.value, timestamp) };
 }
 
-function refuseGeneration(group: Group, generation: number): Refusal {
-  if (generation !== group.generation) return illegalGeneration(group, generation);
+/** Checks in Kafka's order. */
+function refuseSync(group: Group, member: GroupMember, generation: number, claims: Claims): Refusal {
+  const current = member.consumer?.memberEpoch ?? group.generation;
+  const refusal =
+    refuseInstance(claims, member) ??
+    (generation === current
+      ? refuseProtocol(claims, group, member)
+      : illegalGeneration({ ...group, generation: current }, generation));
+  if (refusal !== undefined) return refusal;
+  if (isConsumer(member)) return refuseClassicMember(group, member, generation);
   return group.state === 'PreparingRebalance' ? rebalanceInProgress(group) : undefined;
 }
 

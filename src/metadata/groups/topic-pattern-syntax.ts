@@ -1,8 +1,11 @@
 /** Reads the regular expressions of `topic-pattern.ts`: those of RE2, as far as they make sense for names of topics. */
+import { must } from '../../assert.js';
+
+export type Assertion = 'begin' | 'end' | 'boundary' | 'noBoundary';
 
 export type Expression =
   | { readonly type: 'character'; readonly fits: readonly boolean[] }
-  | { readonly type: 'begin' | 'end' }
+  | { readonly type: Assertion }
   | { readonly type: 'sequence' | 'choice'; readonly parts: readonly Expression[] }
   | { readonly type: 'repetition'; readonly part: Expression; readonly least: number; readonly most: number };
 
@@ -32,6 +35,17 @@ const CLASSES = new Map<string, Characters>([
   ['word', charactersOf(/[0-9A-Za-z_]/)],
   ['xdigit', charactersOf(/[0-9A-Fa-f]/)],
 ]);
+/** Known since rules 11. */
+const LATER_CLASSES = new Map<string, Characters>([
+  ['ascii', charactersOf(() => true)],
+  ['blank', charactersOf(/[\t ]/)],
+  ['cntrl', charactersOf(/[^ -~]/)],
+  ['graph', charactersOf(/[!-~]/)],
+  ['print', charactersOf(/[ -~]/)],
+  ['space', charactersOf(/[\t-\r ]/)],
+]);
+/** The classes of Unicode that contain characters of ASCII, which no version of Unicode changes. */
+const UNICODE_CLASSES = /^(Any|Common|Latin|Cc?|L[lu]?|Nd?|P[cdeos]?|S[ckm]?|Zs?)$/;
 const CONTROLS = new Map([
   ['t', '\t'],
   ['n', '\n'],
@@ -42,8 +56,16 @@ const CONTROLS = new Map([
 ]);
 const ANY = charactersOf((character) => character !== '\n');
 
-/** Throws a SyntaxError for anything that RE2 does not know either, and for `\b`, `\B` and `\p`. */
-export function parsePattern(text: string): Expression {
+export interface ParsedPattern {
+  readonly expression: Expression;
+  /** It has syntax that was refused before rules 11. */
+  readonly isLater: boolean;
+  /** It has syntax that Kafka refuses, and that has always been accepted here. */
+  readonly isLenient: boolean;
+}
+
+/** Throws a SyntaxError only for what RE2 does not know either. */
+export function parsePattern(text: string): ParsedPattern {
   return new Parser(text).parse();
 }
 
@@ -52,15 +74,17 @@ class Parser {
   #place = 0;
   #depth = 0;
   #ignoresCase = false;
+  #isLater = false;
+  #isLenient = false;
 
   constructor(text: string) {
     this.#text = text;
   }
 
-  parse(): Expression {
+  parse(): ParsedPattern {
     const expression = this.#choice();
     if (this.#place < this.#text.length) throw new SyntaxError('a group is closed that was not opened');
-    return expression;
+    return { expression, isLater: this.#isLater, isLenient: this.#isLenient };
   }
 
   #choice(): Expression {
@@ -73,7 +97,9 @@ class Parser {
     const parts: Expression[] = [];
     while (this.#place < this.#text.length && !/[|)]/.test(this.#peek())) {
       if (this.#takes('\\Q')) parts.push(...this.#quoted());
-      else parts.push(this.#repeated(this.#single()));
+      else if (parts.length > 0 && /[*+?]/.test(this.#peek()) && this.#text.endsWith('\\E', this.#place)) {
+        parts.push(this.#later(this.#repeated(must(parts.pop(), 'the last quoted character'))));
+      } else parts.push(this.#repeated(this.#single()));
     }
     return { type: 'sequence', parts };
   }
@@ -108,18 +134,27 @@ class Parser {
     if (this.#takes('.')) return { type: 'character', fits: ANY };
     if (this.#takes('^') || this.#takes('\\A')) return { type: 'begin' };
     if (this.#takes('$') || this.#takes('\\z')) return { type: 'end' };
+    const boundary = this.#match(/\\[bB]/y);
+    if (boundary !== null) return this.#later({ type: boundary[0] === '\\b' ? 'boundary' : 'noBoundary' });
+    return this.#character();
+  }
+
+  #character(): Expression {
     if (/[*+?]/.test(this.#peek())) throw new SyntaxError('there is nothing to repeat');
+    this.#isLenient ||= /^\{\d+(,\d*)?\}/.test(this.#text.slice(this.#place));
     const characters = this.#escaped();
     return characters === null ? this.#literal(this.#next()) : { type: 'character', fits: this.#inAnyCase(characters) };
   }
 
   #group(): Expression {
     const ignoresCase = this.#ignoresCase;
-    const flags = this.#match(/\?([ims]*)(?:-([ims]+))?([:)])/y);
+    const flags = this.#match(/\?([imsU]*)(?:-([imsU]+))?([:)])/y);
     if (flags === null) {
       if (this.#peek() === '?' && this.#match(/\?P?<\w+>/y) === null) throw new SyntaxError('this group is not known');
     } else {
       const [, on = '', off = '', end] = flags;
+      // Whether repetitions are greedy does not matter to a whole name.
+      this.#isLater ||= flags[0].includes('U');
       if (on.includes('i')) this.#ignoresCase = true;
       if (off.includes('i')) this.#ignoresCase = false;
       // Such flags hold until the end of the group around them.
@@ -145,7 +180,7 @@ class Parser {
     for (let isFirst = true; isFirst || !this.#takes(']'); isFirst = false) {
       const named = this.#match(/\[:(\^?)(\w+):\]/y);
       if (named !== null) {
-        const characters = CLASSES.get(named[2] ?? '');
+        const characters = CLASSES.get(named[2] ?? '') ?? this.#later(LATER_CLASSES.get(named[2] ?? ''));
         if (characters === undefined || (named[2] ?? '').length === 1)
           throw new SyntaxError(`${named[0]} is not known`);
         include(named[1] === '^' ? negated(characters) : characters);
@@ -170,6 +205,18 @@ class Parser {
     if (!this.#takes('\\')) return null;
     const code = this.#match(/x([0-9A-Fa-f]{2})|x\{([0-9A-Fa-f]+)\}/y);
     if (code !== null) return single(String.fromCharCode(Number.parseInt(code[1] ?? code[2] ?? '', 16)));
+    const octal = this.#match(/0[0-7]{0,2}|[1-7][0-7]{1,2}/y);
+    if (octal !== null) return this.#later(single(String.fromCharCode(Number.parseInt(octal[0], 8))));
+    const unicode = this.#match(/([pP])(?:([CLMNPSZ])|\{(\^?)([A-Z]\w*)\})/y);
+    return unicode === null ? this.#escapedCharacter() : this.#later(unicodeClass(unicode));
+  }
+
+  #later<Part>(part: Part): Part {
+    this.#isLater = true;
+    return part;
+  }
+
+  #escapedCharacter(): Characters {
     const character = this.#next();
     const characters = CLASSES.get(character.toLowerCase());
     if (characters !== undefined) return character === character.toLowerCase() ? characters : negated(characters);
@@ -213,6 +260,13 @@ class Parser {
     this.#place += found?.[0].length ?? 0;
     return found;
   }
+}
+
+/** Every other name counts as a class without characters of ASCII. */
+function unicodeClass([, sign, letter, not, name = letter ?? '']: RegExpExecArray): Characters {
+  const property = name === 'Common' || name === 'Latin' ? `Script=${name}` : name;
+  const characters = charactersOf(UNICODE_CLASSES.test(name) ? new RegExp(`\\p{${property}}`, 'u') : () => false);
+  return (sign === 'P') === (not === '^') ? characters : negated(characters);
 }
 
 function single(character: string): Characters {

@@ -4,9 +4,10 @@
  * the time for a name grows only with its length: expressions become automata, as in RE2.
  */
 import { must } from '../../assert.js';
-import { parsePattern, type Expression } from './topic-pattern-syntax.js';
+import { NEWEST_RULES } from '../../rules.js';
+import { parsePattern, type Assertion, type Expression, type ParsedPattern } from './topic-pattern-syntax.js';
 
-export interface TopicPattern {
+export interface TopicPattern extends Omit<ParsedPattern, 'expression'> {
   /** Whether the whole name matches. */
   matches(name: string): boolean;
 }
@@ -19,13 +20,15 @@ const MAX_KNOWN_PATTERNS = 100;
 
 type Step =
   | { readonly type: 'character'; readonly fits: readonly boolean[]; next: number }
-  | { readonly type: 'begin' | 'end'; next: number }
+  | { readonly type: Assertion; next: number }
   | { readonly type: 'either'; next: number; other: number }
   | { readonly type: 'match' };
 
 /** The steps at which the expression may be after some characters. */
 interface StepSet {
   readonly places: readonly number[];
+  /** Whether the last character is one of a word. */
+  readonly isInWord: boolean;
   readonly after: Map<number, StepSet>;
 }
 
@@ -42,22 +45,25 @@ export function topicPattern(text: string): TopicPattern {
   return pattern;
 }
 
-export function isTopicPattern(text: string): boolean {
+export function isTopicPattern(text: string, rules = NEWEST_RULES): boolean {
   try {
-    topicPattern(text);
-    return true;
+    return !topicPattern(text).isLater || rules >= 11;
   } catch {
     return false;
   }
 }
 
 class Automaton implements TopicPattern {
+  readonly isLater: boolean;
+  readonly isLenient: boolean;
   readonly #steps: Step[] = [{ type: 'match' }];
   readonly #start: StepSet;
   readonly #sets = new Map<string, StepSet>();
 
-  constructor(expression: Expression) {
-    this.#start = { places: this.#reach([this.#add(expression, 0)], 'begin'), after: new Map() };
+  constructor({ expression, isLater, isLenient }: ParsedPattern) {
+    this.isLater = isLater;
+    this.isLenient = isLenient;
+    this.#start = { places: [this.#add(expression, 0)], isInWord: false, after: new Map() };
   }
 
   matches(name: string): boolean {
@@ -65,40 +71,42 @@ class Automaton implements TopicPattern {
     for (let place = 0; place < name.length && set.places.length > 0; place += 1) {
       set = this.#next(set, name.charCodeAt(place));
     }
-    return this.#reach(set.places, 'end').some((place) => this.#step(place).type === 'match');
+    return this.#reach(set, false, 'end').some((place) => this.#step(place).type === 'match');
   }
 
   #next(set: StepSet, character: number): StepSet {
     const seen = set.after.get(character);
     if (seen !== undefined) return seen;
-    const next = set.places.flatMap((place) => {
+    const isInWord = /\w/.test(String.fromCharCode(character));
+    const next = this.#reach(set, isInWord).flatMap((place) => {
       const step = this.#step(place);
       return step.type === 'character' && step.fits[character] === true ? [step.next] : [];
     });
-    const places = this.#reach(next);
-    const key = places.join();
+    const places = [...new Set(next)].sort((a, b) => a - b);
+    const key = `${String(isInWord)} ${places.join()}`;
     if (this.#sets.size >= MAX_KNOWN_SETS) {
       this.#sets.clear();
       this.#start.after.clear();
     }
-    const after = this.#sets.get(key) ?? { places, after: new Map<number, StepSet>() };
+    const after = this.#sets.get(key) ?? { places, isInWord, after: new Map<number, StepSet>() };
     this.#sets.set(key, after);
     set.after.set(character, after);
     return after;
   }
 
-  /** All steps that can be reached without a further character. `at`: an end of the name is here. */
-  #reach(from: readonly number[], at?: 'begin' | 'end'): number[] {
+  /** All steps that can be reached without a further character. `isInWord` concerns the next character. */
+  #reach(set: StepSet, isInWord: boolean, end?: 'end'): number[] {
+    const holding = [set === this.#start ? 'begin' : '', end, isInWord === set.isInWord ? 'noBoundary' : 'boundary'];
     const reached = new Set<number>();
-    const open = [...from];
+    const open = [...set.places];
     for (let place = open.pop(); place !== undefined; place = open.pop()) {
       if (reached.has(place)) continue;
       reached.add(place);
       const step = this.#step(place);
       if (step.type === 'either') open.push(step.next, step.other);
-      else if (step.type === at) open.push(step.next);
+      else if (step.type !== 'match' && holding.includes(step.type)) open.push(step.next);
     }
-    return [...reached].sort((a, b) => a - b);
+    return [...reached];
   }
 
   #step(place: number): Step {
@@ -117,6 +125,8 @@ class Automaton implements TopicPattern {
         return this.#push({ type: 'character', fits: expression.fits, next });
       case 'begin':
       case 'end':
+      case 'boundary':
+      case 'noBoundary':
         return this.#push({ type: expression.type, next });
       case 'sequence':
         return expression.parts.reduceRight((after, part) => this.#add(part, after), next);

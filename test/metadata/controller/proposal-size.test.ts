@@ -5,7 +5,7 @@ import { clientLimits } from '../../../src/store/limits.js';
 import { createController } from '../../../src/metadata/controller/controller.js';
 import {
   MAX_GROUP_MEMBERS,
-  MAX_MEMBER_ID_LENGTH,
+  MAX_GROUP_NAME_LENGTH,
   MAX_SESSION_TIMEOUT_MS,
   MIN_SESSION_TIMEOUT_MS,
 } from '../../../src/metadata/limits.js';
@@ -59,18 +59,22 @@ test('heartbeats of many brokers that all have new data', () => {
   assert.ok(Object.values(machine.dump().brokers).every(({ supervised }) => supervised));
 });
 
-test('a full group of members with the longest ids that all fall silent', () => {
-  const protocolType = '\u0000'.repeat(MAX_MEMBER_ID_LENGTH);
-  const times = { sessionTimeoutMs: MIN_SESSION_TIMEOUT_MS, rebalanceTimeoutMs: MAX_SESSION_TIMEOUT_MS };
-  const joining = { groupId: 'g', memberId: '', protocolType, protocols: [{ name: 'x', metadata: '' }], ...times };
-  const machine = machineWithGroup(joining, MAX_GROUP_MEMBERS, (member, place) => ({
-    ...member,
-    memberId: `${protocolType}-1700000000000-${place}`,
-  }));
-  const controller = createController(machine, { brokerSessionTimeoutMs: 9_000 });
-  controller.lead({ now: 0, unixMs: 0, appliedIndex: 0 });
-  for (let now = 0; now < 2_000; now += 100) settle(controller, machine, now);
-  assert.equal(machine.dump().groups?.['g']?.members, []);
-});
+for (const [count, length] of [
+  [MAX_GROUP_MEMBERS, 255],
+  [20, MAX_GROUP_NAME_LENGTH],
+] as const)
+  test(`${count} members with ids of ${length} characters that all fall silent`, () => {
+    const protocolType = '\u0000'.repeat(length);
+    const times = { sessionTimeoutMs: MIN_SESSION_TIMEOUT_MS, rebalanceTimeoutMs: MAX_SESSION_TIMEOUT_MS };
+    const joining = { groupId: 'g', memberId: '', protocolType, protocols: [{ name: 'x', metadata: '' }], ...times };
+    const machine = machineWithGroup(joining, count, (member, place) => ({
+      ...member,
+      memberId: `${protocolType}-1700000000000-${place}`,
+    }));
+    const controller = createController(machine, { brokerSessionTimeoutMs: 9_000 });
+    controller.lead({ now: 0, unixMs: 0, appliedIndex: 0 });
+    for (let now = 0; now < 2_000; now += 100) settle(controller, machine, now);
+    assert.equal(machine.dump().groups?.['g']?.members, []);
+  });
 
 test.run();

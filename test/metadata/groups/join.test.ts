@@ -151,11 +151,11 @@ join('times out of range, no protocols, two of one name, and strange ids are ref
   const bad = [
     ...[9, 1_800_001, 1.5].map((sessionTimeoutMs) => ({ sessionTimeoutMs })),
     ...[0, 2_147_483_648].map((rebalanceTimeoutMs) => ({ rebalanceTimeoutMs })),
-    ...['', 'a\nb', 'x'.repeat(256)].map((groupId) => ({ groupId })),
+    ...['', 'a\u0000b', 'x'.repeat(32_768)].map((groupId) => ({ groupId })),
     { protocols: [] },
     { protocols: [...good.protocols, ...good.protocols] },
     { protocolType: '' },
-    { memberId: 'x'.repeat(256) },
+    { memberId: 'x'.repeat(32_768) },
   ];
   for (const change of bad) {
     assert.is(metadata.reject('join_group', { ...good, ...change }), 'InvalidArgument', JSON.stringify(change));

@@ -5,8 +5,11 @@
  */
 import type { GroupOperationData } from '../../../src/metadata/groups/operations.js';
 
-/** Groups of the consumer protocol have a model of their own. */
-type ClassicType = Exclude<keyof GroupOperationData, 'consumer_group_heartbeat' | 'fence_consumers'>;
+/** Groups of the consumer protocol have a model of their own, and what only brokers propose is compared with Kafka. */
+type ClassicType = Exclude<
+  keyof GroupOperationData,
+  'consumer_group_heartbeat' | 'fence_consumers' | 'reserve_member' | 'remove_members'
+>;
 
 export type GroupOperation = {
   [Type in ClassicType]: { type: Type; data: GroupOperationData[Type]; timestamp: number };
@@ -81,8 +84,12 @@ export class NaiveGroups {
   #perform(operation: GroupOperation, index: number): unknown {
     const { timestamp: now } = operation;
     switch (operation.type) {
-      case 'join_group':
-        return { memberId: this.#join(operation.data, now, index) };
+      case 'join_group': {
+        const formerLeader = this.groups[operation.data.groupId]?.leader;
+        const memberId = this.#join(operation.data, now, index);
+        const { state, leader } = this.groups[operation.data.groupId] ?? {};
+        return state === 'Stable' && leader !== formerLeader ? { memberId, formerLeader } : { memberId };
+      }
       case 'sync_group':
         return this.#sync(operation.data, now);
       case 'leave_group': {
@@ -113,14 +120,8 @@ export class NaiveGroups {
           });
         });
       }
-      case 'complete_rebalance': {
-        const { groupId, generation, phase } = operation.data;
-        return this.#expire(groupId, generation, now, (group) => {
-          if (phase === 'sync') return group.state === 'PreparingRebalance' ? [] : group.pendingSync;
-          if (group.state !== 'PreparingRebalance') return [];
-          return group.members.map(({ memberId }) => memberId).filter((id) => !group.awaitingJoin.includes(id));
-        });
-      }
+      case 'complete_rebalance':
+        return this.#completeRebalance(operation.data, now);
       case 'expire_offsets':
         return this.#expireOffsets(operation.data.groupId, now);
     }
@@ -218,6 +219,22 @@ export class NaiveGroups {
     require(group.members.length === 0 || offsets.length === 0, 'GroupNotEmpty');
     for (const { topic, partition } of offsets) Reflect.deleteProperty(group.offsets, `${topic}:${partition}`);
     return null;
+  }
+
+  #completeRebalance({ groupId, generation, phase }: GroupOperationData['complete_rebalance'], now: number): string[] {
+    const removed = this.#expire(groupId, generation, now, (group) => {
+      if (phase === 'sync') return group.state === 'PreparingRebalance' ? [] : group.pendingSync;
+      if (group.state !== 'PreparingRebalance') return [];
+      const dynamic = group.members.filter(({ instanceId }) => instanceId === undefined);
+      return dynamic.map(({ memberId }) => memberId).filter((id) => !group.awaitingJoin.includes(id));
+    });
+    const group = this.groups[groupId];
+    if (phase === 'sync' || group?.state !== 'PreparingRebalance' || group.awaitingJoin.length === 0) return removed;
+    const ids = group.members.map(({ memberId }) => memberId);
+    group.leader = [group.leader ?? '', ...ids].find((id) => group.awaitingJoin.includes(id)) ?? null;
+    group.awaitingJoin = ids;
+    maybeCompleteJoin(group, now);
+    return removed;
   }
 
   #expire(

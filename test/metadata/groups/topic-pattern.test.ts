@@ -22,7 +22,10 @@ test('the whole name must match', () => {
 
 test('what RE2 refuses is refused', () => {
   const refused = ['(', ')', 'a)', '[a', '*', 'a**', 'a{2}{3}', '(?=a)', '(?<!a)b', '\\1', 'a\\', '[b-a]', 'x{1001}'];
-  assert.equal(refused.filter(isTopicPattern), []);
+  assert.equal(
+    refused.filter((text) => isTopicPattern(text)),
+    [],
+  );
   assert.is(isTopicPattern('((a{1000}){1000}){1000}'), false, 'it would be too long');
   assert.is(isTopicPattern('('.repeat(5_000)), false);
 });
@@ -44,10 +47,19 @@ test('nested repetitions of nothing are decided, although they never reach the l
 test('expressions that re2js reads differently keep their results, since logs may hold them', () => {
   for (const text of ['a{01}', 'a|{2}', 'a|\\é', '(a{1,40}){1,40}']) assert.ok(topicPattern(text).matches('a'), text);
   assert.is(topicPattern('.(?i)+').matches('aa'), false);
-  assert.equal(['\\ba', '\\pL', '\\141', '(?U)a', '[^[:space:]]+'].filter(isTopicPattern), []);
 });
 
-const atom = fc.constantFrom('a', 'b', '.', '[ab]', '[^a]', '\\.', '^', '$', '\\w');
+test("the rest of Kafka's syntax is known since rules 11", () => {
+  for (const text of ['\\ba\\b', '\\pL', '\\P{Lu}', '\\141', '(?U)a', '[^[:space:]]+', '\\Qab\\E?']) {
+    assert.equal([isTopicPattern(text, 10), topicPattern(text).matches('a')], [false, true], text);
+  }
+  assert.equal(
+    ['a\\b.*', 'a\\B.*'].map((text) => topicPattern(text).matches('a-b')),
+    [true, false],
+  );
+});
+
+const atom = fc.constantFrom('a', 'b', '.', '[ab]', '[^a]', '\\.', '^', '$', '\\w', '\\b', '\\B');
 const { expression } = fc.letrec<{ expression: string }>((tie) => ({
   expression: fc.oneof(
     { depthSize: 'small', withCrossShrink: true },

@@ -2,9 +2,9 @@
 import { must } from '../../../src/assert.js';
 import type { GroupMember } from '../../../src/metadata/groups/group-member.js';
 import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
 import { encodeJson } from '../metadata-tester.js';
+import { createNewestMachine } from '../newest-machine.js';
 
 /** `change` makes each member from the one that joined. */
 export function machineWithGroup(
@@ -12,7 +12,7 @@ export function machineWithGroup(
   count: number,
   change: (member: GroupMember, place: number) => GroupMember,
 ): MetadataMachine {
-  const machine = createMetadataMachine();
+  const machine = createNewestMachine();
   machine.begin();
   machine.apply(encodeJson({ type: 'join_group', data: joining, timestamp: 1 }), { index: 1 });
   machine.end();

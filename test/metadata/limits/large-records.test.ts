@@ -5,12 +5,7 @@
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import {
-  MAX_BROKER_ID,
-  MAX_PARTITIONS_PER_TOPIC,
-  MAX_PROTOCOL_METADATA_LENGTH,
-  MAX_REPLICATION_FACTOR,
-} from '../../../src/metadata/limits.js';
+import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_REPLICATION_FACTOR } from '../../../src/metadata/limits.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { packPayloads } from '../../../src/consensus/raft/entries.js';
 import { joinBytes, readLines } from '../../../src/consensus/state-machine/canonical-json.js';
@@ -26,15 +21,15 @@ import { machineWithGroup } from './large-group.js';
 const test = suite('metadata: large records');
 
 test('a group with a lot of member metadata is written as several records', () => {
-  const members = 600;
-  const protocols = [{ name: 'x', metadata: 'm'.repeat(MAX_PROTOCOL_METADATA_LENGTH) }];
+  const [members, length] = [600, 65_536];
+  const protocols = [{ name: 'x', metadata: 'm'.repeat(length) }];
   const times = { sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 10_000 };
   // An id of digits comes before all other keys in an object.
   const joining = { groupId: '5', memberId: '', protocolType: 'consumer', protocols, ...times };
   const machine = machineWithGroup(joining, members, (member, place) => ({ ...member, memberId: `m-${place}` }));
   const snapshot = joinBytes(machine.capture().serialize());
   const longest = Math.max(...Array.from(readLines(snapshot), ({ length }) => length));
-  assert.ok(longest < (members * MAX_PROTOCOL_METADATA_LENGTH) / 2, `a line of ${longest} characters`);
+  assert.ok(longest < (members * length) / 2, `a line of ${longest} characters`);
   const restored = createMetadataMachine();
   restored.restore(snapshot);
   assert.is(restored.dump().groups?.['5']?.members.length, members);

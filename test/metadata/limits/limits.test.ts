@@ -53,7 +53,10 @@ test('every reader accepts the results of operations at their limits', async () 
     state.applyRuns([{ firstIndex: 1, term: 1, ...packPayloads([opening(1)]) }]);
     for (const operation of BEGINNING) assert.ok('value' in apply(JSON.stringify(operation)));
     for (let step = 1; step <= STEPS; step += 1) {
-      const type = DRAWN[drawInteger(random, 0, DRAWN.length)] ?? '';
+      // Some types need a rare state, so those that are still missing get every other step of the later histories.
+      const missing = seed > HISTORIES / 2 && step % 2 === 0 ? DRAWN.filter((each) => !accepted.has(each)) : [];
+      const types = missing.length > 0 ? missing : DRAWN;
+      const type = types[drawInteger(random, 0, types.length)] ?? '';
       for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
         const command = drawOperation(machine, type, knownValues(machine, random), random);
         if (Buffer.byteLength(command) > clientLimits.maxOperationBytes || 'error' in apply(command)) continue;

@@ -3,10 +3,11 @@ import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import type { AlterSettings } from '../../../metadata/resource-settings.js';
 import type { Broker } from '../../broker.js';
 import { CHANGING_SETTINGS, type ChangingKind, type Range } from '../../changing-settings.js';
+import { groupRanges, refuseGroupTimes } from './group-configs.js';
 import { outcomeOf, type Outcome } from './outcome.js';
 
 const MAX_WAIT_MS = 5_000;
-const DIGITS = /^\d{1,19}$/;
+const DIGITS = /^\s*\+?\d{1,19}\s*$/;
 
 type ChangingSettings = AlterSettings & { readonly kind: ChangingKind };
 
@@ -17,7 +18,7 @@ export function changeSettings(
   { validateOnly }: { readonly validateOnly: boolean },
   done: (outcome: Outcome) => void,
 ): void {
-  const errorMessage = refusalOf(data);
+  const errorMessage = refusalOf(broker, data) ?? (data.kind === 'group' ? refuseGroupTimes(broker, data) : null);
   if (errorMessage !== null || validateOnly) {
     const refusal = data.kind === 'group' ? ErrorCode.INVALID_CONFIG : ErrorCode.INVALID_REQUEST;
     done({ errorCode: errorMessage === null ? ErrorCode.NONE : refusal, errorMessage });
@@ -39,8 +40,10 @@ export function storeSettings(broker: Broker, data: AlterSettings, done: (outcom
 }
 
 /** After a reassignment, Kafka's tools remove settings even if none were set, so a removal is always allowed. */
-function refusalOf({ kind, changes }: ChangingSettings): string | null {
-  const changing = new Map<string, Range>(Object.entries(CHANGING_SETTINGS[kind]));
+function refusalOf(broker: Broker, { kind, changes }: ChangingSettings): string | null {
+  const changing = new Map<string, Range>(
+    Object.entries(kind === 'group' ? groupRanges(broker) : CHANGING_SETTINGS[kind]),
+  );
   for (const { setting, value } of changes) {
     if (value === null) continue;
     const range = changing.get(setting);

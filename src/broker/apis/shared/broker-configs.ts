@@ -1,7 +1,7 @@
 /** The settings of a broker under Kafka's names: its options, and those that can change while it runs. */
 import { settingsKey } from '../../../metadata/model.js';
 import type { Broker } from '../../broker.js';
-import { BROKER_SETTINGS, brokerSetting, type BrokerSettingName } from '../../broker-settings.js';
+import { BROKER_SETTINGS, brokerSetting, OWN_DEFAULTS, type BrokerSettingName } from '../../broker-settings.js';
 import { CHANGING_SETTINGS } from '../../changing-settings.js';
 import { defaultsForTopics, type DescribedSetting, type Synonym } from './topic-configs.js';
 
@@ -29,8 +29,9 @@ export function settingsOfBroker(broker: Broker, id: string): BrokerSetting[] | 
   if (id !== '' && !broker.image.brokers.has(Number(id))) return null;
   const changed = changedSettings(broker, id);
   const names = new Set(changed.map(({ name }) => name));
-  const fixed = id === '' ? [] : [...optionsOf(broker, id), ...configOf(broker), ...defaultsForTopics()];
-  return [...changed, ...fixed.filter(({ name }) => !names.has(name)).map(withSynonym)];
+  const fixed = id === '' ? [] : [...optionsOf(broker, id), ...defaultsForTopics()];
+  const config = id === '' ? [] : configOf(broker);
+  return [...changed, ...config, ...fixed.filter(({ name }) => !names.has(name)).map(withSynonym)];
 }
 
 function changedSettings({ image }: Broker, id: string): BrokerSetting[] {
@@ -69,15 +70,19 @@ function optionsOf({ image, options }: Broker, id: string): DescribedSetting[] {
   }));
 }
 
-function configOf({ options }: Broker): DescribedSetting[] {
-  return (Object.keys(BROKER_SETTINGS) as BrokerSettingName[]).map((name) => ({
-    name,
-    value: String(brokerSetting(options, name)),
-    configSource: options.config?.[name] === undefined ? DEFAULT : IS_OPTION,
-    configType: TYPES.number,
-    readOnly: true,
-    isSensitive: false,
-  }));
+function configOf(broker: Broker): BrokerSetting[] {
+  return (Object.keys(BROKER_SETTINGS) as BrokerSettingName[]).map((name) => {
+    const synonyms = synonymsOf(broker, name);
+    const [{ value, source: configSource }] = synonyms;
+    return { name, value, configSource, configType: TYPES.number, readOnly: true, isSensitive: false, synonyms };
+  });
+}
+
+/** The value in force, and then Kafka's default if the value has another source. */
+export function synonymsOf({ options }: Broker, name: BrokerSettingName): [Synonym, ...Synonym[]] {
+  const usual = { name, value: String(BROKER_SETTINGS[name].default), source: DEFAULT };
+  if (options.config?.[name] === undefined && !(name in OWN_DEFAULTS)) return [usual];
+  return [{ name, value: String(brokerSetting(options, name)), source: IS_OPTION }, usual];
 }
 
 function withSynonym(setting: DescribedSetting): BrokerSetting {

@@ -1,38 +1,57 @@
 /** The settings of consumer groups under Kafka's names. Every group has them, even one that nobody has joined. */
+import { must } from '../../../assert.js';
 import { settingsKey } from '../../../metadata/model.js';
+import type { AlterSettings } from '../../../metadata/resource-settings.js';
 import type { Broker } from '../../broker.js';
 import { brokerSetting } from '../../broker-settings.js';
-import { HEARTBEAT_INTERVAL, SESSION_TIMEOUT } from '../../changing-settings.js';
+import { HEARTBEAT_INTERVAL, SESSION_TIMEOUT, type Range } from '../../changing-settings.js';
+import { synonymsOf } from './broker-configs.js';
 import type { DescribedSetting, Synonym } from './topic-configs.js';
 
 /** Kafka's numbers for where a value comes from, and for its type. */
-const DEFAULT = 5;
 const SET_FOR_GROUP = 8;
 const INT = 3;
 
 const GROUP_SETTINGS = [SESSION_TIMEOUT, HEARTBEAT_INTERVAL] as const;
+type GroupSetting = (typeof GROUP_SETTINGS)[number];
 
-export function groupTime({ image, options }: Broker, name: string, setting: (typeof GROUP_SETTINGS)[number]): number {
-  const value = image.settings.get(settingsKey({ kind: 'group', name }))?.values[setting];
-  return value === undefined ? brokerSetting(options, `group.${setting}`) : Number(value);
+function changedValue({ image }: Broker, name: string, setting: GroupSetting): string | undefined {
+  return image.settings.get(settingsKey({ kind: 'group', name }))?.values[setting];
+}
+
+export function groupTime(broker: Broker, name: string, setting: GroupSetting): number {
+  return Number(changedValue(broker, name, setting) ?? brokerSetting(broker.options, `group.${setting}`));
+}
+
+export function groupRanges({ options }: Broker): Record<GroupSetting, Range> {
+  const rangeOf = (time: 'session.timeout.ms' | 'heartbeat.interval.ms'): Range => [
+    brokerSetting(options, `group.consumer.min.${time}`),
+    brokerSetting(options, `group.consumer.max.${time}`),
+  ];
+  return { [SESSION_TIMEOUT]: rangeOf('session.timeout.ms'), [HEARTBEAT_INTERVAL]: rangeOf('heartbeat.interval.ms') };
+}
+
+/** Null: the session is still longer than the interval after these changes. */
+export function refuseGroupTimes(broker: Broker, { name, changes }: AlterSettings): string | null {
+  const timeOf = (setting: GroupSetting): number => {
+    const change = changes.findLast((each) => each.setting === setting);
+    if (change === undefined) return groupTime(broker, name, setting);
+    return Number(change.value ?? brokerSetting(broker.options, `group.${setting}`));
+  };
+  const isLonger = timeOf(SESSION_TIMEOUT) > timeOf(HEARTBEAT_INTERVAL);
+  return isLonger ? null : `${SESSION_TIMEOUT} must be greater than ${HEARTBEAT_INTERVAL}`;
 }
 
 /** Null: no group can have this name. */
-export function settingsOfGroup(
-  { image: { settings }, options }: Broker,
-  name: string,
-): (DescribedSetting & { synonyms: Synonym[] })[] | null {
+export function settingsOfGroup(broker: Broker, name: string): (DescribedSetting & { synonyms: Synonym[] })[] | null {
   if (name === '') return null;
-  const changed = settings.get(settingsKey({ kind: 'group', name }))?.values ?? {};
   return GROUP_SETTINGS.map((setting) => {
-    const usual = brokerSetting(options, `group.${setting}`);
-    const usually = { name: `group.${setting}`, value: String(usual), source: DEFAULT };
-    const value = changed[setting];
-    const synonyms = value === undefined ? [usually] : [{ name: setting, value, source: SET_FOR_GROUP }, usually];
-    const { value: current, source: configSource } = synonyms[0] ?? usually;
+    const value = changedValue(broker, name, setting);
+    const own = value === undefined ? [] : [{ name: setting, value, source: SET_FOR_GROUP }];
+    const synonyms = [...own, ...synonymsOf(broker, `group.${setting}`)];
     return {
-      ...{ name: setting, value: current, configSource, configType: INT },
-      ...{ readOnly: false, isSensitive: false, synonyms },
+      ...{ name: setting, value: String(groupTime(broker, name, setting)), configType: INT },
+      ...{ configSource: must(synonyms[0], 'a default').source, readOnly: false, isSensitive: false, synonyms },
     };
   });
 }

@@ -1,9 +1,12 @@
 /** Calls to the consumer groups in the metadata, with Kafka's error codes. */
 import type { ErrorValue } from '../../../errors.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
-import type { GroupMemberDescription } from '../../../metadata/groups/queries.js';
+import type { GroupListing } from '../../../metadata/groups/queries.js';
 import type { GroupApi } from '../../../store/group-calls.js';
 import type { Broker } from '../../broker.js';
+import { refusesLikeKafka } from '../../findings.js';
+import { isWrongCoordinator } from './brokers.js';
+import type { RequestContext } from './handler.js';
 
 const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   UnknownMember: ErrorCode.UNKNOWN_MEMBER_ID,
@@ -17,26 +20,58 @@ const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   PartitionNotFound: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   StaleMemberEpoch: ErrorCode.STALE_MEMBER_EPOCH,
   MemberExists: ErrorCode.UNRELEASED_INSTANCE_ID,
+  UnsupportedVersion: ErrorCode.UNSUPPORTED_VERSION,
+  // Kafka, too, cannot store a group of more than about a megabyte. After this error a client does not try forever.
+  TooLarge: ErrorCode.UNKNOWN_SERVER_ERROR,
 };
 
-function groupErrorOf({ code }: ErrorValue, method: keyof GroupApi): ErrorNumber {
+export function groupErrorOf({ code, details }: ErrorValue, method: keyof GroupApi): ErrorNumber {
   // All other arguments have been checked before.
-  if (code === 'InvalidArgument' && method !== 'join') return ErrorCode.INVALID_GROUP_ID;
+  if (code === 'InvalidArgument' && method !== 'join' && details?.['rule'] === undefined)
+    return ErrorCode.INVALID_GROUP_ID;
   if (code === 'StaleMemberEpoch' && method === 'consumerHeartbeat') return ErrorCode.FENCED_MEMBER_EPOCH;
   return ERRORS[code] ?? ErrorCode.COORDINATOR_NOT_AVAILABLE;
 }
+
+type ValueOf<Method extends keyof GroupApi> = Awaited<ReturnType<GroupApi[Method]>>;
 
 /** `value`: the result of that method of `store.groups`. Null after an error. */
 export function callGroups<Method extends keyof GroupApi>(
   broker: Broker,
   method: Method,
   parameters: Parameters<GroupApi[Method]>,
-  done: (error: ErrorNumber, value: Awaited<ReturnType<GroupApi[Method]>> | null) => void,
+  done: Callback<ValueOf<Method>>,
 ): void {
   broker.shell.callStore(`groups.${method}`, parameters as never, (result) => {
-    if ('error' in result) done(groupErrorOf(result.error, method), null);
-    else done(ErrorCode.NONE, result.value as Awaited<ReturnType<GroupApi[Method]>>);
+    if ('error' in result) done(groupErrorOf(result.error, method), null, result.error);
+    else done(ErrorCode.NONE, result.value as ValueOf<Method>);
   });
+}
+
+/** As `callGroups`, for a request with `claims`. Without `strict`, a wrong claim is only a finding. */
+export function callWithClaims<Method extends 'join' | 'sync' | 'heartbeat' | 'commitOffsets' | 'consumerHeartbeat'>(
+  exchange: RequestContext,
+  method: Method,
+  parameters: Parameters<GroupApi[Method]>,
+  done: Callback<ValueOf<Method>>,
+): void {
+  callGroups(exchange.broker, method, parameters, (errorCode, value, error) => {
+    const rule = error?.details?.['rule'];
+    const describe = (): string =>
+      `sent a request about group ${parameters[0].groupId} that Kafka refuses: ${error?.message ?? ''}`;
+    if (typeof rule !== 'string' || refusesLikeKafka(exchange, rule, describe)) done(errorCode, value, error);
+    else callGroups(exchange.broker, method, [{ ...parameters[0], claims: {} }, parameters[1]] as never, done);
+  });
+}
+
+export function instanceOf({ groupInstanceId }: Pick<NamedMember, 'groupInstanceId'>): { instanceId?: string } {
+  return groupInstanceId === null ? {} : { instanceId: groupInstanceId };
+}
+
+/** The checks before a request about the members of a classic group. Undefined: it passes. */
+export function refuseGroup(exchange: RequestContext, groupId: string): ErrorNumber | undefined {
+  if (groupId === '') return ErrorCode.INVALID_GROUP_ID;
+  return isWrongCoordinator(exchange, 'group', groupId) ? ErrorCode.NOT_COORDINATOR : undefined;
 }
 
 export interface NamedMember {
@@ -46,29 +81,32 @@ export interface NamedMember {
   readonly groupInstanceId: string | null;
 }
 
-export type Callback<Value> = (error: ErrorNumber, value: Value | null) => void;
+export type Callback<Value> = (errorCode: ErrorNumber, value: Value | null, error?: ErrorValue) => void;
 
-/** A static member that was replaced gets FENCED_INSTANCE_ID. After any other error it would join again. */
+/**
+ * A static member that was replaced gets FENCED_INSTANCE_ID. After any other error it would join again. `isCommit`:
+ * Kafka ignores the instance id of a commit to a group of the consumer protocol.
+ */
 export function callAsMember<Value>(
   broker: Broker,
-  member: NamedMember,
+  { groupId, memberId, groupInstanceId, isCommit = false }: NamedMember & { readonly isCommit?: boolean },
   call: (callback: Callback<Value>) => void,
   done: Callback<Value>,
 ): void {
-  call((error, value) => {
-    if (error !== ErrorCode.UNKNOWN_MEMBER_ID || member.groupInstanceId === null) done(error, value);
-    else {
-      findInstance(broker, member, (found) => done(found === undefined ? error : ErrorCode.FENCED_INSTANCE_ID, null));
+  call((errorCode, value, error) => {
+    if (errorCode !== ErrorCode.UNKNOWN_MEMBER_ID || groupInstanceId === null) {
+      done(errorCode, value, error);
+      return;
     }
+    callGroups(broker, 'describe', [groupId], (_, group) => {
+      const members = isCommit && group?.type === 'consumer' ? [] : (group?.members ?? []);
+      const isFenced = members.some((each) => each.instanceId === groupInstanceId && each.memberId !== memberId);
+      done(isFenced ? ErrorCode.FENCED_INSTANCE_ID : errorCode, null, error);
+    });
   });
 }
 
-function findInstance(
-  broker: Broker,
-  { groupId, groupInstanceId }: NamedMember,
-  done: (found: GroupMemberDescription | undefined) => void,
-): void {
-  callGroups(broker, 'describe', [groupId], (_, group) =>
-    done(group?.members.find(({ instanceId }) => instanceId === groupInstanceId)),
-  );
+/** Kafka's name for the state. */
+export function stateOf({ state, assignmentEpoch }: GroupListing): string {
+  return assignmentEpoch === undefined ? state : 'Assigning';
 }

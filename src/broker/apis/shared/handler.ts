@@ -38,7 +38,7 @@ export interface Handler<Of = Api> {
     broker: Broker,
   ) => ErrorNumber | EntryChecks<RequestOf<Of>>;
   /** Refuses everything in `request`. If that is a part of what the client sent, only the response's lists are used. */
-  readonly errorResponse: (request: RequestOf<Of>, errorCode: number) => Sparse<ResponseOf<Of>>;
+  readonly errorResponse: (request: RequestOf<Of>, errorCode: number, version?: number) => Sparse<ResponseOf<Of>>;
   readonly handle: (exchange: Exchange<Of>) => void;
   /** The fields that lead to the request's partitions, so that a fault can select some of them. */
   readonly partitions?: readonly [topics: keyof RequestOf<Of>, partitions: string, index: string];

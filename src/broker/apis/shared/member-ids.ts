@@ -1,8 +1,12 @@
 /**
- * The ids that this broker gives to group members. As in Kafka they begin with the client's id, which appears in the
- * description of a group.
+ * The ids that this broker gives to group members, and the clients behind them. As in Kafka, an id begins with that of
+ * the client.
  */
+import type { GroupMemberDescription } from '../../../metadata/groups/queries.js';
 import type { Broker } from '../../broker.js';
+import type { RequestContext } from './handler.js';
+
+type Client = NonNullable<GroupMemberDescription['client']>;
 
 const MADE_HERE = /-member[0-9a-z]+$/;
 /** Leaves space for the rest of the id. */
@@ -18,7 +22,15 @@ export function isMadeHere(memberId: string): boolean {
   return MADE_HERE.test(memberId);
 }
 
-/** '' for members that joined through this program's own API. */
-export function clientIdIn(memberId: string): string {
-  return isMadeHere(memberId) ? memberId.replace(MADE_HERE, '') : '';
+/** Members that joined before rules 11, or through this program's own API, have no host. */
+export function clientOf({ memberId, client, consumer }: GroupMemberDescription): Client {
+  const id = isMadeHere(memberId) ? memberId.replace(MADE_HERE, '') : (consumer?.clientId ?? '');
+  return client ?? { id, host: '' };
+}
+
+/** Kafka writes a host as Java does: after a slash, and with all eight parts of an IPv6 address. */
+export function senderOf({ header, access: { host } }: RequestContext): Client {
+  const [first = [], last] = host.split('::').map((half) => half.split(':').filter((part) => part !== ''));
+  const zeros = last === undefined ? [] : new Array<string>(Math.max(0, 8 - first.length - last.length)).fill('0');
+  return { id: header.clientId ?? '', host: `/${[...first, ...zeros, ...(last ?? [])].join(':')}` };
 }

@@ -1,6 +1,7 @@
 /** Reads the offsets of a commit, with or without a transaction. */
 import type { RequestOf, ResponseOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
+import { NO_UUID } from '../../../kafka/protocol/fields.js';
 import type { offsetCommit } from '../../../kafka/protocol/schemas/groups.js';
 import type { CommittedOffset } from '../../../metadata/groups/offsets.js';
 import type { RefusedOffset } from '../../../metadata/groups/operations.js';
@@ -16,6 +17,8 @@ type Committing = Omit<RequestOf<typeof offsetCommit>['topics'][number]['partiti
 interface Commit {
   /** The offsets that can be stored, one for each partition. */
   readonly offsets: readonly Omit<CommittedOffset, 'committedAt'>[];
+  /** Whether any of the partitions exists. Only then does Kafka ask the coordinator. */
+  readonly reachesGroup: boolean;
   /** Turns the response of the store into a result for each partition of the request. */
   readonly resultsOf: (
     error: ErrorNumber,
@@ -32,7 +35,7 @@ export function readCommit(
   const offsets = topics.flatMap(({ partitions }, place) => {
     const info = known[place];
     if (info === undefined) return [];
-    const good = partitions.filter((partition) => refuseOffset(partition, info) === undefined);
+    const good = partitions.filter((partition) => exists(partition, info) && refuseOffset(partition) === undefined);
     return good.map(({ partitionIndex, committedOffset, committedMetadata, committedLeaderEpoch }) => ({
       topic: info.name,
       partition: partitionIndex,
@@ -43,27 +46,35 @@ export function readCommit(
   });
   const resultsOf: Commit['resultsOf'] = (errorCode, refused) => {
     const findRefused = indexByPartition(refused);
-    const errorOf = (partition: Committing, info?: TopicInfo): ErrorNumber => {
+    const errorOf = (partition: Committing, topicId: string, info?: TopicInfo): ErrorNumber => {
+      if (info === undefined && topicId !== NO_UUID) return ErrorCode.UNKNOWN_TOPIC_ID;
       const isGone = findRefused(info?.name ?? '', partition.partitionIndex) !== undefined;
-      return refuseOffset(partition, info) ?? (isGone ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : errorCode);
+      if (isGone || !exists(partition, info)) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      return errorCode || (refuseOffset(partition) ?? ErrorCode.NONE);
     };
-    return topics.map(({ name, topicId, partitions }, place) => ({
+    const results = topics.map(({ name, topicId, partitions }, place) => ({
       name,
       topicId,
       partitions: partitions.map((partition) => ({
         partitionIndex: partition.partitionIndex,
-        errorCode: errorOf(partition, known[place]),
+        errorCode: errorOf(partition, topicId, known[place]),
       })),
     }));
+    return results.filter(({ partitions }, place) => partitions.length > 0 || known[place] === undefined);
   };
-  return { offsets: onceEach(offsets, ({ topic, partition }) => partitionId(topic, partition)), resultsOf };
+  const reachesGroup = topics.some(({ partitions }, place) => partitions.some((each) => exists(each, known[place])));
+  return {
+    reachesGroup,
+    offsets: onceEach(offsets, ({ topic, partition }) => partitionId(topic, partition)),
+    resultsOf,
+  };
 }
 
-function refuseOffset(
-  { partitionIndex, committedOffset, committedMetadata }: Committing,
-  topic?: TopicInfo,
-): ErrorNumber | undefined {
-  if (partitionIndex < 0 || partitionIndex >= (topic?.numPartitions ?? 0)) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+function exists({ partitionIndex }: Committing, topic?: TopicInfo): boolean {
+  return partitionIndex >= 0 && partitionIndex < (topic?.numPartitions ?? 0);
+}
+
+function refuseOffset({ committedOffset, committedMetadata }: Committing): ErrorNumber | undefined {
   if (!Number.isSafeInteger(committedOffset)) return ErrorCode.OFFSET_OUT_OF_RANGE;
   const isTooLong = (committedMetadata ?? '').length > MAX_OFFSET_METADATA_LENGTH;
   return isTooLong ? ErrorCode.OFFSET_METADATA_TOO_LARGE : undefined;

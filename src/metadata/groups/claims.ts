@@ -1,0 +1,64 @@
+/**
+ * What a Kafka client says about itself besides its member id. Kafka refuses a request with a wrong claim. A broker
+ * without `strict` reports the `rule` in the error's details as a finding, and repeats the call without the claims.
+ */
+import { rejected } from '../answer.js';
+import type { Refusal } from '../assignment.js';
+import type { InputReader } from '../input-reader.js';
+import { readInstanceId, readName } from './group-input.js';
+import { usesClassicProtocol, type GroupMember } from './group-member.js';
+import { isConsumerGroup, type Group } from './group-record.js';
+
+export interface Claims {
+  instanceId?: string;
+  protocolType?: string;
+  protocol?: string;
+  /** The request has a version that only members of the classic protocol may use. */
+  isClassic?: boolean;
+  /** No other member has its instance id. */
+  isFirst?: boolean;
+}
+
+export function readClaims(given: InputReader): Claims {
+  if (given.rules < 11 || !given.has('claims')) return {};
+  const input = given.nested('claims');
+  return {
+    ...readInstanceId(input),
+    ...(input.has('protocolType') ? { protocolType: readName(input, 'protocolType') } : {}),
+    ...(input.has('protocol') ? { protocol: readName(input, 'protocol') } : {}),
+    isClassic: input.flag('isClassic'),
+    isFirst: input.flag('isFirst'),
+  };
+}
+
+function breaks(rule: string, { error }: NonNullable<Refusal>): Refusal {
+  return { error: { ...error, details: { rule } } };
+}
+
+export function refuseInstance({ instanceId }: Claims, member: GroupMember): Refusal {
+  if (instanceId === undefined || instanceId === member.instanceId) return undefined;
+  return breaks(
+    'wrong-instance-id',
+    rejected('UnknownMember', `the member does not have the instance id ${instanceId}`),
+  );
+}
+
+export function refuseProtocol(claims: Claims, group: Group, { protocols }: GroupMember): Refusal {
+  const chosen = isConsumerGroup(group) ? (protocols[0]?.name ?? '') : group.protocol;
+  const { protocolType = group.protocolType, protocol = chosen } = claims;
+  if (protocolType === group.protocolType && protocol === chosen) return undefined;
+  const message = `the group uses ${chosen} of type ${group.protocolType}, not ${protocol} of type ${protocolType}`;
+  return breaks('wrong-group-protocol', rejected('InvalidArgument', message));
+}
+
+export function refuseVersion({ isClassic }: Claims, member: GroupMember): Refusal {
+  if (isClassic !== true || usesClassicProtocol(member)) return undefined;
+  const message = 'a member of the consumer protocol needs version 9 or later';
+  return breaks('old-offset-commit', rejected('UnsupportedVersion', message));
+}
+
+/** `member`: the one with that instance id. It has not left. */
+export function refuseSecond({ isFirst }: Claims, { instanceId = '' }: GroupMember): Refusal {
+  if (isFirst !== true) return undefined;
+  return breaks('unreleased-instance-id', rejected('MemberExists', `the static member ${instanceId} has not left`));
+}

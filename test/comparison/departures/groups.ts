@@ -1,0 +1,109 @@
+/** Departures of consumer groups and their offsets. */
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
+import type { Departure } from '../departure.js';
+
+export const departures: readonly Departure[] = [
+  {
+    request: 'a KIP-848 heartbeat for a group that is gone',
+    kafka: '`GROUP_ID_NOT_FOUND`',
+    here: '`UNKNOWN_MEMBER_ID`',
+    reason: 'the member joins again after `reset()`',
+    matches: ({ api, kafka, here }) =>
+      api === 'ConsumerGroupHeartbeat' &&
+      kafka === ErrorCode.GROUP_ID_NOT_FOUND &&
+      here === ErrorCode.UNKNOWN_MEMBER_ID,
+  },
+  {
+    request: 'a KIP-848 heartbeat that changes the assignment',
+    kafka: 'assigns once per second, and resolves a regular expression later',
+    here: 'does both at once',
+    reason: 'tests need not wait',
+  },
+  { request: 'the heartbeat interval of KIP-848', kafka: '5 seconds', here: '500 ms', reason: 'tests need not wait' },
+  {
+    request: 'a regular expression with `{01}`, or a repetition after flags',
+    kafka: 'reads `{01}` as text, and repeats what precedes the flags',
+    here: 'reads a count, and repeats nothing',
+    reason: 'stored subscriptions keep their topics',
+  },
+  {
+    request: 'JoinGroup that names a protocol twice',
+    kafka: 'never responds',
+    here: '`INCONSISTENT_GROUP_PROTOCOL`',
+    reason: 'the client would wait for its timeout',
+  },
+  {
+    request: 'JoinGroup that fails',
+    kafka: 'may leave out the member id, and create an empty group',
+    here: 'repeats the id, and creates nothing',
+    reason: 'clients read the id only after `MEMBER_ID_REQUIRED`',
+    matches: ({ api, path, kafka, responses }) =>
+      api === 'JoinGroup' &&
+      path === 'memberId' &&
+      kafka === '' &&
+      !JSON.stringify(responses).includes('"errorCode":0'),
+  },
+  {
+    request: 'a rebalance while a client has only received its member id',
+    kafka: 'waits for that client',
+    here: 'goes on, and begins again if it joins',
+    reason: 'a consumer that a test has abandoned would block the next for a session',
+  },
+  {
+    request: 'a tie between protocols, the next leader, and the shares of the uniform assignor',
+    kafka: 'follow the order of a hash table',
+    here: 'follow the order of the members',
+    reason: 'every node must make the same choice',
+  },
+  {
+    request: 'a return to the classic protocol while partitions move',
+    kafka: 'gives the members their targets',
+    here: 'leaves them their partitions, and rebalances',
+    reason: 'two members could read one partition',
+  },
+  {
+    request: 'DescribeGroups after a static member has restarted',
+    kafka: 'its first client id and host',
+    here: 'its present ones',
+    reason: '`waitForConsumers` finds a consumer by its client id',
+  },
+  {
+    request: 'OffsetDelete while members join',
+    kafka: 'refuses the topics of the last generation',
+    here: 'refuses those of the present members',
+    reason: 'only they would commit the offsets again',
+  },
+  {
+    request: 'a request about a group with two faults',
+    kafka: 'the error of one',
+    here: 'sometimes that of the other',
+    reason: 'ACLs and the request itself are checked before the group',
+  },
+  {
+    request: 'OffsetCommit of an offset beyond ±(2^53 − 1)',
+    kafka: 'takes it',
+    here: '`OFFSET_OUT_OF_RANGE`',
+    reason: 'a number cannot hold it exactly',
+  },
+  {
+    request: 'OffsetFetch or a description that names a group or a partition twice',
+    kafka: 'responds twice',
+    here: 'responds once',
+    reason: 'a small request could fill the memory',
+  },
+  {
+    request: 'OffsetFetch 1 with null for the topics',
+    kafka: 'closes the connection',
+    here: 'all committed offsets',
+    reason: 'the codec reads the list alike in all versions',
+    matches: ({ api, version, kafka }) => api === 'OffsetFetch' && version === 1 && kafka === 'closed',
+  },
+  {
+    request: 'FindCoordinator 6 for a share group',
+    kafka: 'its coordinator, or an error about the key',
+    here: '`INVALID_REQUEST`',
+    reason: 'there are no share groups',
+    matches: ({ api, version, request }) =>
+      api === 'FindCoordinator' && version === 6 && JSON.stringify(request).includes('"keyType":2'),
+  },
+];
