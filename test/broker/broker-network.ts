@@ -50,6 +50,7 @@ export class BrokerNetwork {
   now = 1_000;
   /** For brokers that start from now on. */
   maxLogBytes = 1e9;
+  strict = false;
   readonly #disks = new Map<number, FaultyDisk>();
   #image = ViewImage.empty;
   #incarnations = 0;
@@ -76,7 +77,7 @@ export class BrokerNetwork {
       defaultPartitions: 1,
       defaultReplicationFactor: 1,
       initialRebalanceDelayMs: 0,
-      strict: false,
+      strict: this.strict,
       authorization: this.#authorization,
     };
     const inbox: (() => void)[] = [];

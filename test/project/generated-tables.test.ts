@@ -2,8 +2,9 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SETTING_EFFECTS, TOPIC_SETTINGS } from '../../src/metadata/topic-settings.js';
+import { TOPIC_SETTINGS } from '../../src/metadata/topic-settings.js';
 import { COMPATIBILITY_PAGE, withCurrentTables } from './generated-tables.js';
+import { SETTING_EFFECTS } from './setting-effects.js';
 
 const page = readFileSync(COMPATIBILITY_PAGE, 'utf8');
 
@@ -19,8 +20,8 @@ test('a missing end marker is reported, so that the text after a table is not ov
   assert.match(outcome, 'lacks a marker of the table apis');
 });
 
-test('every effect belongs to a setting that exists', () => {
-  for (const name of SETTING_EFFECTS.keys()) assert.ok(TOPIC_SETTINGS.has(name), name);
+test('the effect of every setting is stated', () => {
+  assert.equal([...SETTING_EFFECTS.keys()], [...TOPIC_SETTINGS.keys()].sort());
 });
 
 test.run();

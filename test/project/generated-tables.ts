@@ -6,9 +6,10 @@ import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { APIS } from '../../src/broker/apis/handlers.js';
 import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/setting-values.js';
-import { SETTING_EFFECTS, TOPIC_SETTINGS } from '../../src/metadata/topic-settings.js';
+import { TOPIC_SETTINGS } from '../../src/metadata/topic-settings.js';
 import { loadDepartures } from '../comparison/departure.js';
 import { repositoryRoot } from '../support/repository.js';
+import { SETTING_EFFECTS } from './setting-effects.js';
 
 export const COMPATIBILITY_PAGE = fileURLToPath(new URL('src/broker/compatibility.md', repositoryRoot));
 
@@ -49,7 +50,7 @@ function topicSettings(): Table {
     .sort(([one], [other]) => (one < other ? -1 : 1))
     .map(([name, setting]) => [
       `\`${name}\`${setting.isFormer ? ' (3.9)' : ''}`,
-      SETTING_EFFECTS.get(name) ?? '**none**',
+      SETTING_EFFECTS.get(name) ?? '',
       shownDefault(setting.default),
       allowedValues(setting.rule),
     ]);

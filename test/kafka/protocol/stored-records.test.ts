@@ -77,4 +77,15 @@ test('the places of messages without keys are found', () => {
   assert.is(findUnkeyed(makeBatch('noise')), null);
 });
 
+test('a copy keeps timestamps that a number cannot hold, and those far from its delete horizon', () => {
+  const batch = batchOf([{ key: 'k', value: null }]);
+  for (const time of [1_797_839_024_320_123_457n, 1_797_839_024_321n]) {
+    batch.writeBigInt64BE(time, 27);
+    for (const deleteHorizonMs of [90_000_000_000, 9e18]) {
+      const [record] = readStoredRecords(keepRecords(batch, readStoredRecords(batch), deleteHorizonMs));
+      assert.is(record?.exactTimestamp ?? BigInt(record?.timestamp ?? 0), time);
+    }
+  }
+});
+
 test.run();
