@@ -36,7 +36,7 @@ import { subjectOf } from '../src/broker/security/certificate-name.js';
 import { SaslUsers } from '../src/broker/security/sasl-users.js';
 import { findScramKeys } from '../src/broker/security/scram-credentials.js';
 import { lockKeeper } from '../src/consensus/storage/lock-file.js';
-import { createNodeDisk } from '../src/consensus/storage/node-disk.js';
+import { createNodeDisk, spaceOfDisk } from '../src/consensus/storage/node-disk.js';
 import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';
 import { ClusterError } from '../src/errors.js';
 import { readRequest, writeResponse } from '../src/kafka/protocol/frames.js';
@@ -110,6 +110,7 @@ class BrokerActor implements BrokerControl {
       now: () => performance.now(),
       unixMs: () => Date.now(),
       log: context.log,
+      diskSpace: () => spaceOfDisk(options.folder),
       sendToBroker: (id, message) => {
         this.#sendToBroker(id, message);
       },

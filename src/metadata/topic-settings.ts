@@ -91,25 +91,6 @@ export const TOPIC_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map<string,
   ['remote.storage.enable', flag('false')],
 ]);
 
-/** What each setting does, for the compatibility page. The others are validated and stored, but have no effect. */
-export const SETTING_EFFECTS: ReadonlyMap<string, string> = new Map([
-  ['cleanup.policy', 'as in Kafka'],
-  ['delete.retention.ms', 'as in Kafka; from about 2^53, alters timestamps'],
-  ['follower.replication.throttled.replicas', 'as in Kafka'],
-  ['leader.replication.throttled.replicas', 'as in Kafka'],
-  ['max.compaction.lag.ms', 'as in Kafka'],
-  ['max.message.bytes', 'as in Kafka'],
-  ['message.timestamp.type', 'as in Kafka'],
-  ['min.cleanable.dirty.ratio', 'as in Kafka'],
-  ['min.compaction.lag.ms', 'as in Kafka'],
-  ['min.insync.replicas', 'as in Kafka'],
-  ['retention.bytes', 'keeps the newest segment; no limit below 0'],
-  ['retention.ms', 'deletes old segments, some later than Kafka'],
-  ['segment.bytes', 'rolls segments; a larger batch is accepted'],
-  ['segment.ms', 'as in Kafka'],
-  ['unclean.leader.election.enable', 'as in Kafka'],
-]);
-
 function int(usually: number, from: number, to = Number(MAX_INT)): TopicSetting {
   return { rule: { type: 'int', from: BigInt(from), to: BigInt(to) }, default: String(usually) };
 }

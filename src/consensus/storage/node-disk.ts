@@ -150,3 +150,13 @@ function attemptFreely<T>(operation: string, path: string, call: () => T): T {
     });
   }
 }
+
+/** Of the disk that has this path. Null: it cannot be read. */
+export function spaceOfDisk(path: string): { readonly totalBytes: number; readonly usableBytes: number } | null {
+  try {
+    const { bsize, blocks, bavail } = fs.statfsSync(path);
+    return { totalBytes: bsize * blocks, usableBytes: bsize * bavail };
+  } catch {
+    return null;
+  }
+}
