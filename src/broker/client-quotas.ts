@@ -1,37 +1,94 @@
 /**
- * Tells clients that write or read more than they may how long to pause. Each broker counts for itself, as in Kafka.
+ * The quotas of users, client ids and addresses. Clients that write or read more than they may learn how long to pause.
+ * Each broker counts for itself, as in Kafka.
  */
+import { settingsKey, type ResourceSettings } from '../metadata/model.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
-import { rateOf, type READ_RATE, type WRITE_RATE } from './changing-settings.js';
+import type { READ_RATE, WRITE_RATE } from './changing-settings.js';
 import { Pace } from './pace.js';
+
+export const ENTITY_TYPES = ['user', 'client-id', 'ip'] as const;
+
+/** Whom quotas are for, by type. Null: the default for all of that type. */
+export type QuotaEntity = Readonly<Partial<Record<string, string | null>>>;
+
+/** Where the metadata keep the entity's quotas. */
+export function resourceOf(entity: QuotaEntity): Pick<ResourceSettings, 'kind' | 'name'> {
+  if (entity['user'] === undefined && entity['ip'] === undefined)
+    return { kind: 'client', name: entity['client-id'] ?? '' };
+  return { kind: 'quota', name: JSON.stringify(entity, [...ENTITY_TYPES]) };
+}
+
+/** The reverse of `resourceOf`. Null: the settings are not quotas. */
+export function entityOf({ kind, name }: ResourceSettings): QuotaEntity | null {
+  if (kind === 'client') return { 'client-id': name === '' ? null : name };
+  try {
+    return kind === 'quota' ? (JSON.parse(name) as QuotaEntity) : null;
+  } catch {
+    return null;
+  }
+}
 
 /** The protocol has 32 bits for a time. */
 const MAX_WAIT_MS = 2 ** 31 - 1;
+/** Clients can make up ids. The oldest count begins again. */
+const MAX_PACES = 10_000;
+
+interface Usage {
+  readonly user?: string;
+  readonly clientId: string | null;
+  readonly bytes: number;
+  readonly now: number;
+}
+
+type Rate = typeof READ_RATE | typeof WRITE_RATE;
+
+interface Limit {
+  /** Clients with the same key share the rate. */
+  readonly key: string;
+  readonly rate: number;
+}
 
 export class ClientQuotas {
-  /** By setting and client id, for clients with a limit. */
   readonly #paces = new Map<string, Pace>();
+  /** The limits that were looked up in these settings, since a search tries eight entities. */
+  readonly #limits = new Map<string, Limit | null>();
+  #settings: ViewImage['settings'] | null = null;
 
   reset(): void {
     this.#paces.clear();
   }
 
   /** Counts the bytes, and returns the client's pause in ms. */
-  charge(
-    image: ViewImage,
-    setting: typeof READ_RATE | typeof WRITE_RATE,
-    { clientId, bytes, now }: { readonly clientId: string | null; readonly bytes: number; readonly now: number },
-  ): number {
-    if (image.settings.size === 0) return 0;
-    const rate = rateOf(image, 'client', clientId ?? '', setting);
-    const key = `${setting}:${clientId ?? ''}`;
-    if (rate === null) {
-      this.#paces.delete(key);
-      return 0;
-    }
-    const pace = this.#paces.get(key) ?? new Pace();
-    this.#paces.set(key, pace);
-    pace.count(bytes, rate, now);
-    return Math.min(MAX_WAIT_MS, pace.waitMs(rate, now));
+  charge({ settings }: ViewImage, setting: Rate, { user = 'ANONYMOUS', clientId, bytes, now }: Usage): number {
+    if (settings.size === 0) return 0;
+    if (settings !== this.#settings || this.#limits.size >= MAX_PACES) this.#limits.clear();
+    this.#settings = settings;
+    const sender = `${setting}\0${user}\0${clientId ?? ''}`;
+    let limit = this.#limits.get(sender);
+    if (limit === undefined) this.#limits.set(sender, (limit = findLimit(settings, setting, user, clientId ?? '')));
+    if (limit === null) return 0;
+    const pace = this.#paces.get(limit.key) ?? new Pace();
+    const [oldest = ''] = this.#paces.set(limit.key, pace).keys();
+    if (this.#paces.size > MAX_PACES) this.#paces.delete(oldest);
+    pace.count(bytes, limit.rate, now);
+    return Math.min(MAX_WAIT_MS, pace.waitMs(limit.rate, now));
   }
+}
+
+/** As in Kafka, the user counts before the client id, a name before the default, and the default before no mention. */
+function findLimit(settings: ViewImage['settings'], setting: Rate, user: string, clientId: string): Limit | null {
+  for (const ofUser of [user, null, undefined]) {
+    for (const ofClient of ofUser === undefined ? [clientId, null] : [clientId, null, undefined]) {
+      const rate = settings.get(settingsKey(resourceOf({ user: ofUser, 'client-id': ofClient })))?.values[setting];
+      if (rate === undefined) continue;
+      const key = JSON.stringify([
+        setting,
+        ofUser === undefined ? null : user,
+        ofClient === undefined ? null : clientId,
+      ]);
+      return { key, rate: Number(rate) };
+    }
+  }
+  return null;
 }

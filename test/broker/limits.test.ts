@@ -1,7 +1,7 @@
 /** Limits for the bytes that clients write and read, and for those that are copied while a partition moves. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { ClientQuotas } from '../../src/broker/client-quotas.js';
+import { ClientQuotas, resourceOf } from '../../src/broker/client-quotas.js';
 import { makeBatch } from '../../src/kafka/protocol/records.js';
 import { ViewDraft } from '../../src/metadata/watching/view-draft.js';
 import { ViewImage } from '../../src/metadata/watching/view-image.js';
@@ -26,6 +26,22 @@ test('a client that writes more than its limit pauses until the average is right
   assert.is(write('other', 500, 1_000), 0, 'each client has its own limit');
   assert.is(write('fast', 500_000, 0), 0);
   assert.is(quotas.charge(image, 'consumer_byte_rate', { clientId: 'slow', bytes: 1e9, now: 0 }), 0);
+});
+
+test('the quota of a user counts before that of a client id, and its clients share it', () => {
+  const draft = new ViewDraft(ViewImage.empty, false);
+  for (const [entity, rate] of [
+    [{ 'client-id': 'one' }, '1000000'],
+    [{ user: 'alice' }, '1000'],
+    [{ user: 'alice', 'client-id': 'fast' }, '1000000'],
+  ] as const) {
+    draft.take({ kind: 'settings', info: { ...resourceOf(entity), values: { producer_byte_rate: rate } } });
+  }
+  const [image, quotas] = [draft.finish(), new ClientQuotas()];
+  const write = (user: string, clientId: string): number =>
+    quotas.charge(image, 'producer_byte_rate', { user, clientId, bytes: 6_000, now: 0 });
+  const pauses = [write('alice', 'one'), write('alice', 'two'), write('alice', 'fast'), write('bob', 'one')];
+  assert.equal(pauses, [0, 2_000, 0, 0]);
 });
 
 test('a new replica is copied slowly while its topic is throttled', () => {

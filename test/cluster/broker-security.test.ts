@@ -159,7 +159,7 @@ test('a strict broker knows a client by the subject of its certificate, and othe
       assert.match(outcome, strict ? 'it is not refused' : 'authorization failed');
       if (strict) return;
       const { rule, message } = must(await eventually(() => cluster.findings()[0], 'a finding'), 'a finding');
-      assert.equal([rule, message.endsWith(`User:${name}.`)], ['certificate-principal', true]);
+      assert.equal([rule, message.endsWith(`User:${name}`)], ['certificate-principal', true]);
     });
   }
 });

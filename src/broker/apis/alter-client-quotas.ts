@@ -1,32 +1,93 @@
-/** AlterClientQuotas: sets the byte rates at which clients may produce and fetch. */
+/** AlterClientQuotas: sets the quotas of users, client ids and addresses. Only the byte rates have an effect. */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { alterClientQuotas } from '../../kafka/protocol/schemas/quotas.js';
+import { READ_RATE, WRITE_RATE } from '../changing-settings.js';
+import { ENTITY_TYPES, resourceOf, type QuotaEntity } from '../client-quotas.js';
+import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
-import { changeSettings, CLIENT_ENTITY } from './shared/alter-settings.js';
+import { storeSettings } from './shared/alter-settings.js';
 import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
-import type { Outcome } from './shared/outcome.js';
+import { invalidRequest, type Outcome } from './shared/outcome.js';
+import { groupBy, onceEach } from './shared/repeated-entries.js';
 
 type Entry = RequestOf<typeof alterClientQuotas>['entries'][number];
 type Altered = ResponseOf<typeof alterClientQuotas>['entries'][number];
+
+/** The highest value of each quota. Null: it takes any number, also a fraction. */
+type Quotas = ReadonlyMap<string, number | null>;
+const OF_ADDRESSES: Quotas = new Map([['connection_creation_rate', 2 ** 31 - 1]]);
+const OF_CLIENTS: Quotas = new Map([
+  [WRITE_RATE, 2 ** 63],
+  [READ_RATE, 2 ** 63],
+  ['request_percentage', null],
+  ['controller_mutation_rate', null],
+]);
 
 export const alterClientQuotasHandler = defineHandler({
   api: alterClientQuotas,
   authorize: (_, access) => access.cluster(Operation.AlterConfigs),
   errorResponse: ({ entries }, errorCode) => ({ entries: entries.map(({ entity }) => ({ entity, errorCode })) }),
-  handle({ broker, request, respond }) {
-    const alter = ({ entity, ops }: Entry, done: (altered: Altered) => void): void => {
-      const finish = (outcome: Outcome): void => done({ ...outcome, entity });
-      const [first, ...others] = entity;
-      if (first?.entityType !== CLIENT_ENTITY || others.length > 0) {
-        finish({ errorCode: ErrorCode.INVALID_REQUEST, errorMessage: 'quotas are possible for client ids only' });
-        return;
-      }
-      const changes = ops.map(({ key, value, remove }) => ({ setting: key, value: remove ? null : String(value) }));
-      const data = { kind: 'client', name: first.entityName ?? '', changes } as const;
-      changeSettings(broker, data, request, finish);
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
+    const refuses = (fault: string): boolean =>
+      refusesLikeKafka(exchange, 'invalid-quota', () => `changed quotas although ${fault}; Apache Kafka refuses that`);
+    const entries = request.entries.map((each) => ({
+      ...each,
+      entity: onceEach(each.entity, (part) => part.entityType),
+    }));
+    const keyOf = ({ entity }: Entry): string =>
+      entity
+        .map((part) => JSON.stringify(part))
+        .sort()
+        .join();
+    const distinct = [...groupBy(entries, keyOf).values()];
+    const twice = 'the request names an entity twice';
+    const chosen =
+      distinct.length === entries.length || refuses(twice) ? distinct : entries.map((each) => [each] as const);
+    const alter = ([entry, ...repeated]: readonly [Entry, ...Entry[]], done: (altered: Altered) => void): void => {
+      // Kafka reports a repeated entity, but keeps what its first entry has changed.
+      const finish = (outcome: Outcome): void =>
+        done({ ...(repeated.length > 0 ? invalidRequest(twice) : outcome), entity: entry.entity });
+      const entity = Object.fromEntries(entry.entity.map(({ entityType, entityName }) => [entityType, entityName]));
+      const quotas = 'ip' in entity ? OF_ADDRESSES : OF_CLIENTS;
+      const doubt = doubtAbout(entry);
+      const fault =
+        faultOfEntity(entity) ?? faultOfValues(entry, quotas) ?? (doubt !== null && refuses(doubt) ? doubt : null);
+      const known = entry.ops.filter(({ key }) => quotas.has(key));
+      const changes = known.map(({ key, value, remove }) => ({ setting: key, value: remove ? null : String(value) }));
+      if (fault !== null) finish(invalidRequest(fault));
+      else if (request.validateOnly) finish({ errorCode: ErrorCode.NONE });
+      else storeSettings(broker, { ...resourceOf(entity), changes }, finish);
     };
-    mapConcurrently<Entry, Altered>(request.entries, alter, (entries) => respond({ entries }));
+    mapConcurrently(chosen, alter, (altered) => respond({ entries: altered }));
   },
 });
+
+function faultOfEntity(entity: QuotaEntity): string | null {
+  const types = Object.keys(entity);
+  if (types.length === 0 || !types.every((type) => ENTITY_TYPES.some((known) => known === type))) {
+    return `the types of an entity are ${ENTITY_TYPES.join(', ')}`;
+  }
+  return types.includes('ip') && types.length > 1 ? 'an address cannot be combined with a user or a client id' : null;
+}
+
+function faultOfValues({ ops }: Entry, quotas: Quotas): string | null {
+  for (const { key, value } of ops.filter(({ remove }) => !remove)) {
+    const most = quotas.get(key);
+    if (most === undefined) return `there is no quota ${key}; this entity can have ${[...quotas.keys()].join(', ')}`;
+    if (!Number.isFinite(value) || value < 0) return `${key} must be above 0, not ${value}`;
+    if (most !== null && (!Number.isInteger(value) || value > most)) {
+      return `${key} must be a whole number up to ${most}, not ${value}`;
+    }
+  }
+  return null;
+}
+
+/** What only strict brokers refuse. */
+function doubtAbout({ entity, ops }: Entry): string | null {
+  if (entity.some(({ entityName }) => entityName === '')) return 'the name of an entity is empty';
+  if (ops.some(({ value, remove }) => value === 0 && !remove)) return 'a quota is 0';
+  return new Set(ops.map(({ key }) => key)).size < ops.length ? 'an entry names a quota twice' : null;
+}

@@ -1,6 +1,8 @@
 /** CreateAcls: adds ACLs. Brokers without `authorization` have none. */
 import type { RequestOf } from '../../kafka/protocol/api.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { createAcls } from '../../kafka/protocol/schemas/security.js';
+import { refusesLikeKafka } from '../findings.js';
 import {
   changeOfRule,
   CLUSTER_NAME,
@@ -9,6 +11,7 @@ import {
   Permission,
   ResourceType,
 } from '../security/access-rules.js';
+import { isRange } from '../security/address-ranges.js';
 import { storeSettings } from './shared/alter-settings.js';
 import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
@@ -20,15 +23,33 @@ export const createAclsHandler = defineHandler({
   api: createAcls,
   authorize: (_, access) => access.cluster(Operation.Alter),
   errorResponse: ({ creations }, errorCode) => ({ results: creations.map(() => ({ errorCode })) }),
-  handle({ broker, request, respond }) {
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
+    const refuses = (fault: string): boolean =>
+      refusesLikeKafka(exchange, 'invalid-acl', () => `created ACLs although ${fault}; Apache Kafka refuses that`);
+    const wildcard = 'a rule has ANY or MATCH, which only filters may have';
+    const failsAll = broker.options.authorization !== null && request.creations.some(isFilter) && refuses(wildcard);
     const create = (creation: Creation, done: (outcome: Outcome) => void): void => {
       const fault = broker.options.authorization === null ? ACLS_DISABLED : faultOf(creation);
-      if (fault !== null) done(fault);
-      else storeSettings(broker, changeOfRule({ ...creation, patternType: creation.resourcePatternType }, true), done);
+      const rule = { ...creation, patternType: creation.resourcePatternType };
+      const { host } = creation;
+      const [isHost, wrongHost] = [
+        host.includes('/') ? isRange(host) : host !== '',
+        'a host is empty, or not a valid range',
+      ];
+      if (failsAll) done({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: wildcard });
+      else if (fault !== null) done(fault);
+      else if (!isHost && refuses(wrongHost)) done(invalidRequest(wrongHost));
+      else storeSettings(broker, changeOfRule(rule, true), (outcome) => done({ errorMessage: '', ...outcome }));
     };
     mapConcurrently(request.creations, create, (results) => respond({ results }));
   },
 });
+
+function isFilter({ resourceType, resourcePatternType, operation, permissionType }: Creation): boolean {
+  const codes = [resourceType, resourcePatternType, operation, permissionType];
+  return codes.includes(ResourceType.Any) || resourcePatternType === PatternType.Match;
+}
 
 function isAmong(known: Readonly<Record<string, number>>, value: number): boolean {
   return Object.values(known).includes(value) && value !== known['Any'] && value !== known['Match'];
@@ -45,5 +66,5 @@ function faultOf(creation: Creation): Outcome | null {
   if (!isAmong(PatternType, resourcePatternType)) return invalidRequest('the pattern must be literal or prefixed');
   if (!isAmong(Operation, operation)) return invalidRequest(`there is no operation ${operation}`);
   if (!isAmong(Permission, permissionType)) return invalidRequest('a rule must allow or deny');
-  return /^[^:]+:.+$/s.test(principal) ? null : invalidRequest('the principal must have the form User:name');
+  return principal.includes(':') ? null : invalidRequest('the principal must have the form User:name');
 }

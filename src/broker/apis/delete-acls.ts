@@ -1,12 +1,14 @@
 /** DeleteAcls: removes the ACLs that match filters. */
-import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { deleteAcls } from '../../kafka/protocol/schemas/security.js';
 import {
   accessRulesIn,
   changeOfRule,
   Operation,
   passesFilter,
+  PatternType,
+  Permission,
+  ResourceType,
   type AccessFilter,
   type AccessRule,
 } from '../security/access-rules.js';
@@ -15,38 +17,49 @@ import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { ACLS_DISABLED, invalidRequest, type Outcome } from './shared/outcome.js';
 
-type Filter = RequestOf<typeof deleteAcls>['filters'][number];
-type Deleted = ResponseOf<typeof deleteAcls>['filterResults'][number];
-
-const NOTHING: { readonly errorCode: ErrorNumber } = { errorCode: ErrorCode.NONE };
+/** Limits the size of a response to many filters that overlap. */
+const MAX_REPEATED = 100_000;
 
 export const deleteAclsHandler = defineHandler({
   api: deleteAcls,
   authorize: (_, access) => access.cluster(Operation.Alter),
   errorResponse: ({ filters }, errorCode) => ({ filterResults: filters.map(() => ({ errorCode })) }),
   handle({ broker, request, respond }) {
-    // A rule is removed and reported once, under the first filter that matches it.
-    const left = new Set(accessRulesIn(broker.image));
-    const remove = (filter: Filter, done: (deleted: Deleted) => void): void => {
+    const rules = accessRulesIn(broker.image);
+    let reported = 0;
+    // As in Kafka, each filter reports all rules that it matches, also those of an earlier filter.
+    const found = request.filters.map((filter) => {
       const fault = broker.options.authorization === null ? ACLS_DISABLED : faultOfFilter(filter);
-      if (fault !== null) {
-        done({ ...fault, matchingAcls: [] });
-        return;
-      }
-      const rules = [...left].filter((rule) => passesFilter(rule, filter));
-      for (const rule of rules) left.delete(rule);
-      const removeRule = (rule: AccessRule, removed: (outcome: Outcome) => void): void =>
-        storeSettings(broker, changeOfRule(rule, false), removed);
-      mapConcurrently(rules, removeRule, (outcomes) => {
-        const matchingAcls = rules.map((rule, place) => ({ ...rule, ...(outcomes[place] ?? NOTHING) }));
-        done({ errorCode: ErrorCode.NONE, matchingAcls });
+      const isOver = fault !== null || reported > rules.length + MAX_REPEATED;
+      const matching = isOver ? [] : rules.filter((rule) => passesFilter(rule, filter));
+      reported += matching.length;
+      return { fault, matching };
+    });
+    if (reported > rules.length + MAX_REPEATED) {
+      const fault = invalidRequest(`the filters match the same rules more than ${MAX_REPEATED} times`);
+      respond({ filterResults: found.map(() => ({ ...fault, matchingAcls: [] })) });
+      return;
+    }
+    const removed = [...new Set(found.flatMap(({ matching }) => matching))];
+    const remove = (rule: AccessRule, done: (result: readonly [AccessRule, Outcome]) => void): void =>
+      storeSettings(broker, changeOfRule(rule, false), (outcome) => done([rule, outcome]));
+    mapConcurrently(removed, remove, (results) => {
+      const outcomes = new Map(results);
+      const filterResults = found.map(({ fault, matching }) => {
+        const matchingAcls = matching.map((rule) => ({ ...rule, errorCode: ErrorCode.NONE, ...outcomes.get(rule) }));
+        return { errorCode: ErrorCode.NONE, ...fault, matchingAcls };
       });
-    };
-    mapConcurrently(request.filters, remove, (filterResults) => respond({ filterResults }));
+      respond({ filterResults });
+    });
   },
 });
 
 function faultOfFilter(filter: AccessFilter): Outcome | null {
-  const kinds = [filter.resourceTypeFilter, filter.patternTypeFilter, filter.operation, filter.permissionType];
-  return kinds.includes(0) ? invalidRequest('a part of the filter is unknown') : null;
+  const isKnown = (known: object, code: number): boolean => Object.values(known).includes(code);
+  const isValid =
+    isKnown(ResourceType, filter.resourceTypeFilter) &&
+    isKnown(PatternType, filter.patternTypeFilter) &&
+    isKnown(Operation, filter.operation) &&
+    isKnown(Permission, filter.permissionType);
+  return isValid ? null : invalidRequest('a part of the filter is unknown');
 }

@@ -19,6 +19,7 @@ export const describeAclsHandler = defineHandler({
     const resources = groupBy(rules, (rule) => `${rule.resourceType} ${rule.patternType} ${rule.resourceName}`);
     respond({
       errorCode: ErrorCode.NONE,
+      errorMessage: '',
       resources: Array.from(resources.values(), (acls) => {
         const { resourceType, resourceName, patternType } = acls[0];
         return { resourceType, resourceName, patternType, acls };

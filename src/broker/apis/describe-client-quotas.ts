@@ -1,38 +1,60 @@
-/** DescribeClientQuotas: the quotas of client ids, and the default for all clients. */
+/** DescribeClientQuotas: the quotas of the users, client ids and addresses that match a filter. */
 import type { RequestOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { describeClientQuotas } from '../../kafka/protocol/schemas/quotas.js';
+import { ENTITY_TYPES, entityOf, type QuotaEntity } from '../client-quotas.js';
+import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
-import { CLIENT_ENTITY } from './shared/alter-settings.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
+import { invalidRequest, type Outcome } from './shared/outcome.js';
 
 type Component = RequestOf<typeof describeClientQuotas>['components'][number];
 
 /** Kafka's numbers for what a filter matches. */
-const NAMED = 0;
-const DEFAULT = 1;
+const [NAMED, DEFAULT, ANY] = [0, 1, 2];
 
 export const describeClientQuotasHandler = defineHandler({
   api: describeClientQuotas,
   authorize: (_, access) => access.cluster(Operation.DescribeConfigs),
   errorResponse: topLevelError,
-  handle({ broker, request, respond }) {
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
     const { components, strict } = request;
-    // A strict filter excludes entities with other parts than it names.
-    const isExcluded = strict && components.length === 0;
-    const entries = [...broker.image.settings.values()]
-      .filter(({ kind, name }) => kind === 'client' && !isExcluded && components.every((each) => matches(each, name)))
-      .map(({ name, values }) => ({
-        entity: [{ entityType: CLIENT_ENTITY, entityName: name === '' ? null : name }],
-        values: Object.entries(values).map(([key, value]) => ({ key, value: Number(value) })),
-      }));
-    respond({ errorCode: ErrorCode.NONE, entries });
+    const fault = faultOf(components);
+    const describe = (): string => `sent a filter for quotas that Apache Kafka refuses: ${fault?.errorMessage ?? ''}`;
+    if (fault !== null && refusesLikeKafka(exchange, 'invalid-quota-filter', describe)) {
+      respond({ ...fault, entries: null });
+      return;
+    }
+    const entries = [...broker.image.settings.values()].flatMap((settings) => {
+      const entity = entityOf(settings);
+      if (entity === null || !components.every((each) => matches(each, entity))) return [];
+      const parts = Object.entries(entity).map(([entityType, entityName = null]) => ({ entityType, entityName }));
+      const values = Object.entries(settings.values).map(([key, value]) => ({ key, value: Number(value) }));
+      // A strict filter excludes entities with other parts than it names.
+      return strict && parts.length > components.length ? [] : [{ entity: parts, values }];
+    });
+    respond({ errorCode: ErrorCode.NONE, errorMessage: '', entries });
   },
 });
 
-/** `name`: '' = the quotas for all clients that have none of their own. */
-function matches({ entityType, matchType, match }: Component, name: string): boolean {
-  if (entityType !== CLIENT_ENTITY) return false;
-  if (matchType === NAMED) return name !== '' && name === match;
-  return matchType !== DEFAULT || name === '';
+function matches({ entityType, matchType, match }: Component, entity: QuotaEntity): boolean {
+  if (!Object.hasOwn(entity, entityType)) return false;
+  if (matchType === NAMED) return match !== null && entity[entityType] === match;
+  return matchType !== DEFAULT || entity[entityType] === null;
+}
+
+function faultOf(components: readonly Component[]): Outcome | null {
+  const types = new Set<string>();
+  for (const { entityType, matchType, match } of components) {
+    if (entityType === '' || types.has(entityType)) return invalidRequest('each part needs a type of its own');
+    if (!ENTITY_TYPES.some((known) => known === entityType)) {
+      return { errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage: `the types are ${ENTITY_TYPES.join(', ')}` };
+    }
+    if (matchType < NAMED || matchType > ANY || (matchType === NAMED) === (match === null)) {
+      return invalidRequest('a part has a name if it matches exactly, and none otherwise');
+    }
+    types.add(entityType);
+  }
+  return types.has('ip') && types.size > 1 ? invalidRequest('an address cannot be combined with other parts') : null;
 }

@@ -5,7 +5,7 @@ import { describeUserScramCredentials } from '../../kafka/protocol/schemas/secur
 import { SCRAM_MECHANISMS } from '../../kafka/protocol/scram-proof.js';
 import { Operation } from '../security/access-rules.js';
 import { findScramKeys } from '../security/scram-credentials.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
+import { defineHandler } from './shared/handler.js';
 import { groupBy } from './shared/repeated-entries.js';
 
 type Described = ResponseOf<typeof describeUserScramCredentials>['results'][number];
@@ -13,7 +13,7 @@ type Described = ResponseOf<typeof describeUserScramCredentials>['results'][numb
 export const describeUserScramCredentialsHandler = defineHandler({
   api: describeUserScramCredentials,
   authorize: (_, access) => access.cluster(Operation.Describe),
-  errorResponse: topLevelError,
+  errorResponse: ({ users }, errorCode) => ({ errorCode, results: (users ?? []).map(() => ({ errorCode })) }),
   handle({ broker: { image }, request, respond }) {
     const named = groupBy(request.users ?? [], ({ name }) => name);
     const known = [...image.settings.values()].filter(({ kind }) => kind === 'user').map(({ name }) => name);
@@ -26,11 +26,11 @@ export const describeUserScramCredentialsHandler = defineHandler({
         const keys = findScramKeys(image, user, mechanism);
         return keys === null ? [] : [{ mechanism: place + 1, iterations: keys.iterations }];
       });
-      if (credentialInfos.length > 0) return { user, errorCode: ErrorCode.NONE, credentialInfos };
+      if (credentialInfos.length > 0) return { user, errorCode: ErrorCode.NONE, errorMessage: '', credentialInfos };
       const errorMessage = `there is no user ${user} with a password that was set by a tool`;
       return { user, errorCode: ErrorCode.RESOURCE_NOT_FOUND, errorMessage, credentialInfos };
     };
     const results = (named.size === 0 ? known : [...named.keys()]).map(describe);
-    respond({ errorCode: ErrorCode.NONE, results });
+    respond({ errorCode: ErrorCode.NONE, errorMessage: '', results });
   },
 });

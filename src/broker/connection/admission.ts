@@ -5,7 +5,7 @@ import { oldestInKafka } from '../apis/shared/old-versions.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { ClientRefused } from './connection.js';
-import type { ReceivedRequest } from './dispatch.js';
+import { listIn, type ReceivedRequest, type Values } from './dispatch.js';
 
 export interface Peer {
   readonly host: string;
@@ -23,14 +23,25 @@ export function admit(broker: Broker, frame: Uint8Array, { host, user, subject }
   if (message !== null && header.version < oldestInKafka(api)) {
     const sent = `${api.name} in version ${header.version}`;
     const describe = (): string =>
-      `It sends ${sent}. Apache Kafka 4 needs at least version ${oldestInKafka(api)}, and closes the connection.`;
+      `sent ${sent}; Apache Kafka needs at least version ${oldestInKafka(api)}, and closes the connection`;
     if (refusesLikeKafka(checked, 'old-version', describe)) throw new ClientRefused(`Kafka 4 has no ${sent}`, []);
+  }
+  if (api.name.endsWith('Acls') && hasUnknownCode(message as Values)) {
+    const describe = (): string => `sent ${api.name} with the code UNKNOWN; Apache Kafka closes the connection`;
+    if (refusesLikeKafka(checked, 'unknown-acl-code', describe))
+      throw new ClientRefused('an ACL has an unknown code', []);
   }
   const isNamedByCertificate =
     subject !== null &&
     (broker.options.authorization === null ||
       refusesLikeKafka(checked, 'certificate-principal', () => {
-        return `It has a certificate, and is User:ANONYMOUS in ACLs. For Apache Kafka it is User:${subject}.`;
+        return `has a certificate, but is User:ANONYMOUS in ACLs; in Apache Kafka it is User:${subject}`;
       }));
   return { ...request, client: { principal: `User:${user ?? (isNamedByCertificate ? subject : 'ANONYMOUS')}`, host } };
+}
+
+/** All numbers of these requests are codes, and 0 stands for UNKNOWN. */
+function hasUnknownCode(message: Values): boolean {
+  const entries = [message, ...listIn(message, 'creations'), ...listIn(message, 'filters')];
+  return entries.some((entry) => Object.values(entry).includes(0));
 }

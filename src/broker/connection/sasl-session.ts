@@ -96,7 +96,7 @@ export class SaslSession implements Authentication {
   };
 
   #mayAskVersions({ header, message }: Request): boolean {
-    const describe = (): string => 'It sends ApiVersions twice before it authenticates. Apache Kafka disconnects it.';
+    const describe = (): string => 'sent ApiVersions twice before its login; Apache Kafka closes the connection';
     if (this.#knowsVersions) return !this.#refuses(header, 'repeated-api-versions', describe);
     this.#knowsVersions = message !== null && isValidRequest(message as RequestOf<typeof apiVersions>, header.version);
     return true;
@@ -148,7 +148,7 @@ export class SaslSession implements Authentication {
 
   #complete({ mechanism, header }: Begun, user: string, { expiresAt, repeatsNonce = false }: SaslAnswer): void {
     const describe = (): string =>
-      'It repeats its part of the nonce in SCRAM, like librdkafka before 2.6.1. Apache Kafka 4 refuses the login.';
+      'repeated its part of the nonce in SCRAM, like librdkafka before 2.6.1; Apache Kafka refuses the login';
     if (repeatsNonce && this.#refuses(header, 'scram-nonce', describe)) {
       throw new WrongCredentials('the client repeats its part of the nonce', 'the nonce is wrong: update the client');
     }

@@ -5,6 +5,7 @@
 import type { ResourceSettings } from '../../metadata/model.js';
 import type { AlterSettings } from '../../metadata/resource-settings.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
+import { includesAddress } from './address-ranges.js';
 
 /** Kafka's numbers. */
 export const ResourceType = {
@@ -46,7 +47,7 @@ export interface AccessRule {
   readonly patternType: number;
   /** `User:alice` */
   readonly principal: string;
-  /** An IP address, or `*`. */
+  /** An IP address, a range of them, or `*`. */
   readonly host: string;
   readonly operation: number;
   readonly permissionType: number;
@@ -138,7 +139,7 @@ function concerns({ resourceType, resourceName, patternType }: AccessRule, actio
 
 function isFor({ principal, host }: AccessRule, client: Client): boolean {
   const isPrincipal = principal === client.principal || principal === EVERYBODY;
-  return isPrincipal && (host === EVERYTHING || host === client.host);
+  return isPrincipal && (host === EVERYTHING || host === client.host || includesAddress(host, client.host));
 }
 
 const { Read, Write, Delete, Alter, Describe, DescribeConfigs, AlterConfigs } = Operation;

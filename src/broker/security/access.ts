@@ -25,6 +25,8 @@ const OPERATIONS = {
 export class Access {
   /** The address of the client. '' for the cluster itself. */
   readonly host: string;
+  /** The name under which quotas count the client's bytes. */
+  readonly user: string;
   readonly #broker: Broker;
   readonly #subject: readonly [AuthorizationConfig, Client] | null;
 
@@ -32,6 +34,7 @@ export class Access {
   constructor(broker: Broker, client: Client | undefined) {
     const { authorization } = broker.options;
     this.host = client?.host ?? '';
+    this.user = client?.principal.slice('User:'.length) ?? 'ANONYMOUS';
     this.#broker = broker;
     this.#subject = authorization === null || client === undefined ? null : [authorization, client];
   }

@@ -45,6 +45,15 @@ test('a rule is for its principal, its host, its operation and its resource', ()
   assert.ok(may([allow(All)], Create));
 });
 
+test('a host may be a range of addresses', () => {
+  const fits = (host: string, address: string): boolean => {
+    const action = { operation: Read, resourceType: ResourceType.Topic, resourceName: 'orders' };
+    return isAllowed([allow(Read, 'orders', { host })], closed, { ...client, host: address }, action);
+  };
+  assert.ok(fits('10.0.0.0/9', '10.127.0.1') && fits('2001:db8::/32', '2001:db8::7') && fits('0:0:0:0:0:0:0:1', '::1'));
+  assert.not(fits('10.0.0.0/9', '10.128.0.1') || fits('0.0.0.0/0', '::1') || fits('10.0.0.1/33', '10.0.0.1'));
+});
+
 test('a resource may be named by its beginning, or as everything', () => {
   assert.ok(may([allow(Read, 'ord', prefixed)], Read));
   assert.not(may([allow(Read, 'ord')], Read));

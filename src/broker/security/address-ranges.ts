@@ -1,0 +1,33 @@
+/** The hosts of ACLs: single IP addresses, and ranges such as `192.0.2.0/24` or `2001:db8::/32`. */
+
+const IPV4 = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/;
+const IPV6_GROUP = /^[0-9a-f]{1,4}$/i;
+
+export function isRange(host: string): boolean {
+  return prefixOf(host) !== null;
+}
+
+/** Java and Node write IPv6 addresses differently, so their bits are compared. */
+export function includesAddress(host: string, address: string): boolean {
+  const [prefix, bits] = [prefixOf(host), bitsOf(address)];
+  return prefix !== null && prefix.of === bits?.length && bits.startsWith(prefix.bits);
+}
+
+/** `of`: the length of a whole address. */
+function prefixOf(host: string): { readonly bits: string; readonly of: number } | null {
+  const [, address = '', length] = /^([^/]+)(?:\/(\d{1,3}))?$/.exec(host) ?? [];
+  const bits = bitsOf(address);
+  if (bits === null || Number(length ?? 0) > bits.length) return null;
+  return { bits: bits.slice(0, Number(length ?? bits.length)), of: bits.length };
+}
+
+function bitsOf(address: string): string | null {
+  const bytes = IPV4.exec(address)?.slice(1).map(Number);
+  if (bytes?.every((byte) => byte < 256) === true)
+    return bytes.map((byte) => byte.toString(2).padStart(8, '0')).join('');
+  const [start = [], end, ...more] = address.split('::').map((part) => (part === '' ? [] : part.split(':')));
+  const zeros = end === undefined ? [] : Array.from({ length: 8 - start.length - end.length }, () => '0');
+  const groups = [...start, ...zeros, ...(end ?? [])];
+  if (more.length > 0 || groups.length !== 8 || !groups.every((group) => IPV6_GROUP.test(group))) return null;
+  return groups.map((group) => parseInt(group, 16).toString(2).padStart(16, '0')).join('');
+}
