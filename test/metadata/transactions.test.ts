@@ -5,13 +5,25 @@ import type { EndingTransaction } from '../../src/metadata/transactions/ending.j
 import type { ProducerEpoch } from '../../src/metadata/transactions/transaction.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
+import { NEWEST_RULES } from '../../src/rules.js';
 import { createTester, TIME, type MetadataTester } from './metadata-tester.js';
 
 const ID = 'payments-1';
 const offsets = [{ topic: 'orders', partition: 1, offset: 7 }];
 
-function begin(): { metadata: MetadataTester; producer: { transactionalId: string } & ProducerEpoch } {
+function begin(rules = NEWEST_RULES): {
+  metadata: MetadataTester;
+  producer: { transactionalId: string } & ProducerEpoch;
+} {
   const metadata = createTester(1);
+  if (rules < NEWEST_RULES) {
+    const machine = createMetadataMachine();
+    machine.begin();
+    machine.useRules(rules);
+    machine.end();
+    metadata.machine.restore(joinBytes(machine.capture().serialize()));
+    metadata.accept('register_broker', { id: 1, addr: 'broker-1:9092', incarnationId: '1' });
+  }
   metadata.accept('create_topic', { name: 'orders', partitions: 3, replicationFactor: 1 });
   return { metadata, producer: { transactionalId: ID, ...init(metadata) } };
 }
@@ -73,6 +85,43 @@ transactions('one that takes too long is aborted, and its producer is fenced', (
   const end = { ...producer, commits: true, unusedProducerId: 71 };
   assert.is(metadata.reject('end_transaction', end), 'ProducerFenced');
 });
+
+for (const rules of [10, 11]) {
+  transactions(`under rules ${rules}, a producer goes on after a timeout: ${String(rules >= 11)}`, () => {
+    const { metadata, producer } = begin(rules);
+    const { transactionalId, ...current } = producer;
+    metadata.accept('add_to_transaction', { ...producer, partitions: [] });
+    metadata.accept('abort_late_transaction', { transactionalId, number: 1 }, TIME + 5_000);
+    metadata.accept('complete_transaction', { transactionalId, number: 1 });
+    const answers = [
+      metadata.apply('end_transaction', { ...producer, commits: false, raisesEpoch: true, unusedProducerId: 71 }),
+      metadata.apply('init_producer', { transactionalId, timeoutMs: 1_000, unusedProducerId: 71, current }),
+    ];
+    const expected = rules >= 11 ? 1 : 'ProducerFenced';
+    const outcomes = answers.map((each) =>
+      'error' in each ? each.error.code : (each.value as ProducerEpoch).producerEpoch,
+    );
+    assert.equal(outcomes, [expected, expected]);
+  });
+
+  transactions(`under rules ${rules}, a later commit counts before a pending offset: ${String(rules >= 11)}`, () => {
+    const { metadata, producer } = begin(rules);
+    const other = { transactionalId: 'other', producerId: 80, producerEpoch: 0 };
+    metadata.accept('init_producer', { transactionalId: 'other', timeoutMs: 1_000, unusedProducerId: 80 });
+    const at = (offset: number, ...partitions: number[]) => ({
+      groupId: 'g',
+      offsets: partitions.map((partition) => ({ topic: 'orders', partition, offset })),
+    });
+    metadata.accept('add_offsets_to_transaction', { ...producer, ...at(1, 0, 1, 2) });
+    metadata.accept('commit_offsets', at(2, 0), TIME + 1);
+    metadata.accept('add_offsets_to_transaction', { ...other, ...at(3, 1) }, TIME + 2);
+    for (const each of [producer, other]) {
+      metadata.accept('end_transaction', { ...each, commits: true, unusedProducerId: 71 }, TIME + 3);
+    }
+    const committed = metadata.ask('fetch_offsets', { groupId: 'g' }).map(({ offset }) => offset);
+    assert.equal(committed, [rules >= 11 ? 2 : 1, 3, 1]);
+  });
+}
 
 const producers = suite('transactions: producers');
 

@@ -1,8 +1,9 @@
 /** AddOffsetsToTxn: adds a group to a transaction. Its offsets follow in TxnOffsetCommit. */
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { addOffsetsToTxn } from '../../kafka/protocol/schemas/transactions.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
-import { addToTransaction } from './shared/transactions.js';
+import { addToTransaction, coordinatorErrorOf } from './shared/transactions.js';
 
 export const addOffsetsToTxnHandler = defineHandler({
   api: addOffsetsToTxn,
@@ -10,6 +11,11 @@ export const addOffsetsToTxnHandler = defineHandler({
     access.transactionalId(Operation.Write, transactionalId) || access.group(Operation.Read, groupId),
   errorResponse: topLevelError,
   handle(exchange) {
-    addToTransaction(exchange, exchange.request, [], (errorCode) => exchange.respond({ errorCode }));
+    const { request, respond } = exchange;
+    const refusal = coordinatorErrorOf(exchange, request.transactionalId);
+    // Kafka does not look at the id before TxnOffsetCommit.
+    const added = { partitions: [], ...(request.groupId === '' ? {} : { groupId: request.groupId }) };
+    if (refusal !== ErrorCode.NONE) respond({ errorCode: refusal });
+    else addToTransaction(exchange, request, added, (errorCode) => respond({ errorCode }));
   },
 });

@@ -4,7 +4,8 @@ import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js
 import { addPartitionsToTxn } from '../../kafka/protocol/schemas/transactions.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
-import { addToTransaction } from './shared/transactions.js';
+import { mergeTopics } from './shared/repeated-entries.js';
+import { addToTransaction, coordinatorErrorOf, OFFSETS_TOPIC } from './shared/transactions.js';
 
 export const addPartitionsToTxnHandler = defineHandler({
   api: addPartitionsToTxn,
@@ -12,22 +13,28 @@ export const addPartitionsToTxnHandler = defineHandler({
   errorResponse: (request, errorCode) => responseWith(request, () => errorCode),
   handle(exchange) {
     const { broker, access, request, respond } = exchange;
-    const partitions = request.topics.flatMap((each) =>
-      [...new Set(each.partitions)].map((partition) => ({ topic: each.name, partition })),
-    );
-    const errorOf = (topic: string, partition: number): ErrorNumber =>
-      access.topic(Operation.Write, topic) ||
-      (broker.image.findPartition(topic, partition) ? ErrorCode.NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
+    const topics = mergeTopics(request.topics.map(({ name, partitions }) => ({ name, partitionIndexes: partitions })))
+      .map(({ name, partitionIndexes }) => ({ name, partitions: partitionIndexes }))
+      .filter(({ partitions }) => partitions.length > 0);
+    const partitions = topics.flatMap((each) => each.partitions.map((partition) => ({ topic: each.name, partition })));
+    const errorOf = (topic: string, partition: number): ErrorNumber => {
+      if (broker.image.findPartition(topic, partition) !== undefined) return access.topic(Operation.Write, topic);
+      const isForbidden = topic === OFFSETS_TOPIC || access.topic(Operation.Write, topic) !== ErrorCode.NONE;
+      return isForbidden ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+    };
     if (partitions.some(({ topic, partition }) => errorOf(topic, partition))) {
-      respond(
-        responseWith(request, (topic, partition) => errorOf(topic, partition) || ErrorCode.OPERATION_NOT_ATTEMPTED),
-      );
-    } else addToTransaction(exchange, request, partitions, (error) => respond(responseWith(request, () => error)));
+      respond(responseWith({ topics }, (...place) => errorOf(...place) || ErrorCode.OPERATION_NOT_ATTEMPTED));
+      return;
+    }
+    const finish = (error: ErrorNumber): void => respond(responseWith(request, () => error));
+    const refusal = coordinatorErrorOf(exchange, request.transactionalId);
+    if (refusal !== ErrorCode.NONE) finish(refusal);
+    else addToTransaction(exchange, request, { partitions }, finish);
   },
 });
 
 function responseWith(
-  { topics }: RequestOf<typeof addPartitionsToTxn>,
+  { topics }: Pick<RequestOf<typeof addPartitionsToTxn>, 'topics'>,
   errorOf: (topic: string, partition: number) => number,
 ): ResponseOf<typeof addPartitionsToTxn> {
   const results = topics.map(({ name, partitions }) => ({

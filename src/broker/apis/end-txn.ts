@@ -3,7 +3,7 @@ import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { endTxn } from '../../kafka/protocol/schemas/transactions.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
-import { proposeToTransaction } from './shared/transactions.js';
+import { coordinatorErrorOf, proposeToTransaction } from './shared/transactions.js';
 
 /** Since this version, the producer gets its next epoch with each transaction (KIP-890). */
 const RAISES_EPOCHS = 5;
@@ -15,9 +15,10 @@ export const endTxnHandler = defineHandler({
   handle(exchange) {
     const { request, respond, broker, header } = exchange;
     const { transactionalId, producerId, producerEpoch, committed: commits } = request;
+    const refusal = coordinatorErrorOf(exchange, transactionalId);
     const unusedProducerId = broker.takeProducerId();
-    if (unusedProducerId === null) {
-      respond({ errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE });
+    if (refusal !== ErrorCode.NONE || unusedProducerId === null) {
+      respond({ errorCode: refusal || ErrorCode.COORDINATOR_NOT_AVAILABLE });
       return;
     }
     const raisesEpoch = header.version >= RAISES_EPOCHS;

@@ -1,16 +1,17 @@
 /** InitProducerId: gives each idempotent producer its own number. */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { initProducerId } from '../../kafka/protocol/schemas/records.js';
-import { MAX_TRANSACTION_TIMEOUT_MS } from '../../metadata/limits.js';
+import { brokerSetting } from '../broker-settings.js';
+import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
-import { defineHandler, topLevelError, type Exchange } from './shared/handler.js';
-import { proposeToTransaction } from './shared/transactions.js';
+import { defineHandler, type Exchange } from './shared/handler.js';
+import { coordinatorErrorOf, fencedErrorOf, proposeToTransaction } from './shared/transactions.js';
 
 export const initProducerIdHandler = defineHandler({
   api: initProducerId,
   authorize: ({ transactionalId }, access) =>
     transactionalId === null ? access.produceAnything() : access.transactionalId(Operation.Write, transactionalId),
-  errorResponse: topLevelError,
+  errorResponse: (_, errorCode) => ({ errorCode, producerId: -1, producerEpoch: -1 }),
   handle(exchange) {
     const { broker, request, respond } = exchange;
     const none = { producerId: -1, producerEpoch: -1 };
@@ -20,7 +21,7 @@ export const initProducerIdHandler = defineHandler({
       return;
     }
     if (request.transactionalId !== null) {
-      initTransactions(exchange);
+      initTransactions(exchange, request.transactionalId);
       return;
     }
     const producerId = broker.takeProducerId();
@@ -30,24 +31,33 @@ export const initProducerIdHandler = defineHandler({
 });
 
 /** A producer with a transactional id begins: its earlier lives are fenced, and what they left open is aborted. */
-function initTransactions(exchange: Exchange<typeof initProducerId>): void {
+function initTransactions(exchange: Exchange<typeof initProducerId>, transactionalId: string): void {
   const { broker, request, respond } = exchange;
-  const { transactionalId, transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = request;
+  const { transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = request;
   const refuse = (errorCode: ErrorNumber): void => respond({ errorCode, producerId: -1, producerEpoch: -1 });
+  const isTimeoutAllowed = timeoutMs > 0 && timeoutMs <= brokerSetting(broker.options, 'transaction.max.timeout.ms');
+  const refusal =
+    isTimeoutAllowed || transactionalId === ''
+      ? coordinatorErrorOf(exchange, transactionalId)
+      : ErrorCode.INVALID_TRANSACTION_TIMEOUT;
   const unusedProducerId = broker.takeProducerId();
-  if (transactionalId === null || transactionalId === '') refuse(ErrorCode.INVALID_REQUEST);
-  else if (timeoutMs <= 0 || timeoutMs > MAX_TRANSACTION_TIMEOUT_MS) refuse(ErrorCode.INVALID_TRANSACTION_TIMEOUT);
-  else if (unusedProducerId === null) refuse(ErrorCode.COORDINATOR_NOT_AVAILABLE);
-  else {
-    const current = producerId === -1 ? {} : { current: { producerId, producerEpoch } };
-    const data = { transactionalId, timeoutMs, unusedProducerId, ...current };
-    proposeToTransaction(exchange, { type: 'init_producer', data }, (errorCode, next) => {
-      if (next === null) refuse(errorCode);
-      else if ('producerId' in next) respond({ errorCode, ...next });
-      else {
-        broker.transactionEnds.take(transactionalId);
-        refuse(ErrorCode.CONCURRENT_TRANSACTIONS);
-      }
-    });
+  if (refusal !== ErrorCode.NONE || unusedProducerId === null) {
+    refuse(refusal || ErrorCode.COORDINATOR_NOT_AVAILABLE);
+    return;
   }
+  const current = producerId === -1 ? {} : { current: { producerId, producerEpoch } };
+  const describe = (): string =>
+    `asked for the next epoch of ${transactionalId} after it was fenced; Apache Kafka aborts the transaction of its successor`;
+  const data = { transactionalId, timeoutMs, unusedProducerId, ...current, abortsAny: broker.options.strict };
+  proposeToTransaction(exchange, { type: 'init_producer', data }, (errorCode, next) => {
+    if (errorCode === ErrorCode.INVALID_TXN_STATE) {
+      refusesLikeKafka(exchange, 'fenced-producer-aborts', describe);
+      refuse(fencedErrorOf(exchange));
+    } else if (next === null) refuse(errorCode);
+    else if ('producerId' in next) respond({ errorCode, ...next });
+    else {
+      broker.transactionEnds.take(transactionalId);
+      refuse(ErrorCode.CONCURRENT_TRANSACTIONS);
+    }
+  });
 }

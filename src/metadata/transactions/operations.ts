@@ -58,7 +58,7 @@ export interface EndTransaction extends ByProducer {
   unusedProducerId: number;
 }
 
-/** Aborts a transaction that has taken too long, and fences its producer. Answer: null. */
+/** Aborts a transaction that has taken too long, and raises the epoch of its producer. Answer: null. */
 export interface AbortLateTransaction {
   transactionalId: string;
   number: number;

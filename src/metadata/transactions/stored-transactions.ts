@@ -4,8 +4,8 @@ import { readLeaderEpoch, readOffset } from '../groups/commit.js';
 import { readGroupId } from '../groups/group-input.js';
 import type { ImageDraft } from '../image.js';
 import { InputReader } from '../input-reader.js';
-import { MAX_OFFSETS_PER_COMMIT, MAX_TRANSACTION_TIMEOUT_MS } from '../limits.js';
-import { readPartitions, readProducerEpoch, readTransactionalId } from './transaction-input.js';
+import { MAX_OFFSETS_PER_COMMIT } from '../limits.js';
+import { readPartitions, readProducerEpoch, readTimeout, readTransactionalId } from './transaction-input.js';
 import { findTransaction, putTransaction } from './transaction-image.js';
 import { type PendingOffsets, type Transaction, type TransactionState } from './transaction.js';
 
@@ -35,7 +35,7 @@ function readTransaction(input: InputReader): Transaction {
     transactionalId: readTransactionalId(input),
     ...readProducerEpoch(input),
     previous: input.value('previous') === null ? null : readProducerEpoch(input.nested('previous')),
-    timeoutMs: input.integer('timeoutMs', 1, MAX_TRANSACTION_TIMEOUT_MS),
+    timeoutMs: readTimeout(input),
     state: input.choice('state', STATES) ?? 'Empty',
     number: time('number'),
     startedAt: time('startedAt'),

@@ -6,28 +6,27 @@
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import type { Refusal } from '../assignment.js';
 import { commitPending, readPendingCommit, refusePartition } from '../groups/commit.js';
+import { readGroupId } from '../groups/group-input.js';
 import type { ImageDraft } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import {
   MAX_PARTITIONS_PER_TRANSACTION,
   MAX_PRODUCER_EPOCH,
-  MAX_TRANSACTION_TIMEOUT_MS,
   MAX_TRANSACTIONS,
   TRANSACTION_RETENTION_MS,
 } from '../limits.js';
-import { partitionId } from '../model.js';
 import { sinceRules, type OperationContext, type OperationHandler } from '../operation-handler.js';
 import { endingOf } from './ending.js';
 import type { TransactionOperationData } from './operations.js';
+import { beginPending, commitNewest, idOf, withPending } from './pending-offsets.js';
 import { eachTransaction, findTransaction, putTransaction } from './transaction-image.js';
-import { readPartitions, readProducerEpoch, readTransactionalId } from './transaction-input.js';
+import { readClaim, readPartitions, readTimeout, readTransactionalId } from './transaction-input.js';
 import {
   identityOf,
   isEnding,
-  type PendingOffsets,
+  isSameProducer,
   type ProducerEpoch,
   type Transaction,
-  type TransactionPartition,
   type TransactionState,
 } from './transaction.js';
 
@@ -43,13 +42,14 @@ export const TRANSACTION_HANDLERS: Readonly<Record<keyof TransactionOperationDat
 };
 
 function initProducer(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
-  const transactionalId = readTransactionalId(input);
-  const timeoutMs = input.integer('timeoutMs', 1, MAX_TRANSACTION_TIMEOUT_MS);
+  const transactionalId = readTransactionalId(input, draft.rules);
+  const timeoutMs = readTimeout(input, draft.rules);
   const unusedProducerId = input.integer('unusedProducerId', 0, Number.MAX_SAFE_INTEGER);
-  const current = input.has('current') ? readProducerEpoch(input.nested('current')) : null;
+  const current = input.has('current') ? readClaim(input.nested('current'), draft.rules) : null;
+  const abortsAny = draft.rules >= 11 && input.flag('abortsAny');
   if (input.problem !== undefined) return malformed(input.problem);
   const known = findTransaction(draft, transactionalId);
-  if (known !== undefined) return renew(draft, known, { current, timeoutMs, unusedProducerId, timestamp });
+  if (known !== undefined) return renew(draft, known, { current, abortsAny, timeoutMs, unusedProducerId, timestamp });
   if (!makeRoom(draft, timestamp)) return rejected('Overloaded', `there are ${MAX_TRANSACTIONS} transactional ids`);
   const first = { producerId: unusedProducerId, producerEpoch: 0 };
   putTransaction(draft, { ...newTransaction(transactionalId, timestamp), ...first, timeoutMs });
@@ -59,24 +59,36 @@ function initProducer(draft: ImageDraft, input: InputReader, { timestamp }: Oper
 interface Renewal {
   /** Null: the producer begins, and fences its earlier lives. */
   readonly current: ProducerEpoch | null;
+  readonly abortsAny: boolean;
   readonly timeoutMs: number;
   readonly unusedProducerId: number;
   readonly timestamp: number;
 }
 
-function renew(
-  draft: ImageDraft,
-  known: Transaction,
-  { current, timeoutMs, unusedProducerId, timestamp }: Renewal,
-): OperationAnswer {
-  const isRepeated = current !== null && isSame(current, known.previous);
-  if (current !== null && !isRepeated && !isSame(current, known)) return producerFenced(known);
+function renew(draft: ImageDraft, known: Transaction, renewal: Renewal): OperationAnswer {
+  const { current, timeoutMs, unusedProducerId, timestamp } = renewal;
+  if (draft.rules >= 11 && known.state === 'Ongoing') return abortToRenew(draft, known, renewal);
+  const isRepeated = current !== null && isSameProducer(current, known.previous);
+  if (current !== null && !isRepeated && !isSameProducer(current, known)) return producerFenced(known);
   // A producer that goes on after an error repeats its request, still under its old epoch.
-  if (known.state === 'Ongoing') putTransaction(draft, { ...fenced(known, timestamp), previous: current });
+  if (known.state === 'Ongoing') putTransaction(draft, { ...fenced(draft, known, timestamp), previous: current });
   if (known.state === 'Ongoing' || isEnding(known)) return { value: { ending: true } };
   const next = isRepeated ? identityOf(known) : nextEpoch(known, unusedProducerId);
   putTransaction(draft, { ...known, ...next, previous: current, timeoutMs, state: 'Empty', modifiedAt: timestamp });
   return { value: next };
+}
+
+function abortToRenew(
+  draft: ImageDraft,
+  known: Transaction,
+  { current, abortsAny, timestamp }: Renewal,
+): OperationAnswer {
+  if (current !== null && current.producerId !== known.producerId) return producerFenced(known);
+  if (current !== null && current.producerEpoch !== known.producerEpoch && !abortsAny) {
+    return rejected('InvalidTransaction', `a newer producer has an open transaction of ${known.transactionalId}`);
+  }
+  putTransaction(draft, fenced(draft, known, timestamp));
+  return { value: { ending: true } };
 }
 
 function newTransaction(transactionalId: string, timestamp: number): Omit<Transaction, keyof ProducerEpoch> {
@@ -106,8 +118,9 @@ function makeRoom(draft: ImageDraft, timestamp: number): boolean {
 }
 
 function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
-  const producer = readProducer(input);
+  const producer = readProducer(input, draft.rules);
   const added = readPartitions(input);
+  const groupId = draft.rules >= 11 && input.has('groupId') ? readGroupId(input) : null;
   if (input.problem !== undefined) return malformed(input.problem);
   const found = openFor(draft, producer, timestamp);
   if ('error' in found) return found;
@@ -119,8 +132,16 @@ function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: 
   if (partitions.length > MAX_PARTITIONS_PER_TRANSACTION) {
     return rejected('Overloaded', `a transaction has at most ${MAX_PARTITIONS_PER_TRANSACTION} partitions`);
   }
-  if (found.isNew || partitions.length > known.size) putTransaction(draft, { ...transaction, partitions });
+  const addsGroup = groupId !== null && !hasGroup(transaction, groupId);
+  const offsets = addsGroup ? [...transaction.offsets, { groupId, offsets: [] }] : transaction.offsets;
+  if (found.isNew || addsGroup || partitions.length > known.size) {
+    putTransaction(draft, { ...transaction, partitions, offsets });
+  }
   return { value: { number: transaction.number, timeoutMs: transaction.timeoutMs } };
+}
+
+function hasGroup({ offsets }: Transaction, groupId: string): boolean {
+  return offsets.some((each) => each.groupId === groupId);
 }
 
 function addOffsetsToTransaction(
@@ -128,27 +149,27 @@ function addOffsetsToTransaction(
   input: InputReader,
   { timestamp }: OperationContext,
 ): OperationAnswer {
-  const producer = readProducer(input);
+  const producer = readProducer(input, draft.rules);
   const commit = readPendingCommit(draft, input, timestamp);
+  const needsGroup = draft.rules >= 11 && input.flag('needsGroup');
   if (input.problem !== undefined) return malformed(input.problem);
   const found = openFor(draft, producer, timestamp);
   if ('error' in found) return found;
-  if ('error' in commit) return commit;
   const { transaction } = found;
-  const { groupId, offsets, refused } = commit;
-  putTransaction(draft, { ...transaction, offsets: withPending(transaction.offsets, { groupId, offsets }) });
-  return { value: refused.length === 0 ? null : refused };
-}
-
-function withPending(pending: readonly PendingOffsets[], added: PendingOffsets): readonly PendingOffsets[] {
-  const before = pending.find(({ groupId }) => groupId === added.groupId)?.offsets ?? [];
-  const replaced = new Set(added.offsets.map(idOf));
-  const offsets = [...before.filter((each) => !replaced.has(idOf(each))), ...added.offsets];
-  return [...pending.filter(({ groupId }) => groupId !== added.groupId), { groupId: added.groupId, offsets }];
+  if (needsGroup && !hasGroup(transaction, readGroupId(input))) {
+    return rejected(
+      'InvalidTransaction',
+      `the group has not been added to the transaction of ${producer.transactionalId}`,
+    );
+  }
+  if ('error' in commit) return commit;
+  const added = draft.rules >= 11 ? beginPending(draft, commit, timestamp) : commit;
+  putTransaction(draft, { ...transaction, offsets: withPending(transaction.offsets, added) });
+  return { value: commit.refused.length === 0 ? null : commit.refused };
 }
 
 function endTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
-  const producer = readProducer(input);
+  const producer = readProducer(input, draft.rules);
   const commits = input.flag('commits');
   const raisesEpoch = input.flag('raisesEpoch');
   const unusedProducerId = input.integer('unusedProducerId', 0, Number.MAX_SAFE_INTEGER);
@@ -156,24 +177,38 @@ function endTransaction(draft: ImageDraft, input: InputReader, { timestamp }: Op
   const known = findTransaction(draft, producer.transactionalId);
   if (known === undefined) return unknownProducer(producer.transactionalId);
   const state = commits ? 'PrepareCommit' : 'PrepareAbort';
-  if (isRepeatedEnd(known, state, isSame(producer, raisesEpoch ? known.previous : known))) {
-    return { value: endingOf(draft, known) };
-  }
-  const refusal = refuseProducer(known, producer) ?? refuseEnd(known, raisesEpoch && !commits);
+  const hasEnded = raisesEpoch ? isEpochBefore(draft, known, producer) : isSameProducer(producer, known);
+  if (hasEnded && (known.state === state || known.state === completed(state))) return { value: endingOf(draft, known) };
+  const refusal = refuseEnder(draft, known, producer, hasEnded) ?? refuseEnd(known, raisesEpoch && !commits);
   if (refusal !== undefined) return refusal;
   if (commits) commitOffsets(draft, known, timestamp);
   const next = raisesEpoch ? { ...nextEpoch(known, unusedProducerId), previous: identityOf(known) } : {};
-  const ended: Transaction = { ...known, ...next, state, offsets: [], modifiedAt: timestamp };
+  const startedAt = draft.rules >= 11 && known.state !== 'Ongoing' ? timestamp : known.startedAt;
+  const ended: Transaction = { ...known, ...next, state, offsets: [], startedAt, modifiedAt: timestamp };
   putTransaction(draft, ended);
   return { value: endingOf(draft, ended) };
 }
 
-function isRepeatedEnd(known: Transaction, state: TransactionState, isSameProducer: boolean): boolean {
-  return isSameProducer && (known.state === state || known.state === completed(state));
+/** Whether the end of this producer's last transaction may have raised the epoch. Kafka only compares the numbers. */
+function isEpochBefore({ rules }: ImageDraft, known: Transaction, given: ProducerEpoch): boolean {
+  if (isSameProducer(given, known.previous)) return true;
+  const next = { ...given, producerEpoch: given.producerEpoch + 1 };
+  return rules >= 11 && next.producerEpoch < MAX_PRODUCER_EPOCH && isSameProducer(next, known);
+}
+
+/** A producer that asks for the other outcome of its last transaction has not been fenced. */
+function refuseEnder({ rules }: ImageDraft, known: Transaction, given: ProducerEpoch, hasEnded: boolean): Refusal {
+  if (rules < 11 || !hasEnded || known.state === 'Empty' || known.state === 'Ongoing')
+    return refuseProducer(known, given);
+  return rejected('InvalidTransaction', `the last transaction of ${known.transactionalId} has the other outcome`);
 }
 
 function commitOffsets(draft: ImageDraft, transaction: Transaction, timestamp: number): void {
-  for (const { groupId, offsets } of transaction.offsets) commitPending(draft, groupId, offsets, timestamp);
+  for (const { groupId, offsets } of transaction.offsets) {
+    const known = offsets.filter((each) => refusePartition(draft, each) === undefined);
+    if (draft.rules >= 11) commitNewest(draft, { groupId, offsets: known }, timestamp);
+    else commitPending(draft, groupId, known, timestamp);
+  }
 }
 
 /** `mayBeEmpty`: with epochs that rise, a client may abort before it has written anything, to get the next one. */
@@ -191,7 +226,7 @@ function abortLateTransaction(draft: ImageDraft, input: InputReader, { timestamp
   if ('error' in found) return found;
   const { transaction } = found;
   const isLate = transaction !== null && timestamp - transaction.startedAt >= transaction.timeoutMs;
-  if (isLate && transaction.state === 'Ongoing') putTransaction(draft, fenced(transaction, timestamp));
+  if (isLate && transaction.state === 'Ongoing') putTransaction(draft, fenced(draft, transaction, timestamp));
   return { value: null };
 }
 
@@ -211,7 +246,7 @@ function readNumbered(
   draft: ImageDraft,
   input: InputReader,
 ): { readonly transaction: Transaction | null } | NonNullable<Refusal> {
-  const transactionalId = readTransactionalId(input);
+  const transactionalId = readTransactionalId(input, draft.rules);
   const number = input.integer('number', 0, Number.MAX_SAFE_INTEGER);
   if (input.problem !== undefined) return malformed(input.problem);
   const transaction = findTransaction(draft, transactionalId);
@@ -222,8 +257,8 @@ interface Producer extends ProducerEpoch {
   readonly transactionalId: string;
 }
 
-function readProducer(input: InputReader): Producer {
-  return { transactionalId: readTransactionalId(input), ...readProducerEpoch(input) };
+function readProducer(input: InputReader, rules: number): Producer {
+  return { transactionalId: readTransactionalId(input, rules), ...readClaim(input, rules) };
 }
 
 /** The open transaction of this producer, or a new one. */
@@ -241,11 +276,13 @@ function openFor(
     return rejected('TransactionEnding', `the last transaction of ${producer.transactionalId} is still ending`);
   }
   const times = { startedAt: timestamp, modifiedAt: timestamp };
-  return { transaction: { ...known, state: 'Ongoing', number: known.number + 1, ...times }, isNew: true };
+  // Markers go to the previous id as long as it is remembered.
+  const previous = draft.rules >= 11 && known.previous?.producerId !== known.producerId ? null : known.previous;
+  return { transaction: { ...known, previous, state: 'Ongoing', number: known.number + 1, ...times }, isNew: true };
 }
 
 function refuseProducer(known: Transaction, given: ProducerEpoch): Refusal {
-  if (isSame(given, known)) return undefined;
+  if (isSameProducer(given, known)) return undefined;
   const isKnown = given.producerId === known.producerId || given.producerId === known.previous?.producerId;
   if (!isKnown) return unknownProducer(known.transactionalId);
   return producerFenced(known);
@@ -259,10 +296,14 @@ function unknownProducer(transactionalId: string): NonNullable<Refusal> {
   return rejected('UnknownProducer', `the transactional id ${transactionalId} does not belong to this producer`);
 }
 
-/** Aborted under the next epoch, so that its producer cannot write any more. */
-function fenced(transaction: Transaction, timestamp: number): Transaction {
+/**
+ * Aborted under the next epoch, so that its producer cannot write any more. Since rules 11 that producer may ask for the
+ * new epoch, until another one has begun.
+ */
+function fenced({ rules }: ImageDraft, transaction: Transaction, timestamp: number): Transaction {
   const producerEpoch = transaction.producerEpoch + 1;
-  return { ...transaction, producerEpoch, previous: null, state: 'PrepareAbort', offsets: [], modifiedAt: timestamp };
+  const previous = rules >= 11 && producerEpoch < MAX_PRODUCER_EPOCH ? identityOf(transaction) : null;
+  return { ...transaction, producerEpoch, previous, state: 'PrepareAbort', offsets: [], modifiedAt: timestamp };
 }
 
 /** The last epoch is left for fencing. After the one before it, the producer gets another id. */
@@ -270,12 +311,4 @@ function nextEpoch({ producerId, producerEpoch }: ProducerEpoch, unusedProducerI
   return producerEpoch + 1 < MAX_PRODUCER_EPOCH
     ? { producerId, producerEpoch: producerEpoch + 1 }
     : { producerId: unusedProducerId, producerEpoch: 0 };
-}
-
-function isSame(one: ProducerEpoch, other: ProducerEpoch | null): boolean {
-  return one.producerId === other?.producerId && one.producerEpoch === other.producerEpoch;
-}
-
-function idOf({ topic, partition }: TransactionPartition): string {
-  return partitionId(topic, partition);
 }

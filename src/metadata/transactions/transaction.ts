@@ -21,7 +21,7 @@ export interface TransactionPartition {
   readonly partition: number;
 }
 
-/** Offsets that a group gets if the transaction is committed. */
+/** Offsets that a group gets if the transaction is committed. A group that has only been added has none yet. */
 export interface PendingOffsets {
   readonly groupId: string;
   readonly offsets: readonly CommittedOffset[];
@@ -46,6 +46,10 @@ export interface Transaction extends ProducerEpoch {
 
 export function identityOf({ producerId, producerEpoch }: ProducerEpoch): ProducerEpoch {
   return { producerId, producerEpoch };
+}
+
+export function isSameProducer(one: ProducerEpoch, other: ProducerEpoch | null): boolean {
+  return one.producerId === other?.producerId && one.producerEpoch === other.producerEpoch;
 }
 
 export function isEnding({ state }: Transaction): boolean {

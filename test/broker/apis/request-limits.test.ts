@@ -108,7 +108,7 @@ test('negative offsets are stored by plain and transactional commits', () =>
     assert.is(await stored(), -2);
     const named = { transactionalId: 'x', transactionTimeoutMs: 600_000 };
     const producer = { ...named, ...(await ask(address, initProducerId, named)) };
-    await ask(address, txnOffsetCommit, { ...producer, ...commit(-1_001) });
+    await ask(address, txnOffsetCommit, { ...producer, ...commit(-1_001) }, 5);
     await ask(address, endTxn, { ...producer, committed: true });
     assert.is(await stored(), -1_001);
   }));

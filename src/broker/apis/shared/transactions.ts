@@ -2,17 +2,26 @@
 import type { ErrorValue } from '../../../errors.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { RequestHeader } from '../../../kafka/protocol/frames.js';
-import { MAX_TRANSACTIONAL_ID_LENGTH } from '../../../metadata/limits.js';
+import { initProducerId } from '../../../kafka/protocol/schemas/records.js';
+import { addOffsetsToTxn, addPartitionsToTxn, endTxn } from '../../../kafka/protocol/schemas/transactions.js';
 import type {
+  AddToTransaction,
   BegunTransaction,
   TransactionOperationData,
   TransactionOperationValue,
 } from '../../../metadata/transactions/operations.js';
+import { idOf } from '../../../metadata/transactions/pending-offsets.js';
 import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
-import type { ProducerEpoch, TransactionPartition } from '../../../metadata/transactions/transaction.js';
+import {
+  isSameProducer,
+  type ProducerEpoch,
+  type TransactionPartition,
+} from '../../../metadata/transactions/transaction.js';
 import type { Broker } from '../../broker.js';
+import { isWrongCoordinator } from './brokers.js';
 import type { RequestContext } from './handler.js';
-import { indexByPartition, type PartitionIndex } from './partition-index.js';
+import { indexByPartition } from './partition-index.js';
+import { onceEach } from './repeated-entries.js';
 
 const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   ProducerFenced: ErrorCode.PRODUCER_FENCED,
@@ -24,26 +33,48 @@ const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   InvalidArgument: ErrorCode.INVALID_REQUEST,
   UnknownMember: ErrorCode.UNKNOWN_MEMBER_ID,
   IllegalGeneration: ErrorCode.ILLEGAL_GENERATION,
+  StaleMemberEpoch: ErrorCode.STALE_MEMBER_EPOCH,
   RebalanceInProgress: ErrorCode.REBALANCE_IN_PROGRESS,
-  GroupNotFound: ErrorCode.ILLEGAL_GENERATION,
+  GroupNotFound: ErrorCode.GROUP_ID_NOT_FOUND,
 };
 
-/** PRODUCER_FENCED exists since these versions. Older clients get INVALID_PRODUCER_EPOCH. */
-const KNOWS_FENCING = 2;
-const INIT_KNOWS_FENCING = 4;
+/** The first versions with PRODUCER_FENCED, by the key of their API. All other requests get INVALID_PRODUCER_EPOCH. */
+const KNOWS_FENCING: ReadonlyMap<number, number> = new Map([
+  [initProducerId.key, 4],
+  [addPartitionsToTxn.key, 2],
+  [addOffsetsToTxn.key, 2],
+  [endTxn.key, 2],
+]);
 
+export const OFFSETS_TOPIC = '__consumer_offsets';
+
+export function fencedErrorOf({ header: { apiKey, version } }: RequestContext): ErrorNumber {
+  const isKnown = version >= (KNOWS_FENCING.get(apiKey) ?? Number.POSITIVE_INFINITY);
+  return isKnown ? ErrorCode.PRODUCER_FENCED : ErrorCode.INVALID_PRODUCER_EPOCH;
+}
+
+/** The first checks of each request to the coordinator of a transactional id. */
+export function coordinatorErrorOf(exchange: RequestContext, transactionalId: string): ErrorNumber {
+  if (transactionalId === '') return ErrorCode.INVALID_REQUEST;
+  return isWrongCoordinator(exchange, 'transactionalId', transactionalId) ? ErrorCode.NOT_COORDINATOR : ErrorCode.NONE;
+}
+
+/** `rule`: names a check of a group's member that only strict brokers make. */
 export function proposeToTransaction<Type extends keyof TransactionOperationData>(
-  { broker, header }: RequestContext,
+  exchange: RequestContext,
   operation: { readonly type: Type; readonly data: TransactionOperationData[Type] },
-  done: (error: ErrorNumber, value: TransactionOperationValue[Type] | null) => void,
+  done: (error: ErrorNumber, value: TransactionOperationValue[Type] | null, rule?: string) => void,
 ): void {
-  broker.shell.callStore('propose', [operation], (result) => {
+  exchange.broker.shell.callStore('propose', [operation], (result) => {
     if (!('error' in result)) done(ErrorCode.NONE, result.value.value as TransactionOperationValue[Type]);
     else {
       const error = ERRORS[result.error.code] ?? ErrorCode.COORDINATOR_NOT_AVAILABLE;
-      const since = operation.type === 'init_producer' ? INIT_KNOWS_FENCING : KNOWS_FENCING;
-      const isUnknown = error === ErrorCode.PRODUCER_FENCED && header.version < since;
-      done(isUnknown ? ErrorCode.INVALID_PRODUCER_EPOCH : error, null);
+      const rule = result.error.details?.['rule'];
+      done(
+        error === ErrorCode.PRODUCER_FENCED ? fencedErrorOf(exchange) : error,
+        null,
+        typeof rule === 'string' ? rule : undefined,
+      );
     }
   });
 }
@@ -53,70 +84,13 @@ type Producer = ProducerEpoch & { readonly transactionalId: string };
 export function addToTransaction(
   exchange: RequestContext,
   { transactionalId, producerId, producerEpoch }: Producer,
-  partitions: readonly TransactionPartition[],
+  added: Pick<AddToTransaction, 'partitions' | 'groupId'>,
   done: (error: ErrorNumber, begun: BegunTransaction | null) => void,
 ): void {
-  const data = { transactionalId, producerId, producerEpoch, partitions };
+  const data = { transactionalId, producerId, producerEpoch, ...added };
   proposeToTransaction(exchange, { type: 'add_to_transaction', data }, (error, begun) => {
     if (begun !== null) exchange.broker.transactionEnds.watch(transactionalId, begun.timeoutMs);
     done(error, begun);
-  });
-}
-
-/** Since this version of Produce, the leader adds the partition to the transaction (KIP-890). */
-const LEADER_ADDS = 12;
-
-/**
- * Asks the metadata whether the producer's transaction has this partition, or adds it. `done` receives the number of
- * the transaction.
- */
-export function confirmPartition(
-  exchange: RequestContext,
-  producer: Producer,
-  place: TransactionPartition,
-  done: (result: { readonly number: number } | ErrorNumber) => void,
-): void {
-  // The store would refuse such an id too, but only after receiving a copy for each partition. A character may take two
-  // code units.
-  if (producer.transactionalId.length > 2 * MAX_TRANSACTIONAL_ID_LENGTH) {
-    done(ErrorCode.INVALID_REQUEST);
-    return;
-  }
-  if (exchange.header.version >= LEADER_ADDS) {
-    addToTransaction(exchange, producer, [place], (error, begun) => done(begun ?? error));
-    return;
-  }
-  const { transactionalId, producerId, producerEpoch } = producer;
-  readTransaction(exchange, transactionalId, (found, findPartition) => {
-    if (found === 'failed') {
-      done(ErrorCode.NOT_ENOUGH_REPLICAS); // makes every client repeat the request
-      return;
-    }
-    if (found?.producerId !== producerId) done(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-    else if (found.producerEpoch !== producerEpoch) done(ErrorCode.INVALID_PRODUCER_EPOCH);
-    else {
-      const has = findPartition(place.topic, place.partition) !== undefined;
-      done(found.state === 'Ongoing' && has ? { number: found.number } : ErrorCode.INVALID_TXN_STATE);
-    }
-  });
-}
-
-type TransactionReader = (found: DescribedTransaction | undefined | 'failed', findPartition: PartitionIndex) => void;
-
-/** The partitions of each Produce request that wait for the description of its transaction. */
-const waitingReaders = new WeakMap<RequestHeader, TransactionReader[]>();
-
-/** The description lists every partition of the transaction, so all partitions of a request share one query. */
-function readTransaction({ broker, header }: RequestContext, transactionalId: string, read: TransactionReader): void {
-  const readers = waitingReaders.get(header) ?? [];
-  readers.push(read);
-  if (readers.length > 1) return;
-  waitingReaders.set(header, readers);
-  broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (result) => {
-    waitingReaders.delete(header);
-    const found = 'error' in result ? 'failed' : (result.value.value as DescribedTransaction | undefined);
-    const findPartition = indexByPartition(typeof found === 'object' ? found.partitions : []);
-    for (const reader of readers) reader(found, findPartition);
   });
 }
 
@@ -127,5 +101,72 @@ export function readTransactions(
   broker.shell.callStore('query', [{ type: 'list_transactions' }], (result) => {
     if ('error' in result) done(ErrorCode.COORDINATOR_NOT_AVAILABLE, []);
     else done(ErrorCode.NONE, result.value.value as DescribedTransaction[]);
+  });
+}
+
+// ------------------------------------------------------------ the first batch of a transaction in a partition
+
+/** The versions of Produce that know TRANSACTION_ABORTABLE, and in which the leader adds the partition (KIP-890). */
+const KNOWS_ABORTABLE = 11;
+export const LEADER_ADDS = 12;
+
+/** The number of the transaction. */
+type Confirmed = { readonly number: number } | ErrorNumber;
+
+interface Question {
+  readonly place: TransactionPartition;
+  readonly done: (result: Confirmed) => void;
+}
+
+/** The partitions of a Produce request share one call to the metadata. */
+const gathered = new WeakMap<RequestHeader, { readonly producer: Producer; readonly questions: Question[] }>();
+
+/** Asks the metadata whether the producer's transaction has this partition, or adds it. */
+export function confirmPartition(
+  exchange: RequestContext,
+  producer: Producer,
+  place: TransactionPartition,
+  done: (result: Confirmed) => void,
+): void {
+  const { broker, header } = exchange;
+  const known = gathered.get(header);
+  if (producer.transactionalId === '') done(ErrorCode.INVALID_REQUEST);
+  else if (known === undefined) {
+    const questions = [{ place, done }];
+    gathered.set(header, { producer, questions });
+    broker.deadlines.add(broker.shell.now(), () => {
+      gathered.delete(header);
+      (header.version >= LEADER_ADDS ? addAll : verifyAll)(exchange, producer, questions);
+    });
+  } else if (isSameProducer(producer, known.producer)) known.questions.push({ place, done });
+  else done(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+}
+
+function addAll(exchange: RequestContext, producer: Producer, questions: readonly Question[]): void {
+  const partitions = onceEach(
+    questions.map(({ place }) => place),
+    idOf,
+  );
+  addToTransaction(exchange, producer, { partitions }, (error, begun) => {
+    // Every client repeats its request after this error.
+    const refusal = error === ErrorCode.COORDINATOR_NOT_AVAILABLE ? ErrorCode.NOT_ENOUGH_REPLICAS : error;
+    for (const { done } of questions) done(begun ?? refusal);
+  });
+}
+
+function verifyAll({ broker, header }: RequestContext, producer: Producer, questions: readonly Question[]): void {
+  const { transactionalId, producerId, producerEpoch } = producer;
+  broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (result) => {
+    const found = 'error' in result ? 'failed' : (result.value.value as DescribedTransaction | undefined);
+    const findPartition = indexByPartition(typeof found === 'object' ? found.partitions : []);
+    const judge = ({ topic, partition }: TransactionPartition): Confirmed => {
+      if (found === 'failed') return ErrorCode.NOT_ENOUGH_REPLICAS;
+      if (found?.producerId !== producerId) return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
+      if (found.producerEpoch !== producerEpoch) return ErrorCode.INVALID_PRODUCER_EPOCH;
+      if (found.ending !== undefined) return ErrorCode.NOT_ENOUGH_REPLICAS;
+      if (findPartition(topic, partition) !== undefined) return { number: found.number };
+      return header.version >= KNOWS_ABORTABLE ? ErrorCode.TRANSACTION_ABORTABLE : ErrorCode.INVALID_TXN_STATE;
+    };
+    for (const { place, done } of questions) done(judge(place));
   });
 }

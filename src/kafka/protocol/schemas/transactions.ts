@@ -1,6 +1,6 @@
 /** APIs for transactions. The newer versions of AddPartitionsToTxn are for brokers only, and not served here. */
 import { api } from '../api.js';
-import { bool, int16, int32, int64, list, numbers, string, stringOrNull, strings } from '../fields.js';
+import { bool, int16, int32, int64, list, numbers, string, stringOrNull, strings, uuid } from '../fields.js';
 
 const producer = { transactionalId: string(), producerId: int64(), producerEpoch: int16() };
 
@@ -38,7 +38,7 @@ export const endTxn = api(
 
 export const txnOffsetCommit = api(
   [28, 'TxnOffsetCommit'],
-  { versions: '0-5', flexibleFrom: 3 },
+  { versions: '0-6', flexibleFrom: 3 },
   {
     transactionalId: string(),
     groupId: string(),
@@ -48,7 +48,8 @@ export const txnOffsetCommit = api(
     memberId: string('3+', ''),
     groupInstanceId: stringOrNull('3+'),
     topics: list({
-      name: string(),
+      name: string('0-5'),
+      topicId: uuid('6+'),
       partitions: list({
         partitionIndex: int32(),
         committedOffset: int64(),
@@ -59,7 +60,11 @@ export const txnOffsetCommit = api(
   },
   {
     throttleTimeMs: int32('0+', 0),
-    topics: list({ name: string(), partitions: list({ partitionIndex: int32(), errorCode: int16() }) }),
+    topics: list({
+      name: string('0-5'),
+      topicId: uuid('6+'),
+      partitions: list({ partitionIndex: int32(), errorCode: int16() }),
+    }),
   },
 );
 
@@ -110,8 +115,13 @@ export const describeTransactions = api(
 
 export const listTransactions = api(
   [66, 'ListTransactions'],
-  { versions: '0-1', flexibleFrom: 0 },
-  { stateFilters: strings(), producerIdFilters: numbers('int64'), durationFilter: int64('1+', -1) },
+  { versions: '0-2', flexibleFrom: 0 },
+  {
+    stateFilters: strings(),
+    producerIdFilters: numbers('int64'),
+    durationFilter: int64('1+', -1),
+    transactionalIdPattern: stringOrNull('2+'),
+  },
   {
     throttleTimeMs: int32('0+', 0),
     errorCode: int16(),

@@ -1,0 +1,56 @@
+/**
+ * The offsets of open transactions. Kafka writes them into the group's log at once, so their place among other commits
+ * and deletions is that of TxnOffsetCommit, not that of the transaction's end. Rules before 11 do not follow this.
+ */
+import { findGroup, putGroup } from '../groups/group-image.js';
+import { emptyGroup, GroupRecord } from '../groups/group-record.js';
+import { findOffset, NO_OFFSETS, withOffsets, type CommittedOffset } from '../groups/offsets.js';
+import type { ImageDraft } from '../image.js';
+import { partitionId } from '../model.js';
+import { eachTransaction, putTransaction } from './transaction-image.js';
+import type { PendingOffsets, TransactionPartition } from './transaction.js';
+
+export function withPending(pending: readonly PendingOffsets[], added: PendingOffsets): readonly PendingOffsets[] {
+  const before = pending.find(({ groupId }) => groupId === added.groupId)?.offsets ?? [];
+  const replaced = new Set(added.offsets.map(idOf));
+  const offsets = [...before.filter((each) => !replaced.has(idOf(each))), ...added.offsets];
+  return [...pending.filter(({ groupId }) => groupId !== added.groupId), { groupId: added.groupId, offsets }];
+}
+
+/** Creates the group. The offsets are never dated before those that they replace, even if the clock has gone back. */
+export function beginPending(draft: ImageDraft, added: PendingOffsets, timestamp: number): PendingOffsets {
+  const { groupId } = added;
+  const committed = findGroup(draft, groupId)?.offsets;
+  if (committed === undefined) putGroup(draft, new GroupRecord(emptyGroup(groupId, timestamp), NO_OFFSETS));
+  const offsets = added.offsets.map((each) => {
+    return { ...each, committedAt: Math.max(timestamp, findOffset(committed ?? NO_OFFSETS, each)?.committedAt ?? 0) };
+  });
+  return { groupId, offsets };
+}
+
+/** Leaves out the offsets that a later commit has overtaken. */
+export function commitNewest(draft: ImageDraft, { groupId, offsets }: PendingOffsets, timestamp: number): void {
+  const record = findGroup(draft, groupId);
+  const before = record?.offsets ?? NO_OFFSETS;
+  const newest = offsets.filter((each) => (findOffset(before, each)?.committedAt ?? 0) <= each.committedAt);
+  const after = withOffsets(before, newest);
+  if (after !== before) putGroup(draft, new GroupRecord(record?.group ?? emptyGroup(groupId, timestamp), after));
+}
+
+/** A group or some of its offsets are deleted. `places` null: all of them. */
+export function dropPending(draft: ImageDraft, groupId: string, places: readonly TransactionPartition[] | null): void {
+  if (draft.rules < 11) return;
+  const ids = new Set(places?.map(idOf));
+  const stays = (offset: CommittedOffset): boolean => places !== null && !ids.has(idOf(offset));
+  const isAffected = (each: PendingOffsets): boolean => each.groupId === groupId && !each.offsets.every(stays);
+  for (const transaction of [...eachTransaction(draft)].filter(({ offsets }) => offsets.some(isAffected))) {
+    const offsets = transaction.offsets.map((each) =>
+      isAffected(each) ? { groupId, offsets: each.offsets.filter(stays) } : each,
+    );
+    putTransaction(draft, { ...transaction, offsets });
+  }
+}
+
+export function idOf({ topic, partition }: TransactionPartition): string {
+  return partitionId(topic, partition);
+}

@@ -1,0 +1,25 @@
+/** Departures of the APIs for transactions and security. */
+import type { Departure } from '../departure.js';
+import type { Json } from '../normaliser.js';
+
+/** The value of a marker ends with the coordinator's epoch. The record then has no headers. */
+const withoutEpoch = (text: Json | undefined): unknown =>
+  typeof text === 'string' ? text.replace(/^(\0\x08\0\0\0[\0\x01]\x0c)?\0\0[^]{4}\0?$/, '$1') : text;
+
+export const departures: readonly Departure[] = [
+  {
+    request: 'Fetch of the marker that ends a transaction',
+    kafka: "the coordinator's epoch in its value",
+    here: 'the number of the transaction',
+    reason: 'any broker may write a marker, and a log must take each only once; clients read only its key',
+    matches: ({ path, kafka, here }) =>
+      /\.messages\.(value|content)$/.test(path) && withoutEpoch(kafka) === withoutEpoch(here),
+  },
+  {
+    request: 'ApiVersions',
+    kafka: 'AddPartitionsToTxn up to version 5',
+    here: 'up to version 3',
+    reason: 'only brokers send the newer ones',
+    matches: ({ path, kafka, here }) => path === 'apiKeys.maxVersion' && kafka === 5 && here === 3,
+  },
+];
