@@ -25,7 +25,6 @@ export const CHANGING_SETTINGS = {
     // Like Kafka's brokers without Kerberos, those here take it, and it changes nothing. librdkafka's tests set it.
     'sasl.kerberos.min.time.before.relogin': [0, 2 ** 63],
   },
-  client: { [WRITE_RATE]: RATE, [READ_RATE]: RATE },
 } as const satisfies Readonly<Partial<Record<ResourceKind, Readonly<Record<string, Range>>>>>;
 
 /** The limits for groups are settings of the brokers. */

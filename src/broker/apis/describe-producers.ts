@@ -12,9 +12,6 @@ import { errorOfName } from './shared/topics.js';
 type Response = ResponseOf<typeof describeProducers>;
 type DescribedPartition = Response['topics'][number]['partitions'][number];
 
-/** Transactions have no coordinators here that could be outdated. */
-const NO_EPOCH = -1;
-
 export const describeProducersHandler = defineHandler({
   api: describeProducers,
   authorize: (_, access) => ({ topics: ({ name }) => access.topic(Operation.Read, name) }),
@@ -51,7 +48,8 @@ function producersOf({ producers, transactions }: PartitionLog): DescribedPartit
     producerEpoch: epoch,
     lastSequence,
     lastTimestamp,
-    coordinatorEpoch: NO_EPOCH,
+    // Only a marker tells a log this epoch. Coordinators have no state here, so it never rises.
+    coordinatorEpoch: transactions.lastNumberOf(producerId) > 0 ? 0 : -1,
     currentTxnStartOffset: transactions.startOf(producerId) ?? -1,
   }));
 }

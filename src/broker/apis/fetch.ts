@@ -214,7 +214,7 @@ function note(broker: Broker, partition: SessionPartition, { read, response }: R
   return hasMoved || read.bytes > 0;
 }
 
-function send({ broker, header, respond }: FetchExchange, sessionId: number, results: readonly Result[]): void {
+function send({ broker, header, access, respond }: FetchExchange, sessionId: number, results: readonly Result[]): void {
   const partitions = results.map(({ response }) => response);
   let [messages, bytes] = [0, 0];
   for (const { records } of partitions) {
@@ -223,7 +223,12 @@ function send({ broker, header, respond }: FetchExchange, sessionId: number, res
   }
   const now = broker.shell.now();
   if (bytes > 0) broker.traffic.read.add(messages, bytes, now);
-  const throttleTimeMs = broker.quotas.charge(broker.image, READ_RATE, { clientId: header.clientId, bytes, now });
+  const throttleTimeMs = broker.quotas.charge(broker.image, READ_RATE, {
+    user: access.user,
+    clientId: header.clientId,
+    bytes,
+    now,
+  });
   const responses: Response['responses'] = byTopic(results.map(({ read, response }) => [read.wanted.topic, response]));
   respond({ sessionId, responses, throttleTimeMs, ...endpointsFor(broker, partitions) });
 }

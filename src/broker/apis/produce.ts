@@ -12,10 +12,10 @@ import { refusesLikeKafka } from '../findings.js';
 import { takeIn, type Refusal } from '../log/intake.js';
 import type { Appended } from '../replication/leadership.js';
 import { Operation } from '../security/access-rules.js';
+import { confirmBatch, needsConfirmation } from './shared/first-batches.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { currentLeaderOf, endpointsFor } from './shared/leader-hints.js';
-import { findLed, findLedIn, findTopic, isUnknownPartition, type Led, type NamedTopic } from './shared/topics.js';
-import { confirmPartition } from './shared/transactions.js';
+import { findLed, findTopic, findLedIn, isUnknownPartition, type Led, type NamedTopic } from './shared/topics.js';
 
 type ProduceExchange = Exchange<typeof produce>;
 type Response = ResponseOf<typeof produce>;
@@ -221,12 +221,17 @@ export function findProduceError(response: object): string | null {
 }
 
 /** How long the client should pause to keep its quota. */
-function throttleTimeOf({ broker, header, request }: Exchange<typeof produce>): number {
+function throttleTimeOf({ broker, header, access, request }: Exchange<typeof produce>): number {
   let bytes = 0;
   for (const { partitionData } of request.topicData) {
     for (const { records } of partitionData) bytes += records?.length ?? 0;
   }
-  return broker.quotas.charge(broker.image, WRITE_RATE, { clientId: header.clientId, bytes, now: broker.shell.now() });
+  return broker.quotas.charge(broker.image, WRITE_RATE, {
+    user: access.user,
+    clientId: header.clientId,
+    bytes,
+    now: broker.shell.now(),
+  });
 }
 
 /** `transaction`: see `Leadership.append`. */
@@ -239,9 +244,11 @@ function write(exchange: ProduceExchange, request: Write, transaction: number | 
     done({ errorCode: led });
     return;
   }
-  const appended = append(exchange, led, request.batch, transaction);
+  const header = transaction === null && exchange.request.transactionalId !== null ? readHeader(request.batch) : null;
+  const isFirst = header !== null && needsConfirmation(exchange, led.replica.log, header);
+  const appended = isFirst ? 'unconfirmed' : append(exchange, led, request.batch, transaction);
   const logStartOffset = led.replica.log.startOffset;
-  if (appended === 'unconfirmed') confirm(exchange, request);
+  if (appended === 'unconfirmed') confirm(exchange, request, led);
   else if ('errorCode' in appended)
     done(WITHOUT_LOG_START.includes(appended.errorCode) ? appended : { ...appended, logStartOffset });
   else {
@@ -253,17 +260,17 @@ function write(exchange: ProduceExchange, request: Write, transaction: number | 
 }
 
 /** Writes the first batch of a transaction once the metadata has confirmed its partition. */
-function confirm(exchange: ProduceExchange, request: Write): void {
+function confirm(exchange: ProduceExchange, request: Write, { replica }: Led): void {
   const { transactionalId } = exchange.request;
   if (transactionalId === null) {
     request.done({ errorCode: ErrorCode.INVALID_TXN_STATE });
     return;
   }
-  const { producerId, producerEpoch } = must(readHeader(request.batch), 'a batch that was checked');
-  const topic = must(findTopic(exchange.broker, request.topic), 'the topic of a partition that is led here').info.name;
-  const producer = { transactionalId, producerId, producerEpoch };
-  confirmPartition(exchange, producer, { topic, partition: request.index }, (confirmed) => {
-    if (typeof confirmed === 'number') request.done({ errorCode: confirmed });
+  const batch = must(readHeader(request.batch), 'a batch that was checked');
+  confirmBatch(exchange, { transactionalId, replica, batch }, (confirmed) => {
+    // Kafka finds this error in the log, and the others before it looks there.
+    const logStartOffset = confirmed === ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER ? replica.log.startOffset : -1;
+    if (typeof confirmed === 'number') request.done({ errorCode: confirmed, logStartOffset });
     else write(exchange, request, confirmed.number);
   });
 }

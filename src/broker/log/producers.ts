@@ -78,6 +78,10 @@ export class Producers {
     this.#known.set(producerId, { epoch: producerEpoch, batches, lastTimestamp: maxTimestamp });
   }
 
+  epochOf(producerId: number): number | undefined {
+    return this.#known.get(producerId)?.epoch;
+  }
+
   describe(): DescribedProducer[] {
     return Array.from(this.#known, ([producerId, { epoch, batches, lastTimestamp }]) => {
       return { producerId, epoch, lastTimestamp, lastSequence: batches.at(-1)?.lastSequence ?? -1 };

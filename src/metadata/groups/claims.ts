@@ -35,7 +35,7 @@ function breaks(rule: string, { error }: NonNullable<Refusal>): Refusal {
   return { error: { ...error, details: { rule } } };
 }
 
-export function refuseInstance({ instanceId }: Claims, member: GroupMember): Refusal {
+export function refuseInstance({ instanceId }: Claims, member: Pick<GroupMember, 'instanceId'>): Refusal {
   if (instanceId === undefined || instanceId === member.instanceId) return undefined;
   return breaks(
     'wrong-instance-id',

@@ -13,6 +13,7 @@ import type { OperationContext } from '../operation-handler.js';
 import { readPlace, type PartitionPlace } from '../partition-operations.js';
 import { topicIdOf } from '../topic-id.js';
 import { topicNotFound } from '../topic-operations.js';
+import { dropPending } from '../transactions/pending-offsets.js';
 import { readClaims, refuseInstance, refuseVersion, type Claims } from './claims.js';
 import { findGroup, putGroup } from './group-image.js';
 import {
@@ -78,14 +79,24 @@ export function readPendingCommit(
   const committer = readCommitter(draft, input);
   const offsets = readOffsets(input, draft.rules, timestamp);
   if (input.problem !== undefined) return malformed(input.problem);
-  const isNamed = committer.memberId !== '' || committer.generation !== NO_GENERATION;
-  const group = findGroup(draft, groupId)?.group;
-  if (isNamed && group === undefined) return groupNotFound(groupId);
-  const refusal = isNamed && group !== undefined ? refuseCommitter(group, committer, offsets) : undefined;
+  const refusal = refusePendingCommitter(groupId, committer, offsets);
   if (refusal !== undefined) return refusal;
   const { known, refused } = sortOut(draft, offsets);
   const [first] = refused;
   return first !== undefined && known.length === 0 ? { error: first.error } : { groupId, offsets: known, refused };
+}
+
+function refusePendingCommitter(groupId: string, committer: Committer, offsets: readonly CommittedOffset[]): Refusal {
+  const { memberId, generation, claims, image } = committer;
+  const group = findGroup(image, groupId)?.group;
+  if (memberId === '' && generation === NO_GENERATION) {
+    return (group?.state ?? 'Empty') === 'Empty' ? undefined : refuseInstance(claims, {});
+  }
+  if (group === undefined)
+    return image.rules >= 11 && generation === NO_GENERATION ? undefined : groupNotFound(groupId);
+  const refusal = refuseCommitter(group, committer, offsets);
+  // A producer cannot wait for the end of a rebalance. The next reader waits for its transaction instead.
+  return image.rules >= 11 && refusal?.error.code === 'RebalanceInProgress' ? undefined : refusal;
 }
 
 /** The transaction is committed. Offsets of partitions that were deleted in the meantime are left out. */
@@ -160,6 +171,7 @@ export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationA
   if (read !== undefined) return rejected('GroupNotEmpty', `members of group ${groupId} read ${read.topic}`);
   const known = removed.filter((each) => findOffset(record.offsets, each) !== undefined);
   if (known.length > 0) putGroup(draft, new GroupRecord(record.group, withoutOffsets(record.offsets, known)));
+  dropPending(draft, groupId, removed);
   return { value: null };
 }
 

@@ -9,6 +9,7 @@ import type { InputReader } from '../input-reader.js';
 import { OFFSETS_RETENTION_MS } from '../limits.js';
 import type { TopicInfo } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
+import { dropPending } from '../transactions/pending-offsets.js';
 import { findGroup, listGroups, putGroup, removeGroup } from './group-image.js';
 import { groupNotFound, readGroupId } from './group-input.js';
 import { GroupRecord } from './group-record.js';
@@ -24,6 +25,7 @@ export function deleteGroup(draft: ImageDraft, input: InputReader): OperationAns
   const { state, members } = record.group;
   if (state !== 'Empty') return rejected('GroupNotEmpty', `group ${groupId} has ${members.length} members`);
   removeGroup(draft, record);
+  dropPending(draft, groupId, null);
   return { value: null };
 }
 

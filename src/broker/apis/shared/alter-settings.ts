@@ -56,5 +56,3 @@ function refusalOf(broker: Broker, { kind, changes }: ChangingSettings): string 
   }
   return null;
 }
-
-export const CLIENT_ENTITY = 'client-id';

@@ -1,7 +1,6 @@
 /** Calls to the transactions in the metadata, with Kafka's error codes. */
 import type { ErrorValue } from '../../../errors.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
-import type { RequestHeader } from '../../../kafka/protocol/frames.js';
 import { initProducerId } from '../../../kafka/protocol/schemas/records.js';
 import { addOffsetsToTxn, addPartitionsToTxn, endTxn } from '../../../kafka/protocol/schemas/transactions.js';
 import type {
@@ -10,18 +9,11 @@ import type {
   TransactionOperationData,
   TransactionOperationValue,
 } from '../../../metadata/transactions/operations.js';
-import { idOf } from '../../../metadata/transactions/pending-offsets.js';
 import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
-import {
-  isSameProducer,
-  type ProducerEpoch,
-  type TransactionPartition,
-} from '../../../metadata/transactions/transaction.js';
+import type { ProducerEpoch } from '../../../metadata/transactions/transaction.js';
 import type { Broker } from '../../broker.js';
 import { isWrongCoordinator } from './brokers.js';
 import type { RequestContext } from './handler.js';
-import { indexByPartition } from './partition-index.js';
-import { onceEach } from './repeated-entries.js';
 
 const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   ProducerFenced: ErrorCode.PRODUCER_FENCED,
@@ -79,7 +71,7 @@ export function proposeToTransaction<Type extends keyof TransactionOperationData
   });
 }
 
-type Producer = ProducerEpoch & { readonly transactionalId: string };
+export type Producer = ProducerEpoch & { readonly transactionalId: string };
 
 export function addToTransaction(
   exchange: RequestContext,
@@ -101,72 +93,5 @@ export function readTransactions(
   broker.shell.callStore('query', [{ type: 'list_transactions' }], (result) => {
     if ('error' in result) done(ErrorCode.COORDINATOR_NOT_AVAILABLE, []);
     else done(ErrorCode.NONE, result.value.value as DescribedTransaction[]);
-  });
-}
-
-// ------------------------------------------------------------ the first batch of a transaction in a partition
-
-/** The versions of Produce that know TRANSACTION_ABORTABLE, and in which the leader adds the partition (KIP-890). */
-const KNOWS_ABORTABLE = 11;
-export const LEADER_ADDS = 12;
-
-/** The number of the transaction. */
-type Confirmed = { readonly number: number } | ErrorNumber;
-
-interface Question {
-  readonly place: TransactionPartition;
-  readonly done: (result: Confirmed) => void;
-}
-
-/** The partitions of a Produce request share one call to the metadata. */
-const gathered = new WeakMap<RequestHeader, { readonly producer: Producer; readonly questions: Question[] }>();
-
-/** Asks the metadata whether the producer's transaction has this partition, or adds it. */
-export function confirmPartition(
-  exchange: RequestContext,
-  producer: Producer,
-  place: TransactionPartition,
-  done: (result: Confirmed) => void,
-): void {
-  const { broker, header } = exchange;
-  const known = gathered.get(header);
-  if (producer.transactionalId === '') done(ErrorCode.INVALID_REQUEST);
-  else if (known === undefined) {
-    const questions = [{ place, done }];
-    gathered.set(header, { producer, questions });
-    broker.deadlines.add(broker.shell.now(), () => {
-      gathered.delete(header);
-      (header.version >= LEADER_ADDS ? addAll : verifyAll)(exchange, producer, questions);
-    });
-  } else if (isSameProducer(producer, known.producer)) known.questions.push({ place, done });
-  else done(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
-}
-
-function addAll(exchange: RequestContext, producer: Producer, questions: readonly Question[]): void {
-  const partitions = onceEach(
-    questions.map(({ place }) => place),
-    idOf,
-  );
-  addToTransaction(exchange, producer, { partitions }, (error, begun) => {
-    // Every client repeats its request after this error.
-    const refusal = error === ErrorCode.COORDINATOR_NOT_AVAILABLE ? ErrorCode.NOT_ENOUGH_REPLICAS : error;
-    for (const { done } of questions) done(begun ?? refusal);
-  });
-}
-
-function verifyAll({ broker, header }: RequestContext, producer: Producer, questions: readonly Question[]): void {
-  const { transactionalId, producerId, producerEpoch } = producer;
-  broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (result) => {
-    const found = 'error' in result ? 'failed' : (result.value.value as DescribedTransaction | undefined);
-    const findPartition = indexByPartition(typeof found === 'object' ? found.partitions : []);
-    const judge = ({ topic, partition }: TransactionPartition): Confirmed => {
-      if (found === 'failed') return ErrorCode.NOT_ENOUGH_REPLICAS;
-      if (found?.producerId !== producerId) return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
-      if (found.producerEpoch !== producerEpoch) return ErrorCode.INVALID_PRODUCER_EPOCH;
-      if (found.ending !== undefined) return ErrorCode.NOT_ENOUGH_REPLICAS;
-      if (findPartition(topic, partition) !== undefined) return { number: found.number };
-      return header.version >= KNOWS_ABORTABLE ? ErrorCode.TRANSACTION_ABORTABLE : ErrorCode.INVALID_TXN_STATE;
-    };
-    for (const { place, done } of questions) done(judge(place));
   });
 }

@@ -1,0 +1,145 @@
+/**
+ * The first batch of a transaction in a partition. The metadata must confirm that the transaction has the partition, or
+ * no marker would ever end it there (KIP-890).
+ */
+import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
+import type { RequestHeader } from '../../../kafka/protocol/frames.js';
+import type { BatchHeader } from '../../../kafka/protocol/record-batch.js';
+import { idOf } from '../../../metadata/transactions/pending-offsets.js';
+import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
+import { isSameProducer, type TransactionPartition } from '../../../metadata/transactions/transaction.js';
+import { refusesLikeKafka } from '../../findings.js';
+import type { PartitionLog } from '../../log/partition-log.js';
+import type { Replica } from '../../replication/replica.js';
+import type { RequestContext } from './handler.js';
+import { indexByPartition } from './partition-index.js';
+import { onceEach } from './repeated-entries.js';
+import { addToTransaction, type Producer } from './transactions.js';
+
+/** The versions of Produce that know TRANSACTION_ABORTABLE, and in which the leader adds the partition (KIP-890). */
+const KNOWS_ABORTABLE = 11;
+const LEADER_ADDS = 12;
+
+/** The number of the transaction. */
+type Confirmed = { readonly number: number } | ErrorNumber;
+
+interface Question {
+  readonly place: TransactionPartition;
+  readonly done: (result: Confirmed) => void;
+}
+
+/** The partitions of a Produce request share one call to the metadata. */
+const gathered = new WeakMap<RequestHeader, { readonly producer: Producer; readonly questions: Question[] }>();
+
+/** The lowest sequence number that a producer has tried under its newest epoch. */
+interface Attempts {
+  readonly producerEpoch: number;
+  readonly lowestSequence: number;
+  readonly followsProtocol2: boolean;
+  /** They count until the log has another batch or marker of the producer. */
+  readonly progress: string;
+}
+
+/** For each log, by producer id. */
+const attempts = new WeakMap<PartitionLog, Map<number, Attempts>>();
+const MAX_ATTEMPTING_PRODUCERS = 1_000;
+
+/** As in Kafka, the transaction is checked before the batch. Only strict brokers also check a repeated batch. */
+export function needsConfirmation({ broker }: RequestContext, log: PartitionLog, batch: BatchHeader): boolean {
+  const { producerId, producerEpoch, isTransactional } = batch;
+  if (!isTransactional || producerId < 0) return false;
+  if (log.transactions.isOpen(producerId) && log.producers.epochOf(producerId) === producerEpoch) return false;
+  return broker.options.strict || log.producers.judge(batch).kind !== 'repeated';
+}
+
+interface FirstBatch {
+  readonly transactionalId: string;
+  readonly replica: Replica;
+  readonly batch: BatchHeader;
+}
+
+export function confirmBatch(exchange: RequestContext, first: FirstBatch, done: (result: Confirmed) => void): void {
+  const { transactionalId, replica, batch } = first;
+  const { producerId, producerEpoch, baseSequence } = batch;
+  const { log, state } = replica;
+  if (log.producers.judge(batch).kind === 'staleEpoch') {
+    done(ErrorCode.INVALID_PRODUCER_EPOCH);
+    return;
+  }
+  const { lowestSequence, followsProtocol2 } = noteAttempt(exchange, log, batch);
+  const skips =
+    baseSequence > (followsProtocol2 && log.producers.epochOf(producerId) === undefined ? 0 : lowestSequence);
+  const isEarly = skips && log.producers.judge(batch).kind === 'new';
+  const describe = (): string =>
+    `began a transaction in ${state.topic} without its first batch; Apache Kafka responds with OUT_OF_ORDER_SEQUENCE_NUMBER`;
+  const place = { topic: state.topic, partition: state.partition };
+  confirmPartition(exchange, { transactionalId, producerId, producerEpoch }, place, (confirmed) => {
+    const isRefused =
+      typeof confirmed !== 'number' && isEarly && refusesLikeKafka(exchange, 'first-sequence', describe);
+    done(isRefused ? ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER : confirmed);
+  });
+}
+
+function noteAttempt({ header }: RequestContext, log: PartitionLog, batch: BatchHeader): Attempts {
+  const { producerId, producerEpoch, baseSequence } = batch;
+  const byProducer = attempts.get(log) ?? new Map<number, Attempts>();
+  if (byProducer.size >= MAX_ATTEMPTING_PRODUCERS) byProducer.clear();
+  const progress = `${log.transactions.lastNumberOf(producerId)} ${log.transactions.startOf(producerId) ?? -1}`;
+  const own = { producerEpoch, lowestSequence: baseSequence, progress };
+  const known = byProducer.get(producerId);
+  let next = known?.progress === progress ? known : { ...own, followsProtocol2: header.version >= LEADER_ADDS };
+  const isLower = producerEpoch === next.producerEpoch && baseSequence < next.lowestSequence;
+  if (producerEpoch > next.producerEpoch || isLower) next = { ...next, ...own };
+  attempts.set(log, byProducer.set(producerId, next));
+  return next;
+}
+
+/** Asks the metadata whether the producer's transaction has this partition, or adds it. */
+function confirmPartition(
+  exchange: RequestContext,
+  producer: Producer,
+  place: TransactionPartition,
+  done: (result: Confirmed) => void,
+): void {
+  const { broker, header } = exchange;
+  const known = gathered.get(header);
+  if (producer.transactionalId === '') done(ErrorCode.INVALID_REQUEST);
+  else if (known === undefined) {
+    const questions = [{ place, done }];
+    gathered.set(header, { producer, questions });
+    broker.deadlines.add(broker.shell.now(), () => {
+      gathered.delete(header);
+      (header.version >= LEADER_ADDS ? addAll : verifyAll)(exchange, producer, questions);
+    });
+  } else if (isSameProducer(producer, known.producer)) known.questions.push({ place, done });
+  else done(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
+}
+
+function addAll(exchange: RequestContext, producer: Producer, questions: readonly Question[]): void {
+  const partitions = onceEach(
+    questions.map(({ place }) => place),
+    idOf,
+  );
+  addToTransaction(exchange, producer, { partitions }, (error, begun) => {
+    // Every client repeats its request after this error.
+    const refusal = error === ErrorCode.COORDINATOR_NOT_AVAILABLE ? ErrorCode.NOT_ENOUGH_REPLICAS : error;
+    for (const { done } of questions) done(begun ?? refusal);
+  });
+}
+
+function verifyAll({ broker, header }: RequestContext, producer: Producer, questions: readonly Question[]): void {
+  const { transactionalId, producerId, producerEpoch } = producer;
+  broker.shell.callStore('query', [{ type: 'get_transaction', transactionalId }], (result) => {
+    const found = 'error' in result ? 'failed' : (result.value.value as DescribedTransaction | undefined);
+    const findPartition = indexByPartition(typeof found === 'object' ? found.partitions : []);
+    const judge = ({ topic, partition }: TransactionPartition): Confirmed => {
+      if (found === 'failed') return ErrorCode.NOT_ENOUGH_REPLICAS;
+      if (found?.producerId !== producerId) return ErrorCode.INVALID_PRODUCER_ID_MAPPING;
+      if (found.producerEpoch !== producerEpoch) return ErrorCode.INVALID_PRODUCER_EPOCH;
+      if (found.ending !== undefined) return ErrorCode.NOT_ENOUGH_REPLICAS;
+      if (findPartition(topic, partition) !== undefined) return { number: found.number };
+      return header.version >= KNOWS_ABORTABLE ? ErrorCode.TRANSACTION_ABORTABLE : ErrorCode.INVALID_TXN_STATE;
+    };
+    for (const { place, done } of questions) done(judge(place));
+  });
+}
