@@ -51,7 +51,8 @@ export const joinGroupHandler = defineHandler({
     }
     const goOn = (): void => {
       join(exchange, call, (errorCode, joined) => {
-        if (joined === null) refuse(errorCode);
+        if (joined === null)
+          refuse(errorCode, errorCode === ErrorCode.REBALANCE_IN_PROGRESS ? memberId : request.memberId);
         else respond({ errorCode, protocolType: request.protocolType, ...responseOf(joined, header.version) });
       });
     };

@@ -142,7 +142,7 @@ function checkMember(
       return;
     }
     const member = group.members.find((each) => each.memberId === memberId);
-    if (member === undefined) checked(ErrorCode.UNKNOWN_MEMBER_ID);
+    if (member === undefined) checked(memberId === null ? ErrorCode.UNKNOWN_SERVER_ERROR : ErrorCode.UNKNOWN_MEMBER_ID);
     else if (member.consumer?.memberEpoch === memberEpoch) checked(ErrorCode.NONE);
     else checked(member.type === 'classic' ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH);
   });

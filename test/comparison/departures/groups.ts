@@ -77,7 +77,12 @@ export const departures: readonly Departure[] = [
     request: 'a request about a group with two faults',
     kafka: 'the error of one',
     here: 'sometimes that of the other',
-    reason: 'ACLs and the request itself are checked before the group',
+    reason: 'ACLs and the request are checked first, and one that has waited is judged by the present group',
+    matches: ({ api, kafka, here }) =>
+      /^(Join|Sync)Group$/.test(api) &&
+      kafka === ErrorCode.REBALANCE_IN_PROGRESS &&
+      here === ErrorCode.FENCED_INSTANCE_ID,
+    endsRun: true,
   },
   {
     request: 'OffsetCommit of an offset beyond ±(2^53 − 1)',
