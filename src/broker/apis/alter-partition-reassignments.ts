@@ -7,7 +7,7 @@ import type { PartitionInfo } from '../../metadata/model.js';
 import { isReassigning } from '../../metadata/reassignment.js';
 import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
+import { defineHandler, errorForEachPartition } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { errorNumberOf } from './shared/outcome.js';
 import { whenChanged } from './shared/topics.js';
@@ -15,7 +15,7 @@ import { whenChanged } from './shared/topics.js';
 export const alterPartitionReassignmentsHandler = defineHandler({
   api: alterPartitionReassignments,
   authorize: (_, access) => access.cluster(Operation.Alter),
-  errorResponse: topLevelError,
+  errorResponse: (request, errorCode) => ({ errorCode, responses: errorForEachPartition(request, errorCode).topics }),
   handle({ broker, request, respond }) {
     const { topics, timeoutMs, allowReplicationFactorChange } = request;
     const wanted = topics.flatMap(({ name: topic, partitions }) =>

@@ -5,7 +5,7 @@ import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { deleteRecords } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
-import { defineHandler, errorForEachPartition } from './shared/handler.js';
+import { defineHandler } from './shared/handler.js';
 import { groupBy, onceEach } from './shared/repeated-entries.js';
 import { findLed, type Led } from './shared/topics.js';
 
@@ -19,7 +19,12 @@ export const deleteRecordsHandler = defineHandler({
   api: deleteRecords,
   partitions: ['topics', 'partitions', 'partitionIndex'],
   authorize: (_, access) => ({ topics: ({ name }) => access.topic(Operation.Delete, name) }),
-  errorResponse: errorForEachPartition,
+  errorResponse: ({ topics }, errorCode) => ({
+    topics: topics.map(({ name, partitions }) => ({
+      name,
+      partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode, lowWatermark: -1 })),
+    })),
+  }),
   handle({ broker, request, respond }) {
     const deadline = broker.shell.now() + request.timeoutMs;
     let open = 1;

@@ -1,6 +1,6 @@
 /** DeleteTopics: deletes topics by name or by id, and responds once every running broker knows that. */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
-import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { deleteTopics } from '../../kafka/protocol/schemas/administration.js';
 import type { TopicInfo } from '../../metadata/model.js';
@@ -17,15 +17,24 @@ type Deleted = ResponseOf<typeof deleteTopics>['responses'][number];
 
 export const deleteTopicsHandler = defineHandler({
   api: deleteTopics,
-  authorize: (_, access) => ({
-    topics: ({ name, topicId }) => access.topic(Operation.Delete, { name: name ?? '', topicId }),
-    topicNames: (name) => access.topic(Operation.Delete, name),
-  }),
+  // A client that may only describe a topic learns whether it exists, so `handle` refuses it.
+  authorize: (_, access, { options }) => {
+    const check = (topic: NamedTopic): ErrorNumber => {
+      const refusal = access.topic(Operation.Describe, topic);
+      return options.strict && topic.name !== '' ? refusal : refusal && access.topic(Operation.Delete, topic);
+    };
+    return (
+      access.cluster(Operation.Delete) && {
+        topics: ({ name, topicId }) => check({ name: name ?? '', topicId }),
+        topicNames: (name) => check({ name, topicId: NO_UUID }),
+      }
+    );
+  },
   errorResponse: ({ topics, topicNames }, errorCode) => ({
     responses: [...topics, ...topicNames.map((name) => ({ name }))].map((topic) => ({ ...topic, errorCode })),
   }),
   handle(exchange) {
-    const { broker, request, respond, header } = exchange;
+    const { broker, access, request, respond, header } = exchange;
     const { timeoutMs } = request;
     const listed =
       header.version >= 6 ? request.topics : request.topicNames.map((name) => ({ name, topicId: NO_UUID }));
@@ -39,14 +48,19 @@ export const deleteTopicsHandler = defineHandler({
     const infoOf = ({ name, topicId }: RequestedDeletion): Readonly<TopicInfo> | undefined =>
       findTopic(broker, { name: name ?? '', topicId })?.info;
     const unknown = byText.once.filter((topic) => infoOf(topic) === undefined);
+    const refusalOf = (topic: RequestedDeletion): ErrorNumber =>
+      access.cluster(Operation.Delete) && access.topic(Operation.Delete, { ...topic, name: topic.name ?? '' });
+    const forbidden = byText.once.filter((topic) => infoOf(topic) !== undefined && refusalOf(topic) !== ErrorCode.NONE);
     // A topic may be listed once by its name, and once by its id.
     const known = byText.once
+      .filter((topic) => refusalOf(topic) === ErrorCode.NONE)
       .flatMap((topic) => infoOf(topic) ?? [])
       .map((info) => ({ name: info.name, topicId: topicIdOf(info) }));
     const { once, repeated } = splitRepeated(exchange, known, ({ name }) => name);
     const refusals = [
       ...unclear.map((topic) => ({ ...topic, ...invalidRequest('name a topic either by name or by id') })),
       ...[...byText.repeated, ...repeated].map(([topic]) => ({ ...topic, ...LISTED_TWICE })),
+      ...forbidden.map((topic) => ({ ...topic, name: infoOf(topic)?.name ?? null, errorCode: refusalOf(topic) })),
       ...unknown.map((topic) => ({
         ...topic,
         errorCode: topic.name === null ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,

@@ -3,13 +3,19 @@ import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { listPartitionReassignments } from '../../kafka/protocol/schemas/administration.js';
 import { isReassigning } from '../../metadata/reassignment.js';
 import { Operation } from '../security/access-rules.js';
-import { defineHandler, topLevelError } from './shared/handler.js';
+import { defineHandler } from './shared/handler.js';
 import { allPartitions } from './shared/topics.js';
 
 export const listPartitionReassignmentsHandler = defineHandler({
   api: listPartitionReassignments,
   authorize: (_, access) => access.cluster(Operation.Describe),
-  errorResponse: topLevelError,
+  errorResponse: ({ topics }, errorCode) => ({
+    errorCode,
+    topics: (topics ?? []).map(({ name, partitionIndexes }) => ({
+      name,
+      partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex })),
+    })),
+  }),
   handle({ broker, request, respond }) {
     const wanted =
       request.topics?.map(({ name: topic, partitionIndexes }) => ({ topic, partitions: partitionIndexes })) ??

@@ -8,7 +8,8 @@ import { findLed } from './shared/topics.js';
 
 export const offsetForLeaderEpochHandler = defineHandler({
   api: offsetForLeaderEpoch,
-  authorize: (_, access) => ({ topics: ({ topic }) => access.topic(Operation.Describe, topic) }),
+  authorize: (_, access) =>
+    access.cluster(Operation.ClusterAction) && { topics: ({ topic }) => access.topic(Operation.Describe, topic) },
   errorResponse: ({ topics }, errorCode) => ({
     topics: topics.map(({ topic, partitions }) => ({
       topic,
