@@ -46,9 +46,9 @@ export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp
   const groupId = readGroupId(input);
   const committer = readCommitter(draft, input);
   const offsets = readOffsets(input, draft.rules, timestamp);
-  const creates = draft.rules >= 11 && input.flag('createsGroup');
-  if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
+  const isNew = createsGroup(input, record);
+  if (input.problem !== undefined) return malformed(input.problem);
   if (record === undefined && committer.generation >= 0) return groupNotFound(groupId);
   const group = record?.group ?? emptyGroup(groupId, timestamp);
   const refusal = refuseCommitter(group, committer, offsets);
@@ -56,10 +56,14 @@ export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp
   const { known, refused } = sortOut(draft, offsets);
   const [first] = refused;
   if (first !== undefined && (draft.rules < 6 || known.length === 0)) return { error: first.error };
-  putOffsets(draft, group, known, creates && record === undefined);
+  putOffsets(draft, group, known, isNew);
   const { memberId, generation } = committer;
   if (generation !== NO_GENERATION) draft.committers.push({ groupId, memberId, generation });
   return { value: refused.length === 0 ? null : refused };
+}
+
+function createsGroup(input: InputReader, known: GroupRecord | undefined): boolean {
+  return input.rules >= 11 && input.flag('createsGroup') && known === undefined;
 }
 
 /** The offsets that a group gets if a transaction is committed, or why it does not. */
@@ -90,7 +94,7 @@ function refusePendingCommitter(groupId: string, committer: Committer, offsets: 
   const { memberId, generation, claims, image } = committer;
   const group = findGroup(image, groupId)?.group;
   if (memberId === '' && generation === NO_GENERATION) {
-    return (group?.state ?? 'Empty') === 'Empty' ? undefined : refuseInstance(claims, {});
+    return group === undefined || group.state === 'Empty' ? undefined : refuseInstance(claims, {});
   }
   if (group === undefined)
     return image.rules >= 11 && generation === NO_GENERATION ? undefined : groupNotFound(groupId);

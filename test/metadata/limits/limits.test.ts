@@ -34,6 +34,12 @@ const BEGINNING = [
 /** A reset creates no record, and would remove those that later operations need. */
 const DRAWN = OPERATION_TYPES.filter((type) => type !== 'reset_metadata');
 
+/** Some types need a rare state, so those that are still missing get every other step of the later histories. */
+function typesFor(seed: number, step: number, accepted: ReadonlyMap<string, number>): readonly string[] {
+  const missing = seed > HISTORIES / 2 && step % 2 === 0 ? DRAWN.filter((each) => !accepted.has(each)) : [];
+  return missing.length > 0 ? missing : DRAWN;
+}
+
 test('every reader accepts the results of operations at their limits', async () => {
   const accepted = new Map<string, number>();
   for (let seed = 1; seed <= HISTORIES; seed += 1) {
@@ -53,9 +59,7 @@ test('every reader accepts the results of operations at their limits', async () 
     state.applyRuns([{ firstIndex: 1, term: 1, ...packPayloads([opening(1)]) }]);
     for (const operation of BEGINNING) assert.ok('value' in apply(JSON.stringify(operation)));
     for (let step = 1; step <= STEPS; step += 1) {
-      // Some types need a rare state, so those that are still missing get every other step of the later histories.
-      const missing = seed > HISTORIES / 2 && step % 2 === 0 ? DRAWN.filter((each) => !accepted.has(each)) : [];
-      const types = missing.length > 0 ? missing : DRAWN;
+      const types = typesFor(seed, step, accepted);
       const type = types[drawInteger(random, 0, types.length)] ?? '';
       for (let attempt = 0; attempt < ATTEMPTS; attempt += 1) {
         const command = drawOperation(machine, type, knownValues(machine, random), random);

@@ -80,21 +80,31 @@ interface SyncTerms {
   readonly variant?: 'none' | 'own' | 'stranger' | 'otherType' | 'otherName' | 'noNames' | null;
 }
 
+function assignmentsOf(
+  clients: Clients,
+  state: GroupState,
+  member: Member,
+  variant: SyncTerms['variant'],
+): RequestOf<typeof apis.syncGroup>['assignments'] {
+  const members = member.joined?.members ?? [];
+  const ids = state.generatedIds.filter((id) => members.some(({ memberId }) => memberId === id));
+  const receivers = { all: ids, none: [], own: [member.id], stranger: [...ids, '~unknown'] };
+  return receivers[variant === 'none' || variant === 'own' || variant === 'stranger' ? variant : 'all'].map(
+    (memberId, place) => {
+      const partitions = place < (PARTITION_COUNTS['@a'] ?? 0) ? { '@a': [place] } : {};
+      return { memberId, assignment: consumerBytes(clients, partitions) };
+    },
+  );
+}
+
 export async function sync(
   clients: Clients,
   state: GroupState,
   member: Member,
   { version = 5, flaw = null, variant = null }: SyncTerms = {},
 ): Promise<void> {
-  const { members = [], protocolName = 'range' } = member.joined ?? {};
-  const ids = state.generatedIds.filter((id) => members.some(({ memberId }) => memberId === id));
-  const receivers = { all: ids, none: [], own: [member.id], stranger: [...ids, '~unknown'] };
-  const assignments = receivers[
-    variant === 'none' || variant === 'own' || variant === 'stranger' ? variant : 'all'
-  ].map((memberId, place) => {
-    const partitions = place < (PARTITION_COUNTS['@a'] ?? 0) ? { '@a': [place] } : {};
-    return { memberId, assignment: consumerBytes(clients, partitions) };
-  });
+  const { protocolName = 'range' } = member.joined ?? {};
+  const assignments = assignmentsOf(clients, state, member, variant);
   const protocol = {
     protocolType: variant === 'otherType' ? 'other' : 'consumer',
     protocolName: variant === 'otherName' ? 'other' : protocolName,
@@ -122,8 +132,7 @@ async function beat(
   clients: Clients,
   state: GroupState,
   member: Member,
-  version = 4,
-  flaw: Flaw = null,
+  { version = 4, flaw = null }: SyncTerms = {},
 ): Promise<void> {
   const request = identityOf(state, member, flaw);
   const route = await routeOf(clients, state, { client: member.client, flaw, groupId: request.groupId });
@@ -227,7 +236,7 @@ export function classicOperations(
     heartbeat: withMember(
       3,
       fc.record({ place, version: versionOf(apis.heartbeat), flaw: flawGiven }),
-      (clients, { version, flaw }, state, member) => beat(clients, state, member, version, flaw),
+      (clients, { version, flaw }, state, member) => beat(clients, state, member, { version, flaw }),
     ),
     advance: withMember(4, fc.record({ place }), (clients, _, state, member) => advance(clients, state, member)),
     rebalance: operation(4, fc.constant(null), async (clients, _, state: GroupState) => {

@@ -1,7 +1,7 @@
 /** The heartbeats of members of the consumer protocol (KIP-848). */
 import fc from 'fast-check';
 import { must } from '../../../../src/assert.js';
-import type { RequestOf } from '../../../../src/kafka/protocol/api.js';
+import type { RequestOf, ResponseOf } from '../../../../src/kafka/protocol/api.js';
 import { ErrorCode } from '../../../../src/kafka/protocol/error-codes.js';
 import { createPartitions, deleteTopics } from '../../../../src/kafka/protocol/schemas/administration.js';
 import { consumerGroupHeartbeat } from '../../../../src/kafka/protocol/schemas/groups.js';
@@ -63,13 +63,21 @@ export async function beat(clients: Clients, state: GroupState, member: Member, 
   const route = await routeOf(clients, state, { client: member.client, flaw, groupId: request.groupId });
   const response = await clients.ask(consumerGroupHeartbeat, version, request, route);
   if (response?.errorCode === ErrorCode.NONE && request.groupId === state.groupId) {
-    member.epoch = Math.max(0, response.memberEpoch);
-    const assigned = response.assignment?.topicPartitions.map(
-      ({ topicId, partitions }) => [topicNameOf(state, topicId) ?? '', partitions] as const,
-    );
-    if (assigned !== undefined) member.owned = Object.fromEntries(assigned);
+    learn(state, member, response);
   } else if (flaw === null && response?.errorCode !== ErrorCode.INVALID_REQUEST) member.epoch = 0;
   await collect(clients, state);
+}
+
+function learn(
+  state: GroupState,
+  member: Member,
+  { memberEpoch = 0, assignment }: ResponseOf<typeof consumerGroupHeartbeat>,
+): void {
+  member.epoch = Math.max(0, memberEpoch);
+  const assigned = assignment?.topicPartitions.map(
+    ({ topicId, partitions }) => [topicNameOf(state, topicId) ?? '', partitions] as const,
+  );
+  if (assigned !== undefined) member.owned = Object.fromEntries(assigned);
 }
 
 const oddChanges = fc.constantFrom<Changes[]>(
