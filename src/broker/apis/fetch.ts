@@ -169,7 +169,7 @@ function isEnough(reads: readonly PlannedRead[], minBytes: number): boolean {
   let bytes = 0;
   for (const { errorCode, diverging, extent, wanted } of reads) {
     if (errorCode !== ErrorCode.NONE || diverging !== undefined || extent?.isBehind === true) return true;
-    bytes += Math.min(extent?.readable ?? 0, Math.max(1, wanted.request.partitionMaxBytes));
+    bytes += Math.min(extent?.readable ?? 0, Math.max(0, wanted.request.partitionMaxBytes));
   }
   return bytes >= minBytes;
 }

@@ -110,15 +110,21 @@ function findErrorOfAll(exchange: ProduceExchange): ErrorNumber | null {
   if (!broker.options.strict) return null;
   for (const topic of request.topicData) {
     for (const { index, records } of topic.partitionData) {
-      if (sizeOfBatch(records ?? NOTHING, 0) === 'corrupt') return ErrorCode.CORRUPT_MESSAGE;
-      const batch = onlyBatchIn(records ?? NOTHING);
-      if (typeof batch === 'string' || isUnknownPartition(findLedIn(exchange, topic, index))) continue;
-      const compression = readHeader(batch)?.compression;
-      const isUnreadable = compression === undefined || (header.version < KNOWS_ZSTD && compression >= CODECS.length);
-      if (isUnreadable) return ErrorCode.UNKNOWN_SERVER_ERROR;
+      const isKnown = !isUnknownPartition(findLedIn(exchange, topic, index));
+      const errorCode = findFatalFlaw(records ?? NOTHING, isKnown, header.version);
+      if (errorCode !== null) return errorCode;
     }
   }
   return null;
+}
+
+function findFatalFlaw(records: Uint8Array, isKnownPartition: boolean, version: number): ErrorNumber | null {
+  if (sizeOfBatch(records, 0) === 'corrupt') return ErrorCode.CORRUPT_MESSAGE;
+  const batch = onlyBatchIn(records);
+  if (typeof batch === 'string' || !isKnownPartition) return null;
+  const compression = readHeader(batch)?.compression;
+  const isUnreadable = compression === undefined || (version < KNOWS_ZSTD && compression >= CODECS.length);
+  return isUnreadable ? ErrorCode.UNKNOWN_SERVER_ERROR : null;
 }
 
 function describeNoId(): string {
@@ -244,8 +250,7 @@ function write(exchange: ProduceExchange, request: Write, transaction: number | 
     done({ errorCode: led });
     return;
   }
-  const header = transaction === null && exchange.request.transactionalId !== null ? readHeader(request.batch) : null;
-  const isFirst = header !== null && needsConfirmation(exchange, led.replica.log, header);
+  const isFirst = transaction === null && beginsTransaction(exchange, led, request.batch);
   const appended = isFirst ? 'unconfirmed' : append(exchange, led, request.batch, transaction);
   const logStartOffset = led.replica.log.startOffset;
   if (appended === 'unconfirmed') confirm(exchange, request, led);
@@ -257,6 +262,11 @@ function write(exchange: ProduceExchange, request: Write, transaction: number | 
     if (acks === ALL_IN_SYNC) led.leadership.whenCommitted(lastOffset, broker.deadlines, deadline, finish);
     else finish(ErrorCode.NONE);
   }
+}
+
+function beginsTransaction(exchange: ProduceExchange, { replica }: Led, batch: Uint8Array): boolean {
+  const header = exchange.request.transactionalId === null ? null : readHeader(batch);
+  return header !== null && needsConfirmation(exchange, replica.log, header);
 }
 
 /** Writes the first batch of a transaction once the metadata has confirmed its partition. */

@@ -21,6 +21,12 @@ export const departures: readonly Departure[] = [
     reason: 'the client would wait for its timeout',
   },
   {
+    request: 'Produce with a bad record in a frame whose end is damaged',
+    kafka: '`INVALID_RECORD`',
+    here: '`UNKNOWN_SERVER_ERROR`',
+    reason: 'a frame is decompressed before its records are read',
+  },
+  {
     request: 'sizes and the largest timestamp after DeleteRecords',
     kafka: 'count deleted segments for up to five minutes',
     here: 'do not',

@@ -36,12 +36,15 @@ interface Sent {
 
 interface State extends Logs {
   readonly producerIds: number[];
+  /** A record may then be too large, and a damaged frame would be the second flaw of its batch. */
+  limitsRecords?: true;
   /** By producer and partition: the batches that were accepted. */
   readonly sent: Map<string, Sent[]>;
 }
 
 const TOPIC = 2;
 const SET = 0;
+const RECORD_LIMIT = 'max.decompressed.message.bytes';
 const SEQUENCES = 2 ** 31;
 const MIB = 2 ** 20;
 
@@ -56,7 +59,7 @@ const setting = fc.oneof(
   ...Object.entries({
     'cleanup.policy': ['compact', 'compact,delete', 'delete', ''],
     'max.message.bytes': ['70', '200', '1000', String(2 * MIB)],
-    'max.decompressed.message.bytes': ['10', '100'],
+    [RECORD_LIMIT]: ['10', '100'],
     'message.timestamp.type': ['LogAppendTime', 'CreateTime'],
     'message.timestamp.before.max.ms': ['3600000'],
     'message.timestamp.after.max.ms': ['10000000000000', '60000'],
@@ -182,7 +185,9 @@ const flawed = operation(
     broker,
     entries: fc.tuple(fc.record({ place, batch: batchWith(fc.constantFrom(...FLAWS)), producer, turn })),
   }),
-  write,
+  async (clients, given, state: State) => {
+    if (!state.limitsRecords || !/frame/i.test(given.entries[0].batch.flaw ?? '')) await write(clients, given, state);
+  },
 );
 
 /** More batches than a partition remembers of one producer. */
@@ -285,7 +290,8 @@ const everyFlaw = operation(0, fc.nat(CODECS.length - 1), async (clients, codec,
 const change = operation(
   3,
   fc.tuple(fc.constantFrom('@a', '@b'), setting),
-  (clients, [resourceName, [name, value]]) => {
+  (clients, [resourceName, [name, value]], state: State) => {
+    if (name === RECORD_LIMIT) state.limitsRecords = true;
     const resources = [{ resourceType: TOPIC, resourceName, configs: [{ name, value, configOperation: SET }] }];
     return clients.ask(incrementalAlterConfigs, 1, { resources, validateOnly: false });
   },
@@ -293,7 +299,9 @@ const change = operation(
 
 const settings = fc.array(setting, { maxLength: 3 });
 
-const start = operation(0, fc.tuple(settings, settings), async (clients, given, { ids, producerIds }: State) => {
+const start = operation(0, fc.tuple(settings, settings), async (clients, given, state: State) => {
+  const { ids, producerIds } = state;
+  if (given.flat().some(([name]) => name === RECORD_LIMIT)) state.limitsRecords = true;
   for (const [at, [name, assignment]] of Object.entries(ASSIGNMENTS).entries()) {
     // Neither retention nor compaction may begin at a time of its own.
     const still = { 'retention.ms': '-1', 'min.compaction.lag.ms': String(2 ** 50) };
