@@ -22,7 +22,7 @@ export function addPartitions(draft: ImageDraft, input: InputReader, context: Op
   const assignment = input.has('assignment')
     ? input.integerLists('assignment', { from: 1, to: MAX_BROKER_ID }, MAX_PARTITIONS_PER_TOPIC)
     : undefined;
-  const leaderEpoch = readFirstLeaderEpoch(input, draft.rules);
+  const leaderEpoch = readFirstLeaderEpoch(input, draft);
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findTopic(draft, topic);
   if (record === undefined) return topicNotFound(topic);

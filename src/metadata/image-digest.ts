@@ -20,11 +20,12 @@ const NO_MEMBERS = '"members":[]';
 const known = new WeakMap<object, string>();
 
 export function digestImage(image: Image): string {
-  const { rules, recoveries, version, lastModified } = image;
+  const { rules, recoveries, resetEpoch, version, lastModified } = image;
   // Leaves out zeros, so that images from before these fields existed keep their digest.
   let digests = canonicalJson({
     rules: rules || undefined,
     recoveries: recoveries || undefined,
+    resetEpoch: resetEpoch || undefined,
     version,
     lastModified,
   });

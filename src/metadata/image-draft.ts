@@ -20,7 +20,7 @@ import {
 import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.js';
 
 export function draftOf(base: Image): ImageDraft {
-  const { rules, recoveries, version, lastModified } = base;
+  const { rules, recoveries, resetEpoch, version, lastModified } = base;
   return {
     base,
     changes: [],
@@ -32,6 +32,7 @@ export function draftOf(base: Image): ImageDraft {
     committers: [],
     rules,
     recoveries,
+    resetEpoch,
     version,
     lastModified,
   };
@@ -60,6 +61,7 @@ export function writeDraft(draft: ImageDraft, into: MutableImage): void {
   }
   into.rules = draft.rules;
   into.recoveries = draft.recoveries;
+  into.resetEpoch = draft.resetEpoch;
   into.version = draft.version;
   into.lastModified = draft.lastModified;
 }

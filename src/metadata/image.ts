@@ -48,6 +48,8 @@ export interface Image {
   readonly rules: number;
   /** How often a recovery has given up the end of a log: `recovery.ts`. */
   readonly recoveries: number;
+  /** New partitions begin with at least this leader epoch: `reset.ts`. */
+  readonly resetEpoch: number;
   readonly version: number;
   readonly lastModified: number;
 }
@@ -78,6 +80,7 @@ export interface ImageDraft {
   /** The version of the rules for the next operation. */
   rules: number;
   recoveries: number;
+  resetEpoch: number;
   version: number;
   lastModified: number;
 }
@@ -112,6 +115,7 @@ export function emptyImage(): MutableImage {
     settings: new Map(),
     rules: 0,
     recoveries: 0,
+    resetEpoch: 0,
     version: 0,
     lastModified: 0,
   };

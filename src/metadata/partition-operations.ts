@@ -86,7 +86,7 @@ function createAll(
     const beginning = seen.has(id) ? partitionExists(id) : beginningOf(draft, one);
     if ('error' in beginning) return beginning;
     seen.add(id);
-    created.push(newPartition(beginning.value, timestamp));
+    created.push(newPartition(beginning.value, timestamp, Math.max(1, draft.resetEpoch)));
   }
   writePartitions(draft, created);
   return { value: created };

@@ -6,7 +6,7 @@ import { malformed, type OperationAnswer } from './answer.js';
 import { compareCodeUnits } from './code-units.js';
 import { listGroups, removeGroup } from './groups/group-image.js';
 import { removeBroker, removeTopic } from './image-draft.js';
-import { eachTopicRecord, listBrokers, type ImageDraft } from './image.js';
+import { eachTopicRecord, listBrokers, listPartitionsOf, type ImageDraft, type TopicRecord } from './image.js';
 import type { InputReader } from './input-reader.js';
 import { MAX_BROKER_ID, MAX_BROKERS_PER_OPERATION } from './limits.js';
 import { clearSettings } from './resource-settings.js';
@@ -26,7 +26,15 @@ export function resetMetadata(draft: ImageDraft, input: InputReader): OperationA
   for (const group of listGroups(draft)) removeGroup(draft, group);
   // Watchers must see the same order on every node.
   const topics = [...eachTopicRecord(draft)].sort((one, other) => compareCodeUnits(one.info.name, other.info.name));
-  for (const topic of topics) removeTopic(draft, topic);
+  for (const topic of topics) {
+    if (draft.rules >= 11) keepEpochs(draft, topic);
+    removeTopic(draft, topic);
+  }
   for (const broker of listBrokers(draft)) if (kept?.has(broker.id) === false) removeBroker(draft, broker);
   return clearSettings(draft);
+}
+
+/** librdkafka ignores a partition whose leader epoch has fallen, even in a new topic of the same name. */
+function keepEpochs(draft: ImageDraft, topic: TopicRecord): void {
+  for (const { leaderEpoch } of listPartitionsOf(topic)) draft.resetEpoch = Math.max(draft.resetEpoch, leaderEpoch);
 }

@@ -45,7 +45,8 @@ const BROKERS_LINE = '{"brokers":{';
 const GROUPS_LINE = /^\},"format":(\d+),"groups":\{$/;
 const OFFSETS_LINE = /^\},"lastModified":(\d+),"offsets":\{$/;
 const PARTITIONS_LINE = '},"partitions":{';
-const TOPICS_LINE = /^\},(?:"recoveries":([1-9]\d*),)?(?:"rules":([1-9]\d*),)?"(?:settings|topics)":\{$/;
+const TOPICS_LINE =
+  /^\},(?:"recoveries":([1-9]\d*),)?(?:"resetEpoch":([1-9]\d*),)?(?:"rules":([1-9]\d*),)?"(?:settings|topics)":\{$/;
 /** Only if there are any settings before the topics. */
 const TOPICS_AFTER_SETTINGS = '},"topics":{';
 /** Only if there are any, since older rules know none. */
@@ -94,8 +95,8 @@ function* snapshotLines(image: Image, entries: RecordEntries): Generator<string,
   yield* recordLines(entries.offsets);
   yield `${PARTITIONS_LINE}\n`;
   yield* recordLines(entries.partitions);
-  const recoveries = image.recoveries === 0 ? '' : `"recoveries":${image.recoveries},`;
-  yield `},${recoveries}${image.rules === 0 ? '' : `"rules":${image.rules},`}`;
+  const counts = (['recoveries', 'resetEpoch', 'rules'] as const).filter((name) => image[name] > 0);
+  yield `},${counts.map((name) => `"${name}":${image[name]},`).join('')}`;
   if (image.settings.size > 0) {
     yield '"settings":{\n';
     yield* recordLines(settingsEntries(image.settings));
@@ -143,7 +144,10 @@ export function readSnapshot(bytes: Uint8Array): Image {
   const offsets = readRecords(nextLine);
   assert(offsets.end === PARTITIONS_LINE, 'partitions follow the offsets');
   const partitions = readRecords(nextLine);
-  const [, recoveries = '0', rules = '0'] = must(TOPICS_LINE.exec(partitions.end), 'topics follow the partitions');
+  const [, recoveries = '0', resetEpoch = '0', rules = '0'] = must(
+    TOPICS_LINE.exec(partitions.end),
+    'topics follow the partitions',
+  );
   assert((rules === '0') === (Number(format) === FORMAT), 'the format tells whether there is a version of the rules');
   demandKnownRules(Number(rules), 'the snapshot');
   const settings = partitions.end.endsWith('"settings":{') ? readRecords(nextLine) : { records: [], end: null };
@@ -156,6 +160,7 @@ export function readSnapshot(bytes: Uint8Array): Image {
   const draft = draftOf(image);
   draft.rules = Number(rules);
   draft.recoveries = Number(recoveries);
+  draft.resetEpoch = Number(resetEpoch);
   draft.version = Number(version);
   draft.lastModified = Number(lastModified);
   assert([draft.version, draft.lastModified].every(Number.isSafeInteger), 'a version and a time are whole numbers');

@@ -41,7 +41,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   const name = readTopicName(input, 'name');
   const shape = readTopicShape(input);
   const assignment = readAssignment(input, draft.rules);
-  const leaderEpoch = readFirstLeaderEpoch(input, draft.rules);
+  const leaderEpoch = readFirstLeaderEpoch(input, draft);
   const initial = initialConfig(draft.rules);
   const config = input.has('config') ? mergeConfig(initial, input.nested('config'), draft.rules) : initial;
   const isReserved = draft.rules >= 6 && name === CLUSTER_METADATA_TOPIC;
@@ -84,8 +84,9 @@ export function deleteTopic(draft: ImageDraft, input: InputReader): OperationAns
   return { value: null };
 }
 
-export function readFirstLeaderEpoch(input: InputReader, rules: number): number {
-  return rules >= 11 && input.has('firstLeaderEpoch') ? input.integer('firstLeaderEpoch', 0, 1) : 1;
+export function readFirstLeaderEpoch(input: InputReader, { rules, resetEpoch }: ImageDraft): number {
+  const wanted = rules >= 11 && input.has('firstLeaderEpoch') ? input.integer('firstLeaderEpoch', 0, 1) : 1;
+  return Math.max(wanted, resetEpoch);
 }
 
 function readAssignment(input: InputReader, rules: number): WantedAssignment {

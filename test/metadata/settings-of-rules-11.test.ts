@@ -7,7 +7,7 @@ import { sealEnvelope, sealOpening, sealRules } from '../../src/consensus/state-
 import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
 import { sessionOfUuid } from '../../src/consensus/state-machine/request-id.js';
 import { must } from '../../src/assert.js';
-import { findTopic, listPartitionsOf } from '../../src/metadata/image.js';
+import { findTopic, listPartitionsOf, type Image } from '../../src/metadata/image.js';
 import { kafkaSettingsOf, topicConfigOf } from '../../src/metadata/kafka-settings.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import type { TopicInfo } from '../../src/metadata/model.js';
@@ -24,20 +24,33 @@ const config = topicConfigOf([
   ['segment.ms', LONGEST],
   ['retention.ms', '604800000'],
 ]);
-const OPERATIONS = (
-  [
-    ['register_broker', { id: 1, addr: 'a:1' }],
-    ['create_topic', { name: 't', partitions: 1, replicationFactor: 1, firstLeaderEpoch: 0, config }],
-    ['add_partitions', { topic: 't', total: 2, firstLeaderEpoch: 0 }],
-    ['alter_topic_configs', { name: 't', changes: [set('retention.bytes', '9000000000000000000')] }],
-    ['alter_topic_configs', { name: 't', changes: [set(THROTTLED, '0:1,')] }],
-  ] as const
-).map(([type, data], place) =>
-  sealEnvelope(
-    { session, sequence: place + 1, lowestUnanswered: 1, fingerprint: place },
-    encodeJson({ type, data, timestamp: 1 }),
-  ),
-);
+const BROKER = ['register_broker', { id: 1, addr: 'a:1' }] as const;
+const OPERATIONS = [
+  BROKER,
+  ['create_topic', { name: 't', partitions: 1, replicationFactor: 1, firstLeaderEpoch: 0, config }],
+  ['add_partitions', { topic: 't', total: 2, firstLeaderEpoch: 0 }],
+  ['alter_topic_configs', { name: 't', changes: [set('retention.bytes', '9000000000000000000')] }],
+  ['alter_topic_configs', { name: 't', changes: [set(THROTTLED, '0:1,')] }],
+] as const;
+
+/** Applies the operations, and returns the image from a snapshot of the result. */
+function restored(rules: number, operations: readonly (readonly [string, object])[]): Image {
+  const sealed = operations.map(([type, data], place) =>
+    sealEnvelope(
+      { session, sequence: place + 1, lowestUnanswered: 1, fingerprint: place },
+      encodeJson({ type, data, timestamp: 1 }),
+    ),
+  );
+  const state = createReplicatedState(createMetadataMachine(), BOOTSTRAP);
+  state.applyRuns([
+    { firstIndex: 1, term: 1, ...packPayloads([sealOpening(session, 0), sealRules(rules), ...sealed]) },
+  ]);
+  const [captured, machine] = [state.capture(), createMetadataMachine()];
+  const copy = createReplicatedState(machine, BOOTSTRAP);
+  assert.ok(copy.restore(joinBytes(captured.serialize()), captured.description));
+  assert.is(copy.digest(), state.digest());
+  return machine.image();
+}
 
 const nearest = String(Number.MAX_SAFE_INTEGER);
 for (const [rules, epochs, values] of [
@@ -45,21 +58,29 @@ for (const [rules, epochs, values] of [
   [11, [0, 0], [LONGEST, '9000000000000000000', '0:1,']],
 ] as const) {
   test(`the epochs and values under rules ${rules}, also after a snapshot`, () => {
-    const state = createReplicatedState(createMetadataMachine(), BOOTSTRAP);
-    state.applyRuns([
-      { firstIndex: 1, term: 1, ...packPayloads([sealOpening(session, 0), sealRules(rules), ...OPERATIONS]) },
-    ]);
-    const [captured, machine] = [state.capture(), createMetadataMachine()];
-    const copy = createReplicatedState(machine, BOOTSTRAP);
-    assert.ok(copy.restore(joinBytes(captured.serialize()), captured.description));
-    assert.is(copy.digest(), state.digest());
-    const record = must(findTopic(machine.image(), 't'), 'the topic');
+    const record = must(findTopic(restored(rules, OPERATIONS), 't'), 'the topic');
     assert.equal(
       listPartitionsOf(record).map(({ leaderEpoch }) => leaderEpoch),
       epochs,
     );
     const settings = kafkaSettingsOf(record.info.config);
     assert.equal([settings['segment.ms'], settings['retention.bytes'], settings[THROTTLED]], values);
+  });
+}
+
+for (const [rules, epoch] of [
+  [10, 1],
+  [11, 7],
+] as const) {
+  test(`under rules ${rules}, a partition begins with leader epoch ${epoch} after a reset and a snapshot`, () => {
+    const topic = ['create_topic', { name: 't', partitions: 1, replicationFactor: 1 }] as const;
+    const moved = ['update_leader', { topic: 't', partition: 0, leader: 1, leaderEpoch: 7 }] as const;
+    const image = restored(rules, [BROKER, topic, moved, ['reset_metadata', {}], topic]);
+    assert.equal(
+      listPartitionsOf(must(findTopic(image, 't'), 'the topic')).map(({ leaderEpoch }) => leaderEpoch),
+      [epoch],
+    );
+    assert.is(image.resetEpoch, rules === 11 ? epoch : 0);
   });
 }
 
