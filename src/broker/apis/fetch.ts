@@ -130,6 +130,7 @@ function whenDue<Wanted extends WantedPartition>(
     return;
   }
   const known = new Set(first.filter(isEarlyError).map((read) => read.wanted));
+  const hadMessages = new Set(first.filter(({ extent }) => extent !== undefined).map((read) => read.wanted));
   const keys = first.flatMap(({ replica }) => replica?.state.key ?? []);
   const onWake = (key: PartitionKey): void => {
     keys.push(key);
@@ -145,13 +146,9 @@ function whenDue<Wanted extends WantedPartition>(
   const look = (): boolean => {
     if (!isOpen) return true;
     const reads = plan(exchange, wanted());
-    if (
-      !isEnough(
-        reads.filter((read) => !known.has(read.wanted)),
-        minBytes,
-      )
-    )
-      return false;
+    const open = reads.filter((read) => !known.has(read.wanted));
+    const hasRolled = open.some((read) => beginsSegment(read) && !hadMessages.has(read.wanted));
+    if (!hasRolled && !isEnough(open, minBytes)) return false;
     stop();
     done(reads);
     return true;
@@ -162,6 +159,11 @@ function whenDue<Wanted extends WantedPartition>(
   });
   broker.awaitMessages(keys, look);
   if (session !== null) session.onWake = onWake;
+}
+
+/** Kafka ends a wait when the segment is closed in which it began. */
+function beginsSegment({ extent, replica }: PlannedRead): boolean {
+  return extent?.position === 0 && extent.segment !== replica?.log.segments[0];
 }
 
 /** A response ends with the segment, so waiting cannot add to a partition that is behind by one. */
