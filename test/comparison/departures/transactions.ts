@@ -1,4 +1,5 @@
 /** Departures of the APIs for transactions and security. */
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import type { Departure } from '../departure.js';
 import type { Json } from '../normaliser.js';
 
@@ -14,6 +15,18 @@ export const departures: readonly Departure[] = [
     reason: 'any broker may write a marker, and a log must take each only once; clients read only its key',
     matches: ({ path, kafka, here }) =>
       /\.messages\.(value|content)$/.test(path) && withoutEpoch(kafka) === withoutEpoch(here),
+  },
+  {
+    request: "TxnOffsetCommit with another id than the producer's",
+    kafka: 'ignores the id once the transaction has offsets',
+    here: '`INVALID_PRODUCER_ID_MAPPING`',
+    reason: 'offsets are kept with the transaction, which is found by its id',
+    matches: ({ api, path, request, here }) => {
+      const isOwn = /"@x","producerId":"producerId#1"|"@y","producerId":"producerId#2"/.test(JSON.stringify(request));
+      const isRefused = here === ErrorCode.INVALID_PRODUCER_ID_MAPPING || here === ErrorCode.INVALID_REQUEST;
+      return api === 'TxnOffsetCommit' && path.endsWith('errorCode') && isRefused && !isOwn;
+    },
+    endsRun: true,
   },
   {
     request: 'ApiVersions',
