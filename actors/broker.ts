@@ -319,7 +319,7 @@ class BrokerActor implements BrokerControl {
     let subject: string | null = null;
     const handleFrame: HandleFrame = (frame, send) => {
       if (certificate !== null) subject ??= subjectOf(certificate);
-      this.#handle(socket, admit(broker, frame, { host, user: session?.user ?? null, subject }), send, close);
+      this.#handle(socket, admit(broker, frame, { host, session, subject }), send, close);
     };
     const session =
       this.#users === null

@@ -1,22 +1,23 @@
 /** Reads the request of a client on a socket, and decides under which principal it is handled. */
 import { readRequest } from '../../kafka/protocol/frames.js';
 import { APIS } from '../apis/handlers.js';
+import type { RequestContext } from '../apis/shared/handler.js';
 import { oldestInKafka } from '../apis/shared/old-versions.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { ClientRefused } from './connection.js';
 import { listIn, type ReceivedRequest, type Values } from './dispatch.js';
 
-export interface Peer {
+interface Peer {
   readonly host: string;
-  /** The user that has authenticated with SASL. */
-  readonly user: string | null;
+  /** Null: brokers need no SASL. `user` is null until the client has authenticated. */
+  readonly session: { readonly user: string | null } | null;
   /** The subject of its certificate. As in Kafka, it counts only on brokers without SASL. */
   readonly subject: string | null;
 }
 
 /** Throws `MalformedMessage` and `ClientRefused`. */
-export function admit(broker: Broker, frame: Uint8Array, { host, user, subject }: Peer): ReceivedRequest {
+export function admit(broker: Broker, frame: Uint8Array, { host, session, subject }: Peer): ReceivedRequest {
   const request = readRequest(frame, APIS);
   const { api, header, message } = request;
   const checked = { broker, header };
@@ -31,13 +32,27 @@ export function admit(broker: Broker, frame: Uint8Array, { host, user, subject }
     if (refusesLikeKafka(checked, 'unknown-acl-code', describe))
       throw new ClientRefused('an ACL has an unknown code', []);
   }
-  const isNamedByCertificate =
-    subject !== null &&
-    (broker.options.authorization === null ||
-      refusesLikeKafka(checked, 'certificate-principal', () => {
-        return `has a certificate, but is User:ANONYMOUS in ACLs; in Apache Kafka it is User:${subject}`;
-      }));
-  return { ...request, client: { principal: `User:${user ?? (isNamedByCertificate ? subject : 'ANONYMOUS')}`, host } };
+  const client = { principal: `User:${session?.user ?? nameOf(checked, subject)}`, host };
+  return {
+    ...request,
+    client,
+    message: session?.user === null ? withoutExpectation(message as Values | null) : message,
+  };
+}
+
+function nameOf(checked: Pick<RequestContext, 'broker' | 'header'>, subject: string | null): string {
+  if (subject === null) return 'ANONYMOUS';
+  const describe = (): string =>
+    `has a certificate, but is User:ANONYMOUS in ACLs; in Apache Kafka it is User:${subject}`;
+  const counts =
+    checked.broker.options.authorization === null || refusesLikeKafka(checked, 'certificate-principal', describe);
+  return counts ? subject : 'ANONYMOUS';
+}
+
+/** Before a login, Kafka does not compare the cluster and the broker that ApiVersions names with its own. */
+function withoutExpectation(message: Values | null): Values | null {
+  const namesBoth = typeof message?.['clusterId'] === 'string' && message['nodeId'] !== -1;
+  return namesBoth ? { ...message, clusterId: null, nodeId: -1 } : message;
 }
 
 /** All numbers of these requests are codes, and 0 stands for UNKNOWN. */
