@@ -4,7 +4,13 @@ import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { CODECS, ZSTD } from '../../kafka/protocol/compression.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import type { Request } from '../../kafka/protocol/frames.js';
-import { HEADER_BYTES, onlyBatchIn, readHeader, sizeOfBatch } from '../../kafka/protocol/record-batch.js';
+import {
+  compressionOf,
+  HEADER_BYTES,
+  onlyBatchIn,
+  readHeader,
+  sizeOfBatch,
+} from '../../kafka/protocol/record-batch.js';
 import { produce } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import { WRITE_RATE } from '../changing-settings.js';
@@ -122,8 +128,8 @@ function findFatalFlaw(records: Uint8Array, isKnownPartition: boolean, version: 
   if (sizeOfBatch(records, 0) === 'corrupt') return ErrorCode.CORRUPT_MESSAGE;
   const batch = onlyBatchIn(records);
   if (typeof batch === 'string' || !isKnownPartition) return null;
-  const compression = readHeader(batch)?.compression;
-  const isUnreadable = compression === undefined || (version < KNOWS_ZSTD && compression >= CODECS.length);
+  const compression = version < KNOWS_ZSTD ? compressionOf(batch) : null;
+  const isUnreadable = compression !== ZSTD && (batch.length < HEADER_BYTES || (compression ?? 0) >= CODECS.length);
   return isUnreadable ? ErrorCode.UNKNOWN_SERVER_ERROR : null;
 }
 
@@ -179,7 +185,7 @@ function unwrap(
   const batch = onlyBatchIn(records);
   if (batch === 'oldFormat')
     return version < NEEDS_FORMAT_2 ? ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT : ErrorCode.INVALID_RECORD;
-  if (version < KNOWS_ZSTD && sizeOfBatch(records, 0) !== 0 && readHeader(records)?.compression === ZSTD) {
+  if (version < KNOWS_ZSTD && sizeOfBatch(records, 0) !== 0 && compressionOf(records) === ZSTD) {
     const describe = (): string =>
       `sent Zstandard in version ${version} of Produce; Apache Kafka responds with UNSUPPORTED_COMPRESSION_TYPE`;
     if (refusesLikeKafka(exchange, 'zstd-in-old-version', describe)) return ErrorCode.UNSUPPORTED_COMPRESSION_TYPE;

@@ -169,6 +169,11 @@ export function stampBatch(bytes: Uint8Array, timestamp: number): void {
   view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
 }
 
+/** The codec of a batch whose header may be incomplete. */
+export function compressionOf(bytes: Uint8Array): number {
+  return (bytes[ATTRIBUTES + 1] ?? 0) & COMPRESSION;
+}
+
 /** The base timestamp without the rounding of numbers above 2^53. */
 export function exactBaseTimestamp(bytes: Uint8Array): bigint {
   return new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES).getBigInt64(BASE_TIMESTAMP);

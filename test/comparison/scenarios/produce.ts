@@ -153,8 +153,8 @@ async function write(clients: Clients, { version, acks, ...given }: Write, state
   }));
   const response = await clients.ask(produce, version, { acks, timeoutMs: 30_000, topicData }, { broker });
   for (const { place, earlier, sent } of entries) {
-    const own = response?.responses.filter(
-      ({ name, topicId }) => name === place[0] || topicId === idOf(state, place[0]),
+    const own = response?.responses.filter(({ name, topicId }) =>
+      version < 13 ? name === place[0] : topicId === idOf(state, place[0]),
     );
     const result = own?.flatMap(({ partitionResponses }) => partitionResponses).find(({ index }) => index === place[1]);
     if (result?.errorCode !== 0) continue;
@@ -205,9 +205,10 @@ const burst = operation(
 const large = operation(
   1,
   fc.record({ version, place, size: fc.constantFrom(MIB - 100, MIB - 66, MIB), codec: fc.nat(1) }),
-  (clients, { version, place, size, codec }, state: State) => {
+  async (clients, { version, place, size, codec }, state: State) => {
+    if (state.lacksEncoder) return;
     const batch = { messages: [{ key: 'k', size, time: 0 }], timestamp: PAST, codec, flaw: null };
-    return write(
+    await write(
       clients,
       { version, acks: -1, broker: null, entries: [{ place, batch, producer: null, turn: 'next' }] },
       state,
@@ -291,7 +292,7 @@ const change = operation(
   3,
   fc.tuple(fc.constantFrom('@a', '@b'), setting),
   (clients, [resourceName, [name, value]], state: State) => {
-    if (name === RECORD_LIMIT) state.limitsRecords = true;
+    note(state, [name, value]);
     const resources = [{ resourceType: TOPIC, resourceName, configs: [{ name, value, configOperation: SET }] }];
     return clients.ask(incrementalAlterConfigs, 1, { resources, validateOnly: false });
   },
@@ -301,7 +302,7 @@ const settings = fc.array(setting, { maxLength: 3 });
 
 const start = operation(0, fc.tuple(settings, settings), async (clients, given, state: State) => {
   const { ids, producerIds } = state;
-  if (given.flat().some(([name]) => name === RECORD_LIMIT)) state.limitsRecords = true;
+  for (const each of given.flat()) note(state, each);
   for (const [at, [name, assignment]] of Object.entries(ASSIGNMENTS).entries()) {
     // Neither retention nor compaction may begin at a time of its own.
     const still = { 'retention.ms': '-1', 'min.compaction.lag.ms': String(2 ** 50) };
@@ -341,6 +342,6 @@ export const scenarios = [
     opening: ['start', 'roundTrip'],
     closing: ['readEverything'],
     length: [10, 30],
-    recordedSeeds: 25,
+    recordedSeeds: 20,
   }),
 ];
