@@ -124,9 +124,9 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
   {
     row: 88,
     name: 'a late message joins a transaction that has ended, and leaves it open (KAFKA-14402)',
-    file: 'broker/replication/leadership',
-    text: "return 'unconfirmed';",
-    replacement: 'return null;',
+    file: 'broker/apis/produce',
+    text: 'confirm(exchange, request, led);',
+    replacement: 'write(exchange, request, Number.MAX_SAFE_INTEGER);',
   },
   {
     row: 88,
@@ -139,7 +139,7 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
     row: 88,
     name: 'a producer writes after its successor has begun',
     file: 'metadata/transactions/transaction-handlers',
-    text: 'if (isSame(given, known))',
+    text: 'if (isSameProducer(given, known))',
     replacement: 'if (given.producerId === known.producerId)',
   },
   {
