@@ -38,6 +38,8 @@ interface State extends Logs {
   readonly producerIds: number[];
   /** A record may then be too large, and a damaged frame would be the second flaw of its batch. */
   limitsRecords?: true;
+  /** A large batch may then fill a segment here, since its blocks are not compressed. */
+  lacksEncoder?: true;
   /** By producer and partition: the batches that were accepted. */
   readonly sent: Map<string, Sent[]>;
 }
@@ -47,6 +49,11 @@ const SET = 0;
 const RECORD_LIMIT = 'max.decompressed.message.bytes';
 const SEQUENCES = 2 ** 31;
 const MIB = 2 ** 20;
+
+function note(state: State, [name, value]: readonly [string, string]): void {
+  if (name === RECORD_LIMIT) state.limitsRecords = true;
+  if (['snappy', 'lz4', 'zstd'].includes(value)) state.lacksEncoder = true;
+}
 
 const setting = fc.oneof(
   {
