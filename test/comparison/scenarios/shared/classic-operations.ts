@@ -24,6 +24,7 @@ import {
 } from './group-members.js';
 
 export const MIN_SESSION_MS = 500;
+const KNOWS_MEMBER_ID_REQUIRED = 4;
 const KNOWS_INSTANCES = 5;
 
 type JoinChanges = Partial<RequestOf<typeof apis.joinGroup>>;
@@ -50,14 +51,21 @@ export async function join(
   const used = member.instanceId === null ? version : Math.max(version, KNOWS_INSTANCES);
   const seen = { needsId: false };
   const pending = await clients.begin(apis.joinGroup, used, request, { ...route, normalise });
-  await follow(member, pending, 'PreparingRebalance', (response) => {
-    seen.needsId = response.errorCode === ErrorCode.MEMBER_ID_REQUIRED;
-    if (seen.needsId) member.id = response.memberId;
-    else if (response.errorCode === ErrorCode.NONE) {
-      state.leader = response.leader;
-      Object.assign(member, { id: response.memberId, epoch: response.generationId, joined: response });
-    } else if (flaw === null) learn(member, response.errorCode);
-  });
+  // Kafka responds to this at once, however slow the machine is. It would wait for a member that did not join then.
+  const asksForId = request.memberId === '' && request.groupInstanceId === null && used >= KNOWS_MEMBER_ID_REQUIRED;
+  await follow(
+    member,
+    asksForId ? { ...pending, poll: () => pending.finish() } : pending,
+    'PreparingRebalance',
+    (response) => {
+      seen.needsId = response.errorCode === ErrorCode.MEMBER_ID_REQUIRED;
+      if (seen.needsId) member.id = response.memberId;
+      else if (response.errorCode === ErrorCode.NONE) {
+        state.leader = response.leader;
+        Object.assign(member, { id: response.memberId, epoch: response.generationId, joined: response });
+      } else if (flaw === null) learn(member, response.errorCode);
+    },
+  );
   if (seen.needsId) await join(clients, state, member, { version, names, changes });
   else await collect(clients, state);
 }
