@@ -91,7 +91,7 @@ test('an ApiVersions request of an unknown version is answered in the oldest for
   withCluster('versions', { nodes: 1, brokers: 1 }, async (cluster) => {
     const answer = await send(cluster, request(18, 99, ''), 14);
     assert.equal([answer.readInt32BE(4), answer.readInt16BE(8)], [7, 35]);
-    assert.ok(answer.readInt32BE(10) > 10, 'with the versions that there are');
+    assert.is(answer.readInt32BE(10), 1, 'as in Kafka, only with the versions of ApiVersions');
   }));
 
 test.run();
