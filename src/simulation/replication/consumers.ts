@@ -96,6 +96,7 @@ function read(world: BrokerWorld, consumer: Consumer, connection: Connection): v
     minBytes: 1,
     maxBytes: MAX_BYTES,
     sessionId: 0,
+    sessionEpoch: -1,
     topics: [{ topic: target.topic, topicId, partitions }],
     forgottenTopicsData: [],
   };
