@@ -16,7 +16,12 @@ export function readUnsignedToken(token: string, unixMs: number): TokenOwner | s
   const [, header = '', payload = ''] = UNSIGNED.exec(token) ?? [];
   const claims = membersOf(payload);
   if (membersOf(header)?.['alg'] !== 'none' || claims === null) return 'it is not a JSON Web Token without a signature';
-  const { sub, exp, iat = 0, scope } = claims;
+  return ownerOf(claims, unixMs);
+}
+
+type Members = Readonly<Record<string, unknown>>;
+
+function ownerOf({ sub, exp, iat = 0, scope }: Members, unixMs: number): TokenOwner | string {
   if (typeof sub !== 'string' || sub.trim() === '') return 'its claim "sub" does not name a user';
   if (typeof scope === 'number') return 'its claim "scope" is neither a text nor a list';
   if (typeof exp !== 'number' || typeof iat !== 'number') return 'its claims "exp" and "iat" must be times in seconds';
@@ -24,7 +29,7 @@ export function readUnsignedToken(token: string, unixMs: number): TokenOwner | s
   return exp * 1_000 > unixMs ? { user: sub, expiresAt: Math.round(exp * 1_000) } : 'it has expired';
 }
 
-function membersOf(base64: string): Readonly<Record<string, unknown>> | null {
+function membersOf(base64: string): Members | null {
   try {
     const value: unknown = JSON.parse(Buffer.from(base64, 'base64url').toString());
     return typeof value === 'object' ? (value as Record<string, unknown> | null) : null;

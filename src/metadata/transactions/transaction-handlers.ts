@@ -178,15 +178,24 @@ function endTransaction(draft: ImageDraft, input: InputReader, { timestamp }: Op
   if (known === undefined) return unknownProducer(producer.transactionalId);
   const state = commits ? 'PrepareCommit' : 'PrepareAbort';
   const hasEnded = raisesEpoch ? isEpochBefore(draft, known, producer) : isSameProducer(producer, known);
-  if (hasEnded && (known.state === state || known.state === completed(state))) return { value: endingOf(draft, known) };
+  if (hasEnded && hasOutcome(known, state)) return { value: endingOf(draft, known) };
   const refusal = refuseEnder(draft, known, producer, hasEnded) ?? refuseEnd(known, raisesEpoch && !commits);
   if (refusal !== undefined) return refusal;
   if (commits) commitOffsets(draft, known, timestamp);
   const next = raisesEpoch ? { ...nextEpoch(known, unusedProducerId), previous: identityOf(known) } : {};
-  const startedAt = draft.rules >= 11 && known.state !== 'Ongoing' ? timestamp : known.startedAt;
+  const startedAt = startOf(draft, known, timestamp);
   const ended: Transaction = { ...known, ...next, state, offsets: [], startedAt, modifiedAt: timestamp };
   putTransaction(draft, ended);
   return { value: endingOf(draft, ended) };
+}
+
+function hasOutcome(known: Transaction, state: TransactionState): boolean {
+  return known.state === state || known.state === completed(state);
+}
+
+/** An abort without an open transaction counts as a transaction of its own. */
+function startOf({ rules }: ImageDraft, known: Transaction, timestamp: number): number {
+  return rules >= 11 && known.state !== 'Ongoing' ? timestamp : known.startedAt;
 }
 
 /** Whether the end of this producer's last transaction may have raised the epoch. Kafka only compares the numbers. */
