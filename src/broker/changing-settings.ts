@@ -9,6 +9,7 @@ export const LEADER_RATE = 'leader.replication.throttled.rate';
 export const FOLLOWER_RATE = 'follower.replication.throttled.rate';
 export const WRITE_RATE = 'producer_byte_rate';
 export const READ_RATE = 'consumer_byte_rate';
+export const CLEANER_BACKOFF = 'log.cleaner.backoff.ms';
 export const SESSION_TIMEOUT = 'consumer.session.timeout.ms';
 export const HEARTBEAT_INTERVAL = 'consumer.heartbeat.interval.ms';
 
@@ -24,6 +25,8 @@ export const CHANGING_SETTINGS = {
     [FOLLOWER_RATE]: RATE,
     // Like Kafka's brokers without Kerberos, those here take it, and it changes nothing. librdkafka's tests set it.
     'sasl.kerberos.min.time.before.relogin': [0, 2 ** 63],
+    // The cleaner here looks twice a second, whatever the value.
+    [CLEANER_BACKOFF]: [0, 2 ** 63],
   },
 } as const satisfies Readonly<Partial<Record<ResourceKind, Readonly<Record<string, Range>>>>>;
 

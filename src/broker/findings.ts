@@ -43,8 +43,17 @@ interface CheckedRequest {
   readonly header: Pick<RequestHeader, 'clientId'>;
 }
 
-/** Call this for a request that Apache Kafka refuses. Returns whether this broker refuses it too. */
+/**
+ * Call this for a request that Apache Kafka refuses. Returns whether this broker refuses it too. `describe` continues a
+ * sentence whose subject is the client: "sent …; Apache Kafka responds with …".
+ */
 export function refusesLikeKafka({ broker, header }: CheckedRequest, rule: string, describe: () => string): boolean {
-  if (!broker.options.strict) broker.findings.add(rule, header.clientId, describe);
-  return broker.options.strict;
+  if (broker.options.strict) return true;
+  const { clientId } = header;
+  broker.findings.add(
+    rule,
+    clientId,
+    () => `${clientId ? `client ${clientId}` : 'a client without an id'} ${describe()}`,
+  );
+  return false;
 }

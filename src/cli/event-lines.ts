@@ -62,7 +62,7 @@ export function clusterText(event: ClusterEvent): string {
     case 'health':
       return healthText(details['healthy'] === true, (details['reasons'] ?? []) as readonly HealthProblem[]);
     case 'finding':
-      return `client ${shown(details['clientId'] ?? 'without an id')}: ${shown(details['message'])}`;
+      return shown(details['message']);
     case 'node':
       return `node ${subject(node, change, details)}`;
     case 'link':

@@ -31,8 +31,12 @@ test('a finding is listed once for each client, outlives its broker, and ends wi
     await admin.createTopics({ topics: [{ topic: 'tiny', configEntries }] }).finally(() => admin.disconnect());
     await cluster.broker(1).kill();
     const message =
-      'It sets segment.bytes. Apache Kafka responds with INVALID_CONFIG: segment.bytes must be at least 1048576.';
-    const found = (clientId: string | null): object => ({ rule: 'setting-segment.bytes', clientId, message });
+      'set segment.bytes; Apache Kafka responds with INVALID_CONFIG: segment.bytes must be at least 1048576';
+    const found = (clientId: string | null): object => ({
+      rule: 'setting-segment.bytes',
+      clientId,
+      message: `${clientId === null ? 'a client without an id' : 'client shop'} ${message}`,
+    });
     assert.equal(cluster.findings(), [found(null), found('shop')]);
     await cluster.reset();
     assert.equal(cluster.findings(), []);
@@ -86,7 +90,7 @@ for (const [flags, errorCode] of [
       assert.is(await createTiny(address, 'tiny'), errorCode);
       if (errorCode !== ErrorCode.NONE) return;
       await command.waitForOutput('the finding', (_, stderr) =>
-        /finding +client without an id: It sets segment\.bytes/.test(stderr),
+        /finding +a client without an id set segment\.bytes/.test(stderr),
       );
     } finally {
       command.child.kill('SIGINT');

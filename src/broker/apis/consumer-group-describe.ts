@@ -68,7 +68,7 @@ function hideForbidden(exchange: RequestContext, group: DescribedGroup): Describ
     topics.map(({ topicName }) => topicName),
   );
   const describeFinding = (): string =>
-    `described group ${groupId} without permission to describe all its topics; Kafka responds with TOPIC_AUTHORIZATION_FAILED`;
+    `described group ${groupId} without permission to describe all its topics; Apache Kafka responds with TOPIC_AUTHORIZATION_FAILED`;
   if (errorCode === ErrorCode.NONE || !refusesLikeKafka(exchange, 'forbidden-group-topics', describeFinding))
     return group;
   return { groupId, errorCode, errorMessage: 'the group has topics that this client may not describe', members: [] };

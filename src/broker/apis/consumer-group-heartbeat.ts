@@ -117,7 +117,7 @@ function faultOfPattern(exchange: Exchange<typeof consumerGroupHeartbeat>): Faul
   const { subscribedTopicRegex: pattern } = exchange.request;
   if (pattern === null) return undefined;
   const describe = (): string =>
-    `subscribed to the expression ${pattern}; Kafka responds with INVALID_REGULAR_EXPRESSION`;
+    `subscribed to the expression ${pattern}; Apache Kafka responds with INVALID_REGULAR_EXPRESSION`;
   const isValid =
     isTopicPattern(pattern) &&
     !(topicPattern(pattern).isLenient && refusesLikeKafka(exchange, 'invalid-pattern', describe));

@@ -87,7 +87,7 @@ export const createTopicsHandler = defineHandler({
 function refuseTotal(context: RequestContext, total: number): Outcome | null {
   if (total <= MAX_REQUEST_PARTITIONS) return null;
   const describe = (): string =>
-    `It creates ${total} partitions in one request. Apache Kafka responds with POLICY_VIOLATION.`;
+    `created ${total} partitions in one request; Apache Kafka responds with POLICY_VIOLATION`;
   if (!refusesLikeKafka(context, 'too-many-partitions', describe)) return null;
   return { errorCode: ErrorCode.POLICY_VIOLATION, errorMessage: TOO_MANY_IN_REQUEST };
 }
@@ -133,7 +133,8 @@ function refuseGaps(context: RequestContext, { name, assignments }: RequestedTop
   const indexes = new Set(assignments.map(({ partitionIndex }) => partitionIndex));
   if (assignments.every((_, place) => indexes.has(place))) return null;
   const errorMessage = `the partitions of topic ${name} must be numbered from 0, without gaps`;
-  const describe = (): string => `Apache Kafka responds with INVALID_REPLICA_ASSIGNMENT: ${errorMessage}.`;
+  const describe = (): string =>
+    `created topic ${name} with gaps in its partitions; Apache Kafka responds with INVALID_REPLICA_ASSIGNMENT`;
   return refusesLikeKafka(context, 'partition-numbers', describe)
     ? { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT, errorMessage }
     : null;

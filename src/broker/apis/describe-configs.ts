@@ -17,7 +17,7 @@ import { settingsOfGroup } from './shared/group-configs.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { invalidRequest } from './shared/outcome.js';
 import { onceEach } from './shared/repeated-entries.js';
-import { settingsOf, synonymsOf } from './shared/topic-configs.js';
+import { settingsOf, synonymsOf, TOPIC_NAMES } from './shared/topic-configs.js';
 import { errorOfName } from './shared/topics.js';
 
 type Described = ResponseOf<typeof describeConfigs>['results'][number];
@@ -55,6 +55,9 @@ function describe(exchange: Exchange<typeof describeConfigs>, requested: Request
   const { resourceType, resourceName, configurationKeys: keys } = requested;
   const isWanted = ({ name }: { readonly name: string }): boolean =>
     keys === null || keys.length === 0 || keys.includes(name);
+  const documentationOf = (name = ''): { documentation: string | null } => ({
+    documentation: includeDocumentation ? (DOCUMENTATION[name] ?? null) : null,
+  });
   const resource = { resourceType, resourceName, errorMessage: '', configs: [] };
   const refusal = refuseOtherBroker(exchange, requested);
   if (refusal !== null) return { ...resource, ...refusal };
@@ -62,7 +65,13 @@ function describe(exchange: Exchange<typeof describeConfigs>, requested: Request
   if (kind !== undefined) {
     const settings = kind === 'broker' ? settingsOfBroker(broker, resourceName) : settingsOfGroup(broker, resourceName);
     if (settings === null) return { ...resource, errorCode: ErrorCode.INVALID_REQUEST };
-    const configs = settings.filter(isWanted).map((each) => (includeSynonyms ? each : { ...each, synonyms: [] }));
+    const configs = settings
+      .filter(isWanted)
+      .map((each) => ({
+        ...each,
+        ...(!includeSynonyms && { synonyms: [] }),
+        ...documentationOf(TOPIC_NAMES.get(each.name)),
+      }));
     return { ...resource, errorCode: ErrorCode.NONE, configs };
   }
   if (resourceType !== TOPIC_RESOURCE)
@@ -79,7 +88,7 @@ function describe(exchange: Exchange<typeof describeConfigs>, requested: Request
         .map((each) => ({
           ...each,
           synonyms: includeSynonyms ? synonymsOf(each) : [],
-          ...(includeDocumentation ? { documentation: DOCUMENTATION[each.name] ?? null } : {}),
+          ...documentationOf(each.name),
         }));
     },
   };

@@ -12,7 +12,7 @@ import { defineHandler, topLevelError } from './shared/handler.js';
 type Response = ResponseOf<typeof describeQuorum>;
 type Partition = Response['topics'][number]['partitions'][number];
 
-const SEVERAL = 'It describes several partitions of the quorum. Apache Kafka responds with UNKNOWN_TOPIC_OR_PARTITION.';
+const SEVERAL = 'described several partitions of the quorum; Apache Kafka responds with UNKNOWN_TOPIC_OR_PARTITION';
 const NOBODY = { leaderId: -1, leaderEpoch: -1, highWatermark: -1, currentVoters: [], observers: [] };
 
 export const describeQuorumHandler = defineHandler({

@@ -82,7 +82,7 @@ function refusesSession(exchange: Exchange<typeof joinGroup>): boolean {
   if (sessionTimeoutMs < (options.config?.['group.min.session.timeout.ms'] ?? MIN_SESSION_TIMEOUT_MS)) return true;
   return refusesLikeKafka(exchange, 'short-session-timeout', () => {
     const joined = `joined a group with a session timeout of ${sessionTimeoutMs} ms`;
-    return `${joined}; Kafka responds with INVALID_SESSION_TIMEOUT below ${least} ms (group.min.session.timeout.ms)`;
+    return `${joined}; Apache Kafka responds with INVALID_SESSION_TIMEOUT below ${least} ms (group.min.session.timeout.ms)`;
   });
 }
 

@@ -88,7 +88,7 @@ function refusalOf(exchange: Exchange<typeof metadata>): ErrorNumber {
   const problem = `a topic without a name, or with an id, in Metadata ${version}`;
   if (
     !isWrong ||
-    !refusesLikeKafka(exchange, 'unnamed-topic', () => `It asks for ${problem}. Apache Kafka fails the whole request.`)
+    !refusesLikeKafka(exchange, 'unnamed-topic', () => `asked for ${problem}; Apache Kafka fails the whole request`)
   )
     return ErrorCode.NONE;
   if (version < FIRST_VERSION_WITH_ID_FIELD) throw new MalformedMessage(problem);
@@ -97,7 +97,7 @@ function refusalOf(exchange: Exchange<typeof metadata>): ErrorNumber {
 
 function wantedOf(context: RequestContext, topics: readonly RequestedTopic[]): RequestedTopic[] {
   const byId = topics.filter(hasId);
-  const describe = (): string => 'It names some topics of a Metadata request by id. Apache Kafka ignores the others.';
+  const describe = (): string => 'named some topics of a Metadata request by id; Apache Kafka ignores the others';
   const isMixed = byId.length > 0 && byId.length < topics.length;
   return onceEach(isMixed && refusesLikeKafka(context, 'names-beside-ids', describe) ? byId : topics, keyOf);
 }

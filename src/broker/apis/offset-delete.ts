@@ -63,6 +63,6 @@ export const offsetDeleteHandler = defineHandler({
 
 function refusesOtherType(exchange: RequestContext): boolean {
   return refusesLikeKafka(exchange, 'offsets-of-active-group', () => {
-    return 'deleted offsets of a group whose members are not consumers; Kafka responds with NON_EMPTY_GROUP';
+    return 'deleted offsets of a group whose members are not consumers; Apache Kafka responds with NON_EMPTY_GROUP';
   });
 }

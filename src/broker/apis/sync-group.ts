@@ -44,6 +44,6 @@ function lacksProtocol(exchange: Exchange<typeof syncGroup>): boolean {
   const { protocolType, protocolName } = exchange.request;
   if (exchange.header.version < KNOWS_PROTOCOLS || (protocolType !== null && protocolName !== null)) return false;
   return refusesLikeKafka(exchange, 'sync-without-protocol', () => {
-    return 'sent SyncGroup 5 without the protocol and its type; Kafka responds with INCONSISTENT_GROUP_PROTOCOL';
+    return 'sent SyncGroup 5 without the protocol and its type; Apache Kafka responds with INCONSISTENT_GROUP_PROTOCOL';
   });
 }

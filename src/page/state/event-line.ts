@@ -27,6 +27,8 @@ function describe(event: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {
       return describeController(event);
     case 'health':
       return describeHealth(event);
+    case 'finding':
+      return { text: String(event['message']), tone: 'plain' };
     case 'node':
       return describeNode(event);
     case 'link':

@@ -2,7 +2,7 @@
 import { settingsKey } from '../../../metadata/model.js';
 import type { Broker } from '../../broker.js';
 import { BROKER_SETTINGS, brokerSetting, OWN_DEFAULTS, type BrokerSettingName } from '../../broker-settings.js';
-import { CHANGING_SETTINGS } from '../../changing-settings.js';
+import { CHANGING_SETTINGS, CLEANER_BACKOFF } from '../../changing-settings.js';
 import { defaultsForTopics, type DescribedSetting, type Synonym } from './topic-configs.js';
 
 /** Kafka's numbers for where a value comes from. */
@@ -20,6 +20,15 @@ const DEFAULTS_OF_KAFKA = new Map([
   ['group.initial.rebalance.delay.ms', '3000'],
 ]);
 
+const BACKOFF: DescribedSetting = {
+  name: CLEANER_BACKOFF,
+  value: '15000',
+  configSource: DEFAULT,
+  configType: LONG,
+  readOnly: false,
+  isSensitive: false,
+};
+
 interface BrokerSetting extends DescribedSetting {
   readonly synonyms: readonly Synonym[];
 }
@@ -29,7 +38,7 @@ export function settingsOfBroker(broker: Broker, id: string): BrokerSetting[] | 
   if (id !== '' && !broker.image.brokers.has(Number(id))) return null;
   const changed = changedSettings(broker, id);
   const names = new Set(changed.map(({ name }) => name));
-  const fixed = id === '' ? [] : [...optionsOf(broker, id), ...defaultsForTopics()];
+  const fixed = id === '' ? [] : [...optionsOf(broker, id), BACKOFF, ...defaultsForTopics()];
   const config = id === '' ? [] : configOf(broker);
   return [...changed, ...config, ...fixed.filter(({ name }) => !names.has(name)).map(withSynonym)];
 }

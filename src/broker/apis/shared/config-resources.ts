@@ -13,6 +13,7 @@ import { mapConcurrently } from './map-concurrently.js';
 import { invalidRequest, outcomeOf, type Outcome } from './outcome.js';
 import { LISTED_TWICE, splitRepeated } from './repeated-entries.js';
 import { refuseChanges } from './setting-checks.js';
+import { TOPIC_NAMES } from './topic-configs.js';
 import { TOPIC_NAME } from './topics.js';
 
 type Altered = ResponseOf<typeof alterConfigs>['responses'][number];
@@ -51,9 +52,11 @@ export function alterResources(
     if (refusal !== null) finish(refusal);
     else if (kind === undefined) alterTopic(exchange, alteration, validateOnly, finish);
     else {
-      const settings = changes.map(({ key, op, value }) => {
-        return { setting: key, value: op === 'delete' ? null : (value ?? null) };
-      });
+      const settings = changes
+        .filter(({ key }) => kind !== 'broker' || !isOnlyForTopics(key))
+        .map(({ key, op, value }) => {
+          return { setting: key, value: op === 'delete' ? null : (value ?? null) };
+        });
       changeSettings(broker, { kind, name: resourceName, changes: settings }, { validateOnly }, finish);
     }
   };
@@ -64,8 +67,9 @@ export function alterResources(
 function refusalOf(context: RequestContext, alteration: Alteration): Outcome | null {
   const { resourceType, resourceName, changes } = alteration;
   const kind = RESOURCE_KINDS[resourceType];
-  const isTwice = kind === undefined && new Set(changes.map(({ key }) => key)).size < changes.length;
-  if (isTwice) return invalidRequest('a setting is listed more than once');
+  const isTwice = new Set(changes.map(({ key }) => key)).size < changes.length;
+  if (isTwice && (kind === undefined || splitRepeated(context, changes, ({ key }) => key).repeated.length > 0))
+    return invalidRequest('a setting is listed more than once');
   if (changes.some(({ op, value }) => op !== 'delete' && value === undefined)) {
     return invalidRequest('the value of a setting must not be null');
   }
@@ -85,6 +89,11 @@ function refusalOf(context: RequestContext, alteration: Alteration): Outcome | n
   return null;
 }
 
+/** Kafka takes such a name for a broker, and it has no effect. */
+function isOnlyForTopics(name: string): boolean {
+  return TOPIC_SETTINGS.has(name) && !TOPIC_NAMES.has(name);
+}
+
 function isListSetting(name: string): boolean {
   const rule = TOPIC_SETTINGS.get(name)?.rule;
   return rule !== undefined && isList(rule);
@@ -98,7 +107,7 @@ export function refuseOtherBroker(
   const { id } = context.broker.options;
   if (resourceType !== BROKER_RESOURCE || resourceName === '' || resourceName === String(id)) return null;
   const describe = (): string =>
-    `It asks broker ${id} about the settings of another broker. Apache Kafka responds with INVALID_REQUEST.`;
+    `asked broker ${id} about the settings of another broker; Apache Kafka responds with INVALID_REQUEST`;
   return refusesLikeKafka(context, 'settings-of-other-broker', describe)
     ? invalidRequest(`this is broker ${id}; ask the broker itself`)
     : null;
@@ -130,7 +139,7 @@ function alterTopic(
 
 /** Kafka fails a whole request for settings if it does not know one of the types. */
 export function refusesTypes(context: RequestContext, types: readonly number[]): boolean {
-  const describe = (): string => 'It names an unknown type of resource. Apache Kafka fails the whole request.';
+  const describe = (): string => 'named an unknown type of resource; Apache Kafka fails the whole request';
   return (
     !types.every((type) => TYPES_OF_KAFKA.has(type)) && refusesLikeKafka(context, 'unknown-resource-type', describe)
   );

@@ -28,7 +28,7 @@ export function splitRepeated<Entry>(
 ): { readonly once: readonly Entry[]; readonly repeated: readonly (readonly [Entry, ...Entry[]])[] } {
   const groups = [...groupBy(entries, keyOf).values()];
   const describe = (): string =>
-    'It lists a topic or a resource twice in one request. Apache Kafka responds with INVALID_REQUEST.';
+    'listed a topic, a resource or a setting twice in one request; Apache Kafka responds with INVALID_REQUEST';
   if (groups.length === entries.length || !refusesLikeKafka(context, 'repeated-entry', describe))
     return { once: entries, repeated: [] };
   return {

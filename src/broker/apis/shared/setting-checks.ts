@@ -41,7 +41,7 @@ export function refuseChanges(
   if (problem !== undefined) return invalidConfig(problem);
   for (const { key, op } of changes) {
     const reason = op === 'delete' ? null : reasonOfKafka(key, settingText(config, key));
-    const describe = (): string => `It sets ${key}. Apache Kafka responds with INVALID_CONFIG: ${reason ?? ''}.`;
+    const describe = (): string => `set ${key}; Apache Kafka responds with INVALID_CONFIG: ${reason ?? ''}`;
     if (reason !== null && refusesLikeKafka(context, `setting-${key}`, describe)) return invalidConfig(reason);
   }
   return null;

@@ -99,6 +99,9 @@ export function synonymsOf({ name, value, configSource }: DescribedSetting): Syn
   return [...synonyms, { ...usual, source: DEFAULT }];
 }
 
+/** The topic setting to which each of these settings of brokers gives its default. */
+export const TOPIC_NAMES = new Map(Object.entries(BROKER_NAMES).map(([topicName, name]) => [name, topicName]));
+
 /** The defaults of topic settings as settings of a broker. */
 export function defaultsForTopics(): DescribedSetting[] {
   return [...TOPIC_SETTINGS].flatMap(([topicName, setting]) => {
