@@ -1,5 +1,6 @@
 /** OffsetCommit: stores the offsets of a consumer group. */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { offsetCommit } from '../../kafka/protocol/schemas/groups.js';
 import type { RefusedOffset } from '../../metadata/groups/operations.js';
 import { Operation } from '../security/access-rules.js';
@@ -17,7 +18,9 @@ export const offsetCommitHandler = defineHandler({
   api: offsetCommit,
   partitions: ['topics', 'partitions', 'partitionIndex'],
   authorize: ({ groupId }, access) =>
-    access.group(Operation.Read, groupId) || { topics: (topic) => access.topic(Operation.Read, topic) },
+    access.group(Operation.Read, groupId) || {
+      topics: (topic) => access.topic(Operation.Read, topic.topicId === NO_UUID ? topic.name : topic),
+    },
   errorResponse: errorForEachPartition,
   handle(exchange) {
     const { broker, request, respond, header } = exchange;

@@ -175,7 +175,7 @@ function topicsOf(broker: Broker, requested: readonly RequestedTopic[] | null, c
 /** A topic that the client has not named is left out, since the client must not learn of it. */
 function hideForbidden(access: Access, topics: readonly FetchedTopic[], areNamed: boolean): FetchedTopic[] {
   return topics.flatMap((topic): FetchedTopic[] => {
-    const errorCode = access.topic(Operation.Describe, topic);
+    const errorCode = access.topic(Operation.Describe, topic.topicId === NO_UUID ? topic.name : topic);
     if (errorCode === ErrorCode.NONE) return [topic];
     return areNamed ? [{ ...topic, partitions: topic.partitions.map((found) => refused(found, errorCode)) }] : [];
   });

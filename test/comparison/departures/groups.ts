@@ -21,6 +21,19 @@ export const departures: readonly Departure[] = [
   },
   { request: 'the heartbeat interval of KIP-848', kafka: '5 seconds', here: '500 ms', reason: 'tests need not wait' },
   {
+    request: 'a KIP-848 member without topics joins just after another has left',
+    kafka: 'may give it a target in the topics of the others',
+    here: 'gives it none',
+    reason: 'nobody would read those partitions',
+    matches: ({ api, path, responses: [kafka] }) =>
+      api === 'ConsumerGroupDescribe' &&
+      path.includes('targetAssignment') &&
+      /"subscribedTopicNames":\[\],[^{]*\{[^{]*\},"targetAssignment":\{"topicPartitions":\[\{/.test(
+        JSON.stringify(kafka),
+      ),
+    endsRun: true,
+  },
+  {
     request: 'a regular expression with `{01}`, or a repetition after flags',
     kafka: 'reads `{01}` as text, and repeats what precedes the flags',
     here: 'reads a count, and repeats nothing',
