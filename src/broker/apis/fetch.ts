@@ -146,7 +146,8 @@ function whenDue<Wanted extends WantedPartition>(
   const look = (): boolean => {
     if (!isOpen) return true;
     const reads = plan(exchange, wanted());
-    const open = reads.filter((read) => !known.has(read.wanted));
+    // Kafka notices a negative limit only when it reads.
+    const open = reads.filter((read) => !known.has(read.wanted) && read.errorCode !== ErrorCode.UNKNOWN_SERVER_ERROR);
     const hasRolled = open.some((read) => beginsSegment(read) && !hadMessages.has(read.wanted));
     if (!hasRolled && !isEnough(open, minBytes)) return false;
     stop();

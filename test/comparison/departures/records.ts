@@ -1,4 +1,5 @@
 /** Departures in producing and fetching. */
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import type { Departure } from '../departure.js';
 
 export const departures: readonly Departure[] = [
@@ -25,6 +26,11 @@ export const departures: readonly Departure[] = [
     kafka: '`INVALID_RECORD`',
     here: '`UNKNOWN_SERVER_ERROR`',
     reason: 'a frame is decompressed before its records are read',
+    matches: ({ api, kafka, here, request }) =>
+      api === 'Produce' &&
+      kafka === ErrorCode.INVALID_RECORD &&
+      here === ErrorCode.UNKNOWN_SERVER_ERROR &&
+      /"compression":1,[^[]*"messages":"malformed"/.test(JSON.stringify(request)),
   },
   {
     request: 'sizes and the largest timestamp after DeleteRecords',
