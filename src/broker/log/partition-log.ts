@@ -202,6 +202,11 @@ export class PartitionLog {
     this.#flushing.count(header.baseOffset, settings);
   }
 
+  /** See `Rolling.offer`. */
+  offer(header: BatchHeader, settings: RollingSettings): void {
+    this.#rolling?.offer(header, settings);
+  }
+
   /** Must be called regularly, for the settings that depend on the clock. */
   look(unixMs: number, settings: WriteSettings): void {
     this.#rolling?.look(unixMs);

@@ -31,6 +31,7 @@ export class Rolling {
   #indexedTimestamp = -1;
   #firstLookAt: number | null = null;
   #ageMs = 0;
+  #isFull = false;
 
   /** As in Kafka, a change of the index settings applies from the next segment on. */
   constructor(segment: Segment, { index = { bytes: Infinity, intervalBytes: Infinity } }: RollingSettings) {
@@ -45,10 +46,16 @@ export class Rolling {
   hasRoomFor({ bytes, maxTimestamp }: BatchHeader, settings: RollingSettings): boolean {
     const { segment } = this;
     if (segment.bytes === 0) return true;
+    if (this.#isFull) return false;
     const { segmentBytes, segmentMs, segmentJitterMs = 0 } = settings;
     const ageMs = segment.firstTimestamp < 0 ? this.#ageMs : maxTimestamp - segment.firstTimestamp;
     const isYoung = ageMs <= segmentMs - Math.floor(this.#jitter * Math.min(segmentJitterMs, segmentMs));
     return isYoung && segment.bytes + bytes <= segmentBytes && this.#freeOffsetEntries > 0 && this.#freeTimeEntries > 0;
+  }
+
+  /** Kafka closes the segment before it looks at sequence numbers, so a batch that is not written may close it too. */
+  offer(header: BatchHeader, settings: RollingSettings): void {
+    this.#isFull = !this.hasRoomFor(header, settings);
   }
 
   /** Must be called after each batch that the segment has taken. */

@@ -176,6 +176,7 @@ export class Leadership {
     const { stampsOnAppend } = this.#state;
     const header = must(readHeader(batch), 'a batch');
     const verdict = this.#log.producers.judge(header);
+    if (verdict.kind !== 'new' && !stampsOnAppend) this.#log.offer(header, this.#state);
     if (verdict.kind === 'outOfOrder') return ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER;
     if (verdict.kind === 'staleEpoch') return ErrorCode.INVALID_PRODUCER_EPOCH;
     if (verdict.kind === 'repeated') return { ...verdict, logAppendTimeMs: verdict.maxTimestamp };
