@@ -48,7 +48,10 @@ function handleAllowedEntries(handler: Handler, exchange: Exchange<Api>, checks:
   // In some requests, an empty list means everything.
   const isAllRefused = refusals.length > 0 && Object.keys(checks).every((list) => listIn(rest, list).length === 0);
   if (isAllRefused && handler.handlesEmptyRest !== true) respond({});
-  else handler.handle({ ...exchange, request: rest, respond });
+  else if (isAllRefused) {
+    const emptied = Object.fromEntries(Object.keys(checks).map((list) => [list, []]));
+    handler.handle({ ...exchange, request: rest, respond: (response) => respond({ ...response, ...emptied }) });
+  } else handler.handle({ ...exchange, request: rest, respond });
 }
 
 /** Appends the entries of error responses to the lists of the response to the rest of the request. */
