@@ -2,11 +2,20 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
-import { alterClientQuotas, describeClientQuotas } from '../../src/kafka/protocol/schemas/quotas.js';
-import { createAcls, describeAcls } from '../../src/kafka/protocol/schemas/security.js';
 import { withCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import { ask, endTxn, ErrorCode, initProducerId, NO_UUID, txnOffsetCommit } from '../support/kafka-client.js';
+import {
+  alterClientQuotas,
+  ask,
+  createAcls,
+  describeAcls,
+  describeClientQuotas,
+  endTxn,
+  ErrorCode,
+  initProducerId,
+  NO_UUID,
+  txnOffsetCommit,
+} from '../support/kafka-client.js';
 
 const test = suite('findings about transactions and security');
 
