@@ -48,13 +48,18 @@ export const createTopicsHandler = defineHandler({
       else candidates.push(topic);
     }
     const total = candidates.reduce((sum, topic) => sum + Math.max(0, partitionsOf(topic, broker)), 0);
+    const excess = refuseTotal(exchange, total);
+    if (excess !== null) {
+      respond({ topics: request.topics.map(({ name }) => refused(name, excess)) });
+      return;
+    }
     const reservation = new PartitionReservation(broker);
     for (const topic of candidates) {
       const { name } = topic;
       const isNew = broker.image.findTopic(name) === undefined;
       const fault = refusalOf(exchange, topic) ?? (isNew ? reservation.take(partitionsOf(topic, broker)) : null);
       // A fault of the name comes first. By itself it is left to the store, whose metadata may be newer.
-      const refusal = refuseTotal(exchange, total) ?? (fault && (nameRefusal(broker, name) ?? fault));
+      const refusal = fault && (nameRefusal(broker, name) ?? fault);
       if (refusal === null) wanted.push({ ...newTopicOf(topic, broker), ...AS_IN_KAFKA });
       else results.set(name, refused(name, refusal));
     }

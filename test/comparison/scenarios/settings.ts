@@ -25,7 +25,6 @@ const BROKER_KEYS = [
   'log.retention.hours',
   'log.segment.bytes',
   'broker.rack',
-  'log.cleaner.backoff.ms',
   'node.id',
   'default.replication.factor',
   'unknown',
