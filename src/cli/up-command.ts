@@ -152,13 +152,13 @@ function addEmbeddedOptions(command: Command): Command {
 }
 
 function embeddedRequest(options: ParsedUpOptions): UpRequest {
-  const { nodes = null, data = null, durability = 'fsync', wipe, check = false, strict = false } = options;
+  const { nodes = null, data = null, durability = 'fsync', wipe, check = false } = options;
   const foreign = givenEtcdFlag(options);
   if (foreign !== undefined) throw usageError(`${foreign} requires --engine etcd`);
   if (check && nodes !== null) checkSurvivors(nodes);
   if (data === null && options.durability !== undefined) throw usageError('--durability requires --data');
   if (data === null && wipe.length > 0) throw usageError('--wipe requires --data');
-  const security = securityFiles(options);
+  const [strict, security] = [options.strict === true, securityFiles(options)];
   return { command: 'up', ...workOf(options), nodes, data, durability, wipe, check, strict, security };
 }
 

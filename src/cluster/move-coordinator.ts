@@ -2,7 +2,6 @@
 import { isServing } from '../broker/coordinators.js';
 import { ClusterError, invalid } from '../errors.js';
 import type { KafkaClient } from '../kafka/client/client.js';
-import { findCoordinator } from '../kafka/protocol/schemas/groups.js';
 import { COORDINATOR_KINDS, coordinatorResource, type CoordinatorKind } from '../metadata/resource-settings.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readOptions } from '../store/options.js';
@@ -19,10 +18,9 @@ export interface Move {
 
 export function moveCoordinator(terms: MessageTerms, store: MetadataStore, move: Move): Promise<number> {
   const [kind, key] = readTarget(move.target);
-  const request = { key, keyType: COORDINATOR_KINDS.indexOf(kind), coordinatorKeys: [] };
   /** Null: that broker does not respond. */
   const findAt = (client: KafkaClient, id: number | null): Promise<number | null> =>
-    client.ask(id, findCoordinator, request).then(
+    client.findCoordinator(key, COORDINATOR_KINDS.indexOf(kind), id).then(
       ({ nodeId }) => nodeId,
       () => null,
     );

@@ -4,8 +4,7 @@
  */
 import { invalid } from '../errors.js';
 import { unknownName } from '../known-names.js';
-import type { Claims } from '../metadata/groups/claims.js';
-import type { TopicPartitions } from '../metadata/groups/operations.js';
+import type { Claims, TopicPartitions } from '../metadata/groups/operations.js';
 import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../metadata/groups/queries.js';
 import { topicConfigOf } from '../metadata/kafka-settings.js';
 import type {
@@ -424,7 +423,7 @@ function readConfig(given: unknown): unknown {
       extra[name] = textOf(value);
     } else {
       if (field in config) throw invalid(`the topic setting ${field} is given twice, also by its name in Kafka`);
-      const { exactValues, ...typed } = field === name ? { [field]: value } : typedSetting(name, field, textOf(value));
+      const { exactValues, ...typed } = typedSetting(name, field, value);
       Object.assign(config, typed);
       Object.assign(exact, exactValues);
     }
@@ -435,7 +434,9 @@ function readConfig(given: unknown): unknown {
 }
 
 /** Converts a text to the type of our own field. */
-function typedSetting(name: string, field: string, text: unknown): Record<string, unknown> {
+function typedSetting(name: string, field: string, value: unknown): Record<string, unknown> {
+  if (field === name) return { [field]: value };
+  const text = textOf(value);
   try {
     return typeof text === 'string' ? topicConfigOf([[name, text]]) : { [field]: text };
   } catch {

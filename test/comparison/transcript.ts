@@ -88,12 +88,7 @@ type Found = readonly [path: string, kafka: Json | undefined, here: Json | undef
 
 /** A path names fields only, such as `topics.partitions.errorCode`. Lists of different lengths differ as a whole. */
 function* compare(kafka: Json | undefined, here: Json | undefined, path: string): Generator<Found, void, void> {
-  if (
-    isList(kafka) &&
-    isList(here) &&
-    kafka.length === here.length &&
-    kafka.every((each) => typeof each === 'object')
-  ) {
+  if (isList(kafka) && isList(here) && haveSameShape(kafka, here)) {
     for (const [place, each] of kafka.entries()) yield* compare(each, here[place], path);
   } else if (isStructure(kafka) && isStructure(here)) {
     for (const name of Object.keys({ ...kafka, ...here })) {
@@ -102,6 +97,10 @@ function* compare(kafka: Json | undefined, here: Json | undefined, path: string)
       yield* compare(kafka[name], here[name], path === '' ? name : `${path}.${name}`);
     }
   } else if (JSON.stringify(kafka) !== JSON.stringify(here)) yield [path, kafka, here];
+}
+
+function haveSameShape(kafka: readonly Json[], here: readonly Json[]): boolean {
+  return kafka.length === here.length && kafka.every((each) => typeof each === 'object');
 }
 
 function isList(value: Json | undefined): value is readonly Json[] {

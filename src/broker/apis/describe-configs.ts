@@ -65,13 +65,11 @@ function describe(exchange: Exchange<typeof describeConfigs>, requested: Request
   if (kind !== undefined) {
     const settings = kind === 'broker' ? settingsOfBroker(broker, resourceName) : settingsOfGroup(broker, resourceName);
     if (settings === null) return { ...resource, errorCode: ErrorCode.INVALID_REQUEST };
-    const configs = settings
-      .filter(isWanted)
-      .map((each) => ({
-        ...each,
-        ...(!includeSynonyms && { synonyms: [] }),
-        ...documentationOf(TOPIC_NAMES.get(each.name)),
-      }));
+    const configs = settings.filter(isWanted).map((each) => ({
+      ...each,
+      ...(!includeSynonyms && { synonyms: [] }),
+      ...documentationOf(TOPIC_NAMES.get(each.name)),
+    }));
     return { ...resource, errorCode: ErrorCode.NONE, configs };
   }
   if (resourceType !== TOPIC_RESOURCE)

@@ -156,14 +156,22 @@ export class KafkaClient {
     return typeof leaders === 'string' ? NO_LEADER : (leaders[partition] ?? NO_LEADER);
   }
 
+  /** `keyType`: 0 for a group, 1 for a transactional id. `broker` null: asks any. */
+  findCoordinator(
+    key: string,
+    keyType = 0,
+    broker: number | null = null,
+  ): Promise<BrokerAddress & { readonly errorCode: number }> {
+    return this.ask(broker, findCoordinator, { key, keyType, coordinatorKeys: [] });
+  }
+
   /** As `askAny`, but asks the broker that coordinates the consumer group. */
   async askCoordinator<Answer extends { readonly errorCode: number }>(
     group: string,
     ask: (coordinator: number) => Promise<Answer>,
   ): Promise<Answer> {
     return this.askAny(`group ${group}`, async () => {
-      const request = { key: group, coordinatorKeys: [] };
-      const found = await this.ask(null, findCoordinator, request);
+      const found = await this.findCoordinator(group);
       if (found.errorCode !== ErrorCode.NONE) return found as unknown as Answer;
       this.#transport.learn?.([found]);
       return ask(found.nodeId);

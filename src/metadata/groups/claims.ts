@@ -8,16 +8,7 @@ import type { InputReader } from '../input-reader.js';
 import { readInstanceId, readName } from './group-input.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
 import { isConsumerGroup, type Group } from './group-record.js';
-
-export interface Claims {
-  instanceId?: string;
-  protocolType?: string;
-  protocol?: string;
-  /** The request has a version that only members of the classic protocol may use. */
-  isClassic?: boolean;
-  /** No other member has its instance id. */
-  isFirst?: boolean;
-}
+import type { Claims } from './operations.js';
 
 export function readClaims(given: InputReader): Claims {
   if (given.rules < 11 || !given.has('claims')) return {};

@@ -14,7 +14,7 @@ import { readPlace, type PartitionPlace } from '../partition-operations.js';
 import { topicIdOf } from '../topic-id.js';
 import { topicNotFound } from '../topic-operations.js';
 import { dropPending } from '../transactions/pending-offsets.js';
-import { readClaims, refuseInstance, refuseVersion, type Claims } from './claims.js';
+import { readClaims, refuseInstance, refuseVersion } from './claims.js';
 import { findGroup, putGroup } from './group-image.js';
 import {
   groupNotFound,
@@ -30,7 +30,7 @@ import {
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
 import { emptyGroup, GroupRecord, isConsumerGroup, type Group } from './group-record.js';
 import { findOffset, NO_OFFSETS, withOffsets, withoutOffsets, type CommittedOffset } from './offsets.js';
-import type { RefusedOffset } from './operations.js';
+import type { Claims, RefusedOffset } from './operations.js';
 import { lookUpIn } from './partition-sets.js';
 import { heldSince } from './reconciliation.js';
 import { subscribedTopics } from './server-assignment.js';

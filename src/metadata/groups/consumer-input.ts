@@ -10,7 +10,8 @@ import {
 } from '../limits.js';
 import { isTopicId } from '../topic-id.js';
 import type { Assignment } from './assignors.js';
-import { readClaims, type Claims } from './claims.js';
+import { readClaims } from './claims.js';
+import type { Claims } from './operations.js';
 import { ASSIGNOR_NAMES } from './consumer-groups.js';
 import { limitOf, readClient, readGroupId, readInstanceId, readName } from './group-input.js';
 import type { ConsumerMember, GroupMember } from './group-member.js';

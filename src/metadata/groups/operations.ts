@@ -3,9 +3,19 @@
  * controller proposes as time passes. Types only. For ids and limits see `group-input.ts` and `../limits.ts`.
  */
 import type { ErrorValue } from '../../errors.js';
-import type { Claims } from './claims.js';
 import type { GroupMember } from './group-member.js';
 import type { CommittedOffset } from './offsets.js';
+
+/** What a Kafka client says about itself besides its member id: `claims.ts`. */
+export interface Claims {
+  instanceId?: string;
+  protocolType?: string;
+  protocol?: string;
+  /** The request has a version that only members of the classic protocol may use. */
+  isClassic?: boolean;
+  /** No other member has its instance id. */
+  isFirst?: boolean;
+}
 
 /**
  * Answer: `{ memberId }`, which is the given id, or a new one for ''. `await_join` returns the rest. Creates the group

@@ -1,5 +1,5 @@
 /** The queries about consumer groups and the types of their answers. `answer-group-query.ts` answers them. */
-import type { Claims } from './claims.js';
+import type { Claims } from './operations.js';
 import type { ConsumerMember, GroupMember } from './group-member.js';
 import type { GroupState, SubscribedTopic } from './group-record.js';
 import type { CommittedOffset } from './offsets.js';
