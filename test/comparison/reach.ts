@@ -1,5 +1,6 @@
 /** Counts what sequences have reached. */
 import { APIS } from '../../src/broker/apis/handlers.js';
+import { oldestInKafka } from '../../src/broker/apis/shared/old-versions.js';
 import { errorsIn } from './sequence.js';
 import type { Observation } from './transcript.js';
 
@@ -23,10 +24,10 @@ export class Reach {
     }
   }
 
-  /** The versions of APIs that no request has had. */
+  /** The versions of strict brokers that no request has had. */
   get missed(): string[] {
-    const labels = [...APIS.values()].flatMap(({ name, oldest, newest }) =>
-      Array.from({ length: newest - oldest + 1 }, (_, place) => `${name} ${oldest + place}`),
+    const labels = [...APIS.values()].flatMap((api) =>
+      Array.from({ length: api.newest + 1 }, (_, version) => `${api.name} ${version}`).slice(oldestInKafka(api)),
     );
     return labels.filter((label) => !this.#labels.has(label));
   }

@@ -2,6 +2,7 @@
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { loadDepartures } from './departure.js';
+import { Reach } from './reach.js';
 import { readRecordings } from './recordings.js';
 import { loadScenarios } from './scenario.js';
 import { inLanes, runSequence, scriptOf } from './sequence.js';
@@ -39,5 +40,11 @@ for (const scenario of scenarios) {
     );
   });
 }
+
+test('the recordings have every API in every version', () => {
+  const reach = new Reach();
+  for (const { responses } of scenarios.flatMap(readRecordings)) reach.add(responses);
+  assert.equal(reach.missed, []);
+});
 
 test.run();
