@@ -12,7 +12,9 @@ export class Reach {
   readonly #labels = new Set<string>();
   readonly #pairs = new Set<string>();
 
-  add(observations: readonly Observation[]): void {
+  /** Returns the pairs of API and error code that are new. */
+  add(observations: readonly Observation[]): string[] {
+    const known = this.#pairs.size;
     this.#sequences += 1;
     for (const [label, response] of observations) {
       const [api = ''] = label.split(' ');
@@ -22,6 +24,7 @@ export class Reach {
       const errors = errorsIn(response);
       for (const code of errors.length === 0 ? [0] : errors) if (code !== 'closed') this.#pairs.add(`${api} ${code}`);
     }
+    return [...this.#pairs].slice(known);
   }
 
   /** The versions of strict brokers that no request has had. */

@@ -1,5 +1,5 @@
 /**
- * The files in `recordings`. `NAME.jsonl` has the kept scripts of a scenario, each of which once showed a difference.
+ * The files in `recordings`. `NAME.jsonl` has the kept scripts of a scenario, which once showed a difference or a new error.
  * `NAME.json.br` has these and the first seeds with the responses of Apache Kafka.
  */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
@@ -8,7 +8,7 @@ import type { Scenario, Step } from './scenario.js';
 import type { Observation } from './transcript.js';
 
 export interface Script {
-  /** A seed, or the difference that the script showed. */
+  /** A seed, or why the script was kept. */
   readonly title: string;
   readonly steps: readonly Step[];
 }

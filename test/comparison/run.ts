@@ -6,7 +6,7 @@ import { findKafkaJars } from '../support/kafka-jars.js';
 import { loadDepartures } from './departure.js';
 import { MAX_LANES } from './names.js';
 import { Reach } from './reach.js';
-import { keepScript, readScripts, writeRecordings, type Recording } from './recordings.js';
+import { keepScript, readRecordings, readScripts, writeRecordings, type Recording } from './recordings.js';
 import { drawSequence, loadScenarios, type Scenario } from './scenario.js';
 import { Search, type Compared } from './search.js';
 import { inLanes, scriptOf, signatureOf } from './sequence.js';
@@ -39,7 +39,7 @@ const command = new Command('npm run compare --')
   )
   .option('--lanes <count>', 'how many run at once', countUpTo(MAX_LANES), 6)
   .option('--no-shrink', 'show only the last request of each difference')
-  .option('--keep', 'add the shrunk scripts to those that are recorded')
+  .option('--keep', 'keep the shrunk scripts for recording, and sequences that reach a new error')
   .option('--record', "record Kafka's responses for npm test instead")
   .option('--serve', 'only start Kafka for --kafka, until Ctrl-C')
   .option('--kafka <addresses>', 'use the Kafka of --serve')
@@ -80,7 +80,8 @@ async function explore(search: Search): Promise<Map<string, Compared & { readonl
     seed: options.seed + place,
   }));
   const found = new Map<string, Compared & { readonly seed: number }>();
-  const reach = new Reach();
+  const [reach, recorded] = [new Reach(), new Reach()];
+  if (options.keep) for (const { responses } of all.flatMap(readRecordings)) recorded.add(responses);
   const counts = { done: 0, differing: 0, unrepeatable: [] as string[] };
   await inLanes(items, options.lanes, async ({ scenario, seed }, lane) => {
     const sequence = { scenario, steps: drawSequence(scenario, seed) };
@@ -90,8 +91,12 @@ async function explore(search: Search): Promise<Map<string, Compared & { readonl
         throw new Error(`${scenario.name} --seed ${seed} could not be run`, { cause });
       });
     reach.add(compared.here.observations);
+    const pairs = options.keep && !compared.isUnrepeatable ? recorded.add(compared.here.observations) : [];
+    if (pairs.length > 0) keepScript(scenario, { title: `reaches ${pairs.join(', ')}`, steps: sequence.steps });
     for (const signature of compared.here.differences.map(signatureOf)) {
-      if (!found.has(signature)) found.set(signature, { ...compared, seed });
+      if (found.has(signature)) continue;
+      found.set(signature, { ...compared, seed });
+      console.error(`${scenario.name} --seed ${seed} differs: ${signature}`);
     }
     if (compared.isUnrepeatable) counts.unrepeatable.push(`${scenario.name} ${seed}`);
     counts.differing += Math.sign(compared.here.differences.length);

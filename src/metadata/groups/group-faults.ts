@@ -33,8 +33,16 @@ function findGroupFault(group: Group): string | undefined {
 export function findGenerationFault(before: Group, after: Group): string | undefined {
   if (![...after.members].some(({ memberId }) => before.members.find(memberId) !== undefined)) return undefined;
   const rebalanced = before.state === 'PreparingRebalance' || !haveSameMembers(before, after);
-  const least = before.generation + (hasGeneration(after) && rebalanced ? 1 : 0);
+  const least = before.generation + (hasGeneration(after) && rebalanced && !hasIdleNewcomer(before, after) ? 1 : 0);
   return after.generation < least ? `generation ${after.generation} follows ${before.generation}` : undefined;
+}
+
+/** As in Kafka, a consumer that subscribes to nothing joins without a new generation. */
+function hasIdleNewcomer({ members }: Group, after: Group): boolean {
+  return [...after.members].some(
+    ({ memberId, consumer }) =>
+      members.find(memberId) === undefined && consumer?.topics.length === 0 && !consumer.pattern,
+  );
 }
 
 /** A static member counts as the same under another id. */

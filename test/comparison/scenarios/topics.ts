@@ -121,7 +121,10 @@ const grow = operation(
     topics: listOf(
       fc.record({
         name,
-        added: mostly(assignment, [] as (readonly number[])[]),
+        added: fc.oneof(
+          { weight: 4, arbitrary: assignment },
+          { weight: 1, arbitrary: fc.constant<(readonly number[])[]>([]) },
+        ),
         count: mostly(fc.constant(null), 0, -1, 2, 5),
         isPlaced: rarely,
       }),
@@ -304,6 +307,6 @@ export const scenarios = [
     opening: ['start'],
     closing: ['describeAll'],
     length: [6, 18],
-    recordedSeeds: 25,
+    recordedSeeds: 35,
   }),
 ];

@@ -5,6 +5,7 @@
 import { OFFSETS_RETENTION_MS } from '../../../src/metadata/limits.js';
 import type { MetadataDump } from '../../../src/metadata/dump.js';
 import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
+import { eachTransaction } from '../../../src/metadata/transactions/transaction-image.js';
 import type { Random } from '../../../src/random.js';
 import { drawInteger } from '../../../src/random.js';
 
@@ -27,6 +28,8 @@ export function knownValues(machine: MetadataMachine, random: Random): KnownValu
   for (const replicas of [[1], [3], FIRST_IDS.slice(0, 2)]) learn({ replicas });
   learnPlace(dump, random, learn);
   learnGroup(dump, random, learn);
+  const { transactionalId, producerId, producerEpoch } = oneOf([...eachTransaction(machine.image())], random) ?? {};
+  learn({ transactionalId, producerId, producerEpoch });
   return known;
 }
 

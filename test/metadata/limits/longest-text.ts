@@ -3,7 +3,7 @@ import * as limits from '../../../src/metadata/limits.js';
 import { MAX_LONG } from '../../../src/metadata/setting-values.js';
 import { TOPIC_SETTINGS } from '../../../src/metadata/topic-settings.js';
 import type { Random } from '../../../src/random.js';
-import { drawFraction, drawInteger } from '../../../src/random.js';
+import { drawChance, drawFraction, drawInteger } from '../../../src/random.js';
 
 /**
  * Plain characters, characters that JSON escapes, control characters, line ends, characters of two to four bytes, and
@@ -26,6 +26,8 @@ const CHARACTERS = [
   '\udc00',
 ];
 const LONGEST = 70_000;
+/** Every reader copies an id of 32,767 characters many times, so most texts end at a lower limit. */
+const LONGEST_SHARE = 0.1;
 const LENGTHS = [0, 1, ...Object.values(limits).filter((limit) => limit > 1 && limit < LONGEST)].sort((a, b) => b - a);
 
 const PORT = ':65535';
@@ -59,8 +61,11 @@ function longestList(): string {
 /** The longest text that `fits` accepts in a randomly drawn form, or else the value of a setting. */
 export function longestText(fits: (text: string) => boolean, random: Random): string {
   const forms = FORMS.map((form) => ({ form, place: drawFraction(random) })).sort((a, b) => a.place - b.place);
+  const lengths = drawChance(random, LONGEST_SHARE)
+    ? LENGTHS
+    : LENGTHS.filter((length) => length <= limits.MAX_PATTERN_LENGTH);
   for (const { form } of forms) {
-    for (const length of LENGTHS) {
+    for (const length of lengths) {
       const text = form(length);
       if (text !== '' && fits(text)) return text;
     }
