@@ -56,6 +56,12 @@ export const departures: readonly Departure[] = [
     endsRun: true,
   },
   {
+    request: 'ElectLeaders that lists a partition twice',
+    kafka: 'raises its leader epoch twice',
+    here: 'once',
+    reason: 'there is one election, and clients only compare epochs',
+  },
+  {
     request: 'ListConfigResources of the loggers of brokers',
     kafka: 'every broker',
     here: 'none',

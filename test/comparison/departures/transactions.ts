@@ -29,6 +29,22 @@ export const departures: readonly Departure[] = [
     endsRun: true,
   },
   {
+    request: 'Fetch with `read_committed` that a limit cuts short',
+    kafka: 'may also list aborted transactions after its last message',
+    here: 'only those that begin before its end',
+    reason: 'a consumer needs the others only with their messages',
+    matches: ({ path, kafka, here, responses: [, response] }) => {
+      if (!path.endsWith('abortedTransactions') || !Array.isArray(kafka) || !Array.isArray(here)) return false;
+      const offsets = Array.from(JSON.stringify(response).matchAll(/"lastOffset":(\d+)/g), ([, offset]) =>
+        Number(offset),
+      );
+      const needed = (kafka as { firstOffset: number }[]).filter(
+        ({ firstOffset }) => firstOffset <= Math.max(...offsets),
+      );
+      return JSON.stringify(needed) === JSON.stringify(here);
+    },
+  },
+  {
     request: 'ApiVersions',
     kafka: 'AddPartitionsToTxn up to version 5',
     here: 'up to version 3',

@@ -255,7 +255,11 @@ const elect = operation(
     version: versionOf(electLeaders),
     broker,
     electionType: mostly(fc.constant(0), 1, 1, 2),
-    topicPartitions: listOf(fc.record({ topic: name, partitions: listOf(partition) })),
+    // A repeated partition is a listed departure.
+    topicPartitions: fc.uniqueArray(
+      fc.record({ topic: name, partitions: fc.uniqueArray(partition, { minLength: 1, maxLength: 2 }) }),
+      { maxLength: 2, selector: ({ topic }) => topic },
+    ),
   }),
   (clients, { version, broker, ...request }) => clients.ask(electLeaders, version, request, { broker }),
 );
