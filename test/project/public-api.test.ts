@@ -92,6 +92,7 @@ const types = [
   'EtcdRefusal',
   'EtcdStatus',
   'FileFormat',
+  'Finding',
   'GroupApi',
   'GroupDescription',
   'GroupHeartbeat',

@@ -90,7 +90,9 @@ test(
     const bad = [undefined, null, 5, '', [], {}, { groupId: 5 }, { groupId: '' }, throwing] as never[];
     for (const each of bad) {
       const calls = [groups.join(each), groups.sync(each), groups.leave(each), groups.commitOffsets(each)];
-      for (const call of [...calls, groups.delete(each)]) await rejection(call, 'InvalidArgument');
+      // As in Kafka, the group without a name can have offsets, and be deleted.
+      if ((each as unknown) !== '') calls.push(groups.delete(each));
+      for (const call of calls) await rejection(call, 'InvalidArgument');
     }
     await rejection(groups.join(joining, { timeoutMs: -1 }), 'InvalidArgument');
     await rejection(groups.join({ ...joining, sessionTimeoutMs: 1_800_001 }), 'InvalidArgument');
