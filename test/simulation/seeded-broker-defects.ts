@@ -202,7 +202,7 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
     row: 92,
     name: 'the epochs of an empty partition are unknown',
     file: 'broker/replication/leadership',
-    text: ' || end.epoch === -1',
+    text: ' || hasNoMessages',
     replacement: '',
   },
   {

@@ -140,9 +140,10 @@ export class Leadership {
   endOf(epoch: number): EpochEnd {
     if (epoch === -1 || epoch > this.epoch) return { epoch: -1, endOffset: -1 };
     const end = this.#log.endOf(epoch);
+    const endOffset = Math.max(end.endOffset, this.#log.startOffset);
     // Kafka forgets the epochs of deleted messages.
-    if (end.endOffset <= this.#log.startOffset) return { epoch, endOffset: this.#log.startOffset };
-    return epoch === this.epoch || end.epoch === -1 ? { epoch, endOffset: end.endOffset } : end;
+    const hasNoMessages = end.epoch === -1 || endOffset === this.#log.startOffset;
+    return epoch === this.epoch || hasNoMessages ? { epoch, endOffset } : end;
   }
 
   /** The offset before which no running replica has messages. */
