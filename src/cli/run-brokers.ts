@@ -33,19 +33,15 @@ function counted(number: number): string {
   return number.toLocaleString('en-US');
 }
 
-/**
- * Starts each broker at the port that belongs to its id, or at the next free port after them all. With `isDrill`, each
- * gets any free port: no client needs to find it, and while the drill has a broker down, another `up` may take its
- * port.
- */
+/** Starts each broker at the port that belongs to its id, or at the next free port after them all. */
 export async function runBrokers(
   cluster: Pick<Cluster, 'addBroker'>,
   brokers: readonly OwnBroker[],
-  isDrill: boolean,
+  hasFreePorts: boolean,
 ): Promise<void> {
   let next = FIRST_PORT + Math.max(0, ...brokers.map(({ id }) => id));
   const run = async ({ id, rack = '' }: OwnBroker): Promise<void> => {
-    for (let port = isDrill ? 0 : FIRST_PORT + id - 1; port <= MAX_PORT; port = next++) {
+    for (let port = hasFreePorts ? 0 : FIRST_PORT + id - 1; port <= MAX_PORT; port = next++) {
       try {
         await cluster.addBroker({ id, rack, port });
         return;

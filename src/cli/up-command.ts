@@ -34,15 +34,13 @@ export interface UpWork {
   listen: ListenAddress | null;
   token: string | null;
   readOnly: boolean;
-  output: OutputFormat;
   /** Null: no logging. */
   logLevel: LogLevel | null;
   timeoutMs: number;
 }
 
-/** For Raft nodes in this process. */
-export interface UpRequest extends UpWork {
-  command: 'up';
+/** A cluster with Raft nodes in this process. */
+export interface ClusterRequest extends UpWork {
   /** Null: as stored, or the default. */
   nodes: number | null;
   /** Null: the cluster stays in memory. */
@@ -50,17 +48,33 @@ export interface UpRequest extends UpWork {
   durability: 'fsync' | 'os';
   /** The nodes whose files are deleted before they start. */
   wipe: number[];
-  check: boolean;
   strict: boolean;
   /** Null: Kafka clients connect without TLS and passwords. */
   security: SecurityFiles | null;
 }
 
+export interface UpRequest extends ClusterRequest {
+  command: 'up';
+  output: OutputFormat;
+  check: boolean;
+}
+
 /** For a log in etcd. */
 export interface UpEtcdRequest extends UpWork {
   command: 'up etcd';
+  output: OutputFormat;
   etcd: EtcdTarget;
 }
+
+/** What a command starts where its options are silent. */
+export interface ClusterDefaults {
+  readonly brokers: number;
+  readonly hasSample: boolean;
+  /** For the brokers and for HTTP. */
+  readonly hasFreePorts: boolean;
+}
+
+export const UP_DEFAULTS: ClusterDefaults = { brokers: 6, hasSample: true, hasFreePorts: false };
 
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
 type LogLevel = (typeof LOG_LEVELS)[number];
@@ -93,33 +107,41 @@ export function upCommand(ask: (request: UpRequest | UpEtcdRequest) => void): Co
   const command = new Command('up').description(
     'start Kafka brokers from 127.0.0.1:9092 on, create topics, and run until Ctrl-C',
   );
-  addSecurityOptions(addEmbeddedOptions(addWorkOptions(command))).addOption(
-    new Option('--engine <engine>', 'where the metadata is stored; with etcd, Kafka clients cannot connect')
-      .choices(['embedded', 'etcd'])
-      .default('embedded'),
-  );
+  addClusterOptions(command, UP_DEFAULTS)
+    .addOption(outputOption())
+    .option('--check', 'run a failover drill: kill a broker and the Raft leader, verify the data, exit')
+    .addOption(
+      new Option('--engine <engine>', 'where the metadata is stored; with etcd, Kafka clients cannot connect')
+        .choices(['embedded', 'etcd'])
+        .default('embedded'),
+    );
   return addEtcdOptions(command, 'with --engine etcd')
     .addHelpText('after', UP_HELP)
     .action((options: ParsedUpOptions) => {
-      checkServing(options);
       ask(options.engine === 'etcd' ? etcdRequest(options) : embeddedRequest(options));
     });
 }
 
-function addWorkOptions(command: Command): Command {
+/** Adds the options that describe a cluster. `clusterRequest` reads their values. */
+export function addClusterOptions(command: Command, defaults: ClusterDefaults): Command {
+  return addSecurityOptions(addEmbeddedOptions(addWorkOptions(command, defaults)));
+}
+
+function addWorkOptions(command: Command, { brokers, hasSample, hasFreePorts }: ClusterDefaults): Command {
   return command
     .addOption(
       new Option(
         '--brokers <count>',
-        'brokers to start; with more than 9, all are only registered (default: 6, or those of the topic file)',
+        `brokers to start; with more than 9, all are only registered (default: ${brokers}, or those of the topic file)`,
       ).argParser(countUpTo(1_000)),
     )
-    .option('--topics <file>', 'file with the topics to create (default: sample topics)')
+    .option('--topics <file>', `file with the topics to create (default: ${hasSample ? 'sample topics' : 'none'})`)
     .addOption(offsetOption('in the topic file'))
     .addOption(
-      new Option('--listen <address>', 'address for HTTP and the live page (default: 127.0.0.1:7400)').argParser(
-        parseListenAddress,
-      ),
+      new Option(
+        '--listen <address>',
+        `address for HTTP and the live page (default: ${hasFreePorts ? 'any free port' : '127.0.0.1:7400'})`,
+      ).argParser(parseListenAddress),
     )
     .addOption(
       new Option('--token <token>', 'the token that every HTTP request must send')
@@ -127,7 +149,6 @@ function addWorkOptions(command: Command): Command {
         .argParser(parseToken),
     )
     .option('--read-only', 'refuse all changes over HTTP')
-    .addOption(outputOption())
     .addOption(new Option('--log-level <level>', 'log the events of all threads to stderr').choices(LOG_LEVELS))
     .addOption(timeoutOption('for the start, until the cluster is ready'));
 }
@@ -147,19 +168,25 @@ function addEmbeddedOptions(command: Command): Command {
         .argParser(parseIds)
         .default([], 'none'),
     )
-    .option('--strict', 'refuse what Apache Kafka refuses by default, instead of only reporting it')
-    .option('--check', 'run a failover drill: kill a broker and the Raft leader, verify the data, exit');
+    .option('--strict', 'refuse what Apache Kafka refuses by default, instead of only reporting it');
 }
 
 function embeddedRequest(options: ParsedUpOptions): UpRequest {
-  const { nodes = null, data = null, durability = 'fsync', wipe, check = false } = options;
+  const { nodes = null, output, check = false } = options;
   const foreign = givenEtcdFlag(options);
   if (foreign !== undefined) throw usageError(`${foreign} requires --engine etcd`);
   if (check && nodes !== null) checkSurvivors(nodes);
+  return { command: 'up', ...clusterRequest(options), output, check };
+}
+
+/** Throws a usage `CommandError`. */
+export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
+  const { nodes = null, data = null, durability = 'fsync', wipe } = options;
+  const work = workOf(options);
   if (data === null && options.durability !== undefined) throw usageError('--durability requires --data');
   if (data === null && wipe.length > 0) throw usageError('--wipe requires --data');
   const [strict, security] = [options.strict === true, securityFiles(options)];
-  return { command: 'up', ...workOf(options), nodes, data, durability, wipe, check, strict, security };
+  return { ...work, nodes, data, durability, wipe, strict, security };
 }
 
 function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
@@ -174,22 +201,26 @@ function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
     throw usageError('--tls-cert, --tls-key and --sasl-users are for brokers, and none runs with --engine etcd');
   }
   if (options.strict === true) throw usageError('--strict is for brokers, and none runs with --engine etcd');
-  return { command: 'up etcd', ...workOf(options), etcd: etcdTarget(options) };
+  return { command: 'up etcd', ...workOf(options), output: options.output, etcd: etcdTarget(options) };
 }
 
 const EMBEDDED_FLAGS = ['nodes', 'data', 'durability', 'wipe', 'check'] as const;
 
-function workOf(options: ParsedUpOptions): UpWork {
-  const { brokers = null, topics = null, brokerOffset, output, timeout: timeoutMs } = options;
+function workOf(options: ParsedClusterOptions): UpWork {
+  checkServing(options);
+  const { brokers = null, topics = null, brokerOffset, timeout: timeoutMs } = options;
   const { listen = null, token = null, readOnly = false, logLevel = null } = options;
-  return { brokers, topics, brokerOffset, listen, token, readOnly, output, logLevel, timeoutMs };
+  return { brokers, topics, brokerOffset, listen, token, readOnly, logLevel, timeoutMs };
+}
+
+interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
+  engine: 'embedded' | 'etcd';
+  output: OutputFormat;
+  check?: boolean;
 }
 
 /** As commander returns them. */
-interface ParsedUpOptions
-  extends Pick<UpRequest, 'brokerOffset' | 'wipe' | 'output'>, ParsedEtcdOptions, ParsedSecurityOptions {
-  engine: 'embedded' | 'etcd';
-  check?: boolean;
+export interface ParsedClusterOptions extends Pick<ClusterRequest, 'brokerOffset' | 'wipe'>, ParsedSecurityOptions {
   strict?: boolean;
   nodes?: number;
   brokers?: number;

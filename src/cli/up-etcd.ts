@@ -28,7 +28,7 @@ import { coloursFor, withPlainText } from './screen.js';
 import { checkAddress, serve } from './serving.js';
 import { countsText, factLines, formatDuration, plural, topicTable } from './tables.js';
 import type { Terminal } from './terminal.js';
-import type { UpEtcdRequest } from './up-command.js';
+import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
 import { fillingOf, hasLocalBrokers, isSample } from './up-filling.js';
 import { packageVersion } from './version.js';
 
@@ -47,7 +47,7 @@ interface Run {
 export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Promise<number> {
   const stderr = options.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
   const terminal = { ...onTerminal, stderr };
-  const requested = await fillingOf(options);
+  const requested = await fillingOf(options, UP_DEFAULTS);
   const place = await readPlace(options.etcd);
   await checkAddress(options.listen);
   const deadline = new AbortController();

@@ -5,22 +5,26 @@ import type { ClusterMetadata } from '../index.js';
 import { usageError } from './errors.js';
 import { readImportFile, type Filling } from './import-file.js';
 import { isOwn, localBrokers } from './provision.js';
-import type { UpWork } from './up-command.js';
-
-const DEFAULT_BROKERS = 6;
+import type { ClusterDefaults, UpWork } from './up-command.js';
 
 /** Relative to dist/src/cli. The compiler does not copy YAML, so the package contains the source file. */
 const SAMPLE_TOPICS = fileURLToPath(new URL('../../../src/cli/sample-topics.yaml', import.meta.url));
 
 /** Combines the brokers of the topic file, the requested ones, and the topics. */
-export async function fillingOf({ topics, brokers, brokerOffset }: UpWork): Promise<Filling> {
+export async function fillingOf(
+  { topics, brokers, brokerOffset }: UpWork,
+  defaults: ClusterDefaults,
+): Promise<Filling> {
+  if (topics === null && !defaults.hasSample) {
+    return { brokers: localBrokers(brokers ?? defaults.brokers), fenced: [], topics: [] };
+  }
   const path = topics ?? SAMPLE_TOPICS;
   const file = await readImportFile(path, brokerOffset);
   if (file.format === 'reassignment')
     throw usageError(`${path}: a reassignment file contains no topics; use it with conclave import`);
   const { filling } = file;
   const named = new Set(filling.brokers.map(({ id }) => id));
-  const local = localBrokers(brokers ?? (named.size === 0 ? DEFAULT_BROKERS : 0));
+  const local = localBrokers(brokers ?? (named.size === 0 ? defaults.brokers : 0));
   return { ...filling, brokers: [...filling.brokers, ...local.filter(({ id }) => !named.has(id))] };
 }
 

@@ -14,7 +14,6 @@ import {
   type Wait,
 } from '../index.js';
 import { printableJson } from '../printable.js';
-import type { Service } from '../service/service.js';
 import { readSecurity } from './broker-security.js';
 import { countsOf, drill, elapsedMs, pause, type DrillReport } from './check.js';
 import { CommandError, ExitCode, isTimeout, remark } from './errors.js';
@@ -23,25 +22,36 @@ import type { Filling } from './import-file.js';
 import { showUntil } from './live-status.js';
 import { logWriter } from './log-lines.js';
 import { drillMessages, type MessageReport } from './message-drill.js';
+import type { OutputFormat } from './options.js';
 import { createProgress, type Progress } from './progress.js';
 import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
 import { brokersToRun, runBrokers } from './run-brokers.js';
-import { coloursFor, withPlainText } from './screen.js';
+import { coloursFor, withPlainText, type Screen } from './screen.js';
 import { checkAddress, serve } from './serving.js';
 import { countsText, formatDuration, nodeTable, plural, topicTable, type RecordCounts } from './tables.js';
 import type { Terminal } from './terminal.js';
-import { checkSurvivors, type UpRequest } from './up-command.js';
+import {
+  checkSurvivors,
+  UP_DEFAULTS,
+  type ClusterDefaults,
+  type ClusterRequest,
+  type UpRequest,
+} from './up-command.js';
 import { fillingOf, isSample } from './up-filling.js';
 import { packageVersion } from './version.js';
 
 const DEFAULT_NODES = 3;
 interface Run {
-  options: UpRequest;
+  options: ClusterRequest;
+  defaults: ClusterDefaults;
+  isDrill: boolean;
   terminal: Terminal;
   progress: Progress;
   /** Limits every call until the cluster stays up. */
   wait: Wait;
   heartbeats: Heartbeats;
+  /** What must end before the cluster, in this order. */
+  endings: (() => Promise<void>)[];
 }
 
 interface Started {
@@ -54,12 +64,71 @@ interface Started {
   expected: RecordCounts;
 }
 
+/** A cluster that clients can use, and the address of its HTTP service. */
+export interface ServedCluster {
+  cluster: Cluster;
+  url: string;
+  /** Stops the service and the cluster. */
+  stop: () => Promise<void>;
+}
+
 /** Returns the exit code. An interrupt rejects with the error of the interrupted call. */
 export async function up(options: UpRequest, onTerminal: Terminal): Promise<number> {
+  if (options.check) {
+    // No client needs to find the brokers, and while the drill has one down, another `up` may take its port.
+    const terms = { defaults: { ...UP_DEFAULTS, hasFreePorts: true }, isDrill: true };
+    const drilled = await start(options, onTerminal, terms, (run, started) => check(run, started, options.output));
+    await drilled.stop();
+    return drilled.result;
+  }
+  const terms = { defaults: UP_DEFAULTS, isDrill: false };
+  const { result, stop } = await start(options, onTerminal, terms, async (run, started) => {
+    const url = await serveUntilStop(run, started.cluster, run.terminal.stderr);
+    await printState(run, started, url, options.output);
+    return { shown: { cluster: started.cluster, store: started.store, url }, terminal: run.terminal };
+  });
+  const { shown, terminal } = result;
+  try {
+    await showUntil(terminal.interrupt, shown, terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
+    // If the cluster has ended by itself, this rejects with the reason.
+    if (!terminal.interrupt.aborted) await shown.store.listBrokers();
+    return ExitCode.ok;
+  } finally {
+    await stop();
+  }
+}
+
+/** Starts, fills and serves a cluster, and prints nothing on stdout. If it rejects, nothing runs any more. */
+export async function startServed(
+  options: ClusterRequest,
+  terminal: Terminal,
+  defaults: ClusterDefaults,
+): Promise<ServedCluster> {
+  const { result, stop } = await start(options, terminal, { defaults, isDrill: false }, async (run, { cluster }) => ({
+    cluster,
+    url: await serveUntilStop(run, cluster, { write: () => true }),
+  }));
+  return { ...result, stop };
+}
+
+async function serveUntilStop(run: Run, cluster: Cluster, stderr: Screen): Promise<string> {
+  const listen = run.options.listen ?? (run.defaults.hasFreePorts ? { host: '127.0.0.1', port: 0 } : null);
+  const service = await serve(cluster, { ...run.options, listen, version: packageVersion() }, stderr);
+  run.endings.unshift(() => service.close());
+  return service.url;
+}
+
+/** Starts and fills the cluster and calls `finish`, all within the time limit. If it rejects, nothing runs any more. */
+async function start<Result>(
+  options: ClusterRequest,
+  onTerminal: Terminal,
+  terms: Pick<Run, 'defaults' | 'isDrill'>,
+  finish: (run: Run, started: Started) => Promise<Result>,
+): Promise<{ result: Result; stop: () => Promise<void> }> {
   const log = logWriter(onTerminal.stderr, coloursFor(onTerminal.stderr, onTerminal.environment));
   const stderr = options.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
   const terminal = { ...onTerminal, stderr };
-  const requested = await fillingOf(options);
+  const requested = await fillingOf(options, terms.defaults);
   const security = options.security === null ? {} : await readSecurity(options.security);
   await checkAddress(options.listen);
   const deadline = new AbortController();
@@ -69,9 +138,12 @@ export async function up(options: UpRequest, onTerminal: Terminal): Promise<numb
   const wait = { timeoutMs: options.timeoutMs, signal: AbortSignal.any([deadline.signal, terminal.interrupt]) };
   const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
   const heartbeats = new Heartbeats();
-  const run = { options, terminal, progress, wait, heartbeats };
+  const run: Run = { ...terms, options, terminal, progress, wait, heartbeats, endings: [() => heartbeats.end()] };
   let cluster: Cluster | undefined;
-  let service: Service | undefined;
+  const stop = async (): Promise<void> => {
+    for (const end of run.endings.splice(0)) await end();
+    await cluster?.stop();
+  };
   try {
     progress.begin(startingText(options));
     const startedAtMs = performance.now();
@@ -79,42 +151,30 @@ export async function up(options: UpRequest, onTerminal: Terminal): Promise<numb
     cluster = await startCluster({ ...clusterOptions(options, log, wait.signal), brokers });
     const startMs = elapsedMs(startedAtMs);
     const nodes = cluster.nodeIds.length;
-    if (options.check) checkSurvivors(nodes);
+    if (terms.isDrill) checkSurvivors(nodes);
     const leader = await cluster.waitForLeader(wait);
     progress.end(`${plural(nodes, 'node')} up in ${startMs} ms; node ${leader.id} leads`);
     await mend(run, cluster);
-    const started = await prepare(run, cluster, requested, startMs);
-    if (options.check) return await check(run, started);
-    service = await serve(cluster, { ...options, version: packageVersion() }, terminal.stderr);
-    await printState(run, started, service.url);
-    clearTimeout(timer);
-    const shown = { cluster, store: started.store, url: service.url };
-    await showUntil(terminal.interrupt, shown, terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
-    // If the cluster has ended by itself, this rejects with the reason.
-    if (!terminal.interrupt.aborted) await started.store.listBrokers();
-    return ExitCode.ok;
+    return { result: await finish(run, await prepare(run, cluster, requested, startMs)), stop };
   } catch (error) {
-    if (error instanceof CommandError || !(deadline.signal.aborted || isTimeout(error))) throw error;
-    const limit = formatDuration(options.timeoutMs);
-    throw new CommandError(
-      `timed out after ${limit}: ${[progress.step, ...(await troubleOf(cluster))].join('; ')}`,
-      ExitCode.timeout,
-    );
+    const isLate = !(error instanceof CommandError) && (deadline.signal.aborted || isTimeout(error));
+    const trouble = isLate ? [progress.step, ...(await troubleOf(cluster))].join('; ') : '';
+    progress.stop();
+    await stop();
+    if (!isLate) throw error;
+    throw new CommandError(`timed out after ${formatDuration(options.timeoutMs)}: ${trouble}`, ExitCode.timeout);
   } finally {
     clearTimeout(timer);
     progress.stop();
-    await service?.close();
-    await heartbeats.end();
-    await cluster?.stop();
   }
 }
 
-function startingText({ nodes, data }: UpRequest): string {
+function startingText({ nodes, data }: ClusterRequest): string {
   if (data !== null) return `Starting the nodes of ${data}`;
   return `Starting ${plural(nodes ?? DEFAULT_NODES, 'node')}`;
 }
 
-function clusterOptions(options: UpRequest, log: LogSink['write'], signal: AbortSignal): ClusterOptions {
+function clusterOptions(options: ClusterRequest, log: LogSink['write'], signal: AbortSignal): ClusterOptions {
   const { nodes, data, durability, logLevel, timeoutMs } = options;
   return {
     ...(logLevel === null ? {} : { logger: { level: logLevel, write: log } }),
@@ -132,7 +192,7 @@ async function troubleOf(cluster: Cluster | undefined): Promise<string[]> {
 }
 
 /** Wipes the requested nodes, and reports all others that cannot start because of their files. */
-async function mend({ options, terminal, progress, wait }: Run, cluster: Cluster): Promise<void> {
+async function mend({ options, isDrill, terminal, progress, wait }: Run, cluster: Cluster): Promise<void> {
   for (const id of options.wipe) {
     progress.begin(`Wiping node ${id}`);
     await cluster.node(id).restart({ ...wait, wipe: true });
@@ -143,7 +203,7 @@ async function mend({ options, terminal, progress, wait }: Run, cluster: Cluster
     if (role !== 'stopped') continue;
     const problem = problems.find((line) => line.startsWith(`node ${id} `)) ?? `node ${id} is stopped`;
     const advice = stopReason === 'CorruptLog' ? `${problem}; --wipe ${id} restores it from the other nodes` : problem;
-    if (options.check) throw new CommandError(advice, ExitCode.failure);
+    if (isDrill) throw new CommandError(advice, ExitCode.failure);
     remark(terminal.stderr, advice);
   }
 }
@@ -167,7 +227,7 @@ async function prepare(run: Run, cluster: Cluster, requested: Filling, startMs: 
     remark(terminal.stderr, line);
   });
   progress.begin(`Starting ${plural(running.length, 'broker')}`);
-  await runBrokers(cluster, running, options.check);
+  await runBrokers(cluster, running, run.defaults.hasFreePorts);
   const records = missing.brokers.filter((broker) => !running.includes(broker));
   progress.begin(`Creating ${plural(missing.topics.length, 'topic')}`);
   const createdAtMs = performance.now();
@@ -189,7 +249,12 @@ async function prepare(run: Run, cluster: Cluster, requested: Filling, startMs: 
 }
 
 /** `url`: the address of the service. Null: there is none. */
-async function printState(run: Run, { cluster, store }: Started, url: string | null): Promise<void> {
+async function printState(
+  run: Run,
+  { cluster, store }: Started,
+  url: string | null,
+  output: OutputFormat,
+): Promise<void> {
   const { stdout, stderr, environment } = run.terminal;
   const { bootstrapServers } = cluster;
   run.progress.begin('Reading the state');
@@ -197,7 +262,7 @@ async function printState(run: Run, { cluster, store }: Started, url: string | n
   const topics = await store.listTopics(run.wait);
   const brokers = await store.listBrokers(run.wait);
   run.progress.stop();
-  if (run.options.output === 'json') {
+  if (output === 'json') {
     stdout.write(`${printableJson({ bootstrapServers, url, status, brokers, topics })}\n`);
     return;
   }
@@ -217,9 +282,9 @@ async function settledStatus(cluster: Cluster, wait: Wait): Promise<ClusterStatu
   }
 }
 
-async function check(run: Run, started: Started): Promise<number> {
-  const { options, terminal, progress, wait } = run;
-  if (options.output === 'table') await printState(run, started, null);
+async function check(run: Run, started: Started, output: OutputFormat): Promise<number> {
+  const { terminal, progress, wait } = run;
+  if (output === 'table') await printState(run, started, null, output);
   const messages = started.cluster.brokerIds.length === 0 ? null : await drillMessages(started, wait, progress);
   const report = await drill(started, started.expected, wait, progress);
   if (messages !== null && messages.read < messages.written) {
@@ -236,7 +301,7 @@ async function check(run: Run, started: Started): Promise<number> {
     ...(messages === null ? {} : { messages }),
     nodeVersion: process.version,
   };
-  if (options.output === 'json') terminal.stdout.write(`${printableJson(summary)}\n`);
+  if (output === 'json') terminal.stdout.write(`${printableJson(summary)}\n`);
   else terminal.stdout.write(`\n${summaryText(nodes, report, messages)}\n`);
   if (report.differences.length === 0) return ExitCode.ok;
   throw new CommandError(`check failed: ${report.differences.join('; ')}`, ExitCode.failure);
