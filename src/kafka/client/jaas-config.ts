@@ -1,0 +1,22 @@
+/** Reads the options of a JAAS configuration, the form in which Kafka's settings contain user names and passwords. */
+
+/** Comments are matched too, so that an option in a comment does not count. */
+const COMMENT_OR_OPTION =
+  /\/\/.*|\/\*[^]*?\*\/|(?<![\w$.@-])([\w$.@-]+)\s*=\s*(?:"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|([^\s;"']+))/g;
+
+const ESCAPED: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
+
+/** A value is in double quotes, in single quotes, or a single word. The name of the login module is ignored. */
+export function jaasOptions(config: string): Map<string, string> {
+  const options = new Map<string, string>();
+  for (const [, name, double, single, word] of config.matchAll(COMMENT_OR_OPTION)) {
+    if (name !== undefined) options.set(name, word ?? unescaped(double ?? single ?? ''));
+  }
+  return options;
+}
+
+function unescaped(quoted: string): string {
+  return quoted.replace(/\\([0-3][0-7]{2}|[0-7]{1,2}|.)/g, (_, escape: string) =>
+    /^[0-7]/.test(escape) ? String.fromCharCode(parseInt(escape, 8)) : (ESCAPED[escape] ?? escape),
+  );
+}
