@@ -13,6 +13,8 @@ export interface Difference {
   readonly path: string;
   readonly kafka: Json | undefined;
   readonly here: Json | undefined;
+  /** The exchanges with Conclave before this one, with an API and its version as the label. */
+  readonly earlier: readonly { readonly label: string; readonly request: Json; readonly response: Json }[];
 }
 
 export interface Departure {

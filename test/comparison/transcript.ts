@@ -65,7 +65,7 @@ export class Transcript {
         : [['next request', label, given.label] as const];
     const unlisted: FoundDifference[] = [];
     for (const [path, kafka, here] of found) {
-      const difference = { ...exchange, path, kafka, here, at };
+      const difference = { ...exchange, path, kafka, here, at, earlier: this.exchanges.slice(0, at) };
       const departure = this.#listed.find(({ matches }) => matches?.(difference) === true);
       if (departure === undefined) unlisted.push(difference);
       else this.departures.add(departure);

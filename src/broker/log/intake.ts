@@ -193,6 +193,8 @@ class Intake {
     if (target !== header.compression) {
       if (found.earliest < NO_TIMESTAMP)
         return failure('A batch with a negative timestamp cannot be compressed again.');
+      if (header.producerId !== -1 && header.producerEpoch === -1)
+        return failure('A batch with a producer id and no epoch cannot be compressed again.');
       return this.#recompress(records, target, found.latest);
     }
     if (isCompressed && !found.isInOrder) return failure('The offsets in a compressed batch must count up from 0.');

@@ -148,7 +148,7 @@ function awaitSync(
   const { group, member } = found;
   if (isConsumer(member)) {
     const refusal = refuseClassicMember(group, member, generation);
-    return refusal ?? { value: { assignment: assignmentOfClassicMember(group, member) } };
+    return refusal ?? { value: { assignment: assignmentOfClassicMember(image, group, member) } };
   }
   if (generation > group.generation) return illegalGeneration(group, generation);
   if (generation < group.generation || group.state === 'PreparingRebalance') return rebalanceInProgress(group);

@@ -7,7 +7,8 @@ import { must } from '../../assert.js';
 import type { OperationAnswer } from '../answer.js';
 import { rejected } from '../answer.js';
 import type { Refusal } from '../assignment.js';
-import type { ReadableImage } from '../image.js';
+import { findTopic, type ReadableImage } from '../image.js';
+import { topicIdOf } from '../topic-id.js';
 import { isConsumer, NEW_CONSUMER, withReconciled, withSubscription, type Consumer } from './consumer-groups.js';
 import type { Subscription } from './consumer-data.js';
 import { illegalGeneration, rebalanceInProgress } from './group-input.js';
@@ -118,6 +119,11 @@ export function joinedClassicMember({ memberId, protocols, consumer }: Consumer)
   return { memberId, generation: consumer.memberEpoch, protocol: protocols[0]?.name ?? '', leader: '', members: [] };
 }
 
-export function assignmentOfClassicMember({ subscribed = [] }: Group, member: Consumer): string {
-  return assignmentFor(subscribed, member, member.consumer.assigned);
+/** A topic may have been deleted since the member joined. */
+export function assignmentOfClassicMember(image: ReadableImage, { subscribed = [] }: Group, member: Consumer): string {
+  const existing = subscribed.filter(({ name, topicId }) => {
+    const info = findTopic(image, name)?.info;
+    return info !== undefined && topicIdOf(info) === topicId;
+  });
+  return assignmentFor(existing, member, member.consumer.assigned);
 }

@@ -1,6 +1,14 @@
 /** Departures of consumer groups and their offsets. */
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import type { Departure } from '../departure.js';
+import type { Json } from '../normaliser.js';
+
+/** Kafka writes a record of the group when one of these succeeds. */
+const WRITES_GROUP = /^(SyncGroup|ConsumerGroupHeartbeat|OffsetCommit) /;
+
+function hasSucceeded(response: Json): boolean {
+  return JSON.stringify(response).includes('"errorCode":0');
+}
 
 export const departures: readonly Departure[] = [
   {
@@ -40,6 +48,32 @@ export const departures: readonly Departure[] = [
     reason: 'stored subscriptions keep their topics',
   },
   {
+    request: 'a regular expression with a count after `\\E`',
+    kafka: 'repeats the last quoted character',
+    here: '`INVALID_REGULAR_EXPRESSION`; without `strict`, the count is text',
+    reason: 'stored subscriptions keep their topics',
+    matches: ({ request, here }) =>
+      here === ErrorCode.INVALID_REGULAR_EXPRESSION && /\\E\{\d/.test(JSON.stringify(request)),
+    endsRun: true,
+  },
+  {
+    request: 'a look at a group that only a refused OffsetCommit has created',
+    kafka: 'finds it after the next write to its coordinator',
+    here: 'finds it at once',
+    reason: 'that write may be one of any other group, so no client can rely on either',
+    matches: ({ api, path, responses: [kafka], earlier }) =>
+      (JSON.stringify(kafka).includes('"groupState":"Dead"') ||
+        JSON.stringify(kafka).includes(`"errorCode":${ErrorCode.GROUP_ID_NOT_FOUND}`) ||
+        (api === 'ListGroups' && path === 'groups')) &&
+      /Describe|^ListGroups$/.test(api) &&
+      earlier.some(
+        ({ label, response }) =>
+          label.startsWith('OffsetCommit') &&
+          JSON.stringify(response).includes(`"errorCode":${ErrorCode.OFFSET_METADATA_TOO_LARGE}`),
+      ) &&
+      !earlier.some(({ label, response }) => WRITES_GROUP.test(label) && hasSucceeded(response)),
+  },
+  {
     request: 'JoinGroup that names a protocol twice',
     kafka: 'never responds',
     here: '`INCONSISTENT_GROUP_PROTOCOL`',
@@ -67,6 +101,14 @@ export const departures: readonly Departure[] = [
     kafka: 'follow the order of a hash table',
     here: 'follow the order of the members',
     reason: 'every node must make the same choice',
+    matches: ({ api, responses, earlier }) => {
+      const last = earlier.findLast(({ label, response }) => label.startsWith('JoinGroup') && hasSucceeded(response));
+      const leaders = [...responses, last?.response].map(
+        (response) => (response as { leader?: string } | null)?.leader,
+      );
+      return api === 'JoinGroup' && last !== undefined && responses.every(hasSucceeded) && new Set(leaders).size === 3;
+    },
+    endsRun: true,
   },
   {
     request: 'a return to the classic protocol while partitions move',

@@ -39,6 +39,20 @@ export const departures: readonly Departure[] = [
     reason: 'the memory is freed at once',
   },
   {
+    request: 'ListOffsets by a timestamp in a segment that DeleteRecords has emptied',
+    kafka: 'finds nothing until it removes the segment, within five minutes',
+    here: 'finds the first message that is left',
+    reason: 'the segment is removed at once',
+    matches: ({ api, path, kafka, earlier }) =>
+      api === 'ListOffsets' &&
+      /\.(offset|timestamp|leaderEpoch)$/.test(path) &&
+      kafka === -1 &&
+      earlier.some(({ label }) => label.startsWith('DeleteRecords')) &&
+      earlier.some(
+        ({ label, request }) => label.startsWith('CreateTopics') && /"segment\./.test(JSON.stringify(request)),
+      ),
+  },
+  {
     request: 'DescribeProducers that repeats a topic',
     kafka: 'repeats its producers',
     here: 'describes each partition once',
