@@ -7,6 +7,7 @@ import { Command, CommanderError } from 'commander';
 import { brokerCommands } from './broker-commands.js';
 import { clusterCommands } from './cluster-commands.js';
 import { completionCommand, type CompletionRequest } from './completion.js';
+import { detachableUpCommand, downCommand, type DetachRequest, type DownRequest } from './detach-command.js';
 import { oneLine } from '../printable.js';
 import { usageError } from './errors.js';
 import { fileCommands, folderCommands, type OfflineRequest } from './folder-commands.js';
@@ -16,13 +17,23 @@ import { migrateCommand } from './migrate-command.js';
 import { nodeCommands } from './node-commands.js';
 import { expandHome } from './options.js';
 import { partitionCommands } from './partition-commands.js';
+import { runCommand, type RunRequest } from './run-command.js';
 import { topicCommands } from './topic-commands.js';
-import { upCommand, type UpEtcdRequest, type UpRequest } from './up-command.js';
+import type { UpEtcdRequest, UpRequest } from './up-command.js';
 import { upgradeCommand } from './upgrade-command.js';
 import { remoteRequest, type AskRemote, type RemoteRequest } from './verbs.js';
 import { packageVersion } from './version.js';
 
-export type Request = UpRequest | UpEtcdRequest | RemoteRequest | OfflineRequest | ProgramRequest | CompletionRequest;
+export type Request =
+  | UpRequest
+  | UpEtcdRequest
+  | DetachRequest
+  | DownRequest
+  | RunRequest
+  | RemoteRequest
+  | OfflineRequest
+  | ProgramRequest
+  | CompletionRequest;
 
 /** Separate programs with their own flags. */
 export interface ProgramRequest {
@@ -37,6 +48,7 @@ interface Output {
 
 const EXAMPLES = `
 Examples:
+  $ conclave run -- pytest          run your tests with a cluster of their own
   $ conclave up                     start brokers, and print bootstrap.servers
   $ conclave topic create orders    create a topic, from a second terminal
   $ conclave broker kill 1          see how your service handles a failover
@@ -53,8 +65,9 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
   const ask = (parsed: Request): void => {
     request = parsed;
   };
+  const run = runCommand(ask);
   const groups = {
-    'Start a cluster:': [upCommand(ask)],
+    'Start a cluster:': [run, detachableUpCommand(ask), downCommand(ask)],
     'Use a running cluster:': remoteCommands(ask),
     'Use the files of a stopped cluster:': [...folderCommands(ask), migrateCommand(ask)],
     'Use a store on etcd:': [upgradeCommand(ask)],
@@ -63,6 +76,11 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
   };
   for (const [heading, commands] of Object.entries(groups)) {
     for (const command of commands) program.addCommand(command.helpGroup(heading));
+  }
+  // Even without "--", the options after the user's command are its own, and so is --version.
+  if (words[0] === run.name()) {
+    program.enablePositionalOptions();
+    run.passThroughOptions();
   }
   for (const command of withSubcommands(program)) {
     for (const option of command.options) if (/<(?:file|folder)>$/.test(option.flags)) option.argParser(expandHome);

@@ -7,7 +7,15 @@ import { ClusterError } from '../errors.js';
 import { oneLine } from '../printable.js';
 import type { Screen } from './screen.js';
 
-export const ExitCode = { ok: 0, failure: 1, usage: 2, unhealthy: 10, timeout: 124 } as const;
+export const ExitCode = {
+  ok: 0,
+  failure: 1,
+  usage: 2,
+  unhealthy: 10,
+  timeout: 124,
+  notExecutable: 126,
+  notFound: 127,
+} as const;
 
 /** Ends the command with this line on stderr and this exit code. */
 export class CommandError extends Error {

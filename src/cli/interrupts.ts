@@ -3,7 +3,7 @@
 /**
  * npm forwards a Ctrl-C that the terminal has already sent to this process. Only a later signal counts as a second one.
  */
-const SAME_PRESS_MS = 300;
+export const SAME_PRESS_MS = 300;
 
 export type Interruption = 'SIGINT' | 'SIGTERM' | 'SIGHUP';
 
@@ -13,6 +13,8 @@ export interface Interrupts {
   /** The first signal. Undefined: none has arrived. */
   readonly received: Interruption | undefined;
   receive(name: Interruption): void;
+  /** Later signals have no effect here, since a child process gets them. */
+  ignore(): void;
 }
 
 /** `nowMs`: a clock that never goes back. */
@@ -20,12 +22,17 @@ export function createInterrupts(nowMs: () => number, endAtOnce: (first: Interru
   const interrupt = new AbortController();
   let received: Interruption | undefined;
   let firstAtMs = 0;
+  let isIgnoring = false;
   return {
     signal: interrupt.signal,
     get received() {
       return received;
     },
+    ignore() {
+      isIgnoring = true;
+    },
     receive(name) {
+      if (isIgnoring) return;
       if (received !== undefined) {
         if (nowMs() - firstAtMs > SAME_PRESS_MS) endAtOnce(received);
         return;
@@ -35,4 +42,10 @@ export function createInterrupts(nowMs: () => number, endAtOnce: (first: Interru
       interrupt.abort();
     },
   };
+}
+
+/** Service managers treat the end by a requested signal as clean. Shells show 128 plus the signal's number. */
+export function endBy(name: Interruption): void {
+  process.removeAllListeners(name);
+  process.kill(process.pid, name);
 }

@@ -4,7 +4,7 @@
 import { endWithReader } from '../closed-output.js';
 import { parseCommandLine, type Request } from './command-line.js';
 import { describeError, ExitCode, exitCodeOf, remark } from './errors.js';
-import { createInterrupts, type Interruption } from './interrupts.js';
+import { createInterrupts, endBy, type Interrupts } from './interrupts.js';
 import { screenOf } from './screen.js';
 import type { Terminal } from './terminal.js';
 
@@ -31,7 +31,7 @@ async function main(): Promise<number> {
     const { env } = process;
     const [stdout, stderr] = [screenOf(process.stdout, env), screenOf(process.stderr, env)];
     const terminal = { stdout, stderr, environment: env, interrupt: interrupts.signal };
-    return await answer(request, terminal);
+    return await answer(request, terminal, interrupts);
   } catch (error) {
     if (interrupts.received === undefined) remark(process.stderr, describeError(error));
     return exitCodeOf(error);
@@ -40,16 +40,10 @@ async function main(): Promise<number> {
   }
 }
 
-/** Service managers treat the end by a requested signal as clean. Shells show 128 plus the signal's number. */
-function endBy(name: Interruption): void {
-  process.removeAllListeners(name);
-  process.kill(process.pid, name);
-}
-
 /**
  * Each command loads only what it needs, since the code of a cluster is ten times as large as that of a request to one.
  */
-async function answer(request: Request, terminal: Terminal): Promise<number> {
+async function answer(request: Request, terminal: Terminal, interrupts: Interrupts): Promise<number> {
   switch (request.command) {
     case 'up': {
       const { up } = await import('./up.js');
@@ -58,6 +52,18 @@ async function answer(request: Request, terminal: Terminal): Promise<number> {
     case 'up etcd': {
       const { upOnEtcd } = await import('./up-etcd.js');
       return upOnEtcd(request, terminal);
+    }
+    case 'up detach': {
+      const { detach } = await import('./detach.js');
+      return detach(request, terminal, (up) => answer(up, terminal, interrupts));
+    }
+    case 'down': {
+      const { down } = await import('./down.js');
+      return down(request, terminal);
+    }
+    case 'run': {
+      const { run } = await import('./run.js');
+      return run(request, terminal, interrupts);
     }
     case 'remote': {
       const { workRemote } = await import('./work-remote.js');

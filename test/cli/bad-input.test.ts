@@ -86,7 +86,7 @@ const OFFLINE: Readonly<Record<string, string>> = {
 };
 
 /** These verbs pass their arguments to other programs, or need none. */
-const OTHER = ['bench', 'simulate', 'completion'];
+const OTHER = ['run', 'down', 'bench', 'simulate', 'completion'];
 
 const verbs = allVerbs();
 
@@ -122,6 +122,9 @@ async function run(words: string, { interrupt = new AbortController().signal } =
         case 'bench':
         case 'simulate':
         case 'completion':
+        case 'run':
+        case 'down':
+        case 'up detach':
         case 'up etcd':
           throw new Error(`${words} is not for here`);
         case 'up':
