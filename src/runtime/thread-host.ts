@@ -3,6 +3,7 @@
  * its own piscina pool. A shared pool loses the error of a thread that failed before its first task, and rejects tasks
  * queued for a thread that the system refused where nothing can handle it. Only this file uses piscina.
  */
+import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type { MessagePort } from 'node:worker_threads';
 import { Piscina } from 'piscina';
@@ -40,6 +41,8 @@ export function startThread(task: ActorTask, ports: readonly MessagePort[], onli
     pool.on('message', ({ outcome }: ThreadEnd) => resolve(endOf(outcome)));
     pool.on('error', (error) => resolve(crashed(error)));
     for (const worker of pool.threads) {
+      passOn(worker.stdout, 'stdout');
+      passOn(worker.stderr, 'stderr');
       worker.once('online', online);
       worker.once('exit', (code) => resolve(crashed(new Error(`its thread exited with code ${code}`))));
     }
@@ -58,6 +61,15 @@ export function startThread(task: ActorTask, ports: readonly MessagePort[], onli
     void pool.destroy();
   };
   return { ended, kill };
+}
+
+/**
+ * Node pipes the output of each thread into that of the process, which adds listeners there. With those of a cluster,
+ * the next `pipe` of the user would print a warning about a leak.
+ */
+function passOn(output: Readable, name: 'stdout' | 'stderr'): void {
+  output.unpipe();
+  output.on('data', (bytes: Buffer) => process[name].write(bytes)).resume();
 }
 
 /**
