@@ -9,6 +9,7 @@ import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { EtcdPlace } from '../index.js';
 import { ClusterError } from '../errors.js';
 import { CommandError, ExitCode, usageError } from './errors.js';
+import { withScheme } from './options.js';
 
 /** As commander returns them. Undefined: not given. */
 export interface ParsedEtcdOptions {
@@ -117,8 +118,8 @@ export async function readPlace({ place, passwordFile }: EtcdTarget): Promise<Et
 /** Accepts the format of etcdctl: separated by commas, and http by default. */
 function parseEndpoints(text: string): string[] {
   const urls = text.split(',').map((word) => {
-    const url = word.includes('://') ? word : `http://${word}`;
-    const parsed = URL.canParse(url) ? new URL(url) : null;
+    const url = withScheme(word) ?? '';
+    const parsed = url === '' ? null : new URL(url);
     const isPlain = parsed !== null && parsed.pathname === '/' && parsed.search === '' && parsed.username === '';
     if (isPlain && /^https?:$/.test(parsed.protocol) && parsed.hash === '') return originOf(url);
     throw new InvalidArgumentError('It must be like http://127.0.0.1:2379, with commas between several.');

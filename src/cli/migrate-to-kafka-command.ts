@@ -2,7 +2,7 @@
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { usageError } from './errors.js';
 import type { PlaceRequest } from './import-place.js';
-import { withHost, type OutputFormat } from './options.js';
+import { NUMBER_AS_HOST, withHost, type OutputFormat } from './options.js';
 import { placeFor, type ParsedPlace } from './place-options.js';
 import { repeatable, tokenOption, urlOption } from './verbs.js';
 
@@ -76,7 +76,8 @@ function parseBootstrap(text: string): string[] {
   return text.split(',').map((word) => {
     const address = withHost(word.trim());
     const [, port] = /^(?:\[[0-9a-f:.%]+\]|[\w.-]+):(\d{1,5})$/i.exec(address) ?? [];
-    if (port !== undefined && Number(port) >= 1 && Number(port) <= 65_535) return address;
+    if (port !== undefined && !NUMBER_AS_HOST.test(address) && Number(port) >= 1 && Number(port) <= 65_535)
+      return address;
     throw new InvalidArgumentError('It must be HOST:PORT, such as 127.0.0.1:9092, with commas between several.');
   });
 }

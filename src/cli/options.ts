@@ -57,9 +57,22 @@ function parseOffset(text: string): number {
   throw new InvalidArgumentError('It must be a whole number.');
 }
 
+/** A number in the place of a host is a misplaced port. The system would read 7400 as the address 0.0.28.232. */
+export const NUMBER_AS_HOST = /^[1-9]\d*(?:[:/]|$)/;
+
 /** Adds this machine's address to a port without a host. */
 export function withHost(address: string): string {
   return /^:?\d{1,5}$/.test(address) ? `127.0.0.1:${address.replace(':', '')}` : address;
+}
+
+/**
+ * Reads the URL of a server. Without a scheme it is http, and a port alone is one of this machine. Null: it is not a
+ * valid URL.
+ */
+export function withScheme(typed: string): string | null {
+  const text = typed.trim();
+  const url = text.includes('://') ? text : `http://${withHost(text.replace(/\/$/, ''))}`;
+  return URL.canParse(url) && !NUMBER_AS_HOST.test(url.replace(/^.*?:\/\//, '')) ? url : null;
 }
 
 /** Expands the tilde in a path, which the shell leaves unchanged in `--data=~/cluster`. */
@@ -74,7 +87,7 @@ export function parseListenAddress(typed: string): ListenAddress {
   const [, bracketed, plain, digits] = match ?? [];
   const host = bracketed ?? plain;
   const port = Number(digits);
-  const isHost = bracketed === undefined || isIP(bracketed) === 6;
+  const isHost = bracketed === undefined ? !NUMBER_AS_HOST.test(text) : isIP(bracketed) === 6;
   if (host !== undefined && isHost && port <= 65_535) return { host, port };
   throw new InvalidArgumentError('It must be HOST:PORT, such as 127.0.0.1:7400 or [::1]:0.');
 }

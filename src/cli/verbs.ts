@@ -7,7 +7,7 @@ import { Command, InvalidArgumentError, Option } from 'commander';
 import type { Answer, RemoteFormat } from './answer.js';
 import { usageError } from './errors.js';
 import { secretIn } from '../text-input.js';
-import { parseDuration, withHost } from './options.js';
+import { parseDuration, withScheme } from './options.js';
 import type { Remote } from './remote.js';
 
 export interface RemoteRequest {
@@ -104,8 +104,8 @@ export function lookingVerb(usage: string, description: string): Command {
 }
 
 function parseUrl(text: string): string {
-  const withScheme = text.includes('://') ? text : `http://${withHost(text)}`;
-  const url = URL.canParse(withScheme) ? new URL(withScheme) : undefined;
+  const whole = withScheme(text);
+  const url = whole === null ? undefined : new URL(whole);
   if (
     url === undefined ||
     !/^https?:$/.test(url.protocol) ||
