@@ -2,6 +2,7 @@
  * The links between the brokers in this process, and the faults set on each. A restarted broker finds the same faults.
  */
 import { invalid } from '../errors.js';
+import { refuseUnknown } from '../known-names.js';
 import { integer } from '../store/start-options.js';
 import type { BrokerLinkHandle } from './cluster.js';
 
@@ -39,11 +40,26 @@ export class BrokerLinks {
       await one.connect(other);
     };
     return {
-      cut: () => change({ isCut: true }),
-      delay: async (ms) => change({ delayMs: integer(ms, 'ms', 0, [0, MAX_DELAY_MS]) }),
+      async cut(options?: unknown) {
+        checkBothWays(options);
+        return change({ isCut: true });
+      },
+      async delay(ms: unknown, options?: unknown) {
+        checkBothWays(options);
+        return change({ delayMs: integer(ms ?? null, 'ms', 0, [0, MAX_DELAY_MS]) });
+      },
       heal: () => change(SOUND),
+      status: () => ({
+        ends: [Math.min(one.id, other.id), Math.max(one.id, other.id)],
+        ...this.faultsBetween(one.id, other.id),
+      }),
     };
   }
+}
+
+/** Links of nodes take the option `from`, so a caller may expect it here. */
+function checkBothWays(options: unknown): void {
+  if (typeof options === 'object' && options !== null) refuseUnknown(options, [], 'option');
 }
 
 function keyOf(one: number, other: number): string {

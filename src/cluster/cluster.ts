@@ -10,10 +10,34 @@ import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed
 import type { ClusterEvent } from './events.js';
 import type { LinkFaults } from './link-faults.js';
 import type { BrokerMetrics, ClusterMetrics } from './metrics.js';
-import type { GroupWait, MessageOptions, NewMessage, TopicMessage, TracedMessage } from './topic-messages.js';
+import type {
+  GroupWait,
+  MessageOptions,
+  NewMessage,
+  PartitionOffsets,
+  SendOptions,
+  TopicMessage,
+  TracedMessage,
+} from './topic-messages.js';
 import type { ClusterStatus, LinkStatus, NodeStatus } from './status.js';
 
-export interface Cluster extends AsyncDisposable {
+/** The helpers that work on any Kafka: both `startCluster` and `connectKafka` offer them. */
+export interface KafkaHelpers {
+  /** Writes and reads messages of a topic without a Kafka client. */
+  topic(name: string): TopicHelpers;
+  /**
+   * Resolves once the group has read every message of its topics and committed that. Messages that are written
+   * meanwhile count too.
+   */
+  waitForGroup(groupId: string, options?: GroupWait): Promise<void>;
+  /**
+   * Resolves once the consumers of the group have joined and taken their position in every partition, so that they get
+   * all messages sent afterwards. Topics that do not exist are created. The default timeout is 30 s.
+   */
+  waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void>;
+}
+
+export interface Cluster extends KafkaHelpers, AsyncDisposable {
   /** The ids of the current members. Changes with the membership. */
   readonly nodeIds: readonly number[];
   /** Unknown id: throws `NodeNotFound`. */
@@ -58,15 +82,10 @@ export interface Cluster extends AsyncDisposable {
   /** Writes and reads messages of a topic without a Kafka client. */
   topic(name: string): TopicHandle;
   /**
-   * Resolves once the group has read every message of its topics and committed that. Messages that are written
-   * meanwhile count too.
+   * Commits other offsets for a group without members, and resolves with them. Rejects with `GroupNotEmpty`,
+   * `GroupNotFound` or `TopicNotFound`.
    */
-  waitForGroup(groupId: string, options?: GroupWait): Promise<void>;
-  /**
-   * Resolves once the consumers of the group have joined and taken their position in every partition, so that they get
-   * all messages sent afterwards. Topics that do not exist are created. The default timeout is 30 s.
-   */
-  waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void>;
+  resetOffsets(groupId: string, options: OffsetReset): Promise<MovedOffset[]>;
   /**
    * Answers the next requests of Kafka clients with an error, or late. For instance,
    * `{ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: 2 }` refuses the next two writes.
@@ -119,6 +138,30 @@ export interface ConsumersWait extends Wait {
   members?: number;
 }
 
+/** Needs exactly one of `to`, `time` and `shiftBy`. */
+export interface OffsetReset extends Wait {
+  /** The start of each partition, its end, or an offset between the two. */
+  to?: 'earliest' | 'latest' | number;
+  /** To the first message from this time on: milliseconds since 1970, or a date. */
+  time?: number | Date;
+  /** Moves each committed offset by this much, but not beyond the start or the end. */
+  shiftBy?: number;
+  /** Default: the topics in which the group has offsets. With them, a group that does not exist is created. */
+  topics?: readonly string[];
+  /** Default: all partitions. */
+  partition?: number;
+  /** Returns the result without changing anything. Default: false. */
+  validateOnly?: boolean;
+}
+
+export interface MovedOffset {
+  topic: string;
+  partition: number;
+  /** Null: the group had not committed one. */
+  previous: number | null;
+  offset: number;
+}
+
 export interface AddedBroker {
   id?: number;
   /** Default: a free port. */
@@ -144,27 +187,34 @@ export interface BrokerHandle {
   resume(): Promise<void>;
 }
 
-/** The messages of a topic. */
-export interface TopicHandle {
+/** The messages of a topic, on any cluster. */
+export interface TopicHelpers {
   readonly name: string;
   /**
    * Writes messages in their order, and resolves with their places once every in-sync replica has them. A topic that
-   * does not exist is created with the defaults of the option `brokers`. A text is a message without a key.
+   * does not exist is created with the defaults of the brokers. A text or bytes are a message without a key.
    */
   send(
-    messages: string | NewMessage | readonly (string | NewMessage)[],
-    options?: Wait,
+    messages: string | Uint8Array | NewMessage | readonly (string | Uint8Array | NewMessage)[],
+    options?: SendOptions,
   ): Promise<{ partition: number; offset: number }[]>;
+  /** The messages that consumers can read, sorted by partition and offset, with their values as bytes. */
+  messages(options: MessageOptions & { as: 'bytes' }): Promise<TopicMessage<Uint8Array | null>[]>;
+  /** The same with parsed values, whose type you can name. */
+  messages<Value = unknown>(options: MessageOptions & { as: 'json' }): Promise<TopicMessage<Value>[]>;
+  /** The same with texts as values. Without options these are all messages. */
+  messages<Value = string | null>(options?: MessageOptions): Promise<TopicMessage<Value>[]>;
+  /** Where the messages of each partition begin and end. */
+  offsets(options?: Wait): Promise<PartitionOffsets[]>;
+}
+
+/** The messages of a topic on brokers in this process. */
+export interface TopicHandle extends TopicHelpers {
   /**
    * Writes one message, and resolves with its place and its way there: which broker led the partition, when each
    * replica had the message, and when it was committed.
    */
-  trace(message: string | NewMessage, options?: Wait): Promise<TracedMessage>;
-  /**
-   * The messages that consumers can read, sorted by partition and offset. Without options these are all of them.
-   * `Value` is the type of the values, which depends on the option `as`.
-   */
-  messages<Value = string | null>(options?: MessageOptions): Promise<TopicMessage<Value>[]>;
+  trace(message: string | Uint8Array | NewMessage, options?: SendOptions): Promise<TracedMessage>;
 }
 
 /** Faults apply to both directions. Clients still reach both brokers. */
@@ -175,6 +225,14 @@ export interface BrokerLinkHandle {
   delay(ms: number): Promise<void>;
   /** Removes the cut and the delay. */
   heal(): Promise<void>;
+  status(): BrokerLinkStatus;
+}
+
+export interface BrokerLinkStatus {
+  /** The ids of the brokers, the lower one first. */
+  ends: [number, number];
+  isCut: boolean;
+  delayMs: number;
 }
 
 export interface LogEntry {

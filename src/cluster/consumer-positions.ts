@@ -1,61 +1,36 @@
 /**
- * `cluster.waitForConsumers()`. A stable group is not enough: a consumer looks up its offsets after it has received its
- * assignment, and with `auto.offset.reset=latest` it misses what is sent before that. Its next Fetch proves that it has
- * a position. A Fetch names no group, so it is matched to a member by the client id.
+ * Proves that the consumers of this process's brokers have their positions. A stable group is not enough: a consumer
+ * looks up its offsets after it has received its assignment, and with `auto.offset.reset=latest` it misses what is sent
+ * before that. Its next Fetch is the proof. A Fetch names no group, so it is matched to a member by the client id.
  */
 import { clientOf } from '../broker/apis/shared/member-ids.js';
 import type { ConsumerActivity } from '../broker/host-messages.js';
-import { invalid } from '../errors.js';
-import type { KafkaClient } from '../kafka/client/client.js';
 import type { GroupDescription } from '../metadata/groups/queries.js';
-import { readersOf, subscriptionOf } from '../metadata/groups/readers.js';
-import { MAX_GROUP_MEMBERS } from '../metadata/limits.js';
-import { partitionId } from '../metadata/model.js';
+import { readersOf } from '../metadata/groups/readers.js';
 import { Date } from '../real-time.js';
 import type { GroupApi } from '../store/group-calls.js';
-import { readOptions } from '../store/options.js';
-import { integer } from '../store/start-options.js';
-import { callerDeadline } from '../store/waiting.js';
-import type { ConsumersWait } from './cluster.js';
-import { waitWithClient, type OwnBrokers } from './own-client.js';
+import type { PositionWatch } from './helper-client.js';
+import type { RunningBrokers } from './running-brokers.js';
 
-/** A consumer notices a reset only at its next heartbeat, which may be several seconds away. */
-const DEFAULT_TIMEOUT_MS = 30_000;
 /** How long the leader of a group has to notice new partitions by itself. */
 const ASSIGNMENT_TIMEOUT_MS = 1_000;
-const OPTIONS = ['topics', 'members'];
 
-export async function waitForConsumers(
-  own: OwnBrokers,
-  { groups }: { readonly groups: GroupApi },
+export function watchFetches(
+  brokers: Pick<RunningBrokers, 'consumerActivity'>,
+  groups: GroupApi,
   groupId: string,
-  options: ConsumersWait | undefined,
-): Promise<void> {
-  const given = readOptions(options, OPTIONS);
-  const topics = readTopics(given['topics']);
-  const members = integer(given['members'], 'members', 1, [1, MAX_GROUP_MEMBERS]);
-  const deadline = callerDeadline(
-    options,
-    DEFAULT_TIMEOUT_MS,
-    `position of the consumers of group ${groupId}`,
-    OPTIONS,
-  );
+): PositionWatch {
   let positions: Positions | null = null;
   const rebalance = createRebalancer(groups);
-  await waitWithClient(own, deadline, async (client) => {
+  return async (_, { members }, partitions) => {
     const group = await groups.describe(groupId);
-    // Some clients join only once their topics exist.
-    const partitions = await listPartitions(client, topics ?? (group === undefined ? [] : subscriptionOf(group)));
-    if (group === undefined) return 'there is no such group';
-    if (group.members.length < members) return `it has ${group.members.length} of ${members} members`;
-    if (group.state !== 'Stable') return 'it is rebalancing';
-    if (partitions.length === 0) return 'it has no topics yet';
+    if (group?.state !== 'Stable' || group.members.length !== members.length) return 'it is rebalancing';
     if (positions?.holdFor(group) !== true) positions = new Positions(group);
     if (positions.isOverdue(partitions)) await rebalance(group);
-    const activity = await own.brokers.consumerActivity();
+    const activity = await brokers.consumerActivity();
     const all = await describeAll(groups);
     return positions.findMissing(partitions, activity, all);
-  });
+  };
 }
 
 /**
@@ -71,22 +46,6 @@ function createRebalancer(groups: GroupApi): (group: GroupDescription) => Promis
     // If the leader has left meanwhile, the group rebalances anyway.
     await groups.leave({ groupId, memberId: leader }).catch(() => undefined);
   };
-}
-
-function readTopics(given: unknown): readonly string[] | undefined {
-  if (given === undefined) return undefined;
-  if (Array.isArray(given) && given.every((name) => typeof name === 'string')) return given;
-  throw invalid('topics must be a list of names');
-}
-
-/** Returns their ids, and creates the topics that do not exist. */
-async function listPartitions(client: KafkaClient, topics: Iterable<string>): Promise<string[]> {
-  const ids: string[] = [];
-  for (const topic of topics) {
-    const count = (await client.countPartitions(topic, true)) ?? 0;
-    for (let partition = 0; partition < count; partition += 1) ids.push(partitionId(topic, partition));
-  }
-  return ids;
 }
 
 async function describeAll(groups: GroupApi): Promise<GroupDescription[]> {

@@ -1,6 +1,6 @@
 /** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
 import type { ClientRequest, Disturbance } from '../broker/host-messages.js';
-import { invalid } from '../errors.js';
+import { ClusterError, invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
 import { integer, textOption } from '../store/start-options.js';
 
@@ -39,6 +39,8 @@ interface DisturbedBroker {
 
 const FAULT: readonly (keyof RequestFault)[] = ['api', 'broker', 'topic', 'partition', 'error', 'delayMs', 'count'];
 const MAX_DELAY_MS = 600_000;
+/** Beyond this, a record forgets its oldest requests. */
+const MAX_RECORDED = 100_000;
 const MAX_REQUESTS = 2 ** 31 - 1;
 const ANY_NUMBER = [0, MAX_REQUESTS] as const;
 
@@ -61,6 +63,9 @@ export class ClientDisturbances {
   async disturb(given: RequestFault): Promise<DisturbedRequests> {
     const ends = this.#ends;
     const entry = await readFault(given);
+    if (entry.broker !== null && !this.#brokers().some(({ id }) => id === entry.broker)) {
+      throw new ClusterError('BrokerNotFound', `no broker ${entry.broker} runs here: see brokerIds`);
+    }
     if (ends !== this.#ends) Atomics.store(entry.left, 0, 0);
     this.#entries = [...this.#entries.filter(({ left }) => Atomics.load(left, 0) > 0), entry];
     await this.#applyAll();
@@ -80,6 +85,7 @@ export class ClientDisturbances {
     await this.#applyAll();
     return {
       requests: async (api) => {
+        if (api !== undefined) (await import('../broker/connection/known-faults.js')).findApi(api, false);
         await Promise.all(this.#brokers().map((broker) => this.collect(broker)));
         const wanted = api === undefined ? own : own.filter((request) => request.api === api);
         return [...wanted].sort((one, other) => one.at - other.at);
@@ -95,7 +101,10 @@ export class ClientDisturbances {
   async collect(broker: DisturbedBroker): Promise<void> {
     if (this.#records.size === 0) return;
     const taken = await broker.takeRecord();
-    for (const record of this.#records) record.push(...taken);
+    for (const record of this.#records) {
+      record.push(...taken);
+      record.splice(0, Math.max(0, record.length - MAX_RECORDED));
+    }
   }
 
   /** For a broker that has just started, and knows of nothing. */
@@ -130,6 +139,7 @@ async function readFault(given: unknown): Promise<Entry> {
   if (fault.error === undefined && fault.delayMs === undefined) throw invalid('a fault needs an error or a delayMs');
   const { findApi, findError } = await import('../broker/connection/known-faults.js');
   const [topic, partition] = [textOption(fault.topic, 'topic') ?? null, number('partition')];
+  if (topic === '') throw invalid('topic must be the name of a topic');
   const namesPartition = topic !== null || partition !== null;
   return {
     api: fault.api === undefined ? null : findApi(fault.api, namesPartition),

@@ -6,8 +6,7 @@ import { COORDINATOR_KINDS, coordinatorResource, type CoordinatorKind } from '..
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readOptions } from '../store/options.js';
 import { deadlineIn } from '../store/waiting.js';
-import { withClient } from './own-client.js';
-import type { MessageTerms } from './own-messages.js';
+import { withClient, type ReachedCluster } from './helper-client.js';
 
 export interface Move {
   readonly target: unknown;
@@ -16,7 +15,7 @@ export interface Move {
   readonly brokerIds: readonly number[];
 }
 
-export function moveCoordinator(terms: MessageTerms, store: MetadataStore, move: Move): Promise<number> {
+export function moveCoordinator(cluster: ReachedCluster, store: MetadataStore, move: Move): Promise<number> {
   const [kind, key] = readTarget(move.target);
   /** Null: that broker does not respond. */
   const findAt = (client: KafkaClient, id: number | null): Promise<number | null> =>
@@ -24,8 +23,8 @@ export function moveCoordinator(terms: MessageTerms, store: MetadataStore, move:
       ({ nodeId }) => nodeId,
       () => null,
     );
-  const deadline = deadlineIn(terms.timeoutMs, null, `move of the coordinator of ${key}`);
-  return withClient(terms, deadline, 'OutcomeUnknown', async (client) => {
+  const deadline = deadlineIn(cluster.timeoutMs, null, `move of the coordinator of ${key}`);
+  return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
     const serving = (await store.listBrokers()).filter(isServing).map(({ id }) => id);
     const running = move.brokerIds.filter((id) => serving.includes(id));
     const present = await findAt(client, null);

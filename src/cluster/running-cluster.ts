@@ -5,6 +5,7 @@
 import type { Finding } from '../broker/findings.js';
 import { ClusterError, invalid } from '../errors.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
+import type { GroupApi } from '../store/group-calls.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, type Wait } from '../store/options.js';
 import { createProposer, type Proposer } from '../store/proposer.js';
@@ -18,25 +19,29 @@ import type {
   Cluster,
   ConsumersWait,
   LinkHandle,
+  MovedOffset,
   NodeHandle,
+  OffsetReset,
   TopicHandle,
 } from './cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
 import type { ClusterEvent } from './events.js';
 import { gatherMetrics } from './gather.js';
 import { createLinkHandle, createNodeHandle } from './handles.js';
+import type { ReachedCluster } from './helper-client.js';
 import { dismiss, enlist } from './membership.js';
 import type { ClusterMetrics } from './metrics.js';
 import { MAX_NODES } from './options.js';
-import type { MessageTerms } from './own-messages.js';
+import { reachOwnCluster } from './own-cluster.js';
 import { resetCluster } from './reset.js';
 import type { ClusterStatus } from './status.js';
-import { createTopicHandle } from './topic-handle.js';
+import { createTopic, withTrace } from './topic-handle.js';
 import type { GroupWait } from './topic-messages.js';
 
 export class RunningCluster implements Cluster {
   readonly #host: ClusterHost;
   readonly #proposer: Proposer;
+  readonly #reached: ReachedCluster;
   /** Only one membership change at a time is allowed. */
   #changingMembers = false;
   /** Resets run one after the other. Never rejects. */
@@ -45,6 +50,8 @@ export class RunningCluster implements Cluster {
   constructor(host: ClusterHost) {
     this.#host = host;
     this.#proposer = createProposer(host.router);
+    let groups: GroupApi | undefined;
+    this.#reached = reachOwnCluster(host, () => (groups ??= this.store().groups));
   }
 
   get nodeIds(): readonly number[] {
@@ -94,7 +101,8 @@ export class RunningCluster implements Cluster {
     return this.#host.brokers.add(options);
   }
 
-  async reset(): Promise<void> {
+  async reset(options?: unknown): Promise<void> {
+    readOptions(options);
     this.#checkMetadata();
     const reset = this.#lastReset.then(() => resetCluster(this, this.#host));
     this.#lastReset = reset.catch(() => undefined);
@@ -139,18 +147,20 @@ export class RunningCluster implements Cluster {
     return gatherMetrics(this.#host.sources, readFlag(readOptions(options, ['metadata']), 'metadata', true));
   }
 
-  topic(name: string): TopicHandle {
-    return createTopicHandle(name, this.#messageTerms);
+  topic(name: string, ...more: unknown[]): TopicHandle {
+    return withTrace(createTopic(this.#reached, name, more), this.#reached, this.#host.brokers);
   }
 
   async waitForGroup(groupId: string, options?: GroupWait): Promise<void> {
-    const { waitForGroup } = await import('./own-messages.js');
-    return waitForGroup(this.#messageTerms, this.store(), groupId, options);
+    return (await import('./group-waits.js')).waitForGroup(this.#reached, groupId, options);
   }
 
   async waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void> {
-    const { waitForConsumers } = await import('./consumer-positions.js');
-    return waitForConsumers(this.#messageTerms, this.store(), groupId, options);
+    return (await import('./group-waits.js')).waitForConsumers(this.#reached, groupId, options);
+  }
+
+  async resetOffsets(groupId: string, options: OffsetReset): Promise<MovedOffset[]> {
+    return (await import('./reset-offsets.js')).resetOffsets(this.#reached, this.store().groups, groupId, options);
   }
 
   findings(): Finding[] {
@@ -160,14 +170,17 @@ export class RunningCluster implements Cluster {
   async moveCoordinator(target: unknown, brokerId?: number): Promise<number> {
     if (brokerId !== undefined) this.broker(brokerId);
     const { moveCoordinator } = await import('./move-coordinator.js');
-    return moveCoordinator(this.#messageTerms, this.store(), { target, brokerId, brokerIds: this.brokerIds });
+    return moveCoordinator(this.#reached, this.store(), { target, brokerId, brokerIds: this.brokerIds });
   }
 
-  disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {
+  async disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {
+    this.#checkRuns();
     return this.#host.brokers.disturbances.disturb(fault);
   }
 
-  recordRequests(): Promise<RequestRecord> {
+  async recordRequests(options?: unknown): Promise<RequestRecord> {
+    readOptions(options);
+    this.#checkRuns();
     return this.#host.brokers.disturbances.record();
   }
 
@@ -241,11 +254,6 @@ export class RunningCluster implements Cluster {
 
   #deadline(wait: Wait | undefined, what: string): Deadline {
     return callerDeadline(wait, this.#host.options.proposalTimeoutMs, what);
-  }
-
-  get #messageTerms(): MessageTerms {
-    const { brokers, changes, options } = this.#host;
-    return { brokers, changes, timeoutMs: options.proposalTimeoutMs };
   }
 
   #checkMetadata(): void {

@@ -1,11 +1,11 @@
 /** Messages as users write and read them, and the options that select some of a topic. */
 import { isUtf8 } from 'node:buffer';
+import { types } from 'node:util';
 import type { CopiedMessage } from '../broker/host-messages.js';
 import { invalid } from '../errors.js';
+import { parseJson } from '../exact-json.js';
 import type { Selection } from '../kafka/client/collecting.js';
 import type { ReadMessage } from '../kafka/client/reading.js';
-import type { SentMessage } from '../kafka/client/sending.js';
-import { refuseUnknown } from '../known-names.js';
 import { readOptions, type Wait } from '../store/options.js';
 import { integer } from '../store/start-options.js';
 
@@ -14,10 +14,26 @@ export interface NewMessage {
   key?: string | Uint8Array | null;
   /** Texts and bytes are written as they are, everything else as JSON. Null deletes the key in a compacted topic. */
   value: unknown;
-  headers?: Readonly<Record<string, string | Uint8Array | readonly (string | Uint8Array)[]>>;
+  headers?: Readonly<Record<string, string | Uint8Array | null | readonly (string | Uint8Array | null)[]>>;
   partition?: number;
-  /** Milliseconds since 1970. Default: now. */
-  timestamp?: number;
+  /** Milliseconds since 1970, or a date. Default: now. */
+  timestamp?: number | Date;
+}
+
+export interface SendOptions extends Wait {
+  /**
+   * Which clients' default chooses the partition of a key: 'java' (the default; also kafkajs, kafka-python, franz-go),
+   * or 'librdkafka' (also confluent-kafka, node-rdkafka, kcat).
+   */
+  partitioner?: 'java' | 'librdkafka';
+}
+
+export interface PartitionOffsets {
+  partition: number;
+  /** The offset of the oldest message that is kept. */
+  start: number;
+  /** The offset after the last message that consumers with `read_committed` can read. */
+  end: number;
 }
 
 export interface TopicMessage<Value = string | null> {
@@ -31,8 +47,10 @@ export interface TopicMessage<Value = string | null> {
   headers: Record<string, string | string[]>;
   /** The bytes of the key, if they are not text in UTF-8. */
   rawKey?: Uint8Array;
-  /** The bytes of those headers that are not text in UTF-8. */
-  rawHeaders?: Record<string, Uint8Array | Uint8Array[]>;
+  /** The bytes of the value, if it was read as text and is not text in UTF-8. */
+  rawValue?: Uint8Array;
+  /** The bytes of those headers that are not text in UTF-8. Null: the header has no value, not even an empty one. */
+  rawHeaders?: Record<string, Uint8Array | null | (Uint8Array | null)[]>;
 }
 
 export interface TracedMessage {
@@ -57,7 +75,7 @@ export interface MessageOptions extends Wait {
   last?: number;
   /** Waits until there are this many. Default: 0. */
   atLeast?: number;
-  /** The form of the values: 'text' (the default), 'json' (parsed), or 'bytes' (a `Uint8Array`). */
+  /** The form of the values: 'text' (the default), 'json' (parsed; a whole number that would be rounded is a `bigint`), or 'bytes' (a `Uint8Array`). */
   as?: 'text' | 'json' | 'bytes';
 }
 
@@ -77,11 +95,8 @@ export const SELECTION: readonly (keyof MessageOptions)[] = [
   'atLeast',
   'as',
 ];
-const MESSAGE: readonly (keyof NewMessage)[] = ['key', 'value', 'headers', 'partition', 'timestamp'];
-/** The members of a message that was read, which may be sent again. */
-const RETURNED = ['offset', 'rawKey', 'rawHeaders'];
 const ANY_NUMBER = [0, Number.MAX_SAFE_INTEGER] as const;
-const MAX_PARTITIONS = 2 ** 31 - 1;
+export const PARTITIONS = [0, 2 ** 31 - 1] as const;
 
 export function readSelection(options: unknown): {
   readonly selection: Selection;
@@ -97,90 +112,51 @@ export function readSelection(options: unknown): {
   const selection = {
     partition: number('partition'),
     offset: number('offset'),
-    time: time === undefined ? null : integer(Number(time), 'time', 0, ANY_NUMBER),
+    time: time === undefined ? null : readTime(time, 'time'),
     key: key === undefined ? null : Buffer.from(key),
     limit: number('limit'),
     last: number('last'),
     atLeast: integer(given.atLeast, 'atLeast', 0, ANY_NUMBER),
   };
+  const most = selection.limit ?? selection.last ?? Infinity;
+  if (selection.atLeast > most) throw invalid(`atLeast is ${selection.atLeast}, but limit or last allows only ${most}`);
   return { selection, as };
 }
 
-/** Checks a message that a caller wants to send. */
-export function readMessage(given: unknown): SentMessage {
-  if (typeof given === 'string') return { key: null, value: given, partition: undefined };
-  if (typeof given !== 'object' || given === null) throw invalid('a message must be a text, or an object with a value');
-  return readNewMessage(given as NewMessage);
+export function isField(value: unknown): value is string | Uint8Array {
+  return typeof value === 'string' || types.isUint8Array(value);
 }
 
-function readNewMessage(given: NewMessage & Pick<TopicMessage, 'rawKey' | 'rawHeaders'>): SentMessage {
-  refuseUnknown(given, [...MESSAGE, ...RETURNED], 'member of a message');
-  const { key = null, value, headers = {}, partition, timestamp, rawKey, rawHeaders } = given;
-  if (key !== null && !isField(key)) throw invalid('key must be a text, bytes or null');
-  if (typeof headers !== 'object' || (headers as unknown) === null) throw invalid('headers must be an object');
-  return {
-    key: key === null ? null : Buffer.from(unlessChanged(rawKey, key, 'rawKey')),
-    value: readValue(value),
-    headers: readHeaders(headers, rawHeaders),
-    partition: partition === undefined ? undefined : integer(partition, 'partition', 0, [0, MAX_PARTITIONS]),
-    ...(timestamp === undefined ? {} : { timestamp: integer(timestamp, 'timestamp', 0, ANY_NUMBER) }),
-  };
-}
-
-function isField(value: unknown): value is string | Uint8Array {
-  return typeof value === 'string' || value instanceof Uint8Array;
-}
-
-function readValue(value: unknown): string | Uint8Array | null {
-  if (value === undefined) throw invalid('a message must have a value, which may be null');
-  if (value === null || isField(value)) return value;
-  const text = JSON.stringify(value) as string | undefined;
-  if (text === undefined) throw invalid(`a message cannot have a ${typeof value} as its value`);
-  return text;
-}
-
-function readHeaders(
-  headers: NonNullable<NewMessage['headers']>,
-  rawHeaders: TopicMessage['rawHeaders'],
-): [string, string | Uint8Array][] {
-  const raw = new Map(Object.entries(rawHeaders ?? {}));
-  return Object.entries(headers).flatMap(([name, values]) => {
-    const bytes = [raw.get(name)].flat();
-    return [values].flat().map((value, at): [string, string | Uint8Array] => {
-      if (!isField(value)) throw invalid(`header ${JSON.stringify(name)} must be a text or bytes`);
-      return [name, unlessChanged(bytes[at], value, 'rawHeaders')];
-    });
-  });
-}
-
-/** The bytes that were read, unless the caller has replaced the text that was read with them. */
-function unlessChanged(bytes: unknown, value: string | Uint8Array, member: string): string | Uint8Array {
-  if (bytes === undefined) return value;
-  if (!(bytes instanceof Uint8Array)) throw invalid(`${member} must be bytes`);
-  return textOf(bytes) === value ? bytes : value;
+/** Returns milliseconds since 1970. They may also be given as digits, as kafkajs has them. */
+export function readTime(time: unknown, name: string): number {
+  const isDigits = typeof time === 'bigint' || (typeof time === 'string' && /^\d+$/.test(time));
+  const ms = types.isDate(time) || isDigits ? Number(time) : time;
+  if (typeof ms === 'number' && Number.isSafeInteger(ms) && ms >= 0) return ms;
+  throw invalid(`${name} must be a date, or a whole number of milliseconds since 1970`);
 }
 
 export function shownMessage<Value>(message: ReadMessage, as: NonNullable<MessageOptions['as']>): TopicMessage<Value> {
   const { partition, offset, timestamp, key, value } = message;
-  const headers = new Map<string, Uint8Array[]>();
+  const headers = new Map<string, (Uint8Array | null)[]>();
   for (const [name, bytes] of message.headers) {
     const values = headers.get(name) ?? [];
-    values.push(bytes ?? new Uint8Array(0));
+    values.push(bytes);
     headers.set(name, values);
   }
-  const notText = [...headers].filter(([, values]) => !values.every(isUtf8));
+  const notText = [...headers].filter(([, values]) => !values.every((bytes) => bytes !== null && isUtf8(bytes)));
   return {
     ...{ partition, offset, timestamp, key: key === null ? null : textOf(key) },
     value: decode(message, value, as) as Value,
-    headers: byName(headers, textOf),
+    headers: byName(headers, (bytes) => (bytes === null ? '' : textOf(bytes))),
     ...(key === null || isUtf8(key) ? {} : { rawKey: Uint8Array.from(key) }),
-    ...(notText.length === 0 ? {} : { rawHeaders: byName(notText, (bytes) => Uint8Array.from(bytes)) }),
+    ...(as !== 'text' || value === null || isUtf8(value) ? {} : { rawValue: Uint8Array.from(value) }),
+    ...(notText.length === 0 ? {} : { rawHeaders: byName(notText, (bytes) => bytes && Uint8Array.from(bytes)) }),
   };
 }
 
 function byName<Shown>(
-  headers: Iterable<readonly [string, readonly Uint8Array[]]>,
-  show: (bytes: Uint8Array) => Shown,
+  headers: Iterable<readonly [string, readonly (Uint8Array | null)[]]>,
+  show: (bytes: Uint8Array | null) => Shown,
 ): Record<string, Shown | Shown[]> {
   const shown = Array.from(headers, ([name, values]) => [name, values.map(show)] as const);
   return Object.fromEntries(shown.map(([name, values]) => [name, values.length > 1 ? values : (values[0] as Shown)]));
@@ -196,12 +172,12 @@ function decode(
   const text = textOf(value);
   if (as === 'text') return text;
   try {
-    return JSON.parse(text);
+    return parseJson(text);
   } catch {
     throw invalid(`the message at offset ${offset} of partition ${partition} in topic ${topic} is not JSON`);
   }
 }
 
-function textOf(bytes: Uint8Array): string {
+export function textOf(bytes: Uint8Array): string {
   return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
 }

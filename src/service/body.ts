@@ -1,5 +1,6 @@
 /** Reads a request: its body as a JSON object of limited size, and the numbers and words in its path and query. */
 import type { IncomingMessage } from 'node:http';
+import { parseMessages } from '../exact-json.js';
 import { invalid, Refusal } from './error-response.js';
 import type { ServiceLimits } from './limits.js';
 import type { Context } from './web.js';
@@ -13,11 +14,18 @@ export function tooLarge({ bodyBytes }: ServiceLimits): Refusal {
   return new Refusal('TooLarge', `a body has at most ${bodyBytes} bytes`);
 }
 
-/** A request without a body gives an empty object. The cluster checks the types of the members. */
-export async function readBody(context: Context, limits: ServiceLimits): Promise<Readonly<Record<string, unknown>>> {
+/**
+ * A request without a body gives an empty object. The cluster checks the types of the members. `hasMessages`: the
+ * numbers in the values of messages keep their digits.
+ */
+export async function readBody(
+  context: Context,
+  limits: ServiceLimits,
+  hasMessages = false,
+): Promise<Readonly<Record<string, unknown>>> {
   const { incoming } = context.env;
   if (!hasBody(incoming)) return {};
-  const body = parse(await readBytes(incoming, limits));
+  const body = parse(await readBytes(incoming, limits), hasMessages);
   if (typeof body === 'object' && body !== null && !Array.isArray(body)) return body as Record<string, unknown>;
   throw invalid('the body must be a JSON object');
 }
@@ -34,9 +42,10 @@ async function readBytes(incoming: IncomingMessage, limits: ServiceLimits): Prom
   return Buffer.concat(chunks);
 }
 
-function parse(bytes: Buffer): unknown {
+function parse(bytes: Buffer, hasMessages: boolean): unknown {
   try {
-    return JSON.parse(new TextDecoder('utf-8', { fatal: true }).decode(bytes));
+    const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
+    return hasMessages ? parseMessages(text) : JSON.parse(text);
   } catch {
     throw invalid('the body is not JSON in UTF-8');
   }
@@ -46,6 +55,11 @@ function parse(bytes: Buffer): unknown {
 export function waitOf(context: Context): { timeoutMs?: number } {
   const text = context.req.header('conclave-timeout-ms');
   return text === undefined ? {} : { timeoutMs: readWhole(text, 'Conclave-Timeout-Ms') };
+}
+
+/** For a call that may wait long. It ends when the client goes away. */
+export function longWaitOf(context: Context): { timeoutMs?: number; signal: AbortSignal } {
+  return { ...waitOf(context), signal: context.req.raw.signal };
 }
 
 /** `what`: names the value in the error. */

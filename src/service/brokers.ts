@@ -1,5 +1,5 @@
-/** Adds to the record of a broker whether it runs in this process, and its counters. */
-import type { BrokerCounts, BrokerInfo, BrokerMetrics, Cluster } from '../index.js';
+/** The brokers that run in this process: whether there are any, and what they add to the record of a broker. */
+import { ClusterError, type BrokerCounts, type BrokerInfo, type BrokerMetrics, type Cluster } from '../index.js';
 
 export interface ToldBroker extends BrokerInfo {
   /** `record`: the broker exists only in the metadata, so no Kafka client can connect to it. */
@@ -16,3 +16,15 @@ export async function tellBroker(cluster: Cluster | null, info: BrokerInfo): Pro
 }
 
 const RECORD = { state: 'record', counts: null } as const;
+
+/** For routes that only a cluster in this process has. */
+export function ownCluster(cluster: Cluster | null): Cluster {
+  if (cluster === null) throw new ClusterError('BrokerNotFound', 'brokers do not run with the engine etcd');
+  return cluster;
+}
+
+export function withBrokers(given: Cluster | null): Cluster {
+  const cluster = ownCluster(given);
+  if (cluster.brokerIds.length === 0) throw new ClusterError('BrokerNotFound', 'no broker runs here');
+  return cluster;
+}

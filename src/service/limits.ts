@@ -17,9 +17,11 @@ export const serviceLimits = {
   idleMs: 65_000,
   /** Large answers that are written at the same time. Further ones wait. */
   longAnswers: 4,
-  /** Messages in one answer, and the bytes that they share equally. A message that is asked for alone is complete. */
+  /** Messages in one answer, and the bytes that they share. A message that is asked for alone is complete. */
   messages: 1_000,
   messagesBytes: 1024 * 1024,
+  /** Disturbances of requests that have not ended. */
+  disturbances: 1_000,
   /** Open event streams. */
   subscribers: 64,
   /** A stream or large answer ends if its socket accepts nothing for this long. */

@@ -1,49 +1,58 @@
 /** The routes that read and write the messages of a topic. */
-import { ClusterError, type Cluster, type MessageOptions, type NewMessage, type TopicHandle } from '../index.js';
-import { readWhole, waitOf } from './body.js';
+import type { MessageOptions, TopicHandle } from '../index.js';
+import { longWaitOf, readWhole, waitOf } from './body.js';
+import { withBrokers } from './brokers.js';
 import { invalid } from './error-response.js';
+import type { ServiceLimits } from './limits.js';
 import type { Parts } from './parts.js';
-import { serveMessage } from './served-messages.js';
+import { readBase64, readPosted } from './posted-messages.js';
+import { serveMessages } from './served-messages.js';
 import type { App, Context } from './web.js';
 
 const USUAL_COUNT = 50;
 
 export function addMessageRoutes(app: App, { served: { cluster }, limits }: Parts): void {
+  const topicOf = (context: Context): TopicHandle => withBrokers(cluster).topic(context.req.param('name') ?? '');
   app.get('/v1/topics/:name/messages', async (context) => {
-    const selection = readSelection(context);
-    const count = selection.limit ?? selection.last ?? 0;
-    if (count > limits.messages) throw invalid(`limit and last are at most ${limits.messages}`);
-    const options = { ...waitOf(context), ...selection, as: 'bytes' } as const;
-    const found = await topicOf(cluster, context).messages<Uint8Array | null>(options);
-    const mostBytes = count === 1 ? Infinity : limits.messagesBytes / count;
-    return context.json(found.map((message) => serveMessage(message, Math.floor(mostBytes))));
+    const selection = withCount(readSelection(context), limits);
+    const found = await topicOf(context).messages({ ...longWaitOf(context), ...selection, as: 'bytes' });
+    return context.json(serveMessages(found, limits.messagesBytes));
   });
   app.post('/v1/topics/:name/messages', async (context) => {
-    const messages = context.var.body['messages'] as readonly NewMessage[];
-    return context.json(await topicOf(cluster, context).send(messages, waitOf(context)), 201);
+    const { messages, ...options } = context.var.body;
+    if (messages === undefined) throw invalid('the body must be like {"messages":[{"key":"a","value":"first"}]}');
+    const list: unknown[] = Array.isArray(messages) ? messages : [messages];
+    const sent = topicOf(context).send(list.map(readPosted), { ...options, ...waitOf(context) });
+    return context.json(await sent, 201);
   });
   app.post('/v1/topics/:name/trace', async (context) => {
-    const message = context.var.body as unknown as NewMessage;
-    return context.json(await topicOf(cluster, context).trace(message, waitOf(context)), 201);
+    const { partitioner, ...message } = context.var.body;
+    const options = { ...({ partitioner } as object), ...waitOf(context) };
+    return context.json(await topicOf(context).trace(readPosted(message), options), 201);
   });
+  app.get('/v1/topics/:name/offsets', async (context) => context.json(await topicOf(context).offsets(waitOf(context))));
 }
 
-function topicOf(cluster: Cluster | null, context: Context): TopicHandle {
-  if (cluster === null) throw new ClusterError('BrokerNotFound', 'brokers do not run with the engine etcd');
-  if (cluster.brokerIds.length === 0) throw new ClusterError('BrokerNotFound', 'no broker runs here');
-  return cluster.topic(context.req.param('name') ?? '');
-}
-
-/** Without a count: the newest messages, or the first ones from the given offset or time on. */
 function readSelection(context: Context): MessageOptions {
   const selection: MessageOptions = {};
-  for (const name of ['partition', 'offset', 'time', 'limit', 'last'] as const) {
+  for (const name of ['partition', 'offset', 'time', 'limit', 'last', 'atLeast'] as const) {
     const text = context.req.query(name);
     if (text !== undefined) selection[name] = readWhole(text, name);
   }
-  const key = context.req.query('key');
+  const { key, keyBase64 } = context.req.query();
+  if (key !== undefined && keyBase64 !== undefined) throw invalid('use either key or keyBase64');
   if (key !== undefined) selection.key = key;
-  if (selection.limit !== undefined || selection.last !== undefined) return selection;
-  const hasStart = selection.offset !== undefined || selection.time !== undefined;
-  return { ...selection, [hasStart ? 'limit' : 'last']: USUAL_COUNT };
+  // A plus sign that the client has not encoded arrives as a blank.
+  if (keyBase64 !== undefined) selection.key = readBase64(keyBase64.replaceAll(' ', '+'), 'keyBase64');
+  return selection;
+}
+
+/** Without a count: as many as allowed after a wait, the first ones from an offset or a time on, or else the newest. */
+function withCount(selection: MessageOptions, { messages: most }: ServiceLimits): MessageOptions {
+  const { limit, last, atLeast, offset, time } = selection;
+  if (Math.max(limit ?? 0, last ?? 0, atLeast ?? 0) > most)
+    throw invalid(`limit, last and atLeast are at most ${most}`);
+  if (limit !== undefined || last !== undefined) return selection;
+  if (atLeast !== undefined) return { ...selection, limit: most };
+  return { ...selection, [offset === undefined && time === undefined ? 'last' : 'limit']: USUAL_COUNT };
 }

@@ -13,6 +13,8 @@ interface Taken {
   readonly query?: readonly string[];
   /** 'checked': the whole body becomes the argument of a call, which itself refuses unknown members. */
   readonly body?: readonly string[] | 'checked';
+  /** See `readBody`. */
+  readonly hasMessages?: true;
 }
 
 /** A route that is not listed accepts neither. */
@@ -20,9 +22,19 @@ const TAKEN: Readonly<Record<string, Taken>> = {
   'POST /v1/topics': { body: 'checked' },
   'PATCH /v1/topics/:name/configs': { body: ['changes', 'validateOnly'] },
   'POST /v1/topics/:name/partitions': { body: ['total'] },
-  'GET /v1/topics/:name/messages': { query: ['partition', 'offset', 'time', 'key', 'limit', 'last'] },
-  'POST /v1/topics/:name/messages': { body: ['messages'] },
-  'POST /v1/topics/:name/trace': { body: 'checked' },
+  'GET /v1/topics/:name/messages': {
+    query: ['partition', 'offset', 'time', 'key', 'keyBase64', 'limit', 'last', 'atLeast'],
+  },
+  'POST /v1/topics/:name/messages': { body: ['messages', 'partitioner'], hasMessages: true },
+  'POST /v1/topics/:name/trace': { body: 'checked', hasMessages: true },
+  'POST /v1/groups/:id/wait': { body: ['topics'] },
+  'POST /v1/groups/:id/wait-for-consumers': { body: ['topics', 'members'] },
+  'POST /v1/groups/:id/reset-offsets': { body: ['to', 'time', 'shiftBy', 'topics', 'partition', 'validateOnly'] },
+  'GET /v1/requests': { query: ['api'] },
+  'POST /v1/disturbances': { body: 'checked' },
+  'POST /v1/coordinators': { body: ['group', 'transactionalId', 'broker'] },
+  'POST /v1/broker-links/:a/:b/delay': { body: ['ms'] },
+  'POST /v1/brokers/add': { body: ['id', 'port', 'rack'] },
   'GET /v1/partitions': { query: ['topic'] },
   'POST /v1/partitions': { body: ['partitions'] },
   'POST /v1/reassignments': { body: ['changes'] },
@@ -46,13 +58,13 @@ export function addParameters(app: App, limits: ServiceLimits): void {
     const route = matchedRoutes(context).at(-1);
     // A handler for all methods is not part of the API, and checks its own parameters.
     if (route !== undefined && route.method !== 'ALL') {
-      const { query = [], body: members = [] } = TAKEN[`${route.method} ${route.path}`] ?? {};
+      const { query = [], body: members = [], hasMessages } = TAKEN[`${route.method} ${route.path}`] ?? {};
       const given = context.req.queries();
       refuseUnknown(given, query, 'query parameter');
       for (const [name, values] of Object.entries(given)) {
         if (values.length > 1) throw invalid(`the query parameter ${name} is given more than once`);
       }
-      const body = await readBody(context, limits);
+      const body = await readBody(context, limits, hasMessages);
       if (members !== 'checked') refuseUnknown(body, members, 'member of the body');
       context.set('body', body);
     }

@@ -27,6 +27,7 @@ import { readFlag, readWhole, waitOf } from './body.js';
 import { tellBroker } from './brokers.js';
 import { invalid, Refusal } from './error-response.js';
 import { topics, type Topic } from './event-streams.js';
+import { addHelperRoutes } from './helper-routes.js';
 import type { ServiceLimits } from './limits.js';
 import { addMessageRoutes } from './message-routes.js';
 import type { Parts } from './parts.js';
@@ -39,6 +40,7 @@ export function addRoutes(app: App, parts: Parts): void {
   addStatusRoutes(app, parts);
   addTopicRoutes(app, parts);
   addMessageRoutes(app, parts);
+  addHelperRoutes(app, parts);
   addPartitionRoutes(app, parts);
   addBrokerRoutes(app, parts);
   addRunningBrokerRoutes(app, parts);

@@ -2,21 +2,43 @@
 import { isUtf8 } from 'node:buffer';
 import type { TopicMessage } from '../index.js';
 
-export interface ServedMessage extends Omit<TopicMessage, 'rawKey' | 'rawHeaders'> {
+export interface ServedMessage extends Omit<TopicMessage, 'rawKey' | 'rawValue' | 'rawHeaders'> {
   /** The length of the whole value. */
   readonly valueBytes: number;
   /** The bytes of the value, if they are not text in UTF-8. */
   readonly base64?: string;
   /** The bytes of the key, if they are not text in UTF-8. */
   readonly keyBase64?: string;
-  /** The bytes of those headers that are not text in UTF-8. */
-  readonly headersBase64?: TopicMessage['headers'];
+  /** The bytes of those headers that are not text in UTF-8. Null: the header has no value. */
+  readonly headersBase64?: Record<string, string | null | (string | null)[]>;
   /** True: the end of the value, or other parts, are missing. */
   readonly cut?: true;
 }
 
+type Found = TopicMessage<Uint8Array | null>;
+
+/** If the messages have more than `bytes` together, the longest ones are cut to one length. One alone is never cut. */
+export function serveMessages(messages: readonly Found[], bytes: number): ServedMessage[] {
+  const sizes = messages.map(sizeOf).sort((a, b) => a - b);
+  let mostBytes = Infinity;
+  let left = sizes.length === 1 ? Infinity : bytes;
+  for (const [at, size] of sizes.entries()) {
+    const share = Math.floor(left / (sizes.length - at));
+    if (size > share) mostBytes = Math.min(mostBytes, share);
+    left -= Math.min(size, mostBytes);
+  }
+  return messages.map((message) => serveMessage(message, mostBytes));
+}
+
+/** As `Room` counts. */
+function sizeOf({ key, rawKey, value, headers, rawHeaders }: Found): number {
+  const values = Object.values({ ...headers, ...rawHeaders }).flat();
+  const fields = [rawKey ?? key, value, ...Object.keys(headers), ...values];
+  return fields.reduce((sum, field) => sum + (field?.length ?? 0), 0);
+}
+
 /** Each message keeps at most this many bytes. They are spent on its key first, then on its headers and its value. */
-export function serveMessage(message: TopicMessage<Uint8Array | null>, mostBytes: number): ServedMessage {
+function serveMessage(message: Found, mostBytes: number): ServedMessage {
   const { partition, offset, timestamp } = message;
   const room = new Room(mostBytes);
   const served = {
@@ -43,15 +65,15 @@ function headersOf(
 ): Pick<ServedMessage, 'headers' | 'headersBase64'> {
   const raw = new Map(Object.entries(rawHeaders));
   const texts: [string, string | string[]][] = [];
-  const base64: [string, string | string[]][] = [];
+  const base64: [string, string | null | (string | null)[]][] = [];
   for (const [name, values] of Object.entries(headers)) {
     if (!room.has(name.length)) continue;
     const bytes = raw.get(name);
     if (bytes === undefined) texts.push([name, each(values, (text) => room.text(text))]);
     else {
-      const parts = each(bytes, (value) => room.bytes(value, false));
-      texts.push([name, each(parts, (part) => part.toString())]);
-      base64.push([name, each(parts, (part) => part.toString('base64'))]);
+      const parts = each(bytes, (value) => value && room.bytes(value, false));
+      texts.push([name, each(parts, (part) => part?.toString() ?? '')]);
+      base64.push([name, each(parts, (part) => part?.toString('base64') ?? null)]);
     }
   }
   const served = { headers: Object.fromEntries(texts) };

@@ -9,9 +9,11 @@ import type {
   ClusterStatus,
   ConnectedStore,
   ConsumerGroup,
+  DisturbedRequests,
   EtcdStatus,
   GroupOptions,
   MetadataStore,
+  RequestRecord,
 } from '../index.js';
 
 export interface Served {
@@ -22,8 +24,16 @@ export interface Served {
   metrics(options?: { metadata?: boolean }): Promise<ClusterMetrics>;
   consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]>;
   events(options: { signal: AbortSignal }): AsyncIterable<ClusterEvent>;
+  /** What clients of the service have begun, and what ends with it. */
+  readonly begun: Begun;
   /** Releases what was created for the service. The served cluster continues. */
   close(): Promise<void>;
+}
+
+interface Begun {
+  record: RequestRecord | null;
+  /** By id. */
+  readonly disturbances: Map<number, { readonly fault: object; readonly requests: DisturbedRequests }>;
 }
 
 export type ServedStatus = ClusterStatus | EtcdStatus;
@@ -31,14 +41,20 @@ export type ServedStatus = ClusterStatus | EtcdStatus;
 export function servedOf(given: Cluster | ConnectedStore): Served {
   const isCluster = 'nodeIds' in given;
   const store = isCluster ? given.store() : given;
+  const begun: Begun = { record: null, disturbances: new Map() };
   return {
     store,
+    begun,
     cluster: isCluster ? given : null,
     status: () => given.status(),
     metrics: (options) => given.metrics(options),
     consumerGroups: (options) => given.consumerGroups(options),
     events: (options) => given.events(options),
-    close: () => (isCluster ? store.close() : Promise.resolve()),
+    async close() {
+      for (const { requests } of begun.disturbances.values()) requests.end();
+      await begun.record?.stop();
+      if (isCluster) await store.close();
+    },
   };
 }
 

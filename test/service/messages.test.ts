@@ -73,8 +73,8 @@ test('returns bytes that are no text unchanged, and long values whole only if th
     const path = 'GET /v1/topics/odd/messages';
     const [binary, text, keyed] = found(await ask(service, `${path}?limit=3`)) as [Served, Served, Served];
     assert.equal(Buffer.from(binary.base64 ?? '', 'base64'), Buffer.from(bytes));
-    assert.equal([text.value, text.valueBytes, text.cut], ['é'.repeat(25_000), 600_000, true]);
-    assert.equal([keyed.key, keyed.value, keyed.valueBytes, keyed.cut], ['k'.repeat(50_000), '', 5, true]);
+    assert.equal([text.value, text.valueBytes, text.cut], ['é'.repeat(37_436), 600_000, true]);
+    assert.equal([keyed.key, keyed.value, keyed.valueBytes, keyed.cut], ['k'.repeat(74_872), '', 5, true]);
     const [whole] = found(await ask(service, `${path}?partition=${text.partition}&offset=${text.offset}&limit=1`));
     assert.equal([whole?.value, whole?.cut], [long, undefined]);
   });
@@ -83,7 +83,8 @@ test('returns bytes that are no text unchanged, and long values whole only if th
 test('returns keys and headers that are no text also as bytes, within the same limit', async () => {
   const bytes = new Uint8Array(60).fill(0xff);
   const headers = { constructor: 'é', trace: bytes, ['__proto__']: ['a', bytes] };
-  await cluster.topic('bytes').send({ key: bytes, value: 'short', headers });
+  const message = { key: bytes, value: 'short', headers, partition: 0 };
+  await cluster.topic('bytes').send([message, message]);
   const base64 = (length: number): string => Buffer.from(bytes.subarray(0, length)).toString('base64');
   const text = (length: number): string => '\ufffd'.repeat(length);
   await withService(cluster, { limits: { messagesBytes: 200 } }, async (service) => {

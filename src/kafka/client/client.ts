@@ -3,6 +3,7 @@
  * change of leaders. How a request reaches a broker is up to the `Transport`.
  */
 import type { Api } from '../protocol/api.js';
+import { describeConfigs } from '../protocol/schemas/administration.js';
 import { metadata } from '../protocol/schemas/cluster.js';
 import { findCoordinator } from '../protocol/schemas/groups.js';
 import { ErrorCode } from '../protocol/error-codes.js';
@@ -54,6 +55,9 @@ export class KafkaError extends Error {
 
 /** In the answers of brokers. */
 const NO_LEADER = -1;
+const BROKER_RESOURCE = 4;
+/** A topic that someone has just created is known to every broker after this many attempts. */
+const CREATION_ATTEMPTS = 10;
 
 /** The request may succeed later, perhaps at another broker. */
 const PASSING: ReadonlySet<number> = new Set([
@@ -118,13 +122,30 @@ export class KafkaClient {
     return answer;
   }
 
-  /** The number of partitions. Null: there is no such topic. `creates`: the brokers may create it. */
+  /**
+   * The number of partitions. Null: there is no such topic. `creates`: it is created, unless the brokers are set to
+   * create none.
+   */
   async countPartitions(topic: string, creates = false): Promise<number | null> {
-    for (;;) {
+    for (let attempt = 1; ; attempt += 1) {
       const found = await this.#findLeaders(topic, creates);
       if (typeof found !== 'string') return found?.length ?? null;
+      // Kafka gives this answer also while it creates the topic.
+      const isUnknown = found.endsWith('UNKNOWN_TOPIC_OR_PARTITION');
+      if (isUnknown && attempt % CREATION_ATTEMPTS === 0 && (await this.#createsNoTopics())) return null;
       await this.#transport.pause(found);
     }
+  }
+
+  /** False also if the broker does not tell. */
+  async #createsNoTopics(): Promise<boolean> {
+    const { brokers } = await this.ask(null, metadata, { topics: [] }).catch(() => ({ brokers: [] }));
+    const id = brokers[0]?.nodeId;
+    if (id === undefined) return false;
+    const configurationKeys = ['auto.create.topics.enable'];
+    const resources = [{ resourceType: BROKER_RESOURCE, resourceName: String(id), configurationKeys }];
+    const answer = await this.ask(id, describeConfigs, { resources }).catch(() => null);
+    return answer?.results[0]?.configs[0]?.value === 'false';
   }
 
   /**

@@ -28,7 +28,11 @@ export async function collectMessages(
   selection: Selection,
 ): Promise<ReadMessage[] | null> {
   const { partition, atLeast } = selection;
-  const count = await client.countPartitions(topic, atLeast > 0);
+  let count = await client.countPartitions(topic, atLeast > 0);
+  // The code under test may be about to create it.
+  for (; count === null && atLeast > 0; count = await client.countPartitions(topic)) {
+    await client.pause(`there is no topic ${topic}`);
+  }
   if (count === null) return null;
   if (partition !== null && partition >= count) {
     throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `topic ${topic} has no partition ${partition}, only ${count}`);

@@ -19,7 +19,10 @@ export interface ConnectionTerms {
   readonly signal?: AbortSignal;
 }
 
-export type TlsTerms = Pick<ConnectionOptions, 'ca' | 'cert' | 'key' | 'passphrase' | 'checkServerIdentity'>;
+export type TlsTerms = Pick<
+  ConnectionOptions,
+  'ca' | 'cert' | 'key' | 'passphrase' | 'checkServerIdentity' | 'rejectUnauthorized'
+>;
 
 export type ConnectionFault = 'unreachable' | 'closed' | 'silent' | 'foreign' | 'outdated';
 
@@ -102,6 +105,12 @@ export class Connection {
   /** Sends a request and resolves with its answer, both without their length. Rejects with `ConnectionLost`. */
   exchange(request: Uint8Array): Promise<Uint8Array> {
     return this.#send(framed([request]));
+  }
+
+  /** An idle connection does not keep the process alive. */
+  setIdle(isIdle: boolean): void {
+    if (isIdle) this.#socket.unref();
+    else this.#socket.ref();
   }
 
   close(): void {

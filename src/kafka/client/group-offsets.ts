@@ -1,5 +1,11 @@
-/** Reads and writes the committed offsets of consumer groups. */
-import { listGroups, offsetCommit, offsetFetch } from '../protocol/schemas/groups.js';
+/** Finds and describes consumer groups, and reads and writes their committed offsets. */
+import {
+  consumerGroupDescribe,
+  describeGroups,
+  listGroups,
+  offsetCommit,
+  offsetFetch,
+} from '../protocol/schemas/groups.js';
 import { ErrorCode } from '../protocol/error-codes.js';
 import { NO_UUID } from '../protocol/fields.js';
 import type { KafkaClient, Place } from './client.js';
@@ -12,6 +18,9 @@ export interface CommittedOffset extends Place {
 /** The types of groups that commit offsets. Those without members may have none. */
 const CONSUMERS: ReadonlySet<string> = new Set(['consumer', '']);
 
+/** The second is the answer of brokers on which the consumer protocol is switched off. */
+const NO_GROUP: ReadonlySet<number> = new Set([ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.UNSUPPORTED_VERSION]);
+
 /** The names of all groups that can have committed offsets. `brokers`: ids. Each broker knows those it coordinates. */
 export async function findGroups(client: KafkaClient, brokers: readonly number[]): Promise<string[]> {
   const names = new Set<string>();
@@ -21,6 +30,30 @@ export async function findGroups(client: KafkaClient, brokers: readonly number[]
     for (const { groupId, protocolType } of groups) if (CONSUMERS.has(protocolType)) names.add(groupId);
   }
   return [...names].sort();
+}
+
+/** Null: there is no such group of the classic protocol. */
+export async function describeClassicGroup(client: KafkaClient, groupId: string) {
+  return describeOne(client, groupId, (coordinator) => client.ask(coordinator, describeGroups, { groups: [groupId] }));
+}
+
+/** Null: there is no such group of the consumer protocol (KIP-848). */
+export async function describeConsumerGroup(client: KafkaClient, groupId: string) {
+  const request = { groupIds: [groupId], includeAuthorizedOperations: false };
+  return describeOne(client, groupId, (coordinator) => client.ask(coordinator, consumerGroupDescribe, request));
+}
+
+async function describeOne<Group extends { readonly errorCode: number; readonly groupState: string }>(
+  client: KafkaClient,
+  groupId: string,
+  ask: (coordinator: number) => Promise<{ readonly groups: readonly Group[] }>,
+): Promise<Group | null> {
+  const { group } = await client.askCoordinator(groupId, async (coordinator) => {
+    const [found] = (await ask(coordinator)).groups;
+    const isMissing = found === undefined || found.groupState === 'Dead' || NO_GROUP.has(found.errorCode);
+    return isMissing ? { errorCode: ErrorCode.NONE, group: null } : { errorCode: found.errorCode, group: found };
+  });
+  return group;
 }
 
 export async function readOffsets(client: KafkaClient, groupId: string): Promise<CommittedOffset[]> {

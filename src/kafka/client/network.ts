@@ -2,8 +2,10 @@
  * Reaches the brokers of a cluster over the network. Each request has a connection for itself while it is answered, so
  * requests for different partitions do not wait for one another.
  */
+import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { apiVersions, metadata } from '../protocol/schemas/cluster.js';
+import { consumerGroupDescribe } from '../protocol/schemas/groups.js';
 import { authenticate, type Credentials } from './authentication.js';
 import { KafkaError, type BrokerAddress, type Transport } from './client.js';
 import { Connection, ConnectionLost, type TlsTerms } from './connection.js';
@@ -28,10 +30,14 @@ const LAST_ANSWERS_MS = 3_000;
 const LONGEST_WAIT_MS = 60_000;
 /** Without a new attempt for this long, the reason has passed. */
 const PASSED_MS = 5_000;
+/** Further requests wait, so that a topic with many partitions does not need as many connections. */
+const MAX_EXCHANGES = 64;
 const OLDEST_VERSION = 0;
 const BROKERS_VERSION = 1;
 
 export class Network implements Transport {
+  /** Whether the brokers have the consumer protocol (KIP-848). Known after `check`. */
+  knowsConsumerGroups = false;
   readonly #terms: NetworkTerms;
   readonly #addresses = new Map<number, string>();
   readonly #idle = new Map<string, Connection[]>();
@@ -41,20 +47,27 @@ export class Network implements Transport {
   #preferred: string | null = null;
   /** Why the last request was not answered. */
   #trouble = '';
+  #exchanges = 0;
+  readonly #queue: (() => void)[] = [];
 
   constructor(terms: NetworkTerms) {
     this.#terms = terms;
+    setMaxListeners(0, this.#ended.signal);
     const endSoon = (): void => {
       setTimeout(() => this.#ended.abort(), LAST_ANSWERS_MS).unref();
     };
     terms.signal.addEventListener('abort', endSoon, { once: true });
   }
 
+  get isClosed(): boolean {
+    return this.#ended.signal.aborted;
+  }
+
   /** Rejects with what prevents the use of the cluster, and does not try again. */
   async check(): Promise<void> {
     const connection = await this.#openAny();
     try {
-      await checkVersions(connection);
+      this.knowsConsumerGroups = (await checkVersions(connection)).includes(consumerGroupDescribe.key);
       const { brokers } = await connection.ask(metadata, { topics: [] }, BROKERS_VERSION).catch((error: unknown) => {
         const isOpen = this.#terms.credentials !== null;
         if (!(error instanceof ConnectionLost) || error.fault !== 'closed' || isOpen) throw error;
@@ -75,10 +88,23 @@ export class Network implements Transport {
   }
 
   async exchange(broker: number | null, request: Uint8Array): Promise<Uint8Array> {
+    if (this.#exchanges < MAX_EXCHANGES) this.#exchanges += 1;
+    else await new Promise<void>((resolve) => this.#queue.push(resolve));
+    try {
+      return await this.#exchange(broker, request);
+    } finally {
+      const next = this.#queue.shift();
+      if (next === undefined) this.#exchanges -= 1;
+      else next();
+    }
+  }
+
+  async #exchange(broker: number | null, request: Uint8Array): Promise<Uint8Array> {
     const address = (broker === null ? this.#preferred : this.#addresses.get(broker)) ?? null;
     let connection: Connection | undefined;
     try {
       const idle = this.#idle.get(address ?? '')?.pop();
+      idle?.setIdle(false);
       connection = idle ?? (address === null ? await this.#openAny() : await this.#open(address));
       const answer = await connection.exchange(request);
       this.#release(connection);
@@ -110,12 +136,14 @@ export class Network implements Transport {
     await sleep(BETWEEN_ATTEMPTS_MS, undefined, { signal: this.#terms.signal });
   }
 
+  /** Also ends the requests in progress. */
   close(): void {
-    for (const connections of this.#idle.values()) for (const connection of connections) connection.close();
+    this.#ended.abort();
     this.#idle.clear();
   }
 
   #release(connection: Connection): void {
+    connection.setIdle(true);
     const others = this.#idle.get(connection.address);
     if (others === undefined) this.#idle.set(connection.address, [connection]);
     else others.push(connection);
@@ -138,6 +166,7 @@ export class Network implements Transport {
 
   async #open(address: string): Promise<Connection> {
     const { tls, credentials } = this.#terms;
+    if (this.isClosed) throw new ConnectionLost('closed', `the connection to ${address} was closed`);
     const connection = await Connection.open(address, { tls, signal: this.#ended.signal });
     try {
       if (credentials !== null) await authenticate(connection, credentials);
@@ -149,9 +178,10 @@ export class Network implements Transport {
   }
 }
 
-/** Brokers answer this even to clients that have to authenticate first. */
-async function checkVersions(connection: Connection): Promise<void> {
+/** Brokers answer this even to clients that have to authenticate first. Returns the keys of their APIs. */
+async function checkVersions(connection: Connection): Promise<number[]> {
   const { apiKeys } = await connection.ask(apiVersions, {}, OLDEST_VERSION);
   const unknown = findUnknown(apiKeys);
   if (unknown !== null) throw new ConnectionLost('outdated', `${connection.address} does not know ${unknown}`);
+  return apiKeys.map(({ apiKey }) => apiKey);
 }

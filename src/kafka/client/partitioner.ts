@@ -1,11 +1,18 @@
 /** Chooses the partition of a message as Kafka's producers do, so that equal keys meet in one partition. */
+import { crc32 } from 'node:zlib';
+
+/** The clients whose default is followed. The two choose different partitions for the same key. */
+export type Partitioner = 'java' | 'librdkafka';
 
 const SEED = 0x9747b28c;
 const FACTOR = 0x5bd1e995;
 const ROTATION = 24;
 
-export function partitionOfKey(key: Uint8Array, partitions: number): number {
-  return (murmur2(key) & 0x7fff_ffff) % partitions;
+/** Null: any partition will do. */
+export function partitionOfKey(key: Uint8Array | null, partitions: number, partitioner: Partitioner): number | null {
+  if (key === null) return null;
+  if (partitioner === 'java') return (murmur2(key) & 0x7fff_ffff) % partitions;
+  return key.length === 0 ? null : crc32(key) % partitions;
 }
 
 /** The hash of 32 bits that Kafka uses for keys. */

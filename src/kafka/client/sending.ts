@@ -1,8 +1,8 @@
 /** Sends messages to a topic as a producer would: by partition, by key, or in turns. */
 import type { KeyedMessage } from '../protocol/records.js';
 import { KafkaError, type KafkaClient } from './client.js';
-import { partitionOfKey } from './partitioner.js';
-import { createProducer, createWriter, inBatches } from './writing.js';
+import { partitionOfKey, type Partitioner } from './partitioner.js';
+import { createProducer, createWriter, inBatches, type WriteBatch } from './writing.js';
 
 export interface SentMessage extends KeyedMessage {
   readonly key: Uint8Array | null;
@@ -10,37 +10,66 @@ export interface SentMessage extends KeyedMessage {
   readonly partition: number | undefined;
 }
 
-/** `at`: the number of the message among those that are sent together. */
-export function choosePartition({ partition, key }: SentMessage, at: number, count: number): number {
-  return partition ?? (key === null ? at % count : partitionOfKey(key, count));
+export interface Sending {
+  readonly messages: readonly SentMessage[];
+  readonly partitioner: Partitioner;
+}
+
+type PlacedMessage = SentMessage & { readonly partition: number };
+type NumberedMessage = PlacedMessage & { readonly at: number };
+
+/** `count`: the partitions of the topic. */
+export function choosePartitions(topic: string, count: number, { messages, partitioner }: Sending): PlacedMessage[] {
+  return messages.map((message, at) => {
+    const partition = message.partition ?? partitionOfKey(message.key, count, partitioner) ?? at % count;
+    if (partition < count) return { ...message, partition };
+    throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `topic ${topic} has no partition ${partition}, only ${count}`);
+  });
 }
 
 /** Returns the place of each message. Messages of one partition keep their order. */
 export async function sendMessages(
   client: KafkaClient,
   topic: string,
-  messages: readonly SentMessage[],
+  messages: readonly PlacedMessage[],
 ): Promise<{ partition: number; offset: number }[]> {
-  const count = (await client.countPartitions(topic, true)) ?? 0;
   const producer = await createProducer(client);
   const places: { partition: number; offset: number }[] = [];
-  const byPartition = new Map<number, (SentMessage & { readonly at: number })[]>();
+  const byPartition = new Map<number, NumberedMessage[]>();
+  const timestamp = Date.now();
   for (const [at, message] of messages.entries()) {
-    const partition = choosePartition(message, at, count);
-    if (partition >= count) {
-      throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `topic ${topic} has no partition ${partition}, only ${count}`);
-    }
-    const others = byPartition.get(partition);
-    if (others === undefined) byPartition.set(partition, [{ ...message, at }]);
-    else others.push({ ...message, at });
+    const others = byPartition.get(message.partition);
+    if (others === undefined) byPartition.set(message.partition, [{ timestamp, ...message, at }]);
+    else others.push({ timestamp, ...message, at });
   }
-  const sendAll = async ([partition, own]: [number, (SentMessage & { readonly at: number })[]]): Promise<void> => {
-    const write = createWriter(client, { topic, partition }, producer);
-    for (const batch of inBatches(own)) {
+  const sendBatch = async (write: WriteBatch, batch: readonly NumberedMessage[]): Promise<void> => {
+    try {
       const offset = await write(batch);
-      for (const [position, { at }] of batch.entries()) places[at] = { partition, offset: offset + position };
+      for (const [position, { at, partition }] of batch.entries())
+        places[at] = { partition, offset: offset + position };
+    } catch (error) {
+      // The topic may have a small `max.message.bytes`, which applies to whole batches.
+      if (batch.length === 1 || !isTooLarge(error)) throw error;
+      const half = Math.ceil(batch.length / 2);
+      await sendBatch(write, batch.slice(0, half));
+      await sendBatch(write, batch.slice(half));
     }
   };
-  await Promise.all(Array.from(byPartition, sendAll));
-  return places;
+  const sendAll = async ([partition, own]: [number, NumberedMessage[]]): Promise<void> => {
+    const write = createWriter(client, { topic, partition }, producer);
+    for (const batch of inBatches(own)) await sendBatch(write, batch);
+  };
+  // No partition may still be written to when the caller learns of a failure.
+  const failed = (await Promise.allSettled(Array.from(byPartition, sendAll))).find(
+    (each) => each.status === 'rejected',
+  );
+  if (failed === undefined) return places;
+  const reason: unknown = failed.reason;
+  const written = Object.keys(places).length;
+  if (!(reason instanceof KafkaError) || written === 0) throw reason;
+  throw new KafkaError(reason.code, `${reason.message}; ${written} of the ${messages.length} messages were written`);
+}
+
+function isTooLarge(error: unknown): boolean {
+  return error instanceof KafkaError && ['MESSAGE_TOO_LARGE', 'RECORD_LIST_TOO_LARGE'].includes(error.code);
 }

@@ -5,7 +5,14 @@
 import type { Api } from '../protocol/api.js';
 import { createTopics, describeConfigs, incrementalAlterConfigs } from '../protocol/schemas/administration.js';
 import { metadata } from '../protocol/schemas/cluster.js';
-import { findCoordinator, listGroups, offsetCommit, offsetFetch } from '../protocol/schemas/groups.js';
+import {
+  consumerGroupDescribe,
+  describeGroups,
+  findCoordinator,
+  listGroups,
+  offsetCommit,
+  offsetFetch,
+} from '../protocol/schemas/groups.js';
 import { fetch, initProducerId, listOffsets, produce } from '../protocol/schemas/records.js';
 import { must } from '../../assert.js';
 
@@ -19,6 +26,7 @@ const VERSIONS: ReadonlyMap<Named, number> = new Map<Named, number>([
   [offsetCommit, 8],
   [offsetFetch, 7],
   [findCoordinator, 3],
+  [describeGroups, 5],
   [listGroups, 4],
   [createTopics, 5],
   [initProducerId, 4],
@@ -27,6 +35,8 @@ const VERSIONS: ReadonlyMap<Named, number> = new Map<Named, number>([
 ]);
 
 export function versionOf(api: Named): number {
+  // Kafka 2.8 does not know this request, so callers check that first.
+  if (api === consumerGroupDescribe) return 0;
   return must(VERSIONS.get(api), 'a version of this API');
 }
 

@@ -58,7 +58,7 @@ export function MessageView({ path, message: listed, onClose }: MessageViewProps
                 header <bdi>{visible(name)}</bdi>
               </dt>
               <dd>
-                <Field text={each} base64={base64[place]} />
+                <Field text={each} base64={base64[place] ?? undefined} />
               </dd>
             </>
           ));

@@ -1,0 +1,101 @@
+/**
+ * JSON for the values of messages. `JSON.parse` rounds whole numbers of 64 bits, and `JSON.stringify` writes `{}` or
+ * `null` for what it cannot express. A test must not send or see anything but the real value.
+ */
+import { randomUUID } from 'node:crypto';
+import { types } from 'node:util';
+import { ClusterError, invalid } from './errors.js';
+
+/** Splits valid JSON into strings, punctuation and other words, and skips the blanks. */
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s"{}[\],:]+/g;
+/** A `bigint` passes through the functions of `JSON` as a string that begins with this. */
+const MARK = randomUUID();
+const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, 'g');
+
+/** As `JSON.parse`, but a whole number whose digits would change becomes a `bigint`. */
+export function parseJson(text: string): unknown {
+  const parsed: unknown = JSON.parse(text);
+  if (!/\d{16}/.test(text)) return parsed;
+  const isRounded = (token: string): boolean => /^-?\d{16,}$/.test(token) && String(Number(token)) !== token;
+  const marked = text.replace(TOKEN, (token) => (isRounded(token) ? `"${MARK}${token}"` : token));
+  return JSON.parse(marked, (_, value: unknown) =>
+    typeof value === 'string' && value.startsWith(MARK) ? BigInt(value.slice(MARK.length)) : value,
+  );
+}
+
+/** As `JSON.stringify`, but writes the digits of a `bigint`. Throws `InvalidArgument` for what would be lost. */
+export function writeJson(value: unknown): string {
+  try {
+    return JSON.stringify(value, checkMember).replace(MARKED, '$1');
+  } catch (error) {
+    if (error instanceof ClusterError) throw error;
+    throw invalid(`the value cannot be written as JSON: ${String((error as Error | null)?.message).split('\n')[0]}`);
+  }
+}
+
+function checkMember(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
+  if (typeof value === 'bigint') return `${MARK}${value}`;
+  const isOmitted = ['undefined', 'function', 'symbol'].includes(typeof value);
+  // An object leaves such a member out, as everyone expects. A list would get `null` instead.
+  const lost = isOmitted && (name === '' || Array.isArray(this)) ? typeof value : findLost(value, this[name]);
+  if (lost === null) return value;
+  const place = name === '' ? '' : ` at ${JSON.stringify(name)}`;
+  throw invalid(`the value cannot be written as JSON: it has ${lost}${place}; convert that first`);
+}
+
+const WITHOUT_JSON = [
+  types.isMap,
+  types.isSet,
+  types.isPromise,
+  types.isRegExp,
+  types.isNativeError,
+  types.isGeneratorObject,
+  types.isAnyArrayBuffer,
+  types.isArrayBufferView,
+  (value: unknown) => value instanceof Blob,
+];
+
+/** `original`: the value before its `toJSON` was called. Null: JSON can express it. */
+function findLost(value: unknown, original: unknown): string | null {
+  if (typeof value === 'number') return Number.isFinite(value) ? null : String(value);
+  if (value === null) return types.isDate(original) ? 'an invalid Date' : null;
+  if (typeof value !== 'object' || !WITHOUT_JSON.some((isOne) => isOne(value))) return null;
+  return `an object of the type ${value.constructor.name}`;
+}
+
+/**
+ * Parses JSON that contains messages. Their `value`, unless it is a string or null, becomes its own JSON without blanks,
+ * so that its numbers keep their digits.
+ */
+export function parseMessages(text: string): unknown {
+  JSON.parse(text);
+  const tokens = text.match(TOKEN) ?? [];
+  const written: string[] = [];
+  for (let first = 0, last = 0; first < tokens.length; first = last += 1) {
+    const token = tokens[first] ?? '';
+    const name = tokens[first - 1] === ':' ? unescaped(tokens[first - 2] ?? '') : '';
+    const isValue = name === '"value"' && !/^["n]/.test(token);
+    // A header may be named `value` too.
+    if (isValue || name.startsWith('"headers')) last = findLast(tokens, first);
+    const whole = tokens.slice(first, last + 1);
+    written.push(isValue ? JSON.stringify(whole.map(unescaped).join('')) : whole.join(''));
+  }
+  return JSON.parse(written.join(''));
+}
+
+/** The last token of the value that begins with the token `first`. */
+function findLast(tokens: readonly string[], first: number): number {
+  let last = first;
+  for (let level = stepOf(tokens[first]); level > 0; level += stepOf(tokens[last])) last += 1;
+  return last;
+}
+
+function stepOf(token: string | undefined): number {
+  if (token === '{' || token === '[') return 1;
+  return token === '}' || token === ']' ? -1 : 0;
+}
+
+/** Python and Go escape characters that JavaScript does not. The message must not depend on that. */
+function unescaped(token: string): string {
+  return token.includes('\\') ? JSON.stringify(JSON.parse(token)) : token;
+}

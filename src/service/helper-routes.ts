@@ -1,0 +1,139 @@
+/** The routes of the test helpers, besides those for messages. Each is a call of the library with the same options. */
+import type { AddedBroker, BrokerLinkHandle, Cluster, RequestFault } from '../index.js';
+import { longWaitOf, readWhole, waitOf } from './body.js';
+import { ownCluster, withBrokers } from './brokers.js';
+import { invalid, Refusal } from './error-response.js';
+import type { Parts } from './parts.js';
+import type { App, Context } from './web.js';
+
+export function addHelperRoutes(app: App, parts: Parts): void {
+  addClusterRoutes(app, parts);
+  addWaitRoutes(app, parts);
+  addRecordRoutes(app, parts);
+  addDisturbanceRoutes(app, parts);
+  addBrokerLinkRoutes(app, parts);
+}
+
+function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
+  app.post('/v1/reset', async (context) => {
+    if (cluster === null) throw new Refusal('OtherEngine', 'a store in etcd cannot be reset');
+    await cluster.reset();
+    return context.body(null, 204);
+  });
+  app.get('/v1/findings', (context) => context.json(ownCluster(cluster).findings()));
+  app.post('/v1/coordinators', async (context) => {
+    const { broker, ...target } = context.var.body;
+    const moved = withBrokers(cluster).moveCoordinator(target as { group: string }, broker as number | undefined);
+    return context.json({ broker: await moved });
+  });
+  app.post('/v1/brokers/add', async (context) => {
+    const { id, address } = await ownCluster(cluster).addBroker(context.var.body as AddedBroker);
+    return context.json({ id, address }, 201);
+  });
+}
+
+function addWaitRoutes(app: App, { served: { cluster } }: Parts): void {
+  app.post('/v1/groups/:id/wait', async (context) => {
+    await withBrokers(cluster).waitForGroup(context.req.param('id'), { ...context.var.body, ...longWaitOf(context) });
+    return context.body(null, 204);
+  });
+  app.post('/v1/groups/:id/wait-for-consumers', async (context) => {
+    const options = { ...context.var.body, ...longWaitOf(context) };
+    await withBrokers(cluster).waitForConsumers(context.req.param('id'), options);
+    return context.body(null, 204);
+  });
+  app.post('/v1/groups/:id/reset-offsets', async (context) => {
+    const options = { ...context.var.body, ...waitOf(context) };
+    return context.json(await withBrokers(cluster).resetOffsets(context.req.param('id'), options));
+  });
+}
+
+/** The service keeps one record, so its memory is limited. */
+function addRecordRoutes(app: App, { served: { cluster, begun } }: Parts): void {
+  const replace = async (record: typeof begun.record): Promise<void> => {
+    const former = begun.record;
+    begun.record = record;
+    await former?.stop();
+  };
+  app.post('/v1/requests', async (context) => {
+    await replace(await withBrokers(cluster).recordRequests());
+    return context.body(null, 204);
+  });
+  app.get('/v1/requests', async (context) => {
+    const advice = 'begin a record with POST /v1/requests, or with: conclave requests record';
+    if (begun.record === null) throw invalid(`requests are not being recorded; ${advice}`);
+    return context.json((await begun.record.requests(context.req.query('api'))) as object);
+  });
+  app.delete('/v1/requests', async (context) => {
+    await replace(null);
+    return context.body(null, 204);
+  });
+}
+
+function addDisturbanceRoutes(app: App, { served: { cluster, begun }, limits }: Parts): void {
+  const { disturbances } = begun;
+  let lastId = 0;
+  const forgetEnded = (): void => {
+    for (const [id, { requests }] of disturbances) if (requests.left === 0) disturbances.delete(id);
+  };
+  const shown = (id: number, fault: Readonly<{ count?: unknown }>, left: number): object => {
+    return { id, ...fault, left: fault.count === 'all' && left > 0 ? 'all' : left };
+  };
+  app.post('/v1/disturbances', async (context) => {
+    const fault = context.var.body;
+    forgetEnded();
+    if (disturbances.size >= limits.disturbances) throw invalid(`at most ${limits.disturbances} disturbances can wait`);
+    const given = fault['count'] === 'all' ? { ...fault, count: Infinity } : fault;
+    const requests = await withBrokers(cluster).disturbRequests(given as RequestFault);
+    lastId += 1;
+    disturbances.set(lastId, { fault, requests });
+    return context.json(shown(lastId, fault, requests.left), 201);
+  });
+  app.get('/v1/disturbances', (context) => {
+    forgetEnded();
+    return context.json(Array.from(disturbances, ([id, { fault, requests }]) => shown(id, fault, requests.left)));
+  });
+  app.delete('/v1/disturbances', (context) => {
+    for (const { requests } of disturbances.values()) requests.end();
+    return context.body(null, 204);
+  });
+  app.delete('/v1/disturbances/:id', (context) => {
+    const id = readWhole(context.req.param('id'), 'the id of a disturbance');
+    if (id < 1 || id > lastId) throw invalid(`there is no disturbance ${id}`);
+    disturbances.get(id)?.requests.end();
+    return context.body(null, 204);
+  });
+}
+
+type LinkDeed = (link: BrokerLinkHandle, body: Readonly<Record<string, unknown>>) => Promise<void>;
+
+const linkDeeds: Readonly<Record<string, LinkDeed>> = {
+  cut: (link) => link.cut(),
+  delay: (link, { ms }) => link.delay(ms as number),
+  heal: (link) => link.heal(),
+};
+
+function addBrokerLinkRoutes(app: App, { served: { cluster } }: Parts): void {
+  app.get('/v1/broker-links', (context) => context.json(linksOf(ownCluster(cluster)).map((link) => link.status())));
+  app.post('/v1/broker-links/heal', async (context) => {
+    const links = linksOf(ownCluster(cluster));
+    const faulty = links.filter((link) => link.status().isCut || link.status().delayMs > 0);
+    await Promise.all(faulty.map((link) => link.heal()));
+    return context.json(links.map((link) => link.status()));
+  });
+  for (const [name, deed] of Object.entries(linkDeeds)) {
+    app.post(`/v1/broker-links/:a/:b/${name}`, async (context) => {
+      const link = ownCluster(cluster).brokerLink(endOf(context, 'a'), endOf(context, 'b'));
+      await deed(link, context.var.body);
+      return context.json(link.status());
+    });
+  }
+}
+
+function linksOf(cluster: Cluster): BrokerLinkHandle[] {
+  return cluster.brokerIds.flatMap((a, at, ids) => ids.slice(at + 1).map((b) => cluster.brokerLink(a, b)));
+}
+
+function endOf(context: Context, name: string): number {
+  return readWhole(context.req.param(name), 'an end of a link');
+}
