@@ -3,18 +3,38 @@
  */
 /// <reference types="node" preserve="true" />
 export { startCluster } from './cluster/start-cluster.js';
+export {
+  connectKafka,
+  type ConnectedKafka,
+  type KafkaOptions,
+  type KafkaSaslOptions,
+  type KafkaTlsOptions,
+} from './cluster/connect-kafka.js';
 export type {
   AddedBroker,
   BrokerHandle,
   BrokerLinkHandle,
+  BrokerLinkStatus,
   Cluster,
   ConsumersWait,
+  KafkaHelpers,
   LinkHandle,
   LogEntry,
+  MovedOffset,
   NodeHandle,
+  OffsetReset,
   TopicHandle,
+  TopicHelpers,
 } from './cluster/cluster.js';
-export type { GroupWait, MessageOptions, NewMessage, TopicMessage, TracedMessage } from './cluster/topic-messages.js';
+export type {
+  GroupWait,
+  MessageOptions,
+  NewMessage,
+  PartitionOffsets,
+  SendOptions,
+  TopicMessage,
+  TracedMessage,
+} from './cluster/topic-messages.js';
 export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/disturbed-requests.js';
 export type { ClusterEvent } from './cluster/events.js';
 export type { LinkFaults } from './cluster/link-faults.js';
