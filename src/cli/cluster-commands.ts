@@ -2,6 +2,7 @@
 
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { BrokerMetrics, ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem } from '../index.js';
+import { whyNoBrokerServes } from '../broker-health.js';
 import { printable, printableJson } from '../printable.js';
 import { sections, type Answer } from './answer.js';
 import { RUNNING_BROKER_COLUMNS } from './broker-table.js';
@@ -11,7 +12,7 @@ import { clusterLine, metadataLines, statusLine, type ChangedRecord } from './ev
 import { readEvents, type ServerEvent } from './event-stream.js';
 import { GROUP_COLUMNS, type ListedGroup } from './group-table.js';
 import { NODE_COLUMNS } from './node-commands.js';
-import { refusalIn, type Remote } from './remote.js';
+import { refusalIn, Unreachable, type Remote } from './remote.js';
 import { countsText, factLines, listing } from './tables.js';
 import { lookingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
@@ -35,13 +36,18 @@ interface WatchOptions extends ParsedRemoteOptions {
   fromIndex?: number;
 }
 
+const LOOK_AGAIN_MS = 200;
 const KINDS = ['cluster', 'metadata', 'status'];
 
 const HEALTH_HELP = `
 Examples:
   $ conclave health                       exit code 0, or 10 if unhealthy
   $ conclave health --exit-when-healthy --timeout 30s
-  $ conclave health --watch -o json`;
+  $ conclave broker restart 1 && conclave health --brokers --exit-when-healthy
+  $ conclave health --watch -o json
+
+A cluster is unhealthy if a Raft node or a link between nodes has a problem, or if
+brokers were started and none of them serves.`;
 
 const WATCH_HELP = `
 Examples:
@@ -65,10 +71,15 @@ export function clusterCommands(ask: AskRemote): Command[] {
     'health',
     'show whether the cluster is healthy, and its problems; exit code 10 if it is not',
   )
-    .option('--exit-when-healthy', 'wait until the cluster is healthy, then exit')
+    .option('--exit-when-healthy', 'wait until the cluster has started and is healthy, then exit')
+    .option('--brokers', 'also require that every broker serves and every replica is in sync')
     .addHelpText('after', HEALTH_HELP)
-    .action((options: ParsedRemoteOptions) => {
-      ask(options, async (remote) => healthAnswer((await remote.get('/health')) as Health));
+    .action((options: ParsedRemoteOptions & { brokers?: true }) => {
+      const path = options.brokers === true ? '/health?brokers=true' : '/health';
+      ask(options, async (remote) => {
+        const answer = await (options.exitWhenHealthy === true ? getOnceStarted(remote, path) : remote.get(path));
+        return healthAnswer(answer as Health);
+      });
     });
   const watch = verb('watch', 'print events of the cluster as they happen')
     .addOption(
@@ -89,9 +100,22 @@ export function clusterCommands(ask: AskRemote): Command[] {
   return [status, health, watch];
 }
 
+/** Repeats the request while nothing answers. The port of a container accepts connections early, and closes them. */
+async function getOnceStarted(remote: Remote, path: string): Promise<unknown> {
+  for (;;) {
+    try {
+      return await remote.get(path);
+    } catch (error) {
+      if (!(error instanceof Unreachable)) throw error;
+      await remote.pause(LOOK_AGAIN_MS, error.message);
+    }
+  }
+}
+
 function statusAnswer(url: string, answer: Status): Answer {
   const { version, upMs, readOnly, status, brokers = [], groups = [] } = answer;
-  const { metadata, problems } = status;
+  const { metadata } = status;
+  const problems = [...status.problems, ...whyNoBrokerServes(status).map(({ detail }) => detail)];
   const brokerProblems = 'engine' in status ? [] : (status.brokerProblems ?? []);
   return {
     json: answer,
@@ -99,7 +123,7 @@ function statusAnswer(url: string, answer: Status): Answer {
       sections(
         factLines([
           ['cluster', `${url}, conclave ${version}, up ${upText(upMs)}${readOnly ? ', read-only' : ''}`],
-          ['health', status.healthy ? 'healthy' : `unhealthy: ${problems.join('; ')}`],
+          ['health', status.healthy && problems.length === 0 ? 'healthy' : `unhealthy: ${problems.join('; ')}`],
           ...leadFacts(status),
           ['metadata', metadata === null ? 'unknown' : countsText(metadata)],
           ...(metadata?.problems ?? []).map(({ detail }) => ['', detail] as const),
@@ -127,6 +151,7 @@ function leaderName(answer: Health): string | null {
 function healthAnswer(answer: Health): Answer {
   const { healthy, reasons, metadata, brokerProblems = [] } = answer;
   const refused = ('engine' in answer && answer.refused) || [];
+  const details = new Set([...reasons, ...refused, ...(metadata?.problems ?? [])].map(({ detail }) => detail));
   return {
     json: answer,
     text: ({ colours }) => {
@@ -135,8 +160,7 @@ function healthAnswer(answer: Health): Answer {
       const by = leader === null ? 'no leader' : `${leader} leads`;
       return [
         `${colour(healthy ? 'healthy' : 'unhealthy')}, ${by}`,
-        ...[...reasons, ...refused, ...(metadata?.problems ?? [])].map(({ detail }) => printable(`! ${detail}`)),
-        ...brokerProblems.map((line) => printable(`! ${line}`)),
+        ...[...details, ...brokerProblems].map((line) => printable(`! ${line}`)),
       ].join('\n');
     },
     exitCode: healthy ? ExitCode.ok : ExitCode.unhealthy,

@@ -15,8 +15,8 @@ export interface Remote {
   send(method: 'POST' | 'PATCH' | 'DELETE', path: string, body?: unknown): Promise<unknown>;
   /** Yields the pieces of a stream until the server or the time limit ends it. */
   stream(path: string): AsyncIterable<Uint8Array>;
-  /** Throws if the time limit ends first. */
-  pause(durationMs: number): Promise<void>;
+  /** Throws if the time limit ends first. That error names the `reason` of the pause. */
+  pause(durationMs: number, reason?: string): Promise<void>;
   /** Throws unless major and minor version are the same. */
   demandVersion(theirs: string): void;
 }
@@ -37,6 +37,13 @@ const CALL_TIMEOUT_MS = 60_000;
 const ANSWER_MS = 200;
 /** Every response of a service has this header. */
 const VERSION_HEADER = 'conclave-version';
+
+/** Nothing has answered, as is the case before a cluster has started. */
+export class Unreachable extends CommandError {
+  constructor(message: string) {
+    super(message, ExitCode.failure);
+  }
+}
 
 export function connect(target: RemoteTarget): Remote {
   return new Client(target);
@@ -92,7 +99,7 @@ class Client implements Remote {
       try {
         return await promise;
       } catch (error) {
-        if (limit?.aborted !== true) throw new CommandError(unreachable(url, method, error), ExitCode.failure);
+        if (limit?.aborted !== true) throw unreachable(url, method, error);
         throw timedOut(timeoutMs, `${method} ${path}`);
       }
     };
@@ -132,12 +139,12 @@ class Client implements Remote {
     throw new CommandError(`${this.#target.url} ${NOT_OURS}: status ${response.status}`, ExitCode.failure);
   }
 
-  async pause(durationMs: number): Promise<void> {
+  async pause(durationMs: number, reason = 'waiting'): Promise<void> {
     const { interrupt, timeoutMs } = this.#target;
     const signal = this.#limit === null ? interrupt : AbortSignal.any([interrupt, this.#limit]);
     await delay(durationMs, undefined, { signal }).catch(() => undefined);
     interrupt.throwIfAborted();
-    if (signal.aborted) throw timedOut(timeoutMs, 'waiting');
+    if (signal.aborted) throw timedOut(timeoutMs, reason);
   }
 
   demandVersion(theirs: string): void {
@@ -199,11 +206,15 @@ function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
 /** After these errors the request has certainly reached no one. */
 const NOBODY_THERE = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH']);
 
-function unreachable(url: string, method: string, error: unknown): string {
+function unreachable(url: string, method: string, error: unknown): CommandError {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
   const code = cause instanceof Error && 'code' in cause ? String(cause.code) : undefined;
-  if (code?.startsWith('HPE_') === true) return `${url} ${NOT_OURS}: it does not speak HTTP`;
-  if (code === undefined || NOBODY_THERE.has(code)) return `no cluster at ${url}; start one with: conclave up`;
+  if (code?.startsWith('HPE_') === true) {
+    return new CommandError(`${url} ${NOT_OURS}: it does not speak HTTP`, ExitCode.failure);
+  }
+  if (code === undefined || NOBODY_THERE.has(code)) {
+    return new Unreachable(`no cluster at ${url}; start one with: conclave up`);
+  }
   const fate = method === 'GET' ? '' : '; the change may have taken effect';
-  return `the cluster at ${url} did not answer (${code})${fate}`;
+  return new Unreachable(`the cluster at ${url} did not answer (${code})${fate}`);
 }

@@ -51,6 +51,11 @@ export interface ClusterStatus {
    * storage. They do not make the cluster unhealthy. Absent if there are none.
    */
   brokerProblems?: string[];
+  /**
+   * The ids of the brokers that were started in this process, and of those among them that serve Kafka clients now.
+   * They do not affect `healthy`. Absent if none was started.
+   */
+  brokers?: { started: readonly number[]; serving: readonly number[] };
   nodes: NodeStatus[];
   links: LinkStatus[];
 }

@@ -7,7 +7,7 @@ import { isIP } from 'node:net';
 import { PAGE_PATHS } from './routes.js';
 import { hasBody, tooLarge } from './body.js';
 import { Refusal } from './error-response.js';
-import type { Parts } from './parts.js';
+import type { Parts, ServiceOptions } from './parts.js';
 import { createRateLimit } from './rate-limit.js';
 import type { App, Context } from './web.js';
 
@@ -18,11 +18,12 @@ type Guard = (context: Context) => void;
  * no data of the cluster. The page itself asks for a token if one is needed.
  */
 const OPEN_PATHS: ReadonlySet<string> = new Set(['/livez', '/readyz', ...PAGE_PATHS]);
+const PROBE_PATHS = ['/livez', '/readyz', '/v1/health'];
 
 export function addGuards(app: App, { options, limits }: Parts): void {
   const guards: Guard[] = [
     rateGuard(createRateLimit(limits, () => performance.now())),
-    hostGuard(options.host),
+    hostGuard(options),
     originGuard,
     ...(options.token === null ? [] : [tokenGuard(options.token)]),
     ...(options.readOnly ? [readOnlyGuard] : []),
@@ -44,7 +45,7 @@ function rateGuard(take: (address: string) => boolean): Guard {
   };
 }
 
-function hostGuard(listenHost: string): Guard {
+function hostGuard({ host: listenHost, token }: ServiceOptions): Guard {
   const own = new Set(['localhost', '127.0.0.1', '[::1]', bracketed(listenHost.toLowerCase())]);
   // A service that listens on all addresses does not know them all. A name could belong to anyone, but an IP address is
   // this machine's.
@@ -53,6 +54,10 @@ function hostGuard(listenHost: string): Guard {
     const { hostname } = new URL(context.req.url);
     if (own.has(hostname)) return;
     if (isEverywhere && isIP(hostname.replace(/^\[|\]$/g, '')) !== 0) return;
+    // The name of a container has no dot, so no site can own it. Where a token protects the data, probes may use any name.
+    const isContainer = /^[a-z][\w-]*$/.test(hostname);
+    const isProbe = PROBE_PATHS.includes(context.req.path);
+    if (token === null ? isContainer && isProbe : isContainer || isProbe) return;
     throw new Refusal('Forbidden', 'the Host header does not name this service');
   };
 }

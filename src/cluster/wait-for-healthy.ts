@@ -1,0 +1,32 @@
+/** `cluster.waitForHealthy`: waits for the Raft nodes, and on request for the brokers and their replicas too. */
+import { whyBrokersLack } from '../broker-health.js';
+import { ClusterError, invalid } from '../errors.js';
+import { readFlag, type Wait } from '../store/options.js';
+import { callerDeadline, type Deadline } from '../store/waiting.js';
+import type { ClusterHost } from './cluster-host.js';
+import type { ClusterStatus } from './status.js';
+
+type Until = (look: () => Promise<ClusterStatus | null>, deadline: Deadline) => Promise<ClusterStatus>;
+
+export async function waitForHealthy(
+  host: ClusterHost,
+  until: Until,
+  options?: Wait & { brokers?: boolean },
+): Promise<ClusterStatus> {
+  const deadline = callerDeadline(options, host.options.proposalTimeoutMs, 'healthy cluster', ['brokers']);
+  const withBrokers = readFlag(options, 'brokers');
+  if (withBrokers && host.options.stateMachine !== null) {
+    throw invalid('brokers: this cluster runs your own state machine, and has no brokers');
+  }
+  let lacking: string[] = [];
+  const look = async (): Promise<ClusterStatus | null> => {
+    let status = await host.status(false);
+    if (status.healthy) status = await host.status();
+    lacking = status.healthy && withBrokers ? whyBrokersLack(status).map(({ detail }) => detail) : status.problems;
+    return lacking.length === 0 ? status : null;
+  };
+  return until(look, deadline).catch((error: unknown) => {
+    if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
+    throw new ClusterError('Timeout', `${error.message}: ${lacking.join('; ')}`);
+  });
+}
