@@ -71,7 +71,8 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   /** `StateMachine.query`, linearizable by default. */
   query(request: Uint8Array, options?: ReadOptions): Promise<unknown>;
   waitForLeader(options?: Wait): Promise<NodeHandle>;
-  waitForHealthy(options?: Wait): Promise<ClusterStatus>;
+  /** With `brokers: true`, it also waits until every broker serves and every partition has all replicas in sync. */
+  waitForHealthy(options?: Wait & { brokers?: boolean }): Promise<ClusterStatus>;
   status(): Promise<ClusterStatus>;
   /**
    * What the threads have counted since they started. Gathering it costs them nothing until you call this. A dead,

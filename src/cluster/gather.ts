@@ -35,7 +35,12 @@ export async function gatherStatus(sources: StatusSources): Promise<ClusterStatu
   ]);
   const failures = new Map([...hosts.values()].map((node) => [node.id, node.crash ?? `it was ${node.stopReason}`]));
   const status = judge({ leader: router.leader(), nodes, links: linkStatuses, failures, metadata });
-  return brokerProblems.length === 0 ? status : { ...status, brokerProblems };
+  const { ids: started, servingIds: serving } = sources.brokers;
+  return {
+    ...status,
+    ...(brokerProblems.length === 0 ? {} : { brokerProblems }),
+    ...(started.length === 0 ? {} : { brokers: { started, serving } }),
+  };
 }
 
 /** Asks the leader, unless it is known not to answer. If it ends in the meantime, any other node is asked. */

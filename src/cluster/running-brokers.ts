@@ -56,6 +56,10 @@ export class RunningBrokers {
     return [...this.#hosts.keys()].sort((a, b) => a - b);
   }
 
+  get servingIds(): readonly number[] {
+    return this.ids.filter((id) => this.#hostOf(id).isServing);
+  }
+
   get addresses(): string[] {
     return this.ids.flatMap((id) => this.#hosts.get(id)?.address ?? []);
   }

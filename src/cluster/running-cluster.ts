@@ -37,6 +37,7 @@ import { resetCluster } from './reset.js';
 import type { ClusterStatus } from './status.js';
 import { createTopic, withTrace } from './topic-handle.js';
 import type { GroupWait } from './topic-messages.js';
+import { waitForHealthy } from './wait-for-healthy.js';
 
 export class RunningCluster implements Cluster {
   readonly #host: ClusterHost;
@@ -130,13 +131,8 @@ export class RunningCluster implements Cluster {
     return this.node(id);
   }
 
-  async waitForHealthy(options?: Wait): Promise<ClusterStatus> {
-    const deadline = this.#deadline(options, 'healthy cluster');
-    return this.#until(async () => {
-      const { healthy } = await this.#host.status(false);
-      const status = healthy ? await this.#host.status() : null;
-      return status?.healthy === true ? status : null;
-    }, deadline);
+  waitForHealthy(options?: Wait & { brokers?: boolean }): Promise<ClusterStatus> {
+    return waitForHealthy(this.#host, (look, deadline) => this.#until(look, deadline), options);
   }
 
   status(): Promise<ClusterStatus> {

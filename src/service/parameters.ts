@@ -19,6 +19,7 @@ interface Taken {
 
 /** A route that is not listed accepts neither. */
 const TAKEN: Readonly<Record<string, Taken>> = {
+  'GET /v1/health': { query: ['brokers'] },
   'POST /v1/topics': { body: 'checked' },
   'PATCH /v1/topics/:name/configs': { body: ['changes', 'validateOnly'] },
   'POST /v1/topics/:name/partitions': { body: ['total'] },

@@ -26,12 +26,12 @@ import {
 import { readFlag, readWhole, waitOf } from './body.js';
 import { tellBroker } from './brokers.js';
 import { invalid, Refusal } from './error-response.js';
+import { addHealthRoutes } from './health-routes.js';
 import { topics, type Topic } from './event-streams.js';
 import { addHelperRoutes } from './helper-routes.js';
 import type { ServiceLimits } from './limits.js';
 import { addMessageRoutes } from './message-routes.js';
 import type { Parts } from './parts.js';
-import { isEtcd, type Served, type ServedStatus } from './served.js';
 import type { App, Context } from './web.js';
 
 export function addRoutes(app: App, parts: Parts): void {
@@ -52,22 +52,6 @@ export function addRoutes(app: App, parts: Parts): void {
 }
 
 // ------------------------------------------------------------ health and metrics
-
-/** Health checks: whether the process runs, and whether it is ready for use. Plain text, without a token. */
-function addHealthRoutes(app: App, { served }: Parts): void {
-  app.get('/livez', (context) => context.text('ok'));
-  app.get('/readyz', async (context) => {
-    const reason = await whyNotReady(served);
-    return reason === null ? context.text('ok') : context.text(reason, 503);
-  });
-}
-
-/** Null: the cluster accepts writes and confirms reads. */
-async function whyNotReady(served: Served): Promise<string | null> {
-  const status = await served.status();
-  const isReady = isEtcd(status) ? status.joined && status.problem === null : status.leader !== null;
-  return isReady ? null : status.problems.join('; ');
-}
 
 const METRICS_TYPE = 'text/plain; version=0.0.4; charset=utf-8';
 
@@ -91,21 +75,11 @@ function addStatusRoutes(app: App, { served, store, options, longAnswers, starte
     ]);
     return context.json({ version, upMs, readOnly, status, brokers, groups: groups.map(summaryOf) });
   });
-  app.get('/v1/health', async (context) => context.json(healthOf(await served.status())));
   app.get('/v1/metadata', (context) => longAnswers.send(context, () => store.metadata(waitOf(context))));
   app.get('/v1/balance', async (context) => {
     const { value } = await store.query({ type: 'balance' }, waitOf(context));
     return context.json(value as object);
   });
-}
-
-/** Includes the current leader: a node, or a process. */
-function healthOf(status: ServedStatus): object {
-  const { healthy, reasons, metadata } = status;
-  if (!isEtcd(status))
-    return { healthy, leader: status.leader, reasons, metadata, brokerProblems: status.brokerProblems };
-  const { engine, controller, writer, refused } = status;
-  return { healthy, engine, controller, writer, reasons, refused, metadata };
 }
 
 // ------------------------------------------------------------ topics
