@@ -6,6 +6,7 @@ import type { Command } from 'commander';
 import type { ClusterOptions } from '../index.js';
 import { usageError } from './errors.js';
 import { readTextFile } from './text-file.js';
+import { readUsers } from './users-file.js';
 
 /** As commander returns them. */
 export interface ParsedSecurityOptions {
@@ -89,7 +90,7 @@ function loginsOf(options: ParsedSecurityOptions): Omit<SecurityFiles, 'tls'> {
 /** Rejects with a usage `CommandError`, which never contains a password. */
 export async function readSecurity({ tls, saslUsers, mechanisms, superUsers }: SecurityFiles): Promise<Security> {
   const sasl = {
-    ...(saslUsers === null ? {} : { users: usersIn(await readTextFile(saslUsers), saslUsers) }),
+    ...(saslUsers === null ? {} : { users: await readUsers(saslUsers) }),
     ...(mechanisms === undefined ? {} : { mechanisms }),
   };
   return {
@@ -97,17 +98,4 @@ export async function readSecurity({ tls, saslUsers, mechanisms, superUsers }: S
     ...(saslUsers === null && mechanisms === undefined ? {} : { sasl }),
     ...(superUsers === null ? {} : { authorization: { superUsers } }),
   };
-}
-
-function usersIn(text: string, path: string): Record<string, string> {
-  const users = new Map<string, string>();
-  for (const [place, line] of text.split(/\r?\n/).entries()) {
-    if (line === '') continue;
-    const [, name, password] = /^([^:]+):(.+)$/.exec(line) ?? [];
-    if (name === undefined || password === undefined) throw usageError(`${path}:${place + 1}: must be NAME:PASSWORD`);
-    if (users.has(name)) throw usageError(`${path}:${place + 1}: the user ${name} has two lines`);
-    users.set(name, password);
-  }
-  if (users.size === 0) throw usageError(`${path}: it must name a user, with a line NAME:PASSWORD`);
-  return Object.fromEntries(users);
 }
