@@ -3,7 +3,7 @@
  * that takes a quarter of a cluster's start. It checks the structure and the settings. The store checks names and
  * counts.
  */
-import { isAlias, isMap, isSeq, LineCounter, parseAllDocuments } from 'yaml';
+import { isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import type { Document, YAMLMap } from 'yaml';
 import { invalid, type ClusterError } from '../../errors.js';
 import { editDistance, unknownName } from '../../known-names.js';
@@ -80,8 +80,22 @@ export function parseKafkaTopics(text: string): RequestedTopic[] {
       topics.set(topic.name, topic);
     }
   }
-  if (topics.size === 0) throw invalid('no KafkaTopic in it');
+  if (topics.size === 0) throw invalid(whyNoTopics(documents));
   return [...topics.values()];
+}
+
+function whyNoTopics(documents: readonly Document[]): string {
+  const nodes = documents
+    .map(({ contents }) => contents)
+    .filter((node) => node !== null && !(isScalar(node) && node.value === null));
+  if (nodes.length === 0) return 'the file is empty';
+  const kinds = new Set(nodes.map((node) => (isMap(node) ? node.get('kind') : undefined)).filter(isSingleValue));
+  if (kinds.size > 0)
+    return `it has no KafkaTopic, only ${[...kinds]
+      .slice(0, 5)
+      .map((kind) => String(kind).slice(0, 40))
+      .join(', ')}`;
+  return 'it is in no known format: KafkaTopic resources of Strimzi, the output of kcat -L -J, or a reassignment';
 }
 
 /** Turns any error into an `InvalidArgument` for that line. */
@@ -127,6 +141,8 @@ function resourcesIn(document: Document): Resource[] {
   };
   const collect = (given: unknown, outer: Parameters): Resource[] => {
     const node = isAlias(given) ? given.resolve(document) : given;
+    // A list without a resource around it, as `jq .items` prints it.
+    if (isSeq(node) && given === document.contents) return node.items.flatMap((member) => collect(member, outer));
     if (!isMap(node)) return [];
     const kind = plain(node, 'kind');
     const offset = node.range?.[0] ?? 0;

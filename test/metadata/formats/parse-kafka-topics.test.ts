@@ -103,7 +103,11 @@ test('a List and a KafkaTopicList have items, also when empty', () => {
     const head = `apiVersion: v1\nkind: ${kind}\nitems:\n`;
     assert.equal(names(`${head}${member('a')}${member('b', ['partitions: 2'])}`), ['a', 'b']);
   }
-  assert.is(refusal('kind: List\nitems: []\n'), 'no KafkaTopic in it');
+  assert.is(refusal('kind: List\nitems: []\n'), 'it has no KafkaTopic, only List');
+  assert.equal(
+    parseKafkaTopics('[{"kind":"KafkaTopic","metadata":{"name":"orders"}}]').map(({ name }) => name),
+    ['orders'],
+  );
 });
 
 test('a Template has objects, and its parameters fill names, counts and settings', () => {
@@ -161,8 +165,12 @@ test('a retention beyond what a double counts exactly is the largest one, and ke
 });
 
 const wrong: readonly (readonly [what: string, text: string, message: string])[] = [
-  ['an empty file', '', 'no KafkaTopic in it'],
-  ['a scalar', 'just text\n', 'no KafkaTopic in it'],
+  ['an empty file', '', 'the file is empty'],
+  [
+    'a scalar',
+    'just text\n',
+    'it is in no known format: KafkaTopic resources of Strimzi, the output of kcat -L -J, or a reassignment',
+  ],
   ['no name', 'kind: KafkaTopic\n', '1: a KafkaTopic has neither metadata.name nor spec.topicName'],
   ['the same name twice', `${kafkaTopic('a')}---\n${kafkaTopic('a')}`, '6: topic "a" is already on line 1'],
   [
