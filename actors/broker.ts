@@ -18,6 +18,7 @@ import { DisturbedClients } from '../src/broker/connection/disturbance.js';
 import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
 import { SaslSession } from '../src/broker/connection/sasl-session.js';
 import { CopyRecords } from '../src/broker/copy-records.js';
+import { boundTo, cannotListen, type Endpoint, type Entrance } from '../src/broker/endpoints.js';
 import { refusesLikeKafka } from '../src/broker/findings.js';
 import type {
   BrokerConfig,
@@ -27,6 +28,7 @@ import type {
   ConsumerActivity,
   CopiedMessage,
   Disturbance,
+  Listener,
   LogEnd,
   NamedPartition,
   NodePorts,
@@ -49,6 +51,7 @@ import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/run
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import type { StoreAnswer, StoreCall } from '../src/store/broker-calls.js';
 import { BrokerStore } from '../src/store/broker-store.js';
+import { MAX_DELAY_MS } from '../src/store/start-options.js';
 
 /** A client that has not authenticated by then is disconnected. */
 const AUTHENTICATION_TIMEOUT_MS = 10_000;
@@ -81,9 +84,7 @@ class BrokerActor implements BrokerControl {
   /** Null: there is no data folder. */
   readonly #keepLock: (() => void) | null;
   readonly #broker: Broker;
-  readonly #server: SocketServer;
-  /** Null: clients need no password. */
-  readonly #users: SaslUsers | null;
+  readonly #servers: SocketServer[] = [];
   readonly #brokers = new Map<number, PeerPort>();
   readonly #clients = new DisturbedClients();
   readonly #copies: CopyRecords;
@@ -103,7 +104,7 @@ class BrokerActor implements BrokerControl {
 
   constructor(context: ActorContext<BrokerConfig>) {
     this.#context = context;
-    const { options, memory, lock, listen, tls, sasl, proposalTimeoutMs, seed } = context.config;
+    const { options, memory, lock, proposalTimeoutMs, seed } = context.config;
     this.#keepLock = lock === null ? null : lockKeeper(lock);
     const disk = memory === null ? createNodeDisk({ lock: must(lock, 'a lock') }) : createSharedDisk(memory);
     this.#broker = new Broker(options, disk, {
@@ -129,24 +130,44 @@ class BrokerActor implements BrokerControl {
     host.on('message', ({ id, life, nodePort, storePort }: NodePorts) => {
       this.#store.attachNode(id, life, nodePort, storePort);
     });
+  }
+
+  async listen(): Promise<void> {
+    const { options, listeners } = this.#context.config;
+    const endpoints: Endpoint[] = [];
+    for (const { tls, sasl, ...endpoint } of listeners) {
+      const server = this.#createServer({ tls, sasl, ...endpoint });
+      this.#servers.push(server);
+      try {
+        await server.listen();
+      } catch (error) {
+        for (const each of this.#servers) each.close();
+        throw cannotListen(options.id, endpoint, (error as NodeJS.ErrnoException).code ?? '');
+      }
+      endpoints.push(boundTo(endpoint, server.port));
+    }
+    this.#broker.endpoints.set(options.id, endpoints);
+  }
+
+  #createServer({ name, bound, tls, sasl }: Listener): SocketServer {
     const sources = {
       randomBytes: () => randomBytes(SALT_BYTES),
       unixMs: () => Date.now(),
       findKeys: (...names: readonly [string, ScramMechanism]) => findScramKeys(this.#broker.image, ...names),
     };
-    this.#users = sasl === null ? null : new SaslUsers(sasl, sources);
-    this.#server = new SocketServer({
-      ...listen,
-      tls,
+    const users = sasl === null ? null : new SaslUsers(sasl, sources);
+    return new SocketServer({
+      ...bound,
+      tls: tls && { ...tls, pfx: tls.pfx && Buffer.from(tls.pfx) },
       serve: (socket) => {
         socket.on('error', () => undefined); // the close event follows
-        // A socket for IPv6 shows an IPv4 address in this form.
-        const host = (socket.remoteAddress ?? '').replace(/^::ffff:/, '');
-        if (this.#isServing) this.#serve(socket, host);
-        else this.#beginnings.push(() => this.#serve(socket, host));
+        const entrance = { listener: name, localHost: hostOf(socket.localAddress) };
+        const peer = { host: hostOf(socket.remoteAddress), entrance };
+        if (this.#isServing) this.#serve(socket, peer, users);
+        else this.#beginnings.push(() => this.#serve(socket, peer, users));
       },
       acceptFailed: ({ message }) => {
-        context.log('warn', 'connection not accepted', { reason: message });
+        this.#context.log('warn', 'connection not accepted', { reason: message });
       },
       refused: (socket, reason) => {
         this.#logClosed(socket, reason);
@@ -154,19 +175,9 @@ class BrokerActor implements BrokerControl {
     });
   }
 
-  async listen(): Promise<void> {
-    try {
-      await this.#server.listen();
-    } catch (error) {
-      const { options, listen } = this.#context.config;
-      const { code: reason = '' } = error as NodeJS.ErrnoException;
-      const message = `broker ${options.id} cannot listen on ${listen.host}:${listen.port}: ${reason}`;
-      throw new ClusterError('InvalidArgument', message, { reason });
-    }
-  }
-
-  hello(): { readonly port: number; readonly logsId: string } {
-    return { port: this.#server.port, logsId: this.#broker.logsId };
+  hello(): ReturnType<BrokerControl['hello']> {
+    const { endpoints, options, logsId } = this.#broker;
+    return { endpoints: endpoints.get(options.id) ?? [], logsId };
   }
 
   register(brokerEpoch: number): Promise<void> {
@@ -229,7 +240,8 @@ class BrokerActor implements BrokerControl {
     return this.#clients.takeRecord();
   }
 
-  attachBroker(id: number, port: MessagePort | null, delayMs: number): void {
+  attachBroker(id: number, port: MessagePort | null, delayMs: number, endpoints: readonly Endpoint[]): void {
+    this.#broker.endpoints.set(id, endpoints);
     this.#brokers.get(id)?.port.close();
     this.#brokers.delete(id);
     if (port === null) return;
@@ -266,7 +278,7 @@ class BrokerActor implements BrokerControl {
   #disconnect(): void {
     this.#guard.close();
     this.#deadlines.close();
-    this.#server.close();
+    for (const server of this.#servers) server.close();
     this.#store.close();
     for (const { port } of this.#brokers.values()) port.close();
   }
@@ -302,7 +314,8 @@ class BrokerActor implements BrokerControl {
 
   // ------------------------------------------------------------ clients
 
-  #serve(socket: Socket, host: string): void {
+  /** `users` null: the listener asks for no password. */
+  #serve(socket: Socket, peer: { readonly host: string; readonly entrance: Entrance }, users: SaslUsers | null): void {
     /** The number of resets before the socket closed. Later ones discard the requests that it has left. */
     let resetsAtClose = Number.POSITIVE_INFINITY;
     const close = (reason: string): void => {
@@ -315,17 +328,20 @@ class BrokerActor implements BrokerControl {
       if (this.#resets <= resetsAtClose) this.#guard.run(fail, work);
     };
     const broker = this.#broker;
-    const certificate = this.#users === null ? certificateOf(socket) : null;
+    const certificate = users === null ? certificateOf(socket) : null;
     let subject: string | null = null;
     const handleFrame: HandleFrame = (frame, send) => {
       if (certificate !== null) subject ??= subjectOf(certificate);
-      this.#handle(socket, admit(broker, frame, { host, session, subject }), send, close);
+      this.#handle(socket, admit(broker, frame, { ...peer, session, subject }), send, close);
     };
     const session =
-      this.#users === null
+      users === null
         ? null
-        : new SaslSession(this.#users, handleFrame, (header, ...rule) => refusesLikeKafka({ broker, header }, ...rule));
-    const connection = new ClientConnection(this.#wrap(socket, session, run), handleFrame, session);
+        : new SaslSession(users, handleFrame, (header, ...rule) => refusesLikeKafka({ broker, header }, ...rule));
+    const { 'socket.request.max.bytes': maxBytes, 'connections.max.idle.ms': idleMs = 0 } = broker.options.config ?? {};
+    const connection = new ClientConnection(this.#wrap(socket, session, run), handleFrame, session, maxBytes);
+    if (idleMs > 0 && idleMs <= MAX_DELAY_MS)
+      socket.setTimeout(idleMs, () => close('connections.max.idle.ms has passed'));
     const demandPassword = (): void => {
       if (session?.user === null) close('the client has not authenticated in time');
     };
@@ -423,6 +439,11 @@ class BrokerActor implements BrokerControl {
       if (!(error instanceof ClusterError) || error.code !== 'StorageFailed') throw error;
     }
   }
+}
+
+/** A socket for IPv6 shows an IPv4 address in a form of its own. */
+function hostOf(address = ''): string {
+  return address.replace(/^::ffff:/, '');
 }
 
 /** Moved to the other thread instead of copied, since a log reads into new memory each time. */

@@ -13,6 +13,7 @@ import { ViewImage } from '../metadata/watching/view-image.js';
 import { ClientQuotas } from './client-quotas.js';
 import { Coordinators } from './coordinators.js';
 import { Deadlines } from './deadlines.js';
+import type { Endpoint } from './endpoints.js';
 import { FetchSessions } from './fetch-sessions.js';
 import { Findings } from './findings.js';
 import { abortHanging } from './hanging-transactions.js';
@@ -28,6 +29,7 @@ import { Replica } from './replication/replica.js';
 import { ReplicationThrottle } from './replication/replication-throttle.js';
 import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
 import type { BrokerOptions, BrokerShell } from './shell.js';
+import { TopicDefaults } from './topic-defaults.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
 
@@ -72,6 +74,9 @@ export class Broker {
    * connect to them.
    */
   readonly runningIds: Set<number>;
+  /** The listeners of these brokers. */
+  readonly endpoints = new Map<number, readonly Endpoint[]>();
+  readonly #topicDefaults: TopicDefaults;
   readonly #cleaner: LogCleaner;
   readonly #unproven = new UnprovenLeaders(this);
   /** Partitions whose logs the disk has failed to open. */
@@ -110,6 +115,7 @@ export class Broker {
     this.logs = new LogFolder(options, disk, shell);
     this.#cleaner = new LogCleaner(this.logs);
     this.shell = shell;
+    this.#topicDefaults = new TopicDefaults(options.topicDefaults);
     this.fetchSessions = new FetchSessions(`${options.id} ${options.incarnationId}`);
     this.logsId = this.logs.id;
     this.runningIds = new Set([options.id]);
@@ -452,8 +458,9 @@ export class Broker {
     this.#topicNames.set(topicIdOf(record.info), record.info.name);
     const own = this.options.id;
     const now = this.shell.now();
+    const topic = { ...record.info, config: this.#topicDefaults.apply(record.info.config) };
     for (const info of changedPartitionsOf(record, before)) {
-      const state = stateOf(record.info, info);
+      const state = stateOf(topic, info, this.options.config?.['replica.lag.time.max.ms']);
       const known = this.#replicas.get(state.key);
       if (!info.replicas.includes(own)) this.#remove(state);
       else if (this.#unopened.has(state.key)) this.#unopened.set(state.key, state);

@@ -8,7 +8,7 @@ import { settingsKey, type BrokerInfo } from '../metadata/model.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
 
 interface CoordinatingBroker {
-  readonly options: { readonly initialCount?: number };
+  readonly options: { readonly initialIds?: readonly number[] };
   readonly image: ViewImage;
   readonly runningIds: ReadonlySet<number>;
 }
@@ -38,7 +38,7 @@ export class Coordinators {
     const chosen = image.brokers.get(this.chosenId(kind, key) ?? 0);
     if (isServing(chosen)) return chosen;
     const serving = image.listBrokers().filter(isServing);
-    const initial = serving.filter(({ id }) => id <= (options.initialCount ?? 0));
+    const initial = serving.filter(({ id }) => options.initialIds?.includes(id) === true);
     const candidates = initial.length > 0 ? initial : serving.filter(({ id }) => runningIds.has(id));
     const hash = hashOf(key);
     return candidates.sort((one, other) => rankOf(hash, one.id) - rankOf(hash, other.id))[0];

@@ -2,6 +2,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ThreadUsage } from '../metrics/thread-meter.js';
 import type { HeldLock } from '../consensus/storage/lock-file.js';
+import type { Endpoint } from './endpoints.js';
 import type { BrokerOptions } from './shell.js';
 import type { SaslConfig } from './security/sasl-users.js';
 import type { BrokerTraffic } from './traffic.js';
@@ -14,23 +15,32 @@ export interface NodePorts {
   readonly storePort: MessagePort;
 }
 
-/** Certificates and keys as PEM texts. */
+/** Options of Node's TLS server. Certificates and keys are PEM texts. */
 export interface BrokerTls {
-  readonly cert: string;
-  readonly key: string;
+  readonly cert?: string;
+  readonly key?: string;
+  /** A PKCS12 keystore, instead of `cert` and `key`. */
+  readonly pfx?: Uint8Array;
+  readonly passphrase?: string;
   /** Signs the certificates of clients. */
   readonly ca?: string;
-  /** Only clients with such a certificate may connect. */
+  /** Only clients with such a certificate may connect, unless `rejectUnauthorized` is false. */
   readonly requestCert: boolean;
+  readonly rejectUnauthorized?: boolean;
+  readonly minVersion?: 'TLSv1.3';
+  readonly maxVersion?: 'TLSv1.2';
 }
 
-export interface BrokerConfig {
-  readonly options: BrokerOptions;
-  readonly listen: { readonly host: string; readonly port: number };
+export interface Listener extends Endpoint {
   /** Null: connections are not encrypted. */
   readonly tls: BrokerTls | null;
   /** Null: clients need no password. */
   readonly sasl: SaslConfig | null;
+}
+
+export interface BrokerConfig {
+  readonly options: BrokerOptions;
+  readonly listeners: readonly Listener[];
   /** The memory for its logs. Null: they are in the folder given in its options. */
   readonly memory: SharedArrayBuffer | null;
   /** The lock of the data folder. Null: there is no folder. */
@@ -111,8 +121,8 @@ export interface ConsumerActivity {
 }
 
 export interface BrokerControl {
-  /** `port`: the port that it listens on. */
-  hello(): { readonly port: number; readonly logsId: string };
+  /** `endpoints`: its listeners, with the ports that they have got. */
+  hello(): { readonly endpoints: readonly Endpoint[]; readonly logsId: string };
   /** Resolves once the broker knows the metadata up to this index, which is also the epoch of its registration. */
   register(brokerEpoch: number): Promise<void>;
   /**
@@ -127,9 +137,9 @@ export interface BrokerControl {
   consumerActivity(): ConsumerActivity;
   /**
    * Sets the link to another broker, replacing the previous one. Null: the link is cut. `delayMs` applies to everything
-   * sent.
+   * sent. `endpoints`: the listeners of that broker.
    */
-  attachBroker(id: number, port: MessagePort | null, delayMs: number): void;
+  attachBroker(id: number, port: MessagePort | null, delayMs: number, endpoints: readonly Endpoint[]): void;
   metrics(): BrokerCounts;
   /** One end of each partition's log. Null for partitions that it does not lead. */
   endOffsets(partitions: readonly LogEnd[]): (number | null)[];

@@ -1,6 +1,7 @@
 /** What a broker is given by the thread or the simulator that runs it. */
 import type { GivenBrokerSettings } from './broker-settings.js';
 import type { AuthorizationConfig } from './security/access-rules.js';
+import type { GivenTopicDefaults } from './topic-defaults.js';
 import type { PeerMessage } from './replication/peer-messages.js';
 import type { CallStore } from '../store/broker-calls.js';
 
@@ -19,9 +20,14 @@ export interface BrokerOptions {
   readonly defaultReplicationFactor: number;
   /** How long the first members of a consumer group wait for others. */
   readonly initialRebalanceDelayMs: number;
-  /** The cluster has started with the brokers from 1 to this id. They coordinate groups and transactions. */
-  readonly initialCount?: number;
+  /** The cluster has started with these brokers. They coordinate groups and transactions. */
+  readonly initialIds?: readonly number[];
   readonly config?: GivenBrokerSettings;
+  readonly topicDefaults?: GivenTopicDefaults;
+  /** The settings that the user has given and that DescribeConfigs shows. None of them is a secret. */
+  readonly givenTexts?: Readonly<Record<string, string>>;
+  /** `delete.topic.enable` is false. */
+  readonly keepsTopics?: boolean;
   /** Refuses what Apache Kafka refuses by default. */
   readonly strict: boolean;
   /** Null: clients may do everything. */

@@ -5,6 +5,7 @@
 import { randomUUID } from 'node:crypto';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { must } from '../assert.js';
+import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../broker/endpoints.js';
 import type { Finding } from '../broker/findings.js';
 import { wipeLogs } from '../broker/log/checkpoints.js';
 import type {
@@ -14,6 +15,7 @@ import type {
   Disturbance,
   ConsumerActivity,
   CopiedMessage,
+  Listener,
   NamedPartition,
 } from '../broker/host-messages.js';
 import type { MetadataStore } from '../store/metadata-store.js';
@@ -58,7 +60,9 @@ export class BrokerHost {
   #actor: Actor<BrokerControl> | null = null;
   /** Carries the ports of nodes to the thread and its findings back, and closes with it. */
   #channel: MessagePort | null = null;
-  #port: number;
+  /** From the first life on, they have the ports that it has got. */
+  #listeners: readonly Listener[];
+  #endpoints: readonly Endpoint[] = [];
   #incarnationId = '';
   #logsId = '';
   #state: BrokerMetrics['state'] = 'stopped';
@@ -82,11 +86,23 @@ export class BrokerHost {
   constructor(options: BrokerHostOptions) {
     this.id = options.config.options.id;
     this.#options = options;
-    this.#port = options.config.listen.port;
+    this.#listeners = options.config.listeners;
   }
 
   get address(): string {
-    return `${this.#options.config.listen.host}:${this.#port}`;
+    return advertisedText(
+      must(
+        this.#listeners.find(({ isMain }) => isMain),
+        'a main listener',
+      ),
+    );
+  }
+
+  get listeners(): BrokerListener[] {
+    return this.#listeners.map((listener) => {
+      const { name, protocol, bound } = listener;
+      return { name, protocol, address: advertisedText(listener), boundAddress: addressText(bound) };
+    });
   }
 
   get isRunning(): boolean {
@@ -126,7 +142,7 @@ export class BrokerHost {
       kind: 'broker',
       life: nextLife(),
       labels: { broker: this.id },
-      config: { ...config, options, listen: { ...config.listen, port: this.#port } } satisfies BrokerConfig,
+      config: { ...config, options, listeners: this.#listeners } satisfies BrokerConfig,
       ports: { host: channel.port2 },
     });
     this.#actor = actor;
@@ -147,10 +163,11 @@ export class BrokerHost {
       this.#problems = [describeEnd(end)];
     });
     this.#fenced = silent.then(() => this.#fence(actor.life));
-    const { port, logsId } = await actor.call('hello', [], MAX_DELAY_MS).catch(async () => {
+    const { endpoints, logsId } = await actor.call('hello', [], MAX_DELAY_MS).catch(async () => {
       throw endError(`broker ${this.id}`, await actor.ended);
     });
-    this.#port = port;
+    this.#endpoints = endpoints;
+    this.#listeners = this.#listeners.map((listener, place) => ({ ...listener, ...endpoints[place] }));
     this.#logsId = logsId;
     this.#isReady = this.#channel === channel.port1;
     await this.#options.disturbances.restore(this);
@@ -383,16 +400,18 @@ export class BrokerHost {
     if (!this.#isReady || !other.#isReady) return;
     const { isCut, delayMs } = this.#options.faultsTo(other.id);
     const { port1, port2 } = isCut ? { port1: null, port2: null } : new MessageChannel();
-    await Promise.all([this.#attach(other.id, port1, delayMs), other.#attach(this.id, port2, delayMs)]);
+    await Promise.all([this.#attach(other, port1, delayMs), other.#attach(this, port2, delayMs)]);
   }
 
-  async #attach(id: number, port: MessagePort | null, delayMs: number): Promise<void> {
+  async #attach(other: BrokerHost, port: MessagePort | null, delayMs: number): Promise<void> {
     const actor = this.#answering();
     if (actor === null) this.#hasMissedLinks = true;
-    const attached = await actor?.call('attachBroker', [id, port, delayMs], this.#options.callTimeoutMs).then(
-      () => true,
-      () => false,
-    );
+    const attached = await actor
+      ?.call('attachBroker', [other.id, port, delayMs, other.#endpoints], this.#options.callTimeoutMs)
+      .then(
+        () => true,
+        () => false,
+      );
     if (attached !== true) port?.close();
   }
 }

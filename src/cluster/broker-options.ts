@@ -1,26 +1,42 @@
 /** The options for the brokers of a new cluster, with their defaults and checks. */
-import { BROKER_SETTINGS, type BrokerSettingName, type GivenBrokerSettings } from '../broker/broker-settings.js';
-import type { AuthorizationConfig } from '../broker/security/access-rules.js';
-import type { SaslConfig } from '../broker/security/sasl-users.js';
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { must } from '../assert.js';
+import type { BrokerOptions as RunningOptions } from '../broker/shell.js';
 import { invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
-import { integer } from '../store/start-options.js';
+import { integer, MAX_DELAY_MS } from '../store/start-options.js';
+import { BrokerPlans, type BrokerPlan } from './broker-plans.js';
 import {
   authorizationOption,
-  saslOption,
-  tlsOption,
   type BrokerAuthorizationOptions,
   type BrokerSaslOptions,
   type BrokerTlsOptions,
-  type ResolvedTls,
 } from './broker-security.js';
+import { MAX_PORT } from './listener-options.js';
+import { listIn, SettingReader, wrongSetting } from './setting-reader.js';
+import {
+  readAuthorization,
+  readLimits,
+  readTopicDefaults,
+  refuseFixed,
+  shownTexts,
+  STANDARD_AUTHORIZER,
+} from './shared-settings.js';
+
+/** Settings of a Kafka broker under their own names, as in `server.properties`. */
+type KafkaSettings = Readonly<Record<string, number | string | boolean | undefined>>;
 
 export interface BrokerOptions {
-  /** Up to 9. Default: 3. */
+  /** Up to 9. Default: 3, or the brokers to which `config` gives an id or listeners. */
   count?: number;
   /** One port for each broker, beginning with the first. 0 or missing: any free port. */
   ports?: readonly number[];
-  /** Default: 127.0.0.1. Without `sasl`, anyone who can reach another address may do everything. */
+  /**
+   * Default: 127.0.0.1. Without `sasl`, anyone who can reach another address may do everything. With 0.0.0.0, each
+   * client is told the address through which it has come.
+   */
   host?: string;
   /**
    * Clients connect with TLS. `true`: with a certificate that is made for this cluster. Clients must then trust
@@ -53,31 +69,36 @@ export interface BrokerOptions {
    */
   strict?: boolean;
   /**
-   * Settings of Kafka's brokers under their own names, such as `{ 'group.min.session.timeout.ms': 100 }`. A limit that
-   * is given here is enforced even without `strict`.
+   * Settings of Kafka's brokers under their own names, such as `{ 'log.retention.hours': 1 }`, or a list with those of
+   * each broker. Each takes effect, is named in a warning as not needed, or is refused. A limit that is given here is
+   * enforced even without `strict`.
    */
-  config?: Readonly<Partial<Record<BrokerSettingName, number | string>>>;
+  config?: KafkaSettings | readonly KafkaSettings[];
+  /** Receives each warning about these options at the start. Default: `process.emitWarning`. */
+  onWarning?: (message: string) => void;
 }
 
-type Placement = 'count' | 'ports' | 'host' | 'racks';
+type GivenOptions = Record<keyof BrokerOptions, unknown>;
+type OwnToBroker = 'id' | 'clusterId' | 'folder' | 'incarnationId' | 'heartbeatEveryMs' | 'maxLogBytes';
 
-export interface ResolvedBrokerOptions extends Required<Readonly<Pick<BrokerOptions, Placement>>> {
-  readonly tls: ResolvedTls | null;
-  readonly sasl: SaslConfig | null;
-  /** All other options. Every broker receives them unchanged. */
-  readonly settings: Required<
-    Readonly<Omit<BrokerOptions, Placement | 'tls' | 'sasl' | 'authorization' | 'config'>>
-  > & {
-    readonly initialCount: number;
-    readonly config: GivenBrokerSettings;
-    readonly authorization: AuthorizationConfig | null;
-  };
+export interface ResolvedBrokerOptions {
+  /** The brokers with which the cluster starts. */
+  readonly initial: readonly BrokerPlan[];
+  readonly plans: BrokerPlans;
+  /** Every broker receives them unchanged. */
+  readonly settings: Omit<RunningOptions, OwnToBroker> & { readonly clusterId?: string };
+  /** The defaults that Kafka's settings give to these options of the cluster. */
+  readonly dataDir: string | undefined;
+  readonly sessionTimeoutMs: number | undefined;
+  /** Passes the warnings on. */
+  readonly warn: () => void;
 }
 
 export const MAX_RUNNING_BROKERS = 9;
-export const MAX_PORT = 65_535;
 const MAX_PARTITIONS = 10_000;
 const MAX_REBALANCE_DELAY_MS = 60_000;
+/** Settings with one of these describe a single broker. */
+const OWN_SETTINGS = /^(node\.id|broker\.id|(advertised\.)?(listeners|host\.name|port))$/;
 const NAMES = Object.keys({
   count: true,
   ports: true,
@@ -92,52 +113,144 @@ const NAMES = Object.keys({
   initialRebalanceDelayMs: true,
   strict: true,
   config: true,
+  onWarning: true,
 } satisfies Record<keyof BrokerOptions, true>);
 
-/** Without options, no broker runs until one is added. */
-export function brokerOptions(given: unknown = 0): ResolvedBrokerOptions {
+/** Without options, no broker runs until one is added. `dataDir`: the option of the cluster. */
+export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBrokerOptions {
   const isObject = typeof given === 'object' && given !== null;
-  const options = (isObject ? { ...given } : { count: given }) as Record<keyof BrokerOptions, unknown>;
+  const options = (isObject ? { ...given } : { count: given }) as GivenOptions;
   refuseUnknown(options, NAMES, 'option of brokers');
-  const number = (name: keyof BrokerOptions, absent: number, range: readonly [number, number]): number =>
-    integer(options[name], `brokers: ${name}`, absent, range);
+  const { host, tls, sasl, onWarning = emitWarning } = options;
+  if (host !== undefined && (typeof host !== 'string' || host === '')) {
+    throw invalid('brokers: host must be a host name or an address');
+  }
+  if (typeof onWarning !== 'function') throw invalid('brokers: onWarning must be a function');
+  const configs = configsOf(options.config);
+  const first = must(configs[0], 'settings');
+  const plans = new BrokerPlans(configs, { host: host?.replace(/^\[(.*)\]$/, '$1'), tls, sasl });
+  const initial = initialBrokers(options, configs, plans);
+  const shared = configs.map((settings) => sharedOptions(options, settings));
+  const { settings, sessionTimeoutMs } = must(shared[0], 'settings');
+  if (!shared.every((each) => isDeepStrictEqual(each, shared[0]))) throw differenceOf(configs);
+  const authorizer = settings.authorization === null ? {} : { 'authorizer.class.name': STANDARD_AUTHORIZER };
+  const mechanisms = plans.at(0).listeners.flatMap((listener) => listener.sasl?.mechanisms ?? []);
+  const logins = mechanisms.length === 0 ? {} : { 'sasl.enabled.mechanisms': [...new Set(mechanisms)].join() };
+  const givenTexts = { ...shownTexts(first), ...authorizer, ...logins };
+  const folder = folderOf(first, dataDir);
+  const warnings = [...leftOver(configs), ...plans.warnings];
+  return {
+    initial,
+    plans,
+    settings: { ...settings, givenTexts, initialIds: initial.map(({ id }) => id) },
+    dataDir: folder,
+    sessionTimeoutMs,
+    warn() {
+      for (const warning of warnings) (onWarning as (message: string) => void)(warning);
+    },
+  };
+}
+
+function emitWarning(message: string): void {
+  process.emitWarning(message, 'ConclaveWarning');
+}
+
+function configsOf(given: unknown = {}): SettingReader[] {
+  const list: unknown[] = Array.isArray(given) ? given : [given];
+  if (list.length === 0 || list.length > MAX_RUNNING_BROKERS) {
+    throw invalid(`brokers: config must have the settings of 1 to ${MAX_RUNNING_BROKERS} brokers`);
+  }
+  return list.map((each) => new SettingReader(each));
+}
+
+function initialBrokers(options: GivenOptions, configs: readonly SettingReader[], plans: BrokerPlans): BrokerPlan[] {
+  const areDescribed =
+    Array.isArray(options.config) ||
+    configs.some(({ texts }) => [...texts.keys()].some((name) => OWN_SETTINGS.test(name)));
+  const count = integer(options.count, 'brokers: count', areDescribed ? configs.length : 3, [0, MAX_RUNNING_BROKERS]);
+  const ports = listOf('ports', options.ports, count).map((port) => integer(port, 'brokers: a port', 0, [0, MAX_PORT]));
+  const racks = listOf('racks', options.racks, count).map(String);
+  const initial = Array.from({ length: count }, (_, place) => {
+    const plan = plans.at(place, ports[place]);
+    return { ...plan, rack: racks[place] ?? plan.rack };
+  });
+  plans.check(initial);
+  return initial;
+}
+
+function sharedOptions(
+  options: GivenOptions,
+  given: SettingReader,
+): Pick<ResolvedBrokerOptions, 'settings' | 'sessionTimeoutMs'> {
+  const agreed = <Value>(option: keyof BrokerOptions, own: Value, name: string, set: Value | undefined): Value => {
+    if (options[option] === undefined || (set ?? own) === own) return set ?? own;
+    throw wrongSetting(name, `differs from the option ${option}: remove one of them`);
+  };
+  const number = (
+    option: keyof BrokerOptions,
+    name: string,
+    absent: number,
+    range: readonly [number, number],
+  ): number =>
+    agreed(option, integer(options[option], `brokers: ${option}`, absent, range), name, given.integer(name, range));
   const flag = (name: keyof BrokerOptions, absent: boolean): boolean => {
     const { [name]: value = absent } = options;
     if (typeof value !== 'boolean') throw invalid(`brokers: ${name} must be true or false`);
     return value;
   };
-  const { host = '127.0.0.1' } = options;
-  if (typeof host !== 'string' || host === '') throw invalid('brokers: host must be a host name or an address');
-  const count = number('count', 3, [0, MAX_RUNNING_BROKERS]);
-  return {
-    count,
-    ports: listOf('ports', options.ports, count).map((port) => integer(port, 'brokers: a port', 0, [0, MAX_PORT])),
-    host,
-    tls: tlsOption(options.tls, host),
-    sasl: saslOption(options.sasl),
-    racks: listOf('racks', options.racks, count).map(String),
-    settings: {
-      initialCount: count,
-      config: configOption(options.config),
-      authorization: authorizationOption(options.authorization),
-      autoCreateTopics: flag('autoCreateTopics', true),
-      strict: flag('strict', false),
-      defaultPartitions: number('defaultPartitions', 1, [1, MAX_PARTITIONS]),
-      defaultReplicationFactor: number('defaultReplicationFactor', 3, [1, MAX_RUNNING_BROKERS]),
-      initialRebalanceDelayMs: number('initialRebalanceDelayMs', 50, [0, MAX_REBALANCE_DELAY_MS]),
-    },
+  const [creates, clusterId] = ['auto.create.topics.enable', given.text('cluster.id')];
+  if (clusterId !== undefined && !/^[!-~]{1,255}$/.test(clusterId))
+    throw wrongSetting('cluster.id', 'must be one word');
+  const settings = {
+    ...(clusterId !== undefined && { clusterId }),
+    config: readLimits(given),
+    topicDefaults: readTopicDefaults(given),
+    authorization: readAuthorization(given, authorizationOption(options.authorization)),
+    autoCreateTopics: agreed('autoCreateTopics', flag('autoCreateTopics', true), creates, given.flag(creates)),
+    keepsTopics: given.flag('delete.topic.enable') === false,
+    strict: flag('strict', false),
+    defaultPartitions: number('defaultPartitions', 'num.partitions', 1, [1, MAX_PARTITIONS]),
+    defaultReplicationFactor: number('defaultReplicationFactor', 'default.replication.factor', 3, [
+      1,
+      MAX_RUNNING_BROKERS,
+    ]),
+    initialRebalanceDelayMs: number('initialRebalanceDelayMs', 'group.initial.rebalance.delay.ms', 50, [
+      0,
+      MAX_REBALANCE_DELAY_MS,
+    ]),
   };
+  const sessionTimeoutMs = given.integer('broker.session.timeout.ms', [50, MAX_DELAY_MS]);
+  refuseFixed(given);
+  return { settings, sessionTimeoutMs };
 }
 
-function configOption(given: unknown = {}): GivenBrokerSettings {
-  if (typeof given !== 'object' || given === null) throw invalid('brokers: config must be an object with settings');
-  refuseUnknown(given, Object.keys(BROKER_SETTINGS), 'setting of brokers');
-  const settings = Object.entries(given as Record<string, unknown>).flatMap(([name, value]) => {
-    if (value === undefined) return [];
-    const number = typeof value === 'string' && /^\d+$/.test(value) ? Number(value) : value;
-    return [[name, integer(number, `brokers: ${name}`, 0, BROKER_SETTINGS[name as BrokerSettingName].range)] as const];
-  });
-  return Object.fromEntries(settings);
+function differenceOf(configs: readonly SettingReader[]): Error {
+  const isOwn = (name: string): boolean =>
+    OWN_SETTINGS.test(name) || /^(broker\.rack$|listener\.|ssl\.|sasl\.)/.test(name);
+  const names = configs.flatMap(({ texts, left }) =>
+    [...texts.keys()].filter((name) => !isOwn(name) && !left.includes(name)),
+  );
+  const differing = names.find((name) => new Set(configs.map(({ texts }) => texts.get(name))).size > 1);
+  return wrongSetting(differing ?? 'config', 'must be the same for all brokers');
+}
+
+/** The first folder of `log.dirs` is the data folder of the whole cluster, unless the option `dataDir` names another. */
+function folderOf(settings: SettingReader, dataDir: unknown): string | undefined {
+  const name = settings.texts.has('log.dirs') ? 'log.dirs' : 'log.dir';
+  const [folder] = listIn(settings.texts.get(name));
+  if (folder === undefined || (dataDir ?? folder) !== folder) return undefined;
+  settings.text(name);
+  if (!existsSync(join(folder, 'meta.properties'))) return folder;
+  throw wrongSetting(
+    name,
+    `names ${folder}, which has the files of Apache Kafka; Conclave cannot read them, so name another folder`,
+  );
+}
+
+/** Call this once all settings that take effect have been read. */
+function leftOver(configs: readonly SettingReader[]): string[] {
+  const names = [...new Set(configs.flatMap(({ left }) => left))].sort();
+  return names.length === 0 ? [] : [`settings that are not needed here: ${names.join(', ')}`];
 }
 
 function listOf(name: string, given: unknown, count: number): readonly unknown[] {

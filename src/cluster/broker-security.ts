@@ -41,15 +41,16 @@ export interface BrokerAuthorizationOptions {
   superUsers: readonly string[];
 }
 
-export interface ResolvedTls extends BrokerTls {
+interface ResolvedTls extends BrokerTls {
   /** The authority of a certificate that was made for this cluster. Null: the user's own certificate. */
   readonly madeCa: string | null;
 }
 
-export function tlsOption(given: unknown, host: string): ResolvedTls | null {
+/** `hosts`: the names for a certificate that is made. */
+export function tlsOption(given: unknown, hosts: () => readonly string[]): ResolvedTls | null {
   if (given === undefined || given === false) return null;
   if (given === true) {
-    const { ca, ...made } = makeCertificate(host);
+    const { ca, ...made } = makeCertificate(hosts());
     return { ...made, requestCert: false, madeCa: ca };
   }
   if (typeof given !== 'object' || given === null) throw invalid('brokers: tls must be true, or { cert, key }');

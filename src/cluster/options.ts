@@ -115,21 +115,24 @@ export function resolveOptions(given: unknown): ResolvedOptions {
       `heartbeatIntervalMs (${heartbeatIntervalMs}) must be at most half of electionTimeoutMs (${electionTimeoutMs})`,
     );
   }
+  const brokers = brokerOptions(options.brokers, options.dataDir);
   return {
     nodes: options.nodes === undefined ? null : integer(options.nodes, 'nodes', DEFAULT_NODES, [1, MAX_NODES]),
-    files: fileOptions(options.dataDir, options.durability),
+    files: fileOptions(options.dataDir === undefined ? brokers.dataDir : options.dataDir, options.durability),
     electionTimeoutMs,
     heartbeatIntervalMs,
     startTimeoutMs: startLimit(options.startTimeoutMs),
     proposalTimeoutMs: integer(options.proposalTimeoutMs, 'proposalTimeoutMs', 5_000, [1, MAX_DELAY_MS]),
-    brokerSessionTimeoutMs: integer(options.brokerSessionTimeoutMs, 'brokerSessionTimeoutMs', 9_000, [
-      50,
-      MAX_DELAY_MS,
-    ]),
+    brokerSessionTimeoutMs: integer(
+      options.brokerSessionTimeoutMs,
+      'brokerSessionTimeoutMs',
+      brokers.sessionTimeoutMs ?? 9_000,
+      [50, MAX_DELAY_MS],
+    ),
     snapshotEntries: integer(options.snapshotEntries, 'snapshotEntries', 10_000, [1, MAX_ENTRIES]),
     trailingEntries: integer(options.trailingEntries, 'trailingEntries', 5_000, [0, MAX_ENTRIES]),
     stateMachine: moduleUrl(options.stateMachine),
-    brokers: brokerOptions(options.brokers),
+    brokers,
     seed: integer(options.seed, 'seed', Math.floor(Math.random() * MAX_SEED), [0, MAX_SEED]),
     logger: loggerOption(options.logger),
     signal: signalOption(options.signal) ?? null,

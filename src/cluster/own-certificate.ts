@@ -15,8 +15,8 @@ export interface MadeCertificate {
 /** As long as the format can express, since the authority is gone when the cluster ends. */
 const [VALID_FROM, VALID_UNTIL] = ['000101000000Z', '491231235959Z'];
 
-/** Clients can connect to `host` and to this machine. */
-export function makeCertificate(host: string): MadeCertificate {
+/** Clients can connect to these hosts and to this machine. */
+export function makeCertificate(hosts: readonly string[]): MadeCertificate {
   const authority = makeKeys();
   const own = makeKeys();
   const caName = `Conclave ${randomBytes(4).toString('hex')}`;
@@ -25,7 +25,7 @@ export function makeCertificate(host: string): MadeCertificate {
     extension('basicConstraints', sequence(BOOLEAN_TRUE), true),
     extension('keyUsage', Buffer.from([0x03, 2, 2, 0x04]), true), // it signs certificates
   ]);
-  const names = [...new Set(['localhost', '127.0.0.1', '::1', host])];
+  const names = [...new Set(['localhost', '127.0.0.1', '::1', ...hosts])];
   const cert = certificate(issuer, 'Conclave broker', own.publicKey, [
     extension('subjectAltName', sequence(...names.map(alternativeName))),
     extension('extendedKeyUsage', sequence(objectId('serverAuth'))),

@@ -13,10 +13,12 @@ import { integer, textOption } from '../store/start-options.js';
 import { callerDeadline, endsBy } from '../store/waiting.js';
 import { BrokerHost } from './broker-host.js';
 import { BrokerLinks } from './broker-links.js';
-import { MAX_PORT, MAX_RUNNING_BROKERS } from './broker-options.js';
+import { MAX_RUNNING_BROKERS } from './broker-options.js';
+import type { BrokerPlan } from './broker-plans.js';
 import { stepMs } from './cluster-folder.js';
 import type { AddedBroker, BrokerHandle, BrokerLinkHandle } from './cluster.js';
 import { ClientDisturbances } from './disturbed-requests.js';
+import { MAX_PORT } from './listener-options.js';
 import type { BrokerMetrics } from './metrics.js';
 import type { NodeHost } from './node-host.js';
 import type { ResolvedOptions } from './options.js';
@@ -38,6 +40,8 @@ export interface RunningBrokersTerms {
 
 export class RunningBrokers {
   readonly #hosts = new Map<number, BrokerHost>();
+  /** By the id of each broker, its place among the plans. */
+  readonly #places = new Map<number, { readonly place: number; readonly plan: BrokerPlan }>();
   readonly #links = new BrokerLinks();
   readonly #findings = new Findings();
   readonly disturbances = new ClientDisturbances(() => [...this.#hosts.values()]);
@@ -48,8 +52,7 @@ export class RunningBrokers {
   constructor(terms: RunningBrokersTerms) {
     this.#terms = terms;
     this.#findings.onNew = terms.found;
-    const { count, ports, racks } = terms.options.brokers;
-    for (let id = 1; id <= count; id += 1) this.#create(id, { port: ports[id - 1], rack: racks[id - 1] });
+    for (const [place, plan] of terms.options.brokers.initial.entries()) this.#create(place, plan);
   }
 
   get ids(): readonly number[] {
@@ -66,7 +69,7 @@ export class RunningBrokers {
 
   /** Undefined unless a certificate was made for the brokers. */
   get caCertificate(): string | undefined {
-    return this.#terms.options.brokers.tls?.madeCa ?? undefined;
+    return this.#terms.options.brokers.plans.madeCa;
   }
 
   /** Starts their threads, while the nodes elect a leader. */
@@ -106,17 +109,27 @@ export class RunningBrokers {
     const options = readOptions(given, ['id', 'port', 'rack']);
     const rack = textOption(options['rack'], 'rack');
     const known = (await this.#terms.store.listBrokers()).map(({ id }) => id);
-    const id = integer(options['id'], 'id', Math.max(0, ...known, ...this.#hosts.keys()) + 1, [1, MAX_BROKER_ID]);
-    const port = integer(options['port'], 'port', 0, [0, MAX_PORT]);
+    const { plans } = this.#terms.options.brokers;
+    const nextId = Math.max(plans.at(0).id - 1, ...known, ...this.#hosts.keys()) + 1;
+    const id = integer(options['id'], 'id', nextId, [1, MAX_BROKER_ID]);
+    const port = options['port'] === undefined ? undefined : integer(options['port'], 'port', 0, [0, MAX_PORT]);
     if (this.#hosts.has(id)) throw new ClusterError('BrokerExists', `broker ${id} already runs here`);
     if (this.#hosts.size >= MAX_RUNNING_BROKERS) {
       throw invalid(`at most ${MAX_RUNNING_BROKERS} brokers run in one process`);
     }
-    const host = this.#create(id, { port, rack });
+    const others = [...this.#places.values()];
+    const place = plans.placeFor(
+      id,
+      others.map((other) => other.place),
+    );
+    const plan = plans.at(place, port);
+    plans.check([...others.map((other) => other.plan), plan]);
+    const host = this.#create(place, { ...plan, id, rack: rack ?? plan.rack });
     try {
       await host.launch();
     } catch (error) {
       this.#hosts.delete(id);
+      this.#places.delete(id);
       await host.kill();
       throw error;
     }
@@ -241,32 +254,31 @@ export class RunningBrokers {
     return Array.from(this.#hosts.values(), act);
   }
 
-  #create(id: number, given: { readonly port: number | undefined; readonly rack: string | undefined }): BrokerHost {
+  #create(place: number, plan: BrokerPlan): BrokerHost {
+    const { id, rack, listeners } = plan;
     const { system, nodes, clusterId, options, store, lock } = this.#terms;
-    const { host: address, tls, sasl, settings } = options.brokers;
+    const { settings } = options.brokers;
     const { files, brokerSessionTimeoutMs, proposalTimeoutMs } = options;
     const host = new BrokerHost({
       system,
       nodes,
       store,
-      rack: given.rack ?? '',
+      rack,
       callTimeoutMs: proposalTimeoutMs,
       others: () => this.#hosts.values(),
       disturbances: this.disturbances,
       found: ({ rule, clientId, message }) => this.#findings.add(rule, clientId, () => message),
       faultsTo: (other) => this.#links.faultsBetween(id, other),
       config: {
-        listen: { host: address, port: given.port ?? 0 },
-        tls,
-        sasl,
+        listeners,
         lock,
         proposalTimeoutMs,
         seed: (options.seed + id) >>> 0,
         memory: files === null ? createSharedMemory() : null,
         options: {
+          clusterId,
           ...settings,
           id,
-          clusterId,
           folder: files === null ? `broker-${id}` : join(files.dataDir, `broker-${id}`),
           heartbeatEveryMs: brokerSessionTimeoutMs / 4,
           maxLogBytes: files === null ? MAX_BYTES_IN_MEMORY : Number.POSITIVE_INFINITY,
@@ -274,6 +286,7 @@ export class RunningBrokers {
       },
     });
     this.#hosts.set(id, host);
+    this.#places.set(id, { place, plan });
     return host;
   }
 }

@@ -28,6 +28,7 @@ export async function startHost(options?: ClusterOptions): Promise<ClusterHost> 
   const { startTimeoutMs, signal, files } = resolved;
   const deadline = new StartDeadline(startTimeoutMs, stepMs(files), signal, 'node that has read its files');
   checkDeadline(deadline);
+  resolved.brokers.warn();
   const logger = await openHostLogger(resolved.logger);
   const host = new ClusterHost(resolved, logger, await openStorage(resolved, deadline));
   host.system.onThreadOnline = () => deadline.advance();

@@ -183,7 +183,10 @@ function created(
   const topicConfigErrorCode = access.topic(Operation.DescribeConfigs, name);
   if (topicConfigErrorCode) return { name, topicId, errorCode: ErrorCode.NONE, topicConfigErrorCode };
   const texts = new Map(given.map((each) => [each.name, each.value]));
-  const configs = settingsOf(config).map((each) => ({ ...each, value: texts.get(each.name) ?? each.value }));
+  const configs = settingsOf(config, broker.options).map((each) => ({
+    ...each,
+    value: texts.get(each.name) ?? each.value,
+  }));
   return { name, topicId, errorCode: ErrorCode.NONE, numPartitions, replicationFactor, configs };
 }
 

@@ -38,6 +38,13 @@ export const deleteTopicsHandler = defineHandler({
     const { timeoutMs } = request;
     const listed =
       header.version >= 6 ? request.topics : request.topicNames.map((name) => ({ name, topicId: NO_UUID }));
+    if (broker.options.keepsTopics === true) {
+      const errorCode = header.version < 3 ? ErrorCode.INVALID_REQUEST : ErrorCode.TOPIC_DELETION_DISABLED;
+      respond({
+        responses: listed.map((topic) => ({ ...topic, errorCode, errorMessage: 'delete.topic.enable is false' })),
+      });
+      return;
+    }
     const isNamedOnce = ({ name, topicId }: RequestedDeletion): boolean => (name === null) !== (topicId === NO_UUID);
     const unclear = listed.filter((topic) => !isNamedOnce(topic));
     const byText = splitRepeated(

@@ -27,7 +27,7 @@ export const describeClusterHandler = defineHandler({
       controllerId: running[0]?.id ?? -1,
       clusterAuthorizedOperations: access.operations(request.includeClusterAuthorizedOperations, 'Cluster'),
       brokers: listed.map((info) => {
-        const { host, port } = addressOf(info);
+        const { host, port } = addressOf({ broker, access }, info);
         return {
           brokerId: info.id,
           host,

@@ -81,11 +81,11 @@ function describe(exchange: Exchange<typeof describeConfigs>, requested: Request
     errorCode: ErrorCode.NONE,
     // The list is made while the response is written, since those of all topics together would not fit into the heap.
     get configs() {
-      return settingsOf(info.config)
+      return settingsOf(info.config, broker.options)
         .filter(isWanted)
         .map((each) => ({
           ...each,
-          synonyms: includeSynonyms ? synonymsOf(each) : [],
+          synonyms: includeSynonyms ? synonymsOf(each, broker.options) : [],
           ...documentationOf(each.name),
         }));
     },

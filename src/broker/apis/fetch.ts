@@ -16,6 +16,7 @@ import {
   type SessionPartition,
   type WantedPartition,
 } from '../fetch-sessions.js';
+import { brokerSetting } from '../broker-settings.js';
 import type { PartitionKey } from '../log/partition-state.js';
 import { allowEveryone, defineHandler, type Exchange } from './shared/handler.js';
 import { endpointsFor } from './shared/leader-hints.js';
@@ -31,9 +32,6 @@ import { READ_COMMITTED, USES_IDS } from './shared/topics.js';
 type Request = RequestOf<typeof fetch>;
 type Response = ResponseOf<typeof fetch>;
 type FetchExchange = Exchange<typeof fetch>;
-
-/** Kafka's default of `fetch.max.bytes`. It limits every response, whatever the client allows. */
-const MAX_FETCHED_BYTES = 57_671_680;
 
 export const fetchHandler = defineHandler({
   api: fetch,
@@ -113,7 +111,7 @@ function whenDue<Wanted extends WantedPartition>(
   done: (reads: readonly PlannedRead<Wanted>[]) => void,
 ): void {
   const { broker, request } = exchange;
-  const minBytes = Math.min(request.minBytes, request.maxBytes, MAX_FETCHED_BYTES);
+  const minBytes = Math.min(request.minBytes, maxBytesOf(exchange));
   const first = plan(exchange, wanted());
   const isPointless = first.every(isEarlyError) && first.length === (session?.partitions.size ?? first.length);
   const bytes = first.reduce((sum, read) => sum + read.bytes, 0);
@@ -182,7 +180,7 @@ function plan<Wanted extends WantedPartition>(
   wanted: readonly Wanted[],
 ): PlannedRead<Wanted>[] {
   const isCommitted = exchange.request.isolationLevel === READ_COMMITTED;
-  let [maxBytes, isFirst] = [Math.min(exchange.request.maxBytes, MAX_FETCHED_BYTES), true];
+  let [maxBytes, isFirst] = [maxBytesOf(exchange), true];
   const reads = wanted.map((partition) => {
     const read = planRead(exchange, partition, { maxBytes, isFirst, isCommitted });
     if (!isEarlyError(read)) maxBytes = Math.max(0, maxBytes - read.bytes);
@@ -233,7 +231,7 @@ function send({ broker, header, access, respond }: FetchExchange, sessionId: num
     now,
   });
   const responses: Response['responses'] = byTopic(results.map(({ read, response }) => [read.wanted.topic, response]));
-  respond({ sessionId, responses, throttleTimeMs, ...endpointsFor(broker, partitions) });
+  respond({ sessionId, responses, throttleTimeMs, ...endpointsFor({ broker, access }, partitions) });
 }
 
 /** Only neighbours share an entry, since the order of partitions has a meaning. */
@@ -265,4 +263,9 @@ export function withoutSession<Received extends ReadRequest>(broker: Broker, rec
     ...received,
     message: { ...request, topics, forgottenTopicsData: [], sessionId: NO_SESSION, sessionEpoch: CLOSING_EPOCH },
   };
+}
+
+/** The broker's limit holds for every response, whatever the client allows. */
+function maxBytesOf({ broker, request }: FetchExchange): number {
+  return Math.min(request.maxBytes, brokerSetting(broker.options, 'fetch.max.bytes'));
 }

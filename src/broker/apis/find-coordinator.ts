@@ -26,7 +26,7 @@ export const findCoordinatorHandler = defineHandler({
     errorCode,
     coordinators: coordinatorKeys.map((key) => ({ key, ...NO_NODE, errorCode })),
   }),
-  handle({ broker, request, respond, header }) {
+  handle({ broker, access, request, respond, header }) {
     const kind = COORDINATOR_KINDS[request.keyType];
     const keys = header.version >= KNOWS_SEVERAL_KEYS ? request.coordinatorKeys : [request.key];
     const coordinators = keys.map((key) => {
@@ -40,7 +40,13 @@ export const findCoordinatorHandler = defineHandler({
           errorMessage: request.keyType === SHARE_KEY ? 'there are no share groups' : null,
         };
       }
-      return { key, nodeId: chosen.id, ...addressOf(chosen), errorCode: ErrorCode.NONE, errorMessage: '' };
+      return {
+        key,
+        nodeId: chosen.id,
+        ...addressOf({ broker, access }, chosen),
+        errorCode: ErrorCode.NONE,
+        errorMessage: '',
+      };
     });
     const [first] = coordinators;
     respond({ ...first, errorMessage: first?.errorCode === ErrorCode.NONE ? 'NONE' : null, coordinators });

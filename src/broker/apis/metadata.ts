@@ -146,7 +146,7 @@ function describeCluster(
   return {
     brokers: brokers.map((info) => ({
       nodeId: info.id,
-      ...addressOf(info),
+      ...addressOf({ broker, access }, info),
       rack: info.rack === '' ? null : info.rack,
     })),
     clusterId: broker.options.clusterId,

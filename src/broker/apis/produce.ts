@@ -66,7 +66,7 @@ export const produceHandler = defineHandler({
     const respondIfDone = (): void => {
       if (open > 0) return;
       const endpoints = endpointsFor(
-        broker,
+        exchange,
         responses.flatMap(({ partitionResponses }) => partitionResponses),
       );
       respond({ responses, throttleTimeMs: throttleTimeOf(exchange), ...endpoints });

@@ -4,20 +4,22 @@ import { APIS } from '../apis/handlers.js';
 import type { RequestContext } from '../apis/shared/handler.js';
 import { oldestInKafka } from '../apis/shared/old-versions.js';
 import type { Broker } from '../broker.js';
+import type { Entrance } from '../endpoints.js';
 import { refusesLikeKafka } from '../findings.js';
 import { ClientRefused } from './connection.js';
 import { listIn, type ReceivedRequest, type Values } from './dispatch.js';
 
 interface Peer {
   readonly host: string;
-  /** Null: brokers need no SASL. `user` is null until the client has authenticated. */
+  readonly entrance: Entrance;
+  /** Null: the listener has no SASL. `user` is null until the client has authenticated. */
   readonly session: { readonly user: string | null } | null;
-  /** The subject of its certificate. As in Kafka, it counts only on brokers without SASL. */
+  /** The subject of its certificate. As in Kafka, it counts only on listeners without SASL. */
   readonly subject: string | null;
 }
 
 /** Throws `MalformedMessage` and `ClientRefused`. */
-export function admit(broker: Broker, frame: Uint8Array, { host, session, subject }: Peer): ReceivedRequest {
+export function admit(broker: Broker, frame: Uint8Array, { host, entrance, session, subject }: Peer): ReceivedRequest {
   const request = readRequest(frame, APIS);
   const { api, header, message } = request;
   const checked = { broker, header };
@@ -32,7 +34,7 @@ export function admit(broker: Broker, frame: Uint8Array, { host, session, subjec
     if (refusesLikeKafka(checked, 'unknown-acl-code', describe))
       throw new ClientRefused('an ACL has an unknown code', []);
   }
-  const client = { principal: `User:${session?.user ?? nameOf(checked, subject)}`, host };
+  const client = { principal: `User:${session?.user ?? nameOf(checked, subject)}`, host, entrance };
   return {
     ...request,
     client,
@@ -44,8 +46,11 @@ function nameOf(checked: Pick<RequestContext, 'broker' | 'header'>, subject: str
   if (subject === null) return 'ANONYMOUS';
   const describe = (): string =>
     `has a certificate, but is User:ANONYMOUS in ACLs; in Apache Kafka it is User:${subject}`;
+  const { authorization } = checked.broker.options;
   const counts =
-    checked.broker.options.authorization === null || refusesLikeKafka(checked, 'certificate-principal', describe);
+    authorization === null ||
+    authorization.namesSubjects === true ||
+    refusesLikeKafka(checked, 'certificate-principal', describe);
   return counts ? subject : 'ANONYMOUS';
 }
 

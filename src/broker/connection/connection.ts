@@ -48,11 +48,18 @@ export class ClientConnection {
   readonly #handleFrame: HandleFrame;
   readonly #frames = new FrameAssembler({ reusesMemory: true });
   readonly #authentication: Authentication | null;
+  readonly #maxRequestBytes: number | undefined;
   #isBusy = false;
   #isAbandoned = false;
 
   /** `authentication`: null if clients need no password. */
-  constructor(socket: ClientSocket, handleFrame: HandleFrame, authentication: Authentication | null = null) {
+  constructor(
+    socket: ClientSocket,
+    handleFrame: HandleFrame,
+    authentication: Authentication | null = null,
+    maxRequestBytes?: number,
+  ) {
+    this.#maxRequestBytes = maxRequestBytes;
     this.#socket = socket;
     this.#handleFrame = handleFrame;
     this.#authentication = authentication;
@@ -73,7 +80,7 @@ export class ClientConnection {
     if (this.#isAbandoned) return;
     try {
       const authentication = this.#authentication;
-      const mostBytes = authentication?.isComplete === false ? MAX_BYTES_TO_AUTHENTICATE : undefined;
+      const mostBytes = authentication?.isComplete === false ? MAX_BYTES_TO_AUTHENTICATE : this.#maxRequestBytes;
       const frame = this.#isBusy ? null : this.#frames.take(mostBytes);
       if (frame !== null) {
         this.#isBusy = true;

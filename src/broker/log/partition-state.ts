@@ -49,6 +49,8 @@ export interface PartitionState extends RollingSettings, FlushSettings {
   readonly partitionEpoch: number;
   readonly replicas: readonly number[];
   readonly isr: readonly number[];
+  /** The broker's `replica.lag.time.max.ms`, if it was given. */
+  readonly replicaLagMs?: number | undefined;
   /** As in Kafka, never more than the number of replicas. */
   readonly minInsyncReplicas: number;
   readonly maxMessageBytes: number;
@@ -76,7 +78,11 @@ export function kafkaEpochOf({ leaderEpoch }: Pick<PartitionInfo, 'leaderEpoch'>
   return leaderEpoch % (MAX_LEADER_EPOCH + 1);
 }
 
-export function stateOf(topic: Readonly<TopicInfo>, info: Readonly<PartitionInfo>): PartitionState {
+export function stateOf(
+  topic: Readonly<TopicInfo>,
+  info: Readonly<PartitionInfo>,
+  replicaLagMs?: number,
+): PartitionState {
   const { config } = topic;
   const topicId = topicIdOf(topic);
   return {
@@ -90,6 +96,7 @@ export function stateOf(topic: Readonly<TopicInfo>, info: Readonly<PartitionInfo
     partitionEpoch: info.partitionEpoch,
     replicas: info.replicas,
     isr: info.isr,
+    replicaLagMs,
     minInsyncReplicas: Math.min(config.minInsyncReplicas, info.replicas.length),
     ...settingsOf(config),
   };

@@ -15,11 +15,9 @@ import {
 } from '../../kafka/protocol/record-batch.js';
 import { mendMaxTimestamp } from '../../kafka/protocol/stored-records.js';
 import type { Deadlines } from '../deadlines.js';
+import { BROKER_SETTINGS } from '../broker-settings.js';
 import type { EpochEnd, PartitionLog } from '../log/partition-log.js';
 import type { PartitionState } from '../log/partition-state.js';
-
-/** A follower that has not caught up for this long leaves the ISR. Kafka's `replica.lag.time.max.ms`. */
-const REPLICA_LAG_MS = 30_000;
 
 /** An ISR that the leader has proposed. Unless it was refused, it may be in force, so its members count too. */
 export interface IsrReport {
@@ -317,7 +315,9 @@ export class Leadership {
       this.#renewIdle(follower, now);
       const wasJoining = follower.isJoining;
       follower.isJoining =
-        !this.#state.isr.includes(id) && keepsUp(follower, now) && isAlive({ id, epoch: follower.brokerEpoch });
+        !this.#state.isr.includes(id) &&
+        keepsUp(follower, now, this.#state) &&
+        isAlive({ id, epoch: follower.brokerEpoch });
       if (wasJoining && !follower.isJoining) this.#advance();
     }
   }
@@ -327,7 +327,7 @@ export class Leadership {
     return replicas.filter((id) => {
       const follower = this.#followers.get(id);
       if (follower === undefined) return true; // the leader itself
-      if (isr.includes(id)) return keepsUp(follower, now);
+      if (isr.includes(id)) return keepsUp(follower, now, this.#state);
       const isPastStart = follower.endOffset >= Math.max(this.#highWatermark, this.startOffset);
       return isPastStart && isAlive({ id, epoch: follower.brokerEpoch });
     });
@@ -357,8 +357,9 @@ export class Leadership {
   }
 }
 
-function keepsUp({ caughtUpAt }: Follower, now: number): boolean {
-  return now - caughtUpAt <= REPLICA_LAG_MS;
+/** A follower that has not caught up for too long leaves the ISR. */
+function keepsUp({ caughtUpAt }: Follower, now: number, { replicaLagMs }: PartitionState): boolean {
+  return now - caughtUpAt <= (replicaLagMs ?? BROKER_SETTINGS['replica.lag.time.max.ms'].default);
 }
 
 function forgetProgress(follower: Follower): void {

@@ -5,6 +5,7 @@
 import type { ResourceSettings } from '../../metadata/model.js';
 import type { AlterSettings } from '../../metadata/resource-settings.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
+import type { Entrance } from '../endpoints.js';
 import { includesAddress } from './address-ranges.js';
 
 /** Kafka's numbers. */
@@ -69,11 +70,14 @@ export interface AuthorizationConfig {
   readonly superUsers: readonly string[];
   /** Whether everybody may use a resource that no rule mentions. */
   readonly isOpen: boolean;
+  /** A client with a certificate has the name of its subject, even without `strict`. */
+  readonly namesSubjects?: boolean;
 }
 
 export interface Client {
   readonly principal: string;
   readonly host: string;
+  readonly entrance?: Entrance;
 }
 
 export interface Action {

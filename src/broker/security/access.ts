@@ -27,6 +27,8 @@ export class Access {
   readonly host: string;
   /** The name under which quotas count the client's bytes. */
   readonly user: string;
+  /** Undefined for the cluster itself. */
+  readonly entrance: Client['entrance'];
   readonly #broker: Broker;
   readonly #subject: readonly [AuthorizationConfig, Client] | null;
 
@@ -35,6 +37,7 @@ export class Access {
     const { authorization } = broker.options;
     this.host = client?.host ?? '';
     this.user = client?.principal.slice('User:'.length) ?? 'ANONYMOUS';
+    this.entrance = client?.entrance;
     this.#broker = broker;
     this.#subject = authorization === null || client === undefined ? null : [authorization, client];
   }

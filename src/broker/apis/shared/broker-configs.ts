@@ -3,6 +3,8 @@ import { settingsKey } from '../../../metadata/model.js';
 import type { Broker } from '../../broker.js';
 import { BROKER_SETTINGS, brokerSetting, OWN_DEFAULTS, type BrokerSettingName } from '../../broker-settings.js';
 import { CHANGING_SETTINGS, CLEANER_BACKOFF } from '../../changing-settings.js';
+import { addressText, advertisedText, type Endpoint } from '../../endpoints.js';
+import { SettingType, SHOWN_SETTINGS } from '../../shown-settings.js';
 import { defaultsForTopics, type DescribedSetting, type Synonym } from './topic-configs.js';
 
 /** Kafka's numbers for where a value comes from. */
@@ -10,8 +12,8 @@ const SET_FOR_BROKER = 2;
 const SET_FOR_CLUSTER = 3;
 const IS_OPTION = 4;
 const DEFAULT = 5;
-const TYPES = { boolean: 1, string: 2, number: 3 } as const;
-const LONG = 5;
+const TYPES = { boolean: SettingType.boolean, string: SettingType.string, number: SettingType.int } as const;
+const LONG = SettingType.long;
 
 const DEFAULTS_OF_KAFKA = new Map([
   ['auto.create.topics.enable', 'true'],
@@ -29,7 +31,8 @@ const BACKOFF: DescribedSetting = {
   isSensitive: false,
 };
 
-interface BrokerSetting extends DescribedSetting {
+interface BrokerSetting extends Omit<DescribedSetting, 'value'> {
+  readonly value: string | null;
   readonly synonyms: readonly Synonym[];
 }
 
@@ -38,8 +41,11 @@ export function settingsOfBroker(broker: Broker, id: string): BrokerSetting[] | 
   if (id !== '' && !broker.image.brokers.has(Number(id))) return null;
   const changed = changedSettings(broker, id);
   const names = new Set(changed.map(({ name }) => name));
-  const fixed = id === '' ? [] : [...optionsOf(broker, id), BACKOFF, ...defaultsForTopics()];
-  const config = id === '' ? [] : configOf(broker);
+  const fixed =
+    id === ''
+      ? []
+      : [...optionsOf(broker, id), ...listenersOf(broker, id), BACKOFF, ...defaultsForTopics(broker.options)];
+  const config = id === '' ? [] : [...configOf(broker), ...shownOf(broker)];
   return [...changed, ...config, ...fixed.filter(({ name }) => !names.has(name)).map(withSynonym)];
 }
 
@@ -79,11 +85,36 @@ function optionsOf({ image, options }: Broker, id: string): DescribedSetting[] {
   }));
 }
 
+function listenersOf({ endpoints }: Broker, id: string): DescribedSetting[] {
+  const describe = (name: string, configType: number, textOf: (endpoint: Endpoint) => string): DescribedSetting => {
+    const value = (endpoints.get(Number(id)) ?? []).map(textOf).join();
+    return { name, value, configSource: IS_OPTION, configType, readOnly: true, isSensitive: false };
+  };
+  return [
+    describe('listeners', SettingType.list, ({ name, bound }) => `${name}://${addressText(bound)}`),
+    describe('advertised.listeners', SettingType.list, (endpoint) => `${endpoint.name}://${advertisedText(endpoint)}`),
+    describe('listener.security.protocol.map', SettingType.string, ({ name, protocol }) => `${name}:${protocol}`),
+  ];
+}
+
+function shownOf({ options }: Broker): BrokerSetting[] {
+  return Object.entries(SHOWN_SETTINGS).map(([name, [configType, usual]]) => {
+    const given = options.givenTexts?.[name];
+    const synonyms = [
+      ...(given === undefined ? [] : [{ name, value: given, source: IS_OPTION }]),
+      ...(usual === null ? [] : [{ name, value: usual, source: DEFAULT }]),
+    ];
+    const configSource = given === undefined ? DEFAULT : IS_OPTION;
+    return { name, value: given ?? usual, configSource, configType, readOnly: true, isSensitive: false, synonyms };
+  });
+}
+
 function configOf(broker: Broker): BrokerSetting[] {
   return (Object.keys(BROKER_SETTINGS) as BrokerSettingName[]).map((name) => {
     const synonyms = synonymsOf(broker, name);
     const [{ value, source: configSource }] = synonyms;
-    return { name, value, configSource, configType: TYPES.number, readOnly: true, isSensitive: false, synonyms };
+    const configType = 'isLong' in BROKER_SETTINGS[name] ? LONG : TYPES.number;
+    return { name, value, configSource, configType, readOnly: true, isSensitive: false, synonyms };
   });
 }
 

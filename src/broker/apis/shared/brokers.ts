@@ -3,6 +3,7 @@ import type { BrokerInfo } from '../../../metadata/model.js';
 import type { CoordinatorKind } from '../../../metadata/resource-settings.js';
 import type { Broker } from '../../broker.js';
 import { isServing } from '../../coordinators.js';
+import { advertisedText, parseAddress, type Address } from '../../endpoints.js';
 import { refusesLikeKafka } from '../../findings.js';
 import type { RequestContext } from './handler.js';
 
@@ -42,13 +43,14 @@ export function runningBrokers({ image, runningIds }: Broker): readonly Readonly
   return ids.flatMap((id) => image.brokers.get(id) ?? []).filter(isServing);
 }
 
-export interface Address {
-  readonly host: string;
-  readonly port: number;
-}
-
-/** Parses `host:port`. The host may be an IPv6 address in brackets. */
-export function addressOf({ addr }: Readonly<BrokerInfo>): Address {
-  const colon = addr.lastIndexOf(':');
-  return { host: addr.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(addr.slice(colon + 1)) };
+/** The address that the broker advertises on the listener through which the client has come. */
+export function addressOf(
+  { broker, access: { entrance } }: Pick<RequestContext, 'broker' | 'access'>,
+  { id, addr }: Readonly<BrokerInfo>,
+): Address {
+  const endpoint = broker.endpoints.get(id)?.find(({ name }) => name === entrance?.listener);
+  if (entrance === undefined || endpoint === undefined) return parseAddress(addr);
+  // The address in the metadata can be changed, for instance to that of a proxy.
+  if (endpoint.isMain && addr !== advertisedText(endpoint)) return parseAddress(addr);
+  return { host: endpoint.advertised.host || entrance.localHost, port: endpoint.advertised.port };
 }

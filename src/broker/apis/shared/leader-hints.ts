@@ -2,6 +2,7 @@
 import type { Broker } from '../../broker.js';
 import { kafkaEpochOf } from '../../log/partition-state.js';
 import { addressOf, runningBrokers } from './brokers.js';
+import type { RequestContext } from './handler.js';
 
 interface CurrentLeader {
   readonly leaderId: number;
@@ -16,12 +17,14 @@ export function currentLeaderOf(broker: Broker, topic: string, partition: number
 
 /** The field of a response with the addresses of the leaders that its partitions name. */
 export function endpointsFor(
-  broker: Broker,
+  context: Pick<RequestContext, 'broker' | 'access'>,
   partitions: readonly { readonly currentLeader?: CurrentLeader | null | undefined }[],
 ) {
   const ids = partitions.flatMap(({ currentLeader }) => currentLeader?.leaderId ?? []);
-  const named = ids.length === 0 ? [] : runningBrokers(broker).filter(({ id }) => ids.includes(id));
+  const named = ids.length === 0 ? [] : runningBrokers(context.broker).filter(({ id }) => ids.includes(id));
   return named.length === 0
     ? {}
-    : { nodeEndpoints: named.map((info) => ({ nodeId: info.id, ...addressOf(info), rack: info.rack || null })) };
+    : {
+        nodeEndpoints: named.map((info) => ({ nodeId: info.id, ...addressOf(context, info), rack: info.rack || null })),
+      };
 }

@@ -1,44 +1,18 @@
 /** All settings of a topic in the form that clients expect, with the source of each value. */
-import { changedSettingsOf, kafkaSettingsOf } from '../../../metadata/kafka-settings.js';
+import { changedSettingsOf } from '../../../metadata/kafka-settings.js';
 import type { TopicConfig } from '../../../metadata/model.js';
 import { TOPIC_SETTINGS, type TopicSetting } from '../../../metadata/topic-settings.js';
+import type { BrokerOptions } from '../../shell.js';
+import { BROKER_NAMES, BROKER_TIMES } from '../../topic-defaults.js';
 
 const SET_FOR_TOPIC = 1;
 const SET_FOR_CLUSTER = 3;
+const IS_OPTION = 4;
 const DEFAULT = 5;
 /** A new Kafka 4 cluster sets this one for all its topics. */
 const IS_SET_FOR_CLUSTER = 'min.insync.replicas';
 
-/** The settings of brokers that give topics their defaults. Topic settings with other units have none. */
-const BROKER_NAMES: Readonly<Record<string, string>> = {
-  'cleanup.policy': 'log.cleanup.policy',
-  'compression.gzip.level': 'compression.gzip.level',
-  'compression.lz4.level': 'compression.lz4.level',
-  'compression.type': 'compression.type',
-  'compression.zstd.level': 'compression.zstd.level',
-  'delete.retention.ms': 'log.cleaner.delete.retention.ms',
-  'file.delete.delay.ms': 'log.segment.delete.delay.ms',
-  'flush.messages': 'log.flush.interval.messages',
-  'index.interval.bytes': 'log.index.interval.bytes',
-  'local.retention.bytes': 'log.local.retention.bytes',
-  'local.retention.ms': 'log.local.retention.ms',
-  'max.compaction.lag.ms': 'log.cleaner.max.compaction.lag.ms',
-  'max.decompressed.message.bytes': 'max.decompressed.message.bytes',
-  'max.message.bytes': 'message.max.bytes',
-  'message.timestamp.after.max.ms': 'log.message.timestamp.after.max.ms',
-  'message.timestamp.before.max.ms': 'log.message.timestamp.before.max.ms',
-  'message.timestamp.type': 'log.message.timestamp.type',
-  'min.cleanable.dirty.ratio': 'log.cleaner.min.cleanable.ratio',
-  'min.compaction.lag.ms': 'log.cleaner.min.compaction.lag.ms',
-  'min.insync.replicas': 'min.insync.replicas',
-  preallocate: 'log.preallocate',
-  'remote.copy.lag.bytes': 'log.remote.copy.lag.bytes',
-  'remote.copy.lag.ms': 'log.remote.copy.lag.ms',
-  'retention.bytes': 'log.retention.bytes',
-  'segment.bytes': 'log.segment.bytes',
-  'segment.index.bytes': 'log.index.size.max.bytes',
-  'unclean.leader.election.enable': 'unclean.leader.election.enable',
-};
+type Defaults = Pick<BrokerOptions, 'topicDefaults' | 'givenTexts'>;
 
 export interface Synonym {
   readonly name: string;
@@ -67,18 +41,22 @@ const TYPES: Readonly<Record<TopicSetting['rule']['type'], number>> = {
   replicas: 7,
 };
 
-export function settingsOf(config: Readonly<TopicConfig>): DescribedSetting[] {
-  const values = kafkaSettingsOf(config);
+export function settingsOf(config: Readonly<TopicConfig>, defaults: Defaults): DescribedSetting[] {
   const changed = changedSettingsOf(config);
   const present = [...TOPIC_SETTINGS].filter(([name, { isFormer }]) => isFormer !== true || name in changed);
   return present.map(([name, setting]) => ({
     name,
-    value: asInJava(setting, values[name] ?? setting.default),
+    value: asInJava(setting, changed[name] ?? defaults.topicDefaults?.[name] ?? setting.default),
     readOnly: false,
     isSensitive: false,
-    configSource: name in changed ? SET_FOR_TOPIC : name === IS_SET_FOR_CLUSTER ? SET_FOR_CLUSTER : DEFAULT,
+    configSource: name in changed ? SET_FOR_TOPIC : sourceOfDefault(name, defaults),
     configType: TYPES[setting.rule.type],
   }));
+}
+
+function sourceOfDefault(name: string, { topicDefaults = {} }: Defaults): number {
+  if (name === IS_SET_FOR_CLUSTER) return SET_FOR_CLUSTER;
+  return name in topicDefaults ? IS_OPTION : DEFAULT;
 }
 
 /** Kafka prints a ratio as Java prints a double: `1.0`, and `1.0E-4` below a thousandth. */
@@ -90,25 +68,30 @@ function asInJava({ rule }: TopicSetting, text: string): string {
 }
 
 /** Where the value of a topic setting comes from, and what it would be without that. */
-export function synonymsOf({ name, value, configSource }: DescribedSetting): Synonym[] {
+export function synonymsOf({ name, value, configSource }: DescribedSetting, defaults: Defaults): Synonym[] {
   const synonyms = configSource === SET_FOR_TOPIC ? [{ name, value, source: SET_FOR_TOPIC }] : [];
   const [brokerName, setting] = [BROKER_NAMES[name], TOPIC_SETTINGS.get(name)];
-  if (brokerName === undefined || setting === undefined) return synonyms;
-  const usual = { name: brokerName, value: setting.default };
-  if (name === IS_SET_FOR_CLUSTER) synonyms.push({ ...usual, source: SET_FOR_CLUSTER });
-  return [...synonyms, { ...usual, source: DEFAULT }];
+  const given = (brokerName === undefined ? Object.keys(BROKER_TIMES[name] ?? {}) : [brokerName]).flatMap((each) => {
+    const text = defaults.givenTexts?.[each];
+    return text === undefined ? [] : [{ name: each, value: text, source: IS_OPTION }];
+  });
+  if (brokerName === undefined || setting === undefined) return [...synonyms, ...given];
+  const usual = { name: brokerName, value: setting.default, source: DEFAULT };
+  if (name === IS_SET_FOR_CLUSTER) synonyms.push({ ...(given[0] ?? usual), source: SET_FOR_CLUSTER });
+  return [...synonyms, ...given, usual];
 }
 
 /** The topic setting to which each of these settings of brokers gives its default. */
 export const TOPIC_NAMES = new Map(Object.entries(BROKER_NAMES).map(([topicName, name]) => [name, topicName]));
 
 /** The defaults of topic settings as settings of a broker. */
-export function defaultsForTopics(): DescribedSetting[] {
+export function defaultsForTopics(defaults: Defaults): DescribedSetting[] {
   return [...TOPIC_SETTINGS].flatMap(([topicName, setting]) => {
     const name = BROKER_NAMES[topicName];
     if (name === undefined) return [];
-    const configSource = topicName === IS_SET_FOR_CLUSTER ? SET_FOR_CLUSTER : DEFAULT;
-    const described = { value: setting.default, configType: TYPES[setting.rule.type], configSource };
+    const configSource = sourceOfDefault(topicName, defaults);
+    const value = defaults.topicDefaults?.[topicName] ?? setting.default;
+    const described = { value, configType: TYPES[setting.rule.type], configSource };
     return [{ name, ...described, readOnly: true, isSensitive: false }];
   });
 }

@@ -1,0 +1,75 @@
+/** The addresses of a broker's listeners: where each one listens, and where it sends its clients. */
+import { invalid, type ClusterError } from '../errors.js';
+
+export const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
+export type SecurityProtocol = (typeof SECURITY_PROTOCOLS)[number];
+
+export interface Address {
+  /** An IPv6 address has no brackets. */
+  readonly host: string;
+  readonly port: number;
+}
+
+export interface Endpoint {
+  readonly name: string;
+  readonly protocol: SecurityProtocol;
+  /** The host '' stands for all interfaces, and the port 0 for any free one. */
+  readonly bound: Address;
+  /** The host '' stands for the address to which the client has connected, and the port 0 for the bound one. */
+  readonly advertised: Address;
+  /** The metadata and `bootstrapServers` have the address of this listener. Each broker has one such. */
+  readonly isMain: boolean;
+}
+
+/** A listener of a running broker. */
+export interface BrokerListener {
+  readonly name: string;
+  readonly protocol: SecurityProtocol;
+  /** The `host:port` to which it sends its clients. */
+  readonly address: string;
+  /** The `host:port` on which it listens. Without a host, it listens on all interfaces. */
+  readonly boundAddress: string;
+}
+
+/** How a client has reached a broker. */
+export interface Entrance {
+  readonly listener: string;
+  /** The address of this machine to which the client has connected. */
+  readonly localHost: string;
+}
+
+/** The endpoint once it listens on this port. */
+export function boundTo<Given extends Endpoint>(endpoint: Given, port: number): Given {
+  const { bound, advertised } = endpoint;
+  return { ...endpoint, bound: { ...bound, port }, advertised: { ...advertised, port: advertised.port || port } };
+}
+
+/** What a client on this machine gets. */
+export function advertisedText({ bound, advertised }: Endpoint): string {
+  return addressText({ ...advertised, host: advertised.host || (bound.host === '::' ? '::1' : '127.0.0.1') });
+}
+
+export function addressText({ host, port }: Address): string {
+  return `${host.includes(':') ? `[${host}]` : host}:${port}`;
+}
+
+/** Parses `host:port`. The host may be an IPv6 address in brackets. */
+export function parseAddress(text: string): Address {
+  const colon = text.lastIndexOf(':');
+  return { host: text.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(text.slice(colon + 1)) };
+}
+
+const UNKNOWN_HOST = 'this machine does not know the host';
+const REASONS: Readonly<Record<string, string>> = {
+  EADDRINUSE: 'the port is in use',
+  EACCES: 'the port needs more permissions',
+  EADDRNOTAVAIL: 'this machine does not have that address',
+  ENOTFOUND: UNKNOWN_HOST,
+  EAI_AGAIN: UNKNOWN_HOST,
+};
+
+/** `reason`: the system's code, such as EADDRINUSE. */
+export function cannotListen(brokerId: number, { bound }: Endpoint, reason: string): ClusterError {
+  const cause = reason in REASONS ? `${REASONS[reason] ?? ''}, so ` : '';
+  return invalid(`${cause}broker ${brokerId} cannot listen on ${addressText(bound)}: ${reason}`, { reason });
+}
