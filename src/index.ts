@@ -39,6 +39,8 @@ export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/d
 export type { ClusterEvent } from './cluster/events.js';
 export type { LinkFaults } from './cluster/link-faults.js';
 export type { Finding } from './broker/findings.js';
+export { isBrokerSetting } from './cluster/setting-names.js';
+export type { BrokerListener } from './broker/endpoints.js';
 export type { BrokerCounts, ClientRequest, CopiedMessage } from './broker/host-messages.js';
 export type { BrokerMetrics, ClusterMetrics, LinkMetrics, NodeMetrics, ProcessMetrics } from './cluster/metrics.js';
 export type { ClusterOptions } from './cluster/options.js';

@@ -2,6 +2,7 @@
  * The public interface of a running cluster. Types only, implemented in `running-cluster.ts`. Every promise settles
  * within its deadline, and every rejection is a `ClusterError`.
  */
+import type { BrokerListener } from '../broker/endpoints.js';
 import type { Finding } from '../broker/findings.js';
 import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
@@ -165,7 +166,7 @@ export interface MovedOffset {
 
 export interface AddedBroker {
   id?: number;
-  /** Default: a free port. */
+  /** Default: a free port, or the next one after those in `listeners`. */
   port?: number;
   rack?: string;
 }
@@ -175,6 +176,8 @@ export interface BrokerHandle {
   readonly id: number;
   /** `host:port`. A restart keeps it. */
   readonly address: string;
+  /** All its listeners for clients. `address` is that of the one which suits clients on this machine best. */
+  readonly listeners: readonly BrokerListener[];
   /** Whether the broker runs, and its counters. Never hangs. */
   metrics(): Promise<BrokerMetrics>;
   /** Like `kill -9`: the broker's connections close, and its log remains. */

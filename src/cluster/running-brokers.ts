@@ -186,6 +186,9 @@ export class RunningBrokers {
       get address() {
         return host.address;
       },
+      get listeners() {
+        return host.listeners;
+      },
       kill: () => this.#track(host.kill()),
       stop: () => this.#track(host.stop()),
       restart: (options) => this.#restart(host, options),
