@@ -38,6 +38,8 @@ export interface WantedTopic {
   config: Partial<TopicConfig>;
   /** The partitions with their replicas, leaders and in-sync replicas. Null: the cluster places them. */
   placed: readonly NewPartition[] | null;
+  /** What has asked for it. Default: a file. */
+  source?: string;
 }
 
 const UNREADABLE: Readonly<Record<string, string>> = {

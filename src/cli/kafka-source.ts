@@ -51,7 +51,7 @@ async function startFrom(dataDir: string, { stderr, interrupt }: Terminal): Prom
     const running = brokersToRun(Object.values(brokers), Object.keys(partitions).length, (line) => {
       remark(stderr, line);
     });
-    await runBrokers(cluster, running, false);
+    await runBrokers(cluster, running, 'byId');
     return { servers: cluster.bootstrapServers, stop: () => cluster.stop() };
   } catch (error) {
     await cluster.stop();

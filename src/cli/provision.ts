@@ -16,6 +16,8 @@ const TOPICS_AT_ONCE = 256;
 /** Kafka's `default.replication.factor`. */
 const DEFAULT_REPLICATION_FACTOR = 1;
 export const FIRST_PORT = 9_092;
+/** Brokers with higher ids have no port of their own. */
+export const MAX_ID_WITH_PORT = 50_000;
 
 /** A broker or topic that the store would refuse. */
 export interface Refusal {
@@ -60,9 +62,9 @@ export function isComplete({ brokers, fenced, topics, incomplete }: Missing): bo
 
 /** One line for each existing topic with another number of partitions. */
 export function differencesFrom({ topics }: ClusterMetadata, filling: Filling): string[] {
-  return filling.topics.flatMap(({ name, partitions }) => {
+  return filling.topics.flatMap(({ name, partitions, source = 'the file' }) => {
     const kept = topics[name]?.numPartitions ?? partitions;
-    return kept === partitions ? [] : [`topic "${name}" keeps its ${kept} partitions; the file says ${partitions}`];
+    return kept === partitions ? [] : [`topic "${name}" keeps its ${kept} partitions; ${source} says ${partitions}`];
   });
 }
 
@@ -79,8 +81,9 @@ export function localBrokers(count: number): NewBroker[] {
   });
 }
 
-function addressOf(brokerId: number): string {
-  return `127.0.0.1:${FIRST_PORT + brokerId - 1}`;
+/** The address by which `up` knows its own brokers. */
+export function addressOf(brokerId: number): string {
+  return `127.0.0.1:${FIRST_PORT + (brokerId > MAX_ID_WITH_PORT ? 0 : brokerId - 1)}`;
 }
 
 /** Brokers in pairs over three racks: 1 and 2 in the first, 3 and 4 in the second, 7 and 8 in the first again. */

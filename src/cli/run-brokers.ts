@@ -1,9 +1,10 @@
 /** Runs the brokers that `up` offers to Kafka clients. */
 import { ClusterError, type BrokerInfo, type Cluster } from '../index.js';
-import { FIRST_PORT, isOwn } from './provision.js';
+import { usageError } from './errors.js';
+import { FIRST_PORT, isOwn, MAX_ID_WITH_PORT } from './provision.js';
 
 /** Each broker is a thread. If there are more than this, none runs. */
-const MAX_RUNNING = 9;
+export const MAX_RUNNING = 9;
 /** Each running broker keeps all metadata in its memory, and up to 4 kB more for each of its replicas. */
 const MAX_PARTITIONS = 50_000;
 const MAX_PORT = 65_535;
@@ -20,6 +21,11 @@ export function brokersToRun(
   warn: (line: string) => void,
 ): readonly OwnBroker[] {
   const own = brokers.filter(isOwn);
+  if (own.length === 0 && brokers.length > 0) {
+    warn(
+      'no Kafka client can connect: all brokers have the addresses of another cluster; --brokers adds some with higher ids',
+    );
+  }
   if (own.length <= MAX_RUNNING && partitions <= MAX_PARTITIONS) return own;
   const reason =
     own.length > MAX_RUNNING
@@ -33,20 +39,31 @@ function counted(number: number): string {
   return number.toLocaleString('en-US');
 }
 
-/** Starts each broker at the port that belongs to its id, or at the next free port after them all. */
+/**
+ * The ports of the brokers. `byId` and `inOrder` count from 9092, and a broker whose port is in use takes the next free
+ * one after them all. A number is the port of the first broker. It must be free, as must those of `configured`.
+ */
+export type Ports = 'byId' | 'inOrder' | 'free' | 'configured' | number;
+
 export async function runBrokers(
   cluster: Pick<Cluster, 'addBroker'>,
   brokers: readonly OwnBroker[],
-  hasFreePorts: boolean,
+  ports: Ports,
 ): Promise<void> {
-  let next = FIRST_PORT + Math.max(0, ...brokers.map(({ id }) => id));
-  const run = async ({ id, rack = '' }: OwnBroker): Promise<void> => {
-    for (let port = hasFreePorts ? 0 : FIRST_PORT + id - 1; port <= MAX_PORT; port = next++) {
+  const isById = ports === 'byId' && brokers.every(({ id }) => id <= MAX_ID_WITH_PORT);
+  const first = typeof ports === 'number' ? ports : ports === 'free' ? 0 : FIRST_PORT;
+  const wanted = brokers.map(({ id }, place) => first && first + (isById ? id - 1 : place));
+  let next = Math.max(...wanted) + 1;
+  if (next - 1 > MAX_PORT) throw usageError(`--port ${first} leaves no ports for ${brokers.length} brokers`);
+  const mayMove = ports === 'byId' || ports === 'inOrder';
+  const run = async ({ id, rack = '' }: OwnBroker, place: number): Promise<void> => {
+    for (let port = wanted[place] ?? 0; ; port = next++) {
       try {
-        await cluster.addBroker({ id, rack, port });
+        await cluster.addBroker({ id, ...(rack !== '' && { rack }), ...(ports !== 'configured' && { port }) });
         return;
       } catch (error) {
-        if (!(error instanceof ClusterError && error.details['reason'] === 'EADDRINUSE')) throw error;
+        const isInUse = error instanceof ClusterError && error.details['reason'] === 'EADDRINUSE';
+        if (!isInUse || !mayMove || next > MAX_PORT) throw error;
       }
     }
   };

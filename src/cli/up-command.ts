@@ -2,6 +2,12 @@
 
 import { Command, Option } from 'commander';
 import {
+  addBrokerConfigOptions,
+  brokerConfigOf,
+  givenFlag,
+  type BrokerConfigOptions,
+} from './broker-config-options.js';
+import {
   addSecurityOptions,
   securityFiles,
   type ParsedSecurityOptions,
@@ -28,6 +34,7 @@ export interface UpWork {
   brokers: number | null;
   /** Null: the sample in the package. */
   topics: string | null;
+  kafka: BrokerConfigOptions;
   /** Added to every broker id in the topic file. */
   brokerOffset: number;
   /** Null: the default address, or any free port if it is taken. */
@@ -82,6 +89,9 @@ type LogLevel = (typeof LOG_LEVELS)[number];
 const UP_HELP = `
 Examples:
   $ conclave up                           six brokers on three racks, sample topics
+  $ conclave up --brokers 1 --empty       one broker, no topics
+  $ conclave up --topic orders:6          one topic with six partitions
+  $ conclave up --config-from-env         in place of a Kafka container, with its KAFKA_* variables
   $ conclave up --topics shop.yaml        your own topics
   $ conclave up --data ./cluster          keep it in a folder; the next start continues
   $ conclave up --listen 127.0.0.1:0      serve HTTP on any free port
@@ -90,6 +100,9 @@ Examples:
   $ conclave up --check -o json | jq .failoverMs
 
 The first line of output has the bootstrap.servers for your Kafka client.
+
+--config and --config-from-env describe one broker without sample topics. Each setting takes
+effect, is named as not needed, or is refused. --set counts first, then the environment.
 
 A topic file contains Strimzi KafkaTopic resources in YAML (several documents, a List,
 or an OpenShift Template), or the output of kcat -L -J with topics and brokers. Without
@@ -124,7 +137,7 @@ export function upCommand(ask: (request: UpRequest | UpEtcdRequest) => void): Co
 
 /** Adds the options that describe a cluster. `clusterRequest` reads their values. */
 export function addClusterOptions(command: Command, defaults: ClusterDefaults): Command {
-  return addSecurityOptions(addEmbeddedOptions(addWorkOptions(command, defaults)));
+  return addSecurityOptions(addEmbeddedOptions(addBrokerConfigOptions(addWorkOptions(command, defaults))));
 }
 
 function addWorkOptions(command: Command, { brokers, hasSample, hasFreePorts }: ClusterDefaults): Command {
@@ -175,6 +188,9 @@ function embeddedRequest(options: ParsedUpOptions): UpRequest {
   const { nodes = null, output, check = false } = options;
   const foreign = givenEtcdFlag(options);
   if (foreign !== undefined) throw usageError(`${foreign} requires --engine etcd`);
+  const ofBrokers = check ? givenFlag(options, BROKER_FLAGS) : undefined;
+  if (ofBrokers !== undefined)
+    throw usageError(`--check runs brokers with settings and ports of its own: remove ${ofBrokers}`);
   if (check && nodes !== null) checkSurvivors(nodes);
   return { command: 'up', ...clusterRequest(options), output, check };
 }
@@ -200,17 +216,29 @@ function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
   if (securityFiles(options) !== null) {
     throw usageError('--tls-cert, --tls-key and --sasl-users are for brokers, and none runs with --engine etcd');
   }
-  if (options.strict === true) throw usageError('--strict is for brokers, and none runs with --engine etcd');
+  const ofBrokers = options.strict === true ? '--strict' : givenFlag(options, BROKER_FLAGS);
+  if (ofBrokers !== undefined) throw usageError(`${ofBrokers} is for brokers, and none runs with --engine etcd`);
   return { command: 'up etcd', ...workOf(options), output: options.output, etcd: etcdTarget(options) };
 }
 
+const BROKER_FLAGS = ['config', 'configFromEnv', 'set', 'port'] as const;
 const EMBEDDED_FLAGS = ['nodes', 'data', 'durability', 'wipe', 'check'] as const;
 
 function workOf(options: ParsedClusterOptions): UpWork {
   checkServing(options);
   const { brokers = null, topics = null, brokerOffset, timeout: timeoutMs } = options;
   const { listen = null, token = null, readOnly = false, logLevel = null } = options;
-  return { brokers, topics, brokerOffset, listen, token, readOnly, logLevel, timeoutMs };
+  return {
+    brokers,
+    topics,
+    kafka: brokerConfigOf(options),
+    brokerOffset,
+    listen,
+    token,
+    readOnly,
+    logLevel,
+    timeoutMs,
+  };
 }
 
 interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
@@ -220,7 +248,8 @@ interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
 }
 
 /** As commander returns them. */
-export interface ParsedClusterOptions extends Pick<ClusterRequest, 'brokerOffset' | 'wipe'>, ParsedSecurityOptions {
+export interface ParsedClusterOptions
+  extends Pick<ClusterRequest, 'brokerOffset' | 'wipe'>, ParsedSecurityOptions, BrokerConfigOptions {
   strict?: boolean;
   nodes?: number;
   brokers?: number;

@@ -19,7 +19,6 @@ import { engineFacts } from './engine-text.js';
 import { CommandError, ExitCode, isTimeout, remark } from './errors.js';
 import { readPlace, withAdvice } from './etcd-options.js';
 import { Heartbeats } from './heartbeats.js';
-import type { Filling } from './import-file.js';
 import { writeEvents } from './live-events.js';
 import { logWriter } from './log-lines.js';
 import { createProgress, type Progress } from './progress.js';
@@ -29,7 +28,8 @@ import { checkAddress, serve } from './serving.js';
 import { countsText, factLines, formatDuration, plural, topicTable } from './tables.js';
 import type { Terminal } from './terminal.js';
 import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
-import { fillingOf, hasLocalBrokers, isSample } from './up-filling.js';
+import { fillingOf, hasLocalBrokers, hasOnlySample, type UpFilling } from './up-filling.js';
+import { readUpConfig } from './up-config.js';
 import { packageVersion } from './version.js';
 
 /** A reachable etcd answers sooner, or has no majority. */
@@ -47,7 +47,8 @@ interface Run {
 export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Promise<number> {
   const stderr = options.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
   const terminal = { ...onTerminal, stderr };
-  const requested = await fillingOf(options, UP_DEFAULTS);
+  const config = await readUpConfig(options.kafka, {}, false, (line) => remark(stderr, line));
+  const requested = await fillingOf(options, UP_DEFAULTS, config, false);
   const place = await readPlace(options.etcd);
   await checkAddress(options.listen);
   const deadline = new AbortController();
@@ -108,14 +109,14 @@ async function connect({ options, terminal, progress, wait }: Run, place: EtcdPl
 const MADE_BY_OTHERS: ReadonlySet<ErrorCode> = new Set(['BrokerExists', 'TopicExists', 'PartitionExists']);
 
 /** Repeats while other processes create the same things, which then exist. */
-async function prepare(run: Run, store: ConnectedStore, requested: Filling): Promise<void> {
+async function prepare(run: Run, store: ConnectedStore, requested: UpFilling): Promise<void> {
   const { progress, wait, options, terminal } = run;
   progress.begin('Reading the state');
   let isFirst = true;
   for (;;) {
     const found = await store.metadata(wait);
-    const isAsked = options.topics !== null || options.brokers !== null;
-    const isWanted = isAsked || (isSample(found, requested) && hasLocalBrokers(found));
+    const isAsked = !requested.isSample || options.brokers !== null;
+    const isWanted = isAsked || (hasOnlySample(found, requested) && hasLocalBrokers(found));
     const wanted = isWanted ? requested : { brokers: [], fenced: [], topics: [] };
     if (isFirst) for (const line of differencesFrom(found, wanted)) remark(terminal.stderr, line);
     isFirst = false;

@@ -5,7 +5,9 @@
  */
 
 import {
+  ClusterError,
   startCluster,
+  type BrokerListener,
   type Cluster,
   type ClusterOptions,
   type ClusterStatus,
@@ -16,19 +18,27 @@ import {
 import { printableJson } from '../printable.js';
 import { readSecurity } from './broker-security.js';
 import { countsOf, drill, elapsedMs, pause, type DrillReport } from './check.js';
-import { CommandError, ExitCode, isTimeout, remark } from './errors.js';
+import { CommandError, ExitCode, isTimeout, remark, usageError } from './errors.js';
 import { Heartbeats } from './heartbeats.js';
-import type { Filling } from './import-file.js';
 import { showUntil } from './live-status.js';
 import { logWriter } from './log-lines.js';
 import { drillMessages, type MessageReport } from './message-drill.js';
 import type { OutputFormat } from './options.js';
 import { createProgress, type Progress } from './progress.js';
 import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
-import { brokersToRun, runBrokers } from './run-brokers.js';
+import { brokersToRun, runBrokers, type Ports } from './run-brokers.js';
 import { coloursFor, withPlainText, type Screen } from './screen.js';
 import { checkAddress, serve } from './serving.js';
-import { countsText, formatDuration, nodeTable, plural, topicTable, type RecordCounts } from './tables.js';
+import {
+  countsText,
+  formatDuration,
+  nodeTable,
+  listing,
+  plural,
+  topicTable,
+  type Column,
+  type RecordCounts,
+} from './tables.js';
 import type { Terminal } from './terminal.js';
 import {
   checkSurvivors,
@@ -37,13 +47,23 @@ import {
   type ClusterRequest,
   type UpRequest,
 } from './up-command.js';
-import { fillingOf, isSample } from './up-filling.js';
+import { readUpConfig, type UpConfig } from './up-config.js';
+import { fillingOf, hasOnlySample, type UpFilling } from './up-filling.js';
 import { packageVersion } from './version.js';
 
 const DEFAULT_NODES = 3;
+const LISTENER_COLUMNS: readonly Column<BrokerListener & { broker: number }>[] = [
+  { heading: 'BROKER', text: ({ broker }) => broker, align: 'right' },
+  { heading: 'LISTENER', text: ({ name }) => name },
+  { heading: 'PROTOCOL', text: ({ protocol }) => protocol },
+  { heading: 'LISTENS ON', text: ({ boundAddress }) => boundAddress.replace(/^:(?=\d)/, '*:') },
+  { heading: 'ADVERTISES', text: ({ address }) => address },
+];
+
 interface Run {
   options: ClusterRequest;
   defaults: ClusterDefaults;
+  config: UpConfig;
   isDrill: boolean;
   terminal: Terminal;
   progress: Progress;
@@ -120,15 +140,19 @@ async function serveUntilStop(run: Run, cluster: Cluster, stderr: Screen): Promi
 
 /** Starts and fills the cluster and calls `finish`, all within the time limit. If it rejects, nothing runs any more. */
 async function start<Result>(
-  options: ClusterRequest,
+  request: ClusterRequest,
   onTerminal: Terminal,
   terms: Pick<Run, 'defaults' | 'isDrill'>,
   finish: (run: Run, started: Started) => Promise<Result>,
 ): Promise<{ result: Result; stop: () => Promise<void> }> {
   const log = logWriter(onTerminal.stderr, coloursFor(onTerminal.stderr, onTerminal.environment));
-  const stderr = options.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
+  const stderr = request.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
   const terminal = { ...onTerminal, stderr };
-  const requested = await fillingOf(options, terms.defaults);
+  const onWarning = (line: string): void => remark(stderr, line);
+  // Clusters on free ports run side by side, so they cannot share the folder that a file names.
+  const config = await readUpConfig(request.kafka, terminal.environment, terms.defaults.hasFreePorts, onWarning);
+  const options = { ...request, data: request.data ?? config.folder };
+  const requested = await fillingOf(options, terms.defaults, config, true);
   const security = options.security === null ? {} : await readSecurity(options.security);
   await checkAddress(options.listen);
   const deadline = new AbortController();
@@ -138,17 +162,28 @@ async function start<Result>(
   const wait = { timeoutMs: options.timeoutMs, signal: AbortSignal.any([deadline.signal, terminal.interrupt]) };
   const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
   const heartbeats = new Heartbeats();
-  const run: Run = { ...terms, options, terminal, progress, wait, heartbeats, endings: [() => heartbeats.end()] };
+  const run: Run = {
+    ...terms,
+    options,
+    config,
+    terminal,
+    progress,
+    wait,
+    heartbeats,
+    endings: [() => heartbeats.end()],
+  };
   let cluster: Cluster | undefined;
   const stop = async (): Promise<void> => {
     for (const end of run.endings.splice(0)) await end();
     await cluster?.stop();
   };
   try {
-    progress.begin(startingText(options));
     const startedAtMs = performance.now();
-    const brokers = { count: 0, strict: options.strict, ...security };
-    cluster = await startCluster({ ...clusterOptions(options, log, wait.signal), brokers });
+    const brokers = { count: 0, strict: options.strict, ...security, config: config.settings, onWarning };
+    // The warnings come at once, so the spinner begins after them.
+    const starting = startCluster({ ...clusterOptions(options, log, wait.signal), brokers });
+    progress.begin(startingText(options));
+    cluster = await starting;
     const startMs = elapsedMs(startedAtMs);
     const nodes = cluster.nodeIds.length;
     if (terms.isDrill) checkSurvivors(nodes);
@@ -161,12 +196,26 @@ async function start<Result>(
     const trouble = isLate ? [progress.step, ...(await troubleOf(cluster))].join('; ') : '';
     progress.stop();
     await stop();
-    if (!isLate) throw error;
+    if (!isLate) throw inWordsOfCommand(error);
     throw new CommandError(`timed out after ${formatDuration(options.timeoutMs)}: ${trouble}`, ExitCode.timeout);
   } finally {
     clearTimeout(timer);
     progress.stop();
   }
+}
+
+/** A wrong setting is a fault of the command line, and a port that is in use needs no error code. */
+function inWordsOfCommand(error: unknown): unknown {
+  if (!(error instanceof ClusterError) || error.code !== 'InvalidArgument') return error;
+  if ('setting' in error.details) return usageError(error.message.replace(/^brokers: /, ''));
+  return error.message.includes(' cannot listen on ') ? new CommandError(error.message, ExitCode.failure) : error;
+}
+
+function portsOf({ options, config, defaults }: Run, { hasGivenIds }: UpFilling): Ports {
+  if (options.kafka.port !== undefined) return options.kafka.port;
+  if (config.namesPorts) return 'configured';
+  if (defaults.hasFreePorts) return 'free';
+  return hasGivenIds ? 'inOrder' : 'byId';
 }
 
 function startingText({ nodes, data }: ClusterRequest): string {
@@ -208,13 +257,13 @@ async function mend({ options, isDrill, terminal, progress, wait }: Run, cluster
   }
 }
 
-async function prepare(run: Run, cluster: Cluster, requested: Filling, startMs: number): Promise<Started> {
+async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs: number): Promise<Started> {
   const { progress, wait, options, terminal } = run;
   progress.begin('Reading the state');
   const store = cluster.store();
   const found = await store.metadata(wait);
   const recovered = countsOf(found);
-  const isWanted = options.topics !== null || isSample(found, requested);
+  const isWanted = !requested.isSample || hasOnlySample(found, requested);
   const filling = { ...requested, topics: isWanted ? requested.topics : [] };
   for (const line of differencesFrom(found, filling)) remark(terminal.stderr, line);
   if (recovered.brokers > 0) progress.end(`${countsText(recovered)} found`);
@@ -227,7 +276,7 @@ async function prepare(run: Run, cluster: Cluster, requested: Filling, startMs: 
     remark(terminal.stderr, line);
   });
   progress.begin(`Starting ${plural(running.length, 'broker')}`);
-  await runBrokers(cluster, running, run.defaults.hasFreePorts);
+  await runBrokers(cluster, running, portsOf(run, requested));
   const records = missing.brokers.filter((broker) => !running.includes(broker));
   progress.begin(`Creating ${plural(missing.topics.length, 'topic')}`);
   const createdAtMs = performance.now();
@@ -262,13 +311,19 @@ async function printState(
   const topics = await store.listTopics(run.wait);
   const brokers = await store.listBrokers(run.wait);
   run.progress.stop();
+  const ids = run.config.namesPorts ? cluster.brokerIds : [];
+  const listeners = ids.flatMap((broker) => cluster.broker(broker).listeners.map((each) => ({ broker, ...each })));
   if (output === 'json') {
-    stdout.write(`${printableJson({ bootstrapServers, url, status, brokers, topics })}\n`);
+    stdout.write(
+      `${printableJson({ bootstrapServers, ...(ids.length > 0 && { listeners }), url, status, brokers, topics })}\n`,
+    );
     return;
   }
   if (stderr.isTTY) stderr.write('\n');
   const colours = coloursFor(stdout, environment);
   if (bootstrapServers.length > 0) stdout.write(`bootstrap.servers=${bootstrapServers.join()}\n\n`);
+  if (listeners.length > 0)
+    stdout.write(`${listing(LISTENER_COLUMNS, listeners, { colours, wide: false, headers: true })}\n\n`);
   stdout.write(`${nodeTable(status.nodes, colours)}\n\n${topicTable(topics, colours)}\n`);
 }
 

@@ -24,7 +24,7 @@ const expected: readonly (readonly [line: string, words: readonly string[]])[] =
   ['conclave topic create orders --re', ['--replication-factor']],
   ['conclave topic list -o ', ['json', 'table', 'wide']],
   ['conclave topic list --output j', ['json']],
-  ['conclave up --top', ['--topics']],
+  ['conclave up --top', ['--topic', '--topics']],
   ['conclave completion z', ['zsh']],
   ['conclave log d', ['dump']],
   ['conclave imp', ['import']],

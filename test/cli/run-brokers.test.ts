@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { localBrokers } from '../../src/cli/provision.js';
 import { ClusterError, type BrokerHandle, type Cluster } from '../../src/index.js';
-import { brokersToRun, runBrokers } from '../../src/cli/run-brokers.js';
+import { brokersToRun, runBrokers, type Ports } from '../../src/cli/run-brokers.js';
 
 const test = suite('brokers that up runs');
 
@@ -22,7 +22,7 @@ test('all brokers run, unless there are too many brokers or partitions, which is
 });
 
 test('each has the port of its number, or the next free one; in a drill, which restarts them, any port', async () => {
-  const portsOf = async (isDrill: boolean): Promise<(number | undefined)[]> => {
+  const portsOf = async (given: Ports): Promise<(number | undefined)[]> => {
     const ports: (number | undefined)[] = [];
     const addBroker: Cluster['addBroker'] = (broker) => {
       if (broker?.port === 9093)
@@ -30,11 +30,13 @@ test('each has the port of its number, or the next free one; in a drill, which r
       ports.push(broker?.port);
       return Promise.resolve({} as BrokerHandle);
     };
-    await runBrokers({ addBroker }, localBrokers(3), isDrill);
+    await runBrokers({ addBroker }, localBrokers(3), given);
     return ports;
   };
-  assert.equal(await portsOf(false), [9092, 9094, 9095]);
-  assert.equal(await portsOf(true), [0, 0, 0]);
+  assert.equal(await portsOf('byId'), [9092, 9094, 9095]);
+  assert.equal(await portsOf('free'), [0, 0, 0]);
+  assert.equal(await portsOf(7000), [7000, 7001, 7002]);
+  assert.is(await portsOf(9092).catch(() => 'refused'), 'refused', 'a port that was named is not replaced');
 });
 
 test.run();
