@@ -10,8 +10,11 @@ export function hasBody({ headers }: IncomingMessage): boolean {
   return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
 }
 
-export function tooLarge({ bodyBytes }: ServiceLimits): Refusal {
-  return new Refusal('TooLarge', `a body has at most ${bodyBytes} bytes`);
+/** Throws `TooLarge`. Messages get more room, since those of Kafka's default size must fit in Base64 too. */
+export function checkLength(context: Context, limits: ServiceLimits, bytes: number): void {
+  const hasMessages = /^\/v1\/topics\/[^/]+\/(messages|trace)$/.test(context.req.path);
+  const most = hasMessages ? limits.messagesBodyBytes : limits.bodyBytes;
+  if (bytes > most) throw new Refusal('TooLarge', `a body has at most ${most} bytes`);
 }
 
 /**
@@ -23,20 +26,20 @@ export async function readBody(
   limits: ServiceLimits,
   hasMessages = false,
 ): Promise<Readonly<Record<string, unknown>>> {
-  const { incoming } = context.env;
-  if (!hasBody(incoming)) return {};
-  const body = parse(await readBytes(incoming, limits), hasMessages);
+  if (!hasBody(context.env.incoming)) return {};
+  const body = parse(await readBytes(context, limits), hasMessages);
   if (typeof body === 'object' && body !== null && !Array.isArray(body)) return body as Record<string, unknown>;
   throw invalid('the body must be a JSON object');
 }
 
-async function readBytes(incoming: IncomingMessage, limits: ServiceLimits): Promise<Buffer> {
+async function readBytes(context: Context, limits: ServiceLimits): Promise<Buffer> {
+  const { incoming } = context.env;
   const chunks: Buffer[] = [];
   let bytes = 0;
   // Keeps the socket open, since the refusal is sent on it.
   for await (const chunk of incoming.iterator({ destroyOnReturn: false }) as AsyncIterable<Buffer>) {
     bytes += chunk.length;
-    if (bytes > limits.bodyBytes) throw tooLarge(limits);
+    checkLength(context, limits, bytes);
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);

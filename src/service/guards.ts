@@ -5,7 +5,7 @@
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { isIP } from 'node:net';
 import { PAGE_PATHS } from './routes.js';
-import { hasBody, tooLarge } from './body.js';
+import { checkLength, hasBody } from './body.js';
 import { Refusal } from './error-response.js';
 import type { Parts, ServiceOptions } from './parts.js';
 import { createRateLimit } from './rate-limit.js';
@@ -27,9 +27,7 @@ export function addGuards(app: App, { options, limits }: Parts): void {
     originGuard,
     ...(options.token === null ? [] : [tokenGuard(options.token)]),
     ...(options.readOnly ? [readOnlyGuard] : []),
-    ({ env: { incoming } }) => {
-      if (Number(incoming.headers['content-length'] ?? 0) > limits.bodyBytes) throw tooLarge(limits);
-    },
+    (context) => checkLength(context, limits, Number(context.env.incoming.headers['content-length'] ?? 0)),
     typeGuard,
   ];
   app.use(async (context, next) => {

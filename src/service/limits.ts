@@ -1,6 +1,7 @@
 /** Every limit of the service. The names contain the units. */
 export const serviceLimits = {
   bodyBytes: 1024 * 1024,
+  messagesBodyBytes: 8 * 1024 * 1024,
   /** For each client address: this many requests at once, and then this many a second. */
   burstRequests: 2_000,
   requestsPerSecond: 1_000,

@@ -121,7 +121,7 @@ test('no value differs from an empty one, and a compacted topic takes neither wi
 
 test('refuses what it cannot do with a code', async () => {
   const send = (messages: unknown): object => ({ body: { messages } });
-  await withService(cluster, {}, async (service) => {
+  await withService(cluster, { limits: { messagesBodyBytes: 1024 * 1024 } }, async (service) => {
     const refused = [
       [404, 'TopicNotFound', 'GET /v1/topics/absent/messages', {}],
       [400, 'InvalidArgument', 'GET /v1/topics/orders/messages?limit=1&last=1', {}],
