@@ -9,6 +9,7 @@ import { usageError } from './errors.js';
 import { secretIn } from '../text-input.js';
 import { parseDuration, withScheme } from './options.js';
 import type { Remote } from './remote.js';
+import type { Terminal } from './terminal.js';
 
 export interface RemoteRequest {
   command: 'remote';
@@ -29,8 +30,8 @@ export interface RemoteOptions {
   untilWell: boolean;
 }
 
-/** Null: the work has printed everything itself. */
-export type Work = (remote: Remote, print: (line: string) => void) => Promise<Answer | null>;
+/** Null: the work has printed everything itself. `takeOver` ends the progress line, for work that uses the streams. */
+export type Work = (remote: Remote, print: (line: string) => void, takeOver: () => Terminal) => Promise<Answer | null>;
 
 export type AskRemote = (options: ParsedRemoteOptions, work: Work) => void;
 

@@ -42,13 +42,16 @@ async function look({ options, work }: RemoteRequest, remote: Remote, terminal: 
   const timer = setTimeout(() => {
     progress.begin(`Waiting for ${remote.url}`);
   }, PATIENCE_MS);
-  const print = (line: string): void => {
+  const takeOver = (): Terminal => {
     clearTimeout(timer);
     progress.stop();
-    stdout.write(`${line}\n`);
+    return terminal;
+  };
+  const print = (line: string): void => {
+    takeOver().stdout.write(`${line}\n`);
   };
   try {
-    const answer = await work(remote, print);
+    const answer = await work(remote, print, takeOver);
     if (answer === null) return null;
     const style = {
       colours: coloursFor(stdout, environment),

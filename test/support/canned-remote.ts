@@ -42,7 +42,11 @@ export async function runVerb(words: string): Promise<Done> {
     pause: () => unasked('a pause'),
     demandVersion: () => undefined,
   };
-  const given = await work(remote, () => unasked('printing'));
+  const given = await work(
+    remote,
+    () => unasked('printing'),
+    () => unasked('the terminal'),
+  );
   if (given === null) throw new Error(`${words} shows nothing`);
   const { headers, output } = options;
   const shown = answerText(given, output, { colours: plain, wide: output === 'wide', headers });
