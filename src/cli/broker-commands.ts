@@ -2,19 +2,30 @@
  * `conclave broker`: shows and changes the brokers of a running cluster, and controls those that run in its process.
  */
 
-import { Argument, type Command } from 'commander';
-import type { BalanceReport, BrokerBalance, BrokerInfo, NewBroker } from '../index.js';
+import { Argument, Option, type Command } from 'commander';
+import type { AddedBroker, BalanceReport, BrokerBalance, BrokerInfo, NewBroker } from '../index.js';
+import { brokerLinkVerbs } from './broker-link-commands.js';
 import { rateText, STATE_COLUMN, TRAFFIC_COLUMNS, type RunningState } from './broker-table.js';
 import { done, rowsOf, type Answer } from './answer.js';
+import { usageError } from './errors.js';
 import { parseId } from './options.js';
 import type { Remote } from './remote.js';
 import { factLines, formatBytes, formatTime, orDash, plural, type Column } from './tables.js';
-import { lookingVerb, MEMBER_VERBS, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import {
+  lookingVerb,
+  MEMBER_VERBS,
+  noun,
+  parseWholeNumber,
+  verb,
+  type AskRemote,
+  type ParsedRemoteOptions,
+} from './verbs.js';
 
 const EXAMPLES = [
   'broker list -o wide',
   'broker kill 2                            others lead its partitions',
   'broker restart 2 --wipe                  restart it without its messages',
+  'broker cut 1 2                           they no longer replicate from each other',
   'broker register 7 127.0.0.1:9098 --rack rack-1',
   'broker drain 7                           move its leaderships to others',
   'broker unregister 7                      its replicas stay, offline',
@@ -109,7 +120,45 @@ export function brokerCommands(ask: AskRemote): Command {
         }),
     );
   }
+  for (const command of [...brokerLinkVerbs(ask), addVerb(ask), coordinateVerb(ask)]) broker.addCommand(command);
   return broker;
+}
+
+function addVerb(ask: AskRemote): Command {
+  return verb('add', 'start another broker')
+    .addOption(new Option('--id <id>', 'default: the next free one').argParser(parseId))
+    .addOption(new Option('--port <port>', 'default: a free one').argParser(parseWholeNumber))
+    .option('--rack <name>', 'the rack that it is in')
+    .action((options: ParsedRemoteOptions & AddedBroker) => {
+      const { id, port, rack } = options;
+      ask(options, async (remote) => {
+        const added = (await remote.send('POST', '/brokers/add', { id, port, rack })) as {
+          id: number;
+          address: string;
+        };
+        return done(added, `broker ${added.id} runs at ${added.address}`);
+      });
+    });
+}
+
+function coordinateVerb(ask: AskRemote): Command {
+  return verb('coordinate', 'make a broker the coordinator of a group or a transactional id')
+    .addArgument(new Argument('[id]', 'default: the next running broker').argParser(parseId))
+    .option('--group <id>', 'the group')
+    .addOption(new Option('--transactional-id <id>', 'the transactional id').conflicts('group'))
+    .action(
+      (broker: number | undefined, options: ParsedRemoteOptions & { group?: string; transactionalId?: string }) => {
+        const { group, transactionalId } = options;
+        const name = group ?? transactionalId;
+        if (name === undefined) throw usageError('give --group or --transactional-id');
+        ask(options, async (remote) => {
+          const moved = (await remote.send('POST', '/coordinators', { group, transactionalId, broker })) as {
+            broker: number;
+          };
+          return done(moved, `broker ${moved.broker} coordinates ${name}`);
+        });
+      },
+    );
 }
 
 async function act(

@@ -9,12 +9,19 @@ import type {
   GroupPartition,
 } from '../index.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
+import { groupHelperVerbs } from './group-helper-commands.js';
 import { GROUP_COLUMNS, lagText, type ListedGroup } from './group-table.js';
 import { segment } from './remote.js';
 import { factLines, formatDuration, listing, orDash, type Column } from './tables.js';
 import { lookingVerb, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
-const EXAMPLES = ['group list', 'group describe billing', 'group delete billing'];
+const EXAMPLES = [
+  'group list',
+  'group describe billing',
+  'group wait billing --timeout 30s',
+  'group reset-offsets billing --to start',
+  'group delete billing',
+];
 
 /** Older services send no lag. */
 type Offset = Omit<CommittedOffset, 'committedAt'> & Partial<Pick<GroupOffset, 'endOffset' | 'lag'>>;
@@ -89,6 +96,7 @@ export function groupCommands(ask: AskRemote): Command {
       },
     ),
   );
+  for (const command of groupHelperVerbs(ask)) group.addCommand(command);
   return group;
 }
 

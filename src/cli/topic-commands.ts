@@ -6,6 +6,7 @@ import type { ConfigChange, NewTopic, PartitionInfo, Strategy, TopicInfo } from 
 import { changedSettingsOf, topicConfigOf } from '../metadata/kafka-settings.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
 import { CommandError, usageError } from './errors.js';
+import { messageVerbs } from './message-commands.js';
 import { countUpTo } from './options.js';
 import { PARTITION_COLUMNS } from './partition-table.js';
 import { segment, type Remote } from './remote.js';
@@ -21,6 +22,9 @@ const EXAMPLES = [
   'topic describe orders',
   'topic alter orders --partitions 24 --config retention.ms=86400000',
   "topic list -o json | jq -r '.[].name'",
+  'topic produce orders -K : < orders.txt   each line is KEY:VALUE',
+  'topic consume orders -o json',
+  'topic consume bills --follow -n 3 --timeout 10s',
 ];
 
 interface Described {
@@ -43,7 +47,7 @@ interface AlterOptions extends ParsedRemoteOptions {
 }
 
 export function topicCommands(ask: AskRemote): Command {
-  const topic = noun('topic', 'manage topics, their partitions and settings', EXAMPLES);
+  const topic = noun('topic', 'manage topics, their settings and messages', EXAMPLES);
   topic.addCommand(
     lookingVerb('list', 'list the topics by name').action((options: ParsedRemoteOptions) => {
       ask(options, async (remote) => rowsOf((await remote.get('/topics')) as TopicInfo[], TOPIC_COLUMNS));
@@ -68,6 +72,7 @@ export function topicCommands(ask: AskRemote): Command {
     }),
   );
   topic.addCommand(alterVerb(ask));
+  for (const command of messageVerbs(ask)) topic.addCommand(command);
   return topic;
 }
 

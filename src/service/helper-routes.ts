@@ -60,7 +60,7 @@ function addRecordRoutes(app: App, { served: { cluster, begun } }: Parts): void 
     return context.body(null, 204);
   });
   app.get('/v1/requests', async (context) => {
-    const advice = 'begin a record with POST /v1/requests, or with: conclave requests record';
+    const advice = 'begin a record with POST /v1/requests, or with: conclave request record';
     if (begun.record === null) throw invalid(`requests are not being recorded; ${advice}`);
     return context.json((await begun.record.requests(context.req.query('api'))) as object);
   });

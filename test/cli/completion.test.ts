@@ -44,7 +44,7 @@ for (const shell of shells) {
       answers.map((words, at) => [expected[at]?.[0], words]),
       expected,
     );
-    assert.equal(verbs, ['alter', 'create', 'delete', 'describe', 'list']);
+    assert.equal(verbs, ['alter', 'consume', 'create', 'delete', 'describe', 'list', 'offsets', 'produce']);
   });
 }
 
