@@ -12,6 +12,7 @@ import { oneLine } from '../printable.js';
 import { usageError } from './errors.js';
 import { fileCommands, folderCommands, type OfflineRequest } from './folder-commands.js';
 import { groupCommands } from './group-commands.js';
+import { helperCommands } from './helper-commands.js';
 import { linkCommands } from './link-commands.js';
 import { migrateCommand } from './migrate-command.js';
 import { nodeCommands } from './node-commands.js';
@@ -120,7 +121,7 @@ function remoteCommands(ask: (request: RemoteRequest) => void): Command[] {
     ask(remoteRequest(options, work));
   };
   const nouns = [topicCommands, partitionCommands, brokerCommands, groupCommands, nodeCommands, linkCommands];
-  return [...clusterCommands(askRemote), ...nouns.map((commands) => commands(askRemote))];
+  return [...clusterCommands(askRemote), ...nouns.map((commands) => commands(askRemote)), ...helperCommands(askRemote)];
 }
 
 function programCommands(ask: (request: ProgramRequest) => void): Command[] {
