@@ -1,5 +1,6 @@
 /** The options of `up` that give the brokers Kafka's own settings, and the short ones for ports and topics. */
 import { InvalidArgumentError, type Command } from 'commander';
+import { expandHome } from './options.js';
 
 /** `NAME[:PARTITIONS[:REPLICAS[:CLEANUP_POLICY]]]`. Undefined: as the settings of the brokers say. */
 export interface NamedTopic {
@@ -40,7 +41,11 @@ export function addBrokerConfigOptions(command: Command): Command {
     )
     .option('--empty', 'create no sample topics')
     .option('--port <port>', 'port of the first broker; the others take the next ones; 0: any free ones', parsePort)
-    .option('--config <file>', "Kafka's server.properties for one broker (may be repeated for more)", repeated(String))
+    .option(
+      '--config <properties>',
+      "Kafka's server.properties for one broker (may be repeated for more)",
+      repeated(expandHome),
+    )
     .option('--config-from-env', "read the settings of one broker from the KAFKA_* variables of Kafka's images")
     .option('--set <name=value>', "a setting of Kafka's brokers (may be repeated)", repeated(parseSetting));
 }
