@@ -136,7 +136,15 @@ const NEW_PARTITION = shape<NewPartition>(
 const PLACE = shape<{ topic: string; partition: number }>({ topic: null, partition: null }, PARTITION_RECORD);
 const REGISTRATION = shape<{ brokerId: number; brokerEpoch: number }>({ brokerId: null, brokerEpoch: null });
 const PRODUCER = { producerId: null, producerEpoch: null };
-const claims = shape<Claims>({ instanceId: null, protocolType: null, protocol: null, isClassic: null, isFirst: null });
+const claims = shape<Claims>({
+  instanceId: null,
+  protocolType: null,
+  protocol: null,
+  isClassic: null,
+  isFirst: null,
+  isBelowNone: null,
+  findsAgreement: null,
+});
 const client = shape<{ id: string; host: string }>({ id: null, host: null });
 const CONSUMER_HEARTBEAT = {
   claims,

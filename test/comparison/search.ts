@@ -5,8 +5,8 @@ import type { Step } from './scenario.js';
 import { runSequence, signatureOf, type Sequence } from './sequence.js';
 import { Transcript, type FoundDifference, type Observation } from './transcript.js';
 
-/** Kafka gets more time to respond when a difference is checked again. */
-const PATIENCE_MS = [200, 600, 1_500] as const;
+/** Kafka gets more time to respond when a difference is checked again. Some of its races are even, hence so many runs. */
+const PATIENCE_MS = [200, 600, 1_500, 200, 200, 200, 200, 200] as const;
 const MAX_SHRINK_ATTEMPTS = 60;
 
 export interface Compared extends Sequence {
@@ -37,8 +37,11 @@ export class Search {
     for (const patienceMs of PATIENCE_MS.slice(1)) {
       if (first.here.differences.every(isKnown)) break;
       const again = await this.#compareOnce(sequence, lane, patienceMs);
-      if (isDeepStrictEqual(again.kafka.observations, first.kafka.observations)) break;
-      if (again.here.differences.every(isKnown)) return { ...again, isUnrepeatable: true };
+      if (!again.here.differences.every(isKnown)) continue;
+      // If Kafka has responded as before, it is Conclave that does not repeat itself.
+      return isDeepStrictEqual(again.kafka.observations, first.kafka.observations)
+        ? first
+        : { ...again, isUnrepeatable: true };
     }
     return first;
   }

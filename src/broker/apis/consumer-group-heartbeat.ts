@@ -2,6 +2,7 @@
 import type { RequestOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { consumerGroupHeartbeat } from '../../kafka/protocol/schemas/groups.js';
+import { UPGRADE_RULE } from '../../metadata/groups/claims.js';
 import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer-groups.js';
 import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer, TopicPartitions } from '../../metadata/groups/operations.js';
 import { isTopicPattern, topicPattern } from '../../metadata/groups/topic-pattern.js';
@@ -45,7 +46,8 @@ export const consumerGroupHeartbeatHandler = defineHandler({
       { ...request, memberId, groupInstanceId: request.instanceId },
       beat,
       (errorCode, result, error) => {
-        if (result === null) respond({ errorCode, errorMessage: error?.message ?? null });
+        if (error?.details?.['rule'] === UPGRADE_RULE) respond({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR });
+        else if (result === null) respond({ errorCode, errorMessage: error?.message ?? null });
         else {
           const { memberEpoch, assignment } = result;
           respond({
@@ -132,7 +134,8 @@ function heartbeatOf(exchange: Exchange<typeof consumerGroupHeartbeat>, memberId
   return {
     ...{ groupId, memberId, memberEpoch, client, clientId: client.id },
     sessionTimeoutMs: groupTime(broker, groupId, SESSION_TIMEOUT),
-    ...(instanceId === null ? {} : { instanceId, claims: { isFirst: true } }),
+    ...(instanceId === null ? {} : { instanceId }),
+    ...(memberEpoch === 0 ? { claims: { isFirst: instanceId !== null, findsAgreement: true } } : {}),
     ...(request.rackId === null ? {} : { rackId: request.rackId }),
     ...(rebalanceTimeoutMs < 1 ? {} : { rebalanceTimeoutMs }),
     ...(request.subscribedTopicNames === null ? {} : { topics: request.subscribedTopicNames }),

@@ -35,7 +35,10 @@ export const electLeadersHandler = defineHandler({
     const { electionType, timeoutMs } = request;
     const election = ELECTIONS[electionType];
     if (election === undefined) {
-      respond(errorResponse(request, ErrorCode.INVALID_REQUEST));
+      // Kafka does not look at the type if there is nothing to do.
+      respond(
+        errorResponse(request, request.topicPartitions?.length === 0 ? ErrorCode.NONE : ErrorCode.INVALID_REQUEST),
+      );
       return;
     }
     const { kind, noCandidate } = election;

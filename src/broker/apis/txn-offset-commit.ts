@@ -40,7 +40,8 @@ export const txnOffsetCommitHandler = defineHandler({
       finish(refusal, null);
       return;
     }
-    const member = { groupId, memberId, generation: Math.max(-1, request.generationId), claims: instanceOf(request) };
+    const claims = { ...instanceOf(request), ...(request.generationId < -1 && { isBelowNone: true }) };
+    const member = { groupId, memberId, generation: Math.max(-1, request.generationId), claims };
     const needsGroup = header.version < ADDS_GROUP;
     const data = { transactionalId, producerId, producerEpoch, ...member, offsets, needsGroup };
     const call = (done: Callback<Refused>): void => commit(exchange, data, done);
@@ -54,7 +55,7 @@ function commit(exchange: RequestContext, data: AddOffsetsToTransaction, done: C
   const { transactionalId, groupId } = data;
   proposeToTransaction(exchange, { type: 'add_offsets_to_transaction', data }, (error, refused, rule) => {
     const describe = (): string =>
-      `sent offsets of group ${groupId} ${rule === undefined ? 'without AddOffsetsToTxn' : 'with a wrong instance id'}; Apache Kafka refuses them`;
+      `sent offsets of group ${groupId} ${rule === undefined ? 'without AddOffsetsToTxn' : 'with a wrong instance id or generation'}; Apache Kafka refuses them`;
     // It may have begun the transaction.
     if (error === ErrorCode.NONE) broker.transactionEnds.watchOnce(transactionalId);
     if (data.needsGroup === true && error === ErrorCode.INVALID_TXN_STATE) {

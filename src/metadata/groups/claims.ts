@@ -19,6 +19,8 @@ export function readClaims(given: InputReader): Claims {
     ...(input.has('protocol') ? { protocol: readName(input, 'protocol') } : {}),
     isClassic: input.flag('isClassic'),
     isFirst: input.flag('isFirst'),
+    isBelowNone: input.flag('isBelowNone'),
+    findsAgreement: input.flag('findsAgreement'),
   };
 }
 
@@ -40,6 +42,21 @@ export function refuseProtocol(claims: Claims, group: Group, { protocols }: Grou
   if (protocolType === group.protocolType && protocol === chosen) return undefined;
   const message = `the group uses ${chosen} of type ${group.protocolType}, not ${protocol} of type ${protocolType}`;
   return breaks('wrong-group-protocol', rejected('InvalidArgument', message));
+}
+
+export function refuseGeneration({ isBelowNone }: Claims, group: Group): Refusal {
+  if (isBelowNone !== true || !isConsumerGroup(group)) return undefined;
+  return breaks('negative-generation', rejected('UnknownMember', 'only the generation -1 means that there is none'));
+}
+
+export const UPGRADE_RULE = 'upgrade-between-assignors';
+
+/** Kafka cannot move a group to the consumer protocol while a rebalance changes its assignor. */
+export function refuseUpgrade({ findsAgreement }: Claims, group: Group | undefined): Refusal {
+  if (findsAgreement !== true || group?.state !== 'PreparingRebalance' || isConsumerGroup(group)) return undefined;
+  const agrees = ({ protocols }: GroupMember): boolean => protocols.some(({ name }) => name === group.protocol);
+  if (group.protocol === '' || [...group.members].every(agrees)) return undefined;
+  return breaks(UPGRADE_RULE, rejected('RebalanceInProgress', `a classic member does not support ${group.protocol}`));
 }
 
 export function refuseVersion({ isClassic }: Claims, member: GroupMember): Refusal {

@@ -14,7 +14,7 @@ import { readPlace, type PartitionPlace } from '../partition-operations.js';
 import { topicIdOf } from '../topic-id.js';
 import { topicNotFound } from '../topic-operations.js';
 import { dropPending } from '../transactions/pending-offsets.js';
-import { readClaims, refuseInstance, refuseVersion } from './claims.js';
+import { readClaims, refuseGeneration, refuseInstance, refuseVersion } from './claims.js';
 import { findGroup, putGroup } from './group-image.js';
 import {
   groupNotFound,
@@ -94,7 +94,8 @@ function refusePendingCommitter(groupId: string, committer: Committer, offsets: 
   const { memberId, generation, claims, image } = committer;
   const group = findGroup(image, groupId)?.group;
   if (memberId === '' && generation === NO_GENERATION) {
-    return group === undefined || group.state === 'Empty' ? undefined : refuseInstance(claims, {});
+    if (group === undefined || group.state === 'Empty') return undefined;
+    return refuseInstance(claims, {}) ?? refuseGeneration(claims, group);
   }
   if (group === undefined)
     return image.rules >= 11 && generation === NO_GENERATION ? undefined : groupNotFound(groupId);

@@ -11,7 +11,7 @@ import type { InputReader } from '../input-reader.js';
 import { MAX_GROUP_MEMBERS, MAX_REBALANCE_TIMEOUT_MS } from '../limits.js';
 import type { OperationContext } from '../operation-handler.js';
 import type { Assignment } from './assignors.js';
-import { refuseSecond } from './claims.js';
+import { refuseSecond, refuseUpgrade } from './claims.js';
 import {
   emptyConsumerGroup,
   isConsumer,
@@ -79,7 +79,7 @@ function hear(
     return unknownMember(beat.groupId, beat.memberId);
   if (group === undefined || !isConsumerGroup(group)) return groupNotFound(beat.groupId);
   const before = findMember(group, beat, image.rules);
-  const refusal = refuseBeat(group, beat, before) ?? askForPermitted(beat, before);
+  const refusal = refuseUpgrade(beat.claims, known) ?? refuseBeat(group, beat, before) ?? askForPermitted(beat, before);
   if (refusal !== undefined) return refusal;
   const hearing = { image, group, beat, before, timestamp };
   return { value: beat.memberEpoch < 0 ? left(hearing) : stayed(hearing) };

@@ -15,6 +15,10 @@ export interface Claims {
   isClassic?: boolean;
   /** No other member has its instance id. */
   isFirst?: boolean;
+  /** Its generation was below -1, which only a group of the classic protocol takes for none. */
+  isBelowNone?: boolean;
+  /** If the group still uses the classic protocol, all its members support the assignor that it has chosen. */
+  findsAgreement?: boolean;
 }
 
 /**

@@ -71,6 +71,7 @@ export function parsePattern(text: string): ParsedPattern {
 
 class Parser {
   readonly #text: string;
+  readonly #groupNames = new Set<string>();
   #place = 0;
   #depth = 0;
   #ignoresCase = false;
@@ -150,7 +151,7 @@ class Parser {
     const ignoresCase = this.#ignoresCase;
     const flags = this.#match(/\?([imsU]*)(?:-([imsU]+))?([:)])/y);
     if (flags === null) {
-      if (this.#peek() === '?' && this.#match(/\?P?<\w+>/y) === null) throw new SyntaxError('this group is not known');
+      if (this.#peek() === '?') this.#groupName();
     } else {
       const [, on = '', off = '', end] = flags;
       // Whether repetitions are greedy does not matter to a whole name.
@@ -167,6 +168,13 @@ class Parser {
     if (!this.#takes(')')) throw new SyntaxError('a group is not closed');
     this.#ignoresCase = ignoresCase;
     return expression;
+  }
+
+  #groupName(): void {
+    const name = this.#match(/\?P?<(\w+)>/y)?.[1];
+    if (name === undefined) throw new SyntaxError('this group is not known');
+    this.#isLenient ||= this.#groupNames.has(name);
+    this.#groupNames.add(name);
   }
 
   /** A set in square brackets, of which the first is taken. */

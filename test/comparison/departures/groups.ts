@@ -3,6 +3,8 @@ import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import type { Departure } from '../departure.js';
 import type { Json } from '../normaliser.js';
 
+type Heartbeat = Readonly<{ memberId: string; memberEpoch: number; instanceId: string | null }>;
+
 /** Kafka writes a record of the group when one of these succeeds. */
 const WRITES_GROUP = /^(SyncGroup|ConsumerGroupHeartbeat|OffsetCommit) /;
 
@@ -39,6 +41,22 @@ export const departures: readonly Departure[] = [
       /"subscribedTopicNames":\[\],[^{]*\{[^{]*\},"targetAssignment":\{"topicPartitions":\[\{/.test(
         JSON.stringify(kafka),
       ),
+    endsRun: true,
+  },
+  {
+    request: 'a KIP-848 member joins again under its id, and now has an instance id',
+    kafka: 'gives it its partitions with the next heartbeat',
+    here: 'leaves them to it',
+    reason: 'no other member can get them in between',
+    matches: ({ api, path, request, earlier }) => {
+      if (api !== 'ConsumerGroupHeartbeat' || !path.startsWith('assignment')) return false;
+      const { memberId, memberEpoch, instanceId } = request as Heartbeat;
+      const joins = earlier.filter(({ label, response }) => label.startsWith(api) && hasSucceeded(response));
+      const last = joins
+        .map((each) => each.request as Heartbeat)
+        .findLast((each) => each.memberId === memberId && each.memberEpoch <= 0);
+      return memberEpoch === 0 && instanceId !== null && last?.memberEpoch === 0 && last.instanceId !== instanceId;
+    },
     endsRun: true,
   },
   {

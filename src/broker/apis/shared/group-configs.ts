@@ -47,7 +47,7 @@ export function settingsOfGroup(broker: Broker, name: string): (DescribedSetting
   if (name === '') return null;
   return GROUP_SETTINGS.map((setting) => {
     const value = changedValue(broker, name, setting);
-    const own = value === undefined ? [] : [{ name: setting, value, source: SET_FOR_GROUP }];
+    const own = value === undefined ? [] : [{ name: setting, value: String(Number(value)), source: SET_FOR_GROUP }];
     const synonyms = [...own, ...synonymsOf(broker, `group.${setting}`)];
     return {
       ...{ name: setting, value: String(groupTime(broker, name, setting)), configType: INT },
