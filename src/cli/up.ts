@@ -196,7 +196,7 @@ async function start<Result>(
     const trouble = isLate ? [progress.step, ...(await troubleOf(cluster))].join('; ') : '';
     progress.stop();
     await stop();
-    if (!isLate) throw inWordsOfCommand(error);
+    if (!isLate) throw inWordsOfCommand(error, request.data === null && options.data !== null);
     throw new CommandError(`timed out after ${formatDuration(options.timeoutMs)}: ${trouble}`, ExitCode.timeout);
   } finally {
     clearTimeout(timer);
@@ -204,9 +204,14 @@ async function start<Result>(
   }
 }
 
-/** A wrong setting is a fault of the command line, and a port that is in use needs no error code. */
-function inWordsOfCommand(error: unknown): unknown {
-  if (!(error instanceof ClusterError) || error.code !== 'InvalidArgument') return error;
+/** A wrong setting is a fault of the command line. `isFolderFromSettings`: `log.dirs` has named the data folder. */
+function inWordsOfCommand(error: unknown, isFolderFromSettings: boolean): unknown {
+  if (!(error instanceof ClusterError)) return error;
+  if (isFolderFromSettings && ['StorageFailed', 'DataDirInUse'].includes(error.code)) {
+    const advice = 'log.dirs names this folder; --data names another, and --set log.dirs= keeps the cluster in memory';
+    return new CommandError(`${error.message}; ${advice}`, ExitCode.failure);
+  }
+  if (error.code !== 'InvalidArgument') return error;
   if ('setting' in error.details) return usageError(error.message.replace(/^brokers: /, ''));
   return error.message.includes(' cannot listen on ') ? new CommandError(error.message, ExitCode.failure) : error;
 }
