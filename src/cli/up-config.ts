@@ -26,36 +26,46 @@ const MAX_NAMED = 20;
 
 /** `leavesNothing`: the cluster must not store anything by itself. Rejects with a usage `CommandError`. */
 export async function readUpConfig(
-  { config: paths = [], set = [], configFromEnv = false, topic = [] }: BrokerConfigOptions,
+  options: BrokerConfigOptions,
   environment: NodeJS.ProcessEnv,
   leavesNothing: boolean,
   warn: (line: string) => void,
 ): Promise<UpConfig> {
-  const files = await Promise.all(paths.map(readSettingsFile));
-  const variables = configFromEnv ? settingsIn(environment) : [];
-  const all = (files.length === 0 ? [[]] : files).map((file) => new Map([...file, ...variables, ...set]));
-  for (const settings of all) {
-    for (const [name, value] of settings) if (value === '' && isBrokerSetting(name)) settings.delete(name);
-    if (configFromEnv) await completeLikeImages(settings, environment);
-  }
-  const isTyped = (name: string): boolean => set.some(([each]) => each === name);
-  // Like Kafka, a file or an environment may have settings for other programs. A wrong name that was typed is refused.
-  const unknown = remove(all, (name) => !isBrokerSetting(name) && !isTyped(name));
-  if (unknown.length > 0) warn(`settings that Kafka does not know either are ignored: ${namesText(unknown)}`);
+  const { config: paths, configFromEnv = false, topic = [] } = options;
+  const all = await gather(options, environment, warn);
   const folders = leavesNothing ? remove(all, (name) => FOLDERS.includes(name)) : [];
-  if (folders.length > 0)
+  if (folders.length > 0) {
     warn(`${folders.join(', ')} is not needed here, since this cluster ends with its command; --data keeps it`);
-  const [first = new Map<string, string>()] = all;
+  }
   const has = (name: string): boolean => all.some((settings) => settings.has(name));
-  const describes = paths.length > 0 || configFromEnv || [...ADDRESSES, ...IDS].some(has);
+  const describes = paths !== undefined || configFromEnv || [...ADDRESSES, ...IDS].some(has);
+  const [folder = null] = FOLDERS.flatMap((name) => all[0]?.get(name)?.split(',', 1)[0]?.trim() ?? []);
   warnOfOtherBrokers(all, warn);
   return {
     settings: all.map((settings) => Object.fromEntries(settings)),
     ids: describes ? idsOf(all) : [],
     namesPorts: ADDRESSES.some(has),
-    folder: (first.get('log.dirs') ?? first.get('log.dir'))?.split(',')[0]?.trim() ?? null,
+    folder,
     topics: [...(configFromEnv ? topicsIn(environment) : []), ...topic],
   };
+}
+
+async function gather(
+  { config: paths = [], set = [], configFromEnv }: BrokerConfigOptions,
+  environment: NodeJS.ProcessEnv,
+  warn: (line: string) => void,
+): Promise<Map<string, string>[]> {
+  const files = await Promise.all(paths.map(readSettingsFile));
+  const variables = configFromEnv === true ? settingsIn(environment) : [];
+  const all = (files.length === 0 ? [[]] : files).map((file) => new Map([...file, ...variables, ...set]));
+  for (const settings of all) {
+    for (const [name, value] of settings) if (value === '' && isBrokerSetting(name)) settings.delete(name);
+    if (configFromEnv === true) await completeLikeImages(settings, environment);
+  }
+  // Like Kafka, a file or an environment may have settings for other programs. A wrong name that was typed is refused.
+  const unknown = remove(all, (name) => !isBrokerSetting(name) && !set.some(([typed]) => typed === name));
+  if (unknown.length > 0) warn(`settings that Kafka does not know either are ignored: ${namesText(unknown)}`);
+  return all;
 }
 
 async function readSettingsFile(path: string): Promise<Properties> {

@@ -133,10 +133,7 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
   const shared = configs.map((settings) => sharedOptions(options, settings));
   const { settings, sessionTimeoutMs } = must(shared[0], 'settings');
   if (!shared.every((each) => isDeepStrictEqual(each, shared[0]))) throw differenceOf(configs);
-  const authorizer = settings.authorization === null ? {} : { 'authorizer.class.name': STANDARD_AUTHORIZER };
-  const mechanisms = plans.at(0).listeners.flatMap((listener) => listener.sasl?.mechanisms ?? []);
-  const logins = mechanisms.length === 0 ? {} : { 'sasl.enabled.mechanisms': [...new Set(mechanisms)].join() };
-  const givenTexts = { ...shownTexts(first), ...authorizer, ...logins };
+  const givenTexts = { ...shownTexts(first), ...securityTexts(settings.authorization !== null, plans.at(0)) };
   const folder = folderOf(first, dataDir);
   const warnings = [...leftOver(configs), ...plans.warnings];
   return {
@@ -148,6 +145,15 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
     warn() {
       for (const warning of warnings) (onWarning as (message: string) => void)(warning);
     },
+  };
+}
+
+/** DescribeConfigs shows these also if they come from options. */
+function securityTexts(hasAuthorizer: boolean, { listeners }: BrokerPlan): Record<string, string> {
+  const mechanisms = new Set(listeners.flatMap(({ sasl }) => sasl?.mechanisms ?? []));
+  return {
+    ...(hasAuthorizer && { 'authorizer.class.name': STANDARD_AUTHORIZER }),
+    ...(mechanisms.size > 0 && { 'sasl.enabled.mechanisms': [...mechanisms].join() }),
   };
 }
 

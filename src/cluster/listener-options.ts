@@ -62,21 +62,26 @@ function readAddresses(settings: SettingReader, setting: string): Map<string, Ad
   );
   const addresses = new Map<string, Address>();
   for (const element of listIn(text)) {
-    const [, written, bracketed, plain = '', port] = LISTENER.exec(element) ?? [];
-    const [name, host] = [written?.toUpperCase(), bracketed ?? plain];
-    if (name === undefined || Number(port) > MAX_PORT || (host.includes(':') && isIP(host) === 0)) {
-      const shown = JSON.stringify(element.slice(0, 100));
-      throw wrongSetting(
-        setting,
-        `must be a list of NAME://HOST:PORT, such as PLAINTEXT://localhost:9092, and has ${shown}`,
-      );
-    }
+    const [name, address] = parseListener(setting, element);
     if (addresses.has(name)) throw wrongSetting(setting, `has two listeners with the name ${name}`);
-    if (!ofControllers.includes(name)) addresses.set(name, { host, port: Number(port) });
+    if (!ofControllers.includes(name)) addresses.set(name, address);
   }
   if (addresses.size > MAX_LISTENERS) throw wrongSetting(setting, `can have at most ${MAX_LISTENERS} listeners`);
   if (addresses.size === 0 && setting === 'listeners') throw wrongSetting(setting, 'has no listener for clients');
   return addresses;
+}
+
+function parseListener(setting: string, text: string): [name: string, Address] {
+  const [, name, bracketed, plain = '', port] = LISTENER.exec(text) ?? [];
+  const host = bracketed ?? plain;
+  if (name !== undefined && Number(port) <= MAX_PORT && (!host.includes(':') || isIP(host) !== 0)) {
+    return [name.toUpperCase(), { host, port: Number(port) }];
+  }
+  const shown = JSON.stringify(text.slice(0, 100));
+  throw wrongSetting(
+    setting,
+    `must be a list of NAME://HOST:PORT, such as PLAINTEXT://localhost:9092, and has ${shown}`,
+  );
 }
 
 /** Before Kafka 3.0, a single listener could be given by `host.name` and `port`. */

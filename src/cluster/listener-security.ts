@@ -116,9 +116,7 @@ function readClientAuth(own: ListenerSettings, keystore: BrokerTls): Partial<Bro
   if (keystore.pfx !== undefined) {
     throw wrongSetting(name, 'needs a keystore in PEM; convert it: openssl pkcs12 -in FILE -nodes -out keystore.pem');
   }
-  own.text('ssl.truststore.type');
-  const text = own.text('ssl.truststore.certificates') ?? readStore(own, 'ssl.truststore.location')?.toString();
-  const ca = strictPem(text ?? keystore.ca ?? '');
+  const ca = strictPem(readTruststore(own) ?? keystore.ca ?? '');
   if (ca === null) {
     const where = 'ssl.truststore.certificates or ssl.truststore.location';
     throw wrongSetting(
@@ -127,6 +125,11 @@ function readClientAuth(own: ListenerSettings, keystore: BrokerTls): Partial<Bro
     );
   }
   return { ca, requestCert: true, rejectUnauthorized: mode === 'required' || keystore.requestCert };
+}
+
+function readTruststore(own: ListenerSettings): string | undefined {
+  own.text('ssl.truststore.type');
+  return own.text('ssl.truststore.certificates') ?? readStore(own, 'ssl.truststore.location')?.toString();
 }
 
 function readVersions(own: ListenerSettings): Partial<BrokerTls> {

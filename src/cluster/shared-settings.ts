@@ -33,14 +33,18 @@ export function readTopicDefaults(settings: SettingReader): GivenTopicDefaults {
     const units = Object.entries(BROKER_TIMES[topicName] ?? { [BROKER_NAMES[topicName] ?? '']: 1 });
     const [name, unitMs] = units.find(([each]) => settings.texts.has(each)) ?? [];
     if (name === undefined || unitMs === undefined) continue;
-    const text =
-      unitMs === 1 ? settings.text(name) : String((settings.integer(name, [-MAX_INT, MAX_INT]) ?? 0) * unitMs);
+    const text = readInUnit(settings, name, unitMs);
     // For brokers, every negative retention is unlimited.
-    const value = canonicalText(rule, topicName === 'retention.ms' && Number(text) < 0 ? '-1' : (text ?? ''));
+    const value = canonicalText(rule, topicName === 'retention.ms' && Number(text) < 0 ? '-1' : text);
     if (value === undefined) throw wrongSetting(name, `must be ${allowedValues(rule)}`);
     defaults[topicName] = value;
   }
   return defaults;
+}
+
+function readInUnit(settings: SettingReader, name: string, unitMs: number): string {
+  if (unitMs === 1) return settings.text(name) ?? '';
+  return String((settings.integer(name, [-MAX_INT, MAX_INT]) ?? 0) * unitMs);
 }
 
 /** `given`: from the option `authorization`. */

@@ -1,4 +1,7 @@
-/** `up` in place of a Kafka container: for each kind of compose file, clients write and read through every listener. */
+/**
+ * `up` in place of a Kafka container: for each kind of compose file, clients write and read through every listener.
+ * @long because it starts the command a dozen times.
+ */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';

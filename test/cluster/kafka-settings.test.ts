@@ -4,7 +4,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { Partitioners } from 'kafkajs';
+import kafkajs, { Partitioners } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseAddress } from '../../src/broker/endpoints.js';
@@ -17,7 +17,8 @@ const folder = mkdtempSync(join(tmpdir(), 'conclave-settings-'));
 test.after(() => rmSync(folder, { recursive: true }));
 
 type Brokers = Exclude<ClusterOptions['brokers'], number | undefined>;
-const [TOPIC, BROKER, STATIC] = [2, 4, 4];
+const { TOPIC, BROKER } = kafkajs.ConfigResourceTypes;
+const STATIC = 4;
 
 test('settings take effect, tools see them, and the others are named in one line', () => {
   const warnings: string[] = [];
@@ -56,7 +57,11 @@ test('settings take effect, tools see them, and the others are named in one line
       assert.is((await cluster.store().getTopic('usual'))?.numPartitions, 3);
 
       const admin = clientOf(cluster.broker(7).address).admin();
-      const describe = async (type: number, name: string, configNames: string[]): Promise<unknown> => {
+      const describe = async (
+        type: kafkajs.ConfigResourceTypes,
+        name: string,
+        configNames: string[],
+      ): Promise<unknown> => {
         const { resources } = await admin.describeConfigs({
           resources: [{ type, name, configNames }],
           includeSynonyms: false,

@@ -93,7 +93,8 @@ test('a port that is in use fails the start with the reason', async () => {
 test('each listener has its own protocol, certificate and users', async () => {
   const openssl = opensslProgram('listeners with TLS');
   if (openssl === null) return;
-  const { caFile, certFile, keyFile, remove } = makeCertificates(openssl);
+  const certificates = makeCertificates(openssl);
+  const { caFile, certFile, keyFile } = certificates;
   const [ca = '', cert = '', key = ''] = [caFile, certFile, keyFile].map((path) => readFileSync(path, 'utf8'));
   execFileSync(openssl, [
     'pkcs12',
@@ -138,7 +139,7 @@ test('each listener has its own protocol, certificate and users', async () => {
     assert.match(await attempt(at('SASL_PLAINTEXT'), as('carol', 'three')), /authoriz/i);
     assert.match(await attempt(at('SASL_PLAINTEXT'), as('bob', 'two')), /authentication failed/i);
     assert.match(await attempt(at('SSL'), { ssl: { ca } }), /connection/i);
-  }).finally(remove);
+  }).finally(() => certificates.remove());
 });
 
 test.run();

@@ -141,8 +141,6 @@ function resourcesIn(document: Document): Resource[] {
   };
   const collect = (given: unknown, outer: Parameters): Resource[] => {
     const node = isAlias(given) ? given.resolve(document) : given;
-    // A list without a resource around it, as `jq .items` prints it.
-    if (isSeq(node) && given === document.contents) return node.items.flatMap((member) => collect(member, outer));
     if (!isMap(node)) return [];
     const kind = plain(node, 'kind');
     const offset = node.range?.[0] ?? 0;
@@ -154,7 +152,9 @@ function resourcesIn(document: Document): Resource[] {
     const parameters = isTemplate ? parametersOf(plain(node, 'parameters')) : outer;
     return isSeq(members) ? members.items.flatMap((member) => collect(member, parameters)) : [];
   };
-  return collect(document.contents, null);
+  // `jq .items` prints a list without a resource around it.
+  const { contents } = document;
+  return (isSeq(contents) ? contents.items : [contents]).flatMap((node) => collect(node, null));
 }
 
 /** The parameters of a Template that have a default value. */
