@@ -163,6 +163,13 @@ class Intake {
     }
   }
 
+  #refuseRecompression(earliest: number): Refusal | null {
+    if (earliest < NO_TIMESTAMP) return failure('A batch with a negative timestamp cannot be compressed again.');
+    const { producerId, producerEpoch } = this.#header;
+    if (producerId === -1 || producerEpoch !== -1) return null;
+    return failure('A batch with a producer id and no epoch cannot be compressed again.');
+  }
+
   #takeRecords(records: Uint8Array): Uint8Array | Refusal {
     const [header, { intake, compaction }] = [this.#header, this.#state];
     const isCompressed = header.compression !== UNCOMPRESSED;
@@ -190,13 +197,8 @@ class Intake {
     const [first] = recordErrors;
     if (first !== undefined)
       return { errorCode: found.errorCode, errorMessage: first.batchIndexErrorMessage, recordErrors };
-    if (target !== header.compression) {
-      if (found.earliest < NO_TIMESTAMP)
-        return failure('A batch with a negative timestamp cannot be compressed again.');
-      if (header.producerId !== -1 && header.producerEpoch === -1)
-        return failure('A batch with a producer id and no epoch cannot be compressed again.');
-      return this.#recompress(records, target, found.latest);
-    }
+    if (target !== header.compression)
+      return this.#refuseRecompression(found.earliest) ?? this.#recompress(records, target, found.latest);
     if (isCompressed && !found.isInOrder) return failure('The offsets in a compressed batch must count up from 0.');
     if (header.hasAppendTime || header.maxTimestamp !== found.latest) setMaxTimestamp(this.#batch, found.latest);
     return this.#checkSegment(header.bytes) ?? this.#batch;
