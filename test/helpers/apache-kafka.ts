@@ -1,0 +1,23 @@
+/** Runs the cases for every cluster on three brokers of Apache Kafka, with SASL. Needs a JDK 17 and Maven. */
+import { connectKafka } from '../../src/index.js';
+import { PASSWORD } from '../comparison/names.js';
+import { startKafka } from '../comparison/sides.js';
+import { findKafkaJars } from '../support/kafka-jars.js';
+import { helperCases } from './helper-cases.js';
+
+const jars = await findKafkaJars();
+console.log('Starting Apache Kafka');
+await using kafka = await startKafka(jars, []);
+await using helpers = await connectKafka({
+  bootstrapServers: kafka.addresses,
+  sasl: { username: 'admin', password: PASSWORD },
+});
+for (const [title, check] of Object.entries(helperCases)) {
+  try {
+    await check({ helpers, plainServers: [...kafka.plainAddresses] });
+    console.log(`ok    ${title}`);
+  } catch (error) {
+    console.log(`FAIL  ${title}\n`, error);
+    process.exitCode = 1;
+  }
+}

@@ -1,0 +1,31 @@
+/**
+ * The cases for every cluster on strict brokers of Conclave: in the process, and through `connectKafka`.
+ * @long Consumers join groups.
+ */
+import { suite } from 'uvu';
+import { connectKafka, startCluster, type Cluster, type ConnectedKafka } from '../../src/index.js';
+import { rethrowPrintable } from '../support/clusters.js';
+import { helperCases } from './helper-cases.js';
+
+const test = suite('helpers');
+
+let cluster: Cluster;
+let connected: ConnectedKafka;
+test.before(async () => {
+  const brokers = { count: 2, strict: true, initialRebalanceDelayMs: 0 };
+  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers });
+  connected = await connectKafka({ bootstrapServers: cluster.bootstrapServers.join() });
+});
+test.after(async () => {
+  await connected.close();
+  await cluster.stop();
+});
+
+for (const [title, check] of Object.entries(helperCases)) {
+  const on = (helpers: Cluster | ConnectedKafka): Promise<void> =>
+    check({ helpers, plainServers: cluster.bootstrapServers }).catch(rethrowPrintable);
+  test(`in the process: ${title}`, () => on(cluster));
+  test(`connected: ${title}`, () => on(connected));
+}
+
+test.run();
