@@ -102,8 +102,9 @@ export class RunningCluster implements Cluster {
     return this.#host.brokers.add(options);
   }
 
-  async reset(options?: unknown): Promise<void> {
-    readOptions(options);
+  /** A declared parameter would make Jest wait for a callback if this is given to it as a hook. */
+  async reset(...more: unknown[]): Promise<void> {
+    if (more[0]?.constructor === Object) readOptions(more[0]);
     this.#checkMetadata();
     const reset = this.#lastReset.then(() => resetCluster(this, this.#host));
     this.#lastReset = reset.catch(() => undefined);

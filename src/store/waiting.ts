@@ -7,6 +7,8 @@ import { ClusterError } from '../errors.js';
 import { clearTimeout, performance, setImmediate, setTimeout } from '../real-time.js';
 
 const LOOK_AGAIN_MS = 10;
+/** Node warns about a longer timer, and fires it at once. */
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export interface Deadline {
   readonly at: number;
@@ -95,12 +97,13 @@ export function endsBy<T>(promise: Promise<T>, deadline: Deadline): Promise<T> {
     const check = (): void => {
       if (isSettled) return;
       if (remainingMs(deadline) === 0) end();
-      else timeout = setTimeout(wake, remainingMs(deadline));
+      else timeout = arm();
     };
     // A response that arrived while this thread was blocked must win, so the ports are polled first.
     const wake = (): void => void setImmediate(check);
     let isSettled = false;
-    let timeout = setTimeout(wake, remainingMs(deadline));
+    const arm = (): NodeJS.Timeout => setTimeout(wake, Math.min(remainingMs(deadline), LONGEST_TIMER_MS));
+    let timeout = arm();
     if (signal?.aborted === true) end();
     signal?.addEventListener('abort', end, { once: true });
     void promise.then(resolve, reject).finally(() => {

@@ -1,5 +1,6 @@
 /** No helper ignores a wrong argument, changes what it was given, or waits when it knows that this is in vain. */
 import { runInNewContext } from 'node:vm';
+import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster, type ClusterError } from '../../src/index.js';
@@ -7,8 +8,8 @@ import { codeOf, withCluster } from '../support/clusters.js';
 
 const test = suite('wrong calls of helpers');
 
-/** Longer than the deadline of a test. */
-const FOR_EVER = { timeoutMs: 3_600_000 };
+/** Longer than the deadline of a test, and than any delay of Node's timers. */
+const FOR_EVER = { timeoutMs: 2 ** 40 };
 
 let cluster: Cluster;
 test.before(async () => {
@@ -60,7 +61,7 @@ test('bytes are written as bytes, whatever holds them and wherever they were mad
 });
 
 test('arguments that would have no effect are refused', async () => {
-  const loose = cluster as unknown as Record<'topic' | 'recordRequests', (...given: unknown[]) => unknown>;
+  const loose = cluster as unknown as Record<'topic' | 'recordRequests' | 'reset', (...given: unknown[]) => unknown>;
   const link = cluster.brokerLink(1, 2) as unknown as Record<'cut' | 'delay', (given?: unknown) => unknown>;
   const record = await cluster.recordRequests();
   await assertRefused([
@@ -71,6 +72,7 @@ test('arguments that would have no effect are refused', async () => {
     [() => cluster.waitForGroup('billing', { topics: [] }), /topics must be a list/],
     [() => cluster.waitForConsumers(undefined as never), /id of a group/],
     [() => cluster.disturbRequests({ broker: 9, delayMs: 1 }), /^BrokerNotFound/],
+    [() => loose.reset({ keep: ['orders'] }), /no option "keep"/],
     [() => loose.recordRequests({ api: 'Produce' }), /no option "api"/],
     [() => record.requests('produce'), /the nearest is Produce/],
     [() => link.delay(), /ms must be/],
@@ -95,6 +97,18 @@ test('calls that cannot succeed do not wait', async () => {
   });
 });
 
+test('a misspelt topic ends the wait for consumers that read another one', async () => {
+  await withCluster('misspelt', { nodes: 1, brokers: { count: 1, initialRebalanceDelayMs: 0 } }, async (own) => {
+    await own.topic('orders').send('first');
+    const kafka = new Kafka({ brokers: own.bootstrapServers, logLevel: logLevel.NOTHING });
+    const consumer = kafka.consumer({ groupId: 'billing', heartbeatInterval: 200, maxWaitTimeInMs: 100 });
+    await consumer.subscribe({ topic: 'orders' });
+    await consumer.run({ eachMessage: () => Promise.resolve() });
+    const wait = (): Promise<void> => own.waitForConsumers('billing', { topics: ['ordres'], ...FOR_EVER });
+    await assertRefused([[wait, /topic ordres did not exist, .* but to orders$/]]).finally(() => consumer.disconnect());
+  });
+});
+
 test('offsets are reset to the start, the end, an offset or a time, or are shifted', async () => {
   await cluster.store().createTopic('bills', { partitions: 1, replicationFactor: 1 });
   await cluster.topic('bills').send([1, 2, 3].map((second) => ({ value: '', timestamp: second * 1_000 })));
@@ -114,16 +128,14 @@ test('offsets are reset to the start, the end, an offset or a time, or are shift
     [() => moved({ to: 0, topics: ['blils'] }), /^TopicNotFound/],
   ]);
   const protocols = [{ name: 'range', metadata: '{"topics":["bills"]}' }];
-  await cluster
-    .store()
-    .groups.join({
-      groupId: 'audit',
-      protocolType: 'consumer',
-      protocols,
-      memberId: '',
-      sessionTimeoutMs: 300_000,
-      rebalanceTimeoutMs: 1_000,
-    });
+  await cluster.store().groups.join({
+    groupId: 'audit',
+    protocolType: 'consumer',
+    protocols,
+    memberId: '',
+    sessionTimeoutMs: 300_000,
+    rebalanceTimeoutMs: 1_000,
+  });
   await assertRefused([[() => moved({ to: 'latest' }), /^GroupNotEmpty/]]);
 });
 
