@@ -28,7 +28,8 @@ const PAGE_BYTES = 512 * 1024;
 
 export async function consume(remote: Remote, consumption: Consumption, terminal: Terminal): Promise<null> {
   const reader = new Reader(remote, consumption);
-  for (let said = ''; ; await remote.pause(LOOK_AGAIN_MS)) {
+  let said = '';
+  for (;;) {
     try {
       for await (const page of reader.readOn()) await print(page, consumption);
       if (!consumption.follows || reader.isDone) return null;
@@ -41,6 +42,7 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
       if (code !== said) remark(terminal.stderr, `${(error as CommandError).message}; waiting`);
       said = code;
     }
+    await remote.pause(LOOK_AGAIN_MS);
   }
 }
 

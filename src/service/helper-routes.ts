@@ -1,5 +1,5 @@
 /** The routes of the test helpers, besides those for messages. Each is a call of the library with the same options. */
-import type { AddedBroker, BrokerLinkHandle, Cluster, RequestFault } from '../index.js';
+import type { BrokerLinkHandle, Cluster } from '../index.js';
 import { longWaitOf, readWhole, waitOf } from './body.js';
 import { ownCluster, withBrokers } from './brokers.js';
 import { invalid, Refusal } from './error-response.js';
@@ -27,7 +27,7 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
     return context.json({ broker: await moved });
   });
   app.post('/v1/brokers/add', async (context) => {
-    const { id, address } = await ownCluster(cluster).addBroker(context.var.body as AddedBroker);
+    const { id, address } = await ownCluster(cluster).addBroker(context.var.body);
     return context.json({ id, address }, 201);
   });
 }
@@ -84,7 +84,7 @@ function addDisturbanceRoutes(app: App, { served: { cluster, begun }, limits }: 
     forgetEnded();
     if (disturbances.size >= limits.disturbances) throw invalid(`at most ${limits.disturbances} disturbances can wait`);
     const given = fault['count'] === 'all' ? { ...fault, count: Infinity } : fault;
-    const requests = await withBrokers(cluster).disturbRequests(given as RequestFault);
+    const requests = await withBrokers(cluster).disturbRequests(given);
     lastId += 1;
     disturbances.set(lastId, { fault, requests });
     return context.json(shown(lastId, fault, requests.left), 201);

@@ -67,6 +67,7 @@ export const helperCases: Readonly<Record<string, (setting: Setting) => Promise<
     await topic.send(await topic.messages());
     const [first, again] = await topic.messages({ as: 'bytes' });
     assert.equal([first?.rawKey, first?.value, first?.rawHeaders], [bytes, bytes, { none: null, bytes }]);
+    assert.is(first?.value?.byteLength, 3, 'the type follows the option');
     assert.equal({ ...again, offset: 0 }, first);
 
     const value = { id: 1234567890123456789n, small: 5, text: '1234567890123456789' };
