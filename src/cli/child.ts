@@ -35,14 +35,16 @@ const LOOK_AGAIN_MS = 20;
 /** A command that cannot be started causes a `CommandError`, here or in `ended`. */
 export function startChild([program, ...words]: readonly [string, ...string[]], terms: ChildTerms): Child {
   const { environment: env, stdio, hasOwnGroup } = terms;
+  const guard = startGuard();
   let child: ChildProcess;
   try {
     child = spawn(program, words, { env, stdio, detached: hasOwnGroup });
   } catch (error) {
+    guard.kill('SIGKILL');
     throw cannotRun(program, error as NodeJS.ErrnoException);
   }
   const target = child.pid === undefined ? null : child.pid * (hasOwnGroup ? -1 : 1);
-  const guard = target === null ? null : startGuard(target);
+  if (target !== null) guard.stdin?.write(`${target}\n`);
   let hasEnded = false;
   const waitForEnd = async (): Promise<ChildEnd> => {
     try {
@@ -53,7 +55,7 @@ export function startChild([program, ...words]: readonly [string, ...string[]], 
       throw cannotRun(program, error as NodeJS.ErrnoException);
     } finally {
       hasEnded = true;
-      guard?.kill('SIGKILL');
+      guard.kill('SIGKILL');
     }
   };
   return {
@@ -65,13 +67,15 @@ export function startChild([program, ...words]: readonly [string, ...string[]], 
   };
 }
 
-/** If this process is killed, the input of the guard ends, and it kills the command. Without a shell there is no guard. */
-function startGuard(target: number): ChildProcess {
-  const script = `read line; kill -s KILL -- ${target}`;
-  return spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true }).on(
-    'error',
-    () => undefined,
-  );
+/**
+ * The guard reads what to kill, and kills it when its input ends because this process was killed. It starts before the
+ * command, which would otherwise run unguarded for a moment. Without a shell there is no guard.
+ */
+function startGuard(): ChildProcess {
+  const script = 'read target && ! read more && kill -s KILL -- "$target"';
+  const guard = spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+  guard.stdin.on('error', () => undefined);
+  return guard.on('error', () => undefined);
 }
 
 async function endGroup(group: number): Promise<void> {

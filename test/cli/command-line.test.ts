@@ -92,7 +92,7 @@ test('the address of the service, and when it requires a token', () => {
   assert.equal(listen('[::1]:7400'), { host: '::1', port: 7400 });
   assert.equal(listen('0.0.0.0:80'), { host: '0.0.0.0', port: 80 });
   for (const port of ['80', ':80', 'http://127.0.0.1:80']) assert.equal(listen(port), { host: '127.0.0.1', port: 80 });
-  for (const address of ['localhost', 'a b:1', 'localhost:65536', '[local]:1', '::1:7400']) {
+  for (const address of ['localhost', 'a b:1', 'localhost:65536', '[local]:1', '::1:7400', '7400:7400']) {
     assert.match(complaint(`up --listen=${address.replace(' ', '_')}`), /^option '--listen <address>'/);
   }
   for (const address of ['127.0.0.1:1', '127.9.9.9:1', 'localhost:1', '[::1]:1']) {
@@ -136,11 +136,20 @@ test('the endpoints and the user of etcd', () => {
   const files = { caFile: 'c', certFile: 'd', keyFile: 'k' };
   const place = { endpoints: ['https://a:1', 'https://b:2'], prefix: '/x', username: 'u', ...files };
   assert.equal(onEtcd(all), { place, passwordFile: 'p' });
-  assert.equal(onEtcd('--endpoints 127.0.0.1:1,[::1]:2'), {
+  assert.equal(onEtcd('--endpoints 1,[::1]:2'), {
     place: { ...alone, endpoints: ['http://127.0.0.1:1', 'http://[::1]:2'] },
     passwordFile: null,
   });
-  for (const endpoints of ['', 'http://', 'ftp://a:1', 'http://a:1/path', 'http://u@a:1', 'http://a:1,https://b:2']) {
+  for (const endpoints of [
+    '',
+    'http://',
+    'http://2379',
+    '237900',
+    'ftp://a:1',
+    'http://a:1/path',
+    'http://u@a:1',
+    'http://a:1,https://b:2',
+  ]) {
     assert.match(complaint(`up --engine etcd --endpoints=${endpoints}`), /^option '--endpoints <urls>'/, endpoints);
   }
   assert.match(complaint('up --engine etcd --prefix='), /^option '--prefix <prefix>'/);
