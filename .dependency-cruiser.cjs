@@ -245,7 +245,7 @@ module.exports = {
     tsPreCompilationDeps: true,
     combinedDependencies: false,
     doNotFollow: { path: ['node_modules'] },
-    exclude: { path: ['^dist/'] },
+    exclude: { path: ['^dist/', '^test/recipes/nestjs/'] },
     moduleSystems: ['es6'],
     enhancedResolveOptions: { exportsFields: ['exports'], conditionNames: ['import', 'types', 'default', 'node'] },
   },

@@ -48,7 +48,8 @@ const nodeBuiltins = { regex: '^node:(?!zlib$)', message: 'A pure folder imports
 const realTime = { regex: '/real-time\\.js$', message: 'Time comes in with the input.' };
 
 export default defineConfig(
-  { ignores: ['dist/'] },
+  // The recipe for NestJS is a project of its own, whose packages are not installed here.
+  { ignores: ['dist/', 'test/recipes/nestjs/'] },
   tseslint.configs.strictTypeChecked,
   {
     languageOptions: { parserOptions: { projectService: true, tsconfigRootDir: import.meta.dirname } },

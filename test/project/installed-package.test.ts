@@ -56,6 +56,19 @@ installed('require gives a cluster, without a flag and without a warning', async
   assert.equal(await program('require.cjs', text), printed);
 });
 
+installed(
+  'require gives the same module as import, and the copy in CommonJS works where Node is not the loader',
+  async () => {
+    const same =
+      "import('conclave').then(({ ClusterError }) => console.log(ClusterError === require('conclave').ClusterError));";
+    assert.equal(await program('same.cjs', same), { stdout: 'true\n', stderr: '' });
+    assert.equal(
+      await runProgram(here().folder, process.execPath, ['--no-experimental-require-module', 'require.cjs']),
+      printed,
+    );
+  },
+);
+
 installed('the command prints its version, and passes its own drill', async () => {
   const { version } = JSON.parse(must(readProjectFile('package.json'), 'it is there')) as { version: string };
   assert.equal(await command('--version'), { stdout: `${version}\n`, stderr: '' });

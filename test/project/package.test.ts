@@ -18,13 +18,14 @@ const readSources = ['src/cli/sample-topics.yaml'];
 
 /** The pages of the manual beside the code, with their pictures, and the recipes. */
 const isManual = (path: string): boolean =>
-  /^(src|actors|bench|test)\/.*\.(md|svg|png)$|^test\/recipes\/[\w.-]+\.js$/.test(path);
+  /^(src|actors|bench|test)\/.*\.(md|svg|png)$|^test\/recipes\/([\w.-]+\.js$|\w+\/)/.test(path);
 
 /** Files that are neither documents nor programs, nor types of a program. */
 function surplusIn(files: readonly string[]): string[] {
   const isBuilt = (path: string): boolean => /^dist\/(?!test\/|actors\/)/.test(path);
   const isKept = (path: string): boolean => !/\.(map|tsbuildinfo)$|(^|\/)\./.test(path);
-  const isTyped = (path: string): boolean => !/\.[cm]?ts$/.test(path) || /^dist\/src\/.*\.d\.ts$/.test(path);
+  const isTyped = (path: string): boolean =>
+    !/\.[cm]?ts$/.test(path) || /^dist\/(commonjs\/)?src\/.*\.d\.ts$/.test(path);
   return files.filter(
     (path) =>
       !documents.includes(path) &&
@@ -142,9 +143,8 @@ installed('publint finds nothing', async () => {
   await tool('publint/src/cli.js', here().tarball, '--strict');
 });
 
-/** The one rule left out says that `require` of a module is an error: it is none on any Node that is supported. */
 installed('its types are found as its modules are, from either kind of module and by bundlers', async () => {
-  const rules = ['--profile', 'node16', '--ignore-rules', 'cjs-resolves-to-esm'];
+  const rules = ['--profile', 'node16'];
   await tool('@arethetypeswrong/cli/dist/index.js', here().tarball, ...rules);
 });
 
@@ -178,6 +178,21 @@ for (const kind of kinds) {
     const file = `${kind.moduleResolution}.json`;
     writeFileSync(join(here().folder, file), JSON.stringify(configuration));
     await tool('typescript/bin/tsc', '-p', file);
+  });
+}
+
+for (const module of ['node16', 'commonjs']) {
+  installed(`TypeScript reads its types in a CommonJS project with the module setting ${module}`, async () => {
+    const text = consumer.replace(
+      /^const cluster[^]*(?=^export const report)/m,
+      'export const start = startCluster;\n',
+    );
+    writeFileSync(join(here().folder, 'consumer.cts'), text);
+    // These were the rules of "commonjs" before TypeScript 6.
+    const rules = module === 'commonjs' ? { moduleResolution: 'node10', ignoreDeprecations: '6.0' } : {};
+    const compilerOptions = { module, ...rules, target: 'es2022', strict: true, noEmit: true, skipLibCheck: true };
+    writeFileSync(join(here().folder, `${module}.json`), JSON.stringify({ compilerOptions, files: ['consumer.cts'] }));
+    await tool('typescript/bin/tsc', '-p', `${module}.json`);
   });
 }
 

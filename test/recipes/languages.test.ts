@@ -1,0 +1,135 @@
+/**
+ * The recipes that are projects of their own. Each is copied out of the installed package, and run as its page says.
+ * @long npm packs and installs the package, and Python, Go, Maven and Jest run one after the other.
+ */
+import { spawn } from 'node:child_process';
+import { createHash } from 'node:crypto';
+import { once } from 'node:events';
+import { cpSync, readFileSync, symlinkSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { Kafka, logLevel } from 'kafkajs';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { parse } from 'yaml';
+import { findProgram } from '../../bench/peers/availability.js';
+import { findFreePorts } from '../../bench/peers/free-ports.js';
+import { must } from '../../src/assert.js';
+import { download } from '../support/downloads.js';
+import { installPackage, runProgram, type InstalledPackage, type Output } from '../support/installed-package.js';
+
+const test = suite('recipes for other languages');
+let place: InstalledPackage | undefined;
+
+const here = (): InstalledPackage => must(place, 'it is installed before the first test');
+const read = (folder: string, file: string): string => readFileSync(join(folder, file), 'utf8');
+const pathWith = (...folders: string[]): string =>
+  [...folders, join(here().folder, 'node_modules/.bin'), process.env['PATH']].join(delimiter);
+
+test.before(async () => {
+  place = await installPackage();
+});
+test.after(() => place?.remove());
+
+function copyOf(recipe: string): string {
+  const folder = join(here().folder, recipe);
+  cpSync(join(here().folder, 'node_modules/conclave/test/recipes', recipe), folder, { recursive: true });
+  return folder;
+}
+
+function shell(folder: string, line: string, ...variables: string[]): Promise<Output> {
+  return runProgram(folder, 'env', [`PATH=${pathWith()}`, ...variables, 'sh', '-c', line]);
+}
+
+/** Installs the packages that `file` names into the cache, once for each content of that file. */
+function packagesOf(folder: string, file: string, command: Parameters<typeof download>[1]): Promise<string> {
+  const text = read(folder, file);
+  const digest = createHash('sha256').update(text).update(command.join()).digest('hex').slice(0, 8);
+  return download(`recipe-${command[0]}-${digest}`, command, { [file]: text });
+}
+
+function lacks(program: string, debianPackage: string): boolean {
+  if (findProgram(program) !== null) return false;
+  console.log(`skipped: a recipe: there is no ${program} on PATH (apt-get install ${debianPackage})`);
+  return true;
+}
+
+test('pytest, by the last step of the CI job', async () => {
+  if (lacks('python3', 'python3-pip')) return;
+  const folder = copyOf('pytest');
+  const { stdout: tag } = await shell(folder, "python3 -c 'import sys; print(sys.implementation.cache_tag)'");
+  const pip = ['python3', '-m', 'pip', 'install', '--target', tag.trim(), '-r', 'requirements.txt'] as const;
+  const packages = join(await packagesOf(folder, 'requirements.txt', pip), tag.trim());
+  const job = parse(read(copyOf('ci'), 'github-actions.yaml')) as { jobs: { test: { steps: { run?: string }[] } } };
+  const step = must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command');
+  const { stdout } = await shell(folder, step, `PYTHONPATH=${packages}`, `PATH=${pathWith(join(packages, 'bin'))}`);
+  assert.match(stdout, / 2 passed in /);
+});
+
+test('Go', async () => {
+  if (lacks('go', 'golang-go')) return;
+  const { stdout } = await shell(copyOf('go'), 'conclave run --strict -- go test -count=1 ./...');
+  assert.match(stdout, /^ok\s+orders\s+[\d.]+s$/m);
+});
+
+test('Java', async () => {
+  if (lacks('mvn', 'maven')) return;
+  const { stdout } = await shell(
+    copyOf('java'),
+    'conclave run --strict -- mvn test',
+    'MAVEN_OPTS=-XX:TieredStopAtLevel=1',
+  );
+  assert.match(stdout, 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0');
+});
+
+test('NestJS, whose Jest loads the package as CommonJS', async () => {
+  const folder = copyOf('nestjs');
+  const install = ['npm', 'install', '--no-audit', '--no-fund', '--ignore-scripts'] as const;
+  symlinkSync(join(await packagesOf(folder, 'package.json', install), 'node_modules'), join(folder, 'node_modules'));
+  const { stderr } = await shell(folder, 'npm test', `TMPDIR=${folder}`);
+  assert.match(stderr, /^Tests: +1 passed, 1 total$/m);
+});
+
+interface ComposeService {
+  command: [string, ...string[]];
+  environment: Record<string, string>;
+  healthcheck: { test: ['CMD', ...string[]] };
+}
+
+/** There is no container: this machine stands for it, with free ports. */
+test('the command, the variables and the health check of the compose file', async () => {
+  const folder = copyOf('compose');
+  const [internal = 0, host = 0, http = 0] = await findFreePorts(3);
+  const ports: Record<string, number> = { 29092: internal, 9092: host, 7400: http };
+  const text = read(folder, 'compose.yaml')
+    .replace(/\b(?:29092|9092|7400)\b/g, (port) => String(ports[port]))
+    .replaceAll(/(?<=\/\/)kafka|0\.0\.0\.0/g, '127.0.0.1');
+  const { command, environment, healthcheck } = (parse(text) as { services: { kafka: ComposeService } }).services.kafka;
+  cpSync(here().tarball, join(folder, 'conclave.tgz'));
+  const variables = Object.entries({
+    ...environment,
+    PATH: pathWith(join(folder, 'bin')),
+    npm_config_prefix: folder,
+    npm_config_prefer_offline: 'true',
+  }).map(([name, value]) => `${name}=${value}`);
+  const service = spawn('env', [...variables, ...command], { cwd: folder, stdio: ['ignore', 'ignore', 'inherit'] });
+  const exited = once(service, 'exit');
+  try {
+    const check = healthcheck.test.slice(1).join(' ');
+    const waiting = shell(folder, `${check} --exit-when-healthy --timeout 4m`, ...variables);
+    await Promise.race([waiting, exited.then(() => assert.unreachable('the service has ended'))]);
+    for (const [name, port] of [
+      ['127.0.0.1', internal],
+      ['localhost', host],
+    ] as const) {
+      const admin = new Kafka({ brokers: [`127.0.0.1:${port}`], logLevel: logLevel.NOTHING }).admin();
+      const [{ brokers }, topics] = [await admin.describeCluster(), await admin.listTopics()];
+      await admin.disconnect();
+      assert.equal([brokers, topics], [[{ nodeId: 1, host: name, port }], ['orders']]);
+    }
+  } finally {
+    service.kill();
+    await exited;
+  }
+});
+
+test.run();
