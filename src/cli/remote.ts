@@ -97,7 +97,7 @@ class Client implements Remote {
     const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
     const told = async <T>(promise: Promise<T>): Promise<T> => {
       try {
-        return await promise;
+        return await unlessAbandoned(promise);
       } catch (error) {
         if (limit?.aborted !== true) throw unreachable(url, method, error);
         throw timedOut(timeoutMs, `${method} ${path}`);
@@ -167,6 +167,26 @@ interface Answered {
   response: Response;
   /** Turns network errors into errors of one line. */
   told: <T>(promise: Promise<T>) => Promise<T>;
+}
+
+const abandonments = new Set<() => void>();
+process.on('beforeExit', () => {
+  for (const abandon of abandonments) abandon();
+});
+
+/**
+ * Node's first `fetch` never settles if the other side closes the connection at once. The process would then end
+ * without a word, since it has nothing left to wait for.
+ */
+function unlessAbandoned<T>(promise: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abandon = (): void => {
+      abandonments.delete(abandon);
+      setImmediate(reject, Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' }));
+    };
+    abandonments.add(abandon);
+    void promise.then(resolve, reject).finally(() => abandonments.delete(abandon));
+  });
 }
 
 function timedOut(timeoutMs: number | null, what: string): CommandError {
