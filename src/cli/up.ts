@@ -52,6 +52,8 @@ import { fillingOf, hasOnlySample, type UpFilling } from './up-filling.js';
 import { packageVersion } from './version.js';
 
 const DEFAULT_NODES = 3;
+/** The settings of brokers that give the defaults for columns of the table of topics. */
+const TOPIC_DEFAULT = /^(min\.insync\.replicas|log\.retention\.(ms|minutes|hours|bytes))$/;
 const LISTENER_COLUMNS: readonly Column<BrokerListener & { broker: number }>[] = [
   { heading: 'BROKER', text: ({ broker }) => broker, align: 'right' },
   { heading: 'LISTENER', text: ({ name }) => name },
@@ -330,6 +332,12 @@ async function printState(
   if (listeners.length > 0)
     stdout.write(`${listing(LISTENER_COLUMNS, listeners, { colours, wide: false, headers: true })}\n\n`);
   stdout.write(`${nodeTable(status.nodes, colours)}\n\n${topicTable(topics, colours)}\n`);
+  const defaults = Object.keys(run.config.settings[0] ?? {}).filter((name) => TOPIC_DEFAULT.test(name));
+  if (topics.length > 0 && defaults.length > 0) {
+    stdout.write(
+      `\nWhere a topic has no setting of its own, these hold instead of the table: ${defaults.join(', ')}\n`,
+    );
+  }
 }
 
 /** Followers learn of commits with the next heartbeat. A first table in which they lag behind would be confusing. */
