@@ -78,10 +78,11 @@ async function readAscii(name: string, path: string): Promise<string> {
 }
 
 function credentialsIn(properties: Properties, path: string): Credentials {
-  const given = properties.get('sasl.mechanism') ?? properties.get('sasl.mechanisms') ?? 'GSSAPI';
+  const given = properties.get('sasl.mechanism') ?? properties.get('sasl.mechanisms') ?? '';
   const mechanism = MECHANISMS.find((each) => each === given.toUpperCase());
   if (mechanism === undefined) {
-    throw usageError(`${path}: sasl.mechanism must be one of ${MECHANISMS.join(', ')}, not ${given}`);
+    const found = given === '' ? 'but it is not set' : `not ${given}`;
+    throw usageError(`${path}: sasl.mechanism must be one of ${MECHANISMS.join(', ')}, ${found}`);
   }
   const jaas = jaasOptions(properties.get('sasl.jaas.config') ?? '');
   const [username, password] = ['username', 'password'].map((name) => jaas.get(name) ?? properties.get(`sasl.${name}`));
