@@ -26,29 +26,44 @@ export interface StatusSources {
 
 export async function gatherStatus(sources: StatusSources): Promise<ClusterStatus> {
   const { router, nodes: hosts, links } = sources;
-  const [nodes, linkStatuses, metadata, brokerProblems] = await Promise.all([
+  const [nodes, linkStatuses, metadata, brokers, brokerProblems] = await Promise.all([
     Promise.all([...hosts.values()].map((node) => node.status(STATUS_TIMEOUT_MS))),
     Promise.all(links.all().map((link) => link.status())),
     metadataHealth(sources),
+    brokersOf(sources),
     // Callers that leave out the metadata only need to know whether the nodes are healthy.
     sources.metadata === null ? [] : sources.brokers.problems(),
   ]);
   const failures = new Map([...hosts.values()].map((node) => [node.id, node.crash ?? `it was ${node.stopReason}`]));
   const status = judge({ leader: router.leader(), nodes, links: linkStatuses, failures, metadata });
-  const { ids: started, servingIds: serving } = sources.brokers;
   return {
     ...status,
     ...(brokerProblems.length === 0 ? {} : { brokerProblems }),
-    ...(started.length === 0 ? {} : { brokers: { started, serving } }),
+    ...(brokers.started.length === 0 ? {} : { brokers }),
   };
 }
 
+/** A broker that has ended and was unregistered has left the cluster, so it is not missed. */
+async function brokersOf(sources: StatusSources): Promise<NonNullable<ClusterStatus['brokers']>> {
+  const { ids, servingIds: serving } = sources.brokers;
+  const records = serving.length === ids.length ? null : await askLeader<{ id: number }[]>(sources, 'list_brokers');
+  const isMember = (id: number): boolean => records?.some((record) => record.id === id) ?? true;
+  return { started: ids.filter((id) => serving.includes(id) || isMember(id)), serving };
+}
+
+function metadataHealth(sources: StatusSources): Promise<MetadataHealth | null> {
+  return askLeader(sources, 'health');
+}
+
 /** Asks the leader, unless it is known not to answer. If it ends in the meantime, any other node is asked. */
-async function metadataHealth({ router, nodes, metadata }: StatusSources): Promise<MetadataHealth | null> {
+async function askLeader<Value>(
+  { router, nodes, metadata }: StatusSources,
+  type: 'health' | 'list_brokers',
+): Promise<Value | null> {
   const leader = router.leader();
   if (metadata === null || leader === null || nodes.get(leader.id)?.paused === true) return null;
   const options = { consistency: 'local', timeoutMs: STATUS_TIMEOUT_MS };
-  return metadata.read<MetadataHealth>('health', () => ({}), options).catch(() => null);
+  return metadata.read<Value>(type, () => ({}), options).catch(() => null);
 }
 
 export async function gatherMetrics(sources: StatusSources, withMetadata: boolean): Promise<ClusterMetrics> {

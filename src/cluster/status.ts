@@ -53,7 +53,7 @@ export interface ClusterStatus {
   brokerProblems?: string[];
   /**
    * The ids of the brokers that were started in this process, and of those among them that serve Kafka clients now.
-   * They do not affect `healthy`. Absent if none was started.
+   * A broker that has ended and was unregistered is left out. They do not affect `healthy`. Absent if there are none.
    */
   brokers?: { started: readonly number[]; serving: readonly number[] };
   nodes: NodeStatus[];

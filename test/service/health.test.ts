@@ -19,6 +19,9 @@ test('the checks fail once no broker serves, and on request until all brokers ar
       };
       const look = async () => [(await ask(service, 'GET /readyz')).status, await reasonsAt('/v1/health')];
       await cluster.store().createTopic('orders', { partitions: 2, replicationFactor: 2 });
+      const retired = await cluster.addBroker();
+      await retired.stop();
+      await cluster.store().unregisterBroker(retired.id);
       await cluster.broker(1).kill();
       assert.equal(await look(), [200, []]);
       assert.equal(await reasonsAt('/v1/health?brokers=true'), ['absentBrokers', 'underReplicatedPartitions']);
