@@ -83,14 +83,7 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
     program.enablePositionalOptions();
     run.passThroughOptions();
   }
-  for (const command of withSubcommands(program)) {
-    for (const option of command.options) if (/<(?:file|folder)>$/.test(option.flags)) option.argParser(expandHome);
-    command.exitOverride().configureOutput({
-      writeOut: output.stdout,
-      writeErr: () => undefined, // the caller prints the thrown error
-      getOutHelpWidth: () => output.columns,
-    });
-  }
+  for (const command of withSubcommands(program)) configure(command, output);
   try {
     program.parse(words, { from: 'user' });
   } catch (error) {
@@ -101,6 +94,15 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
     throw usageError(oneLine(error.message).replace(/^error: /, '') + advice);
   }
   return request;
+}
+
+function configure(command: Command, output: Output): void {
+  for (const option of command.options) if (/<(?:file|folder)>$/.test(option.flags)) option.argParser(expandHome);
+  command.exitOverride().configureOutput({
+    writeOut: output.stdout,
+    writeErr: () => undefined, // the caller prints the thrown error
+    getOutHelpWidth: () => output.columns,
+  });
 }
 
 /** Whether the word is an option of some command that was written before that command. */

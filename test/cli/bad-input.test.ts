@@ -183,7 +183,7 @@ for (const { name, required, flags } of verbs.filter((verb) => !OTHER.includes(v
     assertTold('unknown', await run(`${words} --zzz`), 2, /unknown option '--zzz'/);
     for (const flag of flags) {
       const nearly = `${flag}x`;
-      const told = new RegExp(`unknown option '${nearly}' \\(Did you mean ${flag}\\?\\)`);
+      const told = new RegExp(`unknown option '${nearly}' \\(Did you mean (one of .*)?${flag}[,?]`);
       assertTold(nearly, await run(`${words} ${nearly}`), 2, told);
     }
     if (!/\.\.\.>/.test(required.join(' ')) && name !== 'partition elect') {

@@ -92,7 +92,10 @@ test('the command does not outlive a kill -9 of conclave', async () => {
 });
 
 test('on a terminal, the command can open it, and gets Ctrl-C and kill once each', async () => {
-  if (findProgram('python3') === null) return console.log('skipped: run on a terminal: there is no python3 on PATH');
+  if (findProgram('python3') === null) {
+    console.log('skipped: run on a terminal: there is no python3 on PATH');
+    return;
+  }
   const code = `
     require('node:fs').openSync('/dev/tty');
     let presses = 0;
