@@ -16,7 +16,7 @@ const LISTENER = /^([\w.-]+):\/\/(?:\[([\da-f:.]+)\]|([\da-f:]*:[\da-f:]*|\w[\w.
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 
 /** What the options of the library say about a broker without `listeners`. */
-export interface UsualListener {
+interface UsualListener {
   readonly host: string | undefined;
   readonly protocol: SecurityProtocol;
 }

@@ -116,20 +116,24 @@ function readClientAuth(own: ListenerSettings, keystore: BrokerTls): Partial<Bro
   if (keystore.pfx !== undefined) {
     throw wrongSetting(name, 'needs a keystore in PEM; convert it: openssl pkcs12 -in FILE -nodes -out keystore.pem');
   }
-  const ca = strictPem(readTruststore(own) ?? keystore.ca ?? '');
-  if (ca === null) {
-    const where = 'ssl.truststore.certificates or ssl.truststore.location';
-    throw wrongSetting(
-      name,
-      `needs the authorities of the clients as PEM, in ${where}; keytool -list -rfc prints them`,
-    );
-  }
-  return { ca, requestCert: true, rejectUnauthorized: mode === 'required' || keystore.requestCert };
+  return {
+    ca: readAuthorities(own, name, keystore),
+    requestCert: true,
+    rejectUnauthorized: mode === 'required' || keystore.requestCert,
+  };
 }
 
-function readTruststore(own: ListenerSettings): string | undefined {
+/** `neededBy`: the setting that asks for the certificates of clients. */
+function readAuthorities(own: ListenerSettings, neededBy: string, { ca = '' }: BrokerTls): string {
   own.text('ssl.truststore.type');
-  return own.text('ssl.truststore.certificates') ?? readStore(own, 'ssl.truststore.location')?.toString();
+  const text = own.text('ssl.truststore.certificates') ?? readStore(own, 'ssl.truststore.location')?.toString();
+  const pem = strictPem(text ?? ca);
+  if (pem !== null) return pem;
+  const where = 'ssl.truststore.certificates or ssl.truststore.location';
+  throw wrongSetting(
+    neededBy,
+    `needs the authorities of the clients as PEM, in ${where}; keytool -list -rfc prints them`,
+  );
 }
 
 function readVersions(own: ListenerSettings): Partial<BrokerTls> {
