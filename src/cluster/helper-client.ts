@@ -3,7 +3,7 @@
  * deadline of a call.
  */
 import { ClusterError, invalid } from '../errors.js';
-import { KafkaClient, KafkaError, type Place, type Transport } from '../kafka/client/client.js';
+import { KafkaClient, KafkaError, MissingTopic, type Place, type Transport } from '../kafka/client/client.js';
 import { checkDeadline, endsBy, type Deadline } from '../store/waiting.js';
 
 export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
@@ -89,6 +89,7 @@ export async function withClient<Result>(
   try {
     return await endsBy(work(client), deadline);
   } catch (error) {
+    if (error instanceof MissingTopic) throw new ClusterError('TopicNotFound', error.message, { kafka: error.code });
     if (error instanceof KafkaError) throw invalid(error.message, { kafka: error.code });
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
     throw new ClusterError(late, `${error.message}${reason}`);

@@ -53,6 +53,13 @@ export class KafkaError extends Error {
   }
 }
 
+/** The topic was deleted while it was written or read. */
+export class MissingTopic extends KafkaError {
+  constructor(topic: string) {
+    super('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic ${topic}`);
+  }
+}
+
 /** In the answers of brokers. */
 const NO_LEADER = -1;
 const BROKER_RESOURCE = 4;
@@ -173,7 +180,7 @@ export class KafkaClient {
 
   async #findLeader(topic: string, partition: number): Promise<number> {
     const leaders = this.#leaders.get(topic) ?? (await this.#findLeaders(topic, false));
-    if (leaders === null) throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `there is no topic ${topic}`);
+    if (leaders === null) throw new MissingTopic(topic);
     return typeof leaders === 'string' ? NO_LEADER : (leaders[partition] ?? NO_LEADER);
   }
 
