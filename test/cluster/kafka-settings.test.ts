@@ -97,7 +97,14 @@ test('settings take effect, tools see them, and the others are named in one line
 test('replica.lag.time.max.ms shortens the wait for a follower, and min.insync.replicas holds for topics without their own', () => {
   const config = { 'replica.lag.time.max.ms': 1_000, 'min.insync.replicas': 2 };
   return withCluster('lag', { nodes: 1, brokers: { count: 2, config } }, async (cluster) => {
-    await cluster.store().createTopic('own', { partitions: 1, replicationFactor: 2, config: { minInsyncReplicas: 1 } });
+    await cluster
+      .store()
+      .createTopic('own', {
+        partitions: 1,
+        replicationFactor: 2,
+        assignment: [[1, 2]],
+        config: { minInsyncReplicas: 1 },
+      });
     for (const topic of ['own', 'usual']) await cluster.topic(topic).send({ value: 'first' });
     await cluster.brokerLink(1, 2).cut();
     await cluster.topic('own').send({ value: 'second' }, { timeoutMs: 25_000 }); // less than Kafka's default
