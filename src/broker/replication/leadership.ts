@@ -327,7 +327,9 @@ export class Leadership {
     return replicas.filter((id) => {
       const follower = this.#followers.get(id);
       if (follower === undefined) return true; // the leader itself
-      if (isr.includes(id)) return keepsUp(follower, now, this.#state);
+      // Below `min.insync.replicas` the commit stands still, so even a silent follower stays level with it.
+      if (!keepsUp(follower, now, this.#state)) return false;
+      if (isr.includes(id)) return true;
       const isPastStart = follower.endOffset >= Math.max(this.#highWatermark, this.startOffset);
       return isPastStart && isAlive({ id, epoch: follower.brokerEpoch });
     });

@@ -128,6 +128,20 @@ test('after a long silence, a follower has 30 seconds for the next message', () 
   );
 });
 
+test('a silent follower stays out of the ISR, although the commit cannot pass it', () => {
+  const log = new PartitionLog(createSharedDisk(createSharedMemory()), 'logs/t-0');
+  const full = { ...state, isr: [1, 2], minInsyncReplicas: 2 };
+  const leadership = new Leadership({ brokerId: 1, log, highWatermark: 0, moved: () => undefined }, full, 0);
+  leadership.hear(follower, 0, 0);
+  leadership.append(makeBatch('a'), { unixMs: 0, transaction: null });
+  assert.is(leadership.takeIsrReport(0, registrations(true)), null);
+  assert.equal(leadership.takeIsrReport(31_000, registrations(true))?.isr, [1]);
+  leadership.update({ ...full, partitionEpoch: 4, isr: [1] }, 31_000);
+  assert.is(leadership.takeIsrReport(32_000, registrations(true)), null);
+  leadership.hear(follower, 1, 90_000);
+  assert.equal(leadership.takeIsrReport(90_000, registrations(true))?.isr, [1, 2]);
+});
+
 test('a batch without a maximum timestamp is found by the time of its messages', () => {
   const log = new PartitionLog(createSharedDisk(createSharedMemory()), 'logs/t-0');
   const leadership = new Leadership({ brokerId: 1, log, highWatermark: 0, moved: () => undefined }, state, 0);
