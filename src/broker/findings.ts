@@ -1,6 +1,6 @@
 /**
  * What Apache Kafka refuses and Conclave accepts by default. With `strict`, a broker refuses it too. Otherwise it
- * reports a finding, once for each rule and client.
+ * reports a finding, once for each rule and client. The option `advice` adds findings about what Kafka allows.
  */
 import type { RequestHeader } from '../kafka/protocol/frames.js';
 
@@ -9,7 +9,7 @@ export interface Finding {
   readonly rule: string;
   /** Null: the client has not named itself. */
   readonly clientId: string | null;
-  /** What the client did the first time, and what Apache Kafka does then. */
+  /** What the client did the first time, and what Apache Kafka does then, or what to do instead. */
   readonly message: string;
 }
 
@@ -20,9 +20,9 @@ export class Findings {
   readonly #known = new Map<string, Finding>();
   onNew: (finding: Finding) => void = () => undefined;
 
-  /** `describe` is called only for a new finding. */
-  add(rule: string, clientId: string | null, describe: () => string): void {
-    const key = `${rule} ${clientId ?? ''}`;
+  /** `describe` is called only for a new finding. `subject`: a rule is reported once for each. */
+  add(rule: string, clientId: string | null, describe: () => string, subject = clientId): void {
+    const key = `${rule} ${subject ?? ''}`;
     if (this.#known.has(key) || this.#known.size >= MAX_FINDINGS) return;
     const finding = { rule, clientId, message: describe() };
     this.#known.set(key, finding);
@@ -50,10 +50,10 @@ interface CheckedRequest {
 export function refusesLikeKafka({ broker, header }: CheckedRequest, rule: string, describe: () => string): boolean {
   if (broker.options.strict) return true;
   const { clientId } = header;
-  broker.findings.add(
-    rule,
-    clientId,
-    () => `${clientId ? `client ${clientId}` : 'a client without an id'} ${describe()}`,
-  );
+  broker.findings.add(rule, clientId, () => `${nameClient(clientId)} ${describe()}`);
   return false;
+}
+
+export function nameClient(clientId: string | null): string {
+  return clientId ? `client ${clientId}` : 'a client without an id';
 }

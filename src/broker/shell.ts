@@ -30,6 +30,8 @@ export interface BrokerOptions {
   readonly keepsTopics?: boolean;
   /** Refuses what Apache Kafka refuses by default. */
   readonly strict: boolean;
+  /** Watches for habits of clients that harm in production. */
+  readonly advice?: boolean;
   /** Null: clients may do everything. */
   readonly authorization: AuthorizationConfig | null;
 }
