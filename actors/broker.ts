@@ -127,6 +127,7 @@ class BrokerActor implements BrokerControl {
     });
     const host = context.port('host');
     this.#broker.findings.onNew = (finding) => host.postMessage(finding);
+    this.#broker.sightings.onNew = (sighting) => host.postMessage(sighting);
     host.on('message', ({ id, life, nodePort, storePort }: NodePorts) => {
       this.#store.attachNode(id, life, nodePort, storePort);
     });
@@ -203,8 +204,8 @@ class BrokerActor implements BrokerControl {
     await new Promise<void>((resolve) => {
       this.#broker.awaitImage(() => this.#broker.imageIndex >= index, resolve);
     });
-    const { traffic, quotas, findings } = this.#broker;
-    for (const part of [traffic, quotas, findings, this.#consumers]) part.reset();
+    const { traffic, quotas, findings, sightings } = this.#broker;
+    for (const part of [traffic, quotas, findings, sightings, this.#consumers]) part.reset();
   }
 
   problems(): readonly string[] {

@@ -29,6 +29,7 @@ import { Replica } from './replication/replica.js';
 import { ReplicationThrottle } from './replication/replication-throttle.js';
 import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
 import type { BrokerOptions, BrokerShell } from './shell.js';
+import { Sightings } from './sightings.js';
 import { TopicDefaults } from './topic-defaults.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
@@ -63,6 +64,7 @@ export class Broker {
   readonly coordinators = new Coordinators(this);
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
+  readonly sightings = new Sightings(this);
   readonly fetchSessions: FetchSessions;
   readonly #throttle: ReplicationThrottle;
   /** By the id of a consumer group without members: joins that are waiting for others. */

@@ -7,6 +7,7 @@ import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:wor
 import { must } from '../assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../broker/endpoints.js';
 import type { Finding } from '../broker/findings.js';
+import type { Sighting } from '../broker/sightings.js';
 import { wipeLogs } from '../broker/log/checkpoints.js';
 import type {
   BrokerConfig,
@@ -51,7 +52,7 @@ export interface BrokerHostOptions {
   readonly others: () => Iterable<BrokerHost>;
   readonly faultsTo: (id: number) => BrokerLinkFaults;
   readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect'>;
-  readonly found: (finding: Finding) => void;
+  readonly found: (found: Finding | Sighting) => void;
 }
 
 export class BrokerHost {
@@ -249,7 +250,7 @@ export class BrokerHost {
     while (this.#channel !== null) {
       const received = receiveMessageOnPort(this.#channel);
       if (received === undefined) return;
-      this.#options.found(received.message as Finding);
+      this.#options.found(received.message as Finding | Sighting);
     }
   }
 

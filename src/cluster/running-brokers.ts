@@ -11,6 +11,7 @@ import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, type Wait } from '../store/options.js';
 import { integer, textOption } from '../store/start-options.js';
 import { callerDeadline, endsBy } from '../store/waiting.js';
+import { Advisor } from './advisor.js';
 import { BrokerHost } from './broker-host.js';
 import { BrokerLinks } from './broker-links.js';
 import { MAX_RUNNING_BROKERS } from './broker-options.js';
@@ -44,6 +45,7 @@ export class RunningBrokers {
   readonly #places = new Map<number, { readonly place: number; readonly plan: BrokerPlan }>();
   readonly #links = new BrokerLinks();
   readonly #findings = new Findings();
+  readonly #advisor = new Advisor(this.#findings, () => 0);
   readonly disturbances = new ClientDisturbances(() => [...this.#hosts.values()]);
   /** The starts and stops in progress. */
   readonly #transitions = new Set<Promise<unknown>>();
@@ -93,6 +95,7 @@ export class RunningBrokers {
 
   findings(): Finding[] {
     for (const host of this.#hosts.values()) host.takeFindings();
+    this.#advisor.conclude();
     return this.#findings.list();
   }
 
@@ -221,6 +224,7 @@ export class RunningBrokers {
     await Promise.all(hosts.map((host) => host.completeReset(index)));
     for (const host of hosts) host.takeFindings();
     this.#findings.reset();
+    this.#advisor.reset();
   }
 
   /**
@@ -270,7 +274,10 @@ export class RunningBrokers {
       callTimeoutMs: proposalTimeoutMs,
       others: () => this.#hosts.values(),
       disturbances: this.disturbances,
-      found: ({ rule, clientId, message }) => this.#findings.add(rule, clientId, () => message),
+      found: (found) => {
+        if ('kind' in found) this.#advisor.see(found);
+        else this.#findings.add(found.rule, found.clientId, () => found.message);
+      },
       faultsTo: (other) => this.#links.faultsBetween(id, other),
       config: {
         listeners,
