@@ -84,13 +84,21 @@ function isWhole(segments: readonly Segment[], place: number, expected: LogBound
   if (next !== undefined) {
     const [first] = next.batchesFrom(0);
     const isJoined = segment.endOffset === next.baseOffset && (first === undefined || mayFollow(first, segment));
-    return isJoined && isComplete(segment);
+    return isJoined && isComplete(segment) && !hasOtherEpoch(segment, expected);
   }
   if (!isComplete(segment) && readableIn(segments, place, null).some(({ position }) => position >= segment.bytes))
     return false;
   if (expected === null || expected.endOffset <= segment.baseOffset) return true;
   const [last] = segment.batchesFrom(expected.endOffset - 1);
   return last?.lastOffset === expected.endOffset - 1 && last.leaderEpoch === expected.lastEpoch;
+}
+
+/** An older copy may be longer than the log that was recorded. Compaction may have removed the last recorded batch. */
+function hasOtherEpoch(segment: Segment, expected: LogBounds | null): boolean {
+  if (expected === null || expected.endOffset <= segment.baseOffset || expected.endOffset > segment.endOffset)
+    return false;
+  const [last] = segment.batchesFrom(expected.endOffset - 1);
+  return last !== undefined && last.baseOffset < expected.endOffset && last.leaderEpoch !== expected.lastEpoch;
 }
 
 function countReadable(

@@ -235,6 +235,19 @@ test('whichever bit changes, the log is known as damaged, and a rescue keeps onl
   }
 });
 
+test('an older copy is known as damaged, even if it is longer than the log that it replaces', () => {
+  const disk = newDisk();
+  write(new PartitionLog(disk, FOLDER), ...['a', 'b', 'c', 'd', 'e', 'f', 'g'].map((content) => ({ content })));
+  for (let endOffset = 1; endOffset <= 7; endOffset += 1) {
+    const isDamaged = (lastEpoch: number): boolean => {
+      const options = { isCompacted: false, verifiesAll: false, willShrink: () => undefined };
+      const expected = { startOffset: 0, endOffset, lastEpoch };
+      return new PartitionLog(disk, FOLDER, { ...options, expected }).damage !== null;
+    };
+    assert.equal([1, 2].map(isDamaged), [false, true], `the checkpoint ends at ${endOffset}`);
+  }
+});
+
 test('an older segment is verified when it is first read, and only then', () => {
   const disk = new FaultyDisk();
   write(new PartitionLog(disk, FOLDER), ...['a', 'b', 'c', 'd'].map((content) => ({ content })));
