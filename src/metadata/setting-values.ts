@@ -29,7 +29,7 @@ const REPLICA = /^\d{1,10}:\d{1,10}$/;
 const VERSION = /^\d{1,3}(\.\d{1,3}){1,3}(-IV\d{1,3})?$/;
 
 /** Returns the canonical text of the value, or undefined if the text is not allowed. Surrounding spaces are ignored. */
-export function canonicalText(rule: ValueRule, text: string): string | undefined {
+export function canonicalText(rule: ValueRule, text: string, keepsRepeats = false): string | undefined {
   if (text.length > MAX_SETTING_LENGTH) return undefined;
   const trimmed = text.trim();
   switch (rule.type) {
@@ -44,7 +44,7 @@ export function canonicalText(rule: ValueRule, text: string): string | undefined
       return rule.choices.includes(trimmed) ? trimmed : undefined;
     case 'list':
     case 'replicas':
-      return list(rule, elementsOf(trimmed));
+      return list(rule, elementsOf(trimmed, keepsRepeats));
     case 'version':
       return VERSION.test(trimmed) ? trimmed : undefined;
     default:
@@ -80,10 +80,11 @@ export function isList(rule: ValueRule): boolean {
   return rule.type === 'list' || rule.type === 'replicas';
 }
 
-/** The distinct elements in their original order. */
-export function elementsOf(text: string): string[] {
+/** The elements in their original order. */
+export function elementsOf(text: string, keepsRepeats = false): string[] {
   if (text.trim() === '') return [];
-  return [...new Set(text.split(',').map((element) => element.trim()))];
+  const elements = text.split(',').map((element) => element.trim());
+  return keepsRepeats ? elements : [...new Set(elements)];
 }
 
 function wholeNumber(rule: ValueRule & { type: 'int' | 'long' }, text: string): string | undefined {

@@ -7,7 +7,7 @@ import { NEWEST_RULES } from '../rules.js';
 import type { InputReader } from './input-reader.js';
 import type { ConfigChange, TopicConfig, TypedField } from './model.js';
 import { defaultTopicConfig } from './model.js';
-import { allowedValues, canonicalText, elementsOf, isList } from './setting-values.js';
+import { allowedValues, canonicalText, elementsOf, isList, type ValueRule } from './setting-values.js';
 import {
   findSetting,
   RULES_OF_KAFKA_4_4,
@@ -178,7 +178,7 @@ function putGiven(config: TopicConfig, name: string, input: InputReader, rules: 
   const { rule } = setting;
   const wanted = typeof input.value(name) === 'string' ? allowedValues(rule) : 'a text';
   const text = input.text(name, wanted, (given) => canonicalText(rule, given) !== undefined);
-  put(config, name, canonicalText(rule, text) ?? setting.default, rules);
+  put(config, name, canonicalText(rule, text, keepsRepeats(rule, rules)) ?? setting.default, rules);
 }
 
 function alterSetting(config: TopicConfig, key: string, change: InputReader, rules: number): void {
@@ -194,19 +194,28 @@ function alterSetting(config: TopicConfig, key: string, change: InputReader, rul
   }
   if (op !== 'set' && !isList(setting.rule)) change.complain(`${key} is not a list: it can only be set or deleted`);
   const value = change.text('value', `a text, since ${key} is to change`, () => true);
-  const text = op === 'set' ? value : withElements(settingText(config, key), op === 'append', elementsOf(value));
-  const canonical = canonicalText(setting.rule, text);
+  const mayRepeat = keepsRepeats(setting.rule, rules);
+  const [current, elements] = [elementsOf(settingText(config, key), mayRepeat), elementsOf(value, mayRepeat)];
+  const text = op === 'set' ? value : withElements(current, op === 'append', elements);
+  const canonical = canonicalText(setting.rule, text, mayRepeat);
   if (canonical === undefined) change.report(key, allowedValues(setting.rule), text);
   else put(config, key, canonical, rules);
 }
 
-/** Each element occurs only once in a list. */
-function withElements(text: string, isAppended: boolean, elements: readonly string[]): string {
-  const current = elementsOf(text);
-  const next = isAppended
-    ? new Set([...current, ...elements])
-    : current.filter((element) => !elements.includes(element));
-  return [...next].join(',');
+/** Kafka removes repeated elements from its other lists. */
+function keepsRepeats({ type }: ValueRule, rules: number): boolean {
+  return type === 'replicas' && rules >= 11;
+}
+
+/** As in Kafka, only a missing element is appended, and only its first occurrence is subtracted. */
+function withElements(current: readonly string[], isAppended: boolean, elements: readonly string[]): string {
+  const next = [...current];
+  for (const element of elements) {
+    const place = next.indexOf(element);
+    if (isAppended && place === -1) next.push(element);
+    if (!isAppended && place !== -1) next.splice(place, 1);
+  }
+  return next.join(',');
 }
 
 function put(config: TopicConfig, name: string, canonical: string, rules: number): void {

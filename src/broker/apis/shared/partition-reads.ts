@@ -132,6 +132,10 @@ export function carryOut(context: RequestContext, read: PlannedRead, isCommitted
   const records = extent === undefined || bytes === 0 ? NOTHING : broker.logs.attempt(replica, () => readLog(extent));
   if (records === undefined) return refusalOf(context, { ...read, errorCode: broker.logs.errorOf(replica) });
   const listsAborted = isCommitted && diverging === undefined && read.isCrowdedOut !== true;
+  const aborted =
+    !listsAborted || fetchOffset >= stableEnd
+      ? []
+      : log.transactions.abortedWithin(fetchOffset, endOfBatches(records, fetchOffset));
   return {
     partitionIndex: partition,
     errorCode: ErrorCode.NONE,
@@ -139,9 +143,7 @@ export function carryOut(context: RequestContext, read: PlannedRead, isCommitted
     lastStableOffset: stableEnd,
     logStartOffset: log.startOffset,
     divergingEpoch: diverging ?? null,
-    abortedTransactions: listsAborted
-      ? log.transactions.abortedWithin(fetchOffset, endOfBatches(records, fetchOffset))
-      : null,
+    abortedTransactions: listsAborted ? aborted : null,
     records,
   };
 }
