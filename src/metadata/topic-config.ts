@@ -209,12 +209,9 @@ function keepsRepeats({ type }: ValueRule, rules: number): boolean {
 
 /** As in Kafka, only a missing element is appended, and only its first occurrence is subtracted. */
 function withElements(current: readonly string[], isAppended: boolean, elements: readonly string[]): string {
-  const next = [...current];
-  for (const element of elements) {
-    const place = next.indexOf(element);
-    if (isAppended && place === -1) next.push(element);
-    if (!isAppended && place !== -1) next.splice(place, 1);
-  }
+  const [next, known] = [[...current], new Set(current)];
+  if (isAppended) return [...next, ...new Set(elements.filter((element) => !known.has(element)))].join(',');
+  for (const element of elements) if (next.includes(element)) next.splice(next.indexOf(element), 1);
   return next.join(',');
 }
 
