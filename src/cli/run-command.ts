@@ -19,7 +19,7 @@ export interface RunRequest {
   variables: readonly string[];
 }
 
-export const RUN_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, hasFreePorts: true };
+export const RUN_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, hasFreePorts: true, hasAdvice: true };
 
 const RUN_HELP = `
 Examples:

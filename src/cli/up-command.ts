@@ -56,6 +56,7 @@ export interface ClusterRequest extends UpWork {
   /** The nodes whose files are deleted before they start. */
   wipe: number[];
   strict: boolean;
+  advice: boolean;
   /** Null: Kafka clients connect without TLS and passwords. */
   security: SecurityFiles | null;
 }
@@ -79,6 +80,7 @@ export interface ClusterDefaults {
   readonly hasSample: boolean;
   /** For the brokers and for HTTP. */
   readonly hasFreePorts: boolean;
+  readonly hasAdvice?: boolean;
 }
 
 export const UP_DEFAULTS: ClusterDefaults = { brokers: 6, hasSample: true, hasFreePorts: false };
@@ -137,7 +139,11 @@ export function upCommand(ask: (request: UpRequest | UpEtcdRequest) => void): Co
 
 /** Adds the options that describe a cluster. `clusterRequest` reads their values. */
 export function addClusterOptions(command: Command, defaults: ClusterDefaults): Command {
-  return addSecurityOptions(addEmbeddedOptions(addBrokerConfigOptions(addWorkOptions(command, defaults))));
+  addEmbeddedOptions(addBrokerConfigOptions(addWorkOptions(command, defaults)));
+  const habits = 'habits of clients that harm in production, such as acks=1';
+  if (defaults.hasAdvice === true) command.option('--no-advice', `do not report ${habits}`);
+  else command.option('--advice', `report ${habits}`);
+  return addSecurityOptions(command);
 }
 
 function addWorkOptions(command: Command, { brokers, hasSample, hasFreePorts }: ClusterDefaults): Command {
@@ -201,8 +207,8 @@ export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
   const work = workOf(options);
   if (data === null && options.durability !== undefined) throw usageError('--durability requires --data');
   if (data === null && wipe.length > 0) throw usageError('--wipe requires --data');
-  const [strict, security] = [options.strict === true, securityFiles(options)];
-  return { ...work, nodes, data, durability, wipe, strict, security };
+  const [strict, advice, security] = [options.strict === true, options.advice === true, securityFiles(options)];
+  return { ...work, nodes, data, durability, wipe, strict, advice, security };
 }
 
 function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
@@ -216,7 +222,8 @@ function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
   if (securityFiles(options) !== null) {
     throw usageError('--tls-cert, --tls-key and --sasl-users are for brokers, and none runs with --engine etcd');
   }
-  const ofBrokers = options.strict === true ? '--strict' : givenFlag(options, BROKER_FLAGS);
+  const check = (['strict', 'advice'] as const).find((flag) => options[flag] === true);
+  const ofBrokers = check === undefined ? givenFlag(options, BROKER_FLAGS) : `--${check}`;
   if (ofBrokers !== undefined) throw usageError(`${ofBrokers} is for brokers, and none runs with --engine etcd`);
   return { command: 'up etcd', ...workOf(options), output: options.output, etcd: etcdTarget(options) };
 }
@@ -251,6 +258,7 @@ interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
 export interface ParsedClusterOptions
   extends Pick<ClusterRequest, 'brokerOffset' | 'wipe'>, ParsedSecurityOptions, BrokerConfigOptions {
   strict?: boolean;
+  advice?: boolean;
   nodes?: number;
   brokers?: number;
   topics?: string;

@@ -181,7 +181,8 @@ async function start<Result>(
   };
   try {
     const startedAtMs = performance.now();
-    const brokers = { count: 0, strict: options.strict, ...security, config: config.settings, onWarning };
+    const { strict, advice } = options;
+    const brokers = { count: 0, strict, advice, ...security, config: config.settings, onWarning };
     // The warnings come at once, so the spinner begins after them.
     const starting = startCluster({ ...clusterOptions(options, log, wait.signal), brokers });
     progress.begin(startingText(options));

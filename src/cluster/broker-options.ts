@@ -69,6 +69,12 @@ export interface BrokerOptions {
    */
   strict?: boolean;
   /**
+   * `cluster.findings()` also lists what Kafka allows, but what harms in production: one key in several partitions,
+   * mixed subscriptions in a group, a producer for each message, repeated rebalances, and weak acknowledgements.
+   * Default: false.
+   */
+  advice?: boolean;
+  /**
    * Settings of Kafka's brokers under their own names, such as `{ 'log.retention.hours': 1 }`, or a list with those of
    * each broker. Each takes effect, is named in a warning as not needed, or is refused. A limit that is given here is
    * enforced even without `strict`.
@@ -112,6 +118,7 @@ const NAMES = Object.keys({
   defaultReplicationFactor: true,
   initialRebalanceDelayMs: true,
   strict: true,
+  advice: true,
   config: true,
   onWarning: true,
 } satisfies Record<keyof BrokerOptions, true>);
@@ -215,6 +222,7 @@ function sharedOptions(
     autoCreateTopics: agreed('autoCreateTopics', flag('autoCreateTopics', true), creates, given.flag(creates)),
     keepsTopics: given.flag('delete.topic.enable') === false,
     strict: flag('strict', false),
+    advice: flag('advice', false),
     defaultPartitions: number('defaultPartitions', 'num.partitions', 1, [1, MAX_PARTITIONS]),
     defaultReplicationFactor: number('defaultReplicationFactor', 'default.replication.factor', 3, [
       1,

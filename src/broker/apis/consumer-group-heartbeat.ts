@@ -10,6 +10,7 @@ import { MAX_PARTITIONS_PER_TOPIC } from '../../metadata/limits.js';
 import { HEARTBEAT_INTERVAL, SESSION_TIMEOUT } from '../changing-settings.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
+import { noteEpoch } from './shared/advice.js';
 import { isWrongCoordinator } from './shared/brokers.js';
 import { groupTime } from './shared/group-configs.js';
 import { callAsMember, callWithClaims, type Callback } from './shared/groups.js';
@@ -50,11 +51,12 @@ export const consumerGroupHeartbeatHandler = defineHandler({
         else if (result === null) respond({ errorCode, errorMessage: error?.message ?? null });
         else {
           const { memberEpoch, assignment } = result;
-          respond({
+          const response = {
             ...{ errorCode, memberId, memberEpoch },
             heartbeatIntervalMs: memberEpoch < 0 ? 0 : groupTime(broker, request.groupId, HEARTBEAT_INTERVAL),
             assignment: assignment === null ? null : { topicPartitions: assignment },
-          });
+          };
+          noteEpoch(exchange, request.groupId, memberEpoch, () => respond(response));
         }
       },
     );

@@ -14,6 +14,7 @@ import { brokerSetting } from '../broker-settings.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
+import { noteJoin } from './shared/advice.js';
 import { callAsMember, callWithClaims, groupErrorOf, instanceOf, refuseGroup, type Callback } from './shared/groups.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { isMadeHere, makeMemberId, senderOf } from './shared/member-ids.js';
@@ -51,6 +52,7 @@ export const joinGroupHandler = defineHandler({
     }
     const goOn = (): void => {
       join(exchange, call, (errorCode, joined) => {
+        if (joined !== null && request.protocolType === 'consumer') noteJoin(exchange, request.groupId, joined);
         if (joined === null)
           refuse(errorCode, errorCode === ErrorCode.REBALANCE_IN_PROGRESS ? memberId : request.memberId);
         else respond({ errorCode, protocolType: request.protocolType, ...responseOf(joined, header.version) });

@@ -18,6 +18,7 @@ import { refusesLikeKafka } from '../findings.js';
 import { takeIn, type Refusal } from '../log/intake.js';
 import type { Appended } from '../replication/leadership.js';
 import { Operation } from '../security/access-rules.js';
+import { noteWrite } from './shared/advice.js';
 import { confirmBatch, needsConfirmation } from './shared/first-batches.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { currentLeaderOf, endpointsFor } from './shared/leader-hints.js';
@@ -310,6 +311,7 @@ function append(
   const { endOffset } = log;
   const appended = broker.logs.attempt(replica, () => leadership.append(batch, { unixMs, transaction }));
   countWritten(broker, replica, log.endOffset - endOffset, batch.length);
+  if (log.endOffset > endOffset) noteWrite(exchange, request.acks, state, batch);
   if (appended === undefined) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
   return typeof appended === 'number' ? { errorCode: appended } : appended;
 }
