@@ -14,7 +14,7 @@ import { admit } from '../src/broker/connection/admission.js';
 import { ClientConnection, type ClientSocket, type HandleFrame } from '../src/broker/connection/connection.js';
 import { ConsumerRequests } from '../src/broker/connection/consumer-requests.js';
 import { dispatch, type ReceivedRequest } from '../src/broker/connection/dispatch.js';
-import { DisturbedClients } from '../src/broker/connection/disturbance.js';
+import { DisturbedClients, type DisturbedConnection, type Handle } from '../src/broker/connection/disturbance.js';
 import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
 import { SaslSession } from '../src/broker/connection/sasl-session.js';
 import { CopyRecords } from '../src/broker/copy-records.js';
@@ -28,6 +28,7 @@ import type {
   ConsumerActivity,
   CopiedMessage,
   Disturbance,
+  FaultReply,
   Listener,
   LogEnd,
   NamedPartition,
@@ -58,6 +59,8 @@ const AUTHENTICATION_TIMEOUT_MS = 10_000;
 /** Kafka's default of `connection.failed.authentication.delay.ms`. It slows down clients that guess passwords. */
 const REFUSAL_DELAY_MS = 100;
 const SALT_BYTES = 16;
+/** This much of its incarnation id tells the connections of a broker's lives apart. */
+const LIFE_DIGITS = 8;
 /** The pause after a turn that threw. */
 const FLUSH_RETRY_MS = 100;
 
@@ -86,7 +89,8 @@ class BrokerActor implements BrokerControl {
   readonly #broker: Broker;
   readonly #servers: SocketServer[] = [];
   readonly #brokers = new Map<number, PeerPort>();
-  readonly #clients = new DisturbedClients();
+  readonly #clients: DisturbedClients;
+  readonly #dispatch: Handle = (request, respond) => dispatch(this.#broker, request, respond);
   readonly #copies: CopyRecords;
   readonly #consumers: ConsumerRequests;
   readonly #deadlines = createDeadlines<'flush'>(() => {
@@ -101,6 +105,7 @@ class BrokerActor implements BrokerControl {
   /** Counts the resets of the cluster. */
   #resets = 0;
   #isFlushing = false;
+  #connections = 0;
 
   constructor(context: ActorContext<BrokerConfig>) {
     this.#context = context;
@@ -128,8 +133,10 @@ class BrokerActor implements BrokerControl {
     const host = context.port('host');
     this.#broker.findings.onNew = (finding) => host.postMessage(finding);
     this.#broker.sightings.onNew = (sighting) => host.postMessage(sighting);
-    host.on('message', ({ id, life, nodePort, storePort }: NodePorts) => {
-      this.#store.attachNode(id, life, nodePort, storePort);
+    this.#clients = new DisturbedClients(this.#broker, (notice) => host.postMessage(notice));
+    host.on('message', (message: NodePorts | FaultReply) => {
+      if ('ticket' in message) this.#input(() => this.#clients.hearHost(message));
+      else this.#store.attachNode(message.id, message.life, message.nodePort, message.storePort);
     });
   }
 
@@ -195,15 +202,19 @@ class BrokerActor implements BrokerControl {
 
   prepareReset(): Promise<boolean> {
     this.#resets += 1;
-    this.#input(() => this.#clients.endDelays());
+    this.#input(() => this.#clients.releaseAll());
     for (const joins of this.#broker.gatheredJoins.values()) for (const join of joins.splice(0)) this.#input(join);
     return this.#store.drain(this.#broker.options.id);
   }
 
-  async completeReset(index: number): Promise<void> {
-    await new Promise<void>((resolve) => {
+  reach(index: number): Promise<void> {
+    return new Promise((resolve) => {
       this.#broker.awaitImage(() => this.#broker.imageIndex >= index, resolve);
     });
+  }
+
+  async completeReset(index: number): Promise<void> {
+    await this.reach(index);
     const { traffic, quotas, findings, sightings } = this.#broker;
     for (const part of [traffic, quotas, findings, sightings, this.#consumers]) part.reset();
   }
@@ -237,8 +248,9 @@ class BrokerActor implements BrokerControl {
     this.#clients.disturb(disturbances, isRecording);
   }
 
-  takeRecord(): readonly ClientRequest[] {
-    return this.#clients.takeRecord();
+  takeRecord(isLast: boolean): readonly ClientRequest[] {
+    if (isLast) this.#guard.close();
+    return this.#clients.takeRecord(isLast);
   }
 
   attachBroker(id: number, port: MessagePort | null, delayMs: number, endpoints: readonly Endpoint[]): void {
@@ -329,11 +341,18 @@ class BrokerActor implements BrokerControl {
       if (this.#resets <= resetsAtClose) this.#guard.run(fail, work);
     };
     const broker = this.#broker;
+    const client: DisturbedConnection = {
+      id: `${broker.options.id}-${broker.options.incarnationId.slice(0, LIFE_DIGITS)}-${(this.#connections += 1)}`,
+      get isClosed() {
+        return !socket.writable;
+      },
+      close,
+    };
     const certificate = users === null ? certificateOf(socket) : null;
     let subject: string | null = null;
     const handleFrame: HandleFrame = (frame, send) => {
       if (certificate !== null) subject ??= subjectOf(certificate);
-      this.#handle(socket, admit(broker, frame, { ...peer, session, subject }), send, close);
+      this.#handle(socket, admit(broker, frame, { ...peer, session, subject }), send, client);
     };
     const session =
       users === null
@@ -378,7 +397,7 @@ class BrokerActor implements BrokerControl {
     socket: Socket,
     request: ReceivedRequest,
     send: Parameters<HandleFrame>[1],
-    close: (reason: string) => void,
+    client: DisturbedConnection,
   ): void {
     const respond = (response: object): void => {
       if (!socket.destroyed) this.#consumers.responded(socket, request);
@@ -389,11 +408,11 @@ class BrokerActor implements BrokerControl {
       // As in Kafka, an error closes the connection, since the client learns of it in no other way.
       const error = findProduceError(response);
       if (error === null) send([]);
-      else close(error);
+      else client.close(error);
     };
     this.#flushSoon();
     if (!socket.destroyed) this.#consumers.received(socket, request);
-    this.#clients.dispatch(this.#broker, request, this.#guard.bind(respond));
+    this.#clients.receive(request, client, this.#dispatch, this.#guard.bind(respond));
   }
 
   #logClosed(socket: Socket, reason: string): void {

@@ -76,20 +76,48 @@ export interface BrokerCounts extends BrokerTraffic {
   readonly thread: ThreadUsage;
 }
 
-/** What shall happen to some requests of clients. */
+/** What shall happen to some requests of clients. See `RequestFault`. A selector that is null selects all. */
 export interface Disturbance {
-  /** Null: any. */
-  readonly api: string | null;
+  readonly id: number;
+  readonly apis: readonly string[] | null;
+  readonly clientId: string | null;
+  readonly group: string | null;
+  readonly transactionalId: string | null;
   readonly topic: string | null;
   readonly partition: number | null;
-  /** Null: no error, the request is only late. */
-  readonly errorCode: number | null;
+  readonly offset: number | null;
+  /** The host decides about each selected request. */
+  readonly asks: boolean;
+  /** Each request that is hit waits for the host. */
+  readonly holds: boolean;
   readonly delayMs: number;
-  /** How many requests are still to be disturbed. All brokers share this memory. */
-  readonly left: Int32Array;
+  readonly errorCode: number | null;
+  readonly disconnects: boolean;
+  /** Null: it depends on the error. */
+  readonly afterEffect: boolean | null;
+  readonly endFetchAt: number | null;
+  readonly durationMs: number | null;
+  /** All brokers share this memory. See `connection/fault-counts.ts`. */
+  readonly counts: BigInt64Array;
 }
 
-export interface ClientRequest {
+/** What a broker tells the host about a fault. A request with a `ticket` waits for a `FaultReply`. */
+export type FaultNotice =
+  | {
+      readonly kind: 'asked' | 'firedFirst' | 'fired';
+      readonly fault: number;
+      readonly ticket: number | null;
+      readonly request: CaughtRequest;
+    }
+  | { readonly kind: 'answered'; readonly fault: number };
+
+export interface FaultReply {
+  readonly ticket: number;
+  /** The verdict about a request for which the broker has asked. */
+  readonly isWanted: boolean;
+}
+
+export interface ArrivedRequest {
   /** Milliseconds since 1970. */
   readonly at: number;
   readonly broker: number;
@@ -97,10 +125,62 @@ export interface ClientRequest {
   readonly api: string;
   readonly version: number;
   readonly clientId: string | null;
+  /** Identifies the connection in the whole cluster. */
+  readonly connection: string;
   /** The request with Kafka's names of its fields. Bytes are replaced by their number. */
   readonly request: Readonly<Record<string, unknown>>;
-  /** Null: the client wanted none. */
+}
+
+/** A request that a fault has selected. */
+export interface CaughtRequest extends ArrivedRequest {
+  /** Those that the fault selects. */
+  readonly partitions: readonly CaughtPartition[];
+}
+
+export interface CaughtPartition extends NamedPartition {
+  /** Where a Produce would write, where a Fetch reads, or what is committed. Null: another API, or another leader. */
+  readonly offset: number | null;
+  /** The number of messages in a Produce. Otherwise 0. */
+  readonly count: number;
+}
+
+/** A request in a record. */
+export interface ClientRequest extends ArrivedRequest {
+  /** Null: the client wanted none, or the connection was closed before there was one. */
   readonly answer: Readonly<Record<string, unknown>> | null;
+  readonly answeredAt: number;
+  /** The id of the fault that hit it. */
+  readonly fault: number | null;
+  /** The connection was closed first, so the client has not received `answer`. */
+  readonly closed: boolean;
+  /** Kafka's name of the first error that the client has received in the answer. */
+  readonly error: string | null;
+  /** Only a Produce has some. */
+  readonly batches: readonly RecordedBatch[];
+  /** Only a Fetch has some. */
+  readonly delivered: readonly DeliveredRange[];
+  /** Only OffsetCommit and TxnOffsetCommit have some. */
+  readonly commits: readonly (NamedPartition & { readonly offset: number; readonly error: string | null })[];
+}
+
+export interface RecordedBatch extends NamedPartition {
+  /** -1: the producer is not idempotent. */
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  readonly sequence: number;
+  readonly count: number;
+  /** One for the key and value of each message. Empty if they cannot be read, or the record has too many. */
+  readonly digests: readonly string[];
+  /** Where the leader has written it, even if the client has not learned that. Null: nowhere, or it is not known. */
+  readonly offset: number | null;
+  /** The error that the client has received for it. */
+  readonly error: string | null;
+}
+
+/** The offsets of the messages in a response, without `to` itself. */
+export interface DeliveredRange extends NamedPartition {
+  readonly from: number;
+  readonly to: number;
 }
 
 export interface LogEnd extends NamedPartition {
@@ -132,6 +212,8 @@ export interface BrokerControl {
   prepareReset(): Promise<boolean>;
   /** Resolves once the broker knows the metadata up to the index of the reset, and has cleared its counters. */
   completeReset(index: number): Promise<void>;
+  /** Resolves once the broker knows the metadata up to this index. */
+  reach(index: number): Promise<void>;
   /** Sentences for the status. */
   problems(): readonly string[];
   consumerActivity(): ConsumerActivity;
@@ -151,6 +233,7 @@ export interface BrokerControl {
   exchange(request: Uint8Array): Promise<Uint8Array>;
   /** Replaces the disturbances that were set before. */
   disturb(disturbances: readonly Disturbance[], isRecording: boolean): void;
-  takeRecord(): readonly ClientRequest[];
+  /** `isLast`: the broker is about to be ended. It does nothing more, so that its record is complete. */
+  takeRecord(isLast: boolean): readonly ClientRequest[];
   stop(): void;
 }

@@ -42,7 +42,7 @@ const REQUEST_COLUMNS: readonly Column<ClientRequest>[] = [
 
 const DISTURBANCE_COLUMNS: readonly Column<Disturbance>[] = [
   { heading: 'ID', text: ({ id }) => id },
-  { heading: 'API', text: ({ api }) => api ?? '-' },
+  { heading: 'API', text: ({ api = '-' }) => [api].flat().join(',') },
   { heading: 'BROKER', text: ({ broker }) => broker ?? '-', align: 'right' },
   { heading: 'TOPIC', text: ({ topic }) => topic ?? '-' },
   { heading: 'PARTITION', text: ({ partition }) => partition ?? '-', align: 'right' },

@@ -16,6 +16,8 @@ import type {
   Disturbance,
   ConsumerActivity,
   CopiedMessage,
+  FaultNotice,
+  FaultReply,
   Listener,
   NamedPartition,
 } from '../broker/host-messages.js';
@@ -29,7 +31,7 @@ import type { ActorEnd } from '../runtime/task.js';
 import { createNodeDisk } from '../consensus/storage/node-disk.js';
 import { createSharedDisk } from '../consensus/storage/shared-disk.js';
 import type { BrokerLinkFaults } from './broker-links.js';
-import type { ClientDisturbances } from './disturbed-requests.js';
+import type { ClientDisturbances } from './client-disturbances.js';
 import type { BrokerMetrics } from './metrics.js';
 import type { NodeHost } from './node-host.js';
 
@@ -41,6 +43,9 @@ type HostedBrokerConfig = Omit<BrokerConfig, 'options'> & {
   readonly options: Omit<BrokerConfig['options'], 'incarnationId'>;
 };
 
+/** What a broker posts by itself. */
+type Told = Finding | Sighting | FaultNotice;
+
 export interface BrokerHostOptions {
   readonly system: ActorSystem;
   readonly nodes: ReadonlyMap<number, NodeHost>;
@@ -51,7 +56,7 @@ export interface BrokerHostOptions {
   /** The brokers to which a new life must be connected. */
   readonly others: () => Iterable<BrokerHost>;
   readonly faultsTo: (id: number) => BrokerLinkFaults;
-  readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect'>;
+  readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'hear' | 'loseBroker'>;
   readonly found: (found: Finding | Sighting) => void;
 }
 
@@ -59,7 +64,7 @@ export class BrokerHost {
   readonly id: number;
   readonly #options: BrokerHostOptions;
   #actor: Actor<BrokerControl> | null = null;
-  /** Carries the ports of nodes to the thread and its findings back, and closes with it. */
+  /** Carries the ports of nodes, findings, and the messages about faults. It closes with the thread. */
   #channel: MessagePort | null = null;
   /** From the first life on, they have the ports that it has got. */
   #listeners: readonly Listener[];
@@ -81,6 +86,8 @@ export class BrokerHost {
   readonly #exchanges = new Set<(error: ClusterError) => void>();
   /** Another broker tried to connect while this one was paused. */
   #hasMissedLinks = false;
+  /** What `disturb` got while the broker was paused. */
+  #missedFaults: Parameters<BrokerControl['disturb']> | null = null;
   /** Settles once the cluster knows that the previous life has ended. */
   #fenced: Promise<void> = Promise.resolve();
 
@@ -152,7 +159,7 @@ export class BrokerHost {
     this.#brokerEpoch = 0;
     this.#channel = channel.port1;
     for (const node of nodes.values()) this.attachNode(node);
-    channel.port1.on('message', this.#options.found);
+    channel.port1.on('message', (message: Told) => this.#hear(channel.port1, message));
     system.hold(channel.port1);
     const silent = new Promise<void>((resolve) => {
       channel.port1.once('close', resolve);
@@ -236,6 +243,18 @@ export class BrokerHost {
     await this.#running().call('completeReset', [index], this.#options.callTimeoutMs);
   }
 
+  /** Resolves once it knows the metadata up to this index, or does not serve any more. */
+  async reach(index: number): Promise<void> {
+    await this.#serving()
+      ?.call('reach', [index], this.#options.callTimeoutMs)
+      .catch((error: unknown) => this.#rethrowIfServing(error));
+  }
+
+  /** A broker that was ended or paused during a call learns what it has missed when it comes back. */
+  #rethrowIfServing(error: unknown): void {
+    if (this.isServing) throw error;
+  }
+
   /** Lines for the status. A broker that does not respond keeps its last ones. */
   async problems(timeoutMs: number): Promise<string[]> {
     const reported = await this.#serving()
@@ -250,8 +269,19 @@ export class BrokerHost {
     while (this.#channel !== null) {
       const received = receiveMessageOnPort(this.#channel);
       if (received === undefined) return;
-      this.#options.found(received.message as Finding | Sighting);
+      this.#hear(this.#channel, received.message as Told);
     }
+  }
+
+  #hear(channel: MessagePort, message: Told): void {
+    if (!('fault' in message)) {
+      this.#options.found(message);
+      return;
+    }
+    void this.#options.disturbances.hear(message).then((isWanted) => {
+      const ticket = 'ticket' in message ? message.ticket : null;
+      if (ticket !== null) channel.postMessage({ ticket, isWanted } satisfies FaultReply);
+    });
   }
 
   async consumerActivity(timeoutMs: number): Promise<ConsumerActivity> {
@@ -263,7 +293,7 @@ export class BrokerHost {
 
   /** Like kill -9. */
   async kill(): Promise<void> {
-    await this.#options.disturbances.collect(this);
+    await this.#options.disturbances.collect(this, true);
     await this.#actor?.kill();
     await this.#fenced;
   }
@@ -272,7 +302,7 @@ export class BrokerHost {
     const actor = this.#actor;
     if (actor === null) return;
     await this.#options.store.updateBroker(this.id, { status: 'draining' });
-    await this.#options.disturbances.collect(this);
+    await this.#options.disturbances.collect(this, true);
     await actor.stop(this.#options.callTimeoutMs);
     await this.#fenced;
   }
@@ -287,6 +317,7 @@ export class BrokerHost {
     this.#channel = null;
     this.#isReady = false;
     this.#hasJoined = false;
+    this.#options.disturbances.loseBroker(this.id);
     // A heartbeat that is answered after the fence would end it.
     for (const node of nodes.values()) node.detachBroker(life);
     // A thread that never registered must not remove the broker from its ISRs.
@@ -319,6 +350,7 @@ export class BrokerHost {
     this.#state = 'running';
     this.#actor.resume();
     if (this.#hasMissedLinks) this.#connectAll();
+    if (this.#missedFaults !== null) this.disturb(...this.#missedFaults).catch(() => undefined);
   }
 
   async metrics(timeoutMs: number): Promise<BrokerMetrics> {
@@ -366,13 +398,16 @@ export class BrokerHost {
   }
 
   async disturb(disturbances: readonly Disturbance[], isRecording: boolean): Promise<void> {
-    await this.#answering()?.call('disturb', [disturbances, isRecording], this.#options.callTimeoutMs);
+    this.#missedFaults = this.#state === 'paused' ? [disturbances, isRecording] : null;
+    await this.#answering()
+      ?.call('disturb', [disturbances, isRecording], this.#options.callTimeoutMs)
+      .catch((error: unknown) => this.#rethrowIfServing(error));
   }
 
-  async takeRecord(): Promise<readonly ClientRequest[]> {
+  async takeRecord(isLast: boolean): Promise<readonly ClientRequest[]> {
     return (
       (await this.#answering()
-        ?.call('takeRecord', [], this.#options.callTimeoutMs)
+        ?.call('takeRecord', [isLast], this.#options.callTimeoutMs)
         .catch(() => [])) ?? []
     );
   }

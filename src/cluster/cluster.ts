@@ -89,7 +89,7 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    */
   resetOffsets(groupId: string, options: OffsetReset): Promise<MovedOffset[]>;
   /**
-   * Answers the next requests of Kafka clients with an error, or late. For instance,
+   * Refuses, delays or holds the next requests of Kafka clients, or closes their connections. For instance,
    * `{ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: 2 }` refuses the next two writes.
    */
   disturbRequests(fault: RequestFault): Promise<DisturbedRequests>;
@@ -104,6 +104,26 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * broker. The choice holds whenever that broker runs, until `reset()`.
    */
   moveCoordinator(target: { group: string } | { transactionalId: string }, brokerId?: number): Promise<number>;
+  /**
+   * Makes another in-sync replica the leader of a partition, and resolves with its id once all running brokers know
+   * that. Default: the next running one. Rejects with `NotEnoughBrokers` if there is none.
+   */
+  moveLeader(place: { topic: string; partition: number }, brokerId?: number): Promise<number>;
+  /**
+   * Removes a member from its group, as the end of its session would, and resolves with its member id. `member`: a
+   * member id, an instance id or a client id. Default: the first member. Rejects with `GroupNotFound` or `UnknownMember`.
+   */
+  evictMember(groupId: string, member?: string): Promise<string>;
+  /**
+   * Makes the members of a group give up their partitions, as if other consumers came and went. Resolves once the group
+   * is stable again, or empty. The default timeout is 30 s. Rejects with `GroupNotFound` or `UnknownMember`.
+   */
+  rebalanceGroup(groupId: string, options?: Wait): Promise<void>;
+  /**
+   * Aborts the open transaction and fences its producer, as `transaction.timeout.ms` would. Resolves once its partitions
+   * have the outcome. Rejects with `InvalidArgument` if none is open.
+   */
+  expireTransaction(transactionalId: string): Promise<void>;
   /** Keeps a record of what Kafka clients ask, and of the answers. */
   recordRequests(): Promise<RequestRecord>;
   /** The consumer groups, sorted by id, with their number of unread messages. */

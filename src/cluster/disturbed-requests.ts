@@ -1,153 +1,63 @@
-/** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
-import type { ClientRequest, Disturbance } from '../broker/host-messages.js';
-import { ClusterError, invalid } from '../errors.js';
-import { refuseUnknown } from '../known-names.js';
-import { integer, textOption } from '../store/start-options.js';
+/** The public types of `disturbRequests` and `recordRequests`. `client-disturbances.ts` implements both. */
+import type { CaughtRequest, ClientRequest } from '../broker/host-messages.js';
+import type { Wait } from '../store/options.js';
 
 export interface RequestFault {
-  /** Kafka's name, such as 'Produce' or 'OffsetCommit'. Default: any. */
-  api?: string;
+  /** Kafka's name, such as 'Produce' or 'OffsetCommit', or a list of them. Default: any. */
+  api?: string | readonly string[];
   broker?: number;
+  clientId?: string;
+  /** Only requests that name this group. A Fetch names none. FindCoordinator counts only if `api` names it. */
+  group?: string;
+  /** The same for a transactional id, which a Produce names too. */
+  transactionalId?: string;
   topic?: string;
   partition?: number;
+  /** Only requests that write, ask for or commit the message at this offset, or a later one. */
+  offset?: number;
+  /** Decides about each request that the other members select. The request waits for it. */
+  when?: (request: CaughtRequest) => boolean | Promise<boolean>;
+  /** The request waits until this has run, and its promise has settled. */
+  hold?: (request: CaughtRequest) => unknown;
+  /** The request waits for this time, after `hold`. */
+  delayMs?: number;
   /** Kafka's name of an error, such as 'NOT_ENOUGH_REPLICAS', or its number. Default: the request is answered. */
   error?: string | number;
-  /** The broker begins with the request only after this time. */
-  delayMs?: number;
-  /** How many requests. Default: 1. `Infinity`: all until `end()`. */
+  /** Closes the connection instead of answering. */
+  disconnect?: boolean;
+  /**
+   * The request takes effect first, and only its response is disturbed. Default: only for errors with which Kafka
+   * answers a write that is in the log, such as NOT_ENOUGH_REPLICAS_AFTER_APPEND.
+   */
+  afterEffect?: boolean;
+  /** Fetches deliver only the messages before this offset. Consumers that are past it are not disturbed. */
+  endFetchAt?: number;
+  /** How many requests. Default: 1, or `Infinity` with `durationMs`. `Infinity`: all until `end()`. */
   count?: number;
+  /** The fault ends this long after it has first fired. */
+  durationMs?: number;
 }
 
 export interface DisturbedRequests {
+  /** Recorded requests name it as their `fault`. */
+  readonly id: number;
   /** How many requests are still to be disturbed. */
   readonly left: number;
-  /** The brokers answer as usual again. */
+  /** How many requests it has disturbed. */
+  readonly hits: number;
+  /**
+   * Resolves with the first request that the fault hits: when it arrives, or with `afterEffect` once it has taken
+   * effect. The default timeout is 30 s. Rejects with `Aborted` if the fault ends before, and with what a callback threw.
+   */
+  fired(options?: Wait): Promise<CaughtRequest>;
+  /** The same, but only once that request has been answered, or its connection is closed. */
+  answered(options?: Wait): Promise<CaughtRequest>;
+  /** The brokers answer as usual again. Requests that are already held or delayed go on waiting. */
   end(): void;
 }
 
 export interface RequestRecord {
-  /** The requests that were answered since the recording began, in the order of their arrival. */
+  /** The requests that were answered or lost their connection since the recording began, in the order of their arrival. */
   requests(api?: string): Promise<ClientRequest[]>;
   stop(): Promise<void>;
-}
-
-interface DisturbedBroker {
-  readonly id: number;
-  disturb(disturbances: readonly Disturbance[], isRecording: boolean): Promise<void>;
-  takeRecord(): Promise<readonly ClientRequest[]>;
-}
-
-const FAULT: readonly (keyof RequestFault)[] = ['api', 'broker', 'topic', 'partition', 'error', 'delayMs', 'count'];
-const MAX_DELAY_MS = 600_000;
-/** Beyond this, a record forgets its oldest requests. */
-const MAX_RECORDED = 100_000;
-const MAX_REQUESTS = 2 ** 31 - 1;
-const ANY_NUMBER = [0, MAX_REQUESTS] as const;
-
-interface Entry extends Disturbance {
-  readonly broker: number | null;
-}
-
-export class ClientDisturbances {
-  readonly #brokers: () => readonly DisturbedBroker[];
-  #entries: readonly Entry[] = [];
-  /** Counts the calls of `end`, which also apply to faults that are still being read. */
-  #ends = 0;
-  /** What each running record has collected. */
-  readonly #records = new Set<ClientRequest[]>();
-
-  constructor(brokers: () => readonly DisturbedBroker[]) {
-    this.#brokers = brokers;
-  }
-
-  async disturb(given: RequestFault): Promise<DisturbedRequests> {
-    const ends = this.#ends;
-    const entry = await readFault(given);
-    if (entry.broker !== null && !this.#brokers().some(({ id }) => id === entry.broker)) {
-      throw new ClusterError('BrokerNotFound', `no broker ${entry.broker} runs here: see brokerIds`);
-    }
-    if (ends !== this.#ends) Atomics.store(entry.left, 0, 0);
-    this.#entries = [...this.#entries.filter(({ left }) => Atomics.load(left, 0) > 0), entry];
-    await this.#applyAll();
-    return {
-      get left() {
-        return Atomics.load(entry.left, 0);
-      },
-      end() {
-        Atomics.store(entry.left, 0, 0);
-      },
-    };
-  }
-
-  async record(): Promise<RequestRecord> {
-    const own: ClientRequest[] = [];
-    this.#records.add(own);
-    await this.#applyAll();
-    return {
-      requests: async (api) => {
-        if (api !== undefined) (await import('../broker/connection/known-faults.js')).findApi(api, false);
-        await Promise.all(this.#brokers().map((broker) => this.collect(broker)));
-        const wanted = api === undefined ? own : own.filter((request) => request.api === api);
-        return [...wanted].sort((one, other) => one.at - other.at);
-      },
-      stop: async () => {
-        this.#records.delete(own);
-        await this.#applyAll();
-      },
-    };
-  }
-
-  /** Must also run before a broker is killed, since its record ends with its thread. */
-  async collect(broker: DisturbedBroker): Promise<void> {
-    if (this.#records.size === 0) return;
-    const taken = await broker.takeRecord();
-    for (const record of this.#records) {
-      record.push(...taken);
-      record.splice(0, Math.max(0, record.length - MAX_RECORDED));
-    }
-  }
-
-  /** For a broker that has just started, and knows of nothing. */
-  async restore(broker: DisturbedBroker): Promise<void> {
-    if (this.#entries.length > 0 || this.#records.size > 0) await this.#apply(broker);
-  }
-
-  #apply(broker: DisturbedBroker): Promise<void> {
-    const own = this.#entries.filter((entry) => entry.broker === null || entry.broker === broker.id);
-    return broker.disturb(own, this.#records.size > 0);
-  }
-
-  /** Ends all disturbances. Records go on. */
-  end(): void {
-    this.#ends += 1;
-    for (const { left } of this.#entries) Atomics.store(left, 0, 0);
-  }
-
-  async #applyAll(): Promise<void> {
-    await Promise.all(this.#brokers().map((broker) => this.#apply(broker)));
-  }
-}
-
-async function readFault(given: unknown): Promise<Entry> {
-  if (typeof given !== 'object' || given === null) throw invalid('a fault must be an object, such as { error, count }');
-  refuseUnknown(given, FAULT, 'member of a fault');
-  const fault = given as RequestFault;
-  const number = (name: 'broker' | 'partition'): number | null =>
-    fault[name] === undefined ? null : integer(fault[name], name, 0, ANY_NUMBER);
-  const left = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
-  left[0] = fault.count === Infinity ? MAX_REQUESTS : integer(fault.count, 'count', 1, ANY_NUMBER);
-  if (fault.error === undefined && fault.delayMs === undefined) throw invalid('a fault needs an error or a delayMs');
-  const { findApi, findError } = await import('../broker/connection/known-faults.js');
-  const [topic, partition] = [textOption(fault.topic, 'topic') ?? null, number('partition')];
-  if (topic === '') throw invalid('topic must be the name of a topic');
-  const namesPartition = topic !== null || partition !== null;
-  return {
-    api: fault.api === undefined ? null : findApi(fault.api, namesPartition),
-    broker: number('broker'),
-    topic,
-    partition,
-    errorCode: fault.error === undefined ? null : findError(fault.error),
-    delayMs: integer(fault.delayMs, 'delayMs', 0, [0, MAX_DELAY_MS]),
-    left,
-  };
 }

@@ -18,7 +18,7 @@ import { MAX_RUNNING_BROKERS } from './broker-options.js';
 import type { BrokerPlan } from './broker-plans.js';
 import { stepMs } from './cluster-folder.js';
 import type { AddedBroker, BrokerHandle, BrokerLinkHandle } from './cluster.js';
-import { ClientDisturbances } from './disturbed-requests.js';
+import { ClientDisturbances } from './client-disturbances.js';
 import { MAX_PORT } from './listener-options.js';
 import type { BrokerMetrics } from './metrics.js';
 import type { NodeHost } from './node-host.js';
@@ -137,6 +137,11 @@ export class RunningBrokers {
       throw error;
     }
     return this.handle(id);
+  }
+
+  /** Resolves once all that serve know the metadata up to this index. */
+  async reach(index: number): Promise<void> {
+    await Promise.all(this.#each((host) => host.reach(index)));
   }
 
   /** Sorted by id. */

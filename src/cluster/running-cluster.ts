@@ -170,9 +170,26 @@ export class RunningCluster implements Cluster {
     return moveCoordinator(this.#reached, this.store(), { target, brokerId, brokerIds: this.brokerIds });
   }
 
+  async moveLeader(place: unknown, brokerId?: number): Promise<number> {
+    if (brokerId !== undefined) this.broker(brokerId);
+    return (await import('./move-leader.js')).moveLeader(this.#host.brokers, this.store(), place, brokerId);
+  }
+
+  async evictMember(groupId: string, member?: string): Promise<string> {
+    return (await import('./group-faults.js')).evictMember(this.store(), groupId, member);
+  }
+
+  async rebalanceGroup(groupId: string, options?: Wait): Promise<void> {
+    return (await import('./group-faults.js')).rebalanceGroup(this.#reached, this.store(), groupId, options);
+  }
+
+  async expireTransaction(transactionalId: string): Promise<void> {
+    return (await import('./expire-transaction.js')).expireTransaction(this.#reached, this.store(), transactionalId);
+  }
+
   async disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {
     this.#checkRuns();
-    return this.#host.brokers.disturbances.disturb(fault);
+    return this.#host.brokers.disturbances.disturb(fault, (look, deadline) => this.#until(look, deadline));
   }
 
   async recordRequests(options?: unknown): Promise<RequestRecord> {

@@ -1,134 +1,285 @@
 /**
- * Disturbs the requests of clients on purpose, for tests: the next ones of an API, a topic or a partition are answered
- * with an error, or late. Also keeps a record of all requests and responses while a test wants one.
+ * Disturbs the requests of clients on purpose, for tests. A request that a fault selects waits, gets an error or loses
+ * its connection, before or after it takes effect. The callbacks of a fault run in the host's thread. Everything else
+ * works while that thread is blocked.
  */
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { partitionId } from '../../metadata/model.js';
 import { withoutSession } from '../apis/fetch.js';
-import { wantsResponse } from '../apis/produce.js';
 import type { Broker } from '../broker.js';
-import type { ClientRequest, Disturbance } from '../host-messages.js';
-import {
-  dispatch,
-  handlerOf,
-  listIn,
-  withRefusals,
-  type ReceivedRequest,
-  type Respond,
-  type Values,
-} from './dispatch.js';
+import type { CaughtPartition, ClientRequest, Disturbance, FaultNotice, FaultReply } from '../host-messages.js';
+import { handlerOf, withRefusals, type ReceivedRequest, type Respond, type Values } from './dispatch.js';
+import { leftOf, takeHit } from './fault-counts.js';
+import { isMeantFor, selectPartitions, selectsPartitions } from './fault-selection.js';
+import { endFetch, hasRecords } from './fetch-ends.js';
+import { changeEntries, entriesIn, findErrorIn, requestPath, responsePath } from './partition-entries.js';
+import { describeArrival, RequestLog, type Call } from './request-record.js';
 
-/** Older requests are forgotten. */
-const MAX_REQUESTS = 10_000;
+/** Kafka responds to a Produce with these only if the batch is in the leader's log. */
+const MEAN_WRITTEN: readonly (number | null)[] = [
+  ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND,
+  ErrorCode.REQUEST_TIMED_OUT,
+  ErrorCode.DUPLICATE_SEQUENCE_NUMBER,
+];
+/** A fetch that a fault has emptied waits this long, so that its consumer does not spin. */
+const EMPTY_FETCH_WAIT_MS = 100;
+
+export interface DisturbedConnection {
+  /** Unique in the cluster. */
+  readonly id: string;
+  readonly isClosed: boolean;
+  close(reason: string): void;
+}
+
+/** Lets a request take effect. */
+export type Handle = (request: ReceivedRequest, respond: Respond) => void;
+
+interface DisturbedCall extends Call {
+  request: ReceivedRequest;
+  readonly connection: DisturbedConnection;
+  readonly handle: Handle;
+  readonly send: Respond;
+  /** The faults that have fired first at this call. */
+  readonly firstOf: number[];
+}
+
+interface Catch {
+  readonly call: DisturbedCall;
+  readonly fault: Disturbance;
+  readonly partitions: readonly CaughtPartition[];
+}
 
 export class DisturbedClients {
-  #disturbances: readonly Disturbance[] = [];
+  readonly #broker: Broker;
+  readonly #tellHost: (notice: FaultNotice) => void;
+  /** Sorted by id. */
+  #faults: readonly Disturbance[] = [];
   /** Null: nobody wants a record. */
-  #record: ClientRequest[] | null = null;
-  /** Each begins a request that is being delayed. */
-  readonly #delayed = new Set<() => void>();
+  #log: RequestLog | null = null;
+  /** By ticket: each continues a request that waits for the host or for a delay. */
+  readonly #waiting = new Map<number, (isWanted: boolean) => void>();
+  #lastTicket = 0;
 
-  disturb(disturbances: readonly Disturbance[], isRecording: boolean): void {
-    this.#disturbances = disturbances;
-    this.#record = isRecording ? (this.#record ?? []) : null;
+  constructor(broker: Broker, tellHost: (notice: FaultNotice) => void) {
+    this.#broker = broker;
+    this.#tellHost = tellHost;
   }
 
-  /** Returns what was recorded since the last call. */
-  takeRecord(): readonly ClientRequest[] {
-    return this.#record?.splice(0) ?? [];
+  disturb(faults: readonly Disturbance[], isRecording: boolean): void {
+    this.#faults = faults;
+    this.#log = isRecording ? (this.#log ?? new RequestLog(this.#broker)) : null;
   }
 
-  /** Does the same as the function `dispatch`, unless the request is to be disturbed. */
-  dispatch(broker: Broker, received: ReceivedRequest, send: Respond): void {
-    const respond = this.#record === null ? send : this.#recorded(broker, received, send);
-    // A fault can select and refuse only the partitions that a request names.
-    const isAtRisk = this.#disturbances.some(
-      ({ api, left }) => (api ?? 'Fetch') === 'Fetch' && Atomics.load(left, 0) > 0,
+  /** See `RequestLog.take`. */
+  takeRecord(isLast: boolean): readonly ClientRequest[] {
+    return this.#log?.take(isLast) ?? [];
+  }
+
+  hearHost({ ticket, isWanted }: FaultReply): void {
+    this.#waiting.get(ticket)?.(isWanted);
+  }
+
+  /** Continues all waiting requests now. */
+  releaseAll(): void {
+    for (const release of this.#waiting.values()) release(false);
+  }
+
+  /** Calls `handle`, unless the request is to be disturbed. */
+  receive(request: ReceivedRequest, connection: DisturbedConnection, handle: Handle, send: Respond): void {
+    // A Fetch may still be waiting for messages when a fault begins.
+    if (this.#faults.length === 0 && this.#log === null && request.api.name !== 'Fetch') {
+      handle(request, send);
+      return;
+    }
+    const at = this.#broker.shell.unixMs();
+    const call: DisturbedCall = { request, at, connection, handle, send, fault: null, outcome: null, firstOf: [] };
+    this.#log?.begin(call);
+    this.#examine(call, 0);
+  }
+
+  /** The oldest fault after the one with this id that may be meant for the call. */
+  #nextFault({ request }: Call, afterId: number, endsFetches: boolean): Disturbance | undefined {
+    if (this.#faults.length === 0) return undefined;
+    const unixMs = this.#broker.shell.unixMs();
+    this.#faults = this.#faults.filter(({ counts }) => leftOf(counts, unixMs) > 0);
+    return this.#faults.find(
+      (fault) => fault.id > afterId && (fault.endFetchAt !== null) === endsFetches && isMeantFor(fault, request),
     );
-    const request = isAtRisk ? withoutSession(broker, received) : received;
-    const found = this.#disturbances.find((each) => isMeant(broker, request, each) && takeOne(each.left));
-    if (found === undefined) dispatch(broker, request, respond);
-    else if (found.delayMs === 0) dispatchDisturbed(broker, request, found, respond);
-    else this.#delay(broker, found.delayMs, () => dispatchDisturbed(broker, request, found, respond));
   }
 
-  #delay(broker: Broker, delayMs: number, begin: () => void): void {
-    const release = broker.deadlines.guard(() => {
-      cancel();
-      this.#delayed.delete(release);
-      begin();
-    });
-    const cancel = broker.deadlines.add(broker.shell.now() + delayMs, release);
-    this.#delayed.add(release);
-  }
-
-  /** Begins all delayed requests now. */
-  endDelays(): void {
-    for (const release of this.#delayed) release();
-  }
-
-  #recorded(broker: Broker, received: ReceivedRequest, respond: Respond): Respond {
-    const { version, clientId } = received.header;
-    const arrival = { at: broker.shell.unixMs(), broker: broker.options.id, api: received.api.name, version, clientId };
-    return (response) => {
-      const messages = plain({ request: received.message, answer: wantsResponse(received) ? response : null });
-      this.#record?.push({ ...arrival, ...(messages as Pick<ClientRequest, 'request' | 'answer'>) });
-      if ((this.#record?.length ?? 0) > MAX_REQUESTS) this.#record?.shift();
-      respond(response);
+  #examine(call: DisturbedCall, afterId: number): void {
+    const fault = this.#nextFault(call, afterId, false);
+    if (fault === undefined) {
+      this.#run(call, call.request, (response) => this.#respond(call, response));
+      return;
+    }
+    // A fault can select and refuse only the partitions that a request names.
+    call.request = withoutSession(this.#broker, call.request);
+    const partitions = selectPartitions(this.#broker, fault, call.request);
+    const pass = (): void => this.#examine(call, fault.id);
+    if (partitions === null) {
+      pass();
+      return;
+    }
+    const caught = { call, fault, partitions };
+    const isAfter =
+      fault.afterEffect ?? (call.request.api.name === 'Produce' && MEAN_WRITTEN.includes(fault.errorCode));
+    const disturb = (): void => {
+      if (isAfter) this.#disturbAfterEffect(caught);
+      else this.#fire(caught, () => this.#disturbBeforeEffect(caught), pass);
     };
+    this.#ask(caught, disturb, pass);
   }
-}
 
-function isMeant(broker: Broker, request: ReceivedRequest, disturbance: Disturbance): boolean {
-  const isApi = disturbance.api === null || disturbance.api === request.api.name;
-  return isApi && split(broker, request, disturbance).selected !== null;
-}
+  #disturbBeforeEffect(caught: Catch): void {
+    const { call, fault } = caught;
+    if (fault.disconnects) this.#disconnect(call);
+    else if (fault.errorCode === null) this.#run(call, call.request, (response) => this.#respond(call, response));
+    else {
+      const refusal = this.#refusalOf(caught, fault.errorCode);
+      const path = requestPath(call.request);
+      const rest = this.#part(caught, call.request.message ?? {}, path, false);
+      if (!selectsPartitions(fault) || entriesIn(this.#broker, rest, path).length === 0) this.#respond(call, refusal);
+      else {
+        const respond: Respond = (response) => this.#respond(call, withRefusals(response, [refusal]));
+        this.#run(call, { ...call.request, message: rest }, respond);
+      }
+    }
+  }
 
-/** Divides a request into the partitions that the disturbance selects, and the rest. Null: the part is empty. */
-function split(
-  broker: Broker,
-  request: ReceivedRequest,
-  { topic, partition }: Disturbance,
-): Record<'selected' | 'rest', Values | null> {
-  const message = (request.message ?? {}) as Values;
-  if (topic === null && partition === null) return { selected: message, rest: null };
-  const path = handlerOf(request).partitions;
-  if (path === undefined) return { selected: null, rest: message };
-  const [topics, partitions, index] = path;
-  const part = (isSelected: boolean): Values | null => {
-    const kept = listIn(message, topics).flatMap((entry) => {
-      // Fetch calls the name `topic`. Newer versions contain the id instead.
-      const name = broker.findTopicById(entry['topicId'] as string)?.info.name ?? entry['name'] ?? entry['topic'];
-      const matches = (each: Values): boolean => (topic ?? name) === name && (partition ?? each[index]) === each[index];
-      const own = listIn(entry, partitions).filter((each) => matches(each) === isSelected);
-      return own.length === 0 ? [] : [{ ...entry, [partitions]: own }];
+  #disturbAfterEffect(caught: Catch): void {
+    const { call, fault } = caught;
+    const path = responsePath(call.request);
+    this.#run(call, call.request, (response) => {
+      const pass = (): void => this.#respond(call, response);
+      const disturb = (): void => {
+        if (fault.disconnects) this.#disconnect(call);
+        else if (fault.errorCode === null) pass();
+        else {
+          const refusal = this.#refusalOf(caught, fault.errorCode);
+          const rest = selectsPartitions(fault) ? this.#part(caught, response, path, false) : null;
+          this.#respond(call, rest === null ? refusal : withRefusals(rest, [refusal]));
+        }
+      };
+      // A request that has failed by itself has had no effect.
+      const selected = selectsPartitions(fault) ? this.#part(caught, response, path, true) : response;
+      if (findErrorIn(selected) === null) this.#fire(caught, disturb, pass);
+      else pass();
     });
-    return kept.length === 0 ? null : { ...message, [topics]: kept };
-  };
-  return { selected: part(true), rest: part(false) };
-}
-
-function takeOne(left: Int32Array): boolean {
-  for (;;) {
-    const count = Atomics.load(left, 0);
-    if (count <= 0) return false;
-    if (Atomics.compareExchange(left, 0, count, count - 1) === count) return true;
   }
-}
 
-function dispatchDisturbed(broker: Broker, request: ReceivedRequest, disturbance: Disturbance, respond: Respond): void {
-  const { selected, rest } = split(broker, request, disturbance);
-  if (disturbance.errorCode === null || selected === null) {
-    dispatch(broker, request, respond);
-    return;
+  #refusalOf(caught: Catch, errorCode: number): object {
+    const { request } = caught.call;
+    const message = (request.message ?? {}) as Values;
+    const selected = selectsPartitions(caught.fault)
+      ? this.#part(caught, message, requestPath(request), true)
+      : message;
+    return handlerOf(request).errorResponse(selected, errorCode, request.header.version);
   }
-  const refusal = handlerOf(request).errorResponse(selected, disturbance.errorCode);
-  if (rest === null) respond(refusal);
-  else dispatch(broker, { ...request, message: rest }, (response) => respond(withRefusals(response, [refusal])));
-}
 
-/** Copies a message for another thread. Records can be large, so only the size of bytes is kept. */
-function plain(value: unknown): unknown {
-  if (value instanceof Uint8Array) return value.length;
-  if (Array.isArray(value)) return value.map(plain);
-  if (typeof value !== 'object' || value === null) return value;
-  return Object.fromEntries(Object.entries(value).map(([name, each]) => [name, plain(each)]));
+  /** Copies a message with only the partitions that the fault has selected, or with only the others. */
+  #part({ partitions }: Catch, message: object, path: ReturnType<typeof requestPath>, isSelected: boolean): Values {
+    const ids = new Set(partitions.map(({ topic, partition }) => partitionId(topic, partition)));
+    return changeEntries(this.#broker, message, path, ({ id, fields }) => (ids.has(id) === isSelected ? fields : null));
+  }
+
+  /** `request`: the part of the call that takes effect. */
+  #run(call: DisturbedCall, request: ReceivedRequest, done: Respond): void {
+    call.handle(request, (response) => {
+      call.outcome = response;
+      this.#endFetch(call, response, 0, done);
+    });
+  }
+
+  #endFetch(call: DisturbedCall, response: object, afterId: number, done: Respond): void {
+    const fault = this.#nextFault(call, afterId, true);
+    if (fault === undefined) {
+      done(response);
+      return;
+    }
+    const { request } = call;
+    const pass = (): void => this.#endFetch(call, response, fault.id, done);
+    const ended = endFetch(this.#broker, fault, request, response);
+    if (ended === null) {
+      pass();
+      return;
+    }
+    const caught = { call, fault, partitions: ended.partitions };
+    const { maxWaitMs } = request.message as { readonly maxWaitMs: number };
+    const waitMs = hasRecords(this.#broker, request, ended.response) ? 0 : Math.min(maxWaitMs, EMPTY_FETCH_WAIT_MS);
+    const disturb = (): void => this.#delay(waitMs, () => this.#endFetch(call, ended.response, fault.id, done));
+    this.#ask(caught, () => this.#fire(caught, disturb, pass), pass);
+  }
+
+  /** Lets the fault's `when` decide. */
+  #ask(caught: Catch, disturb: () => void, pass: () => void): void {
+    if (!caught.fault.asks) {
+      disturb();
+      return;
+    }
+    const ticket = this.#wait((isWanted) => (isWanted ? disturb() : pass()));
+    this.#tell('asked', caught, ticket);
+  }
+
+  /** Counts the hit, and calls `disturb` after the fault's hold and delay. Calls `pass` if the fault has ended. */
+  #fire(caught: Catch, disturb: () => void, pass: () => void): void {
+    const { call, fault } = caught;
+    const hit = takeHit(fault.counts, this.#broker.shell.unixMs(), fault.durationMs);
+    if (hit === null) {
+      pass();
+      return;
+    }
+    call.fault ??= fault.id;
+    if (hit === 1) call.firstOf.push(fault.id);
+    const goOn = (): void => this.#delay(fault.delayMs, disturb);
+    const ticket = fault.holds ? this.#wait(goOn) : null;
+    if (hit === 1 || ticket !== null) this.#tell(hit === 1 ? 'firedFirst' : 'fired', caught, ticket);
+    if (ticket === null) goOn();
+  }
+
+  #tell(kind: 'asked' | 'firedFirst' | 'fired', { call, fault, partitions }: Catch, ticket: number | null): void {
+    this.#tellHost({ kind, fault: fault.id, ticket, request: { ...describeArrival(this.#broker, call), partitions } });
+  }
+
+  /** Returns the ticket that continues the request. */
+  #wait(goOn: (isWanted: boolean) => void): number {
+    const ticket = (this.#lastTicket += 1);
+    let verdict = false;
+    const guarded = this.#broker.deadlines.guard(() => goOn(verdict));
+    this.#waiting.set(ticket, (isWanted) => {
+      this.#waiting.delete(ticket);
+      verdict = isWanted;
+      guarded();
+    });
+    return ticket;
+  }
+
+  #delay(delayMs: number, goOn: () => void): void {
+    if (delayMs <= 0) {
+      goOn();
+      return;
+    }
+    const { deadlines, shell } = this.#broker;
+    const ticket = this.#wait(() => {
+      cancel();
+      goOn();
+    });
+    const cancel = deadlines.add(shell.now() + delayMs, () => this.#waiting.get(ticket)?.(true));
+  }
+
+  #respond(call: DisturbedCall, response: object): void {
+    this.#log?.end(call, response, call.connection.isClosed);
+    call.send(response);
+    this.#tellAnswered(call);
+  }
+
+  #disconnect(call: DisturbedCall): void {
+    this.#log?.end(call, call.outcome, true);
+    call.connection.close('a fault has closed it');
+    this.#tellAnswered(call);
+  }
+
+  #tellAnswered({ firstOf }: DisturbedCall): void {
+    for (const fault of firstOf) this.#tellHost({ kind: 'answered', fault });
+  }
 }

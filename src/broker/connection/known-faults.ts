@@ -2,16 +2,43 @@
 import { invalid } from '../../errors.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { unknownName } from '../../known-names.js';
+import { COORDINATOR_KINDS } from '../../metadata/resource-settings.js';
 import { HANDLERS } from '../apis/handlers.js';
+import type { Disturbance } from '../host-messages.js';
+import { KEY_FIELDS, selectsPartitions } from './fault-selection.js';
 
 const BY_NAME = new Map(Array.from(HANDLERS.values(), (handler) => [handler.api.name, handler]));
+/** The other APIs of Kafka 4.4. The brokers do not offer them, so no client sends them and their faults never fire. */
+const NOT_OFFERED = `LeaderAndIsr StopReplica UpdateMetadata ControlledShutdown WriteTxnMarkers AlterReplicaLogDirs
+  CreateDelegationToken RenewDelegationToken ExpireDelegationToken DescribeDelegationToken Vote BeginQuorumEpoch
+  EndQuorumEpoch AlterPartition UpdateFeatures Envelope FetchSnapshot BrokerRegistration BrokerHeartbeat
+  UnregisterBroker AllocateProducerIds ControllerRegistration GetTelemetrySubscriptions PushTelemetry
+  AssignReplicasToDirs ShareGroupHeartbeat ShareGroupDescribe ShareFetch ShareAcknowledge AddRaftVoter
+  RemoveRaftVoter UpdateRaftVoter InitializeShareGroupState ReadShareGroupState WriteShareGroupState
+  DeleteShareGroupState ReadShareGroupStateSummary StreamsGroupHeartbeat StreamsGroupDescribe
+  DescribeShareGroupOffsets AlterShareGroupOffsets DeleteShareGroupOffsets StreamsGroupTopologyDescriptionUpdate
+  UnregisterController`.split(/\s+/);
+const WITH_OFFSETS = ['Produce', 'Fetch', 'OffsetCommit', 'TxnOffsetCommit'];
 const LARGEST_CODE = 2 ** 15 - 1;
 
-export function findApi(name: unknown, namesPartition: boolean): string {
-  const handler = BY_NAME.get(String(name));
-  if (handler === undefined) throw invalid(unknownName(String(name), [...BY_NAME.keys()], 'API'));
-  if (namesPartition && !handler.partitions) throw invalid(`requests of ${handler.api.name} name no partitions`);
-  return handler.api.name;
+export function findApi(name: unknown): string {
+  const text = typeof name === 'string' ? name : typeof name;
+  if (BY_NAME.has(text) || NOT_OFFERED.includes(text)) return text;
+  throw invalid(unknownName(text, [...BY_NAME.keys()], 'API'));
+}
+
+/** Refuses a fault that selects by something which the requests of this API do not contain. */
+export function checkSelectable(api: string, fault: Disturbance): void {
+  const handler = BY_NAME.get(api);
+  if (handler === undefined) return;
+  if (fault.offset !== null && !WITH_OFFSETS.includes(api)) {
+    throw invalid(`requests of ${api} cannot be selected by offset; those of ${WITH_OFFSETS.join(', ')} can`);
+  }
+  if (selectsPartitions(fault) && !handler.partitions) throw invalid(`requests of ${api} name no partitions`);
+  for (const kind of COORDINATOR_KINDS) {
+    const isNamed = api === 'FindCoordinator' || KEY_FIELDS[kind].some((field) => field in handler.api.requestFields);
+    if (fault[kind] !== null && !isNamed) throw invalid(`requests of ${api} name no ${kind}; select them by clientId`);
+  }
 }
 
 export function findError(error: unknown): number {

@@ -6,7 +6,7 @@ import type { Api } from '../protocol/api.js';
 import { describeConfigs } from '../protocol/schemas/administration.js';
 import { metadata } from '../protocol/schemas/cluster.js';
 import { findCoordinator } from '../protocol/schemas/groups.js';
-import { ErrorCode } from '../protocol/error-codes.js';
+import { ErrorCode, errorName } from '../protocol/error-codes.js';
 import { NO_UUID, type Draft, type Fields, type Message } from '../protocol/fields.js';
 import { readResponse, writeRequest } from '../protocol/frames.js';
 import { versionOf } from './versions.js';
@@ -83,12 +83,6 @@ const PASSING: ReadonlySet<number> = new Set([
   ErrorCode.UNKNOWN_LEADER_EPOCH,
   ErrorCode.OFFSET_NOT_AVAILABLE,
 ]);
-
-const NAMES = new Map<number, string>(Object.entries(ErrorCode).map(([name, code]) => [code, name]));
-
-export function errorName(code: number): string {
-  return NAMES.get(code) ?? `error ${code}`;
-}
 
 export interface Place {
   readonly topic: string;

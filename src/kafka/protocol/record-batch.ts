@@ -187,6 +187,13 @@ export function setMaxTimestamp(bytes: Uint8Array, timestamp: number): void {
   view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
 }
 
+/** The batch must have no records after this offset. */
+export function setLastOffset(bytes: Uint8Array, lastOffset: number): void {
+  const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES);
+  view.setInt32(LAST_OFFSET_DELTA, lastOffset - int64(view, BASE_OFFSET));
+  view.setUint32(CHECKSUM, crc32c(bytes, ATTRIBUTES));
+}
+
 export type Sender = Pick<BatchHeader, 'producerId' | 'producerEpoch' | 'baseSequence'>;
 
 /** Copies a batch of a log as another producer would send it, outside of a transaction. */

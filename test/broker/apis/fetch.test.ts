@@ -3,7 +3,6 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import { ConsumerRequests } from '../../../src/broker/connection/consumer-requests.js';
-import { DisturbedClients } from '../../../src/broker/connection/disturbance.js';
 import { FetchSessions, wantedIn } from '../../../src/broker/fetch-sessions.js';
 import type { RequestOf, ResponseOf } from '../../../src/kafka/protocol/api.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
@@ -13,6 +12,7 @@ import { batchOf } from '../../../src/kafka/protocol/records.js';
 import { fetch } from '../../../src/kafka/protocol/schemas/records.js';
 import { APIS } from '../../../src/broker/apis/handlers.js';
 import { BrokerNetwork } from '../broker-network.js';
+import { createDisturbing } from '../disturbing.js';
 
 const test = suite('fetch');
 const TOPICS = ['a', 'b', 'c'];
@@ -32,10 +32,11 @@ function createScene() {
   const network = new BrokerNetwork(1);
   for (const name of TOPICS) network.createTopic(name, 1);
   network.settle();
-  const [broker, clients] = [network.broker(1), new DisturbedClients()];
+  const broker = network.broker(1);
+  const clients = createDisturbing(broker);
   const responses: ResponseOf<typeof fetch>[] = [];
   const send = (request: ReturnType<typeof requestOf>): ResponseOf<typeof fetch> | undefined => {
-    clients.dispatch(broker, request, (response) => responses.push(response as ResponseOf<typeof fetch>));
+    clients.send(request, (response) => responses.push(response as ResponseOf<typeof fetch>));
     return responses.pop();
   };
   const write = (topic: string): void => network.produce(1, topic, batchOf(['message']), () => undefined);
@@ -62,12 +63,9 @@ test('a fetch in a session looks only at partitions that have changed, and a wri
   assert.equal([...looked], ['b']);
 });
 
-test('a fault reaches a partition that only the session names, and ends the session', () => {
+test('a fault reaches a partition that only the session names, and ends the session', async () => {
   const { clients, send, sessionId } = createScene();
-  clients.disturb(
-    [{ api: 'Fetch', topic: 'b', partition: null, errorCode: 6, delayMs: 0, left: Int32Array.of(1) }],
-    false,
-  );
+  await clients.disturb({ api: 'Fetch', topic: 'b', error: 6 });
   const response = must(send(requestOf({}, { sessionId, sessionEpoch: 1 })), 'a response');
   const errors = response.responses.map(({ topic, partitions }) => `${topic} ${partitions[0]?.errorCode ?? ''}`);
   assert.equal([response.sessionId, errors], [0, ['a 0', 'c 0', 'b 6']]);

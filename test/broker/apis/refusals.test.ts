@@ -3,8 +3,6 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import { APIS } from '../../../src/broker/apis/handlers.js';
-import { DisturbedClients } from '../../../src/broker/connection/disturbance.js';
-import { findApi } from '../../../src/broker/connection/known-faults.js';
 import { Operation, PatternType, Permission, ResourceType } from '../../../src/broker/security/access-rules.js';
 import { ByteReader } from '../../../src/kafka/protocol/bytes.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
@@ -24,6 +22,7 @@ import { createAcls, deleteAcls, describeAcls } from '../../../src/kafka/protoco
 import { listTransactions } from '../../../src/kafka/protocol/schemas/transactions.js';
 import { readRecorded } from '../../kafka/protocol/recorded.js';
 import { BrokerNetwork } from '../broker-network.js';
+import { createDisturbing } from '../disturbing.js';
 
 const test = suite('refusals');
 
@@ -65,24 +64,12 @@ for (const api of APIS.values()) {
   // An unknown fetch session is refused before any permission is checked.
   const message = { ...api.request(version).read(new ByteReader(bytes)), sessionEpoch: -1 };
 
-  test(`${api.name} can be refused by a fault`, () => {
-    const clients = new DisturbedClients();
-    clients.disturb(
-      [
-        {
-          api: findApi(api.name, false),
-          topic: null,
-          partition: null,
-          errorCode: 7,
-          delayMs: 0,
-          left: Int32Array.of(1),
-        },
-      ],
-      false,
-    );
+  test(`${api.name} can be refused by a fault`, async () => {
+    const clients = createDisturbing(new BrokerNetwork(1).broker(1));
+    await clients.disturb({ api: api.name, error: 7, afterEffect: false });
     const request = { api, message, header: { apiKey: api.key, version, correlationId: 0, clientId: null } };
     const errors: number[] = [];
-    clients.dispatch(new BrokerNetwork(1).broker(1), request, (response) => {
+    clients.send(request, (response) => {
       errors.push(...errorsIn(readResponse(api, version, Buffer.concat(writeResponse(request, response)).subarray(4))));
     });
     assert.ok(errors.includes(7), errors.join());

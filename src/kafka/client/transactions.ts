@@ -1,0 +1,28 @@
+/** Aborts the transaction of another producer. */
+import { errorName } from '../protocol/error-codes.js';
+import { initProducerId } from '../protocol/schemas/records.js';
+import type { KafkaClient } from './client.js';
+
+const TRANSACTION_KEY = 1;
+
+interface OpenTransaction {
+  readonly transactionalId: string;
+  readonly producerId: number;
+  readonly producerEpoch: number;
+  readonly timeoutMs: number;
+}
+
+/**
+ * Asks once for the producer's next epoch. The coordinator then begins to abort, and responds with
+ * CONCURRENT_TRANSACTIONS. Resolves with the name of its response.
+ */
+export async function abortTransaction(client: KafkaClient, open: OpenTransaction): Promise<string> {
+  const { transactionalId, producerId, producerEpoch, timeoutMs: transactionTimeoutMs } = open;
+  try {
+    const { nodeId } = await client.findCoordinator(transactionalId, TRANSACTION_KEY);
+    const request = { transactionalId, producerId, producerEpoch, transactionTimeoutMs };
+    return errorName((await client.ask(nodeId, initProducerId, request)).errorCode);
+  } catch {
+    return 'its coordinator does not answer';
+  }
+}

@@ -1,0 +1,20 @@
+/** Sends requests to a broker without threads through its faults. */
+import { dispatch, type Respond } from '../../src/broker/connection/dispatch.js';
+import { DisturbedClients } from '../../src/broker/connection/disturbance.js';
+import type { Broker } from '../../src/broker/broker.js';
+import type { RequestFault } from '../../src/cluster/disturbed-requests.js';
+import { readFault } from '../../src/cluster/request-faults.js';
+import type { Request } from '../../src/kafka/protocol/frames.js';
+
+export function createDisturbing(broker: Broker) {
+  const clients = new DisturbedClients(broker, () => undefined);
+  const connection = { id: 'only', isClosed: false, close: () => undefined };
+  return {
+    async disturb(fault: RequestFault): Promise<void> {
+      clients.disturb([(await readFault(fault, 1)).disturbance], false);
+    },
+    send(request: Request, respond: Respond): void {
+      clients.receive(request, connection, (...call) => dispatch(broker, ...call), respond);
+    },
+  };
+}
