@@ -8,6 +8,7 @@ import {
   type SeenWrite,
   type Sighting,
 } from '../broker/sightings.js';
+import type { DisturbedRequests } from './disturbed-requests.js';
 
 const MANY_PRODUCERS = 10;
 /** Producers that start together have all written only one message for a moment. */
@@ -19,6 +20,7 @@ const MAX_KEYS = 50_000;
 const MAX_CLIENTS = 1_000;
 const MAX_PRODUCERS_OF_CLIENT = 100;
 const MAX_GROUPS = 1_000;
+const MAX_FAULTS = 100;
 
 type Producers = Map<string, Pick<SeenWrite, 'messages' | 'unixMs'>>;
 
@@ -27,7 +29,8 @@ interface GroupHistory {
   readonly mostMembers: number;
   /** When the last rebalances happened that neither growth nor a fault explains. */
   readonly times: readonly number[];
-  readonly faults: number;
+  /** Changes with each injected fault. */
+  readonly faults: string;
 }
 
 export class Advisor {
@@ -35,12 +38,17 @@ export class Advisor {
   readonly #clients = new Map<string | null, Producers>();
   readonly #groups = new Map<string, GroupHistory>();
   readonly #findings: Findings;
-  readonly #countFaults: () => number;
+  #injected = 0;
+  #disturbed: readonly Pick<DisturbedRequests, 'hits'>[] = [];
 
-  /** `countFaults` returns a number that changes with each injected fault. */
-  constructor(findings: Findings, countFaults: () => number) {
+  constructor(findings: Findings) {
     this.#findings = findings;
-    this.#countFaults = countFaults;
+  }
+
+  /** The test injects a fault, which explains the next rebalances. A fault of requests does so with each hit. */
+  noteFault(disturbed?: Pick<DisturbedRequests, 'hits'>): void {
+    this.#injected += 1;
+    if (disturbed !== undefined) this.#disturbed = [...this.#disturbed, disturbed].slice(-MAX_FAULTS);
   }
 
   see(sighting: Sighting): void {
@@ -59,6 +67,7 @@ export class Advisor {
 
   reset(): void {
     for (const known of [this.#keys, this.#clients, this.#groups]) known.clear();
+    this.#disturbed = [];
   }
 
   #seeKeys({ topic, topicId, partitions, partition, clientId, keys }: SeenKeys): void {
@@ -107,7 +116,7 @@ export class Advisor {
     const { clientId, groupId, members, unixMs } = seen;
     const known = this.#groups.get(groupId);
     if (known?.last.generation === seen.generation) return;
-    const faults = this.#countFaults();
+    const faults = `${this.#injected} ${this.#disturbed.reduce((sum, { hits }) => sum + hits, 0)}`;
     const isExplained = known?.faults !== faults || members > known.mostMembers || seen.scope > known.last.scope;
     const earlier = isExplained ? [] : known.times.filter((at) => at > unixMs - REBALANCE_WINDOW_MS);
     const times = [...earlier, unixMs].slice(-MANY_REBALANCES);

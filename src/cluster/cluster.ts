@@ -95,7 +95,8 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   disturbRequests(fault: RequestFault): Promise<DisturbedRequests>;
   /**
    * What clients have done since the last reset that Apache Kafka would have refused, once for each rule and client.
-   * With `brokers: { strict: true }` it is refused here too, and not listed.
+   * With `brokers: { strict: true }` it is refused here too, and not listed. With `brokers: { advice: true }` the list
+   * also has habits of clients that harm in production.
    */
   findings(): Finding[];
   /**

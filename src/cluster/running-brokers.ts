@@ -45,7 +45,7 @@ export class RunningBrokers {
   readonly #places = new Map<number, { readonly place: number; readonly plan: BrokerPlan }>();
   readonly #links = new BrokerLinks();
   readonly #findings = new Findings();
-  readonly #advisor = new Advisor(this.#findings, () => 0);
+  readonly advisor = new Advisor(this.#findings);
   readonly disturbances = new ClientDisturbances(() => [...this.#hosts.values()]);
   /** The starts and stops in progress. */
   readonly #transitions = new Set<Promise<unknown>>();
@@ -95,7 +95,7 @@ export class RunningBrokers {
 
   findings(): Finding[] {
     for (const host of this.#hosts.values()) host.takeFindings();
-    this.#advisor.conclude();
+    this.advisor.conclude();
     return this.#findings.list();
   }
 
@@ -189,6 +189,10 @@ export class RunningBrokers {
 
   handle(id: number): BrokerHandle {
     const host = this.#hostOf(id);
+    const fault = <Result>(result: Result): Result => {
+      this.advisor.noteFault();
+      return result;
+    };
     return {
       id,
       get address() {
@@ -197,11 +201,11 @@ export class RunningBrokers {
       get listeners() {
         return host.listeners;
       },
-      kill: () => this.#track(host.kill()),
-      stop: () => this.#track(host.stop()),
+      kill: () => fault(this.#track(host.kill())),
+      stop: () => fault(this.#track(host.stop())),
       restart: (options) => this.#restart(host, options),
       metrics: () => host.metrics(ANSWER_TIMEOUT_MS),
-      pause: () => host.pause(),
+      pause: () => fault(host.pause()),
       resume() {
         host.resume();
         return Promise.resolve();
@@ -229,7 +233,7 @@ export class RunningBrokers {
     await Promise.all(hosts.map((host) => host.completeReset(index)));
     for (const host of hosts) host.takeFindings();
     this.#findings.reset();
-    this.#advisor.reset();
+    this.advisor.reset();
   }
 
   /**
@@ -280,7 +284,7 @@ export class RunningBrokers {
       others: () => this.#hosts.values(),
       disturbances: this.disturbances,
       found: (found) => {
-        if ('kind' in found) this.#advisor.see(found);
+        if ('kind' in found) this.advisor.see(found);
         else this.#findings.add(found.rule, found.clientId, () => found.message);
       },
       faultsTo: (other) => this.#links.faultsBetween(id, other),

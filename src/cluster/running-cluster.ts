@@ -166,6 +166,7 @@ export class RunningCluster implements Cluster {
 
   async moveCoordinator(target: unknown, brokerId?: number): Promise<number> {
     if (brokerId !== undefined) this.broker(brokerId);
+    this.#host.brokers.advisor.noteFault();
     const { moveCoordinator } = await import('./move-coordinator.js');
     return moveCoordinator(this.#reached, this.store(), { target, brokerId, brokerIds: this.brokerIds });
   }
@@ -176,10 +177,12 @@ export class RunningCluster implements Cluster {
   }
 
   async evictMember(groupId: string, member?: string): Promise<string> {
+    this.#host.brokers.advisor.noteFault();
     return (await import('./group-faults.js')).evictMember(this.store(), groupId, member);
   }
 
   async rebalanceGroup(groupId: string, options?: Wait): Promise<void> {
+    this.#host.brokers.advisor.noteFault();
     return (await import('./group-faults.js')).rebalanceGroup(this.#reached, this.store(), groupId, options);
   }
 
@@ -189,7 +192,10 @@ export class RunningCluster implements Cluster {
 
   async disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {
     this.#checkRuns();
-    return this.#host.brokers.disturbances.disturb(fault, (look, deadline) => this.#until(look, deadline));
+    const { disturbances, advisor } = this.#host.brokers;
+    const disturbed = await disturbances.disturb(fault, (look, deadline) => this.#until(look, deadline));
+    advisor.noteFault(disturbed);
+    return disturbed;
   }
 
   async recordRequests(options?: unknown): Promise<RequestRecord> {

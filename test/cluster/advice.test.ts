@@ -163,4 +163,23 @@ test('a group whose member comes and goes is found, but not one that grows and s
     { count: 1 },
   ));
 
+test('rebalances that injected faults cause are not found', () =>
+  withAdvice(
+    'faults',
+    async (cluster) => {
+      for (const member of 'abcdef') {
+        await join(cluster, 'evicted', member);
+        await cluster.evictMember('evicted');
+      }
+      await cluster.disturbRequests({ api: 'Heartbeat', error: 'REBALANCE_IN_PROGRESS', count: Infinity });
+      for (let round = 0; round < 6; round += 1) {
+        const member = { groupId: 'refused', memberId: await joinClassic(cluster, 'refused', 't') };
+        await kafka.ask(cluster.bootstrapServers[0], kafka.heartbeat, { ...member, generationId: 1 });
+        await kafka.ask(cluster.bootstrapServers[0], kafka.leaveGroup, { ...member, members: [] }, 1);
+      }
+      assert.equal(rules(cluster), []);
+    },
+    { count: 1 },
+  ));
+
 test.run();

@@ -44,7 +44,9 @@ export function noteEpoch(exchange: RequestContext, groupId: string, memberEpoch
   }
   callGroups(broker, 'describe', [groupId], (_, group) => {
     const partitions = group?.subscribed?.reduce((sum, topic) => sum + topic.partitions, 0);
-    if (group) noteGeneration(exchange, group, partitions);
+    // The guests of `rebalanceGroup()` have no client.
+    const members = group?.members.filter(({ client }) => client !== undefined) ?? [];
+    if (group) noteGeneration(exchange, { ...group, members }, partitions);
     done();
   });
 }
