@@ -38,13 +38,14 @@ const parts = {
     may: ['consensus', 'metadata', 'messages', 'metrics', 'runtime', 'store', 'broker', 'kafka/client', 'offline'],
   },
   etcd: { may: ['consensus', 'metadata', 'runtime', 'store', 'cluster', 'offline'], types: ['messages', 'metrics'] },
+  drill: { may: ['cluster', 'store'], types: ['broker', 'metadata'] },
   index: {
-    may: ['cluster', 'etcd', 'offline', 'store', 'metadata'],
+    may: ['cluster', 'drill', 'etcd', 'offline', 'store', 'metadata'],
     types: ['broker', 'consensus', 'messages', 'metrics', 'runtime'],
   },
   service: { may: ['index'] },
   page: { types: ['index', 'service'] },
-  cli: { may: ['index', 'service', 'kafka', 'metadata'] },
+  cli: { may: ['index', 'drill', 'service', 'kafka', 'metadata'] },
   build: {},
 };
 
@@ -66,7 +67,7 @@ function rulesOf([part, { may = [], types = [] }], place) {
 /** The part of the command that works with a cluster, or with the files of one. */
 const withCluster = [
   '^src/cli/(up|up-etcd|up-filling|live-status|live-events|check|heartbeats|message-drill|provision|run-brokers)\\.ts$',
-  '^src/cli/(run|up-config)\\.ts$',
+  '^src/cli/(run|drill|up-config)\\.ts$',
   '^src/cli/(export|import|import-file|import-place|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
 ];
 

@@ -8,6 +8,7 @@ import { brokerCommands } from './broker-commands.js';
 import { clusterCommands } from './cluster-commands.js';
 import { completionCommand, type CompletionRequest } from './completion.js';
 import { detachableUpCommand, downCommand, type DetachRequest, type DownRequest } from './detach-command.js';
+import { drillCommand, type DrillRequest } from './drill-command.js';
 import { oneLine } from '../printable.js';
 import { usageError } from './errors.js';
 import { fileCommands, folderCommands, type OfflineRequest } from './folder-commands.js';
@@ -31,6 +32,7 @@ export type Request =
   | DetachRequest
   | DownRequest
   | RunRequest
+  | DrillRequest
   | RemoteRequest
   | OfflineRequest
   | ProgramRequest
@@ -50,6 +52,7 @@ interface Output {
 const EXAMPLES = `
 Examples:
   $ conclave run -- pytest          run your tests with a cluster of their own
+  $ conclave drill -- pytest        find the faults of Kafka that break a test
   $ conclave up                     start brokers, and print bootstrap.servers
   $ conclave topic create orders    create a topic, from a second terminal
   $ conclave broker kill 1          see how your service handles a failover
@@ -66,9 +69,9 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
   const ask = (parsed: Request): void => {
     request = parsed;
   };
-  const run = runCommand(ask);
+  const runners = [runCommand(ask), drillCommand(ask)];
   const groups = {
-    'Start a cluster:': [run, detachableUpCommand(ask), downCommand(ask)],
+    'Start a cluster:': [...runners, detachableUpCommand(ask), downCommand(ask)],
     'Use a running cluster:': remoteCommands(ask),
     'Use the files of a stopped cluster:': [...folderCommands(ask), migrateCommand(ask)],
     'Use a store on etcd:': [upgradeCommand(ask)],
@@ -79,9 +82,9 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
     for (const command of commands) program.addCommand(command.helpGroup(heading));
   }
   // Even without "--", the options after the user's command are its own, and so is --version.
-  if (words[0] === run.name()) {
+  for (const runner of runners.filter((each) => each.name() === words[0])) {
     program.enablePositionalOptions();
-    run.passThroughOptions();
+    runner.passThroughOptions();
   }
   for (const command of withSubcommands(program)) configure(command, output);
   try {

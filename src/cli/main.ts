@@ -65,6 +65,10 @@ async function answer(request: Request, terminal: Terminal, interrupts: Interrup
       const { run } = await import('./run.js');
       return run(request, terminal, interrupts);
     }
+    case 'drill': {
+      const { drill } = await import('./drill.js');
+      return drill(request, terminal);
+    }
     case 'remote': {
       const { workRemote } = await import('./work-remote.js');
       return workRemote(request, terminal);

@@ -10,8 +10,16 @@ import {
   type ParsedClusterOptions,
 } from './up-command.js';
 
-export interface RunRequest {
+export interface RunRequest extends TestCommand {
   command: 'run';
+}
+
+export interface ParsedRunOptions extends ParsedClusterOptions {
+  env?: string[];
+}
+
+/** The user's command, and the cluster that it gets. */
+export interface TestCommand {
   cluster: ClusterRequest;
   /** The program and its arguments. */
   words: readonly [string, ...string[]];
@@ -38,26 +46,26 @@ Exit codes:
   126, 127   the command cannot be run, or is not found`;
 
 export function runCommand(ask: (request: RunRequest) => void): Command {
-  const command = new Command('run')
+  return commandWithCluster('run', [])
     .description('start an empty cluster on free ports, run a command with it, and stop it')
-    .usage('[options] -- <command...>')
-    .argument('[command...]')
-    .addOption(
-      new Option('--env <name>', 'another variable for the addresses of the brokers; may be repeated').argParser(
-        parseVariables,
-      ),
-    );
-  return addClusterOptions(command, RUN_DEFAULTS)
     .addHelpText('after', RUN_HELP)
-    .action(([program = '', ...rest]: string[], options: ParsedClusterOptions & { env?: string[] }) => {
-      if (program === '') throw usageError('run needs a command, as in: conclave run -- pytest');
-      ask({
-        command: 'run',
-        cluster: clusterRequest(options),
-        words: [program, ...rest],
-        variables: options.env ?? [],
-      });
+    .action((words: string[], options: ParsedRunOptions) => {
+      ask({ command: 'run', ...testCommandOf('run', words, options) });
     });
+}
+
+/** Takes the user's command, its `own` options, and those of a cluster. `testCommandOf` reads the values. */
+export function commandWithCluster(name: string, own: readonly Option[]): Command {
+  const command = new Command(name).usage('[options] -- <command...>').argument('[command...]');
+  const env = new Option('--env <name>', 'another variable for the addresses of the brokers; may be repeated');
+  for (const option of [...own, env.argParser(parseVariables)]) command.addOption(option);
+  return addClusterOptions(command, RUN_DEFAULTS);
+}
+
+/** Throws a usage `CommandError`. */
+export function testCommandOf(name: string, [program = '', ...rest]: string[], options: ParsedRunOptions): TestCommand {
+  if (program === '') throw usageError(`${name} needs a command, as in: conclave ${name} -- pytest`);
+  return { cluster: clusterRequest(options), words: [program, ...rest], variables: options.env ?? [] };
 }
 
 function parseVariables(text: string, before: string[] = []): string[] {

@@ -4,7 +4,7 @@ import { isatty } from 'node:tty';
 import { startChild, type Child, type ChildEnd } from './child.js';
 import { remark } from './errors.js';
 import { endBy, type Interrupts } from './interrupts.js';
-import { RUN_DEFAULTS, type RunRequest } from './run-command.js';
+import { RUN_DEFAULTS, type RunRequest, type TestCommand } from './run-command.js';
 import { relaySignals } from './signal-relay.js';
 import type { Terminal } from './terminal.js';
 import { startServed, type ServedCluster } from './up.js';
@@ -30,9 +30,9 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
   return end.exitCode;
 }
 
-function variablesFor(
+export function variablesFor(
   { cluster, url }: ServedCluster,
-  { variables, cluster: { token } }: RunRequest,
+  { variables, cluster: { token } }: TestCommand,
 ): NodeJS.ProcessEnv {
   const servers = cluster.bootstrapServers.join();
   return {

@@ -106,7 +106,7 @@ const OFFLINE: Readonly<Record<string, string>> = {
 };
 
 /** These verbs pass their arguments to other programs, or need none. */
-const OTHER = ['run', 'down', 'bench', 'simulate', 'completion'];
+const OTHER = ['run', 'drill', 'down', 'bench', 'simulate', 'completion'];
 
 const verbs = allVerbs();
 
@@ -143,6 +143,7 @@ async function run(words: string, { interrupt = new AbortController().signal } =
         case 'simulate':
         case 'completion':
         case 'run':
+        case 'drill':
         case 'down':
         case 'up detach':
         case 'up etcd':

@@ -1,0 +1,100 @@
+/** Drills a test that is a function in this process. */
+import { AsyncLocalStorage } from 'node:async_hooks';
+import { inspect } from 'node:util';
+import type { Cluster } from '../cluster/cluster.js';
+import type { ClusterOptions } from '../cluster/options.js';
+import { startCluster } from '../cluster/start-cluster.js';
+import { ClusterError, invalid } from '../errors.js';
+import { refuseUnknown } from '../known-names.js';
+import { Date } from '../real-time.js';
+import type { DrilledTest, DrillOptions } from './drill.js';
+import { excerptOf } from './excerpt.js';
+import type { TestEnd } from './rehearsals.js';
+import { reportText } from './report-text.js';
+import type { DrillReport } from './report.js';
+import { runDrill } from './run-drill.js';
+
+const OPTIONS = ['client', 'only', 'skip', 'timeoutMs', 'outageMs', 'signal', 'onProgress', 'cluster'];
+const UNCAUGHT = ['uncaughtException', 'unhandledRejection'] as const;
+
+export async function drillFunction(test: DrilledTest, given: unknown = {}): Promise<DrillReport & { text: string }> {
+  if (typeof test !== 'function') throw invalid('drill takes a test first, such as async (cluster) => { … }');
+  if (typeof given !== 'object' || given === null) throw invalid('options must be an object');
+  refuseUnknown(given, OPTIONS, 'option');
+  const { cluster: own = {}, ...terms } = given as DrillOptions;
+  const { options, isDefault } = clusterOptionsOf(own);
+  const crashes = new Crashes();
+  const venue = {
+    async start() {
+      const cluster = await startCluster(options);
+      return {
+        cluster,
+        test: (signal: AbortSignal) => runOnce(test, cluster, signal, crashes),
+        stop: () => cluster.stop(),
+      };
+    },
+    replayOf: (id: string) => `drill(test, { ...options, only: ${inspect(id)} })`,
+    onePartition: isDefault ? 'the option cluster: { brokers: { defaultPartitions: 1 } }' : null,
+  };
+  try {
+    const report = await runDrill(venue, terms);
+    return { ...report, text: reportText(report) };
+  } catch (error) {
+    const output = error instanceof ClusterError ? error.details['output'] : undefined;
+    if (typeof output !== 'string' || output === '') throw error;
+    throw invalid(`${(error as Error).message}\n${output}`, { output });
+  } finally {
+    crashes.close();
+  }
+}
+
+/** `isDefault`: the number of partitions is the drill's choice. */
+function clusterOptionsOf(given: unknown): { options: ClusterOptions; isDefault: boolean } {
+  if (typeof given !== 'object' || given === null)
+    throw invalid('cluster must be an object with options of startCluster');
+  const { brokers = {}, ...rest } = given as ClusterOptions;
+  if (rest.dataDir !== undefined) throw invalid('a drill empties its cluster for each run: remove dataDir');
+  const own = typeof brokers === 'object' ? brokers : { count: brokers };
+  const isDefault =
+    own.defaultPartitions === undefined && ![own.config].flat().some((each) => each?.['num.partitions']);
+  return {
+    options: { nodes: 1, ...rest, brokers: { advice: true, ...(isDefault && { defaultPartitions: 3 }), ...own } },
+    isDefault,
+  };
+}
+
+function runOnce(test: DrilledTest, cluster: Cluster, signal: AbortSignal, crashes: Crashes): Promise<TestEnd> {
+  return new Promise((resolve) => {
+    const end = (hasPassed: boolean, output = ''): void => resolve({ hasPassed, output, at: Date.now() });
+    const fail = (error: unknown): void => end(false, excerptOf(inspect(error, { depth: 1 }), 'start'));
+    signal.addEventListener('abort', () => end(false));
+    crashes.during(fail, async () => test(cluster, { signal })).then(() => end(true), fail);
+  });
+}
+
+/** An error that a service does not catch would end its process. Here it fails the run that has started the service. */
+class Crashes {
+  readonly #run = new AsyncLocalStorage<(error: unknown) => void>();
+
+  constructor() {
+    for (const event of UNCAUGHT) process.on(event, this.#listener);
+  }
+
+  during<Result>(fail: (error: unknown) => void, work: () => Result): Result {
+    return this.#run.run(fail, work);
+  }
+
+  close(): void {
+    for (const event of UNCAUGHT) process.off(event, this.#listener);
+    this.#run.disable();
+  }
+
+  readonly #listener = (error: unknown): void => {
+    const fail = this.#run.getStore();
+    if (fail !== undefined) fail(error);
+    else if (process.listenerCount('uncaughtException') === 1) {
+      this.close();
+      throw error;
+    }
+  };
+}

@@ -1,0 +1,17 @@
+/** The part of a test's output that a report shows. */
+import { stripVTControlCharacters } from 'node:util';
+
+const MAX_LINES = 25;
+const MAX_LINE_LENGTH = 400;
+
+/** `side`: an error says most at its start, and a program at its end. */
+export function excerptOf(text: string, side: 'start' | 'end'): string {
+  const lines = stripVTControlCharacters(text)
+    .split('\n')
+    // Of a line that was redrawn, only the last state counts.
+    .map((line) => line.trimEnd().split('\r').at(-1)?.replaceAll('\t', '    ') ?? '')
+    .filter((line) => line !== '');
+  return (side === 'end' ? lines.slice(-MAX_LINES) : lines.slice(0, MAX_LINES))
+    .map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line))
+    .join('\n');
+}

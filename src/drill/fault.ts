@@ -1,0 +1,65 @@
+/** What each file in `faults` provides, and what it may use. Types only. */
+import type { CaughtRequest } from '../broker/host-messages.js';
+import type { Cluster } from '../cluster/cluster.js';
+import type { DisturbedRequests, RequestFault } from '../cluster/disturbed-requests.js';
+import type { MetadataStore } from '../store/metadata-store.js';
+import type { Site, Spot } from './sites.js';
+import type { Aftermath, Hit } from './traffic.js';
+
+export interface Fault {
+  readonly name: string;
+  readonly site: Site;
+  /** It runs only if `only` names it. */
+  readonly isOptional?: true;
+  /** It strikes the partition with the most messages, if that is the same in each run. */
+  readonly choosesPartition?: true;
+  /** It gives no cause for duplicates or a delay, so they come from a crash. */
+  readonly permitsNothing?: true;
+  /** It needs a second broker. */
+  readonly needsBrokers?: true;
+  /** Why Kafka could not bring this fault here. Null: it could. */
+  obstacle?(spot: Spot): string | null;
+  /** One sentence. The words come with their nouns, as in "client billing" and "topic bills". */
+  describe(words: { client: string; subject: string; outage: string }): string;
+  readonly remedy: string;
+  /** Runs beside the test, which starts once the first trap is set. Resolves when the fault is over. */
+  inject(scene: Scene): Promise<void>;
+  /** Whether the test lasted long enough to show how the client goes on. */
+  hasRecovered(aftermath: Aftermath): boolean;
+}
+
+/** What happens to a request. The scene adds the selectors of the place. */
+export interface Trap extends Omit<RequestFault, 'hold' | 'when'> {
+  readonly when?: (request: Caught) => boolean | Promise<boolean>;
+  readonly hold?: (request: Caught) => Promise<unknown>;
+}
+
+export interface Caught extends CaughtRequest {
+  /** The topic, group or transactional id of the place, under its name in this run. */
+  readonly subject: string;
+}
+
+export interface Sprung {
+  readonly request: Caught;
+  readonly handle: DisturbedRequests;
+}
+
+export interface Scene {
+  readonly cluster: Cluster;
+  readonly store: MetadataStore;
+  readonly spot: Spot;
+  readonly outageMs: number;
+  /** For calls that wait. They reject once the test has ended. */
+  readonly wait: { readonly signal: AbortSignal; readonly timeoutMs: number };
+  /** Sets a trap at the place, and resolves once it has caught a request. */
+  watch(trap: Trap): Promise<Sprung>;
+  /** Like `watch`, and the caught request is the hit. Resolves once its callback has run. */
+  strike(trap: Trap): Promise<Sprung>;
+  /** Records the hit, for a fault that does not begin with its trap. */
+  mark(sprung: Sprung, group: Hit['group']): void;
+  markKilled(): void;
+  /** Calls back whenever the topic of the place is created, or at once if it exists. */
+  onTopic(act: (name: string, partitions: number) => Promise<void>): void;
+  /** Rejects once the test has ended. */
+  sleep(ms: number): Promise<void>;
+}

@@ -1,0 +1,19 @@
+/** A write takes effect, and its connection closes before the response. It exposes duplicates. */
+import type { Fault } from '../fault.js';
+import { hasWrittenAgain } from '../recovery.js';
+import { acksAt, WRITES } from '../sites.js';
+
+export const ackLost: Fault = {
+  name: 'ack-lost',
+  site: WRITES,
+  choosesPartition: true,
+  obstacle: (spot) => (acksAt(spot) === 0 ? 'with acks=0 there is no acknowledgement to lose' : null),
+  describe: ({ client, subject }) =>
+    `A write of ${client} to ${subject} took effect, but the connection closed before the acknowledgement.`,
+  remedy:
+    'Make the producer idempotent (enable.idempotence=true, or idempotent: true in kafkajs), and leave retries to it instead of sending again yourself.',
+  async inject(scene) {
+    await scene.strike({ afterEffect: true, disconnect: true });
+  },
+  hasRecovered: hasWrittenAgain,
+};

@@ -1,0 +1,17 @@
+/** A transaction is committed, and the connection closes before the response. It exposes work that is done twice. */
+import type { Fault } from '../fault.js';
+import { hasResumedTransactions } from '../recovery.js';
+import { TRANSACTION_COMMITS } from '../sites.js';
+
+export const endTxnLost: Fault = {
+  name: 'end-txn-lost',
+  site: TRANSACTION_COMMITS,
+  describe: ({ client, subject }) =>
+    `A transaction of ${client} with the ${subject} was committed, but the connection closed before the response to EndTxn.`,
+  remedy:
+    'A commit that fails or times out may have taken effect. Call commit again instead of repeating the work, or go on from the committed offsets.',
+  async inject(scene) {
+    await scene.strike({ afterEffect: true, disconnect: true });
+  },
+  hasRecovered: hasResumedTransactions,
+};

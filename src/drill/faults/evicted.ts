@@ -1,0 +1,23 @@
+/** A member is removed from its group just before its commit. It exposes repeated work, and consumers that stop. */
+import type { Fault } from '../fault.js';
+import { hasReadOn } from '../recovery.js';
+import { COMMITS } from '../sites.js';
+import { textIn } from '../traffic.js';
+
+export const evicted: Fault = {
+  name: 'evicted',
+  site: COMMITS,
+  obstacle: ({ visits }) =>
+    visits.some(({ request }) => textIn(request, 'memberId') !== '') ? null : 'no commit names a member of its group',
+  describe: ({ client, subject }) =>
+    `The member of ${client} was removed from ${subject} just before its commit, as after a long pause.`,
+  remedy:
+    'Expect a commit to fail: keep polling, so that the consumer joins again, and make the work idempotent, since its messages are delivered again.',
+  async inject(scene) {
+    await scene.strike({
+      when: (request) => textIn(request, 'memberId') !== '',
+      hold: (request) => scene.cluster.evictMember(request.subject, textIn(request, 'memberId')),
+    });
+  },
+  hasRecovered: hasReadOn,
+};

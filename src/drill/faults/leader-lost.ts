@@ -1,0 +1,38 @@
+/** The leader is cut off from its followers, takes a write and dies. It exposes `acks=0` and `acks=1`. */
+import type { Fault } from '../fault.js';
+import { hasWrittenAgain } from '../recovery.js';
+import { WRITES } from '../sites.js';
+import { withFollowers } from './replicas.js';
+
+/** Some clients repeat an acknowledged write if the connection closes right after it, which would hide the loss. */
+const LAST_RESPONSE_MS = 150;
+
+export const leaderLost: Fault = {
+  name: 'leader-lost',
+  site: WRITES,
+  choosesPartition: true,
+  needsBrokers: true,
+  describe: ({ client, subject }) =>
+    `The leader of a partition of ${subject} was cut off from its followers, took a write of ${client}, and died.`,
+  remedy: 'Write with acks=all, and let the producer retry until the next leader has the message.',
+  async inject(scene) {
+    const { cluster, wait } = scene;
+    const linksOf = (broker: number): ReturnType<typeof cluster.brokerLink>[] =>
+      cluster.brokerIds.filter((id) => id !== broker).map((id) => cluster.brokerLink(broker, id));
+    const { request, handle } = await scene.strike({
+      async hold(caught) {
+        await withFollowers(scene, caught);
+        await Promise.all(linksOf(caught.broker).map((link) => link.cut()));
+      },
+    });
+    // With acks=all there will be no response.
+    if (request.request['acks'] !== -1) await handle.answered(wait);
+    await scene.sleep(LAST_RESPONSE_MS);
+    const broker = cluster.broker(request.broker);
+    await broker.kill();
+    scene.markKilled();
+    await Promise.all(linksOf(broker.id).map((link) => link.heal()));
+    await broker.restart();
+  },
+  hasRecovered: hasWrittenAgain,
+};

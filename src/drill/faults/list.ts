@@ -1,0 +1,29 @@
+/** All faults, in the order in which a drill injects them. */
+import type { Fault } from '../fault.js';
+import { ackLost } from './ack-lost.js';
+import { coordinatorMoved } from './coordinator-moved.js';
+import { endTxnLost } from './end-txn-lost.js';
+import { evicted } from './evicted.js';
+import { leaderLost } from './leader-lost.js';
+import { leaderMoved } from './leader-moved.js';
+import { outage } from './outage.js';
+import { rebalance } from './rebalance.js';
+import { tombstone } from './tombstone.js';
+import { transactionExpired } from './transaction-expired.js';
+import { writeDenied } from './write-denied.js';
+import { writeRefused } from './write-refused.js';
+
+export const FAULTS: readonly Fault[] = [
+  ackLost,
+  writeRefused,
+  leaderMoved,
+  leaderLost,
+  outage,
+  writeDenied,
+  evicted,
+  rebalance,
+  coordinatorMoved,
+  tombstone,
+  endTxnLost,
+  transactionExpired,
+];

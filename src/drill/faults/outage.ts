@@ -1,0 +1,18 @@
+/** Writes fail for some seconds. It exposes delivery reports that nobody reads, and errors that are swallowed. */
+import type { Fault } from '../fault.js';
+import { hasWrittenAgain } from '../recovery.js';
+import { WRITES } from '../sites.js';
+import { refusalAt } from './refusal.js';
+
+export const outage: Fault = {
+  name: 'outage',
+  site: WRITES,
+  describe: ({ client, subject, outage: time }) => `All writes of ${client} to ${subject} failed for ${time}.`,
+  remedy:
+    'Read the delivery report of every message. When one has failed, send it again or stop, and do not commit the input that led to it.',
+  async inject(scene) {
+    await scene.strike({ ...refusalAt(scene.spot), count: Infinity, durationMs: scene.outageMs });
+    await scene.sleep(scene.outageMs);
+  },
+  hasRecovered: hasWrittenAgain,
+};

@@ -1,0 +1,21 @@
+/** Tests often create topics with one replica, and production does not. A fault of leaders first adds the others. */
+import type { PartitionInfo } from '../../metadata/model.js';
+import type { Caught, Scene } from '../fault.js';
+
+const REPLICAS = 3;
+const LOOK_AGAIN_MS = 10;
+
+/** Resolves with the partition of the caught write, once it has a follower in sync. */
+export async function withFollowers(scene: Scene, { partitions, subject }: Caught): Promise<PartitionInfo> {
+  const { cluster, store, wait } = scene;
+  const partition = partitions.find(({ topic }) => topic === subject)?.partition ?? 0;
+  for (;;) {
+    const info = await store.getPartition(subject, partition, wait);
+    if (info !== undefined && info.isr.length > 1 && info.addingReplicas === undefined) return info;
+    if (info?.replicas.length === 1) {
+      const replicas = [...new Set([...info.replicas, ...cluster.brokerIds])].slice(0, REPLICAS);
+      await store.alterReassignments([{ topic: subject, partition, replicas }], wait);
+    }
+    await scene.sleep(LOOK_AGAIN_MS);
+  }
+}

@@ -1,0 +1,17 @@
+/** A transaction outlasts its timeout and is aborted just before its commit. It exposes input that is skipped. */
+import type { Fault } from '../fault.js';
+import { hasResumedTransactions } from '../recovery.js';
+import { TRANSACTION_COMMITS } from '../sites.js';
+
+export const transactionExpired: Fault = {
+  name: 'transaction-expired',
+  site: TRANSACTION_COMMITS,
+  describe: ({ client, subject }) =>
+    `A transaction of ${client} with the ${subject} expired just before its commit, and was aborted.`,
+  remedy:
+    'When a commit fails, abort, or create a new producer if it is fenced. Then move the consumer back to its committed offsets and do the work again.',
+  async inject(scene) {
+    await scene.strike({ hold: ({ subject }) => scene.cluster.expireTransaction(subject) });
+  },
+  hasRecovered: hasResumedTransactions,
+};

@@ -1,0 +1,23 @@
+/**
+ * One write gets an error that clients do not retry. It stands in for an outage that outlasts the delivery timeout,
+ * which is minutes by default. It is optional, since a service may rightly stop at such an error.
+ */
+import type { Fault } from '../fault.js';
+import { hasWrittenAgain } from '../recovery.js';
+import { acksAt, WRITES } from '../sites.js';
+
+export const writeDenied: Fault = {
+  name: 'write-denied',
+  site: WRITES,
+  isOptional: true,
+  choosesPartition: true,
+  obstacle: (spot) => (acksAt(spot) === 0 ? 'with acks=0 the producer learns of no error' : null),
+  describe: ({ client, subject }) =>
+    `One write of ${client} to ${subject} got TOPIC_AUTHORIZATION_FAILED, which clients do not retry.`,
+  remedy:
+    'Read the delivery report of every message. When one has failed, send it again or stop, and do not commit the input that led to it.',
+  async inject(scene) {
+    await scene.strike({ error: 'TOPIC_AUTHORIZATION_FAILED' });
+  },
+  hasRecovered: hasWrittenAgain,
+};

@@ -1,0 +1,166 @@
+/** One fault at work in one run: it sets the fault's traps at its place, and notes when they struck. */
+import type { CaughtRequest } from '../broker/host-messages.js';
+import type { Cluster } from '../cluster/cluster.js';
+import type { RequestFault } from '../cluster/disturbed-requests.js';
+import { ClusterError } from '../errors.js';
+import { Date } from '../real-time.js';
+import type { MetadataStore } from '../store/metadata-store.js';
+import { MAX_DELAY_MS } from '../store/start-options.js';
+import type { Caught, Scene, Sprung, Trap } from './fault.js';
+import { labelOf } from './names.js';
+import { labellerFor, type Namings, type Step } from './plan.js';
+import type { Spot } from './sites.js';
+import { sleep } from './sleep.js';
+import type { TopicWatch } from './topic-watch.js';
+import type { Hit } from './traffic.js';
+
+export interface Assignment {
+  readonly step: Step;
+  readonly namings: Namings;
+  readonly outageMs: number;
+}
+
+export class Injection implements Scene {
+  readonly cluster: Cluster;
+  readonly store: MetadataStore;
+  readonly spot: Spot;
+  readonly outageMs: number;
+  readonly wait: Scene['wait'];
+  hit: Hit | null = null;
+  /** Why the fault could not be completed while the test ran. */
+  trouble: string | null = null;
+  readonly #assignment: Assignment;
+  readonly #topics: TopicWatch;
+  readonly #label: (subject: string) => string;
+  readonly #ended = new AbortController();
+  /** What must settle before the cluster is used again. */
+  readonly #running: Promise<unknown>[] = [];
+  readonly #handles: Sprung['handle'][] = [];
+  #onNewTopic: (name: string, partitions: number) => void = () => undefined;
+  #onArmed: () => void = () => undefined;
+
+  constructor(cluster: Cluster, store: MetadataStore, topics: TopicWatch, assignment: Assignment) {
+    this.cluster = cluster;
+    this.store = store;
+    this.spot = assignment.step.spot;
+    this.outageMs = assignment.outageMs;
+    this.wait = { signal: this.#ended.signal, timeoutMs: MAX_DELAY_MS };
+    this.#assignment = assignment;
+    this.#topics = topics;
+    this.#label = labellerFor(assignment.step.fault.site, assignment.namings, topics);
+    topics.onTopic = ({ name, numPartitions }) => {
+      if (assignment.step.fault.site.subject === 'topic' && this.#isSubject(name))
+        this.#onNewTopic(name, numPartitions);
+    };
+  }
+
+  /** Resolves once the test may start. */
+  async begin(): Promise<void> {
+    const armed = new Promise<void>((resolve) => (this.#onArmed = resolve));
+    const injected = this.#assignment.step.fault.inject(this).then(() => {
+      if (this.hit !== null && !this.wait.signal.aborted) this.hit = { ...this.hit, overAt: Date.now() };
+    });
+    const earlier = [...this.#running];
+    await Promise.race([armed, this.#track(injected)]);
+    await Promise.all(earlier);
+  }
+
+  async end(): Promise<void> {
+    this.#ended.abort();
+    for (const handle of this.#handles) handle.end();
+    await Promise.all(this.#running);
+  }
+
+  async watch(trap: Trap): Promise<Sprung> {
+    for (;;) {
+      const handle = await this.cluster.disturbRequests(this.#faultOf(trap));
+      this.#handles.push(handle);
+      this.#onArmed();
+      try {
+        const request = await handle.fired(this.wait);
+        return { request: this.#caught(request) ?? { ...request, subject: '' }, handle };
+      } catch (error) {
+        // Many tests begin with a reset, which ends the trap. It is then set again.
+        if (this.wait.signal.aborted || handle.hits > 0 || handle.left > 0) throw error;
+      }
+    }
+  }
+
+  async strike(trap: Trap): Promise<Sprung> {
+    const { hold } = trap;
+    let done: (held: Promise<unknown>) => void = () => undefined;
+    const held = new Promise((resolve) => (done = resolve));
+    const sprung = await this.watch({
+      ...trap,
+      ...(hold !== undefined && {
+        hold(request) {
+          done(hold(request));
+          return held;
+        },
+      }),
+    });
+    this.mark(sprung, this.#assignment.step.fault.site.subject === 'group' ? sprung.request.subject : null);
+    if (hold !== undefined) await held;
+    return sprung;
+  }
+
+  mark({ request, handle }: Sprung, group: string | null): void {
+    const { broker, clientId, subject } = request;
+    const at = request.api === 'Fetch' ? Date.now() : request.at;
+    this.hit = { at, faultId: handle.id, broker, clientId, subject, group, overAt: null, killedAt: null };
+  }
+
+  markKilled(): void {
+    if (this.hit !== null) this.hit = { ...this.hit, killedAt: Date.now() };
+  }
+
+  onTopic(act: (name: string, partitions: number) => Promise<void>): void {
+    this.#onNewTopic = (name, partitions) => void this.#track(act(name, partitions));
+    for (const topic of this.#topics.topics) this.#topics.onTopic(topic);
+  }
+
+  sleep(ms: number): Promise<void> {
+    return sleep(ms, this.wait.signal);
+  }
+
+  #faultOf({ when, hold, ...effects }: Trap): RequestFault {
+    const { namings, step } = this.#assignment;
+    const { client, subject, partition, offset } = step.place;
+    const { site } = step.fault;
+    return {
+      api: site.api,
+      // Known names spare the other requests the way through this thread.
+      ...(client !== '' && namings.client.stable.has(client) && { clientId: client }),
+      ...(namings[site.subject].stable.has(subject) && { [site.subject]: subject }),
+      ...(partition !== null && { partition }),
+      ...(offset !== null && { offset }),
+      ...effects,
+      when: (request) => {
+        const caught = this.#caught(request);
+        return caught !== null && (when?.(caught) ?? true);
+      },
+      ...(hold !== undefined && { hold: (request) => hold(this.#caught(request) ?? { ...request, subject }) }),
+    };
+  }
+
+  /** Null: the request is not at the place. */
+  #caught(request: CaughtRequest): Caught | null {
+    const { namings, step } = this.#assignment;
+    const subject = step.fault.site.subjectsOf(request).find((name) => this.#isSubject(name));
+    const isClient = labelOf(namings.client, request.clientId ?? '') === step.place.client;
+    return subject !== undefined && isClient ? { ...request, subject } : null;
+  }
+
+  #isSubject(name: string): boolean {
+    return this.#label(name) === this.#assignment.step.place.subject;
+  }
+
+  /** The returned promise never rejects. */
+  #track(work: Promise<unknown>): Promise<unknown> {
+    const settled = work.catch((error: unknown) => {
+      if (!this.wait.signal.aborted) this.trouble ??= error instanceof ClusterError ? error.message : String(error);
+    });
+    this.#running.push(settled);
+    return settled;
+  }
+}

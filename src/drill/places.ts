@@ -1,0 +1,59 @@
+/** Where a fault strikes, and the text that names it: `FAULT[:CLIENT[:SUBJECT[/PARTITION[@OFFSET]]]]`. */
+import { invalid } from '../errors.js';
+import { unknownName } from '../known-names.js';
+import { fits } from './names.js';
+
+export interface Place {
+  /** A label of `names.ts`, like `subject`. */
+  readonly client: string;
+  /** A topic, a group or a transactional id. */
+  readonly subject: string;
+  /** Null: whichever comes first. */
+  readonly partition: number | null;
+  /** Null: the first message. */
+  readonly offset: number | null;
+}
+
+/** A value of `only` or `skip`. Its three names may contain `*`. */
+export interface Choice extends Place {
+  readonly fault: string;
+  readonly text: string;
+}
+
+const FORM = /^([^:]+)(?::([^:]*)(?::([^:/@]*)(?:\/(\d{1,9}))?(?:@(\d{1,15}))?)?)?$/;
+
+export function idOf(fault: string, { client, subject, partition, offset }: Place): string {
+  const position = `${partition === null ? '' : `/${partition}`}${offset === null ? '' : `@${offset}`}`;
+  return `${fault}:${escaped(client)}:${escaped(subject)}${position}`;
+}
+
+function escaped(name: string): string {
+  return name.replace(/[%:/@,\p{Cc}\p{Cf}]/gu, encodeURIComponent);
+}
+
+/** Throws `InvalidArgument`. `known`: the names of all faults. */
+export function readChoice(text: string, known: readonly string[]): Choice {
+  const [, fault, client = '*', subject = '*', partition, offset] = FORM.exec(text) ?? [];
+  const wrongForm = (): Error =>
+    invalid(
+      `${JSON.stringify(text)} must be FAULT[:CLIENT[:TOPIC[/PARTITION[@OFFSET]]]], as in ack-lost:billing:bills`,
+    );
+  if (fault === undefined) throw wrongForm();
+  if (!known.some((name) => fits(fault, name))) throw invalid(unknownName(fault, known, 'fault'));
+  const number = (digits?: string): number | null => (digits === undefined ? null : Number(digits));
+  try {
+    const names = { fault, client: decodeURIComponent(client), subject: decodeURIComponent(subject) };
+    return { ...names, partition: number(partition), offset: number(offset), text };
+  } catch {
+    throw wrongForm();
+  }
+}
+
+/** Whether the choice is this very place, as in the command that repeats a failure. */
+export function isExactly(choice: Choice, fault: string, place: Place): boolean {
+  return choice.fault === fault && choice.client === place.client && choice.subject === place.subject;
+}
+
+export function covers(choice: Choice, fault: string, place: Place): boolean {
+  return fits(choice.fault, fault) && fits(choice.client, place.client) && fits(choice.subject, place.subject);
+}

@@ -1,0 +1,198 @@
+/** Finds the places of all faults in the records of the quiet runs, and keeps those that the user has chosen. */
+import { invalid } from '../errors.js';
+import type { Fault } from './fault.js';
+import { createLabeller, fits, labelOf, learnNaming, type Naming } from './names.js';
+import { covers, idOf, isExactly, type Choice, type Place } from './places.js';
+import type { Site, Spot, Visit } from './sites.js';
+import { textIn, type Traffic } from './traffic.js';
+
+export type QuietRuns = readonly [Traffic, Traffic];
+export type Namings = Readonly<Record<'client' | Site['subject'], Naming>>;
+
+export interface Selection {
+  readonly clients: readonly string[];
+  readonly only: readonly Choice[];
+  readonly skip: readonly Choice[];
+}
+
+export interface Step {
+  readonly fault: Fault;
+  readonly place: Place;
+  readonly spot: Spot;
+  /** The user has named this very place. */
+  readonly isReplay: boolean;
+}
+
+/** A fault that cannot be injected. */
+export interface Gap {
+  readonly fault: string;
+  readonly reason: string;
+}
+
+export interface Plan {
+  readonly namings: Namings;
+  readonly steps: readonly Step[];
+  readonly gaps: readonly Gap[];
+}
+
+interface Found {
+  readonly place: Place;
+  /** One for each quiet run that had the place. */
+  readonly spots: readonly [Spot, ...Spot[]];
+}
+
+const MAX_LISTED = 12;
+
+/** Throws `InvalidArgument` if there is nothing to drill, or if the selection names what the test does not have. */
+export function planDrill(faults: readonly Fault[], quiet: QuietRuns, selection: Selection, brokers: number): Plan {
+  const namings = namingsOf(quiet);
+  const isDrilled = clientFilter(quiet, namings.client, selection.clients);
+  const found = new Map<Site, Found[]>();
+  for (const { site } of faults) {
+    if (!found.has(site)) found.set(site, findPlaces(site, quiet, namings).filter(isDrilled));
+  }
+  if ([...found.values()].every((places) => places.length === 0)) {
+    const who = selection.clients.length === 0 ? "the test's clients" : 'the chosen clients';
+    throw invalid(`${who} connect, but neither write nor read a message, so there is nothing to drill`);
+  }
+  const parts = faults.map((fault) => placeFault(fault, found.get(fault.site) ?? [], brokers));
+  const steps = chosen(
+    parts.flatMap((part) => part.steps),
+    selection,
+  );
+  const gaps = parts.flatMap(({ fault, reason }) =>
+    reason !== null && isWanted(fault, selection) ? [{ fault: fault.name, reason }] : [],
+  );
+  if (steps.length + gaps.length === 0) throw invalid('every fault is skipped, so there is nothing to drill');
+  return { namings, steps, gaps };
+}
+
+function namingsOf([first, second]: QuietRuns): Namings {
+  const learn = (names: (traffic: Traffic) => string[]): Naming => learnNaming(names(first), names(second));
+  const field = (name: string): Naming => learn(({ requests }) => requests.map((request) => textIn(request, name)));
+  return {
+    client: learn(({ requests }) => requests.map(({ clientId }) => clientId ?? '')),
+    topic: learn(({ topics }) => topics.map(({ name }) => name)),
+    group: field('groupId'),
+    transactionalId: field('transactionalId'),
+  };
+}
+
+function clientFilter(quiet: QuietRuns, naming: Naming, wanted: readonly string[]): (found: Found) => boolean {
+  if (wanted.length === 0) return () => true;
+  const ids = [...new Set(quiet.flatMap(({ requests }) => requests.map(({ clientId }) => clientId ?? '')))];
+  const labels = wanted.flatMap((pattern) => {
+    const meant = ids.filter((id) => fits(pattern, id) || pattern === labelOf(naming, id));
+    if (meant.length > 0) return meant.map((id) => labelOf(naming, id));
+    const known = listed(ids.map((id) => JSON.stringify(labelOf(naming, id))));
+    throw invalid(`no client has the id ${JSON.stringify(pattern)}; the test has ${known}`);
+  });
+  return ({ place }) => labels.includes(place.client);
+}
+
+/** Topics are numbered in the order of their creation, and other subjects in that of their first request. */
+export function labellerFor(
+  site: Site,
+  namings: Namings,
+  { topics }: Pick<Traffic, 'topics'>,
+): (name: string) => string {
+  const label = createLabeller(namings[site.subject]);
+  if (site.subject === 'topic') for (const { name } of topics) label(name);
+  return label;
+}
+
+function findPlaces(site: Site, quiet: QuietRuns, namings: Namings): Found[] {
+  const found = new Map<string, Found>();
+  for (const traffic of quiet) {
+    const label = labellerFor(site, namings, traffic);
+    const own = new Map<string, { place: Place; visits: Visit[] }>();
+    for (const visit of site.visits(traffic)) {
+      const client = labelOf(namings.client, visit.request.clientId ?? '');
+      const place = { client, subject: label(visit.subject), partition: null, offset: null };
+      const entry = own.get(idOf('', place)) ?? { place, visits: [] };
+      own.set(idOf('', place), entry);
+      entry.visits.push(visit);
+    }
+    for (const [key, { place, visits }] of own) {
+      found.set(key, { place, spots: [spotOf(site, visits, traffic), ...(found.get(key)?.spots ?? [])] });
+    }
+  }
+  return [...found.values()];
+}
+
+function spotOf(site: Site, visits: readonly Visit[], { topics }: Traffic): Spot {
+  const messages = new Map<number | null, number>();
+  for (const visit of visits) messages.set(visit.partition, (messages.get(visit.partition) ?? 0) + visit.messages);
+  const topic = site.subject === 'topic' ? topics.findLast(({ name }) => name === visits[0]?.subject) : undefined;
+  return { visits, messages, topic };
+}
+
+function placeFault(
+  fault: Fault,
+  found: readonly Found[],
+  brokers: number,
+): { fault: Fault; steps: Step[]; reason: string | null } {
+  const obstacleAt = ({ spots: [spot] }: Found): string | null =>
+    fault.needsBrokers === true && brokers < 2 ? 'the cluster has only one broker' : (fault.obstacle?.(spot) ?? null);
+  const steps = found
+    .filter((each) => obstacleAt(each) === null)
+    .map(({ place, spots }) => {
+      const partition = fault.choosesPartition === true ? busiestPartition(spots) : null;
+      return { fault, place: { ...place, partition }, spot: spots[0], isReplay: false };
+    });
+  const [first] = found;
+  const reason = first === undefined ? fault.site.absence : obstacleAt(first);
+  return { fault, steps, reason: steps.length === 0 ? reason : null };
+}
+
+/** Null: there is only one, or the messages go elsewhere in each run. */
+function busiestPartition([one, other]: Found['spots']): number | null {
+  const counts = [...one.messages].sort(([a, ofA], [b, ofB]) => ofB - ofA || (a ?? 0) - (b ?? 0));
+  const isStable = other?.messages.size === counts.length && counts.every(([at, n]) => other.messages.get(at) === n);
+  return isStable && counts.length > 1 ? (counts[0]?.[0] ?? null) : null;
+}
+
+function chosen(all: readonly Step[], { only, skip }: Selection): Step[] {
+  const named = only.flatMap((choice) => {
+    const exact = all.filter(({ fault, place }) => isExactly(choice, fault.name, place));
+    const meant = exact.length > 0 ? exact : all.filter((step) => isChosen(choice, step));
+    if (meant.length === 0 && !isGeneral(choice)) throw noSuchPlace(choice, all);
+    return meant.map((step) => ({ ...step, place: movedTo(choice, step), isReplay: exact.length > 0 }));
+  });
+  const wanted = only.length > 0 ? named : all.filter(({ fault }) => fault.isOptional !== true);
+  const kept = wanted.filter(({ fault, place }) => !skip.some((choice) => covers(choice, fault.name, place)));
+  return [...new Map(kept.map((step) => [idOf(step.fault.name, step.place), step])).values()];
+}
+
+function isChosen(choice: Choice, { fault, place }: Step): boolean {
+  return covers(choice, fault.name, place) && (fault.isOptional !== true || choice.fault === fault.name);
+}
+
+function movedTo({ partition, offset, text }: Choice, { fault, place }: Step): Place {
+  if (partition === null && offset === null) return place;
+  if (fault.site.api.includes('Produce')) return { ...place, partition, offset };
+  throw invalid(`${text}: only the faults of writes take a partition or an offset`);
+}
+
+function isGeneral({ client, subject }: Choice): boolean {
+  return client === '*' && subject === '*';
+}
+
+function isWanted({ name, isOptional }: Fault, { only, skip }: Selection): boolean {
+  if (skip.some((choice) => isGeneral(choice) && fits(choice.fault, name))) return false;
+  if (isOptional === true) return only.some(({ fault }) => fault === name);
+  return only.length === 0 || only.some((choice) => isGeneral(choice) && fits(choice.fault, name));
+}
+
+function noSuchPlace(choice: Choice, all: readonly Step[]): Error {
+  const ids = all.filter(({ fault }) => fits(choice.fault, fault.name)).map((s) => idOf(s.fault.name, s.place));
+  return invalid(
+    `the test has no place ${choice.text}; it has ${ids.length === 0 ? 'none for this fault' : listed(ids)}`,
+  );
+}
+
+function listed(texts: readonly string[]): string {
+  const distinct = [...new Set(texts)];
+  const more = distinct.length > MAX_LISTED ? ` and ${distinct.length - MAX_LISTED} more` : '';
+  return distinct.slice(0, MAX_LISTED).join(', ') + more;
+}

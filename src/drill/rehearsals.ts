@@ -1,0 +1,157 @@
+/** Runs the user's test once, with or without a fault, on a cluster that is as it was at its start. */
+import type { Finding } from '../broker/findings.js';
+import type { Cluster } from '../cluster/cluster.js';
+import type { RequestRecord } from '../cluster/disturbed-requests.js';
+import { ClusterError } from '../errors.js';
+import type { TopicInfo } from '../metadata/model.js';
+import { Date } from '../real-time.js';
+import type { MetadataStore } from '../store/metadata-store.js';
+import { Injection, type Assignment } from './injection.js';
+import { sleep } from './sleep.js';
+import { TopicWatch } from './topic-watch.js';
+import { lastProgressAt } from './traffic.js';
+import type { Trial } from './verdict.js';
+
+/** A running cluster, and the test that uses it. */
+export interface Rig {
+  readonly cluster: Cluster;
+  /** Once the signal is aborted, it ends the test and resolves soon. */
+  test(signal: AbortSignal): Promise<TestEnd>;
+  stop(): Promise<void>;
+}
+
+export interface TestEnd {
+  readonly hasPassed: boolean;
+  readonly output: string;
+  /** When the test itself ended, before the clean-up after it. */
+  readonly at: number;
+}
+
+export interface Limits {
+  readonly timeoutMs: number;
+  /** The run also ends after this time without progress. */
+  readonly patienceMs: number;
+}
+
+const LOOK_AGAIN_MS = 250;
+
+export class Rehearsals {
+  readonly #start: () => Promise<Rig>;
+  readonly #signal: AbortSignal;
+  #rig: Rig | null = null;
+  /** The topics with which the cluster starts. */
+  #topics: readonly TopicInfo[] = [];
+  brokers = 0;
+
+  constructor(start: () => Promise<Rig>, signal: AbortSignal) {
+    this.#start = start;
+    this.#signal = signal;
+  }
+
+  /** Rejects with `Aborted` once the drill's signal is aborted. */
+  async run(limits: Limits, assignment: Assignment | null): Promise<Trial & { findings: Finding[] }> {
+    this.#checkGoesOn();
+    const rig = await this.#prepare();
+    const { cluster } = rig;
+    const store = cluster.store();
+    const watch = new TopicWatch(store, this.#topics);
+    const record = await cluster.recordRequests();
+    const injection = assignment && new Injection(cluster, store, watch, assignment);
+    const ended = new AbortController();
+    const abort = (): void => ended.abort();
+    this.#signal.addEventListener('abort', abort);
+    try {
+      await injection?.begin();
+      this.#checkGoesOn();
+      const startedAt = Date.now();
+      let isLate = false;
+      untilOverdue({ store, record, injection }, limits, ended.signal).then(
+        () => {
+          isLate = true;
+          abort();
+        },
+        () => undefined,
+      );
+      const { hasPassed, output, at: endedAt } = await rig.test(ended.signal);
+      const end = (isLate as boolean) ? 'timed-out' : hasPassed ? 'passed' : 'failed';
+      abort();
+      await injection?.end();
+      this.#checkGoesOn();
+      const requests = (await record.requests()).filter(({ at }) => at <= endedAt);
+      const traffic = { requests, topics: watch.topics, startedAt, endedAt };
+      const findings = cluster.findings();
+      await record.stop();
+      // A test that breaks may leave clients behind. They do not find the next cluster.
+      if (end !== 'passed') await this.stop();
+      const { hit = null, trouble = null } = injection ?? {};
+      return { end, output, traffic, findings, hit: hit !== null && hit.at <= endedAt ? hit : null, trouble };
+    } finally {
+      abort();
+      this.#signal.removeEventListener('abort', abort);
+      await injection?.end();
+      await store.close();
+    }
+  }
+
+  async stop(): Promise<void> {
+    const rig = this.#rig;
+    this.#rig = null;
+    await rig?.stop();
+  }
+
+  #checkGoesOn(): void {
+    if (this.#signal.aborted) throw new ClusterError('Aborted', 'the drill was aborted');
+  }
+
+  async #prepare(): Promise<Rig> {
+    // The test may have stopped the cluster, or changed its members.
+    if (this.#rig?.cluster.brokerIds.length === this.brokers) {
+      const rig = this.#rig;
+      if (
+        await this.#reset(rig.cluster).then(
+          () => true,
+          () => false,
+        )
+      )
+        return rig;
+    }
+    await this.stop();
+    const rig = (this.#rig = await this.#start());
+    this.brokers = rig.cluster.brokerIds.length;
+    const store = rig.cluster.store();
+    this.#topics = await store.listTopics().finally(() => store.close());
+    return rig;
+  }
+
+  async #reset(cluster: Cluster): Promise<void> {
+    await cluster.reset();
+    const store = cluster.store();
+    try {
+      for (const { name, numPartitions: partitions, replicationFactor, config } of this.#topics) {
+        await store.createTopic(name, { partitions, replicationFactor, config });
+      }
+    } finally {
+      await store.close();
+    }
+  }
+}
+
+/** Resolves once the run must end. A fault in progress, and a group that waits for a member, count as progress. */
+async function untilOverdue(
+  { store, record, injection }: { store: MetadataStore; record: RequestRecord; injection: Injection | null },
+  { timeoutMs, patienceMs }: Limits,
+  signal: AbortSignal,
+): Promise<void> {
+  let activeAt = Date.now();
+  const deadline = activeAt + timeoutMs;
+  for (;;) {
+    await sleep(Math.max(LOOK_AGAIN_MS, Math.min(deadline, activeAt + patienceMs) - Date.now()), signal);
+    if (Date.now() >= deadline) return;
+    const groups = await store.groups.list().catch(() => []);
+    const isRebalancing = groups.some(({ state }) => state !== 'Stable' && state !== 'Empty');
+    const faultAt = injection?.hit ? (injection.hit.overAt ?? Date.now()) : 0;
+    const progressAt = lastProgressAt(await record.requests().catch(() => []));
+    activeAt = Math.max(activeAt, isRebalancing ? Date.now() : 0, faultAt, progressAt);
+    if (Date.now() >= activeAt + patienceMs) return;
+  }
+}

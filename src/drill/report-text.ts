@@ -1,0 +1,83 @@
+/** The report of a drill for people: each failure explained, a line for each other fault, findings and a summary. */
+import { printable } from '../printable.js';
+import type { DrillOutcome, DrillReport, DrillResult } from './report.js';
+import { isBroken } from './verdict.js';
+import { counted, seconds } from './words.js';
+
+export type Paint = Readonly<Record<'red' | 'green' | 'yellow' | 'bold', (text: string) => string>>;
+
+const PLAIN: Paint = { red: String, green: String, yellow: String, bold: String };
+const OUTCOMES: readonly DrillOutcome[] = ['failed', 'timed-out', 'passed', 'ended-before-recovery', 'not-reached'];
+const PERMITTED = {
+  duplicates:
+    'At-least-once delivery permits these duplicates. If the service may repeat work, let the test accept that, or skip this fault.',
+  delay:
+    'At-least-once delivery permits this delay. Nothing was seen to be lost, so let the test wait longer, or skip this fault.',
+} as const;
+const LABEL_WIDTH = 13;
+
+/** `isComplete`: false for a drill that was interrupted. */
+export function reportText({ results, findings, durationMs }: DrillReport, paint = PLAIN, isComplete = true): string {
+  const found = findings.map(({ message }) => `  ${printable(message)}`);
+  const parts = [
+    ...results.filter(isBroken).map((result) => failureLines(result, paint)),
+    results.flatMap((result) => [resultLine(result, paint), ...(isBroken(result) ? [] : remarks(result))]),
+    found.length === 0 ? [] : [paint.bold('Findings without a fault'), ...found],
+    isComplete ? summaryLines(results, durationMs) : ['The drill was interrupted before the other faults had run.'],
+  ];
+  return parts.flatMap((lines) => (lines.length === 0 ? [] : [`${lines.join('\n')}\n`])).join('\n');
+}
+
+export function resultLine(result: DrillResult, paint: Paint = PLAIN): string {
+  const colour = isBroken(result) ? paint.red : result.outcome === 'passed' ? paint.green : paint.yellow;
+  const label = result.permitted === null ? '' : `  (permitted ${result.permitted})`;
+  return `${colour(inWords(result.outcome).padEnd(21))}  ${printable(result.id)}${label}`;
+}
+
+function inWords(outcome: DrillOutcome): string {
+  return outcome.replaceAll('-', ' ');
+}
+
+function remarks({ outcome, description, evidence }: DrillResult): string[] {
+  const texts = outcome === 'not-reached' ? [description] : evidence.map((text) => `The test accepted this: ${text}`);
+  return texts.map((text) => `${' '.repeat(25)}${printable(text)}`);
+}
+
+function failureLines(result: DrillResult, paint: Paint): string[] {
+  const { id, outcome, evidence, permitted, output, runs, failures } = result;
+  const entry = (label: string, lines: readonly string[]): string[] =>
+    lines.map((line, at) => `  ${(at === 0 ? label : '').padEnd(LABEL_WIDTH)}${printable(line)}`.trimEnd());
+  const how = outcome === 'timed-out' ? `, and was ended after ${seconds(result.durationMs)}` : '';
+  return [
+    `${paint.red(paint.bold(inWords(outcome).toUpperCase()))} ${paint.bold(printable(id))}`,
+    ...entry('Fault', [result.description]),
+    ...entry('Brokers saw', evidence.length > 0 ? evidence : ['Nothing was lost, repeated or late. See the output.']),
+    ...entry('Permitted', permitted === null ? [] : [PERMITTED[permitted]]),
+    ...entry('Remedy', [result.remedy ?? '']),
+    ...entry('Test', [`It broke in ${failures} of ${counted(runs, 'run')}${how}.`]),
+    ...entry('Output', output === '' ? ['(none)'] : output.split('\n').map((line) => `| ${line}`)),
+    ...entry('Replay', [result.replay ?? '']),
+  ];
+}
+
+function summaryLines(results: readonly DrillResult[], durationMs: number): string[] {
+  const count = (wanted: DrillOutcome): number => results.filter(({ outcome }) => outcome === wanted).length;
+  const counts = OUTCOMES.filter((outcome) => count(outcome) > 0).map((each) => `${count(each)} ${inWords(each)}`);
+  const broken = results.filter(isBroken);
+  const clients = new Set(results.flatMap(({ id }) => id.split(':').slice(1, 2)));
+  const lines = [
+    [true, `${counts.join(', ')}, in ${seconds(durationMs)}.`],
+    [
+      count('ended-before-recovery') > 0,
+      'A test that ends before the client has recovered shows nothing. Let it wait for the commits, and check again then.',
+    ],
+    [count('timed-out') > 0, 'If the service only needs more time, set --timeout (timeoutMs).'],
+    [
+      broken.length > 0 && clients.size > 1,
+      'If a client belongs to the test itself, name those of the service with --client (client).',
+    ],
+    [broken.length === 0 && count('passed') > 0, 'No fault broke the test. That proves nothing beyond these faults.'],
+    [broken.length === 0 && count('passed') === 0, 'No fault ran its course, so this drill shows nothing.'],
+  ] as const;
+  return lines.filter(([applies]) => applies).map(([, line]) => line);
+}

@@ -1,0 +1,109 @@
+/** The four kinds of requests at which faults strike, and where a quiet run has them. */
+import type { ClientRequest } from '../broker/host-messages.js';
+import type { TopicInfo } from '../metadata/model.js';
+import { isCommit, isSignOfLife, succeeded, textIn, writesOf, type Traffic } from './traffic.js';
+
+/** What one request did with one topic, group or transactional id. */
+export interface Visit {
+  readonly request: ClientRequest;
+  readonly subject: string;
+  /** Null: the subject is not a topic. */
+  readonly partition: number | null;
+  readonly messages: number;
+}
+
+/** All visits of one client to one subject in a quiet run. */
+export interface Spot {
+  readonly visits: readonly Visit[];
+  /** Undefined: the subject is not a topic. */
+  readonly topic: TopicInfo | undefined;
+  /** How many messages each partition had. */
+  readonly messages: ReadonlyMap<number | null, number>;
+}
+
+export interface Site {
+  readonly api: readonly string[];
+  /** The member of `RequestFault` that selects the subject. */
+  readonly subject: 'topic' | 'group' | 'transactionalId';
+  /** Why a fault of this site has no place. */
+  readonly absence: string;
+  visits(traffic: Traffic): Visit[];
+  /** The subjects of a request that waits at a broker. Empty: it does not belong to the site. */
+  subjectsOf(request: Pick<ClientRequest, 'request'> & { readonly partitions: readonly NamedOffset[] }): string[];
+}
+
+interface NamedOffset {
+  readonly topic: string;
+  readonly offset: number | null;
+}
+
+export const WRITES: Site = {
+  api: ['Produce'],
+  subject: 'topic',
+  absence: 'no client writes messages',
+  visits: (traffic) =>
+    writesOf(traffic)
+      .filter(({ error }) => error === null)
+      .map(({ request, topic, partition, count }) => ({ request, subject: topic, partition, messages: count })),
+  subjectsOf: ({ partitions }) => partitions.map(({ topic }) => topic),
+};
+
+export const READS: Site = {
+  api: ['Fetch'],
+  subject: 'topic',
+  absence: 'no client reads messages',
+  visits: ({ requests }) =>
+    requests.flatMap((request) =>
+      request.delivered.map(({ topic, partition, from, to }) => ({
+        request,
+        subject: topic,
+        partition,
+        messages: to - from,
+      })),
+    ),
+  subjectsOf: (request) => WRITES.subjectsOf(request),
+};
+
+/** Reads of clients that have joined a group. */
+export const GROUP_READS: Site = {
+  ...READS,
+  absence: 'no member of a group reads messages',
+  visits(traffic) {
+    const members = new Set(traffic.requests.filter(isSignOfLife).map(({ clientId }) => clientId));
+    return READS.visits(traffic).filter(({ request }) => members.has(request.clientId));
+  },
+};
+
+/** Some clients commit the offset 0 before they have read anything. That does not count. */
+export const COMMITS: Site = {
+  api: ['OffsetCommit', 'TxnOffsetCommit'],
+  subject: 'group',
+  absence: 'no client commits offsets',
+  visits: ({ requests }) =>
+    requests
+      .filter((request) => isCommit(request) && succeeded(request))
+      .flatMap((request) => visitsOf(COMMITS, request, request.commits)),
+  subjectsOf: (request) =>
+    request.partitions.some(({ offset }) => (offset ?? 0) > 0) ? [textIn(request, 'groupId')] : [],
+};
+
+export const TRANSACTION_COMMITS: Site = {
+  api: ['EndTxn'],
+  subject: 'transactionalId',
+  absence: 'no client commits a transaction',
+  visits: ({ requests }) =>
+    requests
+      .filter((request) => request.api === 'EndTxn' && succeeded(request))
+      .flatMap((request) => visitsOf(TRANSACTION_COMMITS, request, [])),
+  subjectsOf: (request) => (request.request['committed'] === true ? [textIn(request, 'transactionalId')] : []),
+};
+
+function visitsOf(site: Site, request: ClientRequest, partitions: readonly NamedOffset[]): Visit[] {
+  const subjects = site.subjectsOf({ request: request.request, partitions });
+  return subjects.map((subject) => ({ request, subject, partition: null, messages: 0 }));
+}
+
+/** The `acks` of the first write: -1 (all), 0 or 1. */
+export function acksAt({ visits }: Spot): number {
+  return Number(visits[0]?.request.request['acks']);
+}

@@ -1,0 +1,134 @@
+/** What the clients did in one run of the test, and the questions that the drill asks about it. */
+import type { ClientRequest } from '../broker/host-messages.js';
+import type { TopicInfo } from '../metadata/model.js';
+
+export interface Traffic {
+  /** In the order of their arrival. */
+  readonly requests: readonly ClientRequest[];
+  /** In the order of their creation, including those that the test has deleted. */
+  readonly topics: readonly TopicInfo[];
+  /** Milliseconds since 1970, like all times here. */
+  readonly startedAt: number;
+  readonly endedAt: number;
+}
+
+/** The request, or the response, with which a fault began. */
+export interface Hit {
+  readonly at: number;
+  /** The id under which the record marks the disturbed requests. */
+  readonly faultId: number;
+  readonly broker: number;
+  readonly clientId: string | null;
+  /** The topic, group or transactional id under its name in this run. */
+  readonly subject: string;
+  /** The group whose member was disturbed. Null: the fault was not about a member. */
+  readonly group: string | null;
+  /** Null: the test ended first. */
+  readonly overAt: number | null;
+  /** When the broker was killed. What it had written since the hit had reached no follower. */
+  readonly killedAt: number | null;
+}
+
+export interface Aftermath extends Traffic {
+  readonly hit: Hit;
+}
+
+export type Write = ClientRequest['batches'][number] & { readonly request: ClientRequest };
+
+const COMMITS = ['OffsetCommit', 'TxnOffsetCommit'];
+
+export function writesOf({ requests }: Pick<Traffic, 'requests'>): Write[] {
+  return requests.flatMap((request) => request.batches.map((batch) => ({ ...batch, request })));
+}
+
+export function succeeded({ error, closed }: ClientRequest): boolean {
+  return error === null && !closed;
+}
+
+export function isCommit(request: ClientRequest): boolean {
+  return COMMITS.includes(request.api) && request.commits.length > 0;
+}
+
+export function textIn({ request }: Pick<ClientRequest, 'request'>, field: string): string {
+  const value = request[field];
+  return typeof value === 'string' ? value : '';
+}
+
+/** Whether a member asks to join, or says that it is still there. */
+export function isSignOfLife(request: ClientRequest): boolean {
+  if (request.api === 'JoinGroup') return true;
+  return (
+    ['SyncGroup', 'Heartbeat', 'ConsumerGroupHeartbeat'].includes(request.api) &&
+    !isLeave(request) &&
+    request.error === null
+  );
+}
+
+export function isLeave({ api, request }: ClientRequest): boolean {
+  return api === 'LeaveGroup' || (api === 'ConsumerGroupHeartbeat' && Number(request['memberEpoch']) < 0);
+}
+
+/** What the disturbed client sent after the hit. */
+export function sentLater({ requests, hit }: Aftermath): ClientRequest[] {
+  return requests.filter(({ at, clientId }) => at > hit.at && clientId === hit.clientId);
+}
+
+/** The requests to the disturbed group after the hit, also those of a member that has returned under another id. */
+export function laterInGroup({ requests, hit }: Aftermath): ClientRequest[] {
+  return requests.filter((request) => request.at > hit.at && textIn(request, 'groupId') === hit.group);
+}
+
+/** The writes that consumers with `read_committed` get, with a repetition of an idempotent producer only once. */
+export function lastingWrites(traffic: Traffic & { readonly hit?: Hit }): Write[] {
+  const isCommitted = committedRequests(traffic.requests);
+  const seen = new Set<string>();
+  return writesOf(traffic).filter((write) => {
+    if (write.offset === null || isDiscarded(write, traffic.hit) || !isCommitted(write.request)) return false;
+    const key = `${write.topic} ${write.partition} ${write.offset} ${write.producerId} ${write.digests[0] ?? ''}`;
+    return !seen.has(key) && seen.add(key).size > 0;
+  });
+}
+
+export function isDiscarded({ request }: Write, hit: Hit | undefined): boolean {
+  if (hit?.killedAt === undefined || hit.killedAt === null || request.broker !== hit.broker) return false;
+  return request.fault === hit.faultId || (request.at >= hit.at && request.at <= hit.killedAt);
+}
+
+/** Returns whether a request is outside of transactions, or in one that was committed. */
+export function committedRequests(requests: readonly ClientRequest[]): (request: ClientRequest) => boolean {
+  const open = new Map<string, ClientRequest[]>();
+  const committed = new Set<ClientRequest>();
+  for (const request of requests) {
+    const id = textIn(request, 'transactionalId');
+    if (id === '') continue;
+    const members = open.get(id) ?? [];
+    open.set(id, members);
+    if (request.api !== 'EndTxn' && request.api !== 'InitProducerId') members.push(request);
+    else if (request.error === null) {
+      if (request.request['committed'] === true) for (const each of members) committed.add(each);
+      open.delete(id);
+    }
+  }
+  return (request) => textIn(request, 'transactionalId') === '' || committed.has(request);
+}
+
+/** When a client last wrote a new message or committed a new offset. 0: none has. */
+export function lastProgressAt(requests: readonly ClientRequest[]): number {
+  const seen = new Set<string>();
+  let lastAt = 0;
+  for (const { at, batches, commits } of requests) {
+    const before = seen.size;
+    for (const { topic, offset, digests } of batches) {
+      if (offset !== null) for (const digest of digests) seen.add(`${topic} ${digest}`);
+    }
+    for (const { topic, partition, offset, error } of commits) {
+      if (error === null) seen.add(`${topic} ${partition} ${offset}`);
+    }
+    if (seen.size > before) lastAt = at;
+  }
+  return lastAt;
+}
+
+export function sum(numbers: readonly number[]): number {
+  return numbers.reduce((total, each) => total + each, 0);
+}

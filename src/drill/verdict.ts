@@ -1,0 +1,102 @@
+/** Turns what happened in one run with a fault into its result. */
+import { evidenceIn, type Evidence } from './evidence.js';
+import { idOf } from './places.js';
+import { labellerFor, type Namings, type Gap, type Step } from './plan.js';
+import type { DrillOutcome, DrillResult } from './report.js';
+import { WRITES } from './sites.js';
+import type { Hit, Traffic } from './traffic.js';
+import { seconds } from './words.js';
+
+export interface Trial {
+  readonly end: 'passed' | 'failed' | 'timed-out';
+  readonly output: string;
+  readonly traffic: Traffic;
+  /** Null: the fault did not strike. */
+  readonly hit: Hit | null;
+  /** Why the fault could not be completed. */
+  readonly trouble: string | null;
+}
+
+export interface Background {
+  readonly quiet: Traffic;
+  readonly namings: Namings;
+  readonly outageMs: number;
+  readonly replayOf: (id: string) => string;
+}
+
+const NOUNS = { topic: 'topic', group: 'group', transactionalId: 'transactional id' } as const;
+
+export function isBroken({ outcome }: Pick<DrillResult, 'outcome'>): boolean {
+  return outcome === 'failed' || outcome === 'timed-out';
+}
+
+export function judge(step: Step, trial: Trial, background: Background): DrillResult {
+  const { fault, place } = step;
+  const { traffic, hit } = trial;
+  const id = idOf(fault.name, place);
+  const outcome = outcomeOf(step, trial);
+  const hasBroken = isBroken({ outcome });
+  const seen = hit === null ? [] : evidenceOf({ ...traffic, hit }, background);
+  // Harm is worth knowing even if the test does not check for it.
+  const shown = hasBroken
+    ? seen
+    : seen.filter(({ kind }) => outcome === 'passed' && ['harm', 'duplicates'].includes(kind));
+  const client = place.client === '' ? 'a client without an id' : `client ${place.client}`;
+  const subject = `${NOUNS[fault.site.subject]} ${place.subject}`;
+  return {
+    fault: fault.name,
+    id,
+    outcome,
+    description:
+      outcome === 'not-reached'
+        ? whyNotReached(trial)
+        : fault.describe({ client, subject, outage: seconds(background.outageMs) }),
+    evidence: shown.map(({ text }) => text),
+    permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen) : null,
+    remedy: hasBroken ? fault.remedy : null,
+    output: trial.end === 'passed' ? '' : trial.output,
+    replay: background.replayOf(id),
+    runs: 1,
+    failures: hasBroken ? 1 : 0,
+    durationMs: Math.round(traffic.endedAt - traffic.startedAt),
+  };
+}
+
+function outcomeOf({ fault }: Step, { end, hit, trouble, traffic }: Trial): DrillOutcome {
+  if (hit === null || trouble !== null) return 'not-reached';
+  if (end !== 'passed') return end;
+  return fault.hasRecovered({ ...traffic, hit }) ? 'passed' : 'ended-before-recovery';
+}
+
+function whyNotReached({ end, trouble }: Trial): string {
+  if (trouble !== null) return `The fault could not be injected: ${trouble}.`;
+  if (end === 'passed') return 'The request that it waited for did not come in this run.';
+  return `The test ${end === 'failed' ? 'failed' : 'timed out'} before the fault: it is flaky, or an earlier run has left something behind.`;
+}
+
+function evidenceOf(run: Traffic & { hit: Hit }, { quiet, namings }: Background): Evidence[] {
+  const [label, quietLabel] = [labellerFor(WRITES, namings, run), labellerFor(WRITES, namings, quiet)];
+  const names = new Map(quiet.topics.map(({ name }) => [quietLabel(name), name]));
+  return evidenceIn({ run, quiet, counterpartOf: (topic) => names.get(label(topic)) });
+}
+
+function permittedBy(evidence: readonly Evidence[]): DrillResult['permitted'] {
+  const kinds = new Set(evidence.map(({ kind }) => kind));
+  if (kinds.has('harm')) return null;
+  if (kinds.has('duplicates')) return 'duplicates';
+  return kinds.has('delay') ? 'delay' : null;
+}
+
+export function resultOfGap({ fault, reason }: Gap): DrillResult {
+  const description = `It does not apply: ${reason}.`;
+  const nothing = { evidence: [], permitted: null, remedy: null, output: '', replay: null };
+  return { fault, id: fault, outcome: 'not-reached', description, ...nothing, runs: 0, failures: 0, durationMs: 0 };
+}
+
+/** Adds a later run. The first that broke the test is described, and otherwise the one that shows most. */
+export function withRun(earlier: DrillResult, later: DrillResult): DrillResult {
+  const rank = (result: DrillResult): number =>
+    isBroken(result) ? 3 : ['not-reached', 'ended-before-recovery', 'passed'].indexOf(result.outcome);
+  const described = rank(later) > rank(earlier) ? later : earlier;
+  return { ...described, runs: earlier.runs + later.runs, failures: earlier.failures + later.failures };
+}
