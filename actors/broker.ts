@@ -16,7 +16,7 @@ import { ConsumerRequests } from '../src/broker/connection/consumer-requests.js'
 import { dispatch, type ReceivedRequest } from '../src/broker/connection/dispatch.js';
 import { DisturbedClients, type DisturbedConnection, type Handle } from '../src/broker/connection/disturbance.js';
 import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
-import { SaslSession } from '../src/broker/connection/sasl-session.js';
+import { SaslSession, type DisturbLogin } from '../src/broker/connection/sasl-session.js';
 import { CopyRecords } from '../src/broker/copy-records.js';
 import { boundTo, cannotListen, type Endpoint, type Entrance } from '../src/broker/endpoints.js';
 import { refusesLikeKafka } from '../src/broker/findings.js';
@@ -354,10 +354,26 @@ class BrokerActor implements BrokerControl {
       if (certificate !== null) subject ??= subjectOf(certificate);
       this.#handle(socket, admit(broker, frame, { ...peer, session, subject }), send, client);
     };
+    const disturbLogin: DisturbLogin = (request, step, respond) => {
+      const handle: Handle = (_, done) => {
+        try {
+          done(step());
+        } catch (error) {
+          connection.refuse(error);
+        }
+      };
+      this.#flushSoon();
+      this.#clients.receive({ ...request, isLogin: true }, client, handle, respond);
+    };
     const session =
       users === null
         ? null
-        : new SaslSession(users, handleFrame, (header, ...rule) => refusesLikeKafka({ broker, header }, ...rule));
+        : new SaslSession(
+            users,
+            handleFrame,
+            (header, ...rule) => refusesLikeKafka({ broker, header }, ...rule),
+            disturbLogin,
+          );
     const { 'socket.request.max.bytes': maxBytes, 'connections.max.idle.ms': idleMs = 0 } = broker.options.config ?? {};
     const connection = new ClientConnection(this.#wrap(socket, session, run), handleFrame, session, maxBytes);
     if (idleMs > 0 && idleMs <= MAX_DELAY_MS)

@@ -20,6 +20,7 @@ const EXAMPLES = [
   'group describe billing',
   'group wait billing --timeout 30s',
   'group reset-offsets billing --to start',
+  'group rebalance billing',
   'group delete billing',
 ];
 

@@ -1,4 +1,4 @@
-/** The verbs of `conclave group` that wait for a group, or move its offsets. */
+/** The verbs of `conclave group` that wait for a group, disturb its members, or move its offsets. */
 
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { MovedOffset, OffsetReset } from '../index.js';
@@ -52,6 +52,18 @@ export function groupHelperVerbs(ask: AskRemote): Command[] {
       .addOption(new Option('--members <count>', 'at least this many (default: 1)').argParser(countUpTo(MAX_MEMBERS)))
       .action(wait('wait-for-consumers', 'is ready')),
     resetVerb(ask),
+    verb('evict <id>', 'remove a member, as the end of its session would')
+      .argument('[member]', 'a member id, an instance id or a client id (default: the first member)')
+      .action((id: string, member: string | undefined, options: ParsedRemoteOptions) => {
+        const path = `/groups/${segment(id)}/evict`;
+        ask(options, async (remote) => {
+          const evicted = (await remote.send('POST', path, { member })) as { memberId: string };
+          return done(evicted, `member ${evicted.memberId} evicted from group ${id}`);
+        });
+      }),
+    verb('rebalance <id>', 'make a group rebalance, and wait until it is stable again').action(
+      wait('rebalance', 'has rebalanced'),
+    ),
   ];
 }
 

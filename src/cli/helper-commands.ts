@@ -1,29 +1,22 @@
-/** The commands for tests that concern the whole cluster: `reset`, `findings` and `request`. */
+/** The commands for tests that concern the whole cluster: `reset`, `findings`, `request` and `transaction`. */
 
-import { Argument, Option, type Command } from 'commander';
-import type { ClientRequest, Finding, RequestFault } from '../index.js';
+import type { Command } from 'commander';
+import type { ClientRequest, Finding } from '../index.js';
 import { done, rowsOf } from './answer.js';
-import { usageError } from './errors.js';
-import { parseDuration, parseId } from './options.js';
-import { formatDuration, orDash, type Column } from './tables.js';
-import { lookingVerb, noun, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { disturbanceVerbs } from './disturb-commands.js';
+import { segment } from './remote.js';
+import { orDash, type Column } from './tables.js';
+import { lookingVerb, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const EXAMPLES = [
   'request record                           begin a new record',
   'request list --api Produce -o json',
   'request disturb --api Produce --error NOT_ENOUGH_REPLICAS --count 2',
   'request disturb --api Fetch --delay 2s --count all',
+  'request disturb --api Produce --client-id billing --after-effect --disconnect',
+  'request wait 1                           until disturbance 1 has hit a request',
   'request heal                             end all disturbances',
 ];
-
-type Count = number | 'all';
-type Disturbance = Omit<RequestFault, 'count'> & { id: number; left: Count };
-
-interface DisturbOptions extends ParsedRemoteOptions, Pick<RequestFault, 'api' | 'broker' | 'topic' | 'partition'> {
-  error?: string;
-  delay?: number;
-  count?: Count;
-}
 
 const FINDING_COLUMNS: readonly Column<Finding>[] = [
   { heading: 'RULE', text: ({ rule }) => rule },
@@ -37,18 +30,8 @@ const REQUEST_COLUMNS: readonly Column<ClientRequest>[] = [
   { heading: 'API', text: ({ api }) => api },
   { heading: 'VERSION', text: ({ version }) => version, align: 'right' },
   { heading: 'CLIENT', text: ({ clientId }) => orDash(clientId ?? '') },
+  { heading: 'RESULT', text: ({ closed, error }) => (closed ? 'closed' : (error ?? '-')) },
   { heading: 'REQUEST', text: ({ request }) => JSON.stringify(request), wide: true },
-];
-
-const DISTURBANCE_COLUMNS: readonly Column<Disturbance>[] = [
-  { heading: 'ID', text: ({ id }) => id },
-  { heading: 'API', text: ({ api = '-' }) => [api].flat().join(',') },
-  { heading: 'BROKER', text: ({ broker }) => broker ?? '-', align: 'right' },
-  { heading: 'TOPIC', text: ({ topic }) => topic ?? '-' },
-  { heading: 'PARTITION', text: ({ partition }) => partition ?? '-', align: 'right' },
-  { heading: 'ERROR', text: ({ error }) => error ?? '-' },
-  { heading: 'DELAY', text: ({ delayMs }) => (delayMs === undefined ? '-' : formatDuration(delayMs)), align: 'right' },
-  { heading: 'LEFT', text: ({ left }) => left, align: 'right' },
 ];
 
 export function helperCommands(ask: AskRemote): Command[] {
@@ -67,7 +50,7 @@ export function helperCommands(ask: AskRemote): Command[] {
   );
   const request = noun('request', 'record, refuse and delay the requests of Kafka clients', EXAMPLES);
   for (const command of [...recordVerbs(ask), ...disturbanceVerbs(ask)]) request.addCommand(command);
-  return [request, findings, reset];
+  return [transactionCommands(ask), request, findings, reset];
 }
 
 function recordVerbs(ask: AskRemote): Command[] {
@@ -91,40 +74,16 @@ function recordVerbs(ask: AskRemote): Command[] {
   ];
 }
 
-function disturbanceVerbs(ask: AskRemote): Command[] {
-  return [
-    verb('disturb', 'answer the next requests with an error, or late')
-      .option('--error <name>', "Kafka's name or number, such as NOT_ENOUGH_REPLICAS")
-      .addOption(new Option('--delay <time>', 'such as 500ms').argParser(parseDuration))
-      .addOption(new Option('--count <count>', 'how many requests, or all (default: 1)').argParser(parseCount))
-      .option('--api <name>', "only requests with Kafka's name, such as Produce")
-      .addOption(new Option('--broker <id>', 'only requests to this broker').argParser(parseId))
-      .option('--topic <name>', 'only requests for this topic')
-      .addOption(new Option('--partition <number>', 'only requests for this partition').argParser(parseWholeNumber))
-      .action((options: DisturbOptions) => {
-        const { api, broker, topic, partition, error: name, delay: delayMs, count } = options;
-        if (name === undefined && delayMs === undefined) throw usageError('give --error or --delay');
-        const error = /^-?\d+$/.test(name ?? '') ? Number(name) : name;
+function transactionCommands(ask: AskRemote): Command {
+  return noun('transaction', 'let a transaction time out', ['transaction expire billing-1']).addCommand(
+    verb('expire <id>', 'abort the open transaction of a transactional id, and fence its producer').action(
+      (transactionalId: string, options: ParsedRemoteOptions) => {
+        const path = `/transactions/${segment(transactionalId)}/expire`;
         ask(options, async (remote) => {
-          const fault = { api, broker, topic, partition, error, delayMs, count };
-          const begun = (await remote.send('POST', '/disturbances', fault)) as Disturbance;
-          return done(begun, `disturbance ${begun.id} begun`);
+          await remote.send('POST', path);
+          return done({ transactionalId }, `the transaction of ${transactionalId} has expired`);
         });
-      }),
-    lookingVerb('disturbances', 'list the disturbances that have not ended').action((options: ParsedRemoteOptions) => {
-      ask(options, async (remote) => rowsOf((await remote.get('/disturbances')) as Disturbance[], DISTURBANCE_COLUMNS));
-    }),
-    verb('heal', 'end a disturbance, or all of them')
-      .addArgument(new Argument('[id]', 'number of a disturbance').argParser(parseWholeNumber))
-      .action((id: number | undefined, options: ParsedRemoteOptions) => {
-        ask(options, async (remote) => {
-          await remote.send('DELETE', id === undefined ? '/disturbances' : `/disturbances/${id}`);
-          return done({ ended: id ?? 'all' }, id === undefined ? 'all disturbances ended' : `disturbance ${id} ended`);
-        });
-      }),
-  ];
-}
-
-function parseCount(text: string): Count {
-  return text === 'all' ? text : parseWholeNumber(text);
+      },
+    ),
+  );
 }

@@ -7,8 +7,9 @@ import { readReassignment } from '../metadata/formats/reassignment.js';
 import { partitionId } from '../metadata/model.js';
 import type { PartitionInfo } from '../index.js';
 import { decodeText } from '../text-input.js';
-import { rowsOf, type Answer } from './answer.js';
+import { done, rowsOf, type Answer } from './answer.js';
 import { usageError } from './errors.js';
+import { parseId } from './options.js';
 import { isUnderReplicated, PARTITION_COLUMNS } from './partition-table.js';
 import { listing, plural } from './tables.js';
 import { lookingVerb, noun, parseBrokerIds, parsePartition, repeatable, verb } from './verbs.js';
@@ -22,6 +23,7 @@ const EXAMPLES = [
   'partition reassign orders:0 --cancel',
   'partition elect                          preferred leaders of all partitions',
   'partition elect orders:0 --unclean',
+  'partition move-leader orders:0',
 ];
 
 interface PartitionName {
@@ -92,7 +94,19 @@ export function partitionCommands(ask: AskRemote): Command {
         );
       }),
   );
-  return partition;
+  return partition.addCommand(moveLeaderVerb(ask));
+}
+
+function moveLeaderVerb(ask: AskRemote): Command {
+  return verb('move-leader', 'make another in-sync replica the leader')
+    .addArgument(new Argument('<partition>', 'such as orders:0').argParser(parsePartition))
+    .addArgument(new Argument('[broker]', 'default: the next in-sync replica').argParser(parseId))
+    .action((name: PartitionName, broker: number | undefined, options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => {
+        const moved = (await remote.send('POST', '/leaders', { ...name, broker })) as { broker: number };
+        return done(moved, `broker ${moved.broker} leads ${partitionId(name.topic, name.partition)}`);
+      });
+    });
 }
 
 function listPath(topic: string | undefined, { reassigning }: ListOptions): string {

@@ -24,10 +24,10 @@ export class ActiveFault {
   /** The first exception of a callback. */
   #failure: { readonly thrown: unknown } | null = null;
 
-  constructor(checked: CheckedFault) {
+  constructor(checked: CheckedFault, id: number) {
     this.#checked = checked;
     this.broker = checked.broker;
-    this.disturbance = checked.disturbance;
+    this.disturbance = { ...checked.disturbance, id };
   }
 
   get left(): number {

@@ -19,8 +19,8 @@ export class ClientDisturbances {
   /** Sorted by id. */
   #faults: readonly ActiveFault[] = [];
   #lastId = 0;
-  /** The faults up to this id have been ended, even those that are still being read. */
-  #endedId = 0;
+  /** Counts the calls of `end`, which also apply to faults that are still being read. */
+  #ends = 0;
   /** What each running record has collected. */
   readonly #records = new Set<ClientRequest[]>();
 
@@ -29,15 +29,14 @@ export class ClientDisturbances {
   }
 
   async disturb(given: RequestFault, until: Until): Promise<DisturbedRequests> {
-    const id = (this.#lastId += 1);
-    const fault = new ActiveFault(await readFault(given, id));
-    if (fault.broker !== null && !this.#brokers().some((broker) => broker.id === fault.broker)) {
-      throw new ClusterError('BrokerNotFound', `no broker ${fault.broker} runs here: see brokerIds`);
+    const ends = this.#ends;
+    const checked = await readFault(given);
+    if (checked.broker !== null && !this.#brokers().some(({ id }) => id === checked.broker)) {
+      throw new ClusterError('BrokerNotFound', `no broker ${checked.broker} runs here: see brokerIds`);
     }
-    if (id <= this.#endedId) fault.end();
-    this.#faults = [...this.#faults.filter(({ isOver }) => !isOver), fault].sort(
-      (one, other) => one.disturbance.id - other.disturbance.id,
-    );
+    const fault = new ActiveFault(checked, (this.#lastId += 1));
+    if (ends !== this.#ends) fault.end();
+    this.#faults = [...this.#faults.filter(({ isOver }) => !isOver), fault];
     await this.#applyAll();
     return fault.handle(until);
   }
@@ -95,7 +94,7 @@ export class ClientDisturbances {
 
   /** Ends all faults. Records go on. */
   end(): void {
-    this.#endedId = this.#lastId;
+    this.#ends += 1;
     for (const fault of this.#faults) fault.end();
   }
 

@@ -2,7 +2,9 @@
 import { randomUUID } from 'node:crypto';
 import { clientOf } from '../broker/apis/shared/member-ids.js';
 import { ClusterError } from '../errors.js';
+import { bytesToText } from '../metadata/groups/bytes-as-text.js';
 import type { GroupDescription } from '../metadata/groups/queries.js';
+import { subscriptionOf } from '../metadata/groups/readers.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { Wait } from '../store/options.js';
 import { textOption } from '../store/start-options.js';
@@ -13,6 +15,7 @@ import type { ReachedCluster } from './helper-client.js';
 const REBALANCE_TIMEOUT_MS = 30_000;
 /** If the process ends in between, the guests expire after this time. */
 const GUEST_SESSION_MS = 60_000;
+const GUEST = { id: 'conclave-guest', host: '' };
 const MAX_GUESTS = 100;
 const MAX_NAMED_MEMBERS = 5;
 
@@ -62,13 +65,32 @@ export async function rebalanceGroup(
   await waitFor(rebalance, isStable);
 }
 
-/** One join is enough to make all members join again. */
-async function visitClassicGroup({ store }: Rebalance, group: GroupDescription, guests: string[]): Promise<void> {
+/** Under an eager assignor, one join makes all members give up everything. A cooperative one must also assign. */
+async function visitClassicGroup(rebalance: Rebalance, group: GroupDescription, guests: string[]): Promise<void> {
   const { groupId, protocolType, protocol, members } = group;
-  const protocols = [{ name: protocol, metadata: members[0]?.metadata ?? '' }];
-  const timeouts = { sessionTimeoutMs: GUEST_SESSION_MS, rebalanceTimeoutMs: 1 };
-  const data = { groupId, memberId: addGuest(guests), isNew: true, protocolType, protocols, ...timeouts };
-  await store.propose({ type: 'join_group', data });
+  const isCooperative = protocol.includes('cooperative');
+  const metadata = isCooperative ? subscriptionTo([...subscriptionOf(group)]) : (members[0]?.metadata ?? '');
+  const memberId = addGuest(guests);
+  const data = {
+    ...{ groupId, memberId, isNew: true, client: GUEST, protocolType, protocols: [{ name: protocol, metadata }] },
+    ...{ sessionTimeoutMs: GUEST_SESSION_MS, rebalanceTimeoutMs: 1 },
+  };
+  await rebalance.store.propose({ type: 'join_group', data });
+  if (isCooperative) await waitFor(rebalance, (now) => isStable(now) || now.leader === memberId);
+}
+
+/** The subscription of a consumer that has just started. It has version 3, since librdkafka can crash on version 0. */
+function subscriptionTo(topics: readonly string[]): string {
+  const numberOf = (value: number, bytes: number): Buffer => {
+    const buffer = Buffer.alloc(bytes);
+    buffer.writeIntBE(value, 0, bytes);
+    return buffer;
+  };
+  const names = topics.flatMap((topic) => [numberOf(Buffer.byteLength(topic), 2), Buffer.from(topic)]);
+  const [userData, owned, generation, rack] = [numberOf(0, 4), numberOf(0, 4), numberOf(-1, 4), numberOf(0, 2)];
+  return bytesToText(
+    Buffer.concat([numberOf(3, 2), numberOf(topics.length, 4), ...names, userData, owned, generation, rack]),
+  );
 }
 
 /**
@@ -81,7 +103,7 @@ async function visitConsumerGroup(rebalance: Rebalance, group: GroupDescription,
   const needed = Math.max(members.length + 1, ...subscribed.map(({ partitions }) => partitions));
   for (let count = 0; count < Math.min(needed, MAX_GUESTS); count += 1) {
     const memberId = addGuest(guests);
-    const guest = { memberId, instanceId: `!${memberId}`, sessionTimeoutMs: GUEST_SESSION_MS };
+    const guest = { memberId, instanceId: `!${memberId}`, client: GUEST, sessionTimeoutMs: GUEST_SESSION_MS };
     await rebalance.store.groups.consumerHeartbeat({ groupId, ...guest, topics, assignor: 'range' });
   }
   // A member reaches the generation once it has given up its partitions.
@@ -91,7 +113,7 @@ async function visitConsumerGroup(rebalance: Rebalance, group: GroupDescription,
 }
 
 function addGuest(guests: string[]): string {
-  const memberId = `conclave-guest-${randomUUID()}`;
+  const memberId = `${GUEST.id}-${randomUUID()}`;
   guests.push(memberId);
   return memberId;
 }

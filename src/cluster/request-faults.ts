@@ -11,7 +11,7 @@ export interface CheckedFault extends Pick<RequestFault, 'when' | 'hold'> {
   /** Null: all. */
   readonly broker: number | null;
   /** What the brokers get. */
-  readonly disturbance: Disturbance;
+  readonly disturbance: Omit<Disturbance, 'id'>;
 }
 
 const SELECTORS = ['api', 'broker', 'clientId', 'group', 'transactionalId', 'topic', 'partition', 'offset'] as const;
@@ -27,7 +27,7 @@ const MEMBERS: readonly (keyof RequestFault)[] = [
 const LONGEST_DELAY_MS = 600_000;
 const MAX_INT32 = 2 ** 31 - 1;
 
-export async function readFault(given: unknown, id: number): Promise<CheckedFault> {
+export async function readFault(given: unknown): Promise<CheckedFault> {
   if (typeof given !== 'object' || given === null) throw invalid('a fault must be an object, such as { error, count }');
   refuseUnknown(given, MEMBERS, 'member of a fault');
   const fault = { ...given } as RequestFault;
@@ -38,8 +38,7 @@ export async function readFault(given: unknown, id: number): Promise<CheckedFaul
   const text = (name: keyof RequestFault): string | null => textOption(fault[name], name) ?? null;
   if (fault.topic === '') throw invalid('topic must be the name of a topic');
   const { when, hold, count = fault.durationMs === undefined ? 1 : Infinity } = fault;
-  const disturbance: Disturbance = {
-    id,
+  const disturbance: CheckedFault['disturbance'] = {
     apis: readApis(fault)?.map(findApi) ?? null,
     clientId: text('clientId'),
     group: text('group'),

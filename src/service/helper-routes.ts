@@ -3,6 +3,7 @@ import type { BrokerLinkHandle, Cluster } from '../index.js';
 import { longWaitOf, readWhole, waitOf } from './body.js';
 import { ownCluster, withBrokers } from './brokers.js';
 import { invalid, Refusal } from './error-response.js';
+import { addFaultRoutes } from './fault-routes.js';
 import type { Parts } from './parts.js';
 import type { App, Context } from './web.js';
 
@@ -10,7 +11,7 @@ export function addHelperRoutes(app: App, parts: Parts): void {
   addClusterRoutes(app, parts);
   addWaitRoutes(app, parts);
   addRecordRoutes(app, parts);
-  addDisturbanceRoutes(app, parts);
+  addFaultRoutes(app, parts);
   addBrokerLinkRoutes(app, parts);
 }
 
@@ -21,11 +22,6 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
     return context.body(null, 204);
   });
   app.get('/v1/findings', (context) => context.json(ownCluster(cluster).findings()));
-  app.post('/v1/coordinators', async (context) => {
-    const { broker, ...target } = context.var.body;
-    const moved = withBrokers(cluster).moveCoordinator(target as { group: string }, broker as number | undefined);
-    return context.json({ broker: await moved });
-  });
   app.post('/v1/brokers/add', async (context) => {
     const { id, address } = await ownCluster(cluster).addBroker(context.var.body);
     return context.json({ id, address }, 201);
@@ -66,41 +62,6 @@ function addRecordRoutes(app: App, { served: { cluster, begun } }: Parts): void 
   });
   app.delete('/v1/requests', async (context) => {
     await replace(null);
-    return context.body(null, 204);
-  });
-}
-
-function addDisturbanceRoutes(app: App, { served: { cluster, begun }, limits }: Parts): void {
-  const { disturbances } = begun;
-  let lastId = 0;
-  const forgetEnded = (): void => {
-    for (const [id, { requests }] of disturbances) if (requests.left === 0) disturbances.delete(id);
-  };
-  const shown = (id: number, fault: Readonly<{ count?: unknown }>, left: number): object => {
-    return { id, ...fault, left: fault.count === 'all' && left > 0 ? 'all' : left };
-  };
-  app.post('/v1/disturbances', async (context) => {
-    const fault = context.var.body;
-    forgetEnded();
-    if (disturbances.size >= limits.disturbances) throw invalid(`at most ${limits.disturbances} disturbances can wait`);
-    const given = fault['count'] === 'all' ? { ...fault, count: Infinity } : fault;
-    const requests = await withBrokers(cluster).disturbRequests(given);
-    lastId += 1;
-    disturbances.set(lastId, { fault, requests });
-    return context.json(shown(lastId, fault, requests.left), 201);
-  });
-  app.get('/v1/disturbances', (context) => {
-    forgetEnded();
-    return context.json(Array.from(disturbances, ([id, { fault, requests }]) => shown(id, fault, requests.left)));
-  });
-  app.delete('/v1/disturbances', (context) => {
-    for (const { requests } of disturbances.values()) requests.end();
-    return context.body(null, 204);
-  });
-  app.delete('/v1/disturbances/:id', (context) => {
-    const id = readWhole(context.req.param('id'), 'the id of a disturbance');
-    if (id < 1 || id > lastId) throw invalid(`there is no disturbance ${id}`);
-    disturbances.get(id)?.requests.end();
     return context.body(null, 204);
   });
 }

@@ -21,7 +21,7 @@ export const serviceLimits = {
   /** Messages in one answer, and the bytes that they share. A message that is asked for alone is complete. */
   messages: 1_000,
   messagesBytes: 1024 * 1024,
-  /** Disturbances of requests that have not ended. */
+  /** Disturbances of requests. Those that have ended make room for new ones. */
   disturbances: 1_000,
   /** Open event streams. */
   subscribers: 64,

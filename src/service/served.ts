@@ -33,7 +33,13 @@ export interface Served {
 interface Begun {
   record: RequestRecord | null;
   /** By id. */
-  readonly disturbances: Map<number, { readonly fault: object; readonly requests: DisturbedRequests }>;
+  readonly disturbances: Map<number, BegunDisturbance>;
+}
+
+export interface BegunDisturbance {
+  /** As the client has sent it. */
+  readonly fault: Readonly<Record<string, unknown>>;
+  readonly requests: DisturbedRequests;
 }
 
 export type ServedStatus = ClusterStatus | EtcdStatus;

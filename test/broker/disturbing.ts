@@ -11,7 +11,7 @@ export function createDisturbing(broker: Broker) {
   const connection = { id: 'only', isClosed: false, close: () => undefined };
   return {
     async disturb(fault: RequestFault): Promise<void> {
-      clients.disturb([(await readFault(fault, 1)).disturbance], false);
+      clients.disturb([{ ...(await readFault(fault)).disturbance, id: 1 }], false);
     },
     send(request: Request, respond: Respond): void {
       clients.receive(request, connection, (...call) => dispatch(broker, ...call), respond);

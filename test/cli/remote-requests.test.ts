@@ -118,6 +118,23 @@ const asked: readonly (readonly [words: string, ...sent: unknown[]])[] = [
   ['link heal', 'POST /heal'],
 ];
 
+test('the flags of faults become the members of their bodies', async () => {
+  const expected = {
+    'request disturb --api Produce,EndTxn --transactional-id pay --after-effect --disconnect --duration 4s':
+      '["POST /disturbances",{"api":["Produce","EndTxn"],"durationMs":4000,"transactionalId":"pay","disconnect":true,"afterEffect":true}]',
+    'request disturb --client-id a --group b --offset 3 --error 7 --no-after-effect':
+      '["POST /disturbances",{"error":7,"clientId":"a","group":"b","offset":3,"afterEffect":false}]',
+    'request disturb --end-fetch-at 0 --count all': '["POST /disturbances",{"endFetchAt":0,"count":"all"}]',
+    'request wait 1 --answered': '["POST /disturbances/1/wait",{"answered":true}]',
+    'group evict billing one': '["POST /groups/billing/evict",{"member":"one"}]',
+    'group rebalance billing': '["POST /groups/billing/rebalance",{}]',
+    'transaction expire pay': '["POST /transactions/pay/expire"]',
+    'partition move-leader orders:0 2': '["POST /leaders",{"topic":"orders","partition":0,"broker":2}]',
+  };
+  for (const [words, sent] of Object.entries(expected)) assert.is(JSON.stringify((await runVerb(words)).sent), sent);
+  assert.match(complaintOf('request disturb --after-effect'), /give --error or --delay/);
+});
+
 for (const [words, ...sent] of asked) {
   test(`${words}: its requests`, async () => {
     assert.equal((await runVerb(words)).sent, sent);

@@ -201,6 +201,27 @@ test('a paused broker learns of a fault when it resumes, and a killed one record
     assert.equal([open?.closed, open?.answer], [true, null]);
   }));
 
+test('a login is disturbed only by a fault that names its API', () =>
+  withCluster('login', { nodes: 1, brokers: { count: 1, sasl: { users: { alice: 'secret' } } } }, async (cluster) => {
+    const connect = async (password: string): Promise<string> => {
+      const sasl = { mechanism: 'plain', username: 'alice', password } as const;
+      const settings = { brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING, retry: { retries: 0 } };
+      const admin = new Kafka({ ...settings, sasl }).admin();
+      const outcome = await admin.connect().then(() => 'connected', String);
+      await admin.disconnect();
+      return outcome;
+    };
+    await cluster.disturbRequests({ api: 'SaslAuthenticate', error: 'SASL_AUTHENTICATION_FAILED' });
+    assert.match(await connect('secret'), /SASL/);
+    await cluster.disturbRequests({ api: ['SaslHandshake', 'SaslAuthenticate'], delayMs: 1, count: 4 });
+    assert.match(await connect('wrong'), /wrong user name or password/);
+    assert.is(await connect('secret'), 'connected');
+    const apis = new Set<string>();
+    await cluster.disturbRequests({ count: Infinity, hold: ({ api }) => apis.add(api) });
+    await connect('secret');
+    assert.equal([...apis], ['ApiVersions']);
+  }));
+
 test('every name of Kafka is taken, and faults that cannot work are refused', () =>
   withCluster('names', ONE, async (cluster) => {
     await cluster.disturbRequests({ api: ['ShareFetch', 'Vote'], error: 'CONTROLLER_ID_NOT_REGISTERED' });

@@ -44,6 +44,28 @@ test('a member that is evicted before its commit gets its message again, and joi
     assert.is(await codeOf(cluster.rebalanceGroup('billing')), 'UnknownMember');
   }));
 
+test('under a cooperative assignor, the guest of a rebalance stays until partitions are assigned', () =>
+  withCluster('cooperative group', STRICT, async (cluster) => {
+    const { groups } = cluster.store();
+    // Version 0 of a subscription to the topic t.
+    const protocols = [{ name: 'cooperative-sticky', metadata: 'base64:AAAAAAABAAF0/////w==' }];
+    const member = { groupId: 'billing', memberId: 'one' };
+    const timeouts = { sessionTimeoutMs: 600_000, rebalanceTimeoutMs: 600_000 };
+    const join = async (): Promise<string[]> => {
+      const joined = await groups.join({ ...member, ...timeouts, isNew: true, protocolType: 'consumer', protocols });
+      await groups.sync({ ...member, generation: joined.generation, assignments: [] }).catch(() => undefined);
+      return joined.members.map(({ metadata }) => metadata);
+    };
+    const prepares = async (): Promise<boolean> => (await groups.describe('billing'))?.state === 'PreparingRebalance';
+    await join();
+    const rebalanced = cluster.rebalanceGroup('billing');
+    await eventually(prepares, 'the guest joins');
+    assert.is((await join())[1], 'base64:AAMAAAABAAF0AAAAAAAAAAD/////AAA=');
+    await eventually(prepares, 'the guest leaves');
+    assert.is((await join()).length, 1);
+    await rebalanced;
+  }));
+
 test('a member of the consumer protocol gives up all partitions in a rebalance, and can be evicted', () =>
   withCluster('consumer group', STRICT, async (cluster) => {
     const store = cluster.store();

@@ -90,6 +90,38 @@ test('records and disturbs requests', async () => {
   await call(400, 'GET /v1/requests');
 });
 
+test('waits for a fault, also after its end, and finds it in the record', async () => {
+  await call(204, 'POST /v1/requests');
+  await call(400, 'POST /v1/disturbances', { hold: 'code' });
+  const fault = { api: 'InitProducerId', afterEffect: true, disconnect: true };
+  const { id } = (await call(201, 'POST /v1/disturbances', fault)) as { id: number };
+  const wait = `POST /v1/disturbances/${id}/wait`;
+  assert.is((await ask(service, wait, { headers: { 'Conclave-Timeout-Ms': 20 } })).status, 504);
+  const producer = { transactionalId: null, transactionTimeoutMs: 1_000 };
+  assert.is(await askBroker(cluster.bootstrapServers[0], initProducerId, producer, 1).catch(() => 'closed'), 'closed');
+  assert.is(((await call(200, wait, { answered: true })) as { api: string }).api, 'InitProducerId');
+  assert.equal(await call(200, `GET /v1/disturbances/${id}`), { id, ...fault, left: 0, hits: 1 });
+  assert.is(((await call(200, 'GET /v1/requests')) as { fault: number }[])[0]?.fault, id);
+  await call(400, 'POST /v1/disturbances/99/wait');
+  await call(204, 'DELETE /v1/requests');
+});
+
+test('moves a leader, evicts a member and expires a transaction', async () => {
+  await cluster.topic('moved').send('first');
+  const place = { topic: 'moved', partition: 0 };
+  for (const broker of [1, 2]) assert.equal(await call(200, 'POST /v1/leaders', { ...place, broker }), { broker });
+  const store = cluster.store();
+  await store.groups.consumerHeartbeat({ groupId: 'readers', memberId: 'one', topics: ['moved'] });
+  assert.equal(await call(200, 'POST /v1/groups/readers/evict', { member: 'one' }), { memberId: 'one' });
+  await call(404, 'POST /v1/groups/readers/rebalance');
+  const data = { transactionalId: 'pay', timeoutMs: 600_000, unusedProducerId: 1 };
+  await store.propose({ type: 'init_producer', data });
+  const added = { transactionalId: 'pay', producerId: 1, producerEpoch: 0, partitions: [place] };
+  await store.propose({ type: 'add_to_transaction', data: added });
+  await call(204, 'POST /v1/transactions/pay/expire');
+  await call(400, 'POST /v1/transactions/pay/expire');
+});
+
 test('cuts, delays and heals the links of brokers, and moves a coordinator', async () => {
   await call(200, 'POST /v1/broker-links/2/1/cut');
   await call(200, 'POST /v1/broker-links/1/2/delay', { ms: 20 });

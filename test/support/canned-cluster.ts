@@ -125,6 +125,12 @@ export const HEALTHY = { healthy: true, leader: 1, reasons: [], metadata: { ...m
 export const cannedAnswers: Readonly<Record<string, unknown>> = {
   'GET /status': { version: '0.1.0', upMs: 3_723_000, readOnly: false, status, brokers: running, groups: listedGroups },
   'GET /health': { healthy: false, leader: 1, reasons: status.reasons, metadata },
+  'POST /disturbances': { id: 1 },
+  'POST /disturbances/1/wait': { api: 'Produce', broker: 2 },
+  'POST /groups/billing/evict': { memberId: 'one' },
+  'POST /groups/billing/rebalance': undefined,
+  'POST /transactions/pay/expire': undefined,
+  'POST /leaders': { broker: 2 },
   'GET /topics': topics,
   'GET /topics/orders': { topic: topics[1], partitions },
   'POST /topics': topics[1],

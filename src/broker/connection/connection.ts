@@ -94,11 +94,12 @@ export class ClientConnection {
       if (this.#isBusy && this.#frames.bytes > MAX_BYTES_AHEAD) this.#socket.pause();
       else this.#socket.resume();
     } catch (error) {
-      this.#refuse(error);
+      this.refuse(error);
     }
   }
 
-  #refuse(error: unknown): void {
+  /** Ends the connection for `ClientRefused` and `MalformedMessage`, and throws anything else. */
+  refuse(error: unknown): void {
     this.abandon();
     if (error instanceof ClientRefused) this.#socket.refuse(error.message, error.lastResponse);
     else if (error instanceof MalformedMessage) this.#socket.refuse(error.message, []);

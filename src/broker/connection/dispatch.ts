@@ -12,6 +12,8 @@ import { Access } from '../security/access.js';
 export interface ReceivedRequest extends Request {
   /** A request without a client comes from the cluster itself, and needs no permission. */
   readonly client?: Client | undefined;
+  /** It is a step of SASL. Those are not recorded, and only faults that name their API hit them. */
+  readonly isLogin?: true;
 }
 
 export type Respond = (response: object) => void;

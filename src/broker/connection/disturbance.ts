@@ -93,7 +93,7 @@ export class DisturbedClients {
     }
     const at = this.#broker.shell.unixMs();
     const call: DisturbedCall = { request, at, connection, handle, send, fault: null, outcome: null, firstOf: [] };
-    this.#log?.begin(call);
+    if (request.isLogin !== true) this.#log?.begin(call);
     this.#examine(call, 0);
   }
 

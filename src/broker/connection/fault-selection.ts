@@ -6,7 +6,7 @@ import { COORDINATOR_KINDS, type CoordinatorKind } from '../../metadata/resource
 import { findLed } from '../apis/shared/topics.js';
 import type { Broker } from '../broker.js';
 import type { CaughtPartition, Disturbance, NamedPartition } from '../host-messages.js';
-import type { Values } from './dispatch.js';
+import type { ReceivedRequest, Values } from './dispatch.js';
 import { entriesIn, requestPath, type PartitionEntry } from './partition-entries.js';
 
 /** The fields in which requests name groups and transactional ids. */
@@ -16,9 +16,9 @@ export const KEY_FIELDS: Readonly<Record<CoordinatorKind, readonly string[]>> = 
 };
 
 /** Checks everything but the partitions. */
-export function isMeantFor(fault: Disturbance, request: Request): boolean {
+export function isMeantFor(fault: Disturbance, request: ReceivedRequest): boolean {
   const { apis, clientId } = fault;
-  if (apis?.includes(request.api.name) === false) return false;
+  if (apis === null ? request.isLogin === true : !apis.includes(request.api.name)) return false;
   if (clientId !== null && clientId !== (request.header.clientId ?? '')) return false;
   return COORDINATOR_KINDS.every((kind) => fault[kind] === null || keysOf(fault, request, kind).includes(fault[kind]));
 }
@@ -34,7 +34,7 @@ function keysOf({ apis }: Disturbance, { api, message }: Request, kind: Coordina
   return named.map((each) => (typeof each === 'string' ? each : each['groupId']));
 }
 
-export function selectsPartitions({ topic, partition, offset }: Disturbance): boolean {
+export function selectsPartitions({ topic, partition, offset }: Omit<Disturbance, 'id'>): boolean {
   return topic !== null || partition !== null || offset !== null;
 }
 

@@ -28,7 +28,7 @@ export function findApi(name: unknown): string {
 }
 
 /** Refuses a fault that selects by something which the requests of this API do not contain. */
-export function checkSelectable(api: string, fault: Disturbance): void {
+export function checkSelectable(api: string, fault: Omit<Disturbance, 'id'>): void {
   const handler = BY_NAME.get(api);
   if (handler === undefined) return;
   if (fault.offset !== null && !WITH_OFFSETS.includes(api)) {

@@ -14,7 +14,7 @@ import { APIS } from '../apis/handlers.js';
 import { beginExchange, WrongCredentials, type SaslAnswer, type SaslExchange } from '../security/sasl-exchange.js';
 import type { SaslMechanism, SaslUsers } from '../security/sasl-users.js';
 import { ClientRefused, type Authentication, type HandleFrame } from './connection.js';
-import { handlerOf, type Values } from './dispatch.js';
+import { handlerOf, type Respond, type Values } from './dispatch.js';
 
 const MAX_SHOWN = 40;
 /** Kafka answers an earlier attempt like that of a client whose session does not expire. */
@@ -36,10 +36,14 @@ interface Login {
 /** Returns whether this broker refuses what Kafka refuses. See `refusesLikeKafka`. */
 type Refuses = (header: RequestHeader, rule: string, describe: () => string) => boolean;
 
+/** Lets faults act on a step of the login. `step` makes it, and throws `ClientRefused`. */
+export type DisturbLogin = (request: Request, step: () => object, respond: Respond) => void;
+
 export class SaslSession implements Authentication {
   readonly #users: SaslUsers;
   readonly #handleApiVersions: HandleFrame;
   readonly #refuses: Refuses;
+  readonly #disturb: DisturbLogin;
   #knowsVersions = false;
   /** Null: no exchange is under way. */
   #begun: Begun | null = null;
@@ -47,10 +51,11 @@ export class SaslSession implements Authentication {
   #renewedAt = Number.NEGATIVE_INFINITY;
 
   /** `handleApiVersions`: handles a request for the versions of the APIs. */
-  constructor(users: SaslUsers, handleApiVersions: HandleFrame, refuses: Refuses) {
+  constructor(users: SaslUsers, handleApiVersions: HandleFrame, refuses: Refuses, disturb: DisturbLogin) {
     this.#users = users;
     this.#handleApiVersions = handleApiVersions;
     this.#refuses = refuses;
+    this.#disturb = disturb;
   }
 
   get isComplete(): boolean {
@@ -86,11 +91,13 @@ export class SaslSession implements Authentication {
     const request = readRequest(frame, APIS);
     const { key, name } = request.api;
     const unexpected = `${name} before the client has authenticated`;
-    if (begun !== null && key === saslAuthenticate.key) respond(this.#goOn(begun, request));
+    const take = (step: () => object): void =>
+      this.#disturb(request, step, (response) => respond(writeResponse(request, response)));
+    if (begun !== null && key === saslAuthenticate.key) take(() => this.#goOn(begun, request));
     else if (begun !== null) {
       const refusal = handlerOf(request).errorResponse(request.message as Values, ErrorCode.ILLEGAL_SASL_STATE);
       throw new ClientRefused(unexpected, writeResponse(request, refusal));
-    } else if (key === saslHandshake.key) respond(this.#begin(request));
+    } else if (key === saslHandshake.key) take(() => this.#begin(request));
     else if (key === apiVersions.key && this.#mayAskVersions(request)) this.#handleApiVersions(frame, respond);
     else throw new MalformedMessage(unexpected);
   };
@@ -102,22 +109,25 @@ export class SaslSession implements Authentication {
     return true;
   }
 
-  #begin(request: Request): readonly Uint8Array[] {
+  #begin(request: Request): ResponseOf<typeof saslHandshake> {
     const { header } = request;
     const { mechanism: named } = request.message as RequestOf<typeof saslHandshake>;
     const { mechanisms } = this.#users;
     const mechanism = mechanisms.find((known) => known === named);
     const errorCode = mechanism === undefined ? ErrorCode.UNSUPPORTED_SASL_MECHANISM : ErrorCode.NONE;
-    const response = writeResponse(request, { errorCode, mechanisms } satisfies ResponseOf<typeof saslHandshake>);
+    const response = { errorCode, mechanisms };
     if (mechanism === undefined) {
       const wanted = JSON.stringify(named.slice(0, MAX_SHOWN));
-      throw new ClientRefused(`the client asks for ${wanted}; known are ${mechanisms.join(', ')}`, response);
+      throw new ClientRefused(
+        `the client asks for ${wanted}; known are ${mechanisms.join(', ')}`,
+        writeResponse(request, response),
+      );
     }
     this.#begun = { mechanism, exchange: beginExchange(this.#users, mechanism), header };
     return response;
   }
 
-  #goOn(begun: Begun, request: Request): readonly Uint8Array[] {
+  #goOn(begun: Begun, request: Request): ResponseOf<typeof saslAuthenticate> {
     const write = (response: ResponseOf<typeof saslAuthenticate>): readonly Uint8Array[] =>
       writeResponse(request, response);
     const { authBytes } = request.message as RequestOf<typeof saslAuthenticate>;
@@ -126,7 +136,7 @@ export class SaslSession implements Authentication {
     );
     const leftMs = expiresAt === undefined ? 0 : expiresAt - this.#users.unixMs();
     const sessionLifetimeMs = Math.min(Math.max(0, leftMs), Number.MAX_SAFE_INTEGER);
-    return write({ errorCode: ErrorCode.NONE, errorMessage: '', authBytes: token, sessionLifetimeMs });
+    return { errorCode: ErrorCode.NONE, errorMessage: '', authBytes: token, sessionLifetimeMs };
   }
 
   /** `refusal`: the response to wrong credentials. */

@@ -92,6 +92,7 @@ function createScene(isStrict = false) {
       answer([]);
     },
     (_, rule) => findings.push(rule) > 0 && isStrict,
+    (_, step, respond) => respond(step()),
   );
   const connection = new ClientConnection(
     {
