@@ -41,7 +41,7 @@ export type { LinkFaults } from './cluster/link-faults.js';
 export type { Finding } from './broker/findings.js';
 export { isBrokerSetting } from './cluster/setting-names.js';
 export type { BrokerListener } from './broker/endpoints.js';
-export type { BrokerCounts, ClientRequest, CopiedMessage } from './broker/host-messages.js';
+export type { BrokerCounts, CaughtRequest, ClientRequest, CopiedMessage } from './broker/host-messages.js';
 export type { BrokerMetrics, ClusterMetrics, LinkMetrics, NodeMetrics, ProcessMetrics } from './cluster/metrics.js';
 export type { ClusterOptions } from './cluster/options.js';
 export { prometheusText } from './cluster/prometheus.js';

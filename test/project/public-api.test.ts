@@ -65,6 +65,7 @@ const types = [
   'BrowsedPartition',
   'BrowsedTopic',
   'CallOptions',
+  'CaughtRequest',
   'ClientMetrics',
   'ClientRequest',
   'Cluster',
