@@ -15,7 +15,6 @@ import type { DrillReport } from './report.js';
 import { runDrill } from './run-drill.js';
 
 const OPTIONS = ['client', 'only', 'skip', 'timeoutMs', 'outageMs', 'signal', 'onProgress', 'cluster'];
-const UNCAUGHT = ['uncaughtException', 'unhandledRejection'] as const;
 
 export async function drillFunction(test: DrilledTest, given: unknown = {}): Promise<DrillReport & { text: string }> {
   if (typeof test !== 'function') throw invalid('drill takes a test first, such as async (cluster) => { … }');
@@ -77,7 +76,7 @@ class Crashes {
   readonly #run = new AsyncLocalStorage<(error: unknown) => void>();
 
   constructor() {
-    for (const event of UNCAUGHT) process.on(event, this.#listener);
+    process.on('uncaughtException', this.#onException).on('unhandledRejection', this.#onRejection);
   }
 
   during<Result>(fail: (error: unknown) => void, work: () => Result): Result {
@@ -85,16 +84,17 @@ class Crashes {
   }
 
   close(): void {
-    for (const event of UNCAUGHT) process.off(event, this.#listener);
+    process.off('uncaughtException', this.#onException).off('unhandledRejection', this.#onRejection);
     this.#run.disable();
   }
 
-  readonly #listener = (error: unknown): void => {
+  readonly #onException = (error: unknown): void => this.#take(error, 'uncaughtException');
+  readonly #onRejection = (error: unknown): void => this.#take(error, 'unhandledRejection');
+
+  /** An error from elsewhere is left to other listeners, and without any it ends the process as usual. */
+  #take(error: unknown, event: string): void {
     const fail = this.#run.getStore();
     if (fail !== undefined) fail(error);
-    else if (process.listenerCount('uncaughtException') === 1) {
-      this.close();
-      throw error;
-    }
-  };
+    else if (process.listenerCount(event) === 1) throw error;
+  }
 }

@@ -1,7 +1,7 @@
 /** What each file in `faults` provides, and what it may use. Types only. */
 import type { CaughtRequest } from '../broker/host-messages.js';
 import type { Cluster } from '../cluster/cluster.js';
-import type { DisturbedRequests, RequestFault } from '../cluster/disturbed-requests.js';
+import type { DisturbedRequests, RequestFault, RequestRecord } from '../cluster/disturbed-requests.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { Site, Spot } from './sites.js';
 import type { Aftermath, Hit } from './traffic.js';
@@ -44,11 +44,18 @@ export interface Sprung {
   readonly handle: DisturbedRequests;
 }
 
-export interface Scene {
+/** The cluster of one run, and what observes it. */
+export interface Stage {
   readonly cluster: Cluster;
   readonly store: MetadataStore;
+  readonly record: RequestRecord;
+}
+
+export interface Scene extends Stage {
   readonly spot: Spot;
   readonly outageMs: number;
+  /** The offsets of the tombstones that the fault has written, by partition. */
+  readonly tombstones: Map<number, number>;
   /** For calls that wait. They reject once the test has ended. */
   readonly wait: { readonly signal: AbortSignal; readonly timeoutMs: number };
   /** Sets a trap at the place, and resolves once it has caught a request. */

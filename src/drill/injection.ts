@@ -1,12 +1,12 @@
 /** One fault at work in one run: it sets the fault's traps at its place, and notes when they struck. */
 import type { CaughtRequest } from '../broker/host-messages.js';
 import type { Cluster } from '../cluster/cluster.js';
-import type { RequestFault } from '../cluster/disturbed-requests.js';
+import type { RequestFault, RequestRecord } from '../cluster/disturbed-requests.js';
 import { ClusterError } from '../errors.js';
 import { Date } from '../real-time.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
-import type { Caught, Scene, Sprung, Trap } from './fault.js';
+import type { Caught, Scene, Sprung, Stage, Trap } from './fault.js';
 import { labelOf } from './names.js';
 import { labellerFor, type Namings, type Step } from './plan.js';
 import type { Spot } from './sites.js';
@@ -23,9 +23,11 @@ export interface Assignment {
 export class Injection implements Scene {
   readonly cluster: Cluster;
   readonly store: MetadataStore;
+  readonly record: RequestRecord;
   readonly spot: Spot;
   readonly outageMs: number;
   readonly wait: Scene['wait'];
+  readonly tombstones = new Map<number, number>();
   hit: Hit | null = null;
   /** Why the fault could not be completed while the test ran. */
   trouble: string | null = null;
@@ -39,9 +41,10 @@ export class Injection implements Scene {
   #onNewTopic: (name: string, partitions: number) => void = () => undefined;
   #onArmed: () => void = () => undefined;
 
-  constructor(cluster: Cluster, store: MetadataStore, topics: TopicWatch, assignment: Assignment) {
+  constructor({ cluster, store, record }: Stage, topics: TopicWatch, assignment: Assignment) {
     this.cluster = cluster;
     this.store = store;
+    this.record = record;
     this.spot = assignment.step.spot;
     this.outageMs = assignment.outageMs;
     this.wait = { signal: this.#ended.signal, timeoutMs: MAX_DELAY_MS };
@@ -106,8 +109,10 @@ export class Injection implements Scene {
 
   mark({ request, handle }: Sprung, group: string | null): void {
     const { broker, clientId, subject } = request;
+    // A Fetch may have waited for long.
     const at = request.api === 'Fetch' ? Date.now() : request.at;
-    this.hit = { at, faultId: handle.id, broker, clientId, subject, group, overAt: null, killedAt: null };
+    const { tombstones } = this;
+    this.hit = { at, faultId: handle.id, broker, clientId, subject, group, tombstones, overAt: null, killedAt: null };
   }
 
   markKilled(): void {

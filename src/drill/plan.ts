@@ -120,11 +120,11 @@ function findPlaces(site: Site, quiet: QuietRuns, namings: Namings): Found[] {
   return [...found.values()];
 }
 
-function spotOf(site: Site, visits: readonly Visit[], { topics }: Traffic): Spot {
+function spotOf(site: Site, visits: readonly Visit[], { topics, keys }: Traffic): Spot {
   const messages = new Map<number | null, number>();
   for (const visit of visits) messages.set(visit.partition, (messages.get(visit.partition) ?? 0) + visit.messages);
   const topic = site.subject === 'topic' ? topics.findLast(({ name }) => name === visits[0]?.subject) : undefined;
-  return { visits, messages, topic };
+  return { visits, messages, topic, keys: keys.get(topic?.name ?? '') ?? [] };
 }
 
 function placeFault(
@@ -157,7 +157,7 @@ function chosen(all: readonly Step[], { only, skip }: Selection): Step[] {
     const exact = all.filter(({ fault, place }) => isExactly(choice, fault.name, place));
     const meant = exact.length > 0 ? exact : all.filter((step) => isChosen(choice, step));
     if (meant.length === 0 && !isGeneral(choice)) throw noSuchPlace(choice, all);
-    return meant.map((step) => ({ ...step, place: movedTo(choice, step), isReplay: exact.length > 0 }));
+    return meant.map((step) => movedTo(choice, { ...step, isReplay: exact.length > 0 }));
   });
   const wanted = only.length > 0 ? named : all.filter(({ fault }) => fault.isOptional !== true);
   const kept = wanted.filter(({ fault, place }) => !skip.some((choice) => covers(choice, fault.name, place)));
@@ -168,9 +168,11 @@ function isChosen(choice: Choice, { fault, place }: Step): boolean {
   return covers(choice, fault.name, place) && (fault.isOptional !== true || choice.fault === fault.name);
 }
 
-function movedTo({ partition, offset, text }: Choice, { fault, place }: Step): Place {
-  if (partition === null && offset === null) return place;
-  if (fault.site.api.includes('Produce')) return { ...place, partition, offset };
+function movedTo({ partition, offset, text }: Choice, step: Step): Step {
+  const isOpen = partition === null && offset === null;
+  if (isOpen && !step.isReplay) return step;
+  if (isOpen || step.fault.site.api.includes('Produce'))
+    return { ...step, place: { ...step.place, partition, offset } };
   throw invalid(`${text}: only the faults of writes take a partition or an offset`);
 }
 

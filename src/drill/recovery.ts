@@ -1,5 +1,5 @@
 /** Whether a client has got over a fault while the test still ran. A test that ends earlier has checked nothing. */
-import { isCommit, laterInGroup, sentLater, succeeded, writesOf, type Aftermath } from './traffic.js';
+import { isCommit, succeeded, textIn, writesOf, type Aftermath } from './traffic.js';
 
 /** The client has written to the topic again. With `acks=0` it gets no response, so the broker's word counts. */
 export function hasWrittenAgain({ requests, hit }: Aftermath): boolean {
@@ -9,18 +9,14 @@ export function hasWrittenAgain({ requests, hit }: Aftermath): boolean {
   );
 }
 
-/** The group has committed since the fault, or its member has read on after a new join. */
-export function hasReadOn(aftermath: Aftermath): boolean {
-  const later = laterInGroup(aftermath);
-  const { overAt, faultId } = aftermath.hit;
-  if (overAt === null) return false;
-  if (later.some((each) => isCommit(each) && succeeded(each) && each.fault !== faultId && each.at >= overAt))
-    return true;
-  const joined = later.find(
-    (each) => succeeded(each) && (each.api === 'SyncGroup' || each.answer?.['assignment'] instanceof Object),
-  );
-  return (
-    joined !== undefined && sentLater(aftermath).some(({ at, delivered }) => at >= joined.at && delivered.length > 0)
+/** The group has committed since the fault. If it never commits, its member has got further messages. */
+export function hasReadOn({ requests, hit }: Aftermath): boolean {
+  const commits = requests.filter((each) => isCommit(each) && textIn(each, 'groupId') === hit.group);
+  if (hit.overAt === null) return false;
+  const { overAt } = hit;
+  if (commits.length > 0) return commits.some((each) => each.at >= overAt && succeeded(each));
+  return requests.some(
+    ({ at, clientId, delivered }) => at >= overAt && clientId === hit.clientId && delivered.length > 0,
   );
 }
 

@@ -1,15 +1,15 @@
 /** Runs the user's test once, with or without a fault, on a cluster that is as it was at its start. */
 import type { Finding } from '../broker/findings.js';
 import type { Cluster } from '../cluster/cluster.js';
-import type { RequestRecord } from '../cluster/disturbed-requests.js';
+
 import { ClusterError } from '../errors.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { Date } from '../real-time.js';
-import type { MetadataStore } from '../store/metadata-store.js';
+import type { Stage } from './fault.js';
 import { Injection, type Assignment } from './injection.js';
 import { sleep } from './sleep.js';
 import { TopicWatch } from './topic-watch.js';
-import { lastProgressAt } from './traffic.js';
+import { isCompacted, lastProgressAt, type Traffic } from './traffic.js';
 import type { Trial } from './verdict.js';
 
 /** A running cluster, and the test that uses it. */
@@ -34,11 +34,13 @@ export interface Limits {
 }
 
 const LOOK_AGAIN_MS = 250;
+const MAX_KEYS = 1_000;
 
 export class Rehearsals {
   readonly #start: () => Promise<Rig>;
   readonly #signal: AbortSignal;
   #rig: Rig | null = null;
+  #isReusable = false;
   /** The topics with which the cluster starts. */
   #topics: readonly TopicInfo[] = [];
   brokers = 0;
@@ -53,43 +55,45 @@ export class Rehearsals {
     this.#checkGoesOn();
     const rig = await this.#prepare();
     const { cluster } = rig;
-    const store = cluster.store();
-    const watch = new TopicWatch(store, this.#topics);
-    const record = await cluster.recordRequests();
-    const injection = assignment && new Injection(cluster, store, watch, assignment);
-    const ended = new AbortController();
-    const abort = (): void => ended.abort();
-    this.#signal.addEventListener('abort', abort);
+    const stage = { cluster, store: cluster.store(), record: await cluster.recordRequests() };
+    const watch = new TopicWatch(stage.store, this.#topics);
+    const injection = assignment && new Injection(stage, watch, assignment);
     try {
       await injection?.begin();
       this.#checkGoesOn();
-      const startedAt = Date.now();
-      let isLate = false;
-      untilOverdue({ store, record, injection }, limits, ended.signal).then(
-        () => {
-          isLate = true;
-          abort();
-        },
-        () => undefined,
-      );
-      const { hasPassed, output, at: endedAt } = await rig.test(ended.signal);
-      const end = (isLate as boolean) ? 'timed-out' : hasPassed ? 'passed' : 'failed';
-      abort();
+      const { end, output, ...times } = await this.#test(rig, (ended) => untilOverdue(stage, injection, limits, ended));
+      // The fault's last steps may still be under way, but they have come too late.
+      const { hit = null, trouble = null } = injection ?? {};
       await injection?.end();
       this.#checkGoesOn();
-      const requests = (await record.requests()).filter(({ at }) => at <= endedAt);
-      const traffic = { requests, topics: watch.topics, startedAt, endedAt };
-      const findings = cluster.findings();
-      await record.stop();
+      const requests = (await stage.record.requests()).filter(({ at }) => at <= times.endedAt);
+      const keys = await keysIn(cluster, assignment === null ? watch.topics.filter(isCompacted) : []);
+      const traffic = { requests, topics: watch.topics, keys, ...times };
       // A test that breaks may leave clients behind. They do not find the next cluster.
-      if (end !== 'passed') await this.stop();
-      const { hit = null, trouble = null } = injection ?? {};
-      return { end, output, traffic, findings, hit: hit !== null && hit.at <= endedAt ? hit : null, trouble };
+      this.#isReusable = end === 'passed';
+      return { end, output, traffic, findings: cluster.findings(), hit, trouble };
+    } finally {
+      await injection?.end();
+      await Promise.allSettled([stage.record.stop(), stage.store.close()]);
+    }
+  }
+
+  async #test(
+    rig: Rig,
+    overdue: (ended: AbortSignal) => Promise<void>,
+  ): Promise<Pick<Trial, 'end' | 'output'> & Pick<Traffic, 'startedAt' | 'endedAt'>> {
+    const ended = new AbortController();
+    const abort = (): void => ended.abort();
+    this.#signal.addEventListener('abort', abort);
+    overdue(ended.signal).then(abort, () => undefined);
+    try {
+      const startedAt = Date.now();
+      const { hasPassed, output, at } = await rig.test(ended.signal);
+      const end = ended.signal.aborted ? 'timed-out' : hasPassed ? 'passed' : 'failed';
+      return { end, output, startedAt, endedAt: at };
     } finally {
       abort();
       this.#signal.removeEventListener('abort', abort);
-      await injection?.end();
-      await store.close();
     }
   }
 
@@ -105,7 +109,7 @@ export class Rehearsals {
 
   async #prepare(): Promise<Rig> {
     // The test may have stopped the cluster, or changed its members.
-    if (this.#rig?.cluster.brokerIds.length === this.brokers) {
+    if (this.#isReusable && this.#rig?.cluster.brokerIds.length === this.brokers) {
       const rig = this.#rig;
       if (
         await this.#reset(rig.cluster).then(
@@ -136,9 +140,26 @@ export class Rehearsals {
   }
 }
 
+async function keysIn(cluster: Cluster, topics: readonly TopicInfo[]): Promise<Map<string, string[]>> {
+  const keys = new Map<string, string[]>();
+  for (const { name } of topics) {
+    // The test may have deleted the topic.
+    const messages = await cluster
+      .topic(name)
+      .messages({ limit: MAX_KEYS, as: 'bytes' })
+      .catch(() => []);
+    keys.set(
+      name,
+      messages.flatMap(({ key, rawKey }) => (key === null ? [] : [Buffer.from(rawKey ?? key).toString('latin1')])),
+    );
+  }
+  return keys;
+}
+
 /** Resolves once the run must end. A fault in progress, and a group that waits for a member, count as progress. */
 async function untilOverdue(
-  { store, record, injection }: { store: MetadataStore; record: RequestRecord; injection: Injection | null },
+  { store, record }: Stage,
+  injection: Injection | null,
   { timeoutMs, patienceMs }: Limits,
   signal: AbortSignal,
 ): Promise<void> {

@@ -19,9 +19,10 @@ const LABEL_WIDTH = 13;
 /** `isComplete`: false for a drill that was interrupted. */
 export function reportText({ results, findings, durationMs }: DrillReport, paint = PLAIN, isComplete = true): string {
   const found = findings.map(({ message }) => `  ${printable(message)}`);
+  const placed = results.filter(({ runs }) => runs > 0);
   const parts = [
     ...results.filter(isBroken).map((result) => failureLines(result, paint)),
-    results.flatMap((result) => [resultLine(result, paint), ...(isBroken(result) ? [] : remarks(result))]),
+    [...placed.flatMap((result) => [resultLine(result, paint), ...remarks(result)]), ...gapLines(results, paint)],
     found.length === 0 ? [] : [paint.bold('Findings without a fault'), ...found],
     isComplete ? summaryLines(results, durationMs) : ['The drill was interrupted before the other faults had run.'],
   ];
@@ -38,7 +39,18 @@ function inWords(outcome: DrillOutcome): string {
   return outcome.replaceAll('-', ' ');
 }
 
+/** One line for each reason why faults do not apply. */
+function gapLines(results: readonly DrillResult[], paint: Paint): string[] {
+  const byReason = new Map<string, DrillResult>();
+  for (const gap of results.filter(({ runs }) => runs === 0)) {
+    const earlier = byReason.get(gap.description);
+    byReason.set(gap.description, earlier === undefined ? gap : { ...gap, id: `${earlier.id}, ${gap.id}` });
+  }
+  return [...byReason].map(([reason, gap]) => `${resultLine(gap, paint)}  (${reason})`);
+}
+
 function remarks({ outcome, description, evidence }: DrillResult): string[] {
+  if (isBroken({ outcome })) return [];
   const texts = outcome === 'not-reached' ? [description] : evidence.map((text) => `The test accepted this: ${text}`);
   return texts.map((text) => `${' '.repeat(25)}${printable(text)}`);
 }

@@ -34,7 +34,7 @@ const PATIENCE_MS = 10_000;
 const TIMEOUT_MS = 60_000;
 const REPEATS = 2;
 /** No repetition begins that would make the drill take longer than this many quiet runs, or than that time. */
-const BUDGET = { runs: 40, ms: 45_000 };
+const BUDGET = { runs: 30, ms: 45_000 };
 /** Threads and timers are outside the drill's control, so a place that is named is tried this often until it breaks. */
 const REPLAYS = 5;
 
@@ -107,7 +107,7 @@ function problemOf({ end, traffic }: Trial, step: number, { onePartition }: Venu
   if (end === 'passed') {
     return requests.length > 0
       ? null
-      : `${unconnected}: the service must use their addresses, and the test must not come from a cache`;
+      : `${unconnected}: the service must use their addresses, and the result must not come from a cache, as with go test without -count=1`;
   }
   const broke = `the test ${end === 'failed' ? 'failed' : `did not end within ${seconds(endedAt - startedAt)}`} without any fault`;
   if (requests.length === 0) return `${broke}, and ${unconnected}`;
@@ -126,7 +126,7 @@ function problemOf({ end, traffic }: Trial, step: number, { onePartition }: Venu
 
 function limitsOf({ timeoutMs, outageMs }: Terms, quietMs: number): Limits {
   if (timeoutMs !== null) return { timeoutMs, patienceMs: Infinity };
-  return { timeoutMs: TIMEOUT_MS + outageMs + 3 * quietMs, patienceMs: PATIENCE_MS + 2 * quietMs };
+  return { timeoutMs: TIMEOUT_MS + outageMs + 3 * quietMs, patienceMs: PATIENCE_MS + quietMs };
 }
 
 type Attempt = (step: Step) => Promise<DrillResult>;

@@ -17,6 +17,8 @@ export interface Spot {
   readonly visits: readonly Visit[];
   /** Undefined: the subject is not a topic. */
   readonly topic: TopicInfo | undefined;
+  /** Some of its keys, if it is compacted. */
+  readonly keys: readonly string[];
   /** How many messages each partition had. */
   readonly messages: ReadonlyMap<number | null, number>;
 }

@@ -7,6 +7,8 @@ export interface Traffic {
   readonly requests: readonly ClientRequest[];
   /** In the order of their creation, including those that the test has deleted. */
   readonly topics: readonly TopicInfo[];
+  /** Some keys of each compacted topic that is left at the end, as Latin-1 text. Only quiet runs have them. */
+  readonly keys: ReadonlyMap<string, readonly string[]>;
   /** Milliseconds since 1970, like all times here. */
   readonly startedAt: number;
   readonly endedAt: number;
@@ -23,7 +25,9 @@ export interface Hit {
   readonly subject: string;
   /** The group whose member was disturbed. Null: the fault was not about a member. */
   readonly group: string | null;
-  /** Null: the test ended first. */
+  /** The offsets of the tombstones that the fault has written, by partition. */
+  readonly tombstones: ReadonlyMap<number, number>;
+  /** When the fault was over. Null: the test ended first. */
   readonly overAt: number | null;
   /** When the broker was killed. What it had written since the hit had reached no follower. */
   readonly killedAt: number | null;
@@ -39,6 +43,10 @@ const COMMITS = ['OffsetCommit', 'TxnOffsetCommit'];
 
 export function writesOf({ requests }: Pick<Traffic, 'requests'>): Write[] {
   return requests.flatMap((request) => request.batches.map((batch) => ({ ...batch, request })));
+}
+
+export function isCompacted({ config }: TopicInfo): boolean {
+  return config.extra['cleanup.policy']?.includes('compact') === true;
 }
 
 export function succeeded({ error, closed }: ClientRequest): boolean {
@@ -68,14 +76,9 @@ export function isLeave({ api, request }: ClientRequest): boolean {
   return api === 'LeaveGroup' || (api === 'ConsumerGroupHeartbeat' && Number(request['memberEpoch']) < 0);
 }
 
-/** What the disturbed client sent after the hit. */
-export function sentLater({ requests, hit }: Aftermath): ClientRequest[] {
-  return requests.filter(({ at, clientId }) => at > hit.at && clientId === hit.clientId);
-}
-
 /** The requests to the disturbed group after the hit, also those of a member that has returned under another id. */
 export function laterInGroup({ requests, hit }: Aftermath): ClientRequest[] {
-  return requests.filter((request) => request.at > hit.at && textIn(request, 'groupId') === hit.group);
+  return requests.filter((request) => request.at >= hit.at && textIn(request, 'groupId') === hit.group);
 }
 
 /** The writes that consumers with `read_committed` get, with a repetition of an idempotent producer only once. */

@@ -1,5 +1,6 @@
 /** Turns what happened in one run with a fault into its result. */
-import { evidenceIn, type Evidence } from './evidence.js';
+import type { Evidence } from './evidence/comparison.js';
+import { evidenceIn } from './evidence/evidence.js';
 import { idOf } from './places.js';
 import { labellerFor, type Namings, type Gap, type Step } from './plan.js';
 import type { DrillOutcome, DrillResult } from './report.js';
@@ -36,7 +37,7 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
   const id = idOf(fault.name, place);
   const outcome = outcomeOf(step, trial);
   const hasBroken = isBroken({ outcome });
-  const seen = hit === null ? [] : evidenceOf({ ...traffic, hit }, background);
+  const seen = hit === null || outcome === 'not-reached' ? [] : evidenceOf({ ...traffic, hit }, background);
   // Harm is worth knowing even if the test does not check for it.
   const shown = hasBroken
     ? seen
@@ -63,8 +64,9 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
 }
 
 function outcomeOf({ fault }: Step, { end, hit, trouble, traffic }: Trial): DrillOutcome {
-  if (hit === null || trouble !== null) return 'not-reached';
+  if (hit === null || hit.at > traffic.endedAt) return 'not-reached';
   if (end !== 'passed') return end;
+  if (trouble !== null) return 'not-reached';
   return fault.hasRecovered({ ...traffic, hit }) ? 'passed' : 'ended-before-recovery';
 }
 
@@ -88,9 +90,17 @@ function permittedBy(evidence: readonly Evidence[]): DrillResult['permitted'] {
 }
 
 export function resultOfGap({ fault, reason }: Gap): DrillResult {
-  const description = `It does not apply: ${reason}.`;
   const nothing = { evidence: [], permitted: null, remedy: null, output: '', replay: null };
-  return { fault, id: fault, outcome: 'not-reached', description, ...nothing, runs: 0, failures: 0, durationMs: 0 };
+  return {
+    fault,
+    id: fault,
+    outcome: 'not-reached',
+    description: reason,
+    ...nothing,
+    runs: 0,
+    failures: 0,
+    durationMs: 0,
+  };
 }
 
 /** Adds a later run. The first that broke the test is described, and otherwise the one that shows most. */

@@ -1,9 +1,11 @@
 /** A commit gets NOT_COORDINATOR, and the next coordinator first loads the group. It exposes crashes at commits. */
-import type { Fault } from '../fault.js';
+import type { Fault, Scene } from '../fault.js';
 import { hasReadOn } from '../recovery.js';
 import { COMMITS } from '../sites.js';
 
 const LOADING_MS = 500;
+/** In this time a client that has just found the coordinator sends its request there. */
+const UNDER_WAY_MS = 100;
 /** The coordinator of a group responds to these. Kafka lets heartbeats of the classic protocol pass while it loads. */
 const WHILE_LOADING = [...COMMITS.api, 'OffsetFetch', 'JoinGroup', 'ConsumerGroupHeartbeat'];
 
@@ -19,7 +21,7 @@ export const coordinatorMoved: Fault = {
     const { cluster } = scene;
     await scene.strike({
       async hold({ subject: group, clientId }) {
-        const broker = await cluster.moveCoordinator({ group });
+        const broker = await moveBetweenRequests(scene, group);
         // The test's own clients, which may ask for the group's offsets, are spared.
         const requests = { api: WHILE_LOADING, broker, group, ...(clientId !== null && { clientId }) };
         await cluster.disturbRequests({
@@ -33,3 +35,13 @@ export const coordinatorMoved: Fault = {
   },
   hasRecovered: hasReadOn,
 };
+
+/** A test that asks for the group's offsets again and again would otherwise get NOT_COORDINATOR now and then. */
+async function moveBetweenRequests(scene: Scene, group: string): Promise<number> {
+  const { cluster } = scene;
+  const moved = scene.sleep(UNDER_WAY_MS).then(() => cluster.moveCoordinator({ group }));
+  const searches = cluster.disturbRequests({ api: 'FindCoordinator', group, count: Infinity, hold: () => moved });
+  const [broker, held] = await Promise.all([moved, searches]);
+  held.end();
+  return broker;
+}

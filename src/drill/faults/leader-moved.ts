@@ -1,11 +1,13 @@
 /** One partition changes its leader just before a write. It exposes the handling of batches that fail in part. */
-import type { Fault } from '../fault.js';
+import type { PartitionInfo } from '../../metadata/model.js';
+import type { Caught, Fault, Scene } from '../fault.js';
 import { hasWrittenAgain } from '../recovery.js';
 import { WRITES } from '../sites.js';
 import { withFollowers } from './replicas.js';
 
-/** In this time other brokers respond to their parts of the same call. */
-const OTHERS_MS = 50;
+/** Other brokers get half a second to respond to their parts of the same call. */
+const LOOKS = 10;
+const LOOK_AGAIN_MS = 50;
 
 export const leaderMoved: Fault = {
   name: 'leader-moved',
@@ -16,17 +18,28 @@ export const leaderMoved: Fault = {
   remedy:
     'Let the producer retry, and check the result of every message. kafkajs can drop messages without an error when one send() spans several brokers, so call it once for each partition.',
   async inject(scene) {
-    const { cluster, store, spot, wait } = scene;
     await scene.strike({
       async hold(request) {
-        const { topic, partition, leader, isr } = await withFollowers(scene, request);
-        await scene.sleep(OTHERS_MS);
-        // A client is most likely to go wrong if the new leader has already responded to it.
-        const used = (await store.listPartitions(topic, wait)).filter((each) => spot.messages.has(each.partition));
-        const next = used.find((each) => each.leader !== leader && isr.includes(each.leader))?.leader;
-        await cluster.moveLeader({ topic, partition }, next);
+        const info = await withFollowers(scene, request);
+        await scene.cluster.moveLeader(info, await followerThatHasResponded(scene, request, info));
       },
     });
   },
   hasRecovered: hasWrittenAgain,
 };
+
+/** A client is most likely to go wrong if the new leader has already responded to it. Undefined: none has. */
+async function followerThatHasResponded(
+  scene: Scene,
+  { clientId }: Caught,
+  { leader, isr }: PartitionInfo,
+): Promise<number | undefined> {
+  const followers = isr.filter((id) => id !== leader);
+  for (let looks = scene.spot.messages.size > 1 ? LOOKS : 0; looks > 0; looks -= 1) {
+    const writes = await scene.record.requests('Produce');
+    const found = writes.findLast((write) => write.clientId === clientId && followers.includes(write.broker));
+    await scene.sleep(LOOK_AGAIN_MS);
+    if (found !== undefined) return found.broker;
+  }
+  return undefined;
+}

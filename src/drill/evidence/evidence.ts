@@ -1,0 +1,99 @@
+/**
+ * What the brokers saw in a run with a fault, compared with a quiet run. A real bug and a harmless delay often end a
+ * test with the same message, and only the requests tell them apart.
+ */
+import { lastingWrites, lastProgressAt, type Aftermath, type Write } from '../traffic.js';
+import { counted, seconds } from '../words.js';
+import {
+  CLEAN_UP_MS,
+  committedIn,
+  digestsIn,
+  hasCommittedAll,
+  SILENCE_MS,
+  type Comparison,
+  type Evidence,
+} from './comparison.js';
+import { deliveredAgain, memberFate, stuckAtTombstone } from './reads.js';
+import { abortedWrites, lostWrites, overtaken, refusedWrites, writtenTwice } from './writes.js';
+
+const NOTICEABLE_MS = 1_000;
+
+export function evidenceIn(comparison: Comparison): Evidence[] {
+  const { run } = comparison;
+  const written = lastingWrites(run);
+  const missing = shortTopics(comparison, written);
+  const seen = [
+    ...lostWrites(run, written),
+    ...refusedWrites(comparison, written, missing.length > 0),
+    ...abortedWrites(run, written, missing.length > 0),
+    ...overtaken(run, written),
+    ...writtenTwice(comparison, written),
+    ...deliveredAgain(comparison),
+    ...memberFate(comparison),
+    ...stuckAtTombstone(run),
+    ...bystanders(comparison),
+  ];
+  const all = [...seen, ...shortfall(comparison, missing, seen)];
+  return all.some(({ kind }) => kind !== 'note') ? all : [...all, ...delay(run)];
+}
+
+/** A real fault reaches other clients too, and those of a test are seldom built for it. */
+function bystanders({ run: { requests, hit }, quiet }: Comparison): Evidence[] {
+  const usual = new Set(quiet.requests.map(({ api, error }) => `${api} ${String(error)}`));
+  const other = requests.findLast(
+    ({ at, clientId, api, error }) =>
+      at >= hit.at && clientId !== hit.clientId && error !== null && !usual.has(`${api} ${error}`),
+  );
+  if (other === undefined) return [];
+  return [
+    {
+      kind: 'note',
+      text: `Another client, ${other.clientId ?? 'without an id'}, got ${String(other.error)} for ${other.api}.`,
+    },
+  ];
+}
+
+function shortTopics({ run, quiet, counterpartOf }: Comparison, written: readonly Write[]): string[] {
+  const usual = lastingWrites(quiet);
+  return [...new Set(run.topics.map(({ name }) => name))].flatMap((topic) => {
+    const [count, expected] = [digestsIn(written, topic), digestsIn(usual, counterpartOf(topic))].map(
+      (digests) => new Set(digests).size,
+    ) as [number, number];
+    return count < expected
+      ? [`${topic} got ${counted(count, 'different message')}, and ${expected} without the fault`]
+      : [];
+  });
+}
+
+/** `seen`: the evidence so far, which may explain why messages are missing. */
+function shortfall(comparison: Comparison, missing: readonly string[], seen: readonly Evidence[]): Evidence[] {
+  const { run, quiet } = comparison;
+  const [committed, usual] = [committedIn(run), committedIn(quiet)];
+  if (missing.length > 0 && hasCommittedAll(comparison)) {
+    return missing.map((text) => ({ kind: 'harm', text: `${text}, although all input was committed as done.` }));
+  }
+  const silentMs = run.endedAt - Math.max(lastProgressAt(run.requests), run.hit.overAt ?? run.endedAt);
+  const isExplained = seen.some(({ kind }) => kind === 'harm' || kind === 'delay');
+  const notes = missing.map((text): Evidence => ({ kind: 'note', text: `${text}.` }));
+  if (isExplained || (missing.length === 0 && committed >= usual) || silentMs < 2 * NOTICEABLE_MS) return notes;
+  const behind = committed < usual ? `, with ${counted(usual - committed, 'message')} uncommitted` : '';
+  const text = `Nothing new was written or committed in the last ${seconds(silentMs)}${behind}.`;
+  return [...notes, { kind: missing.length > 0 || silentMs > SILENCE_MS ? 'harm' : 'note', text }];
+}
+
+function delay({ hit, requests, endedAt }: Aftermath): Evidence[] {
+  if (hit.overAt === null) {
+    if (endedAt - hit.at < NOTICEABLE_MS) return [];
+    return [
+      { kind: 'delay', text: `The test ended ${seconds(endedAt - hit.at)} into the fault, before that was over.` },
+    ];
+  }
+  const progressAt = lastProgressAt(requests);
+  if (progressAt - hit.at < NOTICEABLE_MS || endedAt - progressAt > CLEAN_UP_MS) return [];
+  return [
+    {
+      kind: 'delay',
+      text: `The clients were still making progress ${seconds(progressAt - hit.at)} after the fault began.`,
+    },
+  ];
+}
