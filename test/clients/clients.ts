@@ -54,12 +54,16 @@ function fromDebian(module: string, script: string, debianPackage: string): Find
 
 const PYPI_VERSIONS = { 'confluent-kafka': '2.16.2', 'kafka-python': '3.0.13' };
 
-/** The command that runs the script of this client with its current release. */
-export async function fromPypi(name: keyof typeof PYPI_VERSIONS): Promise<Words> {
+/** Returns the folder with the current release of this client. */
+export async function installFromPypi(name: keyof typeof PYPI_VERSIONS): Promise<string> {
   const { stdout } = await runProgram(scripts, 'python3', ['-c', 'import sys; print(sys.implementation.cache_tag)']);
   const command = ['python3', '-m', 'pip', 'install', '--target', '.', `${name}==${PYPI_VERSIONS[name]}`] as const;
-  const folder = await download(`${name}-${PYPI_VERSIONS[name]}-${stdout.trim()}`, command);
-  return ['env', `PYTHONPATH=${folder}`, 'python3', join(scripts, `${name}.py`)];
+  return download(`${name}-${PYPI_VERSIONS[name]}-${stdout.trim()}`, command);
+}
+
+/** The command that runs the script of this client with that release. */
+export async function fromPypi(name: keyof typeof PYPI_VERSIONS): Promise<Words> {
+  return ['env', `PYTHONPATH=${await installFromPypi(name)}`, 'python3', join(scripts, `${name}.py`)];
 }
 
 const findFranzGo: FindClient = async (servers) => {

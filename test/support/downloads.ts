@@ -11,7 +11,13 @@ import { runProgram } from './installed-package.js';
 
 const CACHE = dirname(kafkaJarsFolder());
 const ATTEMPT_MS = 600_000;
-const DEBIAN_PACKAGES = { mvn: 'maven', go: 'golang-go', python3: 'python3-pip', npm: 'npm' };
+const DEBIAN_PACKAGES = {
+  mvn: 'maven',
+  go: 'golang-go',
+  python3: 'python3-pip',
+  npm: 'npm',
+  javac: 'default-jdk-headless',
+};
 /** The latest version of each supported line except the oldest, on which everything else runs. */
 export const NODE_VERSIONS: Readonly<Record<string, string>> = { 22: '22.23.3', 24: '24.21.0' };
 
