@@ -37,7 +37,7 @@ export async function readFault(given: unknown): Promise<CheckedFault> {
     fault[name] === undefined ? null : integer(fault[name], name, 0, [least, most]);
   const text = (name: keyof RequestFault): string | null => textOption(fault[name], name) ?? null;
   if (fault.topic === '') throw invalid('topic must be the name of a topic');
-  const { when, hold, count = fault.durationMs === undefined ? 1 : Infinity } = fault;
+  const { when, hold } = fault;
   const disturbance: CheckedFault['disturbance'] = {
     apis: readApis(fault)?.map(findApi) ?? null,
     clientId: text('clientId'),
@@ -54,10 +54,14 @@ export async function readFault(given: unknown): Promise<CheckedFault> {
     afterEffect: fault.afterEffect === undefined ? null : readFlag(fault, 'afterEffect'),
     endFetchAt: number('endFetchAt', 0, Number.MAX_SAFE_INTEGER),
     durationMs: number('durationMs', 1, MAX_DELAY_MS),
-    counts: createCounts(count === Infinity ? MAX_INT32 : integer(count, 'count', 1, [0, MAX_INT32])),
+    counts: createCounts(readCount(fault)),
   };
   for (const api of disturbance.apis ?? []) checkSelectable(api, disturbance);
   return { broker: number('broker', 0, MAX_INT32), disturbance, ...(when && { when }), ...(hold && { hold }) };
+}
+
+function readCount({ durationMs, count = durationMs === undefined ? 1 : Infinity }: RequestFault): number {
+  return count === Infinity ? MAX_INT32 : integer(count, 'count', 1, [0, MAX_INT32]);
 }
 
 function checkActions(fault: RequestFault): void {

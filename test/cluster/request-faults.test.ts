@@ -44,18 +44,19 @@ test('a lost response makes a producer write twice, and the record shows it', ()
     assert.equal(await valuesOf(cluster), ['a', 'b', 'b']);
     assert.equal((await lost.answered()).partitions, [{ topic: 'bills', partition: 0, offset: 1, count: 1 }]);
 
-    const [a, b, again] = await record.requests('Produce');
+    const writes = await record.requests('Produce');
     assert.equal(
-      [a, b, again].map((each) => [each?.closed, each?.fault, each?.batches[0]?.offset]),
+      writes.map(({ closed, fault, batches }) => [closed, fault, batches[0]?.offset]),
       [
         [false, null, 0],
         [true, lost.id, 1],
         [false, null, 2],
       ],
     );
-    assert.equal(b?.batches[0]?.digests, again?.batches[0]?.digests);
-    assert.not.equal(a?.batches[0]?.digests, b?.batches[0]?.digests);
-    assert.equal([a?.connection === b?.connection, b?.connection === again?.connection], [true, false]);
+    const [a, b, again] = writes.map(({ batches }) => batches[0]?.digests[0]);
+    assert.equal([a === b, b === again], [false, true]);
+    const [first, second, third] = writes.map(({ connection }) => connection);
+    assert.equal([first === second, second === third], [true, false]);
   }));
 
 test('errors that mean a written batch write it first, for the selected partition alone', () =>
