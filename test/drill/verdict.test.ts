@@ -1,0 +1,123 @@
+/** How a drill judges a run, and what it says that the brokers saw. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { must } from '../../src/assert.js';
+import { reportText } from '../../src/drill/report-text.js';
+import type { Hit } from '../../src/drill/traffic.js';
+import { judge, type Trial } from '../../src/drill/verdict.js';
+import type { ClientRequest, DrillResult } from '../../src/index.js';
+import { commit, fetch, plan, QUIET, request, traffic, write } from './records.js';
+
+const test = suite('the verdict of a drill');
+const HIT = { fault: 1 };
+const REFUSED = { error: 'NOT_ENOUGH_REPLICAS' };
+const READ = QUIET.requests.slice(0, 2);
+const WORKED = QUIET.requests.slice(0, 4);
+
+function judged(
+  fault: string,
+  requests: ClientRequest[],
+  more: { end?: Trial['end']; at?: number; hit?: Partial<Hit> | null } = {},
+): DrillResult {
+  const { steps, namings } = plan([QUIET, QUIET], { only: [fault] });
+  const step = must(steps[0], 'step');
+  const { subject } = step.place;
+  const at = requests.find((each) => each.fault === 1)?.at ?? 0;
+  const who = { faultId: 1, broker: 1, clientId: 'billing', subject, group: subject === 'g' ? 'g' : null };
+  const hit = more.hit === null ? null : { ...who, at, overAt: at, killedAt: null, tombstones: new Map(), ...more.hit };
+  const trial = { end: more.end ?? 'failed', output: 'wrong', traffic: traffic(requests, more.at), hit, trouble: null };
+  return judge(step, trial, { quiet: QUIET, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
+}
+
+function assertSeen({ evidence, permitted }: DrillResult, words: string, label: DrillResult['permitted']): void {
+  assert.match(evidence.join('\n'), words);
+  assert.is(permitted, label);
+}
+
+test('a duplicate is permitted, and the repetition of an idempotent producer is none', () => {
+  const run = (offset: number): ClientRequest[] => [
+    ...READ,
+    write(10, 'a', { offset: 0 }, { ...HIT, closed: true }),
+    write(20, 'a', { offset }),
+    write(30, 'b', { offset: offset + 1 }),
+  ];
+  assertSeen(judged('ack-lost', run(1)), '1 message was written twice to bills', 'duplicates');
+  assert.equal(judged('ack-lost', run(0)).evidence, []);
+});
+
+test('what was written in an aborted transaction is no duplicate, and in a committed one it is not permitted', () => {
+  const ofTransaction = { request: { acks: -1, transactionalId: 't' } };
+  const end = (at: number, committed: boolean): ClientRequest =>
+    request(at, 'EndTxn', { request: { transactionalId: 't', committed } });
+  const run = (committed: boolean): ClientRequest[] => [
+    write(10, 'ab', { offset: 0 }, { ...ofTransaction, ...HIT }),
+    end(11, committed),
+    write(20, 'ab', { offset: 3 }, ofTransaction),
+    end(21, true),
+  ];
+  assert.equal(judged('ack-lost', run(false)).evidence, []);
+  assertSeen(judged('ack-lost', run(true)), '2 messages were written twice', null);
+});
+
+test('losses and a changed order are not permitted', () => {
+  const dropped = [...READ, write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), commit(12, 2)];
+  assertSeen(judged('write-refused', dropped), '1 message was refused and never sent again', null);
+  const late = [write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), write(12, 'a', { offset: 1 })];
+  assertSeen(judged('write-refused', late), '1 later message overtook', null);
+  const lost = [
+    write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } }),
+    write(99, 'b', { offset: 0 }, { broker: 2 }),
+  ];
+  assertSeen(judged('leader-lost', lost, { hit: { killedAt: 50 } }), '1 message was acknowledged and lost', null);
+});
+
+test('a client that is still trying is late, and one that has given up has lost its message', () => {
+  const attempts = [10, 1_000, 3_000].map((at) => write(at, 'a', REFUSED, HIT));
+  assertSeen(judged('outage', attempts, { at: 5_000, hit: { overAt: 4_010 } }), 'still trying', 'delay');
+  assertSeen(judged('outage', attempts, { at: 15_000, hit: { overAt: 4_010 } }), 'never sent again', null);
+});
+
+test('a consumer that returns is told from one that leaves, and from one that is stuck', () => {
+  const refused = commit(12, 2, 'UNKNOWN_MEMBER_ID');
+  const again = [...WORKED, refused, request(20, 'JoinGroup'), fetch(30, 0, 2), commit(40, 2)];
+  assertSeen(judged('evicted', again), '2 messages were delivered again', 'duplicates');
+  assertSeen(
+    judged('evicted', [...WORKED, refused, request(20, 'LeaveGroup')]),
+    'left the group and never returned',
+    null,
+  );
+  const alive = (offset: number): ClientRequest[] => [
+    ...WORKED,
+    commit(12, offset, 'NOT_COORDINATOR'),
+    request(8_000, 'Heartbeat'),
+  ];
+  assertSeen(judged('coordinator-moved', alive(2), { at: 9_000 }), 'did not repeat that commit', 'delay');
+  assertSeen(judged('coordinator-moved', alive(1), { at: 9_000 }), 'never committed again', null);
+});
+
+test('a test passes only if the fault struck and the client went on', () => {
+  const refused = [...WORKED, commit(12, 2, 'UNKNOWN_MEMBER_ID')];
+  const outcomes = [
+    judged('evicted', [...refused, commit(40, 2)], { end: 'passed' }),
+    judged('evicted', refused, { end: 'passed' }),
+    judged('evicted', WORKED, { end: 'passed', hit: null }),
+    judged('evicted', WORKED, { end: 'failed', hit: null }),
+    judged('evicted', refused, { end: 'timed-out' }),
+  ].map(({ outcome }) => outcome);
+  assert.equal(outcomes, ['passed', 'ended-before-recovery', 'not-reached', 'not-reached', 'timed-out']);
+});
+
+test('the text explains a failure, keeps escapes out of the terminal, and claims no more than was shown', () => {
+  const failed = { ...judged('outage', [write(10, 'a', REFUSED, HIT)]), output: 'one\n\u001b]0;two' };
+  const text = (result: DrillResult): string =>
+    reportText({ ok: true, results: [result], findings: [], durationMs: 1 });
+  for (const part of [failed.description, 'never sent again', failed.remedy, '| one', 'again outage:billing:bills']) {
+    assert.match(text(failed), part ?? 'none');
+  }
+  assert.not.match(text(failed), '\u001b');
+  const unreached = text(judged('outage', WORKED, { end: 'passed', hit: null }));
+  assert.match(unreached, 'this drill shows nothing');
+  assert.not.match(unreached, 'passed');
+});
+
+test.run();
