@@ -10,9 +10,8 @@ const PLAIN: Paint = { red: String, green: String, yellow: String, bold: String 
 const OUTCOMES: readonly DrillOutcome[] = ['failed', 'timed-out', 'passed', 'ended-before-recovery', 'not-reached'];
 const PERMITTED = {
   duplicates:
-    'At-least-once delivery permits these duplicates. If the service may repeat work, let the test accept that, or skip this fault.',
-  delay:
-    'At-least-once delivery permits this delay. Nothing was seen to be lost, so let the test wait longer, or skip this fault.',
+    'At-least-once delivery permits these duplicates. Make the service idempotent, or let the test accept them if they do no harm.',
+  delay: 'At-least-once delivery permits this delay. The brokers saw no loss, so let the test wait longer.',
 } as const;
 const LABEL_WIDTH = 13;
 
@@ -63,7 +62,10 @@ function failureLines(result: DrillResult, paint: Paint): string[] {
   return [
     `${paint.red(paint.bold(inWords(outcome).toUpperCase()))} ${paint.bold(printable(id))}`,
     ...entry('Fault', [result.description]),
-    ...entry('Brokers saw', evidence.length > 0 ? evidence : ['Nothing was lost, repeated or late. See the output.']),
+    ...entry(
+      'Brokers saw',
+      evidence.length > 0 ? evidence : ['No loss, repetition or delay. See the output of the test.'],
+    ),
     ...entry('Permitted', permitted === null ? [] : [PERMITTED[permitted]]),
     ...entry('Remedy', [result.remedy ?? '']),
     ...entry('Test', [`It broke in ${failures} of ${counted(runs, 'run')}${how}.`]),

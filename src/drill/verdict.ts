@@ -53,7 +53,7 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
         ? whyNotReached(trial)
         : fault.describe({ client, subject, outage: seconds(background.outageMs) }),
     evidence: shown.map(({ text }) => text),
-    permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen) : null,
+    permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen, outcome) : null,
     remedy: hasBroken ? fault.remedy : null,
     output: trial.end === 'passed' ? '' : trial.output,
     replay: background.replayOf(id),
@@ -82,10 +82,11 @@ function evidenceOf(run: Traffic & { hit: Hit }, { quiet, namings }: Background)
   return evidenceIn({ run, quiet, counterpartOf: (topic) => names.get(label(topic)) });
 }
 
-function permittedBy(evidence: readonly Evidence[]): DrillResult['permitted'] {
+/** Duplicates do not explain a test that hangs. */
+function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): DrillResult['permitted'] {
   const kinds = new Set(evidence.map(({ kind }) => kind));
   if (kinds.has('harm')) return null;
-  if (kinds.has('duplicates')) return 'duplicates';
+  if (kinds.has('duplicates')) return outcome === 'failed' ? 'duplicates' : null;
   return kinds.has('delay') ? 'delay' : null;
 }
 

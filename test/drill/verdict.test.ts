@@ -92,7 +92,19 @@ test('a consumer that returns is told from one that leaves, and from one that is
     request(8_000, 'Heartbeat'),
   ];
   assertSeen(judged('coordinator-moved', alive(2), { at: 9_000 }), 'did not repeat that commit', 'delay');
+  const inVain = [
+    ...alive(2),
+    ...[8_001, 8_002].map((at) => ({ ...commit(at, 2, 'NOT_COORDINATOR'), fault: null })),
+    fetch(8_003, 0, 2),
+  ];
+  assertSeen(judged('coordinator-moved', inVain, { at: 9_000 }), 'its last 2 commits failed', null);
   assertSeen(judged('coordinator-moved', alive(1), { at: 9_000 }), 'never committed again', null);
+});
+
+test('nothing is late once everything is committed, and duplicates do not excuse a hang', () => {
+  const done = [...WORKED, commit(12, 2, 'NOT_COORDINATOR'), commit(3_000, 2)];
+  assertSeen(judged('coordinator-moved', done, { at: 3_100 }), 'look at what the service did', null);
+  assertSeen(judged('evicted', [...done, fetch(3_001, 0, 2)], { end: 'timed-out' }), 'delivered again', null);
 });
 
 test('a test passes only if the fault struck and the client went on', () => {

@@ -2,7 +2,7 @@
  * What the brokers saw in a run with a fault, compared with a quiet run. A real bug and a harmless delay often end a
  * test with the same message, and only the requests tell them apart.
  */
-import { lastingWrites, lastProgressAt, type Aftermath, type Write } from '../traffic.js';
+import { lastingWrites, lastProgressAt, type Write } from '../traffic.js';
 import { counted, seconds } from '../words.js';
 import {
   CLEAN_UP_MS,
@@ -34,7 +34,7 @@ export function evidenceIn(comparison: Comparison): Evidence[] {
     ...bystanders(comparison),
   ];
   const all = [...seen, ...shortfall(comparison, missing, seen)];
-  return all.some(({ kind }) => kind !== 'note') ? all : [...all, ...delay(run)];
+  return all.some(({ kind }) => kind !== 'note') ? all : [...all, ...delay(comparison, missing.length > 0)];
 }
 
 /** A real fault reaches other clients too, and those of a test are seldom built for it. */
@@ -81,19 +81,20 @@ function shortfall(comparison: Comparison, missing: readonly string[], seen: rea
   return [...notes, { kind: missing.length > 0 || silentMs > SILENCE_MS ? 'harm' : 'note', text }];
 }
 
-function delay({ hit, requests, endedAt }: Aftermath): Evidence[] {
+/** `isShort`: fewer messages were written than in the quiet run. */
+function delay({ run, quiet }: Comparison, isShort: boolean): Evidence[] {
+  const { hit, requests, endedAt } = run;
+  const usual = committedIn(quiet);
+  if (hit.group !== null && !isShort && committedIn(run) >= usual) {
+    const text = 'The group committed as much as without the fault, so look at what the service did with its messages.';
+    return usual > 0 ? [{ kind: 'note', text }] : [];
+  }
   if (hit.overAt === null) {
-    if (endedAt - hit.at < NOTICEABLE_MS) return [];
-    return [
-      { kind: 'delay', text: `The test ended ${seconds(endedAt - hit.at)} into the fault, before that was over.` },
-    ];
+    const text = `The test ended ${seconds(endedAt - hit.at)} into the fault, before that was over.`;
+    return [{ kind: endedAt - hit.at < NOTICEABLE_MS ? 'note' : 'delay', text }];
   }
   const progressAt = lastProgressAt(requests);
   if (progressAt - hit.at < NOTICEABLE_MS || endedAt - progressAt > CLEAN_UP_MS) return [];
-  return [
-    {
-      kind: 'delay',
-      text: `The clients were still making progress ${seconds(progressAt - hit.at)} after the fault began.`,
-    },
-  ];
+  const text = `The clients were still making progress ${seconds(progressAt - hit.at)} after the fault began.`;
+  return [{ kind: 'delay', text }];
 }

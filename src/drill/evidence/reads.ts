@@ -38,14 +38,30 @@ function repeatedIn({ requests }: Traffic, name: string | undefined): number {
 /** What became of the disturbed member of a group. */
 export function memberFate(comparison: Comparison): Evidence[] {
   const { run } = comparison;
-  const { hit, endedAt } = run;
+  const { hit } = run;
   if (hit.group === null || hasCommittedAll(comparison)) return [];
   const later = laterInGroup(run).filter(({ fault }) => fault !== hit.faultId);
   const refusal = run.requests.find((request) => request.fault === hit.faultId && isCommit(request))?.error ?? null;
   const consumer = refusal === null ? 'The consumer' : `After its commit got ${refusal}, the consumer`;
   if (hasLeft(run, later, refusal !== null))
     return [{ kind: 'harm', text: `${consumer} left the group and never returned.` }];
-  if (refusal === null) return [];
+  return refusal === null ? [] : afterRefusal(comparison, later, consumer);
+}
+
+/** `consumer`: the beginning of the sentence. */
+function afterRefusal(comparison: Comparison, later: readonly ClientRequest[], consumer: string): Evidence[] {
+  const { run } = comparison;
+  const { hit, endedAt } = run;
+  const commits = later.filter(isCommit);
+  const failed = commits.slice(commits.findLastIndex(succeeded) + 1);
+  const error = failed.findLast((commit) => commit.error !== null)?.error ?? 'no response';
+  if (failed.length > 1)
+    return [
+      {
+        kind: 'harm',
+        text: `${consumer} tried again, but its last ${counted(failed.length, 'commit')} failed, with ${error}.`,
+      },
+    ];
   const afterMs = endedAt - hit.at;
   // Some clients send heartbeats from a thread of their own, even if the service has stopped reading.
   const hasDoneAll = committedIn(run, 'refused too') >= committedIn(comparison.quiet);

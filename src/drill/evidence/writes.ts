@@ -3,6 +3,11 @@ import { committedRequests, isDiscarded, lastingWrites, writesOf, type Aftermath
 import { counted, seconds } from '../words.js';
 import { digestsIn, hasCommittedAll, type Comparison, type Evidence } from './comparison.js';
 
+/** Java and librdkafka pause for a second at most, and their timeouts often fall into such a pause. */
+const LONG_PAUSE_MS = 1_300;
+/** A client that has tried for this long has hardly given up just as the test ended. */
+const LONG_EFFORT_MS = 4_000;
+
 export function lostWrites(run: Aftermath, written: readonly Write[]): Evidence[] {
   const lost = writesOf(run).filter(
     (write) => isDiscarded(write, run.hit) && write.error === null && write.request.request['acks'] !== -1,
@@ -27,25 +32,35 @@ export function refusedWrites(comparison: Comparison, written: readonly Write[],
   const count = absent(refused, written);
   if (count === 0 || !isShort) return [];
   const messages = `${counted(count, 'message', 'was')} refused and never sent again`;
-  const attempts = attemptsOf(refused.filter((write) => absent([write], written) > 0));
-  const [last = 0, before] = attempts.toReversed();
-  // Clients double their pause after each attempt.
-  const mayTryAgain = before !== undefined && endedAt - last < 2.6 * (last - before) + 200;
-  if (!mayTryAgain || hasCommittedAll(comparison)) return [{ kind: 'harm', text: `${messages}.` }];
+  const attempts = pendingAttempts(
+    refused.filter((write) => absent([write], written) > 0),
+    endedAt,
+  );
+  if (attempts.length === 0 || hasCommittedAll(comparison)) return [{ kind: 'harm', text: `${messages}.` }];
+  const [first = 0, last = 0, before = 0] = [attempts[0], attempts.at(-1), attempts.at(-2)];
   const tries = `${counted(attempts.length, 'attempt')}, the last ${seconds(endedAt - last)} before the test ended`;
-  if (hit.overAt !== null) {
+  if (last - before > LONG_PAUSE_MS || last - first > LONG_EFFORT_MS) {
     return [
       { kind: 'delay', text: `The client was still trying to write ${counted(count, 'message')}, with ${tries}.` },
     ];
   }
-  const doubt = 'Either the client gave up, or this is a mere delay and the test waits less long than the fault lasts.';
+  const doubt = 'Either the client gave up, or this is a mere delay; a test that waits longer will tell.';
   return [{ kind: 'harm', text: `${messages} after ${tries}. ${doubt}` }];
 }
 
-/** The times at which the first of these messages was sent. */
-function attemptsOf(writes: readonly Write[]): number[] {
-  const first = writes[0]?.digests[0] ?? '';
-  return writes.filter(({ digests }) => digests.includes(first)).map(({ request }) => request.at);
+/** The times at which the first of these messages was sent. Empty: the client has plainly given it up. */
+function pendingAttempts(writes: readonly Write[], endedAt: number): number[] {
+  const [first] = writes;
+  const hasIt = ({ digests }: Write): boolean => digests.includes(first?.digests[0] ?? '');
+  const attempts = writes.filter(hasIt).map(({ request }) => request.at);
+  const [last, before, earlier] = attempts.toReversed();
+  if (last === undefined || before === undefined) return [];
+  // Clients double their pauses up to a limit, and vary them by a fifth.
+  const growth = earlier === undefined ? 2 : Math.min(2, Math.max(1, (last - before) / (before - earlier)));
+  const dueAt = last + 1.6 * growth * (last - before) + 100;
+  const others = writes.filter((write) => !hasIt(write) && write.partition === first?.partition);
+  const hasMovedOn = others.length > 0 && others.every(({ request }) => request.at > last);
+  return endedAt < dueAt && !hasMovedOn ? attempts : [];
 }
 
 export function abortedWrites(run: Aftermath, written: readonly Write[], isShort: boolean): Evidence[] {
