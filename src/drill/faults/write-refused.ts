@@ -1,5 +1,5 @@
 /** One write gets a retriable error, and later ones pass. It exposes a changed order, and missing retries. */
-import type { Fault } from '../fault.js';
+import type { Caught, Fault, Scene } from '../fault.js';
 import { hasWrittenAgain } from '../recovery.js';
 import { WRITES } from '../sites.js';
 import { refusalAt } from './refusal.js';
@@ -16,7 +16,29 @@ export const writeRefused: Fault = {
   remedy:
     'Let the producer retry, and keep the order with idempotence or with one request in flight. With kafkajs, await each send before the next.',
   async inject(scene) {
-    await scene.strike({ ...refusalAt(scene.spot), delayMs: DELAY_MS });
+    const refusal = refusalAt(scene.spot);
+    const when = async (request: Caught): Promise<boolean> =>
+      (await refusal.when?.(request)) === true && !(await beginsSequence(scene, request));
+    await scene.strike({ ...refusal, when, delayMs: DELAY_MS });
   },
   hasRecovered: hasWrittenAgain,
 };
+
+/**
+ * Whether this is the first of several batches of an idempotent producer. Kafka takes any sequence number from a producer
+ * that it does not know yet, so the second could overtake it however careful the service is.
+ */
+async function beginsSequence({ spot, record }: Scene, { clientId, subject, partitions }: Caught): Promise<boolean> {
+  const quiet = spot.visits.flatMap(({ request, subject: topic }) =>
+    request.batches.filter((at) => at.topic === topic),
+  );
+  const continued = partitions.filter(
+    ({ topic, partition }) =>
+      topic === subject && quiet.some((at) => at.partition === partition && at.producerId >= 0 && at.sequence > 0),
+  );
+  if (continued.length === 0) return false;
+  const earlier = (await record.requests('Produce')).flatMap((each) =>
+    each.clientId === clientId ? each.batches : [],
+  );
+  return continued.some(({ partition }) => !earlier.some((at) => at.topic === subject && at.partition === partition));
+}
