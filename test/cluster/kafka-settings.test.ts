@@ -7,7 +7,6 @@ import { join } from 'node:path';
 import kafkajs, { Partitioners } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { parseAddress } from '../../src/broker/endpoints.js';
 import { startCluster, type ClusterOptions } from '../../src/index.js';
 import { withCluster } from '../support/clusters.js';
 import { clientOf } from '../support/listeners.js';
@@ -97,14 +96,12 @@ test('settings take effect, tools see them, and the others are named in one line
 test('replica.lag.time.max.ms shortens the wait for a follower, and min.insync.replicas holds for topics without their own', () => {
   const config = { 'replica.lag.time.max.ms': 1_000, 'min.insync.replicas': 2 };
   return withCluster('lag', { nodes: 1, brokers: { count: 2, config } }, async (cluster) => {
-    await cluster
-      .store()
-      .createTopic('own', {
-        partitions: 1,
-        replicationFactor: 2,
-        assignment: [[1, 2]],
-        config: { minInsyncReplicas: 1 },
-      });
+    await cluster.store().createTopic('own', {
+      partitions: 1,
+      replicationFactor: 2,
+      assignment: [[1, 2]],
+      config: { minInsyncReplicas: 1 },
+    });
     for (const topic of ['own', 'usual']) await cluster.topic(topic).send({ value: 'first' });
     await cluster.brokerLink(1, 2).cut();
     await cluster.topic('own').send({ value: 'second' }, { timeoutMs: 25_000 }); // less than Kafka's default
@@ -125,8 +122,8 @@ test('connections end after connections.max.idle.ms', () =>
     'idle',
     { nodes: 1, brokers: { count: 1, config: { 'connections.max.idle.ms': 50 } } },
     async (cluster) => {
-      const { host, port } = parseAddress(cluster.broker(1).address);
-      assert.equal(await once(connect(port, host).resume(), 'close'), [false]);
+      const { hostname: host, port } = new URL(`tcp://${cluster.broker(1).address}`);
+      assert.equal(await once(connect(Number(port), host).resume(), 'close'), [false]);
     },
   ));
 
