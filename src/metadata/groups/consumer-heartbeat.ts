@@ -79,7 +79,11 @@ function hear(
     return unknownMember(beat.groupId, beat.memberId);
   if (group === undefined || !isConsumerGroup(group)) return groupNotFound(beat.groupId);
   const before = findMember(group, beat, image.rules);
-  const refusal = refuseUpgrade(beat.claims, known) ?? refuseBeat(group, beat, before) ?? askForPermitted(beat, before);
+  const refusal =
+    refuseUpgrade(beat.claims, known) ??
+    refuseTakenId(image, group, beat, before) ??
+    refuseBeat(group, beat, before) ??
+    askForPermitted(beat, before);
   if (refusal !== undefined) return refusal;
   const hearing = { image, group, beat, before, timestamp };
   return { value: beat.memberEpoch < 0 ? left(hearing) : stayed(hearing) };
@@ -149,6 +153,19 @@ function refuseBeat(group: Group, beat: HeartbeatRead, member: Consumer | undefi
   }
   if (member?.memberId !== memberId) return unknownMember(groupId, memberId);
   return memberEpoch < 0 ? undefined : refuseEpoch(member, beat);
+}
+
+/** A member that replaced another by its instance id, and also kept its own place, would be in the group twice. */
+function refuseTakenId(
+  { rules }: ReadableImage,
+  { groupId, members }: Group,
+  beat: HeartbeatRead,
+  replaced: Consumer | undefined,
+): Refusal {
+  const own = members.find(beat.memberId);
+  if (rules < 11 || beat.memberEpoch !== 0 || replaced === undefined || (own ?? replaced) === replaced)
+    return undefined;
+  return rejected('MemberExists', `${beat.memberId} is in group ${groupId} already, with another instance id or none`);
 }
 
 /** Only the first heartbeat names the expression, and only a broker knows what ACLs allow. */

@@ -50,7 +50,7 @@ export function joinGroup(draft: ImageDraft, input: InputReader, context: Operat
   const refusal = refuseJoin(draft, group, request, before) ?? (before && refuseInstance(claims, before));
   if (refusal !== undefined) return refusal;
   const memberId = request.memberId === '' ? newMemberId(group, protocolType, context) : request.memberId;
-  if (before?.memberId === memberId && !bringsNews(group, before, request)) return { value: { memberId } };
+  if (before?.memberId === memberId && !bringsNews(draft, group, before, request)) return { value: { memberId } };
   const member = joinedMember(memberId, request, before);
   const joining = { before, member, protocolType };
   const joined = withMember(draft, withoutReserved(group, [memberId]), joining, context.timestamp);
@@ -186,9 +186,10 @@ function supports(
 
 /**
  * A member that joins again without changes has missed an answer. If the leader joins again, the data for its
- * assignment has changed.
+ * assignment has changed. In a group of the consumer protocol, every join looks for changed topics.
  */
-function bringsNews(group: Group, known: GroupMember, request: JoinRequest): boolean {
+function bringsNews({ rules }: ImageDraft, group: Group, known: GroupMember, request: JoinRequest): boolean {
+  if (rules >= 11 && isConsumerGroup(group)) return true;
   switch (group.state) {
     case 'CompletingRebalance':
       return !sameProtocols(known.protocols, request.protocols);

@@ -1,4 +1,5 @@
 /** Departures of all APIs, and of those for topics, settings and the cluster. */
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import type { Departure } from '../departure.js';
 
 export const departures: readonly Departure[] = [
@@ -53,6 +54,19 @@ export const departures: readonly Departure[] = [
     here: '`INVALID_CONFIG`, and 0 for `-0.0`',
     reason: 'exports and files must hold plain numbers',
     matches: ({ request, responses }) => /"(0\.\d+[df]|NaN|-0\.0)"/.test(JSON.stringify([request, responses])),
+    endsRun: true,
+  },
+  {
+    request: 'CreateTopics with two names that differ only in `.` and `_`',
+    kafka: 'creates both',
+    here: '`INVALID_TOPIC_EXCEPTION` for the second',
+    reason: 'Kafka refuses it too in a request of its own, and the metadata has one place for both',
+    matches: ({ api, kafka, here, request }) => {
+      if (api !== 'CreateTopics' || kafka !== ErrorCode.NONE || here !== ErrorCode.INVALID_TOPIC_EXCEPTION)
+        return false;
+      const names = (request as { readonly topics: readonly { name: string }[] }).topics.map(({ name }) => name);
+      return new Set(names.map((name) => name.replaceAll('.', '_'))).size < new Set(names).size;
+    },
     endsRun: true,
   },
   {

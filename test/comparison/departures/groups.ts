@@ -1,9 +1,20 @@
 /** Departures of consumer groups and their offsets. */
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import type { Departure } from '../departure.js';
+import type { Departure, Difference } from '../departure.js';
 import type { Json } from '../normaliser.js';
 
-type Heartbeat = Readonly<{ memberId: string; memberEpoch: number; instanceId: string | null }>;
+interface Heartbeat {
+  readonly memberId: string;
+  readonly memberEpoch: number;
+  readonly instanceId: string | null;
+  readonly subscribedTopicNames?: readonly string[] | null;
+}
+
+function heartbeatsIn(earlier: Difference['earlier']): Heartbeat[] {
+  return earlier
+    .filter(({ label, response }) => label.startsWith('ConsumerGroupHeartbeat') && hasSucceeded(response))
+    .map(({ request }) => request as unknown as Heartbeat);
+}
 
 /** Kafka writes a record of the group when one of these succeeds. */
 const WRITES_GROUP = /^(SyncGroup|ConsumerGroupHeartbeat|OffsetCommit) /;
@@ -32,30 +43,31 @@ export const departures: readonly Departure[] = [
   { request: 'the heartbeat interval of KIP-848', kafka: '5 seconds', here: '500 ms', reason: 'tests need not wait' },
   {
     request: 'a KIP-848 member without topics joins just after another has left',
-    kafka: 'may give it a target in the topics of the others',
-    here: 'gives it none',
-    reason: 'nobody would read those partitions',
-    matches: ({ api, path, responses: [kafka] }) =>
-      api === 'ConsumerGroupDescribe' &&
-      path.includes('targetAssignment') &&
-      /"subscribedTopicNames":\[\],[^{]*\{[^{]*\},"targetAssignment":\{"topicPartitions":\[\{/.test(
-        JSON.stringify(kafka),
-      ),
+    kafka: 'may assign as if all members had the topics of one of them',
+    here: 'assigns each its own topics',
+    reason: 'nobody would read some partitions',
+    matches: ({ api, path, request, earlier }) => {
+      if (!api.startsWith('ConsumerGroup') || !/ssignment|memberEpoch/.test(path)) return false;
+      const beats = [...heartbeatsIn(earlier), request as unknown as Heartbeat];
+      const left = beats.findIndex(({ memberEpoch }) => memberEpoch === -1);
+      return (
+        left !== -1 &&
+        beats.slice(left).some((each) => each.memberEpoch === 0 && each.subscribedTopicNames?.length === 0)
+      );
+    },
     endsRun: true,
   },
   {
-    request: 'a KIP-848 member joins again under its id, and now has an instance id',
-    kafka: 'gives it its partitions with the next heartbeat',
-    here: 'leaves them to it',
-    reason: 'no other member can get them in between',
+    request: 'a KIP-848 member joins again under its id, but with another instance id',
+    kafka: 'forgets what it had, and gives it partitions later',
+    here: 'leaves it its partitions; `UNRELEASED_INSTANCE_ID` if another member has that instance id',
+    reason: 'a client keeps its instance id as long as its member id, and the group would have it twice',
     matches: ({ api, path, request, earlier }) => {
-      if (api !== 'ConsumerGroupHeartbeat' || !path.startsWith('assignment')) return false;
-      const { memberId, memberEpoch, instanceId } = request as Heartbeat;
-      const joins = earlier.filter(({ label, response }) => label.startsWith(api) && hasSucceeded(response));
-      const last = joins
-        .map((each) => each.request as Heartbeat)
-        .findLast((each) => each.memberId === memberId && each.memberEpoch <= 0);
-      return memberEpoch === 0 && instanceId !== null && last?.memberEpoch === 0 && last.instanceId !== instanceId;
+      if (api !== 'ConsumerGroupHeartbeat' || !/^(assignment|errorCode)/.test(path)) return false;
+      const { memberId, memberEpoch, instanceId } = request as unknown as Heartbeat;
+      const last = heartbeatsIn(earlier).findLast((each) => each.memberId === memberId && each.memberEpoch <= 0);
+      const isMember = last !== undefined && last.memberEpoch !== -1;
+      return memberEpoch === 0 && instanceId !== null && isMember && last.instanceId !== instanceId;
     },
     endsRun: true,
   },
@@ -99,14 +111,27 @@ export const departures: readonly Departure[] = [
   },
   {
     request: 'JoinGroup that fails',
-    kafka: 'may leave out the member id, and create an empty group',
-    here: 'repeats the id, and creates nothing',
+    kafka: 'may leave out the member id',
+    here: 'repeats the id',
     reason: 'clients read the id only after `MEMBER_ID_REQUIRED`',
     matches: ({ api, path, kafka, responses }) =>
       api === 'JoinGroup' &&
       path === 'memberId' &&
       kafka === '' &&
       !JSON.stringify(responses).includes('"errorCode":0'),
+  },
+  {
+    request: 'JoinGroup without protocols for a new group',
+    kafka: 'refuses it, but creates the group',
+    here: 'creates nothing',
+    reason: 'an operation that is refused changes no metadata, and clients always name a protocol',
+    matches: ({ api, earlier }) => {
+      const joins = earlier.filter(({ label }) => /^(JoinGroup|ConsumerGroupHeartbeat|OffsetCommit) /.test(label));
+      const hasNone = ({ request }: (typeof joins)[number]): boolean =>
+        /"protocols":\[\]|"protocolType":""/.test(JSON.stringify(request));
+      return api !== 'JoinGroup' && joins.some(hasNone) && !joins.some(({ response }) => hasSucceeded(response));
+    },
+    endsRun: true,
   },
   {
     request: 'a rebalance while a client has only received its member id',

@@ -144,6 +144,15 @@ test('a static member returns under another id and keeps its partitions', () => 
   assert.is(metadata.reject('consumer_group_heartbeat', late), 'UnknownMember');
 });
 
+test('a member cannot take the instance id of another and stay in the group twice', () => {
+  const metadata = prepared();
+  const members = ['one', 'two'].map((id) => new Member(metadata, id, { instanceId: `instance-${id}` }));
+  for (const member of [...members, ...members]) member.follow();
+  members[1]?.beat({ memberEpoch: -2 });
+  const join = { groupId: GROUP, memberId: 'one', instanceId: 'instance-two', topics: ['orders'] };
+  assert.is(metadata.reject('consumer_group_heartbeat', join), 'MemberExists');
+});
+
 test('members commit at their epoch', () => {
   const metadata = prepared();
   const member = new Member(metadata, 'one');
