@@ -36,7 +36,8 @@ export async function fillingOf(
   const runsHere = (broker: NewBroker): boolean =>
     runsBrokers && present.length <= MAX_RUNNING && present.includes(broker);
   const listed = file.brokers.map((broker) => (runsHere(broker) ? { ...broker, addr: addressOf(broker.id) } : broker));
-  const requested = requestedBrokers(count ?? (listed.length > 0 ? 0 : config.ids.length || defaults.brokers), config);
+  const wanted = count ?? (listed.length > 0 ? 0 : config.ids.length || defaults.brokers);
+  const requested = requestedBrokers(wanted, config, defaults);
   const brokers = [...listed, ...requested.filter(({ id }) => !listed.some((broker) => broker.id === id))];
   const alive = brokers.length - file.fenced.length;
   const topics = [
@@ -56,8 +57,10 @@ async function readFilling(path: string | null, brokerOffset: number): Promise<F
 }
 
 /** Brokers that the settings describe have only the rack that these name. */
-function requestedBrokers(count: number, { ids, settings }: UpConfig): NewBroker[] {
-  if (ids.length === 0 && settings[0]?.['broker.rack'] === undefined) return localBrokers(count);
+function requestedBrokers(count: number, { ids, settings }: UpConfig, { hasSample }: ClusterDefaults): NewBroker[] {
+  // The pairs of the sample would put three brokers in two racks, and two of three leaders on one broker.
+  if (ids.length === 0 && settings[0]?.['broker.rack'] === undefined)
+    return localBrokers(count).map((broker, at) => (hasSample ? broker : { ...broker, rack: `rack-${(at % 3) + 1}` }));
   return Array.from({ length: count }, (_, place) => {
     const id = ids[place] ?? Math.max(0, ...ids) + place - ids.length + 1;
     return { id, addr: addressOf(id) };
