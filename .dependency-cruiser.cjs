@@ -66,7 +66,7 @@ function rulesOf([part, { may = [], types = [] }], place) {
 
 /** The part of the command that works with a cluster, or with the files of one. */
 const withCluster = [
-  '^src/cli/(up|up-etcd|up-filling|live-status|live-events|check|heartbeats|message-drill|provision|run-brokers)\\.ts$',
+  '^src/cli/(up|up-etcd|up-filling|live-status|live-events|check|heartbeats|message-check|provision|run-brokers)\\.ts$',
   '^src/cli/(run|drill|up-config)\\.ts$',
   '^src/cli/(export|import|import-file|import-place|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
 ];

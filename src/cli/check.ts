@@ -1,5 +1,5 @@
 /**
- * The drill of `up --check`: kill the leader, write through its successor, restart the dead node, wait until it has
+ * The failover check of `up --check`: kill the leader, write through its successor, restart the dead node, wait until it has
  * caught up, and compare the states of all nodes at one log index. This file reports the results, and `up` decides what
  * a difference means.
  */
@@ -11,8 +11,8 @@ import { formatDuration } from './tables.js';
 import type { RecordCounts } from './tables.js';
 import type { ClusterMetadata, MetadataStore, NodeHandle, Wait } from '../index.js';
 
-/** The counts are taken after the drill. */
-export interface DrillReport extends RecordCounts {
+/** The counts are taken after the check. */
+export interface CheckReport extends RecordCounts {
   leaderBefore: number;
   leaderAfter: number;
   restartedNode: number;
@@ -28,7 +28,7 @@ export interface DrillReport extends RecordCounts {
   differences: string[];
 }
 
-/** The methods of a cluster and its store that the drill uses. */
+/** The methods of a cluster and its store that the check uses. */
 export interface Subject {
   cluster: {
     readonly nodeIds: readonly number[];
@@ -47,12 +47,12 @@ interface NodeDump {
 
 const POLL_INTERVAL_MS = 10;
 
-export async function drill(
+export async function checkFailover(
   { cluster, store }: Subject,
   expected: RecordCounts,
   wait: Wait,
   progress: Progress,
-): Promise<DrillReport> {
+): Promise<CheckReport> {
   // Nodes that are still receiving data are not voters yet.
   progress.begin('Waiting until all nodes are healthy');
   await cluster.waitForHealthy(wait);
@@ -62,7 +62,7 @@ export async function drill(
   progress.begin(`Killing node ${leader.id}, the leader`);
   const killedAtMs = performance.now();
   await leader.kill();
-  // Changes an existing broker, so that the drill leaves no topic behind.
+  // Changes an existing broker, so that the check leaves no topic behind.
   await store.updateBroker(brokerId, { lastHeartbeat: Date.now() }, wait);
   const failoverMs = elapsedMs(killedAtMs);
   const successor = await cluster.waitForLeader(wait);

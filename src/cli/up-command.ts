@@ -98,7 +98,7 @@ Examples:
   $ conclave up --data ./cluster          keep it in a folder; the next start continues
   $ conclave up --listen 127.0.0.1:0      serve HTTP on any free port
   $ conclave up --engine etcd             keep only metadata, in an etcd cluster
-  $ conclave up --check                   run a failover drill; exit code 0 if it succeeds
+  $ conclave up --check                   run a failover check; exit code 0 if it succeeds
   $ conclave up --check -o json | jq .failoverMs
 
 The first line of output has the bootstrap.servers for your Kafka client.
@@ -124,7 +124,7 @@ export function upCommand(ask: (request: UpRequest | UpEtcdRequest) => void): Co
   );
   addClusterOptions(command, UP_DEFAULTS)
     .addOption(outputOption())
-    .option('--check', 'run a failover drill: kill a broker and the Raft leader, verify the data, exit')
+    .option('--check', 'run a failover check: kill a broker and the Raft leader, verify the data, exit')
     .addOption(
       new Option('--engine <engine>', 'where the metadata is stored; with etcd, Kafka clients cannot connect')
         .choices(['embedded', 'etcd'])

@@ -1,6 +1,6 @@
 /**
  * `conclave up`: starts a new or stored cluster, registers brokers, creates topics, prints the state, and then stays up
- * or runs the drill. This file determines the order and the output. Parsing, tables, the drill and the live display are
+ * or runs the check. This file determines the order and the output. Parsing, tables, the check and the live display are
  * in other files.
  */
 
@@ -17,12 +17,12 @@ import {
 } from '../index.js';
 import { printableJson } from '../printable.js';
 import { readSecurity } from './broker-security.js';
-import { countsOf, drill, elapsedMs, pause, type DrillReport } from './check.js';
+import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
 import { CommandError, ExitCode, isTimeout, remark, usageError } from './errors.js';
 import { Heartbeats } from './heartbeats.js';
 import { showUntil } from './live-status.js';
 import { logWriter } from './log-lines.js';
-import { drillMessages, type MessageReport } from './message-drill.js';
+import { checkMessages, type MessageReport } from './message-check.js';
 import type { OutputFormat } from './options.js';
 import { createProgress, type Progress } from './progress.js';
 import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
@@ -66,7 +66,7 @@ interface Run {
   options: ClusterRequest;
   defaults: ClusterDefaults;
   config: UpConfig;
-  isDrill: boolean;
+  isCheck: boolean;
   terminal: Terminal;
   progress: Progress;
   /** Limits every call until the cluster stays up. */
@@ -97,13 +97,13 @@ export interface ServedCluster {
 /** Returns the exit code. An interrupt rejects with the error of the interrupted call. */
 export async function up(options: UpRequest, onTerminal: Terminal): Promise<number> {
   if (options.check) {
-    // No client needs to find the brokers, and while the drill has one down, another `up` may take its port.
-    const terms = { defaults: { ...UP_DEFAULTS, hasFreePorts: true }, isDrill: true };
-    const drilled = await start(options, onTerminal, terms, (run, started) => check(run, started, options.output));
-    await drilled.stop();
-    return drilled.result;
+    // No client needs to find the brokers, and while the check has one down, another `up` may take its port.
+    const terms = { defaults: { ...UP_DEFAULTS, hasFreePorts: true }, isCheck: true };
+    const checked = await start(options, onTerminal, terms, (run, started) => check(run, started, options.output));
+    await checked.stop();
+    return checked.result;
   }
-  const terms = { defaults: UP_DEFAULTS, isDrill: false };
+  const terms = { defaults: UP_DEFAULTS, isCheck: false };
   const { result, stop } = await start(options, onTerminal, terms, async (run, started) => {
     const url = await serveUntilStop(run, started.cluster, run.terminal.stderr);
     await printState(run, started, url, options.output);
@@ -126,7 +126,7 @@ export async function startServed(
   terminal: Terminal,
   defaults: ClusterDefaults,
 ): Promise<ServedCluster> {
-  const { result, stop } = await start(options, terminal, { defaults, isDrill: false }, async (run, { cluster }) => ({
+  const { result, stop } = await start(options, terminal, { defaults, isCheck: false }, async (run, { cluster }) => ({
     cluster,
     url: await serveUntilStop(run, cluster, { write: () => true }),
   }));
@@ -144,7 +144,7 @@ async function serveUntilStop(run: Run, cluster: Cluster, stderr: Screen): Promi
 async function start<Result>(
   request: ClusterRequest,
   onTerminal: Terminal,
-  terms: Pick<Run, 'defaults' | 'isDrill'>,
+  terms: Pick<Run, 'defaults' | 'isCheck'>,
   finish: (run: Run, started: Started) => Promise<Result>,
 ): Promise<{ result: Result; stop: () => Promise<void> }> {
   const log = logWriter(onTerminal.stderr, coloursFor(onTerminal.stderr, onTerminal.environment));
@@ -189,7 +189,7 @@ async function start<Result>(
     cluster = await starting;
     const startMs = elapsedMs(startedAtMs);
     const nodes = cluster.nodeIds.length;
-    if (terms.isDrill) checkSurvivors(nodes);
+    if (terms.isCheck) checkSurvivors(nodes);
     const leader = await cluster.waitForLeader(wait);
     progress.end(`${plural(nodes, 'node')} up in ${startMs} ms; node ${leader.id} leads`);
     await mend(run, cluster);
@@ -249,7 +249,7 @@ async function troubleOf(cluster: Cluster | undefined): Promise<string[]> {
 }
 
 /** Wipes the requested nodes, and reports all others that cannot start because of their files. */
-async function mend({ options, isDrill, terminal, progress, wait }: Run, cluster: Cluster): Promise<void> {
+async function mend({ options, isCheck, terminal, progress, wait }: Run, cluster: Cluster): Promise<void> {
   for (const id of options.wipe) {
     progress.begin(`Wiping node ${id}`);
     await cluster.node(id).restart({ ...wait, wipe: true });
@@ -260,7 +260,7 @@ async function mend({ options, isDrill, terminal, progress, wait }: Run, cluster
     if (role !== 'stopped') continue;
     const problem = problems.find((line) => line.startsWith(`node ${id} `)) ?? `node ${id} is stopped`;
     const advice = stopReason === 'CorruptLog' ? `${problem}; --wipe ${id} restores it from the other nodes` : problem;
-    if (isDrill) throw new CommandError(advice, ExitCode.failure);
+    if (isCheck) throw new CommandError(advice, ExitCode.failure);
     remark(terminal.stderr, advice);
   }
 }
@@ -354,8 +354,8 @@ async function settledStatus(cluster: Cluster, wait: Wait): Promise<ClusterStatu
 async function check(run: Run, started: Started, output: OutputFormat): Promise<number> {
   const { terminal, progress, wait } = run;
   if (output === 'table') await printState(run, started, null, output);
-  const messages = started.cluster.brokerIds.length === 0 ? null : await drillMessages(started, wait, progress);
-  const report = await drill(started, started.expected, wait, progress);
+  const messages = started.cluster.brokerIds.length === 0 ? null : await checkMessages(started, wait, progress);
+  const report = await checkFailover(started, started.expected, wait, progress);
   if (messages !== null && messages.read < messages.written) {
     report.differences.push(`${messages.written} messages were acknowledged, and others were read back`);
   }
@@ -376,7 +376,7 @@ async function check(run: Run, started: Started, output: OutputFormat): Promise<
   throw new CommandError(`check failed: ${report.differences.join('; ')}`, ExitCode.failure);
 }
 
-export function summaryText(nodes: number, report: DrillReport, messages: MessageReport | null = null): string {
+export function summaryText(nodes: number, report: CheckReport, messages: MessageReport | null = null): string {
   const killed = `node ${report.leaderBefore}`;
   const successor = `node ${report.leaderAfter}`;
   const records = (['brokers', 'topics', 'partitions'] as const).map((kind) => `${report[kind]} ${kind}`);

@@ -1,7 +1,7 @@
-/** The drill of `--check` on a made-up cluster that loses data: which differences it must report. */
+/** The failover check of `--check` on a made-up cluster that loses data: which differences it must report. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drill, type DrillReport, type Subject } from '../../src/cli/check.js';
+import { checkFailover, type CheckReport, type Subject } from '../../src/cli/check.js';
 import { createProgress } from '../../src/cli/progress.js';
 import { coloursFor } from '../../src/cli/screen.js';
 import { summaryText } from '../../src/cli/up.js';
@@ -55,9 +55,9 @@ function madeUp(faults: Faults): { subject: Subject; calls: string[] } {
   return { subject: { cluster, store }, calls };
 }
 
-function run(faults: Faults, signal?: AbortSignal): Promise<DrillReport> {
+function run(faults: Faults, signal?: AbortSignal): Promise<CheckReport> {
   const screen = { write: () => true };
-  return drill(
+  return checkFailover(
     madeUp(faults).subject,
     counts,
     signal ? { signal } : {},
@@ -68,7 +68,7 @@ function run(faults: Faults, signal?: AbortSignal): Promise<DrillReport> {
 test('it waits, kills, writes, restarts and waits, in this order, and finds no difference', async () => {
   const { subject, calls } = madeUp({});
   const screen = { write: () => true };
-  const report = await drill(subject, counts, {}, createProgress(screen, coloursFor(screen, {})));
+  const report = await checkFailover(subject, counts, {}, createProgress(screen, coloursFor(screen, {})));
   assert.equal(calls, ['healthy', 'kill 1', 'write', 'restart 1', 'healthy']);
   const { leaderBefore, leaderAfter, restartedNode, appliedIndex, stateHash, equal, differences } = report;
   assert.equal([leaderBefore, leaderAfter, restartedNode], [1, 2, 1]);

@@ -250,9 +250,9 @@ test('up starts the brokers of a kcat file, and starts others only on request', 
       ['orders'],
     );
   }
-  const drilled = await runCommand(['up', '--topics', path, '--broker-offset', '1000', '--check', '-o', 'json']);
-  assert.is(drilled.exitCode, 0, drilled.stderr);
-  assert.equal((JSON.parse(drilled.stdout) as { equal: boolean }).equal, true);
+  const checked = await runCommand(['up', '--topics', path, '--broker-offset', '1000', '--check', '-o', 'json']);
+  assert.is(checked.exitCode, 0, checked.stderr);
+  assert.equal((JSON.parse(checked.stdout) as { equal: boolean }).equal, true);
   const reassignment = await file('moves-only.json', '{"version":1,"partitions":[]}');
   const refused = await runCommand(['up', '--topics', reassignment]);
   assert.is(refused.exitCode, 2);

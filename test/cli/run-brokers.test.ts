@@ -21,7 +21,7 @@ test('all brokers run, unless there are too many brokers or partitions, which is
   assert.equal(run(3, 1_000_000), [0, `no Kafka client can connect: ${reason}`]);
 });
 
-test('each has the port of its number, or the next free one; in a drill, which restarts them, any port', async () => {
+test('each has the port of its number, or the next free one; in a check, which restarts them, any port', async () => {
   const portsOf = async (given: Ports): Promise<(number | undefined)[]> => {
     const ports: (number | undefined)[] = [];
     const addBroker: Cluster['addBroker'] = (broker) => {

@@ -69,7 +69,7 @@ installed(
   },
 );
 
-installed('the command prints its version, and passes its own drill', async () => {
+installed('the command prints its version, and passes its own failover check', async () => {
   const { version } = JSON.parse(must(readProjectFile('package.json'), 'it is there')) as { version: string };
   assert.equal(await command('--version'), { stdout: `${version}\n`, stderr: '' });
   const { stdout } = await command('up', '--check', '-o', 'json');

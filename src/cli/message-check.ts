@@ -29,13 +29,13 @@ const FETCH_VERSION = 11;
 const MAX_BYTES = 1024 * 1024;
 const ACK_TIMEOUT_MS = 5_000;
 
-interface Drilled {
+interface Checked {
   readonly cluster: Pick<Cluster, 'broker' | 'brokerIds'>;
   readonly store: Pick<MetadataStore, 'createTopic' | 'deleteTopic' | 'getPartition' | 'getTopic'>;
 }
 
-export async function drillMessages(
-  { cluster, store }: Drilled,
+export async function checkMessages(
+  { cluster, store }: Checked,
   wait: Wait,
   progress: Progress,
 ): Promise<MessageReport> {
@@ -51,7 +51,7 @@ export async function drillMessages(
       await pause(wait);
     }
   };
-  // An earlier drill may have been interrupted.
+  // An earlier check may have been interrupted.
   if ((await store.getTopic(TOPIC, wait)) !== undefined) await store.deleteTopic(TOPIC, wait);
   await store.createTopic(TOPIC, { partitions: 1, replicationFactor: Math.min(3, cluster.brokerIds.length) }, wait);
   try {
