@@ -103,7 +103,7 @@ async function visitConsumerGroup(rebalance: Rebalance, group: GroupDescription,
   const needed = Math.max(members.length + 1, ...subscribed.map(({ partitions }) => partitions));
   for (let count = 0; count < Math.min(needed, MAX_GUESTS); count += 1) {
     const memberId = addGuest(guests);
-    const guest = { memberId, instanceId: `!${memberId}`, client: GUEST, sessionTimeoutMs: GUEST_SESSION_MS };
+    const guest = { memberId, instanceId: `!${memberId}`, clientId: GUEST.id, sessionTimeoutMs: GUEST_SESSION_MS };
     await rebalance.store.groups.consumerHeartbeat({ groupId, ...guest, topics, assignor: 'range' });
   }
   // A member reaches the generation once it has given up its partitions.
