@@ -93,7 +93,10 @@ function venueOf(request: DrillRequest, terminal: Terminal): Venue {
   };
   // The start's spinner would replace that of the drill, and its warnings are wanted only once.
   const warned = new Set<string>();
-  const write = (text: string): unknown => !warned.has(text) && warned.add(text) && terminal.stderr.write(text);
+  const write = (text: string): void => {
+    if (!warned.has(text)) terminal.stderr.write(text);
+    warned.add(text);
+  };
   const stderr = options.logLevel === null ? { write } : terminal.stderr;
   return {
     async start() {

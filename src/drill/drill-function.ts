@@ -53,7 +53,7 @@ function clusterOptionsOf(given: unknown): { options: ClusterOptions; isDefault:
     throw invalid('cluster must be an object with options of startCluster');
   const { brokers = {}, ...rest } = given as ClusterOptions;
   if (rest.dataDir !== undefined) throw invalid('a drill empties its cluster for each run: remove dataDir');
-  const own = typeof brokers === 'object' ? brokers : { count: brokers };
+  const own = typeof brokers === 'object' ? { ...brokers } : { count: brokers };
   const isDefault =
     own.defaultPartitions === undefined && ![own.config].flat().some((each) => each?.['num.partitions']);
   return {
@@ -67,7 +67,7 @@ function runOnce(test: DrilledTest, cluster: Cluster, signal: AbortSignal, crash
     const end = (hasPassed: boolean, output = ''): void => resolve({ hasPassed, output, at: Date.now() });
     const fail = (error: unknown): void => end(false, excerptOf(inspect(error, { depth: 1 }), 'start'));
     signal.addEventListener('abort', () => end(false));
-    crashes.during(fail, async () => test(cluster, { signal })).then(() => end(true), fail);
+    crashes.during(fail, async () => await test(cluster, { signal })).then(() => end(true), fail);
   });
 }
 

@@ -33,7 +33,7 @@ export interface Limits {
   readonly patienceMs: number;
 }
 
-const LOOK_AGAIN_MS = 250;
+const LOOK_AGAIN_MS = 500;
 const MAX_KEYS = 1_000;
 
 export class Rehearsals {
@@ -166,13 +166,16 @@ async function untilOverdue(
   let activeAt = Date.now();
   const deadline = activeAt + timeoutMs;
   for (;;) {
-    await sleep(Math.max(LOOK_AGAIN_MS, Math.min(deadline, activeAt + patienceMs) - Date.now()), signal);
+    await sleep(Math.max(0, Math.min(LOOK_AGAIN_MS, deadline - Date.now())), signal);
     if (Date.now() >= deadline) return;
+    // A broker keeps only its latest requests, so they are collected all the time.
+    const requests = await record.requests().catch(() => []);
+    if (Date.now() < activeAt + patienceMs) continue;
     const groups = await store.groups.list().catch(() => []);
     const isRebalancing = groups.some(({ state }) => state !== 'Stable' && state !== 'Empty');
     const faultAt = injection?.hit ? (injection.hit.overAt ?? Date.now()) : 0;
-    const progressAt = lastProgressAt(await record.requests().catch(() => []));
-    activeAt = Math.max(activeAt, isRebalancing ? Date.now() : 0, faultAt, progressAt);
+
+    activeAt = Math.max(activeAt, isRebalancing ? Date.now() : 0, faultAt, lastProgressAt(requests));
     if (Date.now() >= activeAt + patienceMs) return;
   }
 }

@@ -85,6 +85,10 @@ function summaryLines(results: readonly DrillResult[], durationMs: number): stri
       count('ended-before-recovery') > 0,
       'A test that ends before the client has recovered shows nothing. Let it wait for the commits, and check again then.',
     ],
+    [
+      results.some(({ fault, outcome }) => fault === 'outage' && outcome === 'passed'),
+      "An outage that the client's own retries outlast does not reach the service. --only write-denied does.",
+    ],
     [count('timed-out') > 0, 'If the service only needs more time, set --timeout (timeoutMs).'],
     [
       broken.length > 0 && clients.size > 1,

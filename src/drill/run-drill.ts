@@ -52,13 +52,13 @@ export async function runDrill(venue: Venue, given: DrillTerms): Promise<DrillRe
       rehearsals.brokers,
     );
     const { outageMs } = terms;
-    const quietMs = Math.max(...[first, second].map(({ traffic }) => traffic.endedAt - traffic.startedAt));
-    const limits = limitsOf(terms, quietMs);
+    const durations = [first, second].map(({ traffic }) => traffic.endedAt - traffic.startedAt);
+    const limits = limitsOf(terms, Math.max(...durations));
     const background: Background = { quiet: second.traffic, namings, outageMs, replayOf: (id) => venue.replayOf(id) };
     const attempt = async (step: Step): Promise<DrillResult> =>
       judge(step, await rehearsals.run(limits, { step, namings, outageMs }), background);
     const tried = await tryAll(steps, attempt, terms);
-    const endAt = beganAt + Math.max(BUDGET.ms, BUDGET.runs * quietMs);
+    const endAt = beganAt + Math.max(BUDGET.ms, BUDGET.runs * Math.min(...durations));
     await repeatFailures(tried, attempt, terms, endAt);
     const results = [...tried.map(({ result }) => result), ...gaps.map(resultOfGap)];
     const durationMs = Math.round(performance.now() - beganAt);

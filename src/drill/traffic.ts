@@ -88,7 +88,9 @@ export function lastingWrites(traffic: Traffic & { readonly hit?: Hit }): Write[
   return writesOf(traffic).filter((write) => {
     if (write.offset === null || isDiscarded(write, traffic.hit) || !isCommitted(write.request)) return false;
     const key = `${write.topic} ${write.partition} ${write.offset} ${write.producerId} ${write.digests[0] ?? ''}`;
-    return !seen.has(key) && seen.add(key).size > 0;
+    const isNew = !seen.has(key);
+    seen.add(key);
+    return isNew;
   });
 }
 

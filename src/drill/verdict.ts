@@ -54,7 +54,7 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
         : fault.describe({ client, subject, outage: seconds(background.outageMs) }),
     evidence: shown.map(({ text }) => text),
     permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen, outcome) : null,
-    remedy: hasBroken ? fault.remedy : null,
+    remedy: hasBroken ? (seen.find(({ remedy }) => remedy !== undefined)?.remedy ?? fault.remedy) : null,
     output: trial.end === 'passed' ? '' : trial.output,
     replay: background.replayOf(id),
     runs: 1,

@@ -5,6 +5,8 @@ export interface Evidence {
   /** At-least-once delivery permits `duplicates` and a `delay`. A `note` speaks neither for nor against the service. */
   readonly kind: 'harm' | 'duplicates' | 'delay' | 'note';
   readonly text: string;
+  /** Replaces the usual one of the fault. */
+  readonly remedy?: string;
 }
 
 export interface Comparison {

@@ -60,7 +60,7 @@ function shortTopics({ run, quiet, counterpartOf }: Comparison, written: readonl
       (digests) => new Set(digests).size,
     ) as [number, number];
     return count < expected
-      ? [`${topic} got ${counted(count, 'different message')}, and ${expected} without the fault`]
+      ? [`Topic ${topic} got ${counted(count, 'different message')}, and ${expected} without the fault`]
       : [];
   });
 }

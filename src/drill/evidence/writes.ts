@@ -27,13 +27,17 @@ export function refusedWrites(comparison: Comparison, written: readonly Write[],
       request.clientId === hit.clientId &&
       (request.at >= hit.at || request.fault === hit.faultId) &&
       offset === null &&
-      (error !== null || request.closed),
+      (error !== null || request.closed || request.request['acks'] === 0),
   );
+  const present = new Set(written.flatMap(keysOf));
   const count = absent(refused, written);
   if (count === 0 || !isShort) return [];
   const messages = `${counted(count, 'message', 'was')} refused and never sent again`;
+  if (refused[0]?.request.request['acks'] === 0) {
+    return [{ kind: 'harm', text: `${messages}: with acks=0 the client is not told.`, remedy: 'Write with acks=all.' }];
+  }
   const attempts = pendingAttempts(
-    refused.filter((write) => absent([write], written) > 0),
+    refused.filter((write) => keysOf(write).some((key) => !present.has(key))),
     endedAt,
   );
   if (attempts.length === 0 || hasCommittedAll(comparison)) return [{ kind: 'harm', text: `${messages}.` }];
@@ -112,7 +116,7 @@ export function writtenTwice({ quiet, counterpartOf }: Comparison, written: read
 /** Messages with a time or a random id differ when they are made again. */
 function surplus(topic: string, count: number, usual: number): Evidence[] {
   if (count <= usual) return [];
-  return [{ kind: 'note', text: `${topic} got ${counted(count, 'message')}, and ${usual} without the fault.` }];
+  return [{ kind: 'note', text: `Topic ${topic} got ${counted(count, 'message')}, and ${usual} without the fault.` }];
 }
 
 /** The messages of these writes that no lasting write has. */
