@@ -117,8 +117,7 @@ export class Advisor {
     const known = this.#groups.get(groupId);
     if (known?.last.generation === seen.generation) return;
     const faults = `${this.#injected} ${this.#disturbed.reduce((sum, { hits }) => sum + hits, 0)}`;
-    const isExplained = known?.faults !== faults || members > known.mostMembers || seen.scope > known.last.scope;
-    const earlier = isExplained ? [] : known.times.filter((at) => at > unixMs - REBALANCE_WINDOW_MS);
+    const earlier = known?.faults === faults ? timesBefore(seen, known) : [];
     const times = [...earlier, unixMs].slice(-MANY_REBALANCES);
     const mostMembers = Math.max(members, known?.mostMembers ?? 0);
     keep(this.#groups, groupId, { last: seen, mostMembers, times, faults }, MAX_GROUPS);
@@ -129,6 +128,11 @@ export class Advisor {
       'keep consumers open, and let them poll within max.poll.interval.ms and send heartbeats within the session timeout';
     this.#findings.add('repeated-rebalances', clientId, describe, groupId);
   }
+}
+
+/** The earlier rebalances that count together with this one. None if the group has grown. */
+function timesBefore({ members, scope, unixMs }: SeenGeneration, { mostMembers, last, times }: GroupHistory): number[] {
+  return members > mostMembers || scope > last.scope ? [] : times.filter((at) => at > unixMs - REBALANCE_WINDOW_MS);
 }
 
 /** Sets an entry. A full map forgets its older half at once, since finding the oldest entry again and again is slow. */

@@ -22,7 +22,7 @@ async function eachMessage({ topic, partition, message }) {
     bill(message);
   } catch (error) {
     // No later attempt can bill this message, and skipping it would lose money.
-    console.error(error);
+    process.stderr.write(`${error.stack}\n`);
     process.exit(1);
   }
   await consumer.commitOffsets([{ topic, partition, offset: String(Number(message.offset) + 1) }]).catch(() => {
