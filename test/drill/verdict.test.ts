@@ -56,6 +56,8 @@ test('what was written in an aborted transaction is no duplicate, and in a commi
     end(21, true),
   ];
   assert.equal(judged('ack-lost', run(false)).evidence, []);
+  assertSeen(judged('ack-lost', run(false).slice(0, 2)), 'in a transaction that was not committed', null);
+  assert.not.match(judged('ack-lost', run(true).slice(0, 1)).evidence.join(), 'transaction');
   assertSeen(judged('ack-lost', run(true)), '2 messages were written twice', null);
 });
 

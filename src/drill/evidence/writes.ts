@@ -1,5 +1,13 @@
 /** What became of the messages that clients wrote. `written`: the lasting writes of the run. */
-import { committedRequests, isDiscarded, lastingWrites, writesOf, type Aftermath, type Write } from '../traffic.js';
+import {
+  committedRequests,
+  isDiscarded,
+  lastingWrites,
+  textIn,
+  writesOf,
+  type Aftermath,
+  type Write,
+} from '../traffic.js';
 import { counted, seconds } from '../words.js';
 import { digestsIn, hasCommittedAll, type Comparison, type Evidence } from './comparison.js';
 
@@ -69,7 +77,13 @@ function pendingAttempts(writes: readonly Write[], endedAt: number): number[] {
 
 export function abortedWrites(run: Aftermath, written: readonly Write[], isShort: boolean): Evidence[] {
   const isCommitted = committedRequests(run.requests);
-  const aborted = writesOf(run).filter(({ request, offset }) => offset !== null && !isCommitted(request));
+  // The last commit of a run may be missing from the record, since the test can end before its response.
+  const ends = run.requests.filter(({ api }) => api === 'EndTxn' || api === 'InitProducerId');
+  const endedAt = new Map(ends.map((end) => [textIn(end, 'transactionalId'), end.at]));
+  const aborted = writesOf(run).filter(
+    ({ request, offset }) =>
+      offset !== null && !isCommitted(request) && request.at <= (endedAt.get(textIn(request, 'transactionalId')) ?? 0),
+  );
   const count = absent(aborted, written);
   if (count === 0 || !isShort) return [];
   const text = `${counted(count, 'message', 'was')} in a transaction that was not committed, and never sent again.`;
