@@ -9,7 +9,7 @@ import type { Stage } from './fault.js';
 import { Injection, type Assignment } from './injection.js';
 import { sleep } from './sleep.js';
 import { TopicWatch } from './topic-watch.js';
-import { isCompacted, lastProgressAt, type Traffic } from './traffic.js';
+import { hasOpenTransaction, isCompacted, lastProgressAt, type Traffic } from './traffic.js';
 import type { Trial } from './verdict.js';
 
 /** A running cluster, and the test that uses it. */
@@ -34,6 +34,7 @@ export interface Limits {
 }
 
 const LOOK_AGAIN_MS = 500;
+const LAST_COMMIT = { looks: 10, everyMs: 50 };
 const MAX_KEYS = 1_000;
 
 export class Rehearsals {
@@ -66,7 +67,7 @@ export class Rehearsals {
       const { hit = null, trouble = null } = injection ?? {};
       await injection?.end();
       this.#checkGoesOn();
-      const requests = (await stage.record.requests()).filter(({ at }) => at <= times.endedAt);
+      const requests = await this.#requestsUntil(times.endedAt, stage);
       const keys = await keysIn(cluster, assignment === null ? watch.topics.filter(isCompacted) : []);
       const traffic = { requests, topics: watch.topics, keys, ...times };
       // A test that breaks may leave clients behind. They do not find the next cluster.
@@ -94,6 +95,15 @@ export class Rehearsals {
     } finally {
       abort();
       this.#signal.removeEventListener('abort', abort);
+    }
+  }
+
+  /** A test may see the messages of a transaction, and end, before the commit has its response and is recorded. */
+  async #requestsUntil(endedAt: number, { record }: Stage): Promise<Traffic['requests']> {
+    for (let looks = 1; ; looks += 1) {
+      const requests = (await record.requests()).filter(({ at }) => at <= endedAt);
+      if (looks === LAST_COMMIT.looks || !hasOpenTransaction(requests)) return requests;
+      await sleep(LAST_COMMIT.everyMs, this.#signal);
     }
   }
 

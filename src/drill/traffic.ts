@@ -117,6 +117,11 @@ export function committedRequests(requests: readonly ClientRequest[]): (request:
   return (request) => textIn(request, 'transactionalId') === '' || committed.has(request);
 }
 
+export function hasOpenTransaction(requests: readonly ClientRequest[]): boolean {
+  const last = new Map(requests.map((request) => [textIn(request, 'transactionalId'), request.api]));
+  return [...last].some(([id, api]) => id !== '' && api !== 'EndTxn' && api !== 'InitProducerId');
+}
+
 /** When a client last wrote a new message or committed a new offset. 0: none has. */
 export function lastProgressAt(requests: readonly ClientRequest[]): number {
   const seen = new Set<string>();
