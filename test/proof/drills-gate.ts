@@ -36,6 +36,7 @@ async function drill({ name, find, bugs }: Service, bug: string | null, { tell }
   const isRight = bug === null ? ok && Object.values(bugs).every((fault) => passed.includes(fault)) : replay !== null;
   const faults = broken.map(({ id }) => id).join(', ') || 'nothing';
   tell(`${isRight ? '' : 'WRONG: '}${title}: ${passed.length} faults passed, broken by ${faults}, in ${seconds} s`);
+  if (!isRight) tell(JSON.stringify(broken, null, 2));
   return { title, isFix: bug === null, isRight, replay, seconds: QUICK_SERVICES.includes(name) ? seconds : 0 };
 }
 

@@ -43,7 +43,7 @@ export async function read(topic) {
       else values.push(String(message.value));
     },
   });
-  await until(() => ended.size === PARTITIONS.length);
+  await until(async () => ended.size === PARTITIONS.length);
   await consumer.disconnect();
   return values;
 }
@@ -51,17 +51,17 @@ export async function read(topic) {
 /** Waits until the group has committed every message of the topic. */
 export function caughtUp(groupId, topic) {
   return until(async () => {
-    // kafkajs does not retry this call while the coordinator moves.
-    const [{ partitions }] = await admin.fetchOffsets({ groupId, topics: [topic] }).catch(() => [{ partitions: [] }]);
+    const [{ partitions }] = await admin.fetchOffsets({ groupId, topics: [topic] });
     const committed = new Map(partitions.map(({ partition, offset }) => [partition, Math.max(0, Number(offset))]));
     const ends = await admin.fetchTopicOffsets(topic);
     return ends.every(({ partition, high }) => committed.get(partition) === Number(high));
   });
 }
 
+/** The admin client of kafkajs does not retry when a broker is down or a coordinator moves. */
 async function until(isDone) {
   const deadline = Date.now() + 30_000;
-  while (!(await isDone())) {
+  while (!(await isDone().catch(() => false))) {
     if (Date.now() > deadline) throw new Error('waited in vain for 30 seconds');
     await sleep(50);
   }
