@@ -13,7 +13,7 @@ import {
   type Comparison,
   type Evidence,
 } from './comparison.js';
-import { deliveredAgain, memberFate, stuckAtTombstone } from './reads.js';
+import { deliveredAgain, memberFate, refusedCommits, stuckAtTombstone } from './reads.js';
 import { abortedWrites, lostWrites, overtaken, refusedWrites, writtenTwice } from './writes.js';
 
 const NOTICEABLE_MS = 1_000;
@@ -29,6 +29,7 @@ export function evidenceIn(comparison: Comparison): Evidence[] {
     ...overtaken(run, written),
     ...writtenTwice(comparison, written),
     ...deliveredAgain(comparison),
+    ...refusedCommits(run),
     ...memberFate(comparison),
     ...stuckAtTombstone(run),
     ...bystanders(comparison),

@@ -35,6 +35,17 @@ function repeatedIn({ requests }: Traffic, name: string | undefined): number {
   );
 }
 
+export function refusedCommits(run: Aftermath): Evidence[] {
+  const errors = laterInGroup(run).flatMap((request) => (isCommit(request) ? (request.error ?? []) : []));
+  if (errors.length === 0) return [];
+  return [
+    {
+      kind: 'note',
+      text: `${counted(errors.length, 'commit', 'was')} refused, with ${[...new Set(errors)].join(' and ')}.`,
+    },
+  ];
+}
+
 /** What became of the disturbed member of a group. */
 export function memberFate(comparison: Comparison): Evidence[] {
   const { run } = comparison;
@@ -55,6 +66,12 @@ function afterRefusal(comparison: Comparison, later: readonly ClientRequest[], c
   const commits = later.filter(isCommit);
   const failed = commits.slice(commits.findLastIndex(succeeded) + 1);
   const error = failed.findLast((commit) => commit.error !== null)?.error ?? 'no response';
+  const afterMs = endedAt - hit.at;
+  // Some clients send heartbeats from a thread of their own, even if the service has stopped reading.
+  const hasDoneAll = committedIn(run, 'refused too') >= committedIn(comparison.quiet);
+  if (hasDoneAll && endedAt - (commits.at(-1)?.at ?? hit.at) > CLEAN_UP_MS && later.some(isSignOfLife)) {
+    return [{ kind: 'delay', text: `${consumer} stayed in the group, but did not repeat that commit.` }];
+  }
   if (failed.length > 1)
     return [
       {
@@ -62,12 +79,6 @@ function afterRefusal(comparison: Comparison, later: readonly ClientRequest[], c
         text: `${consumer} tried again, but its last ${counted(failed.length, 'commit')} failed, with ${error}.`,
       },
     ];
-  const afterMs = endedAt - hit.at;
-  // Some clients send heartbeats from a thread of their own, even if the service has stopped reading.
-  const hasDoneAll = committedIn(run, 'refused too') >= committedIn(comparison.quiet);
-  if (hasDoneAll && afterMs > CLEAN_UP_MS && later.some(isSignOfLife)) {
-    return [{ kind: 'delay', text: `${consumer} stayed in the group, but did not repeat that commit.` }];
-  }
   if (later.some(isDoneCommit)) return [];
   return [{ kind: 'harm', text: `${consumer} never committed again, and the test ended ${seconds(afterMs)} later.` }];
 }

@@ -1,4 +1,5 @@
 /** A commit gets NOT_COORDINATOR, and the next coordinator first loads the group. It exposes crashes at commits. */
+import type { RequestFault } from '../../cluster/disturbed-requests.js';
 import type { Fault, Scene } from '../fault.js';
 import { hasReadOn } from '../recovery.js';
 import { COMMITS } from '../sites.js';
@@ -6,8 +7,13 @@ import { COMMITS } from '../sites.js';
 const LOADING_MS = 500;
 /** In this time a client that has just found the coordinator sends its request there. */
 const UNDER_WAY_MS = 100;
-/** The coordinator of a group responds to these. Kafka lets heartbeats of the classic protocol pass while it loads. */
-const WHILE_LOADING = [...COMMITS.api, 'OffsetFetch', 'JoinGroup', 'ConsumerGroupHeartbeat'];
+/** Kafka lets heartbeats of the classic protocol pass while it loads. */
+const REFUSED = [...COMMITS.api, 'ConsumerGroupHeartbeat'];
+/**
+ * A coordinator that loads would refuse these too, so they reach it only afterwards. After a refused JoinGroup, kafkajs
+ * does not repeat its commit, and even the test of a correct service would wait for that in vain.
+ */
+const LATE = ['JoinGroup', 'OffsetFetch'];
 
 export const coordinatorMoved: Fault = {
   name: 'coordinator-moved',
@@ -18,18 +24,10 @@ export const coordinatorMoved: Fault = {
   remedy:
     'Do not let a failed commit end the consumer. Try it again, or go on: the next commit covers the same messages.',
   async inject(scene) {
-    const { cluster } = scene;
     await scene.strike({
       async hold({ subject: group, clientId }) {
         const broker = await moveBetweenRequests(scene, group);
-        // The test's own clients, which may ask for the group's offsets, are spared.
-        const requests = { api: WHILE_LOADING, broker, group, ...(clientId !== null && { clientId }) };
-        await cluster.disturbRequests({
-          ...requests,
-          error: 'COORDINATOR_LOAD_IN_PROGRESS',
-          count: Infinity,
-          durationMs: LOADING_MS,
-        });
+        await beginLoading(scene, { broker, group, ...(clientId !== null && { clientId }) });
       },
     });
   },
@@ -44,4 +42,19 @@ async function moveBetweenRequests(scene: Scene, group: string): Promise<number>
   const [broker, held] = await Promise.all([moved, searches]);
   held.end();
   return broker;
+}
+
+/** The time counts from the client's first request, so that a slow client meets the loading too. */
+async function beginLoading(scene: Scene, requests: RequestFault): Promise<void> {
+  const { cluster, wait } = scene;
+  const error = 'COORDINATOR_LOAD_IN_PROGRESS';
+  const refusal = await cluster.disturbRequests({ ...requests, api: REFUSED, error, count: Infinity });
+  const late = await cluster.disturbRequests({ ...requests, api: LATE, hold: () => loaded, count: Infinity });
+  const end = (): void => {
+    refusal.end();
+    late.end();
+  };
+  const loaded = Promise.any([refusal.fired(wait), late.fired(wait)])
+    .then(() => scene.sleep(LOADING_MS))
+    .then(end, end);
 }
