@@ -27,7 +27,7 @@ function helpOf(path: readonly string[]): string {
   return help;
 }
 
-const OTHER_PARTS = /^(Options|Arguments|Examples|Exit codes):/;
+const OTHER_PARTS = /^(Options|Arguments|Examples|Faults|Exit codes):/;
 
 function commandsIn(help: string): string[] {
   const parts = help.split(/\n\n/).filter((part) => /^[A-Z][^\n]*:\n/.test(part) && !OTHER_PARTS.test(part));
