@@ -54,7 +54,7 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
         : fault.describe({ client, subject, outage: seconds(background.outageMs) }),
     evidence: shown.map(({ text }) => text),
     permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen, outcome) : null,
-    remedy: hasBroken ? (seen.find(({ remedy }) => remedy !== undefined)?.remedy ?? fault.remedy) : null,
+    remedy: hasBroken ? remedyFor(step, seen) : null,
     output: trial.end === 'passed' ? '' : trial.output,
     replay: background.replayOf(id),
     runs: 1,
@@ -68,6 +68,10 @@ function outcomeOf({ fault }: Step, { end, hit, trouble, traffic }: Trial): Dril
   if (end !== 'passed') return end;
   if (trouble !== null) return 'not-reached';
   return fault.hasRecovered({ ...traffic, hit }) ? 'passed' : 'ended-before-recovery';
+}
+
+function remedyFor({ fault }: Step, evidence: readonly Evidence[]): string {
+  return evidence.find(({ remedy }) => remedy !== undefined)?.remedy ?? fault.remedy;
 }
 
 function whyNotReached({ end, trouble }: Trial): string {
