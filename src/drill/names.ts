@@ -15,8 +15,6 @@ export interface Naming {
   readonly patterns: readonly string[];
 }
 
-export const NO_NAMING: Naming = { stable: new Set(), patterns: [] };
-
 export function learnNaming(first: Iterable<string>, second: Iterable<string>): Naming {
   const [ones, others] = [new Set(first), new Set(second)];
   const stable = new Set([...ones].filter((name) => others.has(name)));

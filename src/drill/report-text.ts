@@ -4,7 +4,7 @@ import type { DrillOutcome, DrillReport, DrillResult } from './report.js';
 import { isBroken } from './verdict.js';
 import { counted, seconds } from './words.js';
 
-export type Paint = Readonly<Record<'red' | 'green' | 'yellow' | 'bold', (text: string) => string>>;
+type Paint = Readonly<Record<'red' | 'green' | 'yellow' | 'bold', (text: string) => string>>;
 
 const PLAIN: Paint = { red: String, green: String, yellow: String, bold: String };
 const OUTCOMES: readonly DrillOutcome[] = ['failed', 'timed-out', 'passed', 'ended-before-recovery', 'not-reached'];
