@@ -46,8 +46,15 @@ export type { BrokerMetrics, ClusterMetrics, LinkMetrics, NodeMetrics, ProcessMe
 export type { ClusterOptions } from './cluster/options.js';
 export { prometheusText } from './cluster/prometheus.js';
 export type { ClusterReason, ClusterStatus, LinkStatus, NodeStatus } from './cluster/status.js';
-export { drill, type DrilledTest, type DrillOptions } from './drill/drill.js';
-export type { DrillOutcome, DrillProgress, DrillReport, DrillResult } from './drill/report.js';
+export { drill } from './drill/drill.js';
+export type {
+  DrilledTest,
+  DrillOptions,
+  DrillOutcome,
+  DrillProgress,
+  DrillReport,
+  DrillResult,
+} from './drill/report.js';
 export type { ClientMetrics } from './store/client-metrics.js';
 export type { ConsumerGroup, GroupOffset, GroupOptions, GroupPartition } from './store/consumer-groups.js';
 export type { GroupApi } from './store/group-calls.js';

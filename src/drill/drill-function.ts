@@ -7,11 +7,10 @@ import { startCluster } from '../cluster/start-cluster.js';
 import { ClusterError, invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
 import { Date } from '../real-time.js';
-import type { DrilledTest, DrillOptions } from './drill.js';
 import { excerptOf } from './excerpt.js';
 import type { TestEnd } from './rehearsals.js';
 import { reportText } from './report-text.js';
-import type { DrillReport } from './report.js';
+import type { DrilledTest, DrillOptions, DrillReport } from './report.js';
 import { runDrill } from './run-drill.js';
 
 const OPTIONS = ['client', 'only', 'skip', 'timeoutMs', 'outageMs', 'signal', 'onProgress', 'cluster'];

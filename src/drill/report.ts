@@ -1,5 +1,7 @@
 /** The options and the result of a drill. Types only. */
 import type { Finding } from '../broker/findings.js';
+import type { Cluster } from '../cluster/cluster.js';
+import type { ClusterOptions } from '../cluster/options.js';
 
 export interface DrillTerms {
   /** Only these clients are disturbed. `*` stands for any text. Default: all. */
@@ -14,6 +16,14 @@ export interface DrillTerms {
   /** Ends the drill, which then rejects with `Aborted`. */
   signal?: AbortSignal;
   onProgress?: (progress: DrillProgress) => void;
+}
+
+/** It passes unless it throws. The signal is aborted when the drill stops waiting for it. */
+export type DrilledTest = (cluster: Cluster, context: { readonly signal: AbortSignal }) => unknown;
+
+export interface DrillOptions extends DrillTerms {
+  /** As for `startCluster`. Default: three brokers, which create topics with three partitions. */
+  cluster?: Omit<ClusterOptions, 'dataDir' | 'durability' | 'stateMachine' | 'signal'>;
 }
 
 /** One is reported before each run of the test, and one with the `result` after the first verdict on each place. */
