@@ -39,15 +39,19 @@ export function refuseChanges(
   // The store decides about an existing topic, whose settings may have changed since this broker learned them.
   const problem = input.problem ?? (before === undefined ? conflictIn(config) : undefined);
   if (problem !== undefined) return invalidConfig(problem);
-  for (const { key, op } of changes) {
-    const reason = op === 'delete' ? null : reasonOfKafka(key, settingText(config, key));
+  for (const change of changes) {
+    const { key, op } = change;
+    const reason = op === 'delete' ? null : reasonOfKafka(change, settingText(config, key));
     const describe = (): string => `set ${key}; Apache Kafka responds with INVALID_CONFIG: ${reason ?? ''}`;
     if (reason !== null && refusesLikeKafka(context, `setting-${key}`, describe)) return invalidConfig(reason);
   }
   return null;
 }
 
-function reasonOfKafka(name: string, value: string): string | null {
+/** `value`: that of the setting after the change. */
+function reasonOfKafka({ key: name, op, value: given }: ConfigChange, value: string): string | null {
+  if (name === 'cleanup.policy' && op === 'append' && given === '' && value !== '')
+    return `${name} has an empty element`;
   if (TOPIC_SETTINGS.get(name)?.isFormer === true) return `Kafka 4 has no setting ${name}`;
   if (name === 'segment.bytes' && Number(value) < MIN_SEGMENT_BYTES)
     return `${name} must be at least ${MIN_SEGMENT_BYTES}`;
