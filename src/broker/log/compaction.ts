@@ -139,7 +139,7 @@ export class Compaction {
   /** An empty batch shows after a restart where a leader epoch ended, and which sequence number a producer has used. */
   #isPlaceNeeded(header: BatchHeader): boolean {
     const endsEpoch = this.#log.endOf(header.leaderEpoch).endOffset === header.lastOffset + 1;
-    return endsEpoch || (this.#log.producers.isRemembered(header) && this.#isActive(header));
+    return endsEpoch || (this.#log.producers.isRemembered(header, this.#terms.stableEnd) && this.#isActive(header));
   }
 
   #isActive({ maxTimestamp }: BatchHeader): boolean {

@@ -1,10 +1,12 @@
 /**
- * The last batches of each idempotent producer of a partition, which reveal repetitions and gaps. As in Kafka, five are
- * kept, the most that a producer sends without a response.
+ * The last batches of each idempotent producer of a partition, which reveal repetitions and gaps. As in Kafka, five
+ * count, the most that a producer sends without a response.
  */
 import type { BatchHeader } from '../../kafka/protocol/record-batch.js';
 
 const REMEMBERED_BATCHES = 5;
+/** The last five may be uncommitted. After their truncation, the five before them count. */
+const KEPT_BATCHES = 2 * REMEMBERED_BATCHES;
 /** Sequence numbers have 32 bits, and continue with 0 after the highest. */
 const SEQUENCES = 2 ** 31;
 
@@ -49,7 +51,10 @@ export class Producers {
     if (producerEpoch > producer.epoch) return baseSequence === 0 ? NEW : { kind: 'outOfOrder' };
     const lastSequence = lastSequenceOf(header);
     const repeated = producer.batches.find(
-      (batch) => batch.firstSequence === baseSequence && batch.lastSequence === lastSequence,
+      (batch, place, { length }) =>
+        place >= length - REMEMBERED_BATCHES &&
+        batch.firstSequence === baseSequence &&
+        batch.lastSequence === lastSequence,
     );
     if (repeated !== undefined) return { kind: 'repeated', ...repeated };
     const last = producer.batches.at(-1);
@@ -74,7 +79,7 @@ export class Producers {
       lastOffset,
       maxTimestamp,
     };
-    const batches = [...earlier, batch].slice(-REMEMBERED_BATCHES);
+    const batches = [...earlier, batch].slice(-KEPT_BATCHES);
     this.#known.set(producerId, { epoch: producerEpoch, batches, lastTimestamp: maxTimestamp });
   }
 
@@ -88,9 +93,10 @@ export class Producers {
     });
   }
 
-  /** Whether its producer may still repeat this batch, so that the log must know it after a restart. */
-  isRemembered({ producerId, lastOffset }: BatchHeader): boolean {
-    return this.#known.get(producerId)?.batches.some((batch) => batch.lastOffset === lastOffset) === true;
+  /** Whether the log must know this batch after a restart, or after a truncation that leaves all before `finalEnd`. */
+  isRemembered({ producerId, lastOffset }: BatchHeader, finalEnd: number): boolean {
+    const final = this.#known.get(producerId)?.batches.filter((batch) => batch.lastOffset < finalEnd) ?? [];
+    return final.slice(-REMEMBERED_BATCHES).some((batch) => batch.lastOffset === lastOffset);
   }
 
   forgetAll(): void {

@@ -175,6 +175,20 @@ test('each batch that a producer may repeat stays known', () => {
     assert.is(producers.judge(must(readHeader(batchOf(['a'], sender)), 'a header')).kind, 'repeated');
 });
 
+test('the last committed batch of a producer stays known, since its later ones may be truncated', () => {
+  const log = new PartitionLog(newDisk(), FOLDER);
+  const sender = (baseSequence: number) => ({ producerId: 7, producerEpoch: 0, baseSequence });
+  write(log, ['b=1'], sender(0));
+  write(log, ['a=1'], sender(1));
+  write(log, ['a=2']);
+  closeSegment(log);
+  const stableEnd = log.endOffset;
+  for (const sequence of [2, 3, 4, 5, 6]) write(log, ['c=1'], sender(sequence));
+  compact(log, { stableEnd });
+  log.truncateTo(stableEnd);
+  assert.is(log.producers.judge(must(readHeader(batchOf(['c'], sender(2))), 'a header')).kind, 'new');
+});
+
 test('the sequence numbers of producers and the ends of leader epochs stay known', () => {
   const disk = newDisk();
   const log = new PartitionLog(disk, FOLDER);
