@@ -57,6 +57,8 @@ interface Follower {
   goalAt: number;
   /** It is not in the ISR, but keeps up. The commit waits for it, or steady writes would keep it out for ever. */
   isJoining: boolean;
+  /** It has left the ISR for its lag, and has not asked since. The commit may stand still, so it may be level with it. */
+  isSilent: boolean;
 }
 
 const UNHEARD: Readonly<Follower> = {
@@ -67,6 +69,7 @@ const UNHEARD: Readonly<Follower> = {
   goalOffset: 0,
   goalAt: -Infinity,
   isJoining: false,
+  isSilent: false,
 };
 
 export interface AppendTerms {
@@ -161,6 +164,7 @@ export class Leadership {
       const follower = this.#followers.get(id) ?? { ...UNHEARD };
       const hasEntered = state.isr.includes(id) && !(this.#followers.has(id) && isr.includes(id));
       if (hasEntered) follower.caughtUpAt = now;
+      follower.isSilent ||= isr.includes(id) && !state.isr.includes(id) && !keepsUp(follower, now, state);
       this.#followers.set(id, follower);
     }
     this.#advance();
@@ -240,6 +244,7 @@ export class Leadership {
     const isInSync = this.#state.isr.includes(id);
     if (!isInSync && follower.brokerEpoch !== epoch) forgetProgress(follower);
     this.#renewIdle(follower, now);
+    follower.isSilent = false;
     follower.brokerEpoch = epoch;
     follower.endOffset = endOffset;
     const hasReached = endOffset >= follower.goalOffset;
@@ -327,9 +332,8 @@ export class Leadership {
     return replicas.filter((id) => {
       const follower = this.#followers.get(id);
       if (follower === undefined) return true; // the leader itself
-      // Below `min.insync.replicas` the commit stands still, so even a silent follower stays level with it.
-      if (!keepsUp(follower, now, this.#state)) return false;
-      if (isr.includes(id)) return true;
+      if (isr.includes(id)) return keepsUp(follower, now, this.#state);
+      if (follower.isSilent) return false;
       const isPastStart = follower.endOffset >= Math.max(this.#highWatermark, this.startOffset);
       return isPastStart && isAlive({ id, epoch: follower.brokerEpoch });
     });
