@@ -93,15 +93,17 @@ export function readPendingCommit(
 function refusePendingCommitter(groupId: string, committer: Committer, offsets: readonly CommittedOffset[]): Refusal {
   const { memberId, generation, claims, image } = committer;
   const group = findGroup(image, groupId)?.group;
-  if (memberId === '' && generation === NO_GENERATION) {
-    if (group === undefined || group.state === 'Empty') return undefined;
-    return refuseInstance(claims, {}) ?? refuseGeneration(claims, group);
-  }
+  if (memberId === '' && generation === NO_GENERATION) return refuseNameless(group, claims);
   if (group === undefined)
     return image.rules >= 11 && generation === NO_GENERATION ? undefined : groupNotFound(groupId);
   const refusal = refuseCommitter(group, committer, offsets);
   // A producer cannot wait for the end of a rebalance. The next reader waits for its transaction instead.
   return image.rules >= 11 && refusal?.error.code === 'RebalanceInProgress' ? undefined : refusal;
+}
+
+function refuseNameless(group: Group | undefined, claims: Claims): Refusal {
+  if (group === undefined || group.state === 'Empty') return undefined;
+  return refuseInstance(claims, {}) ?? refuseGeneration(claims, group);
 }
 
 /** The transaction is committed. Offsets of partitions that were deleted in the meantime are left out. */
