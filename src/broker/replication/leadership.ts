@@ -164,7 +164,8 @@ export class Leadership {
       const follower = this.#followers.get(id) ?? { ...UNHEARD };
       const hasEntered = state.isr.includes(id) && !(this.#followers.has(id) && isr.includes(id));
       if (hasEntered) follower.caughtUpAt = now;
-      follower.isSilent ||= isr.includes(id) && !state.isr.includes(id) && !keepsUp(follower, now, state);
+      const hasLeft = isr.includes(id) && !state.isr.includes(id);
+      if (hasLeft) noteLeft(follower, now, state);
       this.#followers.set(id, follower);
     }
     this.#advance();
@@ -366,6 +367,10 @@ export class Leadership {
 /** A follower that has not caught up for too long leaves the ISR. */
 function keepsUp({ caughtUpAt }: Follower, now: number, { replicaLagMs }: PartitionState): boolean {
   return now - caughtUpAt <= (replicaLagMs ?? BROKER_SETTINGS['replica.lag.time.max.ms'].default);
+}
+
+function noteLeft(follower: Follower, now: number, state: PartitionState): void {
+  follower.isSilent ||= !keepsUp(follower, now, state);
 }
 
 function forgetProgress(follower: Follower): void {
