@@ -1,6 +1,7 @@
 /** The options of `up` that give the brokers Kafka's own settings, and the short ones for ports and topics. */
 import { InvalidArgumentError, type Command } from 'commander';
 import { expandHome } from './options.js';
+import { repeatable } from './verbs.js';
 
 /** `NAME[:PARTITIONS[:REPLICAS[:CLEANUP_POLICY]]]`. Undefined: as the settings of the brokers say. */
 export interface NamedTopic {
@@ -37,17 +38,17 @@ export function addBrokerConfigOptions(command: Command): Command {
     .option(
       '--topic <name:partitions:replicas>',
       'a topic to create; the numbers are optional (may be repeated)',
-      repeated(parseTopic),
+      repeatable(parseTopic),
     )
     .option('--empty', 'create no sample topics')
     .option('--port <port>', 'port of the first broker; the others take the next ones; 0: any free ones', parsePort)
     .option(
       '--config <properties>',
       "Kafka's server.properties for one broker (may be repeated for more)",
-      repeated(expandHome),
+      repeatable(expandHome),
     )
     .option('--config-from-env', "read the settings of one broker from the KAFKA_* variables of Kafka's images")
-    .option('--set <name=value>', "a setting of Kafka's brokers (may be repeated)", repeated(parseSetting));
+    .option('--set <name=value>', "a setting of Kafka's brokers (may be repeated)", repeatable(parseSetting));
 }
 
 /** Only those that were given. */
@@ -71,10 +72,6 @@ export function namedTopic(text: string): NamedTopic | null {
   if (name === undefined) return null;
   const countOf = (digits?: string): number | undefined => (digits === undefined ? undefined : Number(digits));
   return { name, partitions: countOf(partitions), replicas: countOf(replicas), cleanupPolicy };
-}
-
-function repeated<Value>(parse: (text: string) => Value): (text: string, earlier?: Value[]) => Value[] {
-  return (text, earlier = []) => [...earlier, parse(text)];
 }
 
 function parseTopic(text: string): NamedTopic {

@@ -28,8 +28,8 @@ export interface Child {
   kill(signal: NodeJS.Signals): void;
 }
 
-/** The time between SIGTERM and SIGKILL for processes that outlive the command. */
-const GRACE_MS = 2_000;
+/** The time between SIGTERM and SIGKILL. */
+export const GRACE_MS = 2_000;
 const LOOK_AGAIN_MS = 20;
 
 /** A command that cannot be started causes a `CommandError`, here or in `ended`. */

@@ -4,6 +4,7 @@ import { Option, type Command } from 'commander';
 import { usageError } from './errors.js';
 import { outputOption, parseDuration, type OutputFormat } from './options.js';
 import { commandWithCluster, testCommandOf, type ParsedRunOptions, type TestCommand } from './run-command.js';
+import { repeatable } from './verbs.js';
 
 export interface DrillRequest extends TestCommand {
   command: 'drill';
@@ -56,7 +57,7 @@ Exit codes:
   1  a fault broke it           3  the drill could not be run, as with 124, 126 and 127`;
 
 export function drillCommand(ask: (request: DrillRequest) => void): Command {
-  const repeated = (text: string, earlier: string[] = []): string[] => [...earlier, text];
+  const repeated = repeatable((text) => text);
   const command = commandWithCluster('drill', [
     new Option('--client <id>', 'disturb only this client; * stands for any text; may be repeated').argParser(repeated),
     new Option('--only <fault>', 'inject only this fault, or an id from a report; may be repeated').argParser(repeated),

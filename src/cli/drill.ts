@@ -9,7 +9,7 @@ import type { DrillProgress, DrillResult } from '../drill/report.js';
 import { runDrill, type Venue } from '../drill/run-drill.js';
 import { ClusterError } from '../errors.js';
 import { printable, printableJson } from '../printable.js';
-import { startChild } from './child.js';
+import { GRACE_MS, startChild } from './child.js';
 import type { DrillRequest } from './drill-command.js';
 import { CommandError, describeError, ExitCode, exitCodeOf } from './errors.js';
 import { createProgress, type Progress } from './progress.js';
@@ -21,8 +21,6 @@ import { startServed } from './up.js';
 
 const CANNOT_DRILL = 3;
 const KEPT_CHARACTERS = 64 * 1024;
-/** The time between SIGTERM and SIGKILL. */
-const GRACE_MS = 2_000;
 /** A process that has left the test's group may keep its output open. */
 const LAST_OUTPUT_MS = 200;
 

@@ -2,7 +2,7 @@
 import { randomUUID } from 'node:crypto';
 import { clientOf } from '../broker/apis/shared/member-ids.js';
 import { ClusterError } from '../errors.js';
-import { bytesToText } from '../metadata/groups/bytes-as-text.js';
+import { writeSubscription } from '../metadata/groups/consumer-data.js';
 import type { GroupDescription } from '../metadata/groups/queries.js';
 import { subscriptionOf } from '../metadata/groups/readers.js';
 import type { MetadataStore } from '../store/metadata-store.js';
@@ -69,7 +69,7 @@ export async function rebalanceGroup(
 async function visitClassicGroup(rebalance: Rebalance, group: GroupDescription, guests: string[]): Promise<void> {
   const { groupId, protocolType, protocol, members } = group;
   const isCooperative = protocol.includes('cooperative');
-  const metadata = isCooperative ? subscriptionTo([...subscriptionOf(group)]) : (members[0]?.metadata ?? '');
+  const metadata = isCooperative ? writeSubscription([...subscriptionOf(group)]) : (members[0]?.metadata ?? '');
   const memberId = addGuest(guests);
   const data = {
     ...{ groupId, memberId, isNew: true, client: GUEST, protocolType, protocols: [{ name: protocol, metadata }] },
@@ -77,20 +77,6 @@ async function visitClassicGroup(rebalance: Rebalance, group: GroupDescription, 
   };
   await rebalance.store.propose({ type: 'join_group', data });
   if (isCooperative) await waitFor(rebalance, (now) => isStable(now) || now.leader === memberId);
-}
-
-/** The subscription of a consumer that has just started. It has version 3, since librdkafka can crash on version 0. */
-function subscriptionTo(topics: readonly string[]): string {
-  const numberOf = (value: number, bytes: number): Buffer => {
-    const buffer = Buffer.alloc(bytes);
-    buffer.writeIntBE(value, 0, bytes);
-    return buffer;
-  };
-  const names = topics.flatMap((topic) => [numberOf(Buffer.byteLength(topic), 2), Buffer.from(topic)]);
-  const [userData, owned, generation, rack] = [numberOf(0, 4), numberOf(0, 4), numberOf(-1, 4), numberOf(0, 2)];
-  return bytesToText(
-    Buffer.concat([numberOf(3, 2), numberOf(topics.length, 4), ...names, userData, owned, generation, rack]),
-  );
 }
 
 /**

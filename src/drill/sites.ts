@@ -1,7 +1,7 @@
 /** The four kinds of requests at which faults strike, and where a quiet run has them. */
 import type { ClientRequest } from '../broker/host-messages.js';
 import type { TopicInfo } from '../metadata/model.js';
-import { isCommit, isSignOfLife, succeeded, textIn, writesOf, type Traffic } from './traffic.js';
+import { COMMIT_APIS, isCommit, isSignOfLife, succeeded, textIn, writesOf, type Traffic } from './traffic.js';
 
 /** What one request did with one topic, group or transactional id. */
 export interface Visit {
@@ -78,7 +78,7 @@ export const GROUP_READS: Site = {
 
 /** Some clients commit the offset 0 before they have read anything. That does not count. */
 export const COMMITS: Site = {
-  api: ['OffsetCommit', 'TxnOffsetCommit'],
+  api: COMMIT_APIS,
   subject: 'group',
   absence: 'no client commits offsets',
   visits: ({ requests }) =>

@@ -39,7 +39,7 @@ export interface Aftermath extends Traffic {
 
 export type Write = ClientRequest['batches'][number] & { readonly request: ClientRequest };
 
-const COMMITS = ['OffsetCommit', 'TxnOffsetCommit'];
+export const COMMIT_APIS = ['OffsetCommit', 'TxnOffsetCommit'];
 
 export function writesOf({ requests }: Pick<Traffic, 'requests'>): Write[] {
   return requests.flatMap((request) => request.batches.map((batch) => ({ ...batch, request })));
@@ -54,7 +54,7 @@ export function succeeded({ error, closed }: ClientRequest): boolean {
 }
 
 export function isCommit(request: ClientRequest): boolean {
-  return COMMITS.includes(request.api) && request.commits.length > 0;
+  return COMMIT_APIS.includes(request.api) && request.commits.length > 0;
 }
 
 export function textIn({ request }: Pick<ClientRequest, 'request'>, field: string): string {

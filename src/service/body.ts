@@ -10,24 +10,23 @@ export function hasBody({ headers }: IncomingMessage): boolean {
   return headers['transfer-encoding'] !== undefined || Number(headers['content-length'] ?? 0) > 0;
 }
 
+function hasMessages({ req }: Context): boolean {
+  return /^\/v1\/topics\/[^/]+\/(messages|trace)$/.test(req.path);
+}
+
 /** Throws `TooLarge`. Messages get more room, since those of Kafka's default size must fit in Base64 too. */
 export function checkLength(context: Context, limits: ServiceLimits, bytes: number): void {
-  const hasMessages = /^\/v1\/topics\/[^/]+\/(messages|trace)$/.test(context.req.path);
-  const most = hasMessages ? limits.messagesBodyBytes : limits.bodyBytes;
+  const most = hasMessages(context) ? limits.messagesBodyBytes : limits.bodyBytes;
   if (bytes > most) throw new Refusal('TooLarge', `a body has at most ${most} bytes`);
 }
 
 /**
- * A request without a body gives an empty object. The cluster checks the types of the members. `hasMessages`: the
- * numbers in the values of messages keep their digits.
+ * A request without a body gives an empty object. The cluster checks the types of the members. The numbers
+ * in the values of messages keep their digits.
  */
-export async function readBody(
-  context: Context,
-  limits: ServiceLimits,
-  hasMessages = false,
-): Promise<Readonly<Record<string, unknown>>> {
+export async function readBody(context: Context, limits: ServiceLimits): Promise<Readonly<Record<string, unknown>>> {
   if (!hasBody(context.env.incoming)) return {};
-  const body = parse(await readBytes(context, limits), hasMessages);
+  const body = parse(await readBytes(context, limits), hasMessages(context));
   if (typeof body === 'object' && body !== null && !Array.isArray(body)) return body as Record<string, unknown>;
   throw invalid('the body must be a JSON object');
 }
@@ -45,10 +44,10 @@ async function readBytes(context: Context, limits: ServiceLimits): Promise<Buffe
   return Buffer.concat(chunks);
 }
 
-function parse(bytes: Buffer, hasMessages: boolean): unknown {
+function parse(bytes: Buffer, keepsDigits: boolean): unknown {
   try {
     const text = new TextDecoder('utf-8', { fatal: true }).decode(bytes);
-    return hasMessages ? parseMessages(text) : JSON.parse(text);
+    return keepsDigits ? parseMessages(text) : JSON.parse(text);
   } catch {
     throw invalid('the body is not JSON in UTF-8');
   }

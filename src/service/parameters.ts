@@ -13,8 +13,6 @@ interface Taken {
   readonly query?: readonly string[];
   /** 'checked': the whole body becomes the argument of a call, which itself refuses unknown members. */
   readonly body?: readonly string[] | 'checked';
-  /** See `readBody`. */
-  readonly hasMessages?: true;
 }
 
 /** A route that is not listed accepts neither. */
@@ -26,8 +24,8 @@ const TAKEN: Readonly<Record<string, Taken>> = {
   'GET /v1/topics/:name/messages': {
     query: ['partition', 'offset', 'time', 'key', 'keyBase64', 'limit', 'last', 'atLeast'],
   },
-  'POST /v1/topics/:name/messages': { body: ['messages', 'partitioner'], hasMessages: true },
-  'POST /v1/topics/:name/trace': { body: 'checked', hasMessages: true },
+  'POST /v1/topics/:name/messages': { body: ['messages', 'partitioner'] },
+  'POST /v1/topics/:name/trace': { body: 'checked' },
   'POST /v1/groups/:id/wait': { body: ['topics'] },
   'POST /v1/groups/:id/wait-for-consumers': { body: ['topics', 'members'] },
   'POST /v1/groups/:id/reset-offsets': { body: ['to', 'time', 'shiftBy', 'topics', 'partition', 'validateOnly'] },
@@ -62,13 +60,13 @@ export function addParameters(app: App, limits: ServiceLimits): void {
     const route = matchedRoutes(context).at(-1);
     // A handler for all methods is not part of the API, and checks its own parameters.
     if (route !== undefined && route.method !== 'ALL') {
-      const { query = [], body: members = [], hasMessages } = TAKEN[`${route.method} ${route.path}`] ?? {};
+      const { query = [], body: members = [] } = TAKEN[`${route.method} ${route.path}`] ?? {};
       const given = context.req.queries();
       refuseUnknown(given, query, 'query parameter');
       for (const [name, values] of Object.entries(given)) {
         if (values.length > 1) throw invalid(`the query parameter ${name} is given more than once`);
       }
-      const body = await readBody(context, limits, hasMessages);
+      const body = await readBody(context, limits);
       if (members !== 'checked') refuseUnknown(body, members, 'member of the body');
       context.set('body', body);
     }

@@ -3,12 +3,11 @@
  * change, and every few milliseconds, since not all changes are announced.
  */
 import { readCallArguments, unreadable, type Wait } from './options.js';
+import { MAX_DELAY_MS } from './start-options.js';
 import { ClusterError } from '../errors.js';
 import { clearTimeout, performance, setImmediate, setTimeout } from '../real-time.js';
 
 const LOOK_AGAIN_MS = 10;
-/** Node warns about a longer timer, and fires it at once. */
-const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export interface Deadline {
   readonly at: number;
@@ -102,7 +101,7 @@ export function endsBy<T>(promise: Promise<T>, deadline: Deadline): Promise<T> {
     // A response that arrived while this thread was blocked must win, so the ports are polled first.
     const wake = (): void => void setImmediate(check);
     let isSettled = false;
-    const arm = (): NodeJS.Timeout => setTimeout(wake, Math.min(remainingMs(deadline), LONGEST_TIMER_MS));
+    const arm = (): NodeJS.Timeout => setTimeout(wake, Math.min(remainingMs(deadline), MAX_DELAY_MS));
     let timeout = arm();
     if (signal?.aborted === true) end();
     signal?.addEventListener('abort', end, { once: true });

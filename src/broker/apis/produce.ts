@@ -2,7 +2,7 @@
 import { must } from '../../assert.js';
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { CODECS, ZSTD } from '../../kafka/protocol/compression.js';
-import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { ErrorCode, errorName, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import {
   compressionOf,
@@ -228,9 +228,7 @@ export function wantsResponse({ api, message }: Request): boolean {
 export function findProduceError(response: object): string | null {
   const partitions = (response as Response).responses.flatMap(({ partitionResponses }) => partitionResponses);
   const failed = partitions.find(({ errorCode }) => errorCode !== ErrorCode.NONE);
-  if (failed === undefined) return null;
-  const name = Object.entries(ErrorCode).find(([, code]) => code === failed.errorCode)?.[0];
-  return `a write with acks=0 failed with ${name ?? `error ${failed.errorCode}`}`;
+  return failed === undefined ? null : `a write with acks=0 failed with ${errorName(failed.errorCode)}`;
 }
 
 /** How long the client should pause to keep its quota. */

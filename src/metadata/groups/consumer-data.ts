@@ -64,14 +64,31 @@ export function writeAssignment(partitions: Assignment, metadata: string): strin
   pushInteger(bytes, 2, Math.min(version, NEWEST_VERSION));
   pushInteger(bytes, 4, topics.length);
   for (const [topic, numbers] of topics) {
-    const name = encoder.encode(topic);
-    pushInteger(bytes, 2, name.length);
-    bytes.push(...name);
+    pushText(bytes, topic);
     pushInteger(bytes, 4, numbers.length);
     for (const number of numbers) pushInteger(bytes, 4, number);
   }
   pushInteger(bytes, 4, -1); // no data of an assignor
   return bytesToText(Uint8Array.from(bytes));
+}
+
+/** The subscription of a consumer that has just started. It has version 3, since librdkafka can crash on version 0. */
+export function writeSubscription(topics: readonly string[]): string {
+  const bytes: number[] = [];
+  pushInteger(bytes, 2, KNOWS_RACK);
+  pushInteger(bytes, 4, topics.length);
+  for (const topic of topics) pushText(bytes, topic);
+  pushInteger(bytes, 4, 0); // empty data of an assignor
+  pushInteger(bytes, 4, 0); // no owned partitions
+  pushInteger(bytes, 4, -1); // no generation
+  pushText(bytes, ''); // no rack
+  return bytesToText(Uint8Array.from(bytes));
+}
+
+function pushText(bytes: number[], text: string): void {
+  const encoded = encoder.encode(text);
+  pushInteger(bytes, 2, encoded.length);
+  bytes.push(...encoded);
 }
 
 /** The highest byte comes first. */
