@@ -206,7 +206,7 @@ if (changed.length > 0) {
     process.exit(1);
   }
   const isFirst = !fs.existsSync('dist');
-  process.stderr.write(`Building what has changed (${changed.join(', ')}): this takes up to half a minute.\n`);
+  process.stderr.write(`Building what has changed (${changed.join(', ')}): this can take a minute or two.\n`);
   if (isFirst) process.stderr.write('To read meanwhile: README.md on what a cluster can do, src/README.md on how.\n');
   for (const problem of await buildAll(parts)) {
     process.stderr.write(`${problem}\n`);

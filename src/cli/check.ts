@@ -1,7 +1,7 @@
 /**
- * The failover check of `up --check`: kill the leader, write through its successor, restart the dead node, wait until it has
- * caught up, and compare the states of all nodes at one log index. This file reports the results, and `up` decides what
- * a difference means.
+ * The failover check of `up --check`: kill the leader, write through its successor, restart the dead node, wait until
+ * it has caught up, and compare the states of all nodes at one log index. This file reports the results, and `up`
+ * decides what a difference means.
  */
 
 import { setTimeout as delay } from 'node:timers/promises';

@@ -43,11 +43,12 @@ export function helperCommands(ask: AskRemote): Command[] {
       });
     },
   );
-  const findings = lookingVerb('findings', 'list what clients did that Apache Kafka would refuse').action(
-    (options: ParsedRemoteOptions) => {
-      ask(options, async (remote) => rowsOf((await remote.get('/findings')) as Finding[], FINDING_COLUMNS));
-    },
-  );
+  const findings = lookingVerb(
+    'findings',
+    'list what clients did that Apache Kafka would refuse, and the advice',
+  ).action((options: ParsedRemoteOptions) => {
+    ask(options, async (remote) => rowsOf((await remote.get('/findings')) as Finding[], FINDING_COLUMNS));
+  });
   const request = noun('request', 'record, refuse and delay the requests of Kafka clients', EXAMPLES);
   for (const command of [...recordVerbs(ask), ...disturbanceVerbs(ask)]) request.addCommand(command);
   return [transactionCommands(ask), request, findings, reset];

@@ -34,8 +34,8 @@ export interface BrokerOptions {
   /** One port for each broker, beginning with the first. 0 or missing: any free port. */
   ports?: readonly number[];
   /**
-   * Default: 127.0.0.1. Without `sasl`, anyone who can reach another address may do everything. With 0.0.0.0, each
-   * client is told the address through which it has come.
+   * Default: 127.0.0.1. Without `sasl`, anyone who can reach another address may do everything. With 0.0.0.0, a
+   * broker advertises to each client the address to which that client has connected.
    */
   host?: string;
   /**

@@ -1,7 +1,6 @@
 /** Runs the user's test once, with or without a fault, on a cluster that is as it was at its start. */
 import type { Finding } from '../broker/findings.js';
 import type { Cluster } from '../cluster/cluster.js';
-
 import { ClusterError } from '../errors.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { Date } from '../real-time.js';
@@ -184,7 +183,6 @@ async function untilOverdue(
     const groups = await store.groups.list().catch(() => []);
     const isRebalancing = groups.some(({ state }) => state !== 'Stable' && state !== 'Empty');
     const faultAt = injection?.hit ? (injection.hit.overAt ?? Date.now()) : 0;
-
     activeAt = Math.max(activeAt, isRebalancing ? Date.now() : 0, faultAt, lastProgressAt(requests));
     if (Date.now() >= activeAt + patienceMs) return;
   }

@@ -79,7 +79,7 @@ test('a client that is still trying is late, and one that has given up has lost 
   assertSeen(judged('outage', attempts, { at: 15_000, hit: { overAt: 4_010 } }), 'never sent again', null);
 });
 
-test('a consumer that returns is told from one that leaves, and from one that is stuck', () => {
+test('the evidence distinguishes a consumer that returns, one that leaves, and one that is stuck', () => {
   const refused = commit(12, 2, 'UNKNOWN_MEMBER_ID');
   const again = [...WORKED, refused, request(20, 'JoinGroup'), fetch(30, 0, 2), commit(40, 2)];
   assertSeen(judged('evicted', again), '2 messages were delivered again', 'duplicates');

@@ -18,7 +18,7 @@ export function clientOf(address: string, options: ClientOptions = {}): Kafka {
   });
 }
 
-/** Writes a message, and reads it in a group. Returns every address that the client has used or was told, sorted. */
+/** Writes messages and reads them in a group. Returns the sorted addresses that the client used or brokers advertised. */
 export async function roundTrip(address: string, topic: string, options: ClientOptions = {}): Promise<string[]> {
   const kafka = clientOf(address, options);
   const [admin, consumer] = [kafka.admin(), kafka.consumer({ groupId: topic, maxWaitTimeInMs: 50 })];

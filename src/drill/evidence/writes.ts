@@ -42,7 +42,9 @@ export function refusedWrites(comparison: Comparison, written: readonly Write[],
   if (count === 0 || !isShort) return [];
   const messages = `${counted(count, 'message', 'was')} refused and never sent again`;
   if (refused[0]?.request.request['acks'] === 0) {
-    return [{ kind: 'harm', text: `${messages}: with acks=0 the client is not told.`, remedy: 'Write with acks=all.' }];
+    return [
+      { kind: 'harm', text: `${messages}: with acks=0 the client gets no response.`, remedy: 'Write with acks=all.' },
+    ];
   }
   const attempts = pendingAttempts(
     refused.filter((write) => keysOf(write).some((key) => !present.has(key))),

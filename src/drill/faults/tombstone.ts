@@ -14,7 +14,6 @@ export const tombstone: Fault = {
   async inject(scene) {
     const { cluster, spot, tombstones, wait } = scene;
     const keys = unusedKeys(spot.keys);
-
     const write = async (topic: string, partitions: readonly number[]): Promise<void> => {
       const messages = partitions.map((partition) => ({
         partition,
@@ -23,7 +22,7 @@ export const tombstone: Fault = {
       }));
       for (const sent of await cluster.topic(topic).send(messages, wait)) tombstones.set(sent.partition, sent.offset);
     };
-    // They go before the test's own messages. Behind them, a crash would come after all that the test waits for.
+    // The tombstones precede the test's own messages. Otherwise the test could pass before the service crashes.
     let writing: Promise<void> | undefined;
     scene.onTopic((topic, count) => (writing = write(topic, [...Array(count).keys()])));
     await scene.strike({

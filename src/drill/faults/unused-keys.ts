@@ -9,7 +9,7 @@ export function* unusedKeys(used: readonly string[]): Generator<string, never> {
   const taken = new Set(used);
   const model = used[0] ?? WITHOUT_MODEL;
   const isText = !/[^ -~\x80-\xff]/.test(model);
-  // Of a key in JSON, the last value changes. Of a binary one, the last byte.
+  // A text key changes in its last letter or digit, so that JSON stays valid. A binary key changes in its last byte.
   const at = isText ? model.search(/[a-z\d][^a-z\d]*$/i) : model.length - 1;
   const [head, tail] = at === -1 ? [model, ''] : [model.slice(0, at), model.slice(at + 1)];
   const alphabet = isText ? ALPHABETS.find((each) => each.includes(model.charAt(at))) : ALPHABETS.join('');
