@@ -4,6 +4,7 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { createRequire } from 'node:module';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
@@ -54,6 +55,18 @@ test('two runs side by side get empty clusters of three brokers, and end with th
     for (const address of servers.split(',')) ports.add(address);
   }
   assert.is(ports.size, 6);
+});
+
+test('at the end, it prints the findings', async () => {
+  const code = `
+    const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))});
+    const brokers = process.env.KAFKA_BOOTSTRAP_SERVERS.split(',');
+    const producer = new Kafka({ clientId: 'shop', brokers, logLevel: 0 }).producer();
+    const send = () => producer.send({ topic: 'orders', acks: 1, messages: [{ value: 'first' }] });
+    producer.connect().then(send).then(() => process.exit());`;
+  const { exitCode, stderr } = await runCommand(['run', '--nodes', '1', '--', ...node(code)]);
+  assert.is(exitCode, 0, stderr);
+  assert.match(stderr, /^conclave: .*shop.*acks=1/m);
 });
 
 test('the command has stdin, and what it leaves running is ended', async () => {

@@ -9,6 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type ClusterOptions } from '../../src/index.js';
 import { withCluster } from '../support/clusters.js';
+import { ask, fetch, NO_UUID } from '../support/kafka-client.js';
 import { clientOf } from '../support/listeners.js';
 
 const test = suite("Kafka's settings");
@@ -126,6 +127,17 @@ test('connections end after connections.max.idle.ms', () =>
       assert.equal(await once(connect(Number(port), host).resume(), 'close'), [false]);
     },
   ));
+
+test('fetch.max.bytes limits a response, whatever the client asks for', () =>
+  withCluster('fetch', { nodes: 1, brokers: { count: 1, config: { 'fetch.max.bytes': 2_000 } } }, async (cluster) => {
+    for (const letter of 'abc') await cluster.topic('large').send(letter.repeat(1_500));
+    const partitions = [{ partition: 0, fetchOffset: 0, partitionMaxBytes: 1_000_000 }];
+    const topics = [{ topic: 'large', topicId: NO_UUID, partitions }];
+    const request = { maxWaitMs: 0, minBytes: 0, topics, forgottenTopicsData: [] };
+    const { responses } = await ask(cluster.bootstrapServers[0], fetch, request, 11);
+    const bytes = responses[0]?.partitions[0]?.records?.length ?? 0;
+    assert.ok(bytes > 1_500 && bytes <= 2_000, `${bytes} bytes`);
+  }));
 
 test('what cannot take effect is refused with its name, and without a secret', async () => {
   writeFileSync(join(folder, 'meta.properties'), 'version=1');

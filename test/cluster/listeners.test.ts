@@ -51,7 +51,7 @@ test('a client gets only the addresses of its listener, also from brokers that r
   });
 });
 
-test('on all interfaces, a client is told the address through which it came, and there is a warning', async () => {
+test('a broker on all interfaces advertises the address that the client has connected to, and warns', async () => {
   const warnings: string[] = [];
   const brokers = { count: 1, host: '0.0.0.0', onWarning: (line: string) => warnings.push(line) };
   await withCluster('wildcard', { nodes: 1, brokers }, async (cluster) => {
@@ -139,6 +139,30 @@ test('each listener has its own protocol, certificate and users', async () => {
     assert.match(await attempt(at('SASL_PLAINTEXT'), as('carol', 'three')), /authoriz/i);
     assert.match(await attempt(at('SASL_PLAINTEXT'), as('bob', 'two')), /authentication failed/i);
     assert.match(await attempt(at('SSL'), { ssl: { ca } }), /connection/i);
+  }).finally(() => certificates.remove());
+});
+
+test('a listener may request a certificate without requiring it, and may refuse a version of TLS', async () => {
+  const openssl = opensslProgram('listeners with TLS');
+  if (openssl === null) return;
+  const certificates = makeCertificates(openssl);
+  const { caFile, certFile, keyFile } = certificates;
+  const [ca = '', cert = '', key = ''] = [caFile, certFile, keyFile].map((path) => readFileSync(path, 'utf8'));
+  writeFileSync(`${keyFile}.pem`, key + cert);
+  const config = {
+    listeners: 'SSL://127.0.0.1:0',
+    'ssl.keystore.location': `${keyFile}.pem`,
+    'ssl.client.auth': 'requested',
+    'ssl.truststore.location': caFile,
+    'ssl.enabled.protocols': 'TLSv1.3',
+    'authorizer.class.name': 'org.apache.kafka.metadata.authorizer.StandardAuthorizer',
+    'super.users': 'User:CN=127.0.0.1',
+  };
+  await withCluster('requested', { nodes: 1, brokers: { config } }, async (cluster) => {
+    const [address = ''] = cluster.bootstrapServers;
+    assert.is(await attempt(address, { ssl: { ca, cert, key } }), 'allowed');
+    assert.match(await attempt(address, { ssl: { ca } }), /authoriz/i);
+    assert.match(await attempt(address, { ssl: { ca, cert, key, maxVersion: 'TLSv1.2' } }), /protocol version/);
   }).finally(() => certificates.remove());
 });
 

@@ -1,0 +1,14 @@
+/** How the options of a cluster are completed. */
+
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { resolveOptions } from '../../../src/cluster/options.js';
+
+const test = suite('options');
+
+test('broker.session.timeout.ms is the default of the option brokerSessionTimeoutMs', () => {
+  const brokers = { config: { 'broker.session.timeout.ms': 1_234 } };
+  assert.is(resolveOptions({ brokers }).brokerSessionTimeoutMs, 1_234);
+});
+
+test.run();
