@@ -35,8 +35,11 @@ export interface Route<Response = never> {
 
 /** A request to which the broker may respond only after later steps. */
 export interface Pending<Response> {
-  /** Records whether the broker has responded by now. Null: it has closed the connection. */
-  poll(): Promise<Response | 'waiting' | null>;
+  /**
+   * Records whether the broker has responded by now. Null: it has closed the connection.
+   * `mayWait` tells a request that waits from one that a slow Kafka has yet to respond to.
+   */
+  poll(mayWait?: () => Promise<boolean>): Promise<Response | 'waiting' | null>;
   /** Waits for the response, and records it. */
   finish(): Promise<Response | null>;
   close(): void;
@@ -59,6 +62,8 @@ export class Clients {
   /** The connections that carry no request now. */
   readonly #idle = new Map<string, Connection>();
   readonly #all = new Set<Connection>();
+  /** No broker stops, so no coordinator moves. */
+  readonly #coordinators = new Map<string, number>();
   #marks = 0;
 
   constructor(terms: ClientsTerms) {
@@ -96,16 +101,16 @@ export class Clients {
     const { transcript, patienceMs } = this.#terms;
     const take = async (timeoutMs: number): Promise<Message<Response> | 'waiting' | null> =>
       this.#record(`${api.name} ${version}`, request, route, await within(outcome, timeoutMs, 'waiting'));
+    // The broker has taken the request once it has responded to a later one.
+    const passBy = (): Promise<unknown> => this.look(apiVersions, 0, {}, { broker: route.broker ?? 1 });
     return {
-      poll: async () => {
+      poll: async (mayWait = () => passBy().then(() => true)) => {
         if (transcript.next !== undefined && transcript.next !== 'waiting') return take(RESPONSE_TIMEOUT_MS);
-        // The broker has handled the request once it has handled these.
-        await Promise.race([
-          outcome,
-          this.look(apiVersions, 0, {}, route.broker === undefined ? {} : { broker: route.broker }),
-        ]);
+        await Promise.race([outcome, passBy()]);
         if (transcript.next === 'waiting') await this.settle(route.broker);
-        return take(patienceMs);
+        else if ((await within(outcome, patienceMs, 'waiting')) === 'waiting' && !(await mayWait()))
+          return take(RESPONSE_TIMEOUT_MS);
+        return take(0);
       },
       finish: async () => {
         const response = await take(RESPONSE_TIMEOUT_MS);
@@ -176,7 +181,9 @@ export class Clients {
 
   async coordinatorOf(kind: 'group' | 'transaction', key: string): Promise<number> {
     const request = { key, keyType: kind === 'group' ? 0 : 1, coordinatorKeys: [] };
-    return Math.max(1, (await this.look(findCoordinator, 3, request)).nodeId);
+    const id = this.#coordinators.get(`${kind} ${key}`) ?? (await this.look(findCoordinator, 3, request)).nodeId;
+    if (id > 0) this.#coordinators.set(`${kind} ${key}`, id);
+    return Math.max(1, id);
   }
 
   close(): void {

@@ -74,7 +74,9 @@ async function join(clients: Clients, joining: Member, { members }: State): Prom
     normalise: ({ errorCode, generationId }) => ({ errorCode, generationId }),
   });
   joining.joined = async () => {
-    const response = await pending.poll();
+    const response = await pending.poll(
+      async () => (await describeGroup(clients))?.groupState === 'PreparingRebalance',
+    );
     if (response === 'waiting') return;
     joining.joined = null;
     if (response?.errorCode !== ErrorCode.NONE) return;

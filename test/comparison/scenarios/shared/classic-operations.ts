@@ -54,7 +54,7 @@ export async function join(
   // Kafka responds to this at once, however slow the machine is. It would wait for a member that did not join then.
   const asksForId = request.memberId === '' && request.groupInstanceId === null && used >= KNOWS_MEMBER_ID_REQUIRED;
   await follow(
-    member,
+    { clients, state, member },
     asksForId ? { ...pending, poll: () => pending.finish() } : pending,
     'PreparingRebalance',
     (response) => {
@@ -124,7 +124,7 @@ export async function sync(
   };
   const route = await routeOf(clients, state, { client: member.client, flaw, groupId: request.groupId });
   await follow(
-    member,
+    { clients, state, member },
     await clients.begin(apis.syncGroup, version, request, route),
     'CompletingRebalance',
     (response) => {

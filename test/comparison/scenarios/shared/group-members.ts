@@ -184,7 +184,7 @@ export async function takeCensus(clients: Clients, { groupId }: GroupState): Pro
 
 /** `groupState`: the state of the group in which the request waits. */
 export async function follow<Response>(
-  member: Member,
+  { clients, state, member }: { readonly clients: Clients; readonly state: GroupState; readonly member: Member },
   pending: Pending<Response>,
   groupState: string,
   take: (response: Response) => void,
@@ -193,7 +193,9 @@ export async function follow<Response>(
     const response = await pending.finish();
     if (response !== null) take(response);
   };
-  const response = await pending.poll();
+  // The group keeps its state until the leader's assignments are written.
+  const assigns = groupState === 'CompletingRebalance' && member.id === state.leader;
+  const response = await pending.poll(async () => !assigns && (await takeCensus(clients, state)).state === groupState);
   if (response === 'waiting') member.waitsFor = { state: groupState, finish };
   else if (response !== null) take(response);
 }
