@@ -300,6 +300,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     {
       groupId: null,
       offsets: shape<{ topic: string; partition: number }>({ topic: null, partition: null }, OFFSET_RECORD),
+      byGeneration: null,
     },
     GROUP_RECORD,
   ),

@@ -42,6 +42,13 @@ export const joinGroupHandler = defineHandler({
       refuse(fault ?? ErrorCode.COORDINATOR_NOT_AVAILABLE);
       return;
     }
+    if (request.protocolType === '' || request.protocols.length === 0) {
+      const data = { groupId: request.groupId, memberId: request.memberId };
+      broker.shell.callStore('propose', [{ type: 'reserve_member', data }], (result) => {
+        refuse('error' in result ? groupErrorOf(result.error, 'join') : ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+      });
+      return;
+    }
     const call = callOf(exchange, memberId);
     if (isFirst && request.groupInstanceId === null && header.version >= KNOWS_MEMBER_ID_REQUIRED) {
       broker.shell.callStore('propose', [{ type: 'reserve_member', data: call }], (result) => {
@@ -69,10 +76,9 @@ function noProtocol(version: number): string | null {
 
 /** Checks in Kafka's order. */
 function faultOf(exchange: Exchange<typeof joinGroup>): ErrorNumber | undefined {
-  const { groupId, protocolType, protocols } = exchange.request;
+  const { groupId } = exchange.request;
   if (groupId !== '' && refusesSession(exchange)) return ErrorCode.INVALID_SESSION_TIMEOUT;
-  const hasProtocol = protocolType !== '' && protocols.length > 0;
-  return refuseGroup(exchange, groupId) ?? (hasProtocol ? undefined : ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+  return refuseGroup(exchange, groupId);
 }
 
 function refusesSession(exchange: Exchange<typeof joinGroup>): boolean {

@@ -32,7 +32,7 @@ export const offsetDeleteHandler = defineHandler({
       const offsets = numbers
         .filter((each) => !refuseOffset(name, each))
         .map((partition) => ({ topic: name, partition }));
-      callGroups(broker, 'deleteOffsets', [{ groupId, offsets }], removed);
+      callGroups(broker, 'deleteOffsets', [{ groupId, offsets, byGeneration: broker.options.strict }], removed);
     };
     const finish = (errors: readonly ErrorNumber[]): void => {
       const topics = request.topics.map(({ name, partitions }, place) => {

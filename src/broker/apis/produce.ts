@@ -19,7 +19,7 @@ import { takeIn, type Refusal } from '../log/intake.js';
 import type { Appended } from '../replication/leadership.js';
 import { Operation } from '../security/access-rules.js';
 import { noteWrite } from './shared/advice.js';
-import { confirmBatch, needsConfirmation } from './shared/first-batches.js';
+import { confirmBatch, isHeldUp, needsConfirmation } from './shared/first-batches.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { currentLeaderOf, endpointsFor } from './shared/leader-hints.js';
 import { findLed, findTopic, findLedIn, isUnknownPartition, type Led, type NamedTopic } from './shared/topics.js';
@@ -305,6 +305,8 @@ function append(
   const refuses = (rule: string, describe: () => string): boolean => refusesLikeKafka(exchange, rule, describe);
   const batch = takeIn(given, state, { unixMs, isStrict: broker.options.strict, refuses });
   if ('errorCode' in batch) return batch;
+  if (transaction === null && isHeldUp(exchange, replica, batch))
+    return { errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER };
   if (!broker.logs.hasRoom(batch.length)) return { errorCode: ErrorCode.KAFKA_STORAGE_ERROR };
   const { endOffset } = log;
   const appended = broker.logs.attempt(replica, () => leadership.append(batch, { unixMs, transaction }));

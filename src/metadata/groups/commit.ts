@@ -170,10 +170,12 @@ export function readLeaderEpoch(input: InputReader): Pick<CommittedOffset, 'lead
 export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationAnswer {
   const groupId = readGroupId(input);
   const removed = input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map(readPlace);
+  const byGeneration = draft.rules >= 11 && input.flag('byGeneration');
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   if (record === undefined) return groupNotFound(groupId);
-  const subscribed = subscribedTopics(record.group, draft.rules);
+  const earlier = byGeneration && !isConsumerGroup(record.group) ? record.group.generationTopics : undefined;
+  const subscribed = earlier === undefined ? subscribedTopics(record.group, draft.rules) : new Set(earlier);
   const read = removed.find(({ topic }) => subscribed === null || subscribed.has(topic));
   if (read !== undefined) return rejected('GroupNotEmpty', `members of group ${groupId} read ${read.topic}`);
   const known = removed.filter((each) => findOffset(record.offsets, each) !== undefined);

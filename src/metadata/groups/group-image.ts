@@ -8,6 +8,7 @@ import { compareCodeUnits } from '../code-units.js';
 import { isBytes } from './bytes-as-text.js';
 import { GroupRecord, isConsumerGroup, type Group } from './group-record.js';
 import { NO_OFFSETS } from './offsets.js';
+import { subscribedTopics } from './server-assignment.js';
 
 export function findGroup(image: ReadableImage, groupId: string): GroupRecord | undefined {
   if (!isDraft(image)) return image.groups[groupBucket(groupId)]?.get(groupId);
@@ -33,7 +34,17 @@ export function putMembers(draft: ImageDraft, group: Group): void {
     draft.rules >= 11 && isAbandoned
       ? group.members.map((member) => (isBytes(member.assignment) ? { ...member, assignment: '' } : member))
       : group.members;
-  putGroup(draft, new GroupRecord(members === group.members ? group : Object.freeze({ ...group, members }), offsets));
+  const next = members === group.members ? group : Object.freeze({ ...group, members });
+  putGroup(draft, new GroupRecord(withGenerationTopics(next, before, draft.rules), offsets));
+}
+
+function withGenerationTopics(group: Group, before: Group | undefined, rules: number): Group {
+  const { generationTopics: known, ...rest } = group;
+  if (before?.generation !== group.generation || isConsumerGroup(group))
+    return known === undefined ? group : Object.freeze(rest);
+  const [first] = isConsumerGroup(before) ? [] : before.members;
+  const topics = known === undefined && first?.client !== undefined ? subscribedTopics(before, rules) : null;
+  return topics === null ? group : Object.freeze({ ...rest, generationTopics: Object.freeze([...topics]) });
 }
 
 export function removeGroup(draft: ImageDraft, record: GroupRecord): void {

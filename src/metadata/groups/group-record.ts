@@ -43,6 +43,8 @@ export interface Group {
   readonly subscribed?: readonly SubscribedTopic[];
   /** Only after members of that protocol have left, until the next heartbeat: the generation of the targets. */
   readonly assignmentEpoch?: number;
+  /** Only once Kafka clients have changed during a generation of the classic protocol: the topics that it began with. */
+  readonly generationTopics?: readonly string[];
   /** The ids with which Kafka clients are about to join (KIP-394). `until` is in Unix ms. */
   readonly reserved?: readonly { readonly memberId: string; readonly until: number }[];
 }

@@ -67,6 +67,7 @@ function formerLeaderOf({ rules }: ImageDraft, before: Group, after: Group): { f
 
 /** `reserve_member`. A group of the consumer protocol accepts every id, so it records none. */
 export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+  if (!input.has('protocols')) return openGroup(draft, input, timestamp);
   const request = { ...readJoin(input), isNew: true };
   if (input.problem !== undefined) return malformed(input.problem);
   const { groupId, memberId, sessionTimeoutMs } = request;
@@ -78,6 +79,17 @@ export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp
   const until = Math.min(timestamp + sessionTimeoutMs, Number.MAX_SAFE_INTEGER);
   const reserved = Object.freeze([...others, Object.freeze({ memberId, until })]);
   putGroup(draft, new GroupRecord(Object.freeze({ ...group, reserved }), record?.offsets ?? NO_OFFSETS));
+  return { value: null };
+}
+
+/** Kafka looks for the group before it refuses a join without protocols, and a new member creates it. */
+function openGroup(draft: ImageDraft, input: InputReader, timestamp: number): OperationAnswer {
+  const [groupId, memberId] = [readGroupId(input, { isJoined: true }), readMemberId(input)];
+  if (input.problem !== undefined) return malformed(input.problem);
+  const group = findGroup(draft, groupId)?.group;
+  if (group !== undefined && !(isConsumerGroup(group) && group.state === 'Empty')) return { value: null };
+  if (memberId !== '') return unknownMember(groupId, memberId);
+  putMembers(draft, emptyGroup(groupId, timestamp));
   return { value: null };
 }
 

@@ -46,9 +46,10 @@ export interface JoinGroup extends Pick<
 }
 /**
  * Checks a join, and lets the member join with this id within its session (KIP-394). Creates the group if necessary.
- * Answer: null. InvalidArgument, Overloaded.
+ * Answer: null. InvalidArgument, Overloaded. Without protocols it only creates the group: UnknownMember if there is no
+ * classic one, and `memberId` is not ''.
  */
-export type ReserveMember = JoinGroup;
+export type ReserveMember = JoinGroup | Pick<JoinGroup, 'groupId' | 'memberId'>;
 /**
  * Answer: null. `await_sync` returns the assignment. The leader sends the assignments of all members, and those that it
  * omits get ''. Without `assignments` the server assigns (`server-assignment.ts`). UnknownMember, IllegalGeneration,
@@ -99,6 +100,8 @@ export interface CommitOffsets {
 export interface DeleteOffsets {
   groupId: string;
   offsets: readonly Pick<CommittedOffset, 'topic' | 'partition'>[];
+  /** As in Kafka, the subscriptions with which the generation began count, not the present ones. */
+  byGeneration?: boolean;
 }
 /** Also deletes the offsets. Answer: null. GroupNotFound, GroupNotEmpty. */
 export interface DeleteGroup {

@@ -143,6 +143,7 @@ function readGroup(input: InputReader): Group {
     members: MemberList.of(input.readers('members', MAX_GROUP_MEMBERS).map(readMember)),
     ...(input.has('subscribed') ? { subscribed: readSubscribed(input) } : {}),
     ...(input.has('assignmentEpoch') ? { assignmentEpoch: input.integer('assignmentEpoch', 0, MAX_GENERATION) } : {}),
+    ...(input.has('generationTopics') ? { generationTopics: readTopics(input) } : {}),
     ...(input.has('reserved') ? { reserved: readReserved(input) } : {}),
   };
   assert(input.problem === undefined, `a group of the snapshot is none: ${input.problem ?? ''}`);
@@ -163,6 +164,12 @@ function readMember(input: InputReader): GroupMember {
     ready: ready === true,
     ...(input.has('consumer') ? { consumer: readConsumer(input.nested('consumer')) } : {}),
   };
+}
+
+function readTopics(input: InputReader): readonly string[] {
+  const names = input.list('generationTopics', Number.MAX_SAFE_INTEGER);
+  for (const name of names) if (typeof name !== 'string') input.report('generationTopics', 'a list of texts', name);
+  return Object.freeze(names.map(String));
 }
 
 function readReserved(input: InputReader): NonNullable<Group['reserved']> {

@@ -1,32 +1,36 @@
 /** Departures of classic groups, and of the offsets of all groups. */
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import type { Departure } from '../departure.js';
+import type { Departure, Difference } from '../departure.js';
 import type { Json } from '../normaliser.js';
+import { FORGETS_GROUP } from '../scenarios/shared/classic-operations.js';
 
-/** Kafka writes a record of the group when one of these succeeds. */
-const WRITES_GROUP = /^(SyncGroup|ConsumerGroupHeartbeat|OffsetCommit) /;
+function hasError(response: Json, errorCode: number): boolean {
+  return new RegExp(`"errorCode":${errorCode}\\b`).test(JSON.stringify(response));
+}
 
 function hasSucceeded(response: Json): boolean {
-  return JSON.stringify(response).includes('"errorCode":0');
+  return hasError(response, ErrorCode.NONE);
+}
+
+function writesGroup({ label, request, response }: Difference['earlier'][number]): boolean {
+  const isWrite = /^(SyncGroup|ConsumerGroupHeartbeat|(Txn)?OffsetCommit) /.test(label);
+  return isWrite && JSON.stringify(request).includes('"groupId":"@g"') && hasSucceeded(response);
 }
 
 export const departures: readonly Departure[] = [
   {
-    request: 'a look at a group that only a refused OffsetCommit has created',
+    request: 'a look at a group that only a refused commit has created',
     kafka: 'finds it after the next write to its coordinator',
     here: 'finds it at once',
     reason: 'that write may be one of any other group, so no client can rely on either',
-    matches: ({ api, path, responses: [kafka], earlier }) =>
-      (JSON.stringify(kafka).includes('"groupState":"Dead"') ||
-        JSON.stringify(kafka).includes(`"errorCode":${ErrorCode.GROUP_ID_NOT_FOUND}`) ||
-        (api === 'ListGroups' && path === 'groups')) &&
-      /Describe|^ListGroups$/.test(api) &&
-      earlier.some(
+    matches: ({ api, path, responses: [kafka], earlier }) => {
+      const isMissing = api === 'ListGroups' ? path === 'groups' : JSON.stringify(kafka).includes('"Dead"');
+      const refused = earlier.findLastIndex(
         ({ label, response }) =>
-          label.startsWith('OffsetCommit') &&
-          JSON.stringify(response).includes(`"errorCode":${ErrorCode.OFFSET_METADATA_TOO_LARGE}`),
-      ) &&
-      !earlier.some(({ label, response }) => WRITES_GROUP.test(label) && hasSucceeded(response)),
+          label.includes('OffsetCommit') && hasError(response, ErrorCode.OFFSET_METADATA_TOO_LARGE),
+      );
+      return isMissing && refused !== -1 && !earlier.slice(refused).some(writesGroup);
+    },
   },
   {
     request: 'JoinGroup that names a protocol twice',
@@ -46,16 +50,11 @@ export const departures: readonly Departure[] = [
       !JSON.stringify(responses).includes('"errorCode":0'),
   },
   {
-    request: 'JoinGroup without protocols for a new group',
-    kafka: 'refuses it, but creates the group',
-    here: 'creates nothing',
-    reason: 'an operation that is refused changes no metadata, and clients always name a protocol',
-    matches: ({ api, earlier }) => {
-      const joins = earlier.filter(({ label }) => /^(JoinGroup|ConsumerGroupHeartbeat|OffsetCommit) /.test(label));
-      const hasNone = ({ request }: (typeof joins)[number]): boolean =>
-        /"protocols":\[\]|"protocolType":""/.test(JSON.stringify(request));
-      return api !== 'JoinGroup' && joins.some(hasNone) && !joins.some(({ response }) => hasSucceeded(response));
-    },
+    request: 'JoinGroup with a member id for an empty group of the consumer protocol',
+    kafka: 'refuses it, and forgets the group until its coordinator restarts',
+    here: 'only refuses it',
+    reason: 'the committed offsets would seem lost, from the next write of any other group on',
+    matches: ({ earlier }) => earlier.some(({ label }) => label === FORGETS_GROUP),
     endsRun: true,
   },
   {
@@ -83,12 +82,6 @@ export const departures: readonly Departure[] = [
     kafka: 'its first client id and host',
     here: 'its present ones',
     reason: '`waitForConsumers` finds a consumer by its client id',
-  },
-  {
-    request: 'OffsetDelete while members join',
-    kafka: 'refuses the topics of the last generation',
-    here: 'refuses those of the present members',
-    reason: 'only they would commit the offsets again',
   },
   {
     request: 'a request about a group with two faults',

@@ -7,6 +7,8 @@ import type { Json } from '../normaliser.js';
 const withoutEpoch = (text: Json | undefined): unknown =>
   typeof text === 'string' ? text.replace(/^(\0\x08\0\0\0[\0\x01]\x0c)?\0\0[^]{4}\0?$/, '$1') : text;
 
+const hasSucceeded = (response: Json): boolean => JSON.stringify(response).includes('"errorCode":0');
+
 export const departures: readonly Departure[] = [
   {
     request: 'Fetch of the marker that ends a transaction',
@@ -43,6 +45,29 @@ export const departures: readonly Departure[] = [
       );
       return JSON.stringify(needed) === JSON.stringify(here);
     },
+  },
+  {
+    request: 'EndTxn before version 5, if a partition has a batch of a later epoch outside transactions',
+    kafka: 'cannot write the marker, and the transaction never ends',
+    here: 'ends it',
+    reason: 'the transactional id could never be used again',
+    matches: ({ earlier }) =>
+      earlier.some(({ label, request, response }, place) => {
+        if (!/^EndTxn [0-4]$/.test(label) || !hasSucceeded(response)) return false;
+        const { producerId, producerEpoch } = request as { producerId: string; producerEpoch: number };
+        const fields = [
+          `"producerId":"${producerId}"`,
+          `"producerEpoch":${producerEpoch + 1},`,
+          '"isTransactional":false',
+        ];
+        return earlier
+          .slice(0, place)
+          .some(
+            (each) =>
+              hasSucceeded(each.response) && fields.every((field) => JSON.stringify(each.request).includes(field)),
+          );
+      }),
+    endsRun: true,
   },
   {
     request: 'ApiVersions',

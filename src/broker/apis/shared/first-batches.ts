@@ -4,7 +4,7 @@
  */
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { RequestHeader } from '../../../kafka/protocol/frames.js';
-import type { BatchHeader } from '../../../kafka/protocol/record-batch.js';
+import { readHeader, type BatchHeader } from '../../../kafka/protocol/record-batch.js';
 import { idOf } from '../../../metadata/transactions/pending-offsets.js';
 import type { DescribedTransaction } from '../../../metadata/transactions/queries.js';
 import { isSameProducer, type TransactionPartition } from '../../../metadata/transactions/transaction.js';
@@ -60,31 +60,53 @@ interface FirstBatch {
 
 export function confirmBatch(exchange: RequestContext, first: FirstBatch, done: (result: Confirmed) => void): void {
   const { transactionalId, replica, batch } = first;
-  const { producerId, producerEpoch, baseSequence } = batch;
+  const { producerId, producerEpoch } = batch;
   const { log, state } = replica;
   if (log.producers.judge(batch).kind === 'staleEpoch') {
     done(ErrorCode.INVALID_PRODUCER_EPOCH);
     return;
   }
-  const { lowestSequence, followsProtocol2 } = noteAttempt(exchange, log, batch);
-  const skips =
-    baseSequence > (followsProtocol2 && log.producers.epochOf(producerId) === undefined ? 0 : lowestSequence);
-  const isEarly = skips && log.producers.judge(batch).kind === 'new';
-  const describe = (): string =>
-    `began a transaction in ${state.topic} without its first batch; Apache Kafka responds with OUT_OF_ORDER_SEQUENCE_NUMBER`;
+  const isEarly = skipsBatch(log, batch, noteAttempt(exchange, log, batch));
   const place = { topic: state.topic, partition: state.partition };
   confirmPartition(exchange, { transactionalId, producerId, producerEpoch }, place, (confirmed) => {
-    const isRefused =
-      typeof confirmed !== 'number' && isEarly && refusesLikeKafka(exchange, 'first-sequence', describe);
+    const isRefused = typeof confirmed !== 'number' && isEarly && refusesEarly(exchange, replica);
     done(isRefused ? ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER : confirmed);
   });
+}
+
+/** A first batch that was refused also holds up the later batches of its producer that need no confirmation. */
+export function isHeldUp(exchange: RequestContext, replica: Replica, bytes: Uint8Array): boolean {
+  const { log } = replica;
+  const byProducer = attempts.get(log);
+  const batch = byProducer?.size ? readHeader(bytes) : null;
+  const known = batch && byProducer?.get(batch.producerId);
+  if (!batch || !known || log.producers.judge(batch).kind !== 'new') return false;
+  const isCurrent = known.progress === progressOf(log, batch);
+  if (isCurrent && skipsBatch(log, batch, known) && refusesEarly(exchange, replica)) return true;
+  if (batch.isTransactional) byProducer?.delete(batch.producerId);
+  return false;
+}
+
+function skipsBatch({ producers }: PartitionLog, batch: BatchHeader, tried: Attempts): boolean {
+  const mustBeFirst = tried.followsProtocol2 && producers.epochOf(batch.producerId) === undefined;
+  return batch.baseSequence > (mustBeFirst ? 0 : tried.lowestSequence) && producers.judge(batch).kind === 'new';
+}
+
+function refusesEarly(exchange: RequestContext, { state }: Replica): boolean {
+  return refusesLikeKafka(exchange, 'first-sequence', () => {
+    return `wrote to ${state.topic} without the first batch of its transaction; Apache Kafka responds with OUT_OF_ORDER_SEQUENCE_NUMBER`;
+  });
+}
+
+function progressOf({ transactions }: PartitionLog, { producerId }: BatchHeader): string {
+  return `${transactions.lastNumberOf(producerId)} ${transactions.startOf(producerId) ?? -1}`;
 }
 
 function noteAttempt({ header }: RequestContext, log: PartitionLog, batch: BatchHeader): Attempts {
   const { producerId, producerEpoch, baseSequence } = batch;
   const byProducer = attempts.get(log) ?? new Map<number, Attempts>();
   if (byProducer.size >= MAX_ATTEMPTING_PRODUCERS) byProducer.clear();
-  const progress = `${log.transactions.lastNumberOf(producerId)} ${log.transactions.startOf(producerId) ?? -1}`;
+  const progress = progressOf(log, batch);
   const own = { producerEpoch, lowestSequence: baseSequence, progress };
   const known = byProducer.get(producerId);
   let next = known?.progress === progress ? known : { ...own, followsProtocol2: header.version >= LEADER_ADDS };

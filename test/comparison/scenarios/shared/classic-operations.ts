@@ -42,6 +42,7 @@ export async function join(
   const protocols = names.map((name) => ({ name, metadata }));
   const request = { ...identity, ...times, protocolType: 'consumer', protocols, ...changes };
   const route = await routeOf(clients, state, { client: member.client, flaw, groupId: request.groupId });
+  const isEmpty = request.memberId !== '' && (await isEmptyConsumerGroup(clients, request.groupId));
   const normalise = (response: ResponseOf<typeof apis.joinGroup>): unknown => {
     const { errorCode, memberId = '' } = response;
     const isGiven = errorCode === ErrorCode.NONE || errorCode === ErrorCode.MEMBER_ID_REQUIRED;
@@ -64,10 +65,20 @@ export async function join(
         state.leader = response.leader;
         Object.assign(member, { id: response.memberId, epoch: response.generationId, joined: response });
       } else if (flaw === null) learn(member, response.errorCode);
+      if (isEmpty && response.errorCode === ErrorCode.UNKNOWN_MEMBER_ID) clients.observe(FORGETS_GROUP, null);
     },
   );
   if (seen.needsId) await join(clients, state, member, { version, names, changes });
   else await collect(clients, state);
+}
+
+/** Marks the place after which a departure applies. */
+export const FORGETS_GROUP = 'an unknown member of an empty group';
+
+async function isEmptyConsumerGroup(clients: Clients, groupId: string): Promise<boolean> {
+  const request = { groupIds: [groupId], includeAuthorizedOperations: false };
+  const route = { broker: await clients.coordinatorOf('group', groupId) };
+  return (await clients.look(apis.consumerGroupDescribe, 1, request, route)).groups[0]?.groupState === 'Empty';
 }
 
 interface JoinTerms {

@@ -5,15 +5,7 @@ import type { ResponseOf } from '../../../../src/kafka/protocol/api.js';
 import * as apis from '../../../../src/kafka/protocol/schemas/groups.js';
 import { BROKER_IDS, type Clients } from '../../clients.js';
 import { mostly, operation, versionOf, type Operation } from '../../scenario.js';
-import {
-  flawGiven,
-  identityOf,
-  routeOf,
-  takeCensus,
-  type Flaw,
-  type GroupState,
-  type Identity,
-} from './group-members.js';
+import { flawGiven, identityOf, routeOf, type Flaw, type GroupState, type Identity } from './group-members.js';
 import { UNKNOWN_ID } from './topics.js';
 
 const topicName = mostly(fc.constantFrom('@a', '@a', '@b'), '@unknown', '');
@@ -133,8 +125,6 @@ export function administration(
       2,
       fc.record({ flaw: mostly(groupFlaw, 'noGroup' as const), topics: numbers }),
       async (clients, given, state: GroupState) => {
-        // This is a departure.
-        if ((await takeCensus(clients, state)).state === 'PreparingRebalance') return;
         const groupId = given.flaw === 'noGroup' ? '' : groupOf(state, given.flaw);
         const topics = given.topics.map(({ name, partitions }) => ({
           name,
