@@ -92,7 +92,8 @@ export class GroupCalls implements GroupApi {
       { memberId, ...rest }: Pick<JoinedGroup, 'memberId' | 'formerLeader'>,
     ): Sequel => {
       replaced = rest;
-      return { query: { type: 'await_join', groupId, memberId }, failed: (error) => unfinished(error, memberId) };
+      const failed = (error: ClusterError): ClusterError => unfinished(error, memberId, rest);
+      return { query: { type: 'await_join', groupId, memberId }, failed };
     };
     const joined: Promise<JoinedGroup> = this.#calls.writeThenRead('join_group', () => request, sequel, o);
     return joined.then((group) => ({ ...group, ...replaced }));
@@ -153,12 +154,12 @@ export class GroupCalls implements GroupApi {
  * The member was added to the group, but the call ended too early. Joining again with this member id continues from
  * there.
  */
-function unfinished({ code, message, details }: ClusterError, memberId: string): ClusterError {
+function unfinished({ code, message, details }: ClusterError, memberId: string, more = {}): ClusterError {
   const isLate = (code === 'Timeout' || code === 'NoLeader') && details['permanent'] !== true;
   return isLate
     ? new ClusterError('RebalanceInProgress', 'the rebalance was not complete at the deadline', {
         memberId,
         cause: code,
       })
-    : new ClusterError(code, message, { ...details, memberId });
+    : new ClusterError(code, message, { ...details, ...more, memberId });
 }

@@ -121,6 +121,11 @@ function responseOf(joined: JoinedGroup, version: number): Omit<ResponseOf<typeo
   return { ...common, leader, members, skipAssignment: formerLeader !== undefined };
 }
 
+/** The member has brought its group back to the classic protocol, which now rebalances. Its SyncGroup will tell it so. */
+function withoutGeneration({ memberId, protocols }: JoinGroup): JoinedGroup {
+  return { memberId, generation: 0, protocol: protocols[0]?.name ?? '', leader: '', members: [] };
+}
+
 function join(exchange: Exchange<typeof joinGroup>, call: JoinGroup, done: Callback<JoinedGroup>): void {
   const { broker, request } = exchange;
   const deadline = broker.shell.now() + call.rebalanceTimeoutMs + call.sessionTimeoutMs;
@@ -132,7 +137,8 @@ function join(exchange: Exchange<typeof joinGroup>, call: JoinGroup, done: Callb
       // Another member has joined in the meantime. This one joins again for its client, which is still waiting for the
       // result. Under the consumer protocol, the client itself must say what it still reads.
       const isOvertaken = errorCode === ErrorCode.REBALANCE_IN_PROGRESS && error?.details?.['type'] !== 'consumer';
-      if (isOvertaken && broker.shell.now() < deadline) attempt(false);
+      if (isOvertaken && error?.details?.['formerLeader'] === '') done(ErrorCode.NONE, withoutGeneration(call));
+      else if (isOvertaken && broker.shell.now() < deadline) attempt(false);
       else done(errorCode, joined);
     });
   };

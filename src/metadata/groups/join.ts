@@ -52,16 +52,17 @@ export function joinGroup(draft: ImageDraft, input: InputReader, context: Operat
   const memberId = request.memberId === '' ? newMemberId(group, protocolType, context) : request.memberId;
   if (before?.memberId === memberId && !bringsNews(draft, group, before, request)) return { value: { memberId } };
   const member = joinedMember(memberId, request, before);
-  const joining = { before, member, protocolType };
+  const joining = { before, member, protocolType, instanceId: request.instanceId };
   const joined = withMember(draft, withoutReserved(group, [memberId]), joining, context.timestamp);
   if ('error' in joined) return joined;
   if (joined.value !== group) putMembers(draft, joined.value);
   return { value: { memberId, ...formerLeaderOf(draft, group, joined.value) } };
 }
 
-/** A static member has replaced the leader, and the assignments stay. */
+/** A static member has replaced the leader, and the assignments stay. Or it has replaced the last consumer of KIP-848. */
 function formerLeaderOf({ rules }: ImageDraft, before: Group, after: Group): { formerLeader?: string } {
-  const isReplaced = rules >= 11 && after.state === 'Stable' && after.leader !== before.leader;
+  const isReplaced =
+    rules >= 11 && (after.state === 'Stable' || isConsumerGroup(before)) && after.leader !== before.leader;
   return isReplaced ? { formerLeader: before.leader } : {};
 }
 
