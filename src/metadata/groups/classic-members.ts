@@ -3,7 +3,6 @@
  * member leads and no answer waits for others: the server assigns, and each member joins again for its next step
  * towards its partitions.
  */
-import { must } from '../../assert.js';
 import type { OperationAnswer } from '../answer.js';
 import { rejected } from '../answer.js';
 import type { Refusal } from '../assignment.js';
@@ -12,12 +11,12 @@ import { topicIdOf } from '../topic-id.js';
 import { isConsumer, NEW_CONSUMER, withReconciled, withSubscription, type Consumer } from './consumer-groups.js';
 import type { Subscription } from './consumer-data.js';
 import { illegalGeneration, rebalanceInProgress } from './group-input.js';
-import { usesClassicProtocol, type GroupMember, type GroupProtocol } from './group-member.js';
+import { usesClassicProtocol, type ConsumerMember, type GroupMember, type GroupProtocol } from './group-member.js';
 import type { Group } from './group-record.js';
 import { assignmentFor, CONSUMER_TYPE, consumerOf, subscriptionOf, toClassicGroup, withIds } from './migration.js';
 import { isEmptySet, lookUpIn, selectFrom } from './partition-sets.js';
 import type { JoinedGroup } from './queries.js';
-import { sameProtocols, withJoined } from './rebalance.js';
+import { sameProtocols, withoutMembers } from './rebalance.js';
 import { freeFor, hasArrived } from './reconciliation.js';
 
 export interface Joining {
@@ -25,15 +24,18 @@ export interface Joining {
   readonly before: GroupMember | undefined;
   readonly member: Omit<GroupMember, 'ready'>;
   readonly protocolType: string;
+  /** As the request names it. */
+  readonly instanceId?: string | undefined;
 }
 
 /** A member joins, or joins again to tell what it has stopped reading. */
 export function withClassicMember(
   image: ReadableImage,
   group: Group,
-  { before, member, protocolType }: Joining,
+  joining: Joining,
   timestamp: number,
 ): OperationAnswer<Group> {
+  const { before, member, protocolType } = joining;
   const others = [...group.members].filter((each) => each !== before);
   const subscription = subscriptionOf(member.protocols, image.rules);
   if (subscription === null || !supportsClassicProtocols({ members: others }, protocolType, member.protocols)) {
@@ -41,18 +43,23 @@ export function withClassicMember(
   }
   const known = before !== undefined && isConsumer(before) ? before : undefined;
   const joined = joinedMember(known, member, subscription, image.rules);
-  const subscribed = withSubscription(image, group, { before: known, member: joined }, timestamp);
-  const hearing = { memberId: member.memberId, owned: withIds(image, subscription.owned), rules: image.rules };
-  const reconciled = withReconciled(subscribed, hearing, timestamp).group;
-  if (image.rules < 11 || known === undefined || !others.every(usesClassicProtocol)) return { value: reconciled };
-  // It has replaced the last member of the consumer protocol.
-  const isCurrent = reconciled.state === 'Stable' && reconciled.generation === group.generation;
-  const classic = toClassicGroup(reconciled, reconciled.members, image.rules);
-  return {
-    value: isCurrent
-      ? classic
-      : withJoined(classic, must(classic.members.find(member.memberId), 'it has joined'), timestamp),
-  };
+  const change = { before: known, member: joined };
+  const subscribed = withSubscription(image, group, change, timestamp);
+  const hearing = { owned: withIds(image, subscription.owned), rules: image.rules };
+  const reconciled = withReconciled(subscribed, change, hearing, timestamp).group;
+  if (image.rules < 11 || !replacesConsumer(joining) || !others.every(usesClassicProtocol))
+    return { value: reconciled };
+  // It has replaced the last member of the consumer protocol. If the targets are out of date, it too must join again.
+  const isCurrent =
+    reconciled.state === 'Stable' && subscribed.generation === (group.assignmentEpoch ?? group.generation);
+  if (isCurrent) return { value: toClassicGroup(reconciled, reconciled.members, image.rules) };
+  const classic = toClassicGroup(group, group.members.with(joined, known?.memberId), image.rules);
+  return { value: withoutMembers(classic, [], timestamp) };
+}
+
+function replacesConsumer({ before, member, instanceId }: Joining): boolean {
+  if (before === undefined || usesClassicProtocol(before)) return false;
+  return instanceId !== undefined || before.memberId !== member.memberId;
 }
 
 /** The members that use the classic protocol need one of its protocols in common. */
@@ -74,15 +81,19 @@ function joinedMember(
   subscription: Subscription,
   rules: number,
 ): Consumer {
-  const { memberEpoch, previousMemberEpoch, assigned, revoking, target, received, assignor } =
-    known?.consumer ?? NEW_CONSUMER;
+  const { memberEpoch, previousMemberEpoch, assigned, revoking, target, received } = known?.consumer ?? NEW_CONSUMER;
   const isSame = known?.memberId === member.memberId && memberEpoch >= 0;
   if (isSame && isSameJoin(known, member)) return known;
   const epochs = isSame ? { memberEpoch, previousMemberEpoch } : { memberEpoch: 0, previousMemberEpoch: 0 };
   const partitions = { assigned, revoking, target, ...(received === undefined ? {} : { received }) };
-  // As in Kafka, it keeps the assignor that the member before it has asked for.
-  const kept = rules < 11 || assignor === undefined ? {} : { assignor };
-  return { ...member, ready: false, consumer: { ...consumerOf(subscription), ...epochs, ...partitions, ...kept } };
+  const kept = rules < 11 ? {} : choicesOf(known?.consumer ?? NEW_CONSUMER);
+  const consumer = { ...kept, ...consumerOf(subscription, rules), ...epochs, ...partitions };
+  return { ...member, ready: false, consumer };
+}
+
+/** As in Kafka, they remain until another is named. */
+function choicesOf({ assignor, rackId }: ConsumerMember): Pick<ConsumerMember, 'assignor' | 'rackId'> {
+  return { ...(assignor === undefined ? {} : { assignor }), ...(rackId === undefined ? {} : { rackId }) };
 }
 
 function isSameJoin(known: GroupMember, { protocols, ...member }: Joining['member']): boolean {

@@ -131,7 +131,6 @@ function isNews({ rules }: ReadableImage, { members, protocol }: Group, { before
 }
 
 export interface Reconciling {
-  readonly memberId: string;
   /** What the member says that it reads. */
   readonly owned: Assignment | null;
   readonly rules: number;
@@ -140,17 +139,18 @@ export interface Reconciling {
 /** Leads the member as far towards its target as the others allow. */
 export function withReconciled(
   group: Group,
-  { memberId, owned, rules }: Reconciling,
+  { before, member: { memberId } }: ChangedConsumer,
+  { owned, rules }: Reconciling,
   timestamp: number,
 ): { readonly group: Group; readonly member: Consumer } {
   const { generation, members, subscribed = [] } = group;
   const member = members.find(memberId) as Consumer;
-  const topicIds = (): string[] => topicIdsFor(member.consumer, subscribed);
+  const isSame = hasSameSubscription(before?.consumer ?? NEW_CONSUMER, member.consumer);
   const consumer = reconciled(member.consumer, {
     generation,
     owned,
     rules,
-    topicIds,
+    newTopicIds: isSame ? null : topicIdsFor(member.consumer, subscribed),
     isFree: freeFor(members, memberId),
   });
   if (consumer === member.consumer) return { group, member };

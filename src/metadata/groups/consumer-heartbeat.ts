@@ -112,13 +112,9 @@ interface Hearing {
 
 function stayed(hearing: Hearing): Heard {
   const { image, beat, before, timestamp } = hearing;
-  const subscribed = withSubscription(
-    image,
-    hearing.group,
-    { before, member: changed(beat, before, image.rules) },
-    timestamp,
-  );
-  const { group, member } = withReconciled(subscribed, { ...beat, rules: image.rules }, timestamp);
+  const change = { before, member: changed(beat, before, image.rules) };
+  const subscribed = withSubscription(image, hearing.group, change, timestamp);
+  const { group, member } = withReconciled(subscribed, change, { owned: beat.owned, rules: image.rules }, timestamp);
   const { memberId, consumer } = member;
   const isFull = beat.rebalanceTimeoutMs !== undefined && beat.owned !== null && subscribes(beat);
   const isNews = !areSameSets(consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);

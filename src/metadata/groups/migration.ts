@@ -21,7 +21,7 @@ export const CONSUMER_TYPE = 'consumer';
 /**
  * Every member keeps its partitions and its generation. Null: its members are no consumers, or have data that cannot be read.
  */
-export function toConsumerGroup(image: ReadableImage, group: Group): Group | null {
+export function toConsumerGroup(image: ReadableImage, { reserved: _, ...group }: Group): Group | null {
   if (group.protocolType !== CONSUMER_TYPE) return null;
   const { generation } = group;
   const isTaken = new Set<string>();
@@ -38,7 +38,7 @@ export function toConsumerGroup(image: ReadableImage, group: Group): Group | nul
     const epochs = { memberEpoch: generation, previousMemberEpoch: generation };
     const partitions = { assigned, revoking: NO_PARTITIONS, target: assigned };
     const received = image.rules < 11 ? {} : { received: [{ memberEpoch: generation, partitions: assigned }] };
-    const consumer = { ...consumerOf(subscription), ...epochs, ...partitions, ...received };
+    const consumer = { ...consumerOf(subscription, image.rules), ...epochs, ...partitions, ...received };
     members.push({ ...member, assignment: '', ready: true, consumer });
   }
   const list = MemberList.of(members);
@@ -71,9 +71,13 @@ export function subscriptionOf([first]: readonly GroupProtocol[], rules: number)
 }
 
 /** The part of a member's state that its subscription determines. */
-export function consumerOf({ topics, rackId }: Subscription): Pick<ConsumerMember, 'clientId' | 'rackId' | 'topics'> {
+export function consumerOf(
+  { topics, rackId }: Subscription,
+  rules: number,
+): Pick<ConsumerMember, 'clientId' | 'rackId' | 'topics'> {
   const names = [...new Set(topics)].sort();
-  return { clientId: '', topics: names, ...(rackId === undefined ? {} : { rackId }) };
+  const hasRack = rackId !== undefined && (rackId !== '' || rules < 11);
+  return { clientId: '', topics: names, ...(hasRack ? { rackId } : {}) };
 }
 
 /** Groups partitions by the ids of their topics, without those that do not exist. */

@@ -22,8 +22,8 @@ interface Circumstances {
   readonly owned: Assignment | null;
   /** Whether no other member has the partition. */
   readonly isFree: Holds;
-  /** The topics that the member subscribes to. */
-  readonly topicIds: () => readonly string[];
+  /** The topics that the member subscribes to from now on. Null: its subscription has not changed. */
+  readonly newTopicIds: readonly string[] | null;
   readonly rules: number;
 }
 
@@ -48,7 +48,7 @@ function nextStep(member: ConsumerMember, circumstances: Circumstances): Step | 
   const { memberEpoch, assigned, revoking, target } = member;
   const stillReads = (partitions: Assignment): boolean =>
     !isEmptySet(partitions) && (owned === null || haveCommon(owned, partitions));
-  if (stillReads(revoking)) return rules < 11 ? null : withoutUnsubscribed(member, new Set(circumstances.topicIds()));
+  if (stillReads(revoking)) return withoutUnsubscribed(member, circumstances);
   const isWanted = lookUpIn(target);
   const lost = selectFrom(assigned, (topic, partition) => !isWanted(topic, partition));
   if (stillReads(lost)) {
@@ -61,7 +61,12 @@ function nextStep(member: ConsumerMember, circumstances: Circumstances): Step | 
 }
 
 /** A member loses the topics that it no longer subscribes to even while it gives up other partitions. */
-function withoutUnsubscribed({ memberEpoch, assigned, revoking }: Step, topicIds: ReadonlySet<string>): Step | null {
+function withoutUnsubscribed(
+  { memberEpoch, assigned, revoking }: Step,
+  { newTopicIds, rules }: Circumstances,
+): Step | null {
+  if (rules < 11 || newTopicIds === null) return null;
+  const topicIds = new Set(newTopicIds);
   const lost = Object.entries(assigned).filter(([topic]) => !topicIds.has(topic));
   if (lost.length === 0) return null;
   const more = lost.map(
