@@ -1,23 +1,18 @@
-/** Departures of consumer groups and their offsets. */
+/** Departures of groups of the consumer protocol (KIP-848), and of those with members of both protocols. */
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import type { Departure, Difference } from '../departure.js';
-import type { Json } from '../normaliser.js';
+import { SITUATION, type Situation } from '../scenarios/shared/group-situations.js';
+import { errorsIn } from '../sequence.js';
 
-interface Heartbeat {
-  readonly memberId: string;
-  readonly memberEpoch: number;
-  readonly instanceId: string | null;
-  readonly subscribedTopicNames?: readonly string[] | null;
+/** The errors of each request that was sent in this situation, up to the one that differs. */
+function outcomesOf(situation: Situation, { earlier, responses: [kafka] }: Difference): (number | string)[][] {
+  return earlier.flatMap(({ label, response }, place) =>
+    label === SITUATION && response === situation ? [errorsIn(earlier[place + 1]?.response ?? kafka)] : [],
+  );
 }
 
-function heartbeatsIn(earlier: Difference['earlier']): Heartbeat[] {
-  return earlier
-    .filter(({ label, response }) => label.startsWith('ConsumerGroupHeartbeat') && hasSucceeded(response))
-    .map(({ request }) => request as unknown as Heartbeat);
-}
-
-function hasSucceeded(response: Json): boolean {
-  return JSON.stringify(response).includes('"errorCode":0');
+function follows(situation: Situation): (difference: Difference) => boolean {
+  return (difference) => outcomesOf(situation, difference).some((errors) => errors.length === 0);
 }
 
 export const departures: readonly Departure[] = [
@@ -39,19 +34,11 @@ export const departures: readonly Departure[] = [
   },
   { request: 'the heartbeat interval of KIP-848', kafka: '5 seconds', here: '500 ms', reason: 'tests need not wait' },
   {
-    request: 'a KIP-848 member without topics joins just after another has left',
+    request: 'a member without topics joins a KIP-848 group just after another has left',
     kafka: 'may assign as if all members had the topics of one of them',
     here: 'assigns each its own topics',
     reason: 'nobody would read some partitions',
-    matches: ({ api, path, request, earlier }) => {
-      if (!api.startsWith('ConsumerGroup') || !/ssignment|memberEpoch/.test(path)) return false;
-      const beats = [...heartbeatsIn(earlier), request as unknown as Heartbeat];
-      const left = beats.findIndex(({ memberEpoch }) => memberEpoch === -1);
-      return (
-        left !== -1 &&
-        beats.slice(left).some((each) => each.memberEpoch === 0 && each.subscribedTopicNames?.length === 0)
-      );
-    },
+    matches: follows('no topics'),
     endsRun: true,
   },
   {
@@ -59,13 +46,10 @@ export const departures: readonly Departure[] = [
     kafka: 'forgets what it had, and gives it partitions later',
     here: 'leaves it its partitions; `UNRELEASED_INSTANCE_ID` if another member has that instance id',
     reason: 'a client keeps its instance id as long as its member id, and the group would have it twice',
-    matches: ({ api, path, request, earlier }) => {
-      if (api !== 'ConsumerGroupHeartbeat' || !/^(assignment|errorCode)/.test(path)) return false;
-      const { memberId, memberEpoch, instanceId } = request as unknown as Heartbeat;
-      const last = heartbeatsIn(earlier).findLast((each) => each.memberId === memberId && each.memberEpoch <= 0);
-      const isMember = last !== undefined && last.memberEpoch !== -1;
-      return memberEpoch === 0 && instanceId !== null && isMember && last.instanceId !== instanceId;
-    },
+    matches: (difference) =>
+      outcomesOf('another instance id', difference).some(([error]) =>
+        [undefined, ErrorCode.UNRELEASED_INSTANCE_ID, ErrorCode.UNKNOWN_SERVER_ERROR].some((each) => each === error),
+      ),
     endsRun: true,
   },
   {
@@ -88,5 +72,24 @@ export const departures: readonly Departure[] = [
     kafka: 'gives the members their targets',
     here: 'leaves them their partitions, and rebalances',
     reason: 'two members could read one partition',
+    // LeaveGroup may refuse one member and remove another.
+    matches: (difference) => outcomesOf('return while moving', difference).length > 0,
+    endsRun: true,
+  },
+  {
+    request: 'a KIP-848 member cannot join since the classic members are changing their assignor',
+    kafka: 'also fails the JoinGroup requests that wait',
+    here: 'lets them wait for the rebalance',
+    reason: 'an operation that is refused changes no metadata',
+    matches: ({ earlier }) => {
+      const refused = earlier.findLastIndex(
+        ({ label, response }) =>
+          label.startsWith('ConsumerGroupHeartbeat') && errorsIn(response).includes(ErrorCode.UNKNOWN_SERVER_ERROR),
+      );
+      const isWaiting = ({ label, response }: (typeof earlier)[number]): boolean =>
+        label.startsWith('JoinGroup') && response === 'waiting';
+      return refused !== -1 && earlier.slice(0, refused).some(isWaiting);
+    },
+    endsRun: true,
   },
 ];

@@ -22,8 +22,10 @@ import {
   type GroupState,
   type Member,
 } from './group-members.js';
+import { noteJoin, noteLeave } from './group-situations.js';
 
 export const MIN_SESSION_MS = 500;
+const KNOWS_SEVERAL_MEMBERS = 3;
 const KNOWS_MEMBER_ID_REQUIRED = 4;
 const KNOWS_INSTANCES = 5;
 
@@ -50,6 +52,7 @@ export async function join(
     return route.normalise(response);
   };
   const used = member.instanceId === null ? version : Math.max(version, KNOWS_INSTANCES);
+  await noteJoin(clients, request.groupId, request, member.topics.length > 0);
   const seen = { needsId: false };
   const pending = await clients.begin(apis.joinGroup, used, request, { ...route, normalise });
   // Kafka responds to this at once, however slow the machine is. It would wait for a member that did not join then.
@@ -293,6 +296,11 @@ function leave(places: readonly number[]): Operation<GroupState> {
     const { groupId = state.groupId, memberId = '' } = named[0] ?? {};
     const route = await routeOf(clients, state, { flaw: leaving[0]?.flaw ?? null, groupId });
     const members = named.map((each) => ({ memberId: each.memberId, groupInstanceId: each.groupInstanceId }));
+    await noteLeave(
+      clients,
+      groupId,
+      version < KNOWS_SEVERAL_MEMBERS ? [{ memberId, groupInstanceId: null }] : members,
+    );
     await clients.ask(apis.leaveGroup, version, { groupId, memberId, members }, route);
     await collect(clients, state);
   });

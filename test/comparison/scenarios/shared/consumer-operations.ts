@@ -20,6 +20,7 @@ import {
   type GroupState,
   type Member,
 } from './group-members.js';
+import { noteFirstBeat, noteLeave } from './group-situations.js';
 import { createTopic, TIMEOUT_MS, UNKNOWN_ID } from './topics.js';
 
 type Changes = Partial<RequestOf<typeof consumerGroupHeartbeat>>;
@@ -60,12 +61,20 @@ export async function beat(clients: Clients, state: GroupState, member: Member, 
   const { version = 1, flaw = null } = terms;
   const request = heartbeatOf(state, member, terms);
   if (request.memberEpoch === -1 && !(await mayLeave(clients, state, [request.memberId]))) return;
+  await noteSituation(clients, request);
   const route = await routeOf(clients, state, { client: member.client, flaw, groupId: request.groupId });
   const response = await clients.ask(consumerGroupHeartbeat, version, request, route);
   if (response?.errorCode === ErrorCode.NONE && request.groupId === state.groupId) {
     learn(state, member, response);
   } else if (flaw === null && response?.errorCode !== ErrorCode.INVALID_REQUEST) member.epoch = 0;
   await collect(clients, state);
+}
+
+async function noteSituation(clients: Clients, request: ReturnType<typeof heartbeatOf>): Promise<void> {
+  const { groupId, memberId, memberEpoch, instanceId = null, subscribedTopicNames } = request;
+  const named = { memberId, groupInstanceId: instanceId };
+  if (memberEpoch === -1) await noteLeave(clients, groupId, [named]);
+  if (memberEpoch === 0) await noteFirstBeat(clients, groupId, named, (subscribedTopicNames ?? []).length > 0);
 }
 
 function learn(
