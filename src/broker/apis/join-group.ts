@@ -7,9 +7,8 @@ import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js
 import { joinGroup } from '../../kafka/protocol/schemas/groups.js';
 import { bytesToText, textToBytes } from '../../metadata/groups/bytes-as-text.js';
 import type { JoinGroup } from '../../metadata/groups/operations.js';
-import type { JoinedGroup } from '../../metadata/groups/queries.js';
+import type { GroupListing, JoinedGroup } from '../../metadata/groups/queries.js';
 import { MAX_REBALANCE_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
-import type { QueryValue } from '../../metadata/queries.js';
 import { brokerSetting } from '../broker-settings.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
@@ -39,13 +38,17 @@ export const joinGroupHandler = defineHandler({
     };
     const fault = faultOf(exchange);
     if (fault !== undefined || memberId === null) {
-      refuse(fault ?? ErrorCode.COORDINATOR_NOT_AVAILABLE);
+      refuse(fault ?? ErrorCode.COORDINATOR_NOT_AVAILABLE, fault === ErrorCode.NOT_COORDINATOR ? '' : request.memberId);
       return;
     }
+    const fail = (errorCode: ErrorNumber): void => {
+      if (isFirst || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE) refuse(errorCode);
+      else findNamedId(exchange, (id) => refuse(errorCode, id));
+    };
     if (request.protocolType === '' || request.protocols.length === 0) {
       const data = { groupId: request.groupId, memberId: request.memberId };
       broker.shell.callStore('propose', [{ type: 'reserve_member', data }], (result) => {
-        refuse('error' in result ? groupErrorOf(result.error, 'join') : ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
+        fail('error' in result ? groupErrorOf(result.error, 'join') : ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
       });
       return;
     }
@@ -60,15 +63,30 @@ export const joinGroupHandler = defineHandler({
     const goOn = (): void => {
       join(exchange, call, (errorCode, joined) => {
         if (joined !== null && request.protocolType === 'consumer') noteJoin(exchange, request.groupId, joined);
-        if (joined === null)
-          refuse(errorCode, errorCode === ErrorCode.REBALANCE_IN_PROGRESS ? memberId : request.memberId);
-        else respond({ errorCode, protocolType: request.protocolType, ...responseOf(joined, header.version) });
+        if (joined !== null)
+          respond({ errorCode, protocolType: request.protocolType, ...responseOf(joined, header.version) });
+        else if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) refuse(errorCode, memberId);
+        else fail(errorCode);
       });
     };
     if (isFirst || (request.groupInstanceId === null && isMadeHere(memberId))) gather(broker, request.groupId, goOn);
     else goOn();
   },
 });
+
+/** The member id in a refusal. In Kafka, a group whose members follow the consumer protocol does not repeat it. */
+function findNamedId({ broker, request }: Exchange<typeof joinGroup>, done: (memberId: string) => void): void {
+  findListing(broker, request.groupId, (group) => {
+    done(group?.type === 'consumer' && group.state !== 'Empty' ? '' : request.memberId);
+  });
+}
+
+/** Not by its description, which has all its members: each new member of a large group asks. */
+function findListing(broker: Broker, groupId: string, done: (group: GroupListing | undefined) => void): void {
+  broker.shell.callStore('query', [{ type: 'list_groups', groupId }], (result) => {
+    done('error' in result ? undefined : (result.value.value as GroupListing[])[0]);
+  });
+}
 
 function noProtocol(version: number): string | null {
   return version >= KNOWS_NO_PROTOCOL ? null : '';
@@ -169,9 +187,7 @@ function gather(broker: Broker, groupId: string, join: () => void): void {
     });
   };
   gatheredJoins.set(groupId, joins);
-  // Not by its description, which has all its members: each new member of a large group asks.
-  shell.callStore('query', [{ type: 'list_groups', groupId }], (result) => {
-    const [group] = 'error' in result ? [] : (result.value.value as QueryValue['list_groups']);
+  findListing(broker, groupId, (group) => {
     if (group === undefined || group.state === 'Empty') wait();
     else {
       gatheredJoins.delete(groupId);

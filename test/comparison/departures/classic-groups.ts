@@ -39,15 +39,15 @@ export const departures: readonly Departure[] = [
     reason: 'the client would wait for its timeout',
   },
   {
-    request: 'JoinGroup that fails',
-    kafka: 'may leave out the member id',
-    here: 'repeats the id',
+    request: 'JoinGroup that fails after it has waited',
+    kafka: 'names the member id or not, by the state of the group at that moment',
+    here: 'goes by its present state',
     reason: 'clients read the id only after `MEMBER_ID_REQUIRED`',
-    matches: ({ api, path, kafka, responses }) =>
+    matches: ({ api, path, request, responses, earlier }) =>
       api === 'JoinGroup' &&
       path === 'memberId' &&
-      kafka === '' &&
-      !JSON.stringify(responses).includes('"errorCode":0'),
+      !responses.some(hasSucceeded) &&
+      earlier.some((each) => each.response === 'waiting' && JSON.stringify(each.request) === JSON.stringify(request)),
   },
   {
     request: 'JoinGroup with a member id for an empty group of the consumer protocol',
