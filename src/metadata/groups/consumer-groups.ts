@@ -60,7 +60,11 @@ function withTargets(
     return instanceId === undefined ? `1${memberId}` : `0${instanceId}`;
   };
   const subscribers = consumers.map((member) => {
-    return { memberId: keyOf(member), topics: topicIdsFor(member.consumer, subscribed), owned: member.consumer.target };
+    return {
+      memberId: keyOf(member),
+      topics: topicIdsFor(member.consumer, subscribed, rules),
+      owned: member.consumer.target,
+    };
   });
   const targets = ASSIGNORS[assignor](subscribers, (topic) => counts.get(topic));
   const next = members.map((member) => {
@@ -150,7 +154,7 @@ export function withReconciled(
     generation,
     owned,
     rules,
-    newTopicIds: isSame ? null : topicIdsFor(member.consumer, subscribed),
+    newTopicIds: isSame ? null : topicIdsFor(member.consumer, subscribed, rules),
     isFree: freeFor(members, memberId),
   });
   if (consumer === member.consumer) return { group, member };

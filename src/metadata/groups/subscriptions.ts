@@ -12,6 +12,7 @@ import { topicPattern, type TopicPattern } from './topic-pattern.js';
 interface Wanted {
   readonly names: ReadonlySet<string>;
   readonly patterns: readonly TopicPattern[];
+  readonly rules: number;
 }
 
 /** Each list of members never changes. */
@@ -20,8 +21,8 @@ const known = new WeakMap<MemberList, Wanted>();
 /** The existing topics among them, sorted by name. */
 export function subscribedTopicsOf(image: ReadableImage, members: MemberList): SubscribedTopic[] {
   let wanted = known.get(members);
-  if (wanted === undefined) {
-    wanted = wantedBy(members);
+  if (wanted?.rules !== image.rules) {
+    wanted = wantedBy(members, image.rules);
     known.set(members, wanted);
   }
   const { names, patterns } = wanted;
@@ -39,14 +40,14 @@ export function subscribedTopicsOf(image: ReadableImage, members: MemberList): S
   return topics.sort((a, b) => compareCodeUnits(a.name, b.name));
 }
 
-function wantedBy(members: MemberList): Wanted {
+function wantedBy(members: MemberList, rules: number): Wanted {
   const names = new Set<string>();
   const patterns = new Set<string>();
   for (const { consumer } of members) {
     for (const name of [...(consumer?.topics ?? []), ...(consumer?.permitted ?? [])]) names.add(name);
     if (consumer?.pattern !== undefined && consumer.permitted === undefined) patterns.add(consumer.pattern);
   }
-  return { names, patterns: [...patterns].map(topicPattern) };
+  return { names, patterns: [...patterns].map((text) => topicPattern(text, rules)), rules };
 }
 
 function subscribed(info: Readonly<TopicInfo>): SubscribedTopic {
@@ -66,9 +67,10 @@ export function areSameTopics(one: readonly SubscribedTopic[], other: readonly S
 export function topicIdsFor(
   { topics, pattern, permitted }: ConsumerMember,
   subscribedTopics: readonly SubscribedTopic[],
+  rules: number,
 ): string[] {
   const names = new Set([...topics, ...(permitted ?? [])]);
-  const matching = pattern === undefined || permitted !== undefined ? undefined : topicPattern(pattern);
+  const matching = pattern === undefined || permitted !== undefined ? undefined : topicPattern(pattern, rules);
   const isWanted = ({ name }: SubscribedTopic): boolean => names.has(name) || matching?.matches(name) === true;
   return subscribedTopics.filter(isWanted).map(({ topicId }) => topicId);
 }

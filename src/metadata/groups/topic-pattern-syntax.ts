@@ -56,36 +56,35 @@ const CONTROLS = new Map([
 ]);
 const ANY = charactersOf((character) => character !== '\n');
 
-export interface ParsedPattern {
-  readonly expression: Expression;
-  /** It has syntax that was refused before rules 11. */
-  readonly isLater: boolean;
-  /** It has syntax that Kafka refuses, and that has always been accepted here. */
-  readonly isLenient: boolean;
-}
+const COUNT = /[*+?]|\{(\d+)(?:(,)(\d*))?\}/y;
+const COUNT_OF_KAFKA = /[*+?]|\{(0|[1-9]\d*)(?:(,)(0|[1-9]\d*|))?\}/y;
+const FLAGS = /\?([imsU]*)(?:-([imsU]+))?([:)])/y;
+const ONLY_FLAGS = /\((?=\?[imsU]*(?:-[imsU]+)?\))/y;
 
-/** Throws a SyntaxError only for what RE2 does not know either. */
-export function parsePattern(text: string): ParsedPattern {
-  return new Parser(text).parse();
+/** Throws a SyntaxError. Without `isExact`, the text is read as before rules 11, when some of Kafka's syntax was missing. */
+export function parsePattern(text: string, isExact: boolean): Expression {
+  return new Parser(text, isExact).parse();
 }
 
 class Parser {
   readonly #text: string;
+  readonly #isExact: boolean;
+  readonly #count: RegExp;
   readonly #groupNames = new Set<string>();
   #place = 0;
   #depth = 0;
   #ignoresCase = false;
-  #isLater = false;
-  #isLenient = false;
 
-  constructor(text: string) {
+  constructor(text: string, isExact: boolean) {
     this.#text = text;
+    this.#isExact = isExact;
+    this.#count = isExact ? COUNT_OF_KAFKA : COUNT;
   }
 
-  parse(): ParsedPattern {
+  parse(): Expression {
     const expression = this.#choice();
     if (this.#place < this.#text.length) throw new SyntaxError('a group is closed that was not opened');
-    return { expression, isLater: this.#isLater, isLenient: this.#isLenient };
+    return expression;
   }
 
   #choice(): Expression {
@@ -98,9 +97,11 @@ class Parser {
     const parts: Expression[] = [];
     while (this.#place < this.#text.length && !/[|)]/.test(this.#peek())) {
       if (this.#takes('\\Q')) parts.push(...this.#quoted());
-      else if (parts.length > 0 && /[*+?]/.test(this.#peek()) && this.#text.endsWith('\\E', this.#place)) {
-        parts.push(this.#later(this.#repeated(must(parts.pop(), 'the last quoted character'))));
-      } else parts.push(this.#repeated(this.#single()));
+      else if (!this.#isExact) parts.push(this.#repeated(this.#single()));
+      // A repetition after flags or a quotation concerns the last part before it.
+      else if (this.#match(ONLY_FLAGS) !== null) this.#group();
+      else if (parts.length > 0 && this.#isAtCount()) parts.push(this.#repeated(must(parts.pop(), 'a part')));
+      else parts.push(this.#repeated(this.#single()));
     }
     return { type: 'sequence', parts };
   }
@@ -113,10 +114,10 @@ class Parser {
   }
 
   #repeated(part: Expression): Expression {
-    const count = this.#match(/[*+?]|\{(\d+)(?:(,)(\d*))?\}/y);
+    const count = this.#match(this.#count);
     if (count === null) return part;
     this.#match(/\?/y);
-    if (this.#match(/[*+?]|\{\d+(?:,\d*)?\}/y) !== null) throw new SyntaxError('a repetition is repeated');
+    if (this.#isAtCount()) throw new SyntaxError('a repetition is repeated');
     const [sign, from, comma, to] = count;
     if (sign === '*') return { type: 'repetition', part, least: 0, most: Number.POSITIVE_INFINITY };
     if (sign === '+') return { type: 'repetition', part, least: 1, most: Number.POSITIVE_INFINITY };
@@ -141,21 +142,21 @@ class Parser {
   }
 
   #character(): Expression {
-    if (/[*+?]/.test(this.#peek())) throw new SyntaxError('there is nothing to repeat');
-    this.#isLenient ||= /^\{\d+(,\d*)?\}/.test(this.#text.slice(this.#place));
+    if (this.#isExact ? this.#isAtCount() : /[*+?]/.test(this.#peek()))
+      throw new SyntaxError('there is nothing to repeat');
     const characters = this.#escaped();
     return characters === null ? this.#literal(this.#next()) : { type: 'character', fits: this.#inAnyCase(characters) };
   }
 
   #group(): Expression {
     const ignoresCase = this.#ignoresCase;
-    const flags = this.#match(/\?([imsU]*)(?:-([imsU]+))?([:)])/y);
+    const flags = this.#match(FLAGS);
     if (flags === null) {
       if (this.#peek() === '?') this.#groupName();
     } else {
       const [, on = '', off = '', end] = flags;
       // Whether repetitions are greedy does not matter to a whole name.
-      this.#isLater ||= flags[0].includes('U');
+      if (flags[0].includes('U')) this.#later(flags);
       if (on.includes('i')) this.#ignoresCase = true;
       if (off.includes('i')) this.#ignoresCase = false;
       // Such flags hold until the end of the group around them.
@@ -173,7 +174,7 @@ class Parser {
   #groupName(): void {
     const name = this.#match(/\?P?<(\w+)>/y)?.[1];
     if (name === undefined) throw new SyntaxError('this group is not known');
-    this.#isLenient ||= this.#groupNames.has(name);
+    if (this.#isExact && this.#groupNames.has(name)) throw new SyntaxError(`two groups are named ${name}`);
     this.#groupNames.add(name);
   }
 
@@ -220,7 +221,7 @@ class Parser {
   }
 
   #later<Part>(part: Part): Part {
-    this.#isLater = true;
+    if (!this.#isExact) throw new SyntaxError('this is known only since rules 11');
     return part;
   }
 
@@ -242,6 +243,11 @@ class Parser {
     return charactersOf((character) =>
       [character.toLowerCase(), character.toUpperCase()].some((each) => characters[each.charCodeAt(0)] === true),
     );
+  }
+
+  #isAtCount(): boolean {
+    this.#count.lastIndex = this.#place;
+    return this.#count.test(this.#text);
   }
 
   #peek(): string {

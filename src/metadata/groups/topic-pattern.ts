@@ -5,9 +5,11 @@
  */
 import { must } from '../../assert.js';
 import { NEWEST_RULES } from '../../rules.js';
-import { parsePattern, type Assertion, type Expression, type ParsedPattern } from './topic-pattern-syntax.js';
+import { parsePattern, type Assertion, type Expression } from './topic-pattern-syntax.js';
 
-export interface TopicPattern extends Omit<ParsedPattern, 'expression'> {
+export interface TopicPattern {
+  /** It can be read only as before rules 11, and Kafka refuses it. */
+  readonly isLenient: boolean;
   /** Whether the whole name matches. */
   matches(name: string): boolean;
 }
@@ -35,33 +37,42 @@ interface StepSet {
 const known = new Map<string, TopicPattern>();
 
 /** Throws for an expression that cannot be read: see `isTopicPattern`. */
-export function topicPattern(text: string): TopicPattern {
-  let pattern = known.get(text);
+export function topicPattern(text: string, rules = NEWEST_RULES): TopicPattern {
+  const key = `${rules} ${text}`;
+  let pattern = known.get(key);
   if (pattern === undefined) {
     if (known.size >= MAX_KNOWN_PATTERNS) known.clear();
-    pattern = new Automaton(parsePattern(text));
-    known.set(text, pattern);
+    pattern = compile(text, rules >= 11);
+    known.set(key, pattern);
   }
   return pattern;
 }
 
+/** What has once been accepted stays so. */
+function compile(text: string, isExact: boolean): TopicPattern {
+  try {
+    return new Automaton(parsePattern(text, isExact), false);
+  } catch {
+    return new Automaton(parsePattern(text, false), true);
+  }
+}
+
 export function isTopicPattern(text: string, rules = NEWEST_RULES): boolean {
   try {
-    return !topicPattern(text).isLater || rules >= 11;
+    topicPattern(text, rules);
+    return true;
   } catch {
     return false;
   }
 }
 
 class Automaton implements TopicPattern {
-  readonly isLater: boolean;
   readonly isLenient: boolean;
   readonly #steps: Step[] = [{ type: 'match' }];
   readonly #start: StepSet;
   readonly #sets = new Map<string, StepSet>();
 
-  constructor({ expression, isLater, isLenient }: ParsedPattern) {
-    this.isLater = isLater;
+  constructor(expression: Expression, isLenient: boolean) {
     this.isLenient = isLenient;
     this.#start = { places: [this.#add(expression, 0)], isInWord: false, after: new Map() };
   }

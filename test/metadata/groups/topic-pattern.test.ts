@@ -45,8 +45,13 @@ test('nested repetitions of nothing are decided, although they never reach the l
 });
 
 test('expressions that re2js reads differently keep their results, since logs may hold them', () => {
-  for (const text of ['a{01}', 'a|{2}', 'a|\\é', '(a{1,40}){1,40}']) assert.ok(topicPattern(text).matches('a'), text);
-  assert.is(topicPattern('.(?i)+').matches('aa'), false);
+  for (const text of ['a{01}', 'a|{2}', 'a|\\é', '(a{1,40}){1,40}'])
+    assert.ok(topicPattern(text, 10).matches('a'), text);
+  for (const text of ['.(?i)+', '\\Qa\\E{2}']) {
+    assert.equal([topicPattern(text, 10).matches('aa'), topicPattern(text).matches('aa')], [false, true], text);
+  }
+  for (const text of ['a|{2}', 'a|(?i)*'])
+    assert.ok(topicPattern(text).isLenient && topicPattern(text).matches('a'), text);
 });
 
 test("the rest of Kafka's syntax is known since rules 11", () => {
