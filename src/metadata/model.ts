@@ -110,8 +110,11 @@ export interface TopicConfig {
   extra: Record<string, string>;
   /** The typed settings that were explicitly set to their default, in the order above. Absent: there are none. */
   setToDefault?: TypedField[];
-  /** The typed settings whose value is beyond ±(2^53 − 1), as text. Their fields hold that limit. Absent: none. */
-  exactValues?: Partial<Record<TypedField, string>>;
+  /**
+   * The typed settings whose value is beyond ±(2^53 − 1), as text. Their fields hold that limit. Also the lists that
+   * were given `asWritten` and not in canonical form, under their names in `extra`. Absent: none.
+   */
+  exactValues?: Partial<Record<string, string>>;
 }
 
 /** One of the six typed settings. */
@@ -124,6 +127,8 @@ export interface ConfigChange {
   op: 'set' | 'delete' | 'append' | 'subtract';
   /** For lists: elements separated by commas. Required unless the setting is deleted. */
   value?: string;
+  /** As in Kafka, the spaces and repetitions in a list count when elements are appended or subtracted. */
+  asWritten?: boolean;
 }
 
 /**

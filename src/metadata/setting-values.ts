@@ -106,6 +106,6 @@ function list(rule: ValueRule & { type: 'list' | 'replicas' }, elements: readonl
     rule.type === 'list'
       ? rule.choices.includes(element)
       : REPLICA.test(element) || (element === '' && rule.mayBeEmpty === true);
-  const isWildcard = rule.type === 'replicas' && elements.length === 1 && elements[0] === '*';
+  const isWildcard = rule.type === 'replicas' && elements.join(rule.mayBeEmpty ? '' : ',') === '*';
   return isWildcard || elements.every(isElement) ? elements.join(',') : undefined;
 }

@@ -23,6 +23,8 @@ const RULES_WITH_EXACT_VALUES = 11;
 
 const TYPED_NAMES: ReadonlySet<string> = new Set([...TYPED_FIELDS.keys(), ...TYPED_FIELDS.values()]);
 const FIELDS: readonly TypedField[] = [...TYPED_FIELDS.values()];
+const LISTS = [...TOPIC_SETTINGS].filter(([, { rule }]) => isList(rule));
+const EXACT_NAMES = [...FIELDS, ...LISTS.map(([name]) => name)];
 
 /** For a topic without any settings, by this version of the metadata's rules. */
 export function initialConfig(rules: number): TopicConfig {
@@ -34,8 +36,8 @@ export function initialConfig(rules: number): TopicConfig {
 export function mergeConfig(base: Readonly<TopicConfig>, input: InputReader, rules: number): TopicConfig {
   const config = copyOf(base);
   putFields(config, input, rules);
-  if (rules >= RULES_WITH_EXACT_VALUES) putExactValues(config, input);
   if (input.has('extra')) putExtra(config, input.nested('extra'), rules);
+  if (rules >= RULES_WITH_EXACT_VALUES) putExactValues(config, input);
   if (rules < RULES_OF_KAFKA_4_4) return config;
   const listed = readSetToDefault(input);
   const isWhole = isWholeConfig((member) => input.has(member));
@@ -53,8 +55,8 @@ export function isWholeConfig(has: (member: keyof TopicConfig) => boolean): bool
 export function readStoredConfig(input: InputReader): TopicConfig {
   const config = defaultTopicConfig();
   putFields(config, input, RULES_OF_KAFKA_4_4);
-  putExactValues(config, input);
   if (input.has('extra')) putExtra(config, input.nested('extra'), NEWEST_RULES);
+  putExactValues(config, input);
   if (input.has('setToDefault')) config.setToDefault = readSetToDefault(input);
   return config;
 }
@@ -73,7 +75,7 @@ function putFields(config: TopicConfig, input: InputReader, rules: number): void
   }
 }
 
-/** A text counts only for a field that is given with it, and that holds its limit. */
+/** A text counts only for a field that is given with it, and that holds its limit, or for a list with its elements. */
 function putExactValues(config: TopicConfig, input: InputReader): void {
   const texts = input.has('exactValues') ? input.nested('exactValues') : null;
   for (const [name, field] of TYPED_FIELDS) {
@@ -82,13 +84,21 @@ function putExactValues(config: TopicConfig, input: InputReader): void {
     const canonical = rule !== undefined && typeof text === 'string' ? canonicalText(rule, text) : undefined;
     keepExact(config, field, canonical);
   }
+  for (const [name, { rule }] of LISTS) {
+    const text = texts?.value(name);
+    if (typeof text !== 'string' || config.extra[name] === undefined) continue;
+    if (canonicalText(rule, text, keepsRepeats(rule, NEWEST_RULES)) === config.extra[name])
+      keepExact(config, name, text);
+  }
 }
 
-/** Keeps `text` if the field is only the nearest number to it. */
-function keepExact(config: TopicConfig, field: TypedField, text?: string): void {
-  const isNeeded = text !== undefined && exactNumber(text) === config[field] && text !== String(config[field]);
-  const texts = { ...config.exactValues, [field]: isNeeded ? text : undefined };
-  const kept = FIELDS.flatMap((each) => (texts[each] === undefined ? [] : [[each, texts[each]] as const]));
+/** Keeps `text` if the field is only the nearest number to it, or the list only its canonical form. */
+function keepExact(config: TopicConfig, name: string, text?: string): void {
+  const field = FIELDS.find((each) => each === name);
+  const held = field === undefined ? config.extra[name] : config[field];
+  const isNeeded = text !== undefined && text !== String(held) && (field === undefined || exactNumber(text) === held);
+  const texts = { ...config.exactValues, [name]: isNeeded ? text : undefined };
+  const kept = EXACT_NAMES.flatMap((each) => (texts[each] === undefined ? [] : [[each, texts[each]] as const]));
   delete config.exactValues;
   if (kept.length > 0) config.exactValues = Object.fromEntries(kept);
 }
@@ -158,7 +168,8 @@ export function settingText(config: Readonly<TopicConfig>, name: string): string
 export function equalConfigs(a: Readonly<TopicConfig>, b: Readonly<TopicConfig>): boolean {
   const extraNames = Object.keys(a.extra);
   return (
-    FIELDS.every((field) => a[field] === b[field] && a.exactValues?.[field] === b.exactValues?.[field]) &&
+    FIELDS.every((field) => a[field] === b[field]) &&
+    EXACT_NAMES.every((name) => a.exactValues?.[name] === b.exactValues?.[name]) &&
     String(a.setToDefault) === String(b.setToDefault) &&
     extraNames.length === Object.keys(b.extra).length &&
     extraNames.every((name) => Object.hasOwn(b.extra, name) && a.extra[name] === b.extra[name])
@@ -195,11 +206,30 @@ function alterSetting(config: TopicConfig, key: string, change: InputReader, rul
   if (op !== 'set' && !isList(setting.rule)) change.complain(`${key} is not a list: it can only be set or deleted`);
   const value = change.text('value', `a text, since ${key} is to change`, () => true);
   const mayRepeat = keepsRepeats(setting.rule, rules);
-  const [current, elements] = [elementsOf(settingText(config, key), mayRepeat), elementsOf(value, mayRepeat)];
+  const asWritten = rules >= RULES_WITH_EXACT_VALUES && isList(setting.rule) && change.value('asWritten') === true;
+  const [current, elements] = asWritten
+    ? writtenElements(config, key, value)
+    : [elementsOf(settingText(config, key), mayRepeat), elementsOf(value, mayRepeat)];
   const text = op === 'set' ? value : withElements(current, op === 'append', elements);
   const canonical = canonicalText(setting.rule, text, mayRepeat);
   if (canonical === undefined) change.report(key, allowedValues(setting.rule), text);
   else put(config, key, canonical, rules);
+  if (asWritten) keepExact(config, key, text);
+}
+
+/** Those of the list and those of `value`, as Kafka splits them: with their spaces, and without empty ones at the end. */
+function writtenElements(config: Readonly<TopicConfig>, key: string, value: string): [string[], string[]] {
+  const current = (config.exactValues?.[key] ?? settingText(config, key))
+    .split(',')
+    .filter((element) => element !== '');
+  const elements = value.split(',');
+  // Brokers refuse an empty policy. Here that would depend on the topic, and changes are also checked without it.
+  return [
+    current,
+    value === '' && key !== 'cleanup.policy'
+      ? elements
+      : elements.slice(0, elements.findLastIndex((each) => each !== '') + 1),
+  ];
 }
 
 /** Kafka removes repeated elements from its other lists. */
@@ -220,7 +250,7 @@ function put(config: TopicConfig, name: string, canonical: string, rules: number
   if (field === undefined) config.extra[name] = canonical;
   else if (field === 'compressionType') config.compressionType = canonical as TopicConfig['compressionType'];
   else config[field] = exactNumber(canonical);
-  if (field !== undefined && rules >= RULES_WITH_EXACT_VALUES) keepExact(config, field, canonical);
+  if (rules >= RULES_WITH_EXACT_VALUES) keepExact(config, field ?? name, canonical);
 }
 
 /** Unlimited values in Kafka end here where a double is no longer exact: 285,000 years, or eight petabytes. */
@@ -232,5 +262,5 @@ function reset(config: TopicConfig, name: string, rules: number): void {
   const field = TYPED_FIELDS.get(name);
   if (field === undefined) Reflect.deleteProperty(config.extra, name);
   else Object.assign(config, { [field]: initialConfig(rules)[field] });
-  if (field !== undefined) keepExact(config, field);
+  keepExact(config, field ?? name);
 }

@@ -223,7 +223,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
   update_topic: shape<OperationData['update_topic']>({ name: null, config: readConfig }, TOPIC_RECORD),
   alter_topic_configs: shape<OperationData['alter_topic_configs']>({
     name: null,
-    changes: shape<ConfigChange>({ key: null, op: null, value: null }),
+    changes: shape<ConfigChange>({ key: null, op: null, value: null, asWritten: null }),
     validateOnly: null,
   }),
   create_partition: NEW_PARTITION,

@@ -84,6 +84,20 @@ for (const [rules, epoch] of [
   });
 }
 
+for (const [rules, policy] of [
+  [10, 'compact'],
+  [11, 'compact,delete'],
+] as const) {
+  test(`under rules ${rules}, a list that was changed as written is ${policy}, also after a snapshot`, () => {
+    const changeOf = (op: string, value: string) =>
+      ['alter_topic_configs', { name: 't', changes: [{ key: 'cleanup.policy', op, value, asWritten: true }] }] as const;
+    const image = restored(rules, [...OPERATIONS, changeOf('set', 'compact, delete'), changeOf('subtract', 'delete')]);
+    const { extra, exactValues } = must(findTopic(image, 't'), 'the topic').info.config;
+    assert.is(extra['cleanup.policy'], policy);
+    assert.is(exactValues?.['cleanup.policy'], rules === 11 ? 'compact, delete' : undefined);
+  });
+}
+
 test('an exact value lasts until its own setting changes', () => {
   const tester = testerWith(topicConfigOf([['retention.ms', LONGEST]]));
   const update = (change: object): unknown =>

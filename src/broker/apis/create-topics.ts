@@ -157,7 +157,11 @@ function partitionsOf({ numPartitions, assignments }: RequestedTopic, { options 
 
 function newTopicOf(topic: RequestedTopic, broker: Broker): { name: string } & NewTopic {
   const { name, replicationFactor, assignments, configs } = topic;
-  const config = topicConfigOf(configs.flatMap(({ name: key, value }) => (value === null ? [] : [[key, value]])));
+  const texts = configs.flatMap(({ name: key, value }) => (value === null ? [] : [[key, value] as const]));
+  const config = topicConfigOf(texts);
+  // The metadata keeps only the texts of lists.
+  if (broker.options.strict && texts.length > 0)
+    config.exactValues = { ...Object.fromEntries(texts), ...config.exactValues };
   if (assignments.length === 0) {
     return {
       name,

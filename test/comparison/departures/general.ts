@@ -61,8 +61,8 @@ export const departures: readonly Departure[] = [
     kafka: 'creates both',
     here: '`INVALID_TOPIC_EXCEPTION` for the second',
     reason: 'Kafka refuses it too in a request of its own, and the metadata has one place for both',
-    matches: ({ api, kafka, here, request }) => {
-      if (api !== 'CreateTopics' || kafka !== ErrorCode.NONE || here !== ErrorCode.INVALID_TOPIC_EXCEPTION)
+    matches: ({ api, path, here, request }) => {
+      if (api !== 'CreateTopics' || path !== 'topics.errorCode' || here !== ErrorCode.INVALID_TOPIC_EXCEPTION)
         return false;
       const names = (request as { readonly topics: readonly { name: string }[] }).topics.map(({ name }) => name);
       return new Set(names.map((name) => name.replaceAll('.', '_'))).size < new Set(names).size;

@@ -125,7 +125,9 @@ function alterTopic(
     return;
   }
   // As in Kafka, deleting an unknown setting changes nothing.
-  const changes = all.filter(({ key, op }) => op !== 'delete' || TOPIC_SETTINGS.has(key));
+  const changes = all
+    .filter(({ key, op }) => op !== 'delete' || TOPIC_SETTINGS.has(key))
+    .map((change) => (broker.options.strict && isListSetting(change.key) ? { ...change, asWritten: true } : change));
   const refusal = refuseChanges(context, broker.image.findTopic(resourceName)?.info.config, changes);
   if (refusal !== null) {
     done(refusal);
