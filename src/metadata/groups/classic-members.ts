@@ -25,7 +25,7 @@ export interface Joining {
   readonly member: Omit<GroupMember, 'ready'>;
   readonly protocolType: string;
   /** As the request names it. */
-  readonly instanceId?: string | undefined;
+  readonly instanceId: string | undefined;
 }
 
 /** A member joins, or joins again to tell what it has stopped reading. */
@@ -57,9 +57,8 @@ export function withClassicMember(
   return { value: withoutMembers(classic, [], timestamp) };
 }
 
-function replacesConsumer({ before, member, instanceId }: Joining): boolean {
-  if (before === undefined || usesClassicProtocol(before)) return false;
-  return instanceId !== undefined || before.memberId !== member.memberId;
+function replacesConsumer({ before, instanceId }: Joining): boolean {
+  return instanceId !== undefined && before !== undefined && !usesClassicProtocol(before);
 }
 
 /** The members that use the classic protocol need one of its protocols in common. */
