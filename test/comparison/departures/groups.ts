@@ -77,6 +77,14 @@ export const departures: readonly Departure[] = [
     endsRun: true,
   },
   {
+    request: 'the ranges of two classic members without instance ids in a KIP-848 group',
+    kafka: 'follow the order of its random member ids',
+    here: 'follow that of ids which begin with the client id',
+    reason: 'Kafka itself does not repeat that order',
+    matches: (difference) => outcomesOf('two generated ids', difference).length > 0,
+    endsRun: true,
+  },
+  {
     request: 'a KIP-848 member cannot join since the classic members are changing their assignor',
     kafka: 'also fails the JoinGroup requests that wait',
     here: 'lets them wait for the rebalance',

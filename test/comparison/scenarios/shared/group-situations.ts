@@ -6,7 +6,7 @@ import type { ResponseOf } from '../../../../src/kafka/protocol/api.js';
 import { consumerGroupDescribe } from '../../../../src/kafka/protocol/schemas/groups.js';
 import type { Clients } from '../../clients.js';
 
-export type Situation = 'no topics' | 'another instance id' | 'return while moving';
+export type Situation = 'no topics' | 'another instance id' | 'return while moving' | 'two generated ids';
 export const SITUATION = 'situation';
 
 type Group = ResponseOf<typeof consumerGroupDescribe>['groups'][number];
@@ -44,12 +44,14 @@ export function noteFirstBeat(clients: Clients, groupId: string, named: Named, h
 }
 
 export async function noteJoin(clients: Clients, groupId: string, named: Named, hasTopics: boolean): Promise<void> {
-  if (hasTopics && named.groupInstanceId === null) return;
+  const getsId = named.memberId === '' && named.groupInstanceId === null;
+  if (hasTopics && named.groupInstanceId === null && !getsId) return;
   await note(clients, groupId, (group) => {
     const holder = holderIn(group, named);
     const replaces = holder !== undefined && !isClassic(holder) && isNamed(holder, named);
     return {
       'no topics': !hasTopics && joinsEquals(group, named),
+      'two generated ids': getsId && group.members.some(isSortedByGeneratedId),
       'return while moving':
         replaces && group.groupState !== 'Stable' && group.members.every((each) => each === holder || isClassic(each)),
     };
@@ -79,6 +81,11 @@ function holderIn({ members }: Group, { groupInstanceId }: Named): Member | unde
 function isNamed(member: Member, { memberId, groupInstanceId }: Named): boolean {
   if (groupInstanceId === null) return member.memberId === memberId;
   return member.instanceId === groupInstanceId && (memberId === '' || member.memberId === memberId);
+}
+
+/** The ids that scenarios make up begin with a tilde. */
+function isSortedByGeneratedId({ memberId, instanceId }: Member): boolean {
+  return instanceId === null && !memberId.startsWith('~');
 }
 
 function isClassic({ memberType }: Member): boolean {
