@@ -33,40 +33,21 @@ export const joinGroupHandler = defineHandler({
     const { broker, header, request, respond } = exchange;
     const isFirst = request.memberId === '';
     const memberId = isFirst ? makeMemberId(broker, header.clientId) : request.memberId;
-    const refuse = (errorCode: ErrorNumber, id = request.memberId): void => {
-      respond({ errorCode, protocolName: noProtocol(header.version), memberId: id, members: [] });
-    };
     const fault = faultOf(exchange);
     if (fault !== undefined || memberId === null) {
-      refuse(fault ?? ErrorCode.COORDINATOR_NOT_AVAILABLE, fault === ErrorCode.NOT_COORDINATOR ? '' : request.memberId);
-      return;
-    }
-    const fail = (errorCode: ErrorNumber): void => {
-      if (isFirst || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE) refuse(errorCode);
-      else findNamedId(exchange, (id) => refuse(errorCode, id));
-    };
-    if (request.protocolType === '' || request.protocols.length === 0) {
-      const data = { groupId: request.groupId, memberId: request.memberId };
-      broker.shell.callStore('propose', [{ type: 'reserve_member', data }], (result) => {
-        fail('error' in result ? groupErrorOf(result.error, 'join') : ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
-      });
+      const named = fault === ErrorCode.NOT_COORDINATOR ? '' : request.memberId;
+      refuse(exchange, fault ?? ErrorCode.COORDINATOR_NOT_AVAILABLE, named);
       return;
     }
     const call = callOf(exchange, memberId);
-    if (isFirst && request.groupInstanceId === null && header.version >= KNOWS_MEMBER_ID_REQUIRED) {
-      broker.shell.callStore('propose', [{ type: 'reserve_member', data: call }], (result) => {
-        if ('error' in result) refuse(groupErrorOf(result.error, 'join'));
-        else refuse(ErrorCode.MEMBER_ID_REQUIRED, memberId);
-      });
-      return;
-    }
+    if (endsWithoutJoining(exchange, call)) return;
     const goOn = (): void => {
       join(exchange, call, (errorCode, joined) => {
         if (joined !== null && request.protocolType === 'consumer') noteJoin(exchange, request.groupId, joined);
         if (joined !== null)
           respond({ errorCode, protocolType: request.protocolType, ...responseOf(joined, header.version) });
-        else if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) refuse(errorCode, memberId);
-        else fail(errorCode);
+        else if (errorCode === ErrorCode.REBALANCE_IN_PROGRESS) refuse(exchange, errorCode, memberId);
+        else fail(exchange, errorCode);
       });
     };
     if (isFirst || (request.groupInstanceId === null && isMadeHere(memberId))) gather(broker, request.groupId, goOn);
@@ -74,11 +55,35 @@ export const joinGroupHandler = defineHandler({
   },
 });
 
-/** The member id in a refusal. In Kafka, a group whose members follow the consumer protocol does not repeat it. */
-function findNamedId({ broker, request }: Exchange<typeof joinGroup>, done: (memberId: string) => void): void {
-  findListing(broker, request.groupId, (group) => {
-    done(group?.type === 'consumer' && group.state !== 'Empty' ? '' : request.memberId);
+/** Handles a request without protocols, and one that only asks for a member id. False: it is neither. */
+function endsWithoutJoining(exchange: Exchange<typeof joinGroup>, call: JoinGroup): boolean {
+  const { broker, header, request } = exchange;
+  const { groupId, memberId, groupInstanceId, protocolType, protocols } = request;
+  const hasProtocol = protocolType !== '' && protocols.length > 0;
+  const needsId = memberId === '' && groupInstanceId === null && header.version >= KNOWS_MEMBER_ID_REQUIRED;
+  if (hasProtocol && !needsId) return false;
+  const data = hasProtocol ? call : { groupId, memberId };
+  broker.shell.callStore('propose', [{ type: 'reserve_member', data }], (result) => {
+    if ('error' in result) fail(exchange, groupErrorOf(result.error, 'join'));
+    else if (hasProtocol) refuse(exchange, ErrorCode.MEMBER_ID_REQUIRED, call.memberId);
+    else fail(exchange, ErrorCode.INCONSISTENT_GROUP_PROTOCOL);
   });
+  return true;
+}
+
+function refuse({ header, respond }: Exchange<typeof joinGroup>, errorCode: ErrorNumber, memberId: string): void {
+  respond({ errorCode, protocolName: noProtocol(header.version), memberId, members: [] });
+}
+
+/** In Kafka, a group whose members follow the consumer protocol does not repeat the member id. */
+function fail(exchange: Exchange<typeof joinGroup>, errorCode: ErrorNumber): void {
+  const { groupId, memberId } = exchange.request;
+  if (memberId === '' || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE) refuse(exchange, errorCode, memberId);
+  else {
+    findListing(exchange.broker, groupId, (group) => {
+      refuse(exchange, errorCode, group?.type === 'consumer' && group.state !== 'Empty' ? '' : memberId);
+    });
+  }
 }
 
 /** Not by its description, which has all its members: each new member of a large group asks. */

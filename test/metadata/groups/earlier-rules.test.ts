@@ -19,6 +19,10 @@ const join = (memberId: string, more: object = {}): Step => {
   const protocols = [{ name: 'x', metadata: '' }];
   return ['join_group', { memberId, isNew: true, protocolType: 'consumer', protocols, ...times, ...more }];
 };
+const reader = (memberId: string, topic: string): Step => {
+  const protocols = [{ name: 'range', metadata: JSON.stringify({ topics: [topic] }) }];
+  return join(memberId, { protocols, client: { id: 'c', host: '/h' } });
+};
 const beat = (memberId: string, more: object = {}): Step => [
   'consumer_group_heartbeat',
   { memberId, topics: ['t'], ...more },
@@ -50,6 +54,18 @@ const CASES: readonly (readonly [what: string, steps: readonly Step[], before: s
   ['a long id', [join('a', { groupId: 'g'.repeat(256) })], 'InvalidArgument', '1 a'],
   ['a host', [join('a', { client: { id: 'c', host: '/h' } })], '1 a', '1 a/h'],
   ['a reserved id', [['reserve_member', join('a')[1]]], 'UnknownOperation', '0'],
+  [
+    'the topics with which a generation began',
+    [
+      reader('a', 't'),
+      reader('b', 'other'),
+      reader('a', 'other'),
+      reader('c', 't'),
+      ['delete_offsets', { offsets: [{ topic: 't', partition: 0 }], byGeneration: true }],
+    ],
+    'GroupNotEmpty',
+    '2 a/h b/h c/h',
+  ],
   [
     'a late static member',
     [join('a', { instanceId: 'i' }), join('b'), ['complete_rebalance', { generation: 1, phase: 'join' }]],

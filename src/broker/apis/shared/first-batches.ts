@@ -2,6 +2,7 @@
  * The first batch of a transaction in a partition. The metadata must confirm that the transaction has the partition, or
  * no marker would ever end it there (KIP-890).
  */
+import { must } from '../../../assert.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { RequestHeader } from '../../../kafka/protocol/frames.js';
 import { readHeader, type BatchHeader } from '../../../kafka/protocol/record-batch.js';
@@ -78,12 +79,13 @@ export function confirmBatch(exchange: RequestContext, first: FirstBatch, done: 
 export function isHeldUp(exchange: RequestContext, replica: Replica, bytes: Uint8Array): boolean {
   const { log } = replica;
   const byProducer = attempts.get(log);
-  const batch = byProducer?.size ? readHeader(bytes) : null;
-  const known = batch && byProducer?.get(batch.producerId);
-  if (!batch || !known || log.producers.judge(batch).kind !== 'new') return false;
+  if (byProducer === undefined) return false;
+  const batch = must(readHeader(bytes), 'a batch that was checked');
+  const known = byProducer.get(batch.producerId);
+  if (known === undefined || log.producers.judge(batch).kind !== 'new') return false;
   const isCurrent = known.progress === progressOf(log, batch);
   if (isCurrent && skipsBatch(log, batch, known) && refusesEarly(exchange, replica)) return true;
-  if (batch.isTransactional) byProducer?.delete(batch.producerId);
+  if (batch.isTransactional) byProducer.delete(batch.producerId);
   return false;
 }
 

@@ -20,6 +20,7 @@ import {
   topicsGiven,
   type Flaw,
   type GroupState,
+  type Identity,
   type Member,
 } from './group-members.js';
 import { noteJoin, noteLeave } from './group-situations.js';
@@ -44,7 +45,7 @@ export async function join(
   const protocols = names.map((name) => ({ name, metadata }));
   const request = { ...identity, ...times, protocolType: 'consumer', protocols, ...changes };
   const route = await routeOf(clients, state, { client: member.client, flaw, groupId: request.groupId });
-  const isEmpty = request.memberId !== '' && (await isEmptyConsumerGroup(clients, request.groupId));
+  const isEmpty = await returnsToEmptyGroup(clients, request);
   const normalise = (response: ResponseOf<typeof apis.joinGroup>): unknown => {
     const { errorCode, memberId = '' } = response;
     const isGiven = errorCode === ErrorCode.NONE || errorCode === ErrorCode.MEMBER_ID_REQUIRED;
@@ -78,7 +79,12 @@ export async function join(
 /** Marks the place after which a departure applies. */
 export const FORGETS_GROUP = 'an unknown member of an empty group';
 
-async function isEmptyConsumerGroup(clients: Clients, groupId: string): Promise<boolean> {
+/** Whether a client with a member id joins an empty group of the consumer protocol. */
+async function returnsToEmptyGroup(
+  clients: Clients,
+  { groupId, memberId }: Pick<Identity, 'groupId' | 'memberId'>,
+): Promise<boolean> {
+  if (memberId === '') return false;
   const request = { groupIds: [groupId], includeAuthorizedOperations: false };
   const route = { broker: await clients.coordinatorOf('group', groupId) };
   return (await clients.look(apis.consumerGroupDescribe, 1, request, route)).groups[0]?.groupState === 'Empty';
