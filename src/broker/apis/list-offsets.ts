@@ -1,12 +1,14 @@
 /** ListOffsets: the start or the end of a partition, or its first message from a timestamp on. */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
-import { UNCOMPRESSED } from '../../kafka/protocol/compression.js';
-import { MAX_DECOMPRESSED_BYTES } from '../../kafka/protocol/decompressed-bytes.js';
+import { MalformedMessage } from '../../kafka/protocol/bytes.js';
+import { decompress, UNCOMPRESSED } from '../../kafka/protocol/compression.js';
+import { TooMuchContent } from '../../kafka/protocol/decompressed-bytes.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
-import { readHeader } from '../../kafka/protocol/record-batch.js';
+import { HEADER_BYTES, readHeader } from '../../kafka/protocol/record-batch.js';
+import { checkRecords } from '../../kafka/protocol/record-checks.js';
 import { listOffsets } from '../../kafka/protocol/schemas/records.js';
-import { openValidRecords, type PlaceInTime } from '../../kafka/protocol/stored-records.js';
+import type { PlaceInTime } from '../../kafka/protocol/stored-records.js';
 import type { Broker } from '../broker.js';
 import type { LogEnd } from '../host-messages.js';
 import type { Replica } from '../replication/replica.js';
@@ -97,7 +99,7 @@ function placeOf(exchange: ListExchange, replica: Replica, timestamp: number): P
   const end = visibleEnd(exchange.request, replica);
   const found = timestamp === LATEST ? null : findTime(log, timestamp);
   if (found !== null && found.offset < end) {
-    return isUnreadable(exchange, replica, found.offset)
+    return isUnreadable(exchange, replica, found)
       ? { errorCode: ErrorCode.INVALID_RECORD }
       : at(found.offset, found.timestamp);
   }
@@ -123,17 +125,27 @@ function errorOfUnknownEnd({ request, header }: ListExchange, { leadership }: Re
   };
 }
 
-/** Kafka applies `max.decompressed.message.bytes` to the records of the batch up to the one that it finds. */
-function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: number): boolean {
-  const { maxDecompressedBytes } = state.intake;
-  if (!broker.options.strict || maxDecompressedBytes >= MAX_DECOMPRESSED_BYTES) return false;
-  const batch = log.read(found, 1, Infinity);
-  if (readHeader(batch)?.compression === UNCOMPRESSED) return false;
-  for (const { content } of openValidRecords(batch)?.((offset) => offset <= found) ?? []) {
-    // The attributes and the timestamp take at least two bytes.
-    if (content.length + 2 > maxDecompressedBytes) return true;
+/**
+ * Kafka reads a compressed batch up to the record that it finds. It then checks the lengths of the records, which it has
+ * not done on their arrival, and applies the present `max.decompressed.message.bytes`.
+ */
+function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: PlaceInTime): boolean {
+  if (!broker.options.strict) return false;
+  const batch = log.read(found.offset, 1, Infinity);
+  const header = readHeader(batch);
+  if (header === null || header.compression === UNCOMPRESSED) return false;
+  const scan = { isFound: false };
+  try {
+    const records = decompress(header.compression, batch.subarray(HEADER_BYTES, header.bytes));
+    const checks = { checksLengths: true, maxRecordBytes: state.intake.maxDecompressedBytes };
+    checkRecords(header, records, checks, (_, offsetDelta, timestamp) => {
+      scan.isFound ||= header.baseOffset + offsetDelta >= found.offset && timestamp >= found.timestamp;
+    });
+    return false;
+  } catch (error) {
+    if (!(error instanceof MalformedMessage)) throw error;
+    return !scan.isFound && !(error instanceof TooMuchContent);
   }
-  return false;
 }
 
 /** Null: another broker leads the partition, or this one does not know the end of the committed messages yet. */
