@@ -9,7 +9,8 @@ import { MAX_SETTING_LENGTH } from './limits.js';
 export type ValueRule =
   /** `also`: a value that is allowed outside the range. */
   | { readonly type: 'int' | 'long'; readonly from: bigint; readonly to: bigint; readonly also?: bigint }
-  | { readonly type: 'double'; readonly from: number; readonly to: number }
+  /** `mayHaveSuffix`: as in `0.5d`, which Java reads. */
+  | { readonly type: 'double'; readonly from: number; readonly to: number; readonly mayHaveSuffix?: true }
   | { readonly type: 'boolean' }
   | { readonly type: 'enum'; readonly choices: readonly string[] }
   /** Distinct elements separated by commas. The list may be empty. */
@@ -37,7 +38,7 @@ export function canonicalText(rule: ValueRule, text: string, keepsRepeats = fals
     case 'long':
       return wholeNumber(rule, trimmed);
     case 'double':
-      return decimal(rule, trimmed);
+      return decimal(rule, rule.mayHaveSuffix ? trimmed.replace(/[df]$/i, '') : trimmed);
     case 'boolean':
       return ['true', 'false'].find((word) => word === trimmed.toLowerCase());
     case 'enum':

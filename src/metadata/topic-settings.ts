@@ -56,7 +56,7 @@ export const TOPIC_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map<string,
   ['file.delete.delay.ms', long(60_000, 0)],
   ['max.compaction.lag.ms', long(MAX_LONG, 1)],
   ['min.compaction.lag.ms', long(0, 0)],
-  ['min.cleanable.dirty.ratio', { rule: { type: 'double', from: 0, to: 1 }, default: '0.5' }],
+  ['min.cleanable.dirty.ratio', { rule: { type: 'double', from: 0, to: 1, mayHaveSuffix: true }, default: '0.5' }],
   // Segments, indexes, flushing.
   ['flush.messages', long(MAX_LONG, 1)],
   ['flush.ms', long(MAX_LONG, 0)],
@@ -124,6 +124,7 @@ const EARLIER_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map([
 export function findSetting(name: string, rules: number): TopicSetting | undefined {
   const newest = TOPIC_SETTINGS.get(name);
   if (rules < 11 && newest?.rule.type === 'replicas') return { ...newest, rule: { type: 'replicas' } };
+  if (rules < 11 && newest?.rule.type === 'double') return { ...newest, rule: { type: 'double', from: 0, to: 1 } };
   if (rules >= RULES_OF_KAFKA_4_4) return newest;
   return SINCE_KAFKA_4_1.has(name) ? undefined : (EARLIER_SETTINGS.get(name) ?? newest);
 }

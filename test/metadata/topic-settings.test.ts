@@ -100,7 +100,7 @@ test('numbers must be decimal, and whole where Kafka requires it', () => {
   for (const text of ['', '1.0', '1e3', '0x10', '1_000', '½', '٣', 'NaN', '- 1', '--1', '1,000']) {
     assert.is(canonical('retention.ms', text), undefined, text);
   }
-  for (const text of ['', '.', 'NaN', 'Infinity', '0x1', '0,5', '1e', '0.5f']) {
+  for (const text of ['', '.', 'NaN', 'Infinity', '0x1', '0,5', '1e', 'f', '0.5ff']) {
     assert.is(canonical('min.cleanable.dirty.ratio', text), undefined, text);
   }
 });

@@ -49,11 +49,11 @@ export const departures: readonly Departure[] = [
       JSON.stringify(kafka).includes('"errorCode":-1'),
   },
   {
-    request: '`min.cleanable.dirty.ratio` of `0.5d`, `NaN` or `-0.0`',
+    request: '`min.cleanable.dirty.ratio` of `NaN` or `-0.0`',
     kafka: 'takes what Java can parse',
     here: '`INVALID_CONFIG`, and 0 for `-0.0`',
     reason: 'exports and files must hold plain numbers',
-    matches: ({ request, responses }) => /"(0\.\d+[df]|NaN|-0\.0)"/.test(JSON.stringify([request, responses])),
+    matches: ({ request, responses }) => /"(NaN|-0\.0)"/.test(JSON.stringify([request, responses])),
     endsRun: true,
   },
   {
