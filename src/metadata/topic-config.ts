@@ -84,8 +84,12 @@ function putExactValues(config: TopicConfig, input: InputReader): void {
     const canonical = rule !== undefined && typeof text === 'string' ? canonicalText(rule, text) : undefined;
     keepExact(config, field, canonical);
   }
+  if (texts !== null) putWrittenLists(config, texts);
+}
+
+function putWrittenLists(config: TopicConfig, texts: InputReader): void {
   for (const [name, { rule }] of LISTS) {
-    const text = texts?.value(name);
+    const text = texts.value(name);
     if (typeof text !== 'string' || config.extra[name] === undefined) continue;
     if (canonicalText(rule, text, keepsRepeats(rule, NEWEST_RULES)) === config.extra[name])
       keepExact(config, name, text);

@@ -1,6 +1,36 @@
 /** Departures in producing and fetching. */
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import type { Departure } from '../departure.js';
+import type { Departure, Difference } from '../departure.js';
+
+interface Listed {
+  readonly topics: readonly {
+    readonly name?: string;
+    readonly topic?: string;
+    readonly partitions: readonly { partition?: number; partitionIndex?: number; lowWatermark?: number }[];
+  }[];
+}
+
+/** Whether DeleteRecords has deleted messages of a partition that the request names. */
+function followsDeletion({ request, earlier }: Difference): boolean {
+  const placesIn = (message: unknown): string[] =>
+    (message as Listed).topics.flatMap(({ name, topic = name, partitions }) =>
+      partitions
+        .filter(({ lowWatermark = 1 }) => lowWatermark > 0)
+        .map(({ partitionIndex, partition = partitionIndex }) => [topic, partition].join()),
+    );
+  const named = placesIn(request);
+  return earlier.some(
+    ({ label, response }) =>
+      label.startsWith('DeleteRecords') && placesIn(response).some((each) => named.includes(each)),
+  );
+}
+
+/** Whether both are the same batches, except that one list ends earlier. */
+function endsEarlier(one: unknown, other: unknown): boolean {
+  if (!Array.isArray(one) || !Array.isArray(other)) return false;
+  const length = Math.min(one.length, other.length);
+  return length > 0 && JSON.stringify(one.slice(0, length)) === JSON.stringify(other.slice(0, length));
+}
 
 export const departures: readonly Departure[] = [
   {
@@ -43,14 +73,24 @@ export const departures: readonly Departure[] = [
     kafka: 'finds nothing until it removes the segment, within five minutes',
     here: 'finds the first message that is left',
     reason: 'the segment is removed at once',
-    matches: ({ api, path, kafka, earlier }) =>
-      api === 'ListOffsets' &&
-      /\.(offset|timestamp|leaderEpoch)$/.test(path) &&
-      kafka === -1 &&
-      earlier.some(({ label }) => label.startsWith('DeleteRecords')) &&
-      earlier.some(
-        ({ label, request }) => label.startsWith('CreateTopics') && /"segment\./.test(JSON.stringify(request)),
-      ),
+    matches: (difference) =>
+      difference.api === 'ListOffsets' &&
+      /\.(offset|timestamp|leaderEpoch)$/.test(difference.path) &&
+      difference.kafka === -1 &&
+      followsDeletion(difference),
+  },
+  {
+    request: 'Fetch after DeleteRecords has emptied the newest segment',
+    kafka: 'writes on in that segment for up to five minutes, and a response ends where it does',
+    here: 'begins a new segment, so a response may end at another batch',
+    reason: 'the segment is removed at once, and in Kafka the end depends on its timer',
+    matches: (difference) =>
+      difference.api === 'Fetch' &&
+      difference.path === 'responses.partitions.records' &&
+      JSON.stringify(difference.request).includes(`"partitionMaxBytes":${2 ** 24}`) &&
+      endsEarlier(difference.kafka, difference.here) &&
+      followsDeletion(difference),
+    endsRun: true,
   },
   {
     request: 'DescribeProducers that repeats a topic',
