@@ -82,7 +82,7 @@ async function explore(search: Search): Promise<Map<string, Compared & { readonl
   const found = new Map<string, Compared & { readonly seed: number }>();
   const [reach, recorded] = [new Reach(), new Reach()];
   if (options.keep) for (const { responses } of all.flatMap(readRecordings)) recorded.add(responses);
-  const counts = { done: 0, differing: 0, unrepeatable: [] as string[] };
+  const counts = { done: 0, differing: 0, cutShort: 0, unrepeatable: [] as string[] };
   await inLanes(items, options.lanes, async ({ scenario, seed }, lane) => {
     const sequence = { scenario, steps: drawSequence(scenario, seed) };
     const compared = await search
@@ -100,13 +100,15 @@ async function explore(search: Search): Promise<Map<string, Compared & { readonl
     }
     if (compared.isUnrepeatable) counts.unrepeatable.push(`${scenario.name} ${seed}`);
     counts.differing += Math.sign(compared.here.differences.length);
+    if ([...compared.here.departures].some(({ endsRun }) => endsRun)) counts.cutShort += 1;
     counts.done += 1;
     if (counts.done % PROGRESS_EVERY === 0) console.error(`${counts.done} sequences, ${counts.differing} differ`);
   });
   console.log(
     `From seed ${options.seed}: ${reach.toString()}. ${counts.differing} sequences differ, in ${found.size} ways.`,
   );
-  const { unrepeatable } = counts;
+  const { cutShort, unrepeatable } = counts;
+  if (cutShort > 0) console.log(`${cutShort} ended early at a listed departure.`);
   if (unrepeatable.length > 0)
     console.log(`Kafka did not repeat ${unrepeatable.length}, and one of its runs agreed: ${unrepeatable.join(', ')}`);
   return found;
