@@ -3,7 +3,8 @@ import fc from 'fast-check';
 import { must } from '../../../src/assert.js';
 import { oldestInKafka } from '../../../src/broker/apis/shared/old-versions.js';
 import { CLUSTER_NAME, Operation, Permission, ResourceType } from '../../../src/broker/security/access-rules.js';
-import type { Api } from '../../../src/kafka/protocol/api.js';
+import type { Api, ResponseOf } from '../../../src/kafka/protocol/api.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { NO_UUID, type Draft, type Fields } from '../../../src/kafka/protocol/fields.js';
 import { batchOf } from '../../../src/kafka/protocol/records.js';
 import * as admin from '../../../src/kafka/protocol/schemas/administration.js';
@@ -90,9 +91,7 @@ const ATTEMPTS: readonly Attempt[] = [
   attempt(records.initProducerId, () => ({ transactionalId: null, transactionTimeoutMs: 0 })),
   attempt(records.initProducerId, () => ({ transactionalId, transactionTimeoutMs: 0 }), transactionalId),
   attempt(cluster.metadata, ({ topics, flag, version }) => ({
-    topics: topics
-      .map((topic) => (flag && version >= 12 ? { ...topic, name: null } : { ...topic, topicId: NO_UUID }))
-      .filter(({ name }) => version >= 4 || name !== '@missing'),
+    topics: topics.map((topic) => (flag && version >= 12 ? { ...topic, name: null } : { ...topic, topicId: NO_UUID })),
     allowAutoTopicCreation: false,
     includeTopicAuthorizedOperations: true,
     includeClusterAuthorizedOperations: true,
@@ -232,8 +231,24 @@ const send = operation(12, attempts, async (clients, { which, names, flag, ...gi
   const broker =
     to === undefined ? 1 : await clients.coordinatorOf(to === transactionalId ? 'transaction' : 'group', to);
   const normalise = /Quorum|LogDirs|ListGroups/.test(api.name) ? outcomeOf : withoutDetails;
-  await clients.ask(api, version, request({ version, topics, flag }) as never, { broker, user: '%alice', normalise });
+  const route = { broker, user: '%alice', normalise };
+  const response = await clients.ask(api, version, request({ version, topics, flag }) as never, route);
+  if (api.name === 'Metadata' && version < 4) await discardCreated(clients, response as MetadataResponse | null);
 });
+
+type MetadataResponse = ResponseOf<typeof cluster.metadata>;
+
+/** Before version 4, Metadata creates the missing topics after its response, on brokers that Kafka draws at random. */
+async function discardCreated(clients: Clients, response: MetadataResponse | null): Promise<void> {
+  for (const { name = null, errorCode } of response?.topics ?? []) {
+    if (name === null || errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) continue;
+    const request = { topics: [{ name, topicId: NO_UUID }], allowAutoTopicCreation: false };
+    const exists = async (): Promise<boolean> =>
+      (await clients.look(cluster.metadata, 12, request)).topics[0]?.errorCode === ErrorCode.NONE;
+    clients.observe('created', await clients.until(exists));
+    await clients.ask(admin.deleteTopics, 5, { topicNames: [name], topics: [], timeoutMs });
+  }
+}
 
 const { Read, Write, Create, Delete, Alter, Describe, DescribeConfigs, AlterConfigs, All } = Operation;
 const COMMON = [Describe, DescribeConfigs, AlterConfigs, All];
