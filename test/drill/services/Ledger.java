@@ -5,6 +5,7 @@ import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.serialization.*;
 
 /**
@@ -19,7 +20,7 @@ public class Ledger {
     var producer = transactionalProducer();
     try (var consumer = consumer("ledger")) {
       consumer.subscribe(List.of("payments"));
-      while (!isAtEnd(consumer)) {
+      while (!hasReadAll(consumer)) {
         var records = consumer.poll(Duration.ofMillis(50));
         if (records.isEmpty()) continue;
         try {
@@ -38,11 +39,17 @@ public class Ledger {
     producer.close();
   }
 
+  /** The consumer's own thread changes the assignment at any time. */
   static void rewind(Consumer<String, String> consumer) {
-    var committed = consumer.committed(consumer.assignment());
-    for (var partition : consumer.assignment()) {
+    var partitions = consumer.assignment();
+    var committed = consumer.committed(partitions);
+    for (var partition : partitions) {
       var offset = committed.get(partition);
-      consumer.seek(partition, offset == null ? 0 : offset.offset());
+      try {
+        consumer.seek(partition, offset == null ? 0 : offset.offset());
+      } catch (IllegalStateException revoked) {
+        // Its next owner begins at the committed offset.
+      }
     }
   }
 
@@ -53,16 +60,27 @@ public class Ledger {
     }
     serve(words.length > 0 ? words[0] : "");
     var entries = new ArrayList<String>();
-    try (var consumer = consumer("test")) {
+    try (var consumer = consumer("test"); var plain = new KafkaConsumer<>(settings("test"), new StringDeserializer(), new StringDeserializer())) {
       consumer.assign(List.of(0, 1, 2).stream().map(number -> new TopicPartition("ledger", number)).toList());
-      while (!isAtEnd(consumer)) consumer.poll(Duration.ofMillis(50)).forEach(record -> entries.add(record.value()));
+      // A commit returns before its markers are written, so the end of what is committed may still rise.
+      var ends = plain.endOffsets(consumer.assignment());
+      while (!isAtEnd(consumer, ends)) consumer.poll(Duration.ofMillis(50)).forEach(record -> entries.add(record.value()));
     }
     Collections.sort(entries);
     if (!entries.equals(PAYMENTS)) throw new AssertionError("the ledger has " + entries);
   }
 
-  static boolean isAtEnd(Consumer<String, String> consumer) {
-    var ends = consumer.endOffsets(consumer.assignment());
+  /** With the consumer protocol, `endOffsets` does not repeat a request whose broker has died. */
+  static boolean hasReadAll(Consumer<String, String> consumer) {
+    try {
+      return isAtEnd(consumer, consumer.endOffsets(consumer.assignment()));
+    } catch (RetriableException error) {
+      System.out.println("the ends are unknown: " + error);
+      return false;
+    }
+  }
+
+  static boolean isAtEnd(Consumer<String, String> consumer, Map<TopicPartition, Long> ends) {
     try {
       return ends.size() == 3 && ends.keySet().stream().allMatch(each -> consumer.position(each) >= ends.get(each));
     } catch (IllegalStateException revoked) {
