@@ -69,6 +69,8 @@ export default defineConfig(
       'prefer-const': 'error',
       '@typescript-eslint/consistent-type-imports': 'error',
       '@typescript-eslint/switch-exhaustiveness-check': ['error', { considerDefaultExhaustiveForUnions: true }],
+      // The compiler allows no enums here, and this rule takes a tenth of the time.
+      '@typescript-eslint/no-unsafe-enum-assignment': 'off',
       // A number prints the same everywhere.
       '@typescript-eslint/restrict-template-expressions': ['error', { allowNumber: true }],
       // `() => call()` without braces hides nothing where the result is void anyway.
