@@ -53,21 +53,6 @@ export const departures: readonly Departure[] = [
     endsRun: true,
   },
   {
-    request: 'a regular expression with `{01}`, or a repetition after flags',
-    kafka: 'reads `{01}` as text, and repeats what precedes the flags',
-    here: 'reads a count, and repeats nothing',
-    reason: 'stored subscriptions keep their topics',
-  },
-  {
-    request: 'a regular expression with a count after `\\E`',
-    kafka: 'repeats the last quoted character',
-    here: '`INVALID_REGULAR_EXPRESSION`; without `strict`, the count is text',
-    reason: 'stored subscriptions keep their topics',
-    matches: ({ request, here }) =>
-      here === ErrorCode.INVALID_REGULAR_EXPRESSION && /\\E\{\d/.test(JSON.stringify(request)),
-    endsRun: true,
-  },
-  {
     request: 'a return to the classic protocol while partitions move',
     kafka: 'gives the members their targets',
     here: 'leaves them their partitions, and rebalances',
