@@ -56,7 +56,7 @@ export const questions: readonly Question[] = [
   { name: 'etcd', measure: measureEtcd, seconds: 75, quickSeconds: 17 },
   { name: 'store-in-etcd', measure: measureStoreInEtcd, seconds: 40, quickSeconds: 12 },
   { name: 'nats', measure: measureNats, seconds: 33, quickSeconds: 5 },
-  { name: 'kafka', measure: measureKafka, seconds: 380, quickSeconds: null },
+  { name: 'kafka', measure: measureKafka, seconds: 900, quickSeconds: null },
   { name: 'kafka-ranges', measure: measureKafkaRanges, seconds: 220, quickSeconds: null },
   { name: 'liferaft', measure: measureLiferaft, seconds: 17, quickSeconds: null },
 ];

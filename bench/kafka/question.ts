@@ -14,6 +14,7 @@ import { measureLatency } from './latency.js';
 import { measureRest } from './rest.js';
 import { measureBrokerStart } from './start.js';
 import { measureThroughput } from './throughput.js';
+import { measureWarm } from './warm.js';
 
 const HOW_TO_GET_KAFKA = 'name the folder of its jars with --kafka-jars, and install a JDK';
 
@@ -34,8 +35,19 @@ export async function measureKafka({ quick, kafkaJars }: Settings): Promise<Figu
   const jars = findProgram('java') === null ? null : (kafkaJars ?? installedKafkaJars());
   const figures = jars === null ? [notInstalled('Apache Kafka', HOW_TO_GET_KAFKA)] : [];
   const kcat = findProgram('kcat');
+  if (jars !== null && !quick) figures.push(...(await withDataDir((folder) => measureWithJava(jars, folder))));
   if (kcat === null) return [...figures, notInstalled('librdkafka', 'apt-get install kcat')];
   return [...figures, ...(await withDataDir((folder) => measureAll({ jars, kcat, folder }, quick ? QUICK : FULL)))];
+}
+
+/** These contenders are new, since the other loads are those of a test, whose JVM has just started. */
+async function measureWithJava(jars: string, folder: string): Promise<Figure[]> {
+  const contenders = await startContenders(jars, folder);
+  try {
+    return await measureWarm(contenders, jars);
+  } finally {
+    for (const brokers of contenders) await brokers[Symbol.asyncDispose]();
+  }
 }
 
 interface Place {

@@ -1,0 +1,137 @@
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.time.Duration;
+import java.util.*;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.stream.IntStream;
+import org.apache.kafka.clients.consumer.*;
+import org.apache.kafka.clients.producer.*;
+import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.*;
+
+/**
+ * The loads of Kafka's Java client, in one JVM that stays warm. Each line of input is `LOAD BOOTSTRAP TOPIC`. It prints
+ * `begin` once the clients are connected, and `end COUNT RATE` with the messages or steps, and how many that is a second.
+ */
+public class Loads {
+  static final int BULK_MESSAGES = 100_000, BULK_BYTES = 1024, SMALL_BYTES = 100, READS = 5;
+  static final long RUN_NS = 1_500_000_000L;
+  static final Duration POLL = Duration.ofSeconds(1);
+
+  interface Step {
+    void take(int number) throws Exception;
+  }
+
+  final String bootstrap, topic;
+
+  Loads(String bootstrap, String topic) {
+    this.bootstrap = bootstrap;
+    this.topic = topic;
+  }
+
+  public static void main(String[] arguments) throws Exception {
+    var input = new BufferedReader(new InputStreamReader(System.in));
+    for (String line; (line = input.readLine()) != null; ) {
+      var words = line.split(" ");
+      Loads.class.getDeclaredMethod(words[0]).invoke(new Loads(words[1], words[2]));
+      System.out.println("closed");
+    }
+  }
+
+  void produce() throws Exception {
+    try (var producer = producer(Map.of())) {
+      var message = new ProducerRecord<byte[], byte[]>(topic, new byte[BULK_BYTES]);
+      var failure = new AtomicReference<Exception>();
+      producer.send(message).get();
+      repeat(BULK_MESSAGES, 1, number -> {
+        for (int sent = 0; sent < BULK_MESSAGES; sent++) producer.send(message, (place, error) -> failure.compareAndSet(null, error));
+        producer.flush();
+      });
+      if (failure.get() != null) throw failure.get();
+    }
+  }
+
+  /** Reads what `produce` has written. A fetch that waited at the end would hold up the next reading. */
+  void consume() throws Exception {
+    try (var consumer = consumer(Map.of("fetch.max.wait.ms", 0))) {
+      repeat(BULK_MESSAGES, READS, number -> {
+        consumer.seekToBeginning(consumer.assignment());
+        for (int read = 0; read < BULK_MESSAGES; ) read += consumer.poll(POLL).count();
+      });
+    }
+  }
+
+  void sendOne() throws Exception {
+    try (var producer = producer(Map.of("linger.ms", 0))) {
+      repeatForAWhile(number -> producer.send(small(0)).get());
+    }
+  }
+
+  void passOn() throws Exception {
+    try (var producer = producer(Map.of("linger.ms", 0)); var consumer = consumer(Map.of())) {
+      int partitions = consumer.assignment().size();
+      repeatForAWhile(number -> {
+        producer.send(small(number % partitions));
+        while (consumer.poll(POLL).isEmpty());
+      });
+    }
+  }
+
+  void commit() throws Exception {
+    try (var consumer = consumer(Map.of())) {
+      repeatForAWhile(number -> consumer.commitSync(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(number))));
+    }
+  }
+
+  void transact() throws Exception {
+    try (var producer = producer(Map.of("linger.ms", 0, "transactional.id", "bench"))) {
+      producer.initTransactions();
+      repeatForAWhile(number -> {
+        producer.beginTransaction();
+        producer.send(small(1));
+        producer.commitTransaction();
+      });
+    }
+  }
+
+  /** The first step opens the connections, and is not measured. */
+  static void repeatForAWhile(Step step) throws Exception {
+    step.take(0);
+    repeat(1, Integer.MAX_VALUE, number -> step.take(number + 1));
+  }
+
+  /** The rate is that of the median step, which a pause of the machine does not change. */
+  static void repeat(int messagesOfStep, int maxSteps, Step step) throws Exception {
+    System.out.println("begin");
+    var times = new ArrayList<Long>();
+    for (long now = System.nanoTime(), end = now + RUN_NS; now < end && times.size() < maxSteps; ) {
+      long before = now;
+      step.take(times.size());
+      times.add((now = System.nanoTime()) - before);
+    }
+    Collections.sort(times);
+    System.out.println("end " + times.size() * messagesOfStep + " " + 1e9 * messagesOfStep / times.get(times.size() / 2));
+  }
+
+  ProducerRecord<byte[], byte[]> small(int partition) {
+    return new ProducerRecord<>(topic, partition, null, new byte[SMALL_BYTES]);
+  }
+
+  Producer<byte[], byte[]> producer(Map<String, Object> given) {
+    var settings = new HashMap<>(given);
+    settings.put("bootstrap.servers", bootstrap);
+    return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  /** It has all partitions, and is at their ends. */
+  Consumer<byte[], byte[]> consumer(Map<String, Object> given) {
+    var settings = new HashMap<>(given);
+    settings.putAll(Map.of("bootstrap.servers", bootstrap, "group.id", "bench", "enable.auto.commit", false));
+    var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    var numbers = IntStream.range(0, consumer.partitionsFor(topic).size());
+    consumer.assign(numbers.mapToObj(number -> new TopicPartition(topic, number)).toList());
+    consumer.seekToEnd(consumer.assignment());
+    consumer.assignment().forEach(consumer::position);
+    return consumer;
+  }
+}

@@ -1,0 +1,52 @@
+/** Runs the loads of `Loads.java`, and measures the CPU time that the brokers take meanwhile. */
+import { spawn } from 'node:child_process';
+import { createInterface } from 'node:readline';
+import { fileURLToPath } from 'node:url';
+import type { Brokers } from './contenders.js';
+import { javaArguments } from './jars.js';
+
+const SOURCE = fileURLToPath(new URL('../../../bench/kafka/Loads.java', import.meta.url));
+const KEPT_CHARACTERS = 2_000;
+
+export type Method = 'produce' | 'consume' | 'sendOne' | 'passOn' | 'commit' | 'transact';
+
+export interface Round {
+  /** Messages, commits or transactions a second. */
+  readonly rate: number;
+  /** CPU time of the brokers for each of them. */
+  readonly cpuUs: number;
+}
+
+export interface JavaClient extends Disposable {
+  run(method: Method, brokers: Brokers, topic: string): Promise<Round>;
+}
+
+export function startJavaClient(jars: string): JavaClient {
+  const child = spawn('java', javaArguments(jars, [], [SOURCE]));
+  const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
+  let told = '';
+  child.stderr.setEncoding('utf8').on('data', (text: string) => (told = (told + text).slice(-KEPT_CHARACTERS)));
+  child.stdin.on('error', () => undefined); // the end of its output reports it
+  const end = (): void => {
+    child.kill('SIGKILL');
+    process.off('exit', end);
+  };
+  process.on('exit', end);
+  const next = async (): Promise<string> => {
+    const line = await lines.next();
+    if (line.done) throw new Error(`Kafka's Java client has ended; it said: ${told.trim() || 'nothing'}`);
+    return line.value;
+  };
+  return {
+    async run(method, brokers, topic) {
+      child.stdin.write(`${method} ${brokers.addresses.join()} ${topic}\n`);
+      await next();
+      const cpuBefore = brokers.cpuMs();
+      const [, count, rate] = (await next()).split(' ');
+      const cpuMs = brokers.cpuMs() - cpuBefore;
+      await next();
+      return { rate: Number(rate), cpuUs: (1_000 * cpuMs) / Number(count) };
+    },
+    [Symbol.dispose]: end,
+  };
+}
