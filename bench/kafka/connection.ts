@@ -16,8 +16,9 @@ export class Connection {
     this.#connection = connection;
   }
 
-  static async open(address: string): Promise<Connection> {
-    return new Connection(await BrokerConnection.open(address, { limitMs: ANSWER_MS }));
+  /** The connection ends after `limitMs` of silence, also between requests. */
+  static async open(address: string, limitMs = ANSWER_MS): Promise<Connection> {
+    return new Connection(await BrokerConnection.open(address, { limitMs }));
   }
 
   async ask<Request extends Fields, Answer extends Fields>(

@@ -10,6 +10,8 @@ import { createTopic, type Brokers, type ContenderName } from './contenders.js';
 const TOPIC = 'latency';
 const MESSAGE_BYTES = 100;
 const ALL_IN_SYNC = -1;
+/** A connection is idle while the other contenders warm up. */
+const IDLE_MS = 120_000;
 
 interface ToldLeader {
   readonly brokers: readonly { readonly nodeId: number; readonly host: string; readonly port: number }[];
@@ -22,7 +24,7 @@ async function connectToLeader({ addresses }: Brokers): Promise<Connection> {
   first.close();
   const leaderId = topics[0]?.partitions.find(({ partitionIndex }) => partitionIndex === 0)?.leaderId;
   const leader = brokers.find(({ nodeId }) => nodeId === leaderId);
-  return Connection.open(`${leader?.host ?? ''}:${leader?.port ?? 0}`);
+  return Connection.open(`${leader?.host ?? ''}:${leader?.port ?? 0}`, IDLE_MS);
 }
 
 interface Written {
