@@ -27,7 +27,7 @@ Questions:
 
 Examples:
   $ conclave bench --quick                          only the figures with a goal, in less than a minute
-  $ conclave bench --json before.json               everything, in less than ten
+  $ conclave bench --json before.json               everything, in seven minutes; 20 more with Apache Kafka
   $ conclave bench --compare before.json            what has changed since
   $ conclave bench --only clients,failover          only these questions
   $ conclave bench --charts charts                  also draws SVG charts
