@@ -43,3 +43,7 @@ export async function importAll<Export>(folder: string, name: string): Promise<E
 export function loadDepartures(): Promise<Departure[]> {
   return importAll('departures', 'departures');
 }
+
+export function hasSucceeded(response: Json): boolean {
+  return JSON.stringify(response).includes('"errorCode":0');
+}

@@ -1,15 +1,11 @@
 /** Departures of classic groups, and of the offsets of all groups. */
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import type { Departure, Difference } from '../departure.js';
+import { hasSucceeded, type Departure, type Difference } from '../departure.js';
 import type { Json } from '../normaliser.js';
 import { FORGETS_GROUP } from '../scenarios/shared/classic-operations.js';
 
 function hasError(response: Json, errorCode: number): boolean {
   return new RegExp(`"errorCode":${errorCode}\\b`).test(JSON.stringify(response));
-}
-
-function hasSucceeded(response: Json): boolean {
-  return hasError(response, ErrorCode.NONE);
 }
 
 function writesGroup({ label, request, response }: Difference['earlier'][number]): boolean {

@@ -1,13 +1,11 @@
 /** Departures of the APIs for transactions and security. */
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
-import type { Departure } from '../departure.js';
+import { hasSucceeded, type Departure } from '../departure.js';
 import type { Json } from '../normaliser.js';
 
 /** The value of a marker ends with the coordinator's epoch. The record then has no headers. */
 const withoutEpoch = (text: Json | undefined): unknown =>
   typeof text === 'string' ? text.replace(/^(\0\x08\0\0\0[\0\x01]\x0c)?\0\0[^]{4}\0?$/, '$1') : text;
-
-const hasSucceeded = (response: Json): boolean => JSON.stringify(response).includes('"errorCode":0');
 
 export const departures: readonly Departure[] = [
   {
