@@ -1,12 +1,14 @@
 /**
- * The charts that a run can draw: a figure names its chart, its line and its place on the horizontal axis, and each
- * chart becomes the file of its name. Both axes are logarithmic.
+ * The charts that a run can draw. A figure names its chart, and is a point, a line or a bar in it. Each chart becomes
+ * the file of its name.
  */
 
 interface ChartText {
   readonly title: string;
   readonly horizontal: string;
   readonly vertical: string;
+  /** Otherwise both axes are logarithmic. */
+  readonly isLinear?: boolean;
 }
 
 export const chartTexts = {
@@ -55,7 +57,17 @@ export const chartTexts = {
     horizontal: 'consumers',
     vertical: 'MB a second, all consumers together',
   },
+  'kafka-warming': {
+    title: 'Warming up: the geometric mean of the loads with three partitions',
+    horizontal: 'round',
+    vertical: 'times a warm Apache Kafka',
+    isLinear: true,
+  },
 } as const satisfies Record<string, ChartText>;
+
+export const barChartTexts = {
+  'kafka-warm': { title: "Three brokers with Kafka's Java client", horizontal: 'times a warm Apache Kafka' },
+} as const;
 
 export type ChartName = keyof typeof chartTexts;
 
@@ -63,4 +75,20 @@ export interface ChartPoint {
   readonly chart: ChartName;
   readonly series: string;
   readonly at: number;
+}
+
+export interface ChartLine {
+  readonly chart: ChartName;
+  readonly series: string;
+  /** At 1, 2, 3 and so on. */
+  readonly values: readonly number[];
+}
+
+/** A ratio. The goal of the figure is drawn across its group. */
+export interface ChartBar {
+  readonly chart: keyof typeof barChartTexts;
+  readonly group: string;
+  readonly series: string;
+  /** Stands below the name of the group. */
+  readonly remark?: string;
 }

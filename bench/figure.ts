@@ -2,7 +2,7 @@
  * A measured figure and its goal. Types and formatting only: every question of this folder answers with figures, and
  * `run.ts` prints them as tables.
  */
-import type { ChartPoint } from './chart-list.js';
+import type { ChartBar, ChartLine, ChartPoint } from './chart-list.js';
 import { latencyText, type Latency } from './latency.js';
 
 type Unit = 'ms' | 'µs' | 'ns' | 'ops/s' | 'MB/s' | 'x' | '%' | 'MB' | 'kB' | 'B' | 'entries';
@@ -23,6 +23,8 @@ export interface Figure {
   /** Latency of single operations, over all repeats. */
   readonly latency?: Latency;
   readonly chart?: ChartPoint;
+  readonly line?: ChartLine;
+  readonly bar?: ChartBar;
   /** Related numbers, such as counts and conditions. */
   readonly note: string;
 }

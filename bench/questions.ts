@@ -8,6 +8,7 @@ import type { Figure } from './figure.js';
 import { measureFloor } from './floor.js';
 import { measureKafka } from './kafka/question.js';
 import { measureKafkaRanges } from './kafka/ranges.js';
+import { measureWarmKafka } from './kafka/warm.js';
 import { measureNodes } from './nodes.js';
 import { measureOpenLoop } from './open-loop.js';
 import { measureOperations } from './operations.js';
@@ -32,6 +33,8 @@ export interface Question {
   readonly seconds: number;
   /** Null where the question has no goal and is not part of a quick run. */
   readonly quickSeconds: number | null;
+  /** `--only` with the name of that question includes this one, unless the run is quick. */
+  readonly partOf?: string;
 }
 
 export const questions: readonly Question[] = [
@@ -56,7 +59,14 @@ export const questions: readonly Question[] = [
   { name: 'etcd', measure: measureEtcd, seconds: 75, quickSeconds: 17 },
   { name: 'store-in-etcd', measure: measureStoreInEtcd, seconds: 40, quickSeconds: 12 },
   { name: 'nats', measure: measureNats, seconds: 33, quickSeconds: 5 },
-  { name: 'kafka', measure: measureKafka, seconds: 900, quickSeconds: null },
+  { name: 'kafka-warm', measure: measureWarmKafka, seconds: 600, quickSeconds: null, partOf: 'kafka' },
+  { name: 'kafka', measure: measureKafka, seconds: 400, quickSeconds: null },
   { name: 'kafka-ranges', measure: measureKafkaRanges, seconds: 220, quickSeconds: null },
   { name: 'liferaft', measure: measureLiferaft, seconds: 17, quickSeconds: null },
 ];
+
+/** A quick run leaves out questions without a goal, unless they are named. */
+export function questionsFor({ only, quick }: Pick<Settings, 'only' | 'quick'>): readonly Question[] {
+  if (only === null) return questions.filter(({ quickSeconds }) => !quick || quickSeconds !== null);
+  return questions.filter(({ name, partOf = name }) => only.includes(name) || (!quick && only.includes(partOf)));
+}

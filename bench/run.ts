@@ -14,7 +14,7 @@ import { compareAnswers, type Answer } from './compare.js';
 import { isMet } from './figure.js';
 import { circumstancesText, describeCircumstances, type Circumstances } from './machine.js';
 import { createProgress } from './progress.js';
-import { questions, type Question } from './questions.js';
+import { questions, questionsFor, type Question } from './questions.js';
 import { ExitCode, parseSettings, type Settings } from './settings.js';
 import { changeTable, figureTable, goalTable } from './tables.js';
 
@@ -83,12 +83,6 @@ function verdictOfRun({ figures, failed }: Run, countsGoals: boolean): string {
   const result = `${goals.length - missed} of ${goals.length} goals reached`;
   if (failed.length > 0) return `${result}; exit code 1, because these questions failed: ${failed.join(', ')}`;
   return missed > 0 && countsGoals ? `${result}; exit code 1, because a goal was missed` : result;
-}
-
-/** A quick run leaves out questions without a goal, unless they are named. */
-function questionsFor({ only, quick }: Settings): readonly Question[] {
-  if (only !== null) return questions.filter(({ name }) => only.includes(name));
-  return questions.filter(({ quickSeconds }) => !quick || quickSeconds !== null);
 }
 
 async function answerAll(

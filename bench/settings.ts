@@ -30,6 +30,7 @@ Examples:
   $ conclave bench --json before.json               everything, in seven minutes; 20 more with Apache Kafka
   $ conclave bench --compare before.json            what has changed since
   $ conclave bench --only clients,failover          only these questions
+  $ conclave bench --only kafka-warm                only the first part of 'kafka', in ten minutes
   $ conclave bench --charts charts                  also draws SVG charts
 
 Each figure and what it is compared with are measured in turns, so that a busy machine slows both.
@@ -59,7 +60,7 @@ export function parseSettings(
         .default(defaultThresholdPercent),
     )
     .option('--charts <folder>', 'draw SVG charts into this folder')
-    .option('--kafka-jars <folder>', "the jars of Apache Kafka, for the question 'kafka'")
+    .option('--kafka-jars <folder>', 'the jars of Apache Kafka, for the questions that compare with it')
     .addHelpText('after', help(questions))
     .exitOverride()
     .configureOutput({ writeOut: print, writeErr: () => undefined });

@@ -3,19 +3,20 @@ import java.io.InputStreamReader;
 import java.time.Duration;
 import java.util.*;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.IntStream;
+import java.util.function.BiConsumer;
+import java.util.stream.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.*;
 
 /**
- * The loads of Kafka's Java client, in one JVM that stays warm. Each line of input is `LOAD BOOTSTRAP TOPIC`. It prints
- * `begin` once the clients are connected, and `end COUNT RATE` with the messages or steps, and how many that is a second.
+ * The loads of Kafka's Java client, in one JVM that stays warm. Each line of input is
+ * `LOAD BOOTSTRAP TOPIC RUN_MS BULK_MESSAGES`. It prints `begin` once the clients are connected, and `end COUNT RATE`
+ * with the messages or steps, and how many that is a second.
  */
 public class Loads {
-  static final int BULK_MESSAGES = 100_000, BULK_BYTES = 1024, SMALL_BYTES = 100, READS = 5;
-  static final long RUN_NS = 1_500_000_000L;
+  static final int BULK_BYTES = 1024, SMALL_BYTES = 100, READS = 5;
   static final Duration POLL = Duration.ofSeconds(1);
 
   interface Step {
@@ -23,17 +24,21 @@ public class Loads {
   }
 
   final String bootstrap, topic;
+  final long runNs;
+  final int bulkMessages;
 
-  Loads(String bootstrap, String topic) {
-    this.bootstrap = bootstrap;
-    this.topic = topic;
+  Loads(String[] words) {
+    bootstrap = words[1];
+    topic = words[2];
+    runNs = Long.parseLong(words[3]) * 1_000_000;
+    bulkMessages = Integer.parseInt(words[4]);
   }
 
   public static void main(String[] arguments) throws Exception {
     var input = new BufferedReader(new InputStreamReader(System.in));
     for (String line; (line = input.readLine()) != null; ) {
       var words = line.split(" ");
-      Loads.class.getDeclaredMethod(words[0]).invoke(new Loads(words[1], words[2]));
+      Loads.class.getDeclaredMethod(words[0]).invoke(new Loads(words));
       System.out.println("closed");
     }
   }
@@ -43,22 +48,21 @@ public class Loads {
       var message = new ProducerRecord<byte[], byte[]>(topic, new byte[BULK_BYTES]);
       var failure = new AtomicReference<Exception>();
       producer.send(message).get();
-      repeat(BULK_MESSAGES, 1, number -> {
-        for (int sent = 0; sent < BULK_MESSAGES; sent++) producer.send(message, (place, error) -> failure.compareAndSet(null, error));
+      repeat(bulkMessages, 1, Long.MAX_VALUE, number -> {
+        for (int sent = 0; sent < bulkMessages; sent++) producer.send(message, (place, error) -> failure.compareAndSet(null, error));
         producer.flush();
       });
       if (failure.get() != null) throw failure.get();
     }
   }
 
-  /** Reads what `produce` has written. A fetch that waited at the end would hold up the next reading. */
+  /** Reads what `produce` has written. Each reading has a consumer of its own, which has fetched nothing yet. */
   void consume() throws Exception {
-    try (var consumer = consumer(Map.of("fetch.max.wait.ms", 0))) {
-      repeat(BULK_MESSAGES, READS, number -> {
-        consumer.seekToBeginning(consumer.assignment());
-        for (int read = 0; read < BULK_MESSAGES; ) read += consumer.poll(POLL).count();
-      });
-    }
+    var consumers = Stream.generate(() -> consumer(Consumer::seekToBeginning)).limit(READS).toList();
+    repeat(bulkMessages, READS, Long.MAX_VALUE, number -> {
+      for (int read = 0; read < bulkMessages; ) read += consumers.get(number).poll(POLL).count();
+    });
+    consumers.forEach(Consumer::close);
   }
 
   void sendOne() throws Exception {
@@ -68,7 +72,7 @@ public class Loads {
   }
 
   void passOn() throws Exception {
-    try (var producer = producer(Map.of("linger.ms", 0)); var consumer = consumer(Map.of())) {
+    try (var producer = producer(Map.of("linger.ms", 0)); var consumer = consumer(Consumer::seekToEnd)) {
       int partitions = consumer.assignment().size();
       repeatForAWhile(number -> {
         producer.send(small(number % partitions));
@@ -78,7 +82,7 @@ public class Loads {
   }
 
   void commit() throws Exception {
-    try (var consumer = consumer(Map.of())) {
+    try (var consumer = consumer(Consumer::seekToEnd)) {
       repeatForAWhile(number -> consumer.commitSync(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(number))));
     }
   }
@@ -95,16 +99,16 @@ public class Loads {
   }
 
   /** The first step opens the connections, and is not measured. */
-  static void repeatForAWhile(Step step) throws Exception {
+  void repeatForAWhile(Step step) throws Exception {
     step.take(0);
-    repeat(1, Integer.MAX_VALUE, number -> step.take(number + 1));
+    repeat(1, Integer.MAX_VALUE, runNs, number -> step.take(number + 1));
   }
 
   /** The rate is that of the median step, which a pause of the machine does not change. */
-  static void repeat(int messagesOfStep, int maxSteps, Step step) throws Exception {
+  static void repeat(int messagesOfStep, int maxSteps, long maxNs, Step step) throws Exception {
     System.out.println("begin");
     var times = new ArrayList<Long>();
-    for (long now = System.nanoTime(), end = now + RUN_NS; now < end && times.size() < maxSteps; ) {
+    for (long now = System.nanoTime(), start = now; now - start < maxNs && times.size() < maxSteps; ) {
       long before = now;
       step.take(times.size());
       times.add((now = System.nanoTime()) - before);
@@ -123,14 +127,13 @@ public class Loads {
     return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
   }
 
-  /** It has all partitions, and is at their ends. */
-  Consumer<byte[], byte[]> consumer(Map<String, Object> given) {
-    var settings = new HashMap<>(given);
-    settings.putAll(Map.of("bootstrap.servers", bootstrap, "group.id", "bench", "enable.auto.commit", false));
+  /** It has all partitions, is connected to their leaders, and knows its offsets. */
+  Consumer<byte[], byte[]> consumer(BiConsumer<Consumer<byte[], byte[]>, Set<TopicPartition>> seek) {
+    var settings = Map.<String, Object>of("bootstrap.servers", bootstrap, "group.id", "bench", "enable.auto.commit", false);
     var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     var numbers = IntStream.range(0, consumer.partitionsFor(topic).size());
     consumer.assign(numbers.mapToObj(number -> new TopicPartition(topic, number)).toList());
-    consumer.seekToEnd(consumer.assignment());
+    seek.accept(consumer, consumer.assignment());
     consumer.assignment().forEach(consumer::position);
     return consumer;
   }

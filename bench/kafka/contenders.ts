@@ -1,21 +1,42 @@
-/**
- * The contenders that are measured in turns: Conclave with its messages in memory and on disk, and Apache Kafka where
- * its jars are installed.
- */
+/** Starts and stops the contenders that are measured in turns, and makes their topics. */
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startCluster } from '../../src/index.js';
+import { must } from '../../src/assert.js';
+import { startCluster, type ClusterOptions } from '../../src/index.js';
 import { createTopics, deleteTopics } from '../../src/kafka/protocol/schemas/administration.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
+import { withDataDir } from '../data-dir.js';
+import { findProgram } from '../peers/availability.js';
 import type { ServerProcesses } from '../peers/server-processes.js';
+import type { Settings } from '../settings.js';
 import { Connection } from './connection.js';
-import { LONG_RUN } from './jars.js';
+import { installedKafkaJars, LONG_RUN } from './jars.js';
+import { startLimit } from './limit/start.js';
 import { startKafka } from './server.js';
 
 export const BROKERS = 3;
 const BETWEEN_ATTEMPTS_MS = 10;
 
-export type ContenderName = 'Apache Kafka' | 'Conclave on disk' | 'Conclave in memory';
+/** Kafka's default. Its followers ask for these partitions in each fetch, so their number affects all loads. */
+const INTERNAL_PARTITIONS = 50;
+
+export const HOW_TO_GET_KAFKA = 'name the folder of its jars with --kafka-jars, and install a JDK';
+
+export type ContenderName =
+  'Apache Kafka' | `${'Conclave' | 'limit'} ${'on disk' | "with durability 'os'"}` | 'Conclave in memory';
+
+export const KAFKA_AND_CONCLAVE = ['Apache Kafka', 'Conclave on disk', 'Conclave in memory'] as const;
+
+type Started = Omit<Brokers, 'name' | 'readyMs'> & Partial<Pick<Brokers, 'readyMs'>>;
+
+const STARTS: Record<ContenderName, (folder: string, jars: string | null) => Promise<Started>> = {
+  'Apache Kafka': (_, jars) => startApacheKafka(must(jars, 'the jars of Apache Kafka')),
+  'Conclave on disk': (dataDir) => startConclave({ dataDir }),
+  'Conclave in memory': () => startConclave({}),
+  "Conclave with durability 'os'": (dataDir) => startConclave({ dataDir, durability: 'os' }),
+  'limit on disk': async (folder) => ({ ...(await startLimit(folder, 'fsync')), ...IN_THIS_PROCESS }),
+  "limit with durability 'os'": async (folder) => ({ ...(await startLimit(folder, 'os')), ...IN_THIS_PROCESS }),
+};
 
 export interface Brokers extends AsyncDisposable {
   readonly name: ContenderName;
@@ -28,42 +49,51 @@ export interface Brokers extends AsyncDisposable {
   readonly processes: ServerProcesses | null;
 }
 
-async function startConclave(name: ContenderName, dataDir: string | null): Promise<Brokers> {
-  const startedAt = performance.now();
-  const cluster = await startCluster({ brokers: BROKERS, ...(dataDir === null ? {} : { dataDir }) });
-  return {
-    name,
-    addresses: cluster.bootstrapServers,
-    readyMs: performance.now() - startedAt,
-    cpuMs() {
-      const { user, system } = process.cpuUsage();
-      return (user + system) / 1000;
-    },
-    processes: null,
-    [Symbol.asyncDispose]: () => cluster.stop(),
-  };
+const IN_THIS_PROCESS = {
+  cpuMs(): number {
+    const { user, system } = process.cpuUsage();
+    return (user + system) / 1000;
+  },
+  processes: null,
+};
+
+async function startConclave(options: ClusterOptions): Promise<Started> {
+  const cluster = await startCluster({ brokers: BROKERS, ...options });
+  return { addresses: cluster.bootstrapServers, ...IN_THIS_PROCESS, [Symbol.asyncDispose]: () => cluster.stop() };
 }
 
-async function startApacheKafka(jars: string): Promise<Brokers> {
-  const { addresses, processes, readyMs } = await startKafka({ jars, count: BROKERS, flags: LONG_RUN });
-  return {
-    name: 'Apache Kafka',
-    addresses,
-    readyMs,
-    cpuMs: () => processes.cpuMs() ?? Number.NaN,
-    processes,
-    [Symbol.asyncDispose]: () => processes[Symbol.asyncDispose](),
-  };
+async function startApacheKafka(jars: string): Promise<Started> {
+  const kafka = await startKafka({ jars, count: BROKERS, flags: LONG_RUN, internalPartitions: INTERNAL_PARTITIONS });
+  return { ...kafka, cpuMs: () => kafka.processes.cpuMs() ?? Number.NaN };
 }
 
-/** `jars`: null where Apache Kafka is not measured. */
-export async function startContenders(jars: string | null, folder: string): Promise<readonly Brokers[]> {
-  const started = [
-    await startConclave('Conclave on disk', join(folder, 'conclave')),
-    await startConclave('Conclave in memory', null),
-  ];
-  if (jars !== null) started.unshift(await startApacheKafka(jars));
-  return started;
+/** Null where Apache Kafka cannot run. */
+export function jarsOf({ kafkaJars }: Settings): string | null {
+  return findProgram('java') === null ? null : (kafkaJars ?? installedKafkaJars());
+}
+
+/**
+ * Runs `body` with new contenders in the order of their names, and with a folder. Both are gone afterwards. Without
+ * `jars`, Apache Kafka is left out.
+ */
+export function withContenders<T>(
+  names: readonly ContenderName[],
+  jars: string | null,
+  body: (contenders: readonly Brokers[], folder: string) => Promise<T>,
+): Promise<T> {
+  return withDataDir(async (folder) => {
+    const contenders: Brokers[] = [];
+    try {
+      for (const name of names.filter((each) => each !== 'Apache Kafka' || jars !== null)) {
+        const startedAt = performance.now();
+        const started = await STARTS[name](join(folder, `contender-${contenders.length + 1}`), jars);
+        contenders.push({ name, readyMs: performance.now() - startedAt, ...started });
+      }
+      return await body(contenders, folder);
+    } finally {
+      for (const brokers of contenders) await brokers[Symbol.asyncDispose]();
+    }
+  });
 }
 
 interface ToldTopics {

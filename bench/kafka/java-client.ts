@@ -17,11 +17,18 @@ export interface Round {
   readonly cpuUs: number;
 }
 
+export interface RoundSize {
+  /** How long a load of single steps runs. */
+  readonly runMs: number;
+  /** How many messages are produced and consumed in bulk. */
+  readonly messages: number;
+}
+
 export interface JavaClient extends Disposable {
   run(method: Method, brokers: Brokers, topic: string): Promise<Round>;
 }
 
-export function startJavaClient(jars: string): JavaClient {
+export function startJavaClient(jars: string, { runMs, messages }: RoundSize): JavaClient {
   const child = spawn('java', javaArguments(jars, [], [SOURCE]));
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
   let told = '';
@@ -39,7 +46,7 @@ export function startJavaClient(jars: string): JavaClient {
   };
   return {
     async run(method, brokers, topic) {
-      child.stdin.write(`${method} ${brokers.addresses.join()} ${topic}\n`);
+      child.stdin.write(`${method} ${brokers.addresses.join()} ${topic} ${runMs} ${messages}\n`);
       await next();
       const cpuBefore = brokers.cpuMs();
       const [, count, rate] = (await next()).split(' ');

@@ -5,12 +5,18 @@
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
 import type { ChartName } from '../chart-list.js';
-import { withDataDir } from '../data-dir.js';
 import { median, type Figure } from '../figure.js';
 import { findProgram, notInstalled } from '../peers/availability.js';
 import type { Settings } from '../settings.js';
-import { createTopic, deleteTopic, startContenders, type Brokers, type ContenderName } from './contenders.js';
-import { installedKafkaJars } from './jars.js';
+import {
+  createTopic,
+  deleteTopic,
+  jarsOf,
+  KAFKA_AND_CONCLAVE,
+  withContenders,
+  type Brokers,
+  type ContenderName,
+} from './contenders.js';
 import { consume, produce, writeMessages, type KcatLoad } from './kcat.js';
 
 interface Point {
@@ -39,21 +45,15 @@ const MEGABYTES = 60;
 const MIN_BYTES_FOR_ALL = 1_000;
 const ROUNDS = 3;
 
-export async function measureKafkaRanges({ kafkaJars }: Settings): Promise<Figure[]> {
+export async function measureKafkaRanges(settings: Settings): Promise<Figure[]> {
   const kcat = findProgram('kcat');
   if (kcat === null) return [notInstalled('librdkafka', 'apt-get install kcat')];
-  const jars = findProgram('java') === null ? null : (kafkaJars ?? installedKafkaJars());
-  return withDataDir(async (folder) => {
-    const contenders = await startContenders(jars, folder);
-    try {
-      // The first points would otherwise include the compilation of code that runs often.
-      await measurePoint(contenders, { ...USUAL, chart: 'kafka-by-size', at: 0, work: 'consume' }, { kcat, folder });
-      const figures: Figure[] = [];
-      for (const point of POINTS) figures.push(...(await measurePoint(contenders, point, { kcat, folder })));
-      return figures;
-    } finally {
-      for (const brokers of contenders) await brokers[Symbol.asyncDispose]();
-    }
+  return withContenders(KAFKA_AND_CONCLAVE, jarsOf(settings), async (contenders, folder) => {
+    // The first points would otherwise include the compilation of code that runs often.
+    await measurePoint(contenders, { ...USUAL, chart: 'kafka-by-size', at: 0, work: 'consume' }, { kcat, folder });
+    const figures: Figure[] = [];
+    for (const point of POINTS) figures.push(...(await measurePoint(contenders, point, { kcat, folder })));
+    return figures;
   });
 }
 

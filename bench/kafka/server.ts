@@ -31,6 +31,8 @@ export interface KafkaServersOptions {
   readonly count: number;
   /** Flags of the JVM. */
   readonly flags: readonly string[];
+  /** Of the topics for offsets and for transactions. By default there is one, so that they are ready sooner. */
+  readonly internalPartitions?: number;
 }
 
 interface Ports {
@@ -38,7 +40,7 @@ interface Ports {
   readonly controllers: readonly number[];
 }
 
-function settingsOf(id: number, folder: string, { clients, controllers }: Ports): string {
+function settingsOf(id: number, folder: string, { clients, controllers }: Ports, internalPartitions: number): string {
   const [port, controllerPort] = [clients[id - 1], controllers[id - 1]];
   const replicas = clients.length;
   return Object.entries({
@@ -48,9 +50,9 @@ function settingsOf(id: number, folder: string, { clients, controllers }: Ports)
     'controller.listener.names': 'CONTROLLER',
     listeners: `PLAINTEXT://127.0.0.1:${port},CONTROLLER://127.0.0.1:${controllerPort}`,
     'log.dirs': join(folder, `logs-${id}`),
-    'offsets.topic.num.partitions': 1,
+    'offsets.topic.num.partitions': internalPartitions,
     'offsets.topic.replication.factor': replicas,
-    'transaction.state.log.num.partitions': 1,
+    'transaction.state.log.num.partitions': internalPartitions,
     'transaction.state.log.replication.factor': replicas,
     'transaction.state.log.min.isr': 1,
     'group.initial.rebalance.delay.ms': 0,
@@ -72,14 +74,18 @@ async function knowsAll(address: string, count: number): Promise<boolean> {
   return typeof answer !== 'string' && (answer['brokers'] as readonly unknown[]).length === count;
 }
 
-export async function startKafka({ jars, count, flags }: KafkaServersOptions): Promise<KafkaServers> {
+export async function startKafka(options: KafkaServersOptions): Promise<KafkaServers> {
+  const { jars, count, flags, internalPartitions = 1 } = options;
   const processes = new ServerProcesses('kafka');
   try {
     const ports = await findFreePorts(2 * count);
     const clients = ports.slice(0, count);
     const files = clients.map((_, place) => {
       const path = join(processes.folder, `server-${place + 1}.properties`);
-      writeFileSync(path, settingsOf(place + 1, processes.folder, { clients, controllers: ports.slice(count) }));
+      writeFileSync(
+        path,
+        settingsOf(place + 1, processes.folder, { clients, controllers: ports.slice(count) }, internalPartitions),
+      );
       return path;
     });
     for (const file of files) {

@@ -1,22 +1,27 @@
 /** How fast are the brokers with Kafka's Java client, in their first round and once their figures have stopped rising? */
-import { must } from '../../src/assert.js';
-import { median, quantity, type Figure } from '../figure.js';
-import { createTopic, deleteTopic, type Brokers } from './contenders.js';
-import { startJavaClient, type JavaClient, type Method, type Round } from './java-client.js';
+import type { Figure } from '../figure.js';
+import { notInstalled } from '../peers/availability.js';
+import type { Settings } from '../settings.js';
+import {
+  createTopic,
+  deleteTopic,
+  HOW_TO_GET_KAFKA,
+  jarsOf,
+  KAFKA_AND_CONCLAVE,
+  withContenders,
+  type Brokers,
+} from './contenders.js';
+import { startJavaClient, type JavaClient, type Round } from './java-client.js';
+import { figuresOfLoad, isWarm, warmingFigures, type Load, type Measured } from './warm-figures.js';
 
-const WARM_ROUNDS = 3;
-const MAX_ROUNDS = 12;
-const MAX_RISE = 1.05;
-const MB_A_MESSAGE = 1_024 / 1e6;
+const FULL = { maxRounds: 12, runMs: 1_500, messages: 100_000 } as const;
+/** Too short to warm anything. It shows that the loads run. */
+const QUICK = { maxRounds: 2, runMs: 300, messages: 10_000 } as const;
 const WIDE_PARTITIONS = 600;
 
-interface Load {
-  readonly work: string;
-  readonly method: Method;
-  readonly topic: 'bulk' | 'narrow' | 'wide';
-  /** Times a warm Apache Kafka, on disk. */
-  readonly goal: number;
-}
+const ALL_LOADS = [...KAFKA_AND_CONCLAVE, 'limit on disk'] as const;
+/** Kafka does not sync a commit either. */
+const UNSYNCED = ["Conclave with durability 'os'", "limit with durability 'os'"] as const;
 
 const NARROW: readonly Load[] = [
   { work: 'produce 1 KiB', method: 'produce', topic: 'bulk', goal: 2.5 },
@@ -28,79 +33,55 @@ const NARROW: readonly Load[] = [
 ];
 const WIDE: Load = { work: 'producer to consumer, 600 partitions', method: 'passOn', topic: 'wide', goal: 1.5 };
 
-/** For each load, the rounds so far. */
-type Series = readonly (readonly Pick<Round, 'rate'>[])[];
-
-/** Single loads are too noisy to tell, so this is the geometric mean of their rises. */
-export function isWarm(series: Series): boolean {
-  const logarithms = series.map((rounds) => {
-    const rates = rounds.map(({ rate }) => rate);
-    if (rates.length < 2 * WARM_ROUNDS) return Number.POSITIVE_INFINITY;
-    return Math.log(median(rates.slice(-WARM_ROUNDS)) / median(rates.slice(-2 * WARM_ROUNDS, -WARM_ROUNDS)));
+export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
+  const jars = jarsOf(settings);
+  if (jars === null) return [notInstalled('a warm Apache Kafka', HOW_TO_GET_KAFKA)];
+  const size = settings.quick ? QUICK : FULL;
+  const figures = await withContenders([...ALL_LOADS, ...UNSYNCED], jars, async (contenders) => {
+    using client = startJavaClient(jars, size);
+    for (const brokers of contenders) await createTopic(brokers, 'narrow');
+    const narrow = await untilWarm(client, contenders, NARROW, size.maxRounds);
+    // It comes last, since its idle partitions would slow all other loads of Apache Kafka.
+    const withAllLoads = contenders.filter(takesAllLoads);
+    for (const brokers of withAllLoads) await createTopic(brokers, WIDE.topic, WIDE_PARTITIONS);
+    const wide = await untilWarm(client, withAllLoads, [WIDE], size.maxRounds);
+    return [...[...narrow, ...wide].flatMap(figuresOfLoad), ...warmingFigures(narrow)];
   });
-  return logarithms.reduce((sum, each) => sum + each) / series.length <= Math.log(MAX_RISE);
+  return settings.quick ? figures.map(({ goal: _, ...figure }) => figure) : figures;
 }
 
-/** `contenders` have not been used yet, and begin with Apache Kafka. */
-export async function measureWarm(contenders: readonly Brokers[], jars: string): Promise<Figure[]> {
-  using client = startJavaClient(jars);
-  for (const brokers of contenders) await createTopic(brokers, 'narrow');
-  const figures = await untilWarm(client, contenders, NARROW);
-  // Its idle partitions would slow all other loads of Apache Kafka.
-  for (const brokers of contenders) await createTopic(brokers, WIDE.topic, WIDE_PARTITIONS);
-  return [...figures, ...(await untilWarm(client, contenders, [WIDE]))];
+function takesAllLoads({ name }: Brokers): boolean {
+  return ALL_LOADS.some((each) => each === name);
 }
 
 async function untilWarm(
   client: JavaClient,
   contenders: readonly Brokers[],
   loads: readonly Load[],
-): Promise<Figure[]> {
-  const sides = contenders.map((brokers) => ({ brokers, series: loads.map((): Round[] => []) }));
-  for (let round = 0; round < MAX_ROUNDS && !sides.every(({ series }) => isWarm(series)); round += 1) {
+  maxRounds: number,
+): Promise<Measured[]> {
+  const sides = contenders.map((brokers) => {
+    const own = loads.filter(({ method }) => method === 'commit' || takesAllLoads(brokers));
+    return { brokers, series: new Map(own.map((load) => [load, [] as Round[]])) };
+  });
+  const isDone = (): boolean =>
+    sides.every(({ brokers, series }) => !takesAllLoads(brokers) || isWarm([...series.values()]));
+  for (let round = 0; round < maxRounds && !isDone(); round += 1) {
     // Each round has a new topic for its 100 MB, which would not all fit into memory.
-    const bulk = loads.some(({ topic }) => topic === 'bulk') ? `bulk-${round}` : null;
+    const bulk = `bulk-${round}`;
     for (const { brokers, series } of sides) {
-      if (bulk !== null) await createTopic(brokers, bulk);
-      for (const [place, { method, topic }] of loads.entries())
-        series[place]?.push(await client.run(method, brokers, topic === 'bulk' ? must(bulk, 'its name') : topic));
-      if (bulk !== null) await deleteTopic(brokers, bulk);
+      const hasBulk = [...series.keys()].some(({ topic }) => topic === 'bulk');
+      if (hasBulk) await createTopic(brokers, bulk);
+      for (const [{ method, topic }, rounds] of series)
+        rounds.push(await client.run(method, brokers, topic === 'bulk' ? bulk : topic));
+      if (hasBulk) await deleteTopic(brokers, bulk);
     }
   }
-  return loads.flatMap((load, place) => {
-    const all = sides.map(({ brokers, series }) => ({ name: brokers.name, rounds: series[place] ?? [] }));
-    const kafka = must(all[0], 'Apache Kafka');
-    return all.flatMap((side) => [rateOf(load, side), ...(side === kafka ? [] : [ratioOf(load, side, kafka)])]);
-  });
-}
-
-interface Side {
-  readonly name: Brokers['name'];
-  readonly rounds: readonly Round[];
-}
-
-const warmOf = ({ rounds }: Side, member: keyof Round): number =>
-  median(rounds.slice(-WARM_ROUNDS).map((round) => round[member]));
-const coldOf = ({ rounds }: Side): number => must(rounds[0], 'the first round').rate;
-
-function rateOf({ work, topic }: Load, side: Side): Figure {
-  const [unit, scale] = topic === 'bulk' ? (['MB/s', MB_A_MESSAGE] as const) : (['ops/s', 1] as const);
-  const cpu = `CPU ${quantity(warmOf(side, 'cpuUs'), 'µs')} each`;
-  return {
-    name: `Java client, ${work}: ${side.name}`,
-    value: scale * warmOf(side, 'rate'),
-    unit,
-    repeats: side.rounds.slice(-WARM_ROUNDS).map(({ rate }) => scale * rate),
-    note: `${cpu}; ${quantity(scale * coldOf(side), unit)} in the first of ${side.rounds.length} rounds`,
-  };
-}
-
-function ratioOf({ work, goal }: Load, side: Side, kafka: Side): Figure {
-  return {
-    name: `Java client, ${work}: ${side.name}, times a warm Apache Kafka`,
-    value: warmOf(side, 'rate') / warmOf(kafka, 'rate'),
-    unit: 'x',
-    ...(side.name === 'Conclave on disk' && { goal: { atLeast: goal } }),
-    note: `${quantity(coldOf(side) / coldOf(kafka), 'x')} in the first round`,
-  };
+  return loads.map((load) => ({
+    load,
+    sides: sides.flatMap(({ brokers: { name }, series }) => {
+      const rounds = series.get(load);
+      return rounds === undefined ? [] : { name, rounds };
+    }),
+  }));
 }

@@ -1,7 +1,7 @@
 /** When the benchmark takes a cluster for warm. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isWarm } from '../../bench/kafka/warm.js';
+import { isWarm } from '../../bench/kafka/warm-figures.js';
 
 const test = suite('warm brokers');
 const series = (...loads: number[][]) => loads.map((rates) => rates.map((rate) => ({ rate })));

@@ -1,0 +1,118 @@
+/** What the rounds of the warm loads show: whether a side is warm, its rates and ratios, and the goals. Pure. */
+import { must } from '../../src/assert.js';
+import { median, quantity, type Figure } from '../figure.js';
+import type { ContenderName } from './contenders.js';
+import type { Method, Round } from './java-client.js';
+
+const WARM_ROUNDS = 3;
+const MAX_RISE = 1.05;
+const MB_A_MESSAGE = 1_024 / 1e6;
+/** The goal where the one of the load is beyond its limit. */
+const PERCENT_OF_LIMIT = 80;
+
+const LIMITS: Partial<Record<ContenderName, ContenderName>> = {
+  'Conclave on disk': 'limit on disk',
+  "Conclave with durability 'os'": "limit with durability 'os'",
+};
+
+export interface Load {
+  readonly work: string;
+  readonly method: Method;
+  readonly topic: 'bulk' | 'narrow' | 'wide';
+  /** Times a warm Apache Kafka, on disk. */
+  readonly goal: number;
+}
+
+interface Side {
+  readonly name: ContenderName;
+  readonly rounds: readonly Round[];
+}
+
+export interface Measured {
+  readonly load: Load;
+  /** They begin with Apache Kafka. */
+  readonly sides: readonly Side[];
+}
+
+const geometricMean = (values: readonly number[]): number =>
+  Math.exp(values.reduce((sum, value) => sum + Math.log(value), 0) / values.length);
+const warmOf = ({ rounds }: Side, member: keyof Round = 'rate'): number =>
+  median(rounds.slice(-WARM_ROUNDS).map((round) => round[member]));
+const coldOf = ({ rounds }: Side): number => must(rounds[0], 'the first round').rate;
+const kafkaOf = ({ sides }: Measured): Side => must(sides[0], 'Apache Kafka');
+
+/** `series`: the rounds of each load of one side. Single loads are too noisy to tell, so the mean of their rises counts. */
+export function isWarm(series: readonly (readonly Pick<Round, 'rate'>[])[]): boolean {
+  const rises = series.map((rounds) => {
+    const rates = rounds.map(({ rate }) => rate);
+    if (rates.length < 2 * WARM_ROUNDS) return Number.POSITIVE_INFINITY;
+    return median(rates.slice(-WARM_ROUNDS)) / median(rates.slice(-2 * WARM_ROUNDS, -WARM_ROUNDS));
+  });
+  return geometricMean(rises) <= MAX_RISE;
+}
+
+export function figuresOfLoad(measured: Measured): Figure[] {
+  const { load, sides } = measured;
+  return sides.flatMap((side) => {
+    if (side === kafkaOf(measured)) return rateOf(load, side);
+    const limit = sides.find(({ name }) => name === LIMITS[side.name]);
+    const shares = limit === undefined ? [] : [shareOf(load, side, limit)];
+    return [rateOf(load, side), ratioOf(measured, side, limit), ...shares];
+  });
+}
+
+function rateOf({ work, topic }: Load, side: Side): Figure {
+  const [unit, scale] = topic === 'bulk' ? (['MB/s', MB_A_MESSAGE] as const) : (['ops/s', 1] as const);
+  const cpu = `CPU ${quantity(warmOf(side, 'cpuUs'), 'µs')} each`;
+  return {
+    name: `Java client, ${work}: ${side.name}`,
+    value: scale * warmOf(side),
+    unit,
+    repeats: side.rounds.slice(-WARM_ROUNDS).map(({ rate }) => scale * rate),
+    note: `${cpu}; ${quantity(scale * coldOf(side), unit)} in the first of ${side.rounds.length} rounds`,
+  };
+}
+
+function ratioOf(measured: Measured, side: Side, limit: Side | undefined): Figure {
+  const [{ work, goal }, kafka] = [measured.load, kafkaOf(measured)];
+  const bar = { chart: 'kafka-warm', group: work, series: side.name } as const;
+  const ratio: Figure = {
+    name: `Java client, ${work}: ${side.name}, times a warm Apache Kafka`,
+    value: warmOf(side) / warmOf(kafka),
+    unit: 'x',
+    bar,
+    note: `${quantity(coldOf(side) / coldOf(kafka), 'x')} in the first round`,
+  };
+  if (side.name !== 'Conclave on disk' || limit === undefined) return ratio;
+  const most = warmOf(limit) / warmOf(kafka);
+  if (goal <= most) return { ...ratio, goal: { atLeast: goal } };
+  const remark = `${PERCENT_OF_LIMIT} % of the limit, since ${quantity(goal, 'x')} is beyond it`;
+  const atLeast = (most * PERCENT_OF_LIMIT) / 100;
+  return { ...ratio, goal: { atLeast }, bar: { ...bar, remark }, note: `${ratio.note}; the goal is ${remark}` };
+}
+
+function shareOf({ work }: Load, side: Side, limit: Side): Figure {
+  const value = (100 * warmOf(side)) / warmOf(limit);
+  return { name: `Java client, ${work}: ${side.name}, share of its limit`, value, unit: '%', note: '' };
+}
+
+/** One figure for each side that has run all of these loads. Its line shows every round. */
+export function warmingFigures(all: readonly Measured[]): Figure[] {
+  return must(all[0], 'a load').sides.flatMap(({ name, rounds }): Figure[] => {
+    const series = all.flatMap((measured) => {
+      const own = measured.sides.filter((side) => side.name === name);
+      return own.map((side) => side.rounds.map(({ rate }) => ({ rate: rate / warmOf(kafkaOf(measured)) })));
+    });
+    if (series.length < all.length) return [];
+    const values = rounds.map((_, round) => geometricMean(series.map((each) => must(each[round], 'a round').rate)));
+    return [
+      {
+        name: `Java client, mean of the loads with 3 partitions: ${name}, warm against its first round`,
+        value: median(values.slice(-WARM_ROUNDS)) / must(values[0], 'the first round'),
+        unit: 'x',
+        line: { chart: 'kafka-warming', series: name, values },
+        note: `${isWarm(series) ? 'warm' : 'not yet warm'} after ${rounds.length} rounds`,
+      },
+    ];
+  });
+}
