@@ -1,4 +1,5 @@
 /** How fast are the brokers with Kafka's Java client, in their first round and once their figures have stopped rising? */
+import { setTimeout as sleep } from 'node:timers/promises';
 import type { Figure } from '../figure.js';
 import { notInstalled } from '../peers/availability.js';
 import type { Settings } from '../settings.js';
@@ -14,9 +15,9 @@ import {
 import { startJavaClient, type JavaClient, type Round } from './java-client.js';
 import { figuresOfLoad, isWarm, warmingFigures, type Load, type Measured } from './warm-figures.js';
 
-const FULL = { maxRounds: 12, runMs: 1_500, messages: 100_000 } as const;
+const FULL = { maxRounds: 12, runMs: 1_500, messages: 100_000, settleMs: 15_000 } as const;
 /** Too short to warm anything. It shows that the loads run. */
-const QUICK = { maxRounds: 2, runMs: 300, messages: 10_000 } as const;
+const QUICK = { maxRounds: 2, runMs: 300, messages: 10_000, settleMs: 0 } as const;
 const WIDE_PARTITIONS = 600;
 
 const ALL_LOADS = [...KAFKA_AND_CONCLAVE, 'limit on disk'] as const;
@@ -44,6 +45,8 @@ export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
     // It comes last, since its idle partitions would slow all other loads of Apache Kafka.
     const withAllLoads = contenders.filter(takesAllLoads);
     for (const brokers of withAllLoads) await createTopic(brokers, WIDE.topic, WIDE_PARTITIONS);
+    // Apache Kafka reports the partitions as in sync before it has made their logs.
+    await sleep(size.settleMs);
     const wide = await untilWarm(client, withAllLoads, [WIDE], size.maxRounds);
     return [...[...narrow, ...wide].flatMap(figuresOfLoad), ...warmingFigures(narrow)];
   });
