@@ -1,13 +1,14 @@
 /**
  * How long do writes stop when the leader is lost? Under load the leader is killed, paused, or cut off from both
  * others. The clock runs from the call that does it to the acknowledgement of the first write issued after the call has
- * taken effect. Between rounds the cluster is made whole again, so that each loss is the first.
+ * taken effect. Between rounds the cluster is made whole again, so that each loss is the only one.
  */
 import { setTimeout } from 'node:timers/promises';
 import { startCluster } from '../src/index.js';
 import type { Cluster, MetadataStore } from '../src/index.js';
 import { median, quantile, quantity } from './figure.js';
 import type { Figure } from './figure.js';
+import { firstKillFigures, timeFirstKill } from './first-kill.js';
 
 const defaultWriters = 16;
 export const defaultElectionTimeoutMs = 300;
@@ -52,13 +53,20 @@ export async function measureFailover({ quick }: { readonly quick: boolean }): P
   const figures: Figure[] = [];
   for (const loss of losses) {
     const isKill = loss === leaderKilled;
-    figures.push(...(await measureLoss(loss, quick ? (isKill ? 9 : 5) : isKill ? 100 : 15)));
+    const report = await loseLeaders(loss, quick ? (isKill ? 9 : 5) : isKill ? 100 : 15);
+    figures.push(...figuresOf(loss, report));
+    if (isKill) figures.push(...(await measureFirstKills(quick ? 3 : 7, report.gapsMs.slice(1))));
   }
   return figures;
 }
 
-async function measureLoss(loss: Loss, rounds: number): Promise<Figure[]> {
-  const { gapsMs, acknowledged, rejected } = await loseLeaders(loss, rounds);
+async function measureFirstKills(processes: number, laterMs: readonly number[]): Promise<Figure[]> {
+  const firstMs: number[] = [];
+  while (firstMs.length < processes) firstMs.push(await timeFirstKill('leader'));
+  return firstKillFigures(`failover, ${leaderKilled.name}`, firstMs, laterMs);
+}
+
+function figuresOf(loss: Loss, { gapsMs, acknowledged, rejected }: LossReport): Figure[] {
   const name = `failover, ${loss.name}: next write acknowledged`;
   const writes = `${acknowledged.toLocaleString('en-US')} writes, ${rejected} rejected`;
   const p99Ms = quantile(gapsMs, 0.99);
@@ -73,7 +81,7 @@ async function measureLoss(loss: Loss, rounds: number): Promise<Figure[]> {
   };
   if (loss !== leaderKilled) return [figure];
   const goal = { atMost: goals.killedP99Ms };
-  return [figure, { name: `${name}, p99`, value: p99Ms, unit: 'ms', goal, note: `of ${rounds}` }];
+  return [figure, { name: `${name}, p99`, value: p99Ms, unit: 'ms', goal, note: `of ${gapsMs.length}` }];
 }
 
 export interface LossReport {

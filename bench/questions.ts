@@ -6,6 +6,7 @@ import { measureFailover } from './failover.js';
 import { measureFencing } from './fencing.js';
 import type { Figure } from './figure.js';
 import { measureFloor } from './floor.js';
+import { measureBrokerFailover } from './kafka/failover.js';
 import { measureKafka } from './kafka/question.js';
 import { measureKafkaRanges } from './kafka/ranges.js';
 import { measureWarmKafka } from './kafka/warm.js';
@@ -43,7 +44,7 @@ export const questions: readonly Question[] = [
   { name: 'clients', measure: measureClients, seconds: 50, quickSeconds: 10 },
   { name: 'operations', measure: measureOperations, seconds: 41, quickSeconds: 6 },
   { name: 'durability', measure: measureDurability, seconds: 40, quickSeconds: 6 },
-  { name: 'failover', measure: measureFailover, seconds: 60, quickSeconds: 9 },
+  { name: 'failover', measure: measureFailover, seconds: 66, quickSeconds: 12 },
   { name: 'nodes', measure: measureNodes, seconds: 35, quickSeconds: null },
   { name: 'open-loop', measure: measureOpenLoop, seconds: 30, quickSeconds: null },
   { name: 'batches', measure: measureBatches, seconds: 12, quickSeconds: null },
@@ -60,7 +61,8 @@ export const questions: readonly Question[] = [
   { name: 'store-in-etcd', measure: measureStoreInEtcd, seconds: 40, quickSeconds: 12 },
   { name: 'nats', measure: measureNats, seconds: 33, quickSeconds: 5 },
   { name: 'kafka-warm', measure: measureWarmKafka, seconds: 600, quickSeconds: null, partOf: 'kafka' },
-  { name: 'kafka', measure: measureKafka, seconds: 400, quickSeconds: null },
+  { name: 'kafka', measure: measureKafka, seconds: 355, quickSeconds: null },
+  { name: 'kafka-failover', measure: measureBrokerFailover, seconds: 50, quickSeconds: null, partOf: 'kafka' },
   { name: 'kafka-ranges', measure: measureKafkaRanges, seconds: 220, quickSeconds: null },
   { name: 'liferaft', measure: measureLiferaft, seconds: 17, quickSeconds: null },
 ];

@@ -3,16 +3,22 @@
  * clock runs from that call until the new leaders have acknowledged a message with acks=all on each of the partitions.
  */
 import { setTimeout as sleep } from 'node:timers/promises';
-import { startCluster } from '../../src/index.js';
+import { must } from '../../src/assert.js';
+import { startCluster, type Cluster } from '../../src/index.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
 import { produce } from '../../src/kafka/protocol/schemas/records.js';
 import { batchOf } from '../../src/kafka/protocol/records.js';
-import { median, quantile, quantity, type Figure } from '../figure.js';
+import { median, type Figure } from '../figure.js';
+import { firstKillFigures, timeFirstKill } from '../first-kill.js';
+import type { Settings } from '../settings.js';
 import { Connection, type Values } from './connection.js';
 import { BROKERS, createTopic, untilInSync } from './contenders.js';
 
 const TOPIC = 'failover';
 const GOAL_MS = 50;
+const PARTITIONS = [3, 300];
+const ROUNDS = 7;
+const QUICK_ROUNDS = 3;
 const ALL_IN_SYNC = -1;
 const LOAD_MESSAGES = 10;
 const LOAD_BYTES = 1_024;
@@ -80,40 +86,70 @@ async function untilServed(connections: ReadonlyMap<number, Connection>, lost: r
   }
 }
 
-export async function measureBrokerFailover(partitions: number, rounds: number): Promise<Figure> {
-  await using cluster = await startCluster({ brokers: BROKERS });
+/** Returns the milliseconds until its partitions are served again. */
+async function killUnderLoad(cluster: Cluster): Promise<number> {
   const addresses = cluster.bootstrapServers;
-  await createTopic({ addresses }, TOPIC, partitions);
-  const gapsMs: number[] = [];
-  for (let round = 0; round <= rounds; round += 1) {
-    const connections = new Map<number, Connection>();
-    for (const [place, address] of addresses.entries()) {
-      if (place + 1 !== KILLED) connections.set(place + 1, await Connection.open(address));
-    }
-    const [asked] = connections.values();
-    const leaders = asked === undefined ? new Map<number, number[]>() : await readLeaders(asked);
-    const loaded = new AbortController();
-    const loads = addresses.map((address, place) => load(address, leaders.get(place + 1) ?? [0], loaded.signal));
-    await sleep(UNDER_LOAD_MS);
-    const killedAt = performance.now();
-    const ended = cluster.broker(KILLED).kill();
-    await untilServed(connections, leaders.get(KILLED) ?? []);
-    gapsMs.push(performance.now() - killedAt);
-    await ended;
-    loaded.abort();
-    await Promise.all(loads);
-    for (const connection of connections.values()) connection.close();
-    await cluster.broker(KILLED).restart();
-    await untilInSync({ addresses }, TOPIC, partitions);
-    await cluster.store().electLeaders('preferred');
+  const connections = new Map<number, Connection>();
+  for (const [place, address] of addresses.entries()) {
+    if (place + 1 !== KILLED) connections.set(place + 1, await Connection.open(address));
   }
-  const [first = Number.NaN, ...later] = gapsMs;
-  return {
-    name: `leading broker killed under load, ${partitions} partitions: all have a leader that serves`,
-    value: median(later),
+  const [asked] = connections.values();
+  let leaders: Leaders = new Map();
+  // The broker that is asked may not know yet that the partitions have returned to their preferred leaders.
+  while (!leaders.has(KILLED)) leaders = await readLeaders(must(asked, 'a broker that stays'));
+  const loaded = new AbortController();
+  const loads = addresses.map((address, place) => load(address, leaders.get(place + 1) ?? [0], loaded.signal));
+  await sleep(UNDER_LOAD_MS);
+  const killedAt = performance.now();
+  const ended = cluster.broker(KILLED).kill();
+  await untilServed(connections, leaders.get(KILLED) ?? []);
+  const gapMs = performance.now() - killedAt;
+  await ended;
+  loaded.abort();
+  await Promise.all(loads);
+  for (const connection of connections.values()) connection.close();
+  return gapMs;
+}
+
+async function bringBack(cluster: Cluster, partitions: number): Promise<void> {
+  await cluster.broker(KILLED).restart();
+  await untilInSync({ addresses: cluster.bootstrapServers }, TOPIC, partitions);
+  await cluster.store().electLeaders('preferred');
+}
+
+/** What a new process does. Returns the milliseconds of the failover. */
+export async function killFirstBroker(partitions: number): Promise<number> {
+  await using cluster = await startCluster({ brokers: BROKERS });
+  await createTopic({ addresses: cluster.bootstrapServers }, TOPIC, partitions);
+  return await killUnderLoad(cluster);
+}
+
+export async function measureBrokerFailover({ quick }: Pick<Settings, 'quick'>): Promise<Figure[]> {
+  const figures: Figure[] = [];
+  for (const partitions of PARTITIONS) figures.push(...(await measureKills(partitions, quick ? QUICK_ROUNDS : ROUNDS)));
+  return figures;
+}
+
+/** First kills in new processes take turns with later ones here, since the machine drifts. */
+async function measureKills(partitions: number, rounds: number): Promise<Figure[]> {
+  await using cluster = await startCluster({ brokers: BROKERS });
+  await createTopic({ addresses: cluster.bootstrapServers }, TOPIC, partitions);
+  await killUnderLoad(cluster);
+  const firstMs: number[] = [];
+  const laterMs: number[] = [];
+  for (let round = 0; round < rounds; round += 1) {
+    firstMs.push(await timeFirstKill({ partitions }));
+    await bringBack(cluster, partitions);
+    laterMs.push(await killUnderLoad(cluster));
+  }
+  const name = `leading broker killed under load, ${partitions} partitions`;
+  const later: Figure = {
+    name: `${name}: all have a leader that serves`,
+    value: median(laterMs),
     unit: 'ms',
-    repeats: later,
+    repeats: laterMs,
     goal: { atMost: GOAL_MS },
-    note: `p90 ${quantity(quantile(later, 0.9), 'ms')}; the first, which compiles the code, ${quantity(first, 'ms')}`,
+    note: 'the kills after the first',
   };
+  return [later, ...firstKillFigures(name, firstMs, laterMs)];
 }

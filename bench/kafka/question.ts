@@ -6,7 +6,6 @@ import type { Figure } from '../figure.js';
 import { findProgram, notInstalled } from '../peers/availability.js';
 import type { Settings } from '../settings.js';
 import { HOW_TO_GET_KAFKA, jarsOf, KAFKA_AND_CONCLAVE, withContenders } from './contenders.js';
-import { measureBrokerFailover } from './failover.js';
 import { measureFirstMessage } from './first-message.js';
 import { measureLatency } from './latency.js';
 import { measureRest } from './rest.js';
@@ -17,13 +16,11 @@ const FULL = {
   turns: { rounds: 7, runMs: 1_500, warmUpMs: 5_000 },
   load: { megabytes: 150, rounds: 5, warmUpRounds: 4 },
   starts: 9,
-  kills: 15,
 } as const;
 const QUICK = {
   turns: { rounds: 3, runMs: 500, warmUpMs: 1_500 },
   load: { megabytes: 100, rounds: 3, warmUpRounds: 2 },
   starts: 3,
-  kills: 3,
 } as const;
 
 export async function measureKafka(settings: Settings): Promise<Figure[]> {
@@ -40,6 +37,5 @@ export async function measureKafka(settings: Settings): Promise<Figure[]> {
     return kafka?.readyMs ?? null;
   });
   figures.push(...(await measureBrokerStart(size.starts, kafkaReadyMs)));
-  for (const partitions of [3, 300]) figures.push(await measureBrokerFailover(partitions, size.kills));
   return [...figures, await measureFirstMessage(size.starts)];
 }

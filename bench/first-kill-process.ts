@@ -1,0 +1,12 @@
+/**
+ * A process that starts a cluster, kills one victim, and prints how many milliseconds the failover took.
+ * `first-kill.ts` starts it; it is not a question itself.
+ */
+import { leaderKilled, loseLeaders } from './failover.js';
+import type { Victim } from './first-kill.js';
+import { killFirstBroker } from './kafka/failover.js';
+
+const victim = JSON.parse(process.argv[2] ?? '') as Victim;
+const gapMs =
+  victim === 'leader' ? (await loseLeaders(leaderKilled, 1)).gapsMs[0] : await killFirstBroker(victim.partitions);
+process.stdout.write(JSON.stringify(gapMs));
