@@ -60,7 +60,7 @@ export const questions: readonly Question[] = [
   { name: 'etcd', measure: measureEtcd, seconds: 75, quickSeconds: 17 },
   { name: 'store-in-etcd', measure: measureStoreInEtcd, seconds: 40, quickSeconds: 12 },
   { name: 'nats', measure: measureNats, seconds: 33, quickSeconds: 5 },
-  { name: 'kafka-warm', measure: measureWarmKafka, seconds: 600, quickSeconds: null, partOf: 'kafka' },
+  { name: 'kafka-warm', measure: measureWarmKafka, seconds: 660, quickSeconds: null, partOf: 'kafka' },
   { name: 'kafka', measure: measureKafka, seconds: 355, quickSeconds: null },
   { name: 'kafka-failover', measure: measureBrokerFailover, seconds: 50, quickSeconds: null, partOf: 'kafka' },
   { name: 'kafka-ranges', measure: measureKafkaRanges, seconds: 220, quickSeconds: null },

@@ -30,7 +30,7 @@ Examples:
   $ conclave bench --json before.json               everything, in seven minutes; 20 more with Apache Kafka
   $ conclave bench --compare before.json            what has changed since
   $ conclave bench --only clients,failover          only these questions
-  $ conclave bench --only kafka-warm                only the first part of 'kafka', in ten minutes
+  $ conclave bench --only kafka-warm                only beside a warm Apache Kafka, in about ten minutes
   $ conclave bench --charts charts                  also draws SVG charts
 
 Each figure and what it is compared with are measured in turns, so that a busy machine slows both.

@@ -20,9 +20,10 @@ export interface BarChart {
   readonly groups: readonly BarGroup[];
 }
 
-const area = { margin: 18, left: 270, right: 18, top: 92, bottom: 52 };
+const area = { margin: 18, left: 290, right: 18, top: 92, bottom: 52 };
 const rowHeight = 16;
 const gap = 18;
+const labelWidth = 40;
 /** The name of a group, its goal and its remark. */
 const minRows = 3;
 /** The value of the longest bar needs room beside it. */
@@ -68,11 +69,13 @@ function drawGroup(
     ...bars.flatMap(({ series: own, value }, row) => {
       const end = toX(value);
       const label = quantity(value, 'x').replace(' x', '');
+      const side = value < 1 ? -1 : 1;
       // A value must not stand on the mark of the goal.
-      const start = goalX > end && goalX < end + 36 ? goalX : end;
+      const toGoal = side * (goalX - end);
+      const x = (toGoal > 0 && toGoal < labelWidth ? goalX : end) + side * 4;
       return [
         bar(toX(1), end, top + row * rowHeight, series.indexOf(own)),
-        value < 1 ? text(end - 4, baseOf(row), label, 'text-anchor="end"') : text(start + 4, baseOf(row), label, ''),
+        text(x, baseOf(row), label, side < 0 ? 'text-anchor="end"' : ''),
       ];
     }),
     ...(goal === undefined ? [] : [goalMark(goalX, top - 3, top + bars.length * rowHeight + 3)]),

@@ -98,7 +98,9 @@ function shareOf({ work }: Load, side: Side, limit: Side): Figure {
 
 /** One figure for each side that has run all of these loads. Its line shows every round. */
 export function warmingFigures(all: readonly Measured[]): Figure[] {
-  return must(all[0], 'a load').sides.flatMap(({ name, rounds }): Figure[] => {
+  const first = must(all[0], 'a load');
+  // With Apache Kafka last, the other sides have the same colours as their bars.
+  return [...first.sides.slice(1), kafkaOf(first)].flatMap(({ name, rounds }): Figure[] => {
     const series = all.flatMap((measured) => {
       const own = measured.sides.filter((side) => side.name === name);
       return own.map((side) => side.rounds.map(({ rate }) => ({ rate: rate / warmOf(kafkaOf(measured)) })));

@@ -58,10 +58,7 @@ test('a goal beyond the limit becomes 80 % of the limit, and the figure says so'
 test('the warming shows each round against the warm Kafka, as a mean of the loads', () => {
   const figures = warmingFigures([measured(100, 150), measured(400, 600)]);
   const lines = figures.map(({ line }) => line?.values.map((value) => Number(value.toFixed(6))));
-  assert.equal(lines.slice(0, 2), [
-    [0.25, 1, 1, 9],
-    [2, 2, 2, 2],
-  ]);
+  assert.equal(lines, [Array(4).fill(2), Array(4).fill(3), [0.25, 1, 1, 9]]);
   assert.is(figures[0]?.note, 'not yet warm after 4 rounds');
 });
 

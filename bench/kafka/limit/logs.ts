@@ -21,7 +21,7 @@ export class Log {
   #file: number | null = null;
   readonly #places: Place[] = [{ offset: 0, position: 0 }];
   #size = 0;
-  /** The end of the file. It is the last write, or all that a consumer has asked for since then. */
+  /** The end of the file. It is the last write, or what was loaded since then. */
   #tail: Uint8Array = NOTHING;
 
   constructor(folder: string, topicId: string, partition: number) {
@@ -51,17 +51,21 @@ export class Log {
     this.#tail = bytes;
   }
 
-  /** Committed batches, without a copy. Only the first reading of a partition comes from its file. */
+  /** Reads the file into memory from this position on, unless it is there already. */
+  load(from: number): void {
+    if (this.#file === null || from >= this.#size - this.#tail.length) return;
+    this.#tail = Buffer.allocUnsafe(this.#size - from);
+    readSync(this.#file, this.#tail, 0, this.#tail.length, from);
+  }
+
+  /** Committed batches, without a copy. */
   read(offset: number, maxBytes: number): Uint8Array {
-    if (offset >= this.highWatermark || this.#file === null) return NOTHING;
+    if (offset >= this.highWatermark) return NOTHING;
     const places = this.#places;
     const { position: from } = places[countBefore(places, (each) => each.offset <= offset) - 1] as Place;
     const fits = (each: Place): boolean => each.offset <= this.highWatermark && each.position <= from + maxBytes;
     const { position: to } = places[countBefore(places, fits) - 1] as Place;
-    if (from < this.#size - this.#tail.length) {
-      this.#tail = Buffer.allocUnsafe(this.#size - from);
-      readSync(this.#file, this.#tail, 0, this.#tail.length, from);
-    }
+    this.load(from);
     const start = this.#size - this.#tail.length;
     return this.#tail.subarray(from - start, to - start);
   }

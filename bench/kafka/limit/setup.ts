@@ -88,7 +88,10 @@ function findOffsets({ topics }: RequestOf<typeof listOffsets>, { logs }: Setup)
     topics: topics.map(({ name, partitions }) => ({
       name,
       partitions: partitions.map(({ partitionIndex, timestamp }) => {
-        const offset = timestamp === EARLIEST ? 0 : logs.of(idOfTopic(name), partitionIndex).highWatermark;
+        const log = logs.of(idOfTopic(name), partitionIndex);
+        // A consumer asks for this offset before its reading is timed.
+        if (timestamp === EARLIEST) log.load(0);
+        const offset = timestamp === EARLIEST ? 0 : log.highWatermark;
         return { partitionIndex, errorCode: 0, offset, leaderEpoch: 0 };
       }),
     })),
