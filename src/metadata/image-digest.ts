@@ -11,8 +11,8 @@ import { listPartitionsOf } from './image.js';
 import type { BrokerInfo } from './model.js';
 import type { Transaction } from './transactions/transaction.js';
 
-/** In a small cluster most buckets are empty. */
-const EMPTY_BUCKET = digestOf([]);
+/** In a small cluster most buckets are empty. Computed on first use, so that a start loads no hash functions. */
+let emptyBucket: string | undefined;
 
 /** Inside a JSON text its quotes would be escaped. */
 const NO_MEMBERS = '"members":[]';
@@ -44,7 +44,7 @@ function digestBucket<Key, Kept>(
   bucket: ReadonlyMap<Key, Kept>,
   partsOf: (bucket: ReadonlyMap<Key, Kept>) => Iterable<string>,
 ): string {
-  if (bucket.size === 0) return EMPTY_BUCKET;
+  if (bucket.size === 0) return (emptyBucket ??= digestOf([]));
   let digest = known.get(bucket);
   if (digest === undefined) {
     digest = digestOf(partsOf(bucket));

@@ -33,6 +33,8 @@ const SEGMENT_BYTES = 16 * 1024 * 1024;
  * fills whole blocks.
  */
 const SEGMENT_BYTES_IN_MEMORY = 1024 * 1024 - SEGMENT_HEADER_BYTES;
+/** A starting node reads its whole first segment, though that is empty, and most tests never fill it. */
+const FIRST_SEGMENT_BYTES_IN_MEMORY = 32 * 1024 - SEGMENT_HEADER_BYTES;
 
 export interface LogFilesOptions {
   readonly disk: Disk;
@@ -63,7 +65,8 @@ export function createLogFiles(options: LogFilesOptions, content: LogContent = E
   const segmentBytes = segmentBytesOf(options);
   const { term, vote, base, entries } = content;
   const record = { term, vote, after: base, reset: false, entries };
-  const room = Math.max(segmentBytes, recordBytes(record));
+  const firstBytes = segmentBytes === SEGMENT_BYTES_IN_MEMORY ? FIRST_SEGMENT_BYTES_IN_MEMORY : segmentBytes;
+  const room = Math.max(firstBytes, recordBytes(record));
   disk.makeFolder(folder);
   createSyncedMark(disk, folder);
   const header = headerFor(options.durability, { identity, number: 1, startPosition: 0, base, term, vote });

@@ -160,15 +160,16 @@ function scalar<Value>(kind: ScalarType, none: Value): ScalarOr<Value> {
   function field(versions?: string): Field<Value>;
   function field(versions: string, absent: Value): OptionalField<Value>;
   function field(versions = '0+', absent?: Value): Field<Value> | OptionalField<Value> {
-    const plain = { kind, ...range(versions), nullable: false };
-    return absent === undefined ? { ...plain, absent: none } : { ...plain, absent, optional: true };
+    // Each start describes a thousand fields, and spreading objects would take most of that time.
+    const { since, until } = range(versions);
+    if (absent === undefined) return { kind, since, until, nullable: false, absent: none };
+    return { kind, since, until, nullable: false, absent, optional: true };
   }
   return field;
 }
 
 /** Parses `3+`, `0-7` or `2`. */
 function range(versions: string): { readonly since: number; readonly until: number } {
-  const [since, until] = versions.split(/[-+]/);
-  if (until === undefined) return { since: Number(since), until: Number(since) };
-  return { since: Number(since), until: until === '' ? Number.POSITIVE_INFINITY : Number(until) };
+  const last = versions.slice(versions.indexOf('-') + 1);
+  return { since: Number.parseInt(versions), until: last.endsWith('+') ? Number.POSITIVE_INFINITY : Number(last) };
 }

@@ -22,27 +22,27 @@ function charactersOf(fits: RegExp | ((character: string) => boolean)): Characte
   return Array.from({ length: CHARACTERS }, (_, code) => isFitting(String.fromCharCode(code)));
 }
 
-const CLASSES = new Map<string, Characters>([
-  ['d', charactersOf(/[0-9]/)],
-  ['w', charactersOf(/[0-9A-Za-z_]/)],
-  ['s', charactersOf(/[\t\n\f\r ]/)],
-  ['alnum', charactersOf(/[0-9A-Za-z]/)],
-  ['alpha', charactersOf(/[A-Za-z]/)],
-  ['digit', charactersOf(/[0-9]/)],
-  ['lower', charactersOf(/[a-z]/)],
-  ['punct', charactersOf(/[!-/:-@[-`{-~]/)],
-  ['upper', charactersOf(/[A-Z]/)],
-  ['word', charactersOf(/[0-9A-Za-z_]/)],
-  ['xdigit', charactersOf(/[0-9A-Fa-f]/)],
+const CLASSES = new Map<string, RegExp>([
+  ['d', /[0-9]/],
+  ['w', /[0-9A-Za-z_]/],
+  ['s', /[\t\n\f\r ]/],
+  ['alnum', /[0-9A-Za-z]/],
+  ['alpha', /[A-Za-z]/],
+  ['digit', /[0-9]/],
+  ['lower', /[a-z]/],
+  ['punct', /[!-/:-@[-`{-~]/],
+  ['upper', /[A-Z]/],
+  ['word', /[0-9A-Za-z_]/],
+  ['xdigit', /[0-9A-Fa-f]/],
 ]);
 /** Known since rules 11. */
-const LATER_CLASSES = new Map<string, Characters>([
-  ['ascii', charactersOf(() => true)],
-  ['blank', charactersOf(/[\t ]/)],
-  ['cntrl', charactersOf(/[^ -~]/)],
-  ['graph', charactersOf(/[!-~]/)],
-  ['print', charactersOf(/[ -~]/)],
-  ['space', charactersOf(/[\t-\r ]/)],
+const LATER_CLASSES = new Map<string, RegExp>([
+  ['ascii', /./s],
+  ['blank', /[\t ]/],
+  ['cntrl', /[^ -~]/],
+  ['graph', /[!-~]/],
+  ['print', /[ -~]/],
+  ['space', /[\t-\r ]/],
 ]);
 /** The classes of Unicode that contain characters of ASCII, which no version of Unicode changes. */
 const UNICODE_CLASSES = /^(Any|Common|Latin|Cc?|L[lu]?|Nd?|P[cdeos]?|S[ckm]?|Zs?)$/;
@@ -189,9 +189,9 @@ class Parser {
     for (let isFirst = true; isFirst || !this.#takes(']'); isFirst = false) {
       const named = this.#match(/\[:(\^?)(\w+):\]/y);
       if (named !== null) {
-        const characters = CLASSES.get(named[2] ?? '') ?? this.#later(LATER_CLASSES.get(named[2] ?? ''));
-        if (characters === undefined || (named[2] ?? '').length === 1)
-          throw new SyntaxError(`${named[0]} is not known`);
+        const fits = CLASSES.get(named[2] ?? '') ?? this.#later(LATER_CLASSES.get(named[2] ?? ''));
+        if (fits === undefined || (named[2] ?? '').length === 1) throw new SyntaxError(`${named[0]} is not known`);
+        const characters = charactersOf(fits);
         include(named[1] === '^' ? negated(characters) : characters);
       } else include(this.#range());
     }
@@ -227,7 +227,8 @@ class Parser {
 
   #escapedCharacter(): Characters {
     const character = this.#next();
-    const characters = CLASSES.get(character.toLowerCase());
+    const fits = CLASSES.get(character.toLowerCase());
+    const characters = fits && charactersOf(fits);
     if (characters !== undefined) return character === character.toLowerCase() ? characters : negated(characters);
     const control = CONTROLS.get(character);
     if (control === undefined && /[0-9A-Za-z]/.test(character)) throw new SyntaxError(`\\${character} is not known`);
