@@ -8,13 +8,11 @@ import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { constants } from 'node:os';
-import { dirname, isAbsolute, join, relative } from 'node:path';
+import { dirname, join, relative } from 'node:path';
+import { bundleLibrary, bundleThreads } from './bundles.js';
 
-/** Each actor is bundled into one file, since a thread that loads forty modules takes twice as long to start. */
-const ACTORS = ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker'];
 /** A change of these changes every part. */
-const COMMON_SOURCES = ['src/build/build.js', 'tsconfig.json', 'package-lock.json'];
-const COMMONJS = { format: 'cjs', exports: 'named', entryFileNames: '[name].cjs', chunkFileNames: '[name].cjs' };
+const COMMON_SOURCES = ['src/build/build.js', 'src/build/bundles.js', 'tsconfig.json', 'package-lock.json'];
 
 const isPage = (path) => /^(dist\/)?src\/page\//.test(path);
 
@@ -40,25 +38,15 @@ const threads = {
   name: 'threads',
   sources: () => readRecord(threads).sources ?? [],
   written: () => filesBelow('dist/threads'),
-  make: () =>
-    bundle(['dist/src/runtime/thread.js', ...ACTORS.map((actor) => `dist/actors/${actor}.js`)], {
-      ...COMMONJS,
-      dir: 'dist/threads',
-    }),
+  make: bundleThreads,
 };
-/**
- * What programs import. Node takes three times as long to load its 260 modules one by one. Jest cannot `require` an ES
- * module as Node can, so there is a copy in CommonJS.
- */
 const library = {
   name: 'library',
   sources: () => readRecord(library).sources ?? [],
   written: () => filesBelow('dist/library', 'dist/commonjs'),
   async make() {
     const entries = ['dist/src/index.js', 'dist/src/simulation/testing.js'];
-    const modules = await bundle(entries, { dir: 'dist/library', format: 'es', chunkFileNames: '[name].js' });
-    await bundle(entries, { ...COMMONJS, dir: 'dist/commonjs', dynamicImportInCjs: false });
-    return [...modules, ...copyTypes(entries, 'dist/commonjs')];
+    return [...(await bundleLibrary(entries)), ...copyTypes(entries, 'dist/commonjs')];
   },
 };
 const page = {
@@ -101,31 +89,6 @@ function run(...words) {
   });
 }
 
-/** Resolves to the bundled files. */
-async function bundle(input, output) {
-  const { rollup } = await import('@rollup/wasm-node');
-  const plugin = {
-    name: 'conclave',
-    // The maps of the compiler lead on to the TypeScript, which coverage and stack traces name.
-    load(path) {
-      if (!fs.existsSync(`${path}.map`)) return null;
-      return { code: fs.readFileSync(path, 'utf8'), map: JSON.parse(fs.readFileSync(`${path}.map`, 'utf8')) };
-    },
-    // Modules find other files relative to their own place, which is not that of the bundle.
-    resolveImportMeta(property, { moduleId }) {
-      if (property !== 'url' || output.dir === 'dist/threads') return null;
-      const own = output.format === 'es' ? 'import.meta.url' : "require('node:url').pathToFileURL(__filename)";
-      return `new URL(${JSON.stringify(relative(output.dir, moduleId))}, ${own}).href`;
-    },
-    // A user's state machine is named by a URL, which `require` does not take.
-    renderDynamicImport: ({ targetModuleId }) => (targetModuleId === null ? { left: 'import(', right: ')' } : null),
-  };
-  const bundled = await rollup({ input, external: isPackage, plugins: [plugin], logLevel: 'silent' });
-  fs.rmSync(output.dir, { recursive: true, force: true });
-  await bundled.write({ ...output, sourcemap: true, sourcemapExcludeSources: true });
-  return bundled.cache.modules.map(({ id }) => id);
-}
-
 /**
  * TypeScript takes the kind of a module from the nearest package.json, so CommonJS needs its own copy of the types
  * that the entries reach. Returns the originals.
@@ -140,11 +103,8 @@ function copyTypes(entries, folder) {
     }
     fs.cpSync(path, join(folder, relative('dist', path)));
   }
-  fs.writeFileSync(join(folder, 'package.json'), '{ "type": "commonjs" }\n');
   return [...reached];
 }
-
-const isPackage = (id) => !id.startsWith('.') && !isAbsolute(id);
 
 const recordOf = ({ name }) => `dist/${name}.built`;
 

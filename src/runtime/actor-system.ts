@@ -3,9 +3,10 @@
  * with its answer, with the end of the actor, or at its deadline. Apart from `serve.ts`, only this file uses comlink.
  */
 import { MessageChannel, type MessagePort, type Transferable } from 'node:worker_threads';
-import { transfer, wrap, type Remote, type Endpoint } from 'comlink';
+import { transfer, wrap, type Remote } from 'comlink';
 import { ClusterError } from '../errors.js';
 import { clearTimeout, setImmediate, setTimeout } from '../real-time.js';
+import { endpointOf } from './control-endpoint.js';
 import { endError } from './end-error.js';
 import { forwardRecords, type HostLogger } from './logger.js';
 import type { ActorControl, ActorEnd, ActorKind, ActorTask } from './task.js';
@@ -146,9 +147,7 @@ function spawnActor<Control>(
     control.port1.close();
     return end;
   });
-  // The live page is checked with a browser's types, whose ports transfer other kinds of objects.
-  const endpoint = control.port1 as Endpoint;
-  const remote = wrap<ActorControl>(endpoint);
+  const remote = wrap<ActorControl>(endpointOf(control.port1));
   system.hold(control.port1);
   return createActor<Control>(life, remote, ended, thread.kill);
 }

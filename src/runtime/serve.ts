@@ -7,6 +7,7 @@ import { expose } from 'comlink';
 import { must } from '../assert.js';
 import { ClusterError, toErrorValue } from '../errors.js';
 import { setImmediate } from '../real-time.js';
+import { endpointOf } from './control-endpoint.js';
 import { createActorLog, type ActorLog } from './logger.js';
 import type { ActorControl, ActorOutcome, ActorTask } from './task.js';
 
@@ -75,7 +76,7 @@ function serveControl(port: MessagePort, control: Control, stopped: () => void):
     },
     pause,
   };
-  expose(served, port);
+  expose(served, endpointOf(port));
 }
 
 function pause(gate: Int32Array, port: MessagePort): void {

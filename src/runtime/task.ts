@@ -19,6 +19,13 @@ export interface ActorTask {
   readonly logPort?: MessagePort;
 }
 
+/** Adds where the thread finds the actor's code. */
+export interface ThreadTask extends ActorTask {
+  readonly bundle: string;
+  /** Null: no compiled code is kept. */
+  readonly codeCacheFolder: string | null;
+}
+
 /** The result of an actor: the error that it reported, or null if it was stopped. Bugs make the promise reject. */
 export type ActorOutcome = ErrorValue | null;
 

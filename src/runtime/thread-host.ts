@@ -7,7 +7,8 @@ import type { Readable } from 'node:stream';
 import { fileURLToPath } from 'node:url';
 import type { MessagePort } from 'node:worker_threads';
 import { Piscina } from 'piscina';
-import type { ActorEnd, ActorTask, ThreadEnd, ThreadOutcome } from './task.js';
+import { findCodeCacheFolder } from './code-cache-folder.js';
+import type { ActorEnd, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } from './task.js';
 
 interface Thread {
   /** Settles once the thread has released everything. Never rejects. */
@@ -16,7 +17,8 @@ interface Thread {
   readonly kill: () => void;
 }
 
-const filename = fileURLToPath(new URL('../../threads/thread.cjs', import.meta.url));
+const folder = fileURLToPath(new URL('../../threads/', import.meta.url));
+const codeCacheFolder = findCodeCacheFolder();
 
 /**
  * `ports`: all ports of the task, which move to the thread. `online`: called once the thread runs and loads its code.
@@ -32,7 +34,8 @@ export function startThread(task: ActorTask, ports: readonly MessagePort[], onli
   });
   let started: Promise<unknown>;
   try {
-    started = pool.run(task, { filename, transferList: [...ports] });
+    const threadTask: ThreadTask = { ...task, bundle: `${folder}${task.kind}.cjs`, codeCacheFolder };
+    started = pool.run(threadTask, { filename: `${folder}thread.cjs`, transferList: [...ports] });
   } catch (error) {
     for (const port of ports) port.close();
     return { ended: Promise.resolve(crashed(error)), kill: () => undefined };

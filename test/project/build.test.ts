@@ -43,6 +43,7 @@ test.before(() => {
   write('src/page/state/numbers.ts', 'export {};\n');
   write('src/runtime/thread.ts', "export { two } from './two.js';\n");
   write('src/runtime/two.ts', 'export const two = 2;\n');
+  write('src/runtime/load-library.ts', 'export {};\n');
   write('src/index.ts', 'export {};\n');
   write('src/simulation/testing.ts', 'export {};\n');
   write('src/cli/main.ts', "import { two } from '../runtime/two.js';\nconsole.log(two);\n");

@@ -1,0 +1,134 @@
+/**
+ * Joins the compiled modules into the few files that threads and programs load. Each thread pays for every file, byte
+ * and module of Node that it loads, in time and in memory.
+ */
+import fs from 'node:fs';
+import { relative, resolve } from 'node:path';
+
+const ACTORS = ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker'];
+/** The packages that become part of the bundles, each with its file. Those that end in `.js` are CommonJS. */
+const INCLUDED = {
+  comlink: 'comlink/dist/esm/comlink.mjs',
+  'crc-32/crc32c.js': 'crc-32/crc32c.js',
+  fzstd: 'fzstd/esm/index.mjs',
+  immer: 'immer/dist/immer.mjs',
+  piscina: 'piscina/dist/index.js',
+};
+/** Each takes a millisecond or more to load, and most threads never call it. */
+const LOADED_ON_USE = /^(var \w+ = )(require\(['"]node:(?:crypto|fs\/promises|http2|net|os|tls|v8)['"]\));/gm;
+/** Without comments. Names and lines stay, so that a stack trace can be read. */
+const ONLY_CODE = { compress: false, mangle: false, codegen: { removeWhitespace: false }, sourcemap: true };
+const COMMONJS = {
+  hoistTransitiveImports: false,
+  format: 'cjs',
+  exports: 'named',
+  entryFileNames: '[name].cjs',
+  chunkFileNames: '[name].cjs',
+};
+
+/** Writes one file for each kind of thread, with only the code that it uses. Resolves to the bundled files. */
+export async function bundleThreads() {
+  const folder = 'dist/threads';
+  fs.rmSync(folder, { recursive: true, force: true });
+  const modules = new Map();
+  for (const entry of ['dist/src/runtime/thread.js', ...ACTORS.map((actor) => `dist/actors/${actor}.js`)]) {
+    const bundled = await bundle(entry, { dir: folder, inlineDynamicImports: true }, [...modules.values()]);
+    for (const module of bundled.modules) modules.set(module.id, module);
+  }
+  return [...modules.keys()];
+}
+
+/**
+ * Writes the library as CommonJS, which Jest can `require` and whose compiled code can be kept, and for each entry an
+ * ES module that passes on its exports. Resolves to the bundled files.
+ */
+export async function bundleLibrary(entries) {
+  for (const folder of ['dist/commonjs', 'dist/library']) fs.rmSync(folder, { recursive: true, force: true });
+  const library = await bundle(entries, { dir: 'dist/commonjs', dynamicImportInCjs: false });
+  // piscina starts each thread with the file of this name beside its own code.
+  await bundle('node_modules/piscina/dist/worker.js', { dir: 'dist/commonjs', entryFileNames: 'worker.js' });
+  fs.writeFileSync('dist/commonjs/package.json', '{ "type": "commonjs" }\n');
+  const loader = await bundle('dist/src/runtime/load-library.js', { dir: 'dist/library' });
+  for (const { name, exports } of library.files.filter(({ isEntry }) => isEntry)) {
+    const lines = [
+      "import { createRequire } from 'node:module';",
+      "const { loadLibrary } = createRequire(import.meta.url)('./load-library.cjs');",
+      `export const { ${exports.join(', ')} } = loadLibrary('${name}');`,
+    ];
+    fs.writeFileSync(`dist/library/${name}.js`, `${lines.join('\n')}\n`);
+  }
+  return [...library.modules, ...loader.modules].map(({ id }) => id);
+}
+
+/** `parsed`: the modules of earlier bundles, which need not be parsed again. */
+async function bundle(input, output, parsed = []) {
+  const [{ rollup }, { minifySync }] = await Promise.all([import('@rollup/wasm-node'), import('vite')]);
+  const plugin = {
+    name: 'conclave',
+    resolveId(name, importer) {
+      if (Object.hasOwn(INCLUDED, name)) return include(INCLUDED[name], output.dir);
+      // The path must keep the name `node_modules`, even if that is a link.
+      if (name.startsWith('.')) return resolve(importer, '..', name);
+      return importer === undefined ? resolve(name) : false;
+    },
+    load,
+    // Modules find other files relative to their own place, which is not that of the bundle.
+    resolveImportMeta(property, { moduleId }) {
+      const path = JSON.stringify(relative(output.dir, moduleId));
+      return property === 'url' ? `new URL(${path}, require('node:url').pathToFileURL(__filename)).href` : null;
+    },
+    // A user's state machine is named by a URL, which `require` does not take. See `code-cache.ts` for `module.import`.
+    renderDynamicImport: ({ targetModuleId }) =>
+      targetModuleId === null ? { left: '(module.import ?? ((name) => import(name)))(', right: ')' } : null,
+    renderChunk(text, { fileName }) {
+      const { code, map } = minifySync(fileName, text, ONLY_CODE);
+      return { code: inAscii(loadingOnUse(code)), map };
+    },
+  };
+  const treeshake = { moduleSideEffects: 'no-external' };
+  const bundled = await rollup({ input, plugins: [plugin], treeshake, cache: { modules: parsed }, logLevel: 'silent' });
+  const written = await bundled.write({ ...COMMONJS, ...output, sourcemap: true, sourcemapExcludeSources: true });
+  return { modules: bundled.cache.modules, files: written.output };
+}
+
+/** Puts the licence of the package beside the bundles, and returns the path of its file. */
+function include(file, folder) {
+  const [name] = file.split('/');
+  fs.cpSync(`node_modules/${name}/LICENSE`, `${folder}/${name}.LICENSE`);
+  return resolve('node_modules', file);
+}
+
+function load(path) {
+  const code = fs.readFileSync(path, 'utf8');
+  if (path.startsWith(resolve('node_modules'))) return loadIncluded(path, code);
+  // The maps of the compiler lead on to the TypeScript, which coverage and stack traces name.
+  return fs.existsSync(`${path}.map`) ? { code, map: JSON.parse(fs.readFileSync(`${path}.map`, 'utf8')) } : code;
+}
+
+/** Returns an ES module, the only kind that rollup reads. */
+function loadIncluded(path, code) {
+  // immer would read the environment at each write to an array.
+  if (path.endsWith('.mjs')) return code.replaceAll('process.env.NODE_ENV', "'development'");
+  if (path.endsWith('package.json')) return `export default { version: '${JSON.parse(code).version}' };`;
+  const required = [];
+  const body = code.replace(/require\("(\.[^"]*)"\)/g, (_, name) => `required${required.push(name) - 1}`);
+  const fileOf = (name) => [name, `${name}.js`, `${name}/index.js`].find((file) => isFile(resolve(path, '..', file)));
+  const lines = [
+    ...required.map((name, place) => `import required${place} from '${fileOf(name)}';`),
+    `const exported = {};\n(function (exports) {${body}\n})(exported);\nexport default exported;`,
+  ];
+  return { code: lines.join('\n'), syntheticNamedExports: true };
+}
+
+function isFile(path) {
+  return fs.statSync(path, { throwIfNoEntry: false })?.isFile() === true;
+}
+
+function loadingOnUse(code) {
+  return code.replace(LOADED_ON_USE, '$1new Proxy({}, { get: (known, name) => (known[name] ??= $2[name]) });');
+}
+
+/** A single other character would make V8 keep the whole source with two bytes for each. */
+function inAscii(code) {
+  return code.replace(/[\u0080-\uffff]/g, (other) => `\\u${other.charCodeAt(0).toString(16).padStart(4, '0')}`);
+}

@@ -1,0 +1,131 @@
+/**
+ * Loads the program's bundles together with the code that V8 compiled for them in an earlier run. Otherwise each thread
+ * would parse and compile the same functions again. That code fits only one version of V8 with the same flags, so it
+ * cannot be part of the package: the first runs write it.
+ */
+import {
+  accessSync,
+  closeSync,
+  constants,
+  existsSync,
+  fstatSync,
+  mkdirSync,
+  openSync,
+  readFileSync,
+  readSync,
+  writeFileSync,
+} from 'node:fs';
+import { createRequire } from 'node:module';
+import { basename, dirname, join } from 'node:path';
+import { Script } from 'node:vm';
+import { crc32 } from 'node:zlib';
+import { setTimeout } from '../real-time.js';
+
+/**
+ * V8 compiles a function at its first call, so the code is saved again at each of these ages of a bundle. A later run
+ * continues with the first age that no run has reached.
+ */
+const SAVING_AGES_MS = [30, 120, 500, 2_000];
+const [OPENING, CLOSING] = ['(function (exports, require, module, __filename, __dirname) {', '\n})'];
+/** A file begins with its checksum and its age. V8 copies code that does not begin at a multiple of eight bytes. */
+const [AGE_AT, CODE_AT] = [4, 8];
+
+interface Module {
+  exports: unknown;
+  /** A script cannot use `import()` itself, so the build makes bundles call this. */
+  readonly import: (name: string) => Promise<unknown>;
+}
+
+interface CacheFile {
+  readonly path: string;
+  /** V8 itself compares only the length of the source. */
+  readonly sourceChecksum: number;
+}
+
+/** Returns a `require` for the paths of bundles. `folder` null: they are loaded as any other module. */
+export function createBundleLoader(folder: string | null): (path: string) => unknown {
+  if (folder === null) return loadPlainly;
+  const modules = new Map<string, Module>();
+  const load = (path: string): unknown => {
+    const known = modules.get(path);
+    if (known !== undefined) return known.exports;
+    // Node has the usual error for a missing module.
+    if (!existsSync(path)) return loadPlainly(path);
+    const run = compile(path, folder).runInThisContext() as (...parameters: unknown[]) => void;
+    const module: Module = { exports: {}, import: (name) => import(name) };
+    const require = (name: string): unknown =>
+      name.startsWith('./') ? load(join(dirname(path), name)) : (process.getBuiltinModule(name) ?? loadPlainly(name));
+    modules.set(path, module);
+    try {
+      run(module.exports, require, module, path, dirname(path));
+    } catch (error) {
+      modules.delete(path);
+      throw error;
+    }
+    return module.exports;
+  };
+  return load;
+}
+
+function loadPlainly(name: string): unknown {
+  return createRequire(import.meta.url)(name);
+}
+
+function compile(path: string, folder: string): Script {
+  const source = readAsFunction(path);
+  const file: CacheFile = {
+    path: join(folder, `${basename(dirname(path))}-${basename(path, '.cjs')}`),
+    sourceChecksum: crc32(source),
+  };
+  const saved = readSaved(file);
+  const script = new Script(source.toString(), {
+    filename: path,
+    columnOffset: -OPENING.length,
+    cachedData: saved?.subarray(CODE_AT),
+  });
+  const savedAgeMs = script.cachedDataRejected === false ? (saved?.readUInt32LE(AGE_AT) ?? 0) : 0;
+  for (const ageMs of SAVING_AGES_MS) {
+    if (ageMs > savedAgeMs) setTimeout(() => save(file, script, ageMs), ageMs).unref();
+  }
+  return script;
+}
+
+/** Joining the parts as text would put a second copy of the source on the heap. */
+function readAsFunction(path: string): Buffer {
+  const descriptor = openSync(path, 'r');
+  try {
+    const { size } = fstatSync(descriptor);
+    const source = Buffer.alloc(OPENING.length + size + CLOSING.length);
+    const start = source.write(OPENING);
+    source.write(CLOSING, start + readSync(descriptor, source, start, size, 0));
+    return source;
+  } finally {
+    closeSync(descriptor);
+  }
+}
+
+/** Null: the file is missing, is for another source, or is damaged, which V8 would not survive. */
+function readSaved({ path, sourceChecksum }: CacheFile): Buffer | null {
+  try {
+    const saved = readFileSync(path);
+    return saved.readUInt32LE(0) === crc32(saved.subarray(AGE_AT), sourceChecksum) ? saved : null;
+  } catch {
+    return null;
+  }
+}
+
+/** Several threads may write at once. The checksum then fails, and the file is written again. */
+function save(file: CacheFile, script: Script, ageMs: number): void {
+  try {
+    mkdirSync(dirname(file.path), { recursive: true });
+    accessSync(dirname(file.path), constants.W_OK);
+    const saved = Buffer.concat([Buffer.alloc(CODE_AT), script.createCachedData()]);
+    // Another thread of the same kind has run more of the code, for instance as the leader.
+    if (script.cachedDataRejected !== true && (readSaved(file)?.length ?? 0) > saved.length) return;
+    saved.writeUInt32LE(ageMs, AGE_AT);
+    saved.writeUInt32LE(crc32(saved.subarray(AGE_AT), file.sourceChecksum), 0);
+    writeFileSync(file.path, saved);
+  } catch {
+    // The folder cannot be written. Each start then compiles the code.
+  }
+}

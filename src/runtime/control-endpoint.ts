@@ -1,0 +1,17 @@
+/**
+ * A port as comlink needs it. comlink could listen to the port itself, but Node would then make a `MessageEvent` for
+ * each message, and from version 22 on it loads its whole HTTP client into the thread for that class.
+ */
+import type { MessagePort, Transferable } from 'node:worker_threads';
+import type { Endpoint } from 'comlink';
+
+export function endpointOf(port: MessagePort): Endpoint {
+  const endpoint = {
+    postMessage: (message: unknown, moved?: Transferable[]) => port.postMessage(message, moved),
+    addEventListener(_: 'message', listener: (event: { readonly data: unknown }) => void) {
+      port.on('message', (data: unknown) => listener({ data }));
+    },
+    removeEventListener: () => port.removeAllListeners('message'),
+  };
+  return endpoint as unknown as Endpoint;
+}

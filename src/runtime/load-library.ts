@@ -1,0 +1,13 @@
+/** Loads a bundle of the library for the entry points in `dist/library`, which only pass on its exports. */
+import { fileURLToPath } from 'node:url';
+import { runInThisContext } from 'node:vm';
+import { findCodeCacheFolder } from './code-cache-folder.js';
+import { createBundleLoader } from './code-cache.js';
+
+/** Jest runs tests with globals of their own. The library must have the same ones, and a script would not. */
+const isSandboxed = runInThisContext('Object') !== Object;
+const load = createBundleLoader(isSandboxed ? null : findCodeCacheFolder());
+
+export function loadLibrary(name: string): unknown {
+  return load(fileURLToPath(new URL(`../../commonjs/${name}.cjs`, import.meta.url)));
+}

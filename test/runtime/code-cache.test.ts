@@ -1,0 +1,106 @@
+/** Bundles are loaded with the code that an earlier run has compiled, and never with code that does not fit. */
+import { execFile } from 'node:child_process';
+import fs from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { Script } from 'node:vm';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { createBundleLoader } from '../../src/runtime/code-cache.js';
+import { eventually } from '../support/deadline.js';
+import { repositoryRoot } from '../support/repository.js';
+
+const folder = fs.mkdtempSync(join(tmpdir(), 'conclave-code-cache-'));
+const cache = join(folder, 'cache');
+
+function writeBundle(name: string, source: string): string {
+  const path = join(folder, 'bundles', `${name}.cjs`);
+  fs.mkdirSync(join(folder, 'bundles'), { recursive: true });
+  fs.writeFileSync(path, source);
+  return path;
+}
+
+/** Loads a bundle as a new run does. `isReused`: V8 was given compiled code, and has accepted it. */
+function load(path: string): { readonly exported: unknown; readonly isReused: boolean } {
+  const original = Object.getOwnPropertyDescriptors(Script.prototype).runInThisContext;
+  let isReused = false;
+  Script.prototype.runInThisContext = function (this: Script): unknown {
+    isReused = this.cachedDataRejected === false;
+    return original.value?.call(this);
+  };
+  try {
+    return { exported: createBundleLoader(cache)(path), isReused };
+  } finally {
+    Object.defineProperty(Script.prototype, 'runInThisContext', original);
+  }
+}
+
+async function loadUntilReused(path: string): Promise<void> {
+  await eventually(() => load(path).isReused, 'a run that reuses the code');
+}
+
+const test = suite('code cache');
+
+test.after(() => {
+  // Bundles go on saving their code for a while.
+  process.once('exit', () => fs.rmSync(folder, { recursive: true, force: true }));
+});
+
+test('a later run reuses the code, unless the source has changed, even at the same length', async () => {
+  const path = writeBundle('changed', "module.exports = 'old';");
+  assert.equal(load(path), { exported: 'old', isReused: false });
+  await loadUntilReused(path);
+  writeBundle('changed', "module.exports = 'new';");
+  assert.equal(load(path), { exported: 'new', isReused: false });
+});
+
+test('damaged code is not used, and is replaced', async () => {
+  const path = writeBundle('damaged', "module.exports = 'whole';");
+  await loadUntilReused(path);
+  const file = join(cache, 'bundles-damaged');
+  const saved = fs.readFileSync(file);
+  for (const damaged of [Buffer.from(saved).fill(7, saved.length - 40), saved.subarray(0, -1), Buffer.alloc(0)]) {
+    fs.writeFileSync(file, damaged);
+    assert.equal(load(path), { exported: 'whole', isReused: false });
+  }
+  await loadUntilReused(path);
+});
+
+test('a bundle shares other bundles, and reaches modules of Node in both ways', async () => {
+  writeBundle('part', 'exports.word = "größer";');
+  const source = "module.exports = [require('./part.cjs'), require('node:fs'), module.import('node:fs')];";
+  const loadBundle = createBundleLoader(cache);
+  const [part, required, imported] = loadBundle(writeBundle('whole', source)) as [object, object, Promise<object>];
+  assert.equal(part, { word: 'größer' });
+  assert.is(loadBundle(join(folder, 'bundles/part.cjs')), part);
+  assert.is(required, fs);
+  assert.is(await imported, await import('node:fs'));
+});
+
+test('a missing bundle causes the usual error of Node', () => {
+  const isUsual = ({ code }: NodeJS.ErrnoException): boolean => code === 'MODULE_NOT_FOUND';
+  assert.throws(() => load(join(folder, 'bundles/missing.cjs')), isUsual);
+});
+
+/** Sends a message in a new process, which stays until the first code is due. Returns the offset. */
+async function send(named: string): Promise<string> {
+  const program = `const { startCluster } = await import('${new URL('dist/library/index.js', repositoryRoot).href}');
+    const cluster = await startCluster({ nodes: 1, brokers: 1 });
+    await new Promise((resolve) => setTimeout(resolve, 50));
+    console.log((await cluster.topic('a').send({ value: 'b' }))[0].offset);
+    await cluster.stop();`;
+  fs.writeFileSync(join(folder, 'send.mjs'), program);
+  const env = { CONCLAVE_CODE_CACHE: named };
+  const { stdout, stderr } = await promisify(execFile)(process.execPath, ['send.mjs'], { cwd: folder, env });
+  return stdout + stderr;
+}
+
+test('CONCLAVE_CODE_CACHE names the folder or switches it off, and one that cannot be made does no harm', async () => {
+  for (const named of ['named', 'named', 'off', 'send.mjs/below']) assert.is(await send(named), '0\n');
+  const [version = ''] = fs.readdirSync(join(folder, 'named'));
+  assert.ok(fs.existsSync(join(folder, 'named', version, 'threads-broker')));
+  assert.not(fs.existsSync(join(folder, 'off')));
+});
+
+test.run();
