@@ -7,6 +7,7 @@ import { measureFencing } from './fencing.js';
 import type { Figure } from './figure.js';
 import { measureFloor } from './floor.js';
 import { measureBrokerFailover } from './kafka/failover.js';
+import { measureFreshStart } from './kafka/fresh-start.js';
 import { measureKafka } from './kafka/question.js';
 import { measureKafkaRanges } from './kafka/ranges.js';
 import { measureWarmKafka } from './kafka/warm.js';
@@ -62,6 +63,7 @@ export const questions: readonly Question[] = [
   { name: 'nats', measure: measureNats, seconds: 33, quickSeconds: 5 },
   { name: 'kafka-warm', measure: measureWarmKafka, seconds: 660, quickSeconds: null, partOf: 'kafka' },
   { name: 'kafka', measure: measureKafka, seconds: 355, quickSeconds: null },
+  { name: 'kafka-start', measure: measureFreshStart, seconds: 45, quickSeconds: null, partOf: 'kafka' },
   { name: 'kafka-failover', measure: measureBrokerFailover, seconds: 50, quickSeconds: null, partOf: 'kafka' },
   { name: 'kafka-ranges', measure: measureKafkaRanges, seconds: 220, quickSeconds: null },
   { name: 'liferaft', measure: measureLiferaft, seconds: 17, quickSeconds: null },

@@ -11,6 +11,8 @@ export interface Settings {
   readonly charts: string | null;
   /** Null for the folder that the tests use, where it exists. */
   readonly kafkaJars: string | null;
+  /** A built checkout of another commit, whose start is measured too. */
+  readonly checkout: string | null;
 }
 
 /**
@@ -61,6 +63,7 @@ export function parseSettings(
     )
     .option('--charts <folder>', 'draw SVG charts into this folder')
     .option('--kafka-jars <folder>', 'the jars of Apache Kafka, for the questions that compare with it')
+    .option('--checkout <folder>', "a built checkout of another commit, for 'kafka-start' to compare with")
     .addHelpText('after', help(questions))
     .exitOverride()
     .configureOutput({ writeOut: print, writeErr: () => undefined });
@@ -72,8 +75,9 @@ export function parseSettings(
     throw new TypeError(error.message.replace(/^error: /, '').replace(/\s*\n\s*/g, ' '));
   }
   const options = command.opts<ParsedOptions>();
-  const { quick, threshold, only = null, json = null, compare = null, charts = null, kafkaJars = null } = options;
-  return { quick, only, json, compare, thresholdPercent: threshold, charts, kafkaJars };
+  const { threshold, ...given } = options;
+  const absent = { only: null, json: null, compare: null, charts: null, kafkaJars: null, checkout: null };
+  return { ...absent, ...given, thresholdPercent: threshold };
 }
 
 interface ParsedOptions {
@@ -84,6 +88,7 @@ interface ParsedOptions {
   readonly compare?: string;
   readonly charts?: string;
   readonly kafkaJars?: string;
+  readonly checkout?: string;
 }
 
 function listOf(questions: readonly string[]): (text: string, before?: readonly string[]) => string[] {

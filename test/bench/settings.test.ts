@@ -15,13 +15,13 @@ const parse = (words: string): Settings | undefined => {
 };
 
 flags('no flags: all questions, no files, no comparison', () => {
-  const files = { json: null, compare: null, charts: null, kafkaJars: null };
+  const files = { json: null, compare: null, charts: null, kafkaJars: null, checkout: null };
   assert.equal(parse(''), { only: null, quick: false, thresholdPercent: 20, ...files });
 });
 
 flags('all flags', () => {
   const all = '--quick --only nodes,clients --only nodes --json a --compare b --threshold 7.5 --charts c';
-  const jars = '--kafka-jars d';
+  const jars = '--kafka-jars d --checkout e';
   assert.equal(parse(`${all} ${jars}`), {
     only: ['nodes', 'clients', 'nodes'],
     quick: true,
@@ -30,6 +30,7 @@ flags('all flags', () => {
     thresholdPercent: 7.5,
     charts: 'c',
     kafkaJars: 'd',
+    checkout: 'e',
   });
 });
 
