@@ -93,6 +93,7 @@ async function answerAll(
     return { name, seconds: settings.quick ? (quickSeconds ?? seconds / 5) : seconds };
   });
   const progress = createProgress(process.stderr, steps);
+  process.once('exit', () => progress.end()); // Ctrl-C must not leave the bar before the prompt
   const figures: Answer[] = [];
   const seconds: Record<string, number> = {};
   const failed: string[] = [];

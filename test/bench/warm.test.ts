@@ -9,10 +9,11 @@ import { must } from '../../src/assert.js';
 
 const test = suite('warm brokers');
 const series = (...loads: number[][]) => loads.map((rates) => rates.map((rate) => ({ rate, cpuUs: 1 })));
+const steady = (rate: number): number[] => [rate, rate, rate, rate];
 
 /** Kafka is warm at 100 a second, and the goal is twice that. */
 function measured(conclave: number, limit: number, work = 'commits'): Measured {
-  const [kafka = [], own = [], bare = []] = series([25, 100, 100, 900], Array(4).fill(conclave), Array(4).fill(limit));
+  const [kafka = [], own = [], bare = []] = series([25, 100, 100, 900], steady(conclave), steady(limit));
   const sides = [
     { name: 'Apache Kafka', rounds: kafka },
     { name: 'Conclave on disk', rounds: own },
@@ -58,7 +59,7 @@ test('a goal beyond the limit becomes 80 % of the limit, and the figure says so'
 test('the warming shows each round against the warm Kafka, as a mean of the loads', () => {
   const figures = warmingFigures([measured(100, 150), measured(400, 600)]);
   const lines = figures.map(({ line }) => line?.values.map((value) => Number(value.toFixed(6))));
-  assert.equal(lines, [Array(4).fill(2), Array(4).fill(3), [0.25, 1, 1, 9]]);
+  assert.equal(lines, [steady(2), steady(3), [0.25, 1, 1, 9]]);
   assert.is(figures[0]?.note, 'not yet warm after 4 rounds');
 });
 

@@ -123,7 +123,12 @@ function takeBatches(request: Request, client: Client): void {
     turn.committed.push(() => send(response));
   };
   if (transactionalId === null) append();
-  else propose(() => (append(), endTurn()));
+  else {
+    propose(() => {
+      append();
+      endTurn();
+    });
+  }
 }
 
 function commitOffsets(request: Request, client: Client): void {

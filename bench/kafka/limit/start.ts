@@ -38,7 +38,8 @@ export async function startLimit(folder: string, durability: FileDurability): Pr
     // Each thread reports that it is up, and a broker does so with its port.
     const reports = await Promise.all([...brokers, ...nodes].map((thread) => once(thread, 'message')));
     const ports = reports.slice(0, brokers.length).map(([port]) => port as number);
-    await Promise.all(brokers.map((thread) => (thread.postMessage(ports), once(thread, 'message'))));
+    for (const thread of brokers) thread.postMessage(ports);
+    await Promise.all(brokers.map((thread) => once(thread, 'message')));
     return { addresses: ports.map((port) => `127.0.0.1:${port}`), [Symbol.asyncDispose]: stop };
   } catch (error) {
     await stop();
