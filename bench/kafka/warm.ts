@@ -15,9 +15,9 @@ import {
 import { startJavaClient, type JavaClient, type Round } from './java-client.js';
 import { figuresOfLoad, isWarm, warmingFigures, type Load, type Measured } from './warm-figures.js';
 
-const FULL = { maxRounds: 12, runMs: 1_500, messages: 100_000, settleMs: 15_000 } as const;
+const FULL = { clientRounds: 2, maxRounds: 12, runMs: 1_500, messages: 100_000, settleMs: 15_000 } as const;
 /** Too short to warm anything. It shows that the loads run. */
-const QUICK = { maxRounds: 2, runMs: 300, messages: 10_000, settleMs: 0 } as const;
+const QUICK = { clientRounds: 1, maxRounds: 2, runMs: 300, messages: 10_000, settleMs: 0 } as const;
 const WIDE_PARTITIONS = 600;
 
 const ALL_LOADS = [...KAFKA_AND_CONCLAVE, 'limit on disk'] as const;
@@ -41,6 +41,9 @@ export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
   const figures = await withContenders([...ALL_LOADS, ...UNSYNCED], jars, async (contenders) => {
     using client = startJavaClient(jars, size);
     for (const brokers of contenders) await createTopic(brokers, 'narrow');
+    // The client has a JVM too. Its own warming would count against the first contender.
+    const limit = contenders.filter(({ name }) => name === 'limit on disk');
+    await untilWarm(client, limit, NARROW, size.clientRounds);
     const narrow = await untilWarm(client, contenders, NARROW, size.maxRounds);
     // It comes last, since its idle partitions would slow all other loads of Apache Kafka.
     const withAllLoads = contenders.filter(takesAllLoads);
