@@ -227,7 +227,7 @@ export class Broker {
         const reached = (): void => {
           this.shell.sendToBroker(id, { ...message, kind: 'reached' });
         };
-        this.awaitImage(() => this.#imageIndex >= message.index, reached);
+        this.awaitImage(this.reaching(message.index), reached);
         return;
       }
       case 'reached':
@@ -330,6 +330,12 @@ export class Broker {
     }
   }
 
+  /** Asks for the image of this index, and returns the condition that it has arrived. */
+  reaching(index: number): () => boolean {
+    if (index > this.#imageIndex) this.shell.wantImage?.(index);
+    return () => this.#imageIndex >= index;
+  }
+
   /** Waits until the condition holds for this broker's metadata, or the time is over. */
   awaitImage(isSo: () => boolean, done: () => void, timeoutMs = Number.POSITIVE_INFINITY): void {
     if (isSo()) {
@@ -384,12 +390,14 @@ export class Broker {
       const beat = { brokerId: this.options.id, brokerEpoch: this.#brokerEpoch };
       this.shell.callStore('heartbeat', [beat], () => undefined);
     }
-    // A leader counts on what a fetch reports, so the checkpoint comes first.
-    this.logs.writeCheckpoints();
-    for (const [id, { following, session }] of this.#peers) {
+    for (const [id, { session }] of this.#peers) {
       if (isLook) session.tellHighWatermarks();
       const answer = session.takeAnswer(now);
       if (answer !== null) this.shell.sendToBroker(id, answer);
+    }
+    // A leader counts on what a fetch reports, so the checkpoint comes first.
+    this.logs.writeCheckpoints();
+    for (const [id, { following }] of this.#peers) {
       // A leader admits a follower to the ISR only if the request names the follower's registration.
       const question = this.#brokerEpoch === 0 ? null : following.takeQuestion(this.#brokerEpoch);
       if (question !== null) this.shell.sendToBroker(id, question);

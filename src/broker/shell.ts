@@ -45,6 +45,8 @@ export interface BrokerShell {
   log(level: 'warn' | 'error', message: string, fields: Readonly<Record<string, unknown>>): void;
   /** Of the disk that has the broker's folder. Null: it cannot be read. */
   diskSpace?(): { readonly totalBytes: number; readonly usableBytes: number } | null;
+  /** Asks for an image of this index, where images come only when they have changed. */
+  wantImage?(index: number): void;
   /** Calls the metadata store. */
   readonly callStore: CallStore;
 }

@@ -20,12 +20,16 @@ type NodeStatus = Extract<NodeToHost, { kind: 'status' }>['status'];
 export class BrokerStore {
   readonly #router: Router;
   readonly #store: MetadataStore;
+  readonly #feed: ViewFeed;
   readonly #quorumWaits = new Set<(quorum: Quorum) => void>();
 
   constructor(options: RouterOptions, onImage: ViewFeed['onImage']) {
     this.#router = new Router(options);
     this.#store = createMetadataStore(this.#router);
-    this.#router.views.join({ close: () => undefined }, null).onImage = onImage;
+    this.#feed = this.#router.views.join({ close: () => undefined }, null);
+    this.#feed.onImage = onImage;
+    // Otherwise each offset commit would wake every broker.
+    this.#feed.want(0);
     this.#router.news.on('status', (id, { status }) => {
       for (const resolve of this.#quorumWaits) resolve(quorumOf(id, status));
     });
@@ -36,6 +40,11 @@ export class BrokerStore {
 
   attachNode(id: number, life: number, nodePort: MessagePort, storePort: MessagePort): void {
     this.#router.attachNode(id, life, nodePort, storePort);
+  }
+
+  /** Asks for an image of this index, even if nothing in it has changed. */
+  wantImage(index: number): void {
+    this.#feed.want(index);
   }
 
   /** Rejects only because of a bug. */

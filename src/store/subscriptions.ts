@@ -27,6 +27,8 @@ export interface SubscriptionOwner {
   readonly to: 'changes' | 'image';
   /** The number of messages that may be in flight. */
   readonly window: number;
+  /** See the message `subscribe`. */
+  readonly wantedIndex?: number;
   /** The index to continue from. Null: start without any data. */
   position(): number | null;
   /** Another node is asked from now on, and a partly received message will not be completed. */
@@ -135,6 +137,7 @@ export class Subscriptions {
       to: owner.to,
       fromIndex: owner.position(),
       credit: owner.window,
+      wantedIndex: owner.wantedIndex ?? Infinity,
     });
   }
 

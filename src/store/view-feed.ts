@@ -37,6 +37,7 @@ export class ViewFeed implements SubscriptionOwner {
   readonly window = watchLimits.windowMessages;
   /** Called with each complete image. */
   onImage: (image: ViewImage, index: number) => void = () => undefined;
+  #wantedIndex = Infinity;
   readonly #host: ViewFeedHost;
   readonly #subscription: Subscription;
   readonly #waits = new Set<IndexWait>();
@@ -58,6 +59,18 @@ export class ViewFeed implements SubscriptionOwner {
 
   get index(): number {
     return this.#index;
+  }
+
+  get wantedIndex(): number {
+    return this.#wantedIndex;
+  }
+
+  /** From the first call on, the index follows entries that leave the image as it is only as far as it is wanted. */
+  want(index: number): void {
+    if (index <= this.#wantedIndex && this.#wantedIndex < Infinity) return;
+    this.#wantedIndex = index;
+    const { link, id } = this.#subscription;
+    link?.postToStore({ kind: 'want', subscription: id, index });
   }
 
   close(): void {

@@ -12,6 +12,9 @@ import { packSteps } from './posted-image.js';
 import type { Published, Subscribe, Subscriber } from './subscriber.js';
 import { TouchedRecords } from './touched-records.js';
 
+/** Keeps the index of an unchanged image among the changes that every store keeps, so that it can continue at another. */
+const MAX_UNTOLD_ENTRIES = 256;
+
 /** An image that is being sent slice by slice. It does not change in the meantime. */
 interface Sending {
   readonly index: number;
@@ -21,6 +24,7 @@ interface Sending {
 
 export class ImageSubscriber implements Subscriber {
   credit: number;
+  wantedIndex: number;
   readonly #published: Published;
   readonly #subscription: number;
   readonly #packer = new RecordPacker();
@@ -30,9 +34,10 @@ export class ImageSubscriber implements Subscriber {
   #touched = new TouchedRecords();
   #sending: Sending | null = null;
 
-  constructor(published: Published, { subscription, credit, fromIndex }: Subscribe) {
+  constructor(published: Published, { subscription, credit, fromIndex, wantedIndex = Infinity }: Subscribe) {
     const { ring } = published;
     this.credit = credit;
+    this.wantedIndex = wantedIndex;
     this.#published = published;
     this.#subscription = subscription;
     this.#toldIndex = fromIndex ?? -1;
@@ -65,10 +70,12 @@ export class ImageSubscriber implements Subscriber {
     return { kind: 'image', subscription: this.#subscription, index, whole, last, steps };
   }
 
-  /** Null: the view already knows everything applied here. */
+  /** Null: the view already knows everything applied here that it wants to know. */
   #begin(): Sending | null {
     const { appliedIndex } = this.#published;
     if (appliedIndex <= this.#toldIndex) return null;
+    const isWanted = this.wantedIndex > this.#toldIndex || appliedIndex - this.#toldIndex >= MAX_UNTOLD_ENTRIES;
+    if (!isWanted && !this.#whole && this.#touched.isEmpty) return null;
     const image = this.#published.image();
     const whole = this.#whole;
     const slices = packSteps(this.#packer, whole ? stepsToImage(image) : stepsToTouched(image, this.#touched));

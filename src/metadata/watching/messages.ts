@@ -13,7 +13,11 @@ export type SubscriberToStore =
       readonly to: 'changes' | 'image';
       readonly fromIndex: number | null;
       readonly credit: number;
+      /** Beyond this index, an image that has not changed need not be sent. Default: it always is. */
+      readonly wantedIndex?: number;
     }
+  /** Raises `wantedIndex`. */
+  | { readonly kind: 'want'; readonly subscription: number; readonly index: number }
   /** This many more messages may be posted. */
   | { readonly kind: 'credit'; readonly subscription: number; readonly messages: number }
   | { readonly kind: 'unsubscribe'; readonly subscription: number };

@@ -78,6 +78,11 @@ export class Publisher implements Published {
         if (subscriber !== undefined) subscriber.credit += message.messages;
         break;
       }
+      case 'want': {
+        const subscriber = subscribers.get(subscription);
+        if (subscriber instanceof ImageSubscriber) subscriber.wantedIndex = message.index;
+        break;
+      }
       case 'unsubscribe':
         subscribers.delete(subscription);
     }

@@ -135,4 +135,21 @@ test('a cancelled subscription receives nothing', () => {
   );
 });
 
+test('an image that has not changed is sent only up to the wanted index, and now and then', () => {
+  const replica = begun();
+  const indexes = (): number[] => replica.takenOf('image').map(({ index }) => index);
+  replica.receive({ kind: 'subscribe', subscription: 1, to: 'image', fromIndex: null, credit: 100, wantedIndex: 0 });
+  assert.equal(indexes(), [3]);
+  replica.apply(topic('t'));
+  assert.equal(indexes(), []);
+  replica.receive({ kind: 'want', subscription: 1, index: 5 });
+  replica.apply(topic('t'));
+  replica.apply(topic('t'));
+  assert.equal(indexes(), [4, 5]);
+  replica.apply(topic('other'));
+  assert.equal(indexes(), [7]);
+  for (let count = 0; count < 300; count += 1) replica.apply(topic('t'));
+  assert.equal(indexes(), [7 + 256]);
+});
+
 test.run();

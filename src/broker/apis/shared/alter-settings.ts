@@ -35,7 +35,7 @@ export function storeSettings(broker: Broker, data: AlterSettings, done: (outcom
     }
     const { index } = reply.value;
     const finish = (): void => done({ errorCode: ErrorCode.NONE });
-    broker.whenAllKnow(() => broker.imageIndex >= index, finish, MAX_WAIT_MS);
+    broker.whenAllKnow(broker.reaching(index), finish, MAX_WAIT_MS);
   });
 }
 
