@@ -240,7 +240,8 @@ function shapeIn(shapes: Readonly<Record<string, Shape>>, type: unknown): Shape 
 
 function plainOperation(given: unknown): PlainOperation {
   const { data, ...operation } = pick(given, OPERATION);
-  return { ...(plainCopy(operation) as PlainOperation), data: plainCopy(data, shapeIn(OPERATIONS, operation['type'])) };
+  const copy = plainCopy(operation) as PlainOperation;
+  return Object.assign(copy, { data: plainCopy(data, shapeIn(OPERATIONS, operation['type'])) });
 }
 
 function plainQuery(given: unknown): unknown {

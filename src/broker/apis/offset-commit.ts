@@ -35,16 +35,25 @@ export const offsetCommitHandler = defineHandler({
     const generation = Math.max(-1, request.generationIdOrMemberEpoch);
     const isClassic = header.version < KNOWS_MEMBER_EPOCHS;
     const call = {
-      ...{ groupId, memberId, generation, offsets },
+      groupId,
+      memberId,
+      generation,
+      offsets,
       ...(offsets.length === 0 ? { createsGroup: true } : {}),
-      ...(memberId === '' ? {} : { claims: { ...instanceOf(request), isClassic } }),
+      ...(memberId === '' ? {} : { claims: { isClassic, ...instanceOf(request) } }),
     };
     const commit = (callback: Callback<RefusedOffset[]>): void =>
       callWithClaims(exchange, 'commitOffsets', [call], callback);
-    callAsMember(broker, { ...request, isCommit: true }, commit, (errorCode, refused) => {
-      const isNews = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && header.version < KNOWS_MISSING_GROUPS;
-      const older = errorCode === ErrorCode.STALE_MEMBER_EPOCH && isClassic ? ErrorCode.UNSUPPORTED_VERSION : errorCode;
-      done(isNews ? ErrorCode.ILLEGAL_GENERATION : older, refused ?? []);
-    });
+    callAsMember(
+      broker,
+      { groupId, memberId, groupInstanceId: request.groupInstanceId, isCommit: true },
+      commit,
+      (errorCode, refused) => {
+        const isNews = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && header.version < KNOWS_MISSING_GROUPS;
+        const older =
+          errorCode === ErrorCode.STALE_MEMBER_EPOCH && isClassic ? ErrorCode.UNSUPPORTED_VERSION : errorCode;
+        done(isNews ? ErrorCode.ILLEGAL_GENERATION : older, refused ?? []);
+      },
+    );
   },
 });

@@ -20,8 +20,7 @@ interface Peer {
 
 /** Throws `MalformedMessage` and `ClientRefused`. */
 export function admit(broker: Broker, frame: Uint8Array, { host, entrance, session, subject }: Peer): ReceivedRequest {
-  const request = readRequest(frame, APIS);
-  const { api, header, message } = request;
+  const { api, header, message } = readRequest(frame, APIS);
   const checked = { broker, header };
   if (message !== null && header.version < oldestInKafka(api)) {
     const sent = `${api.name} in version ${header.version}`;
@@ -36,7 +35,8 @@ export function admit(broker: Broker, frame: Uint8Array, { host, entrance, sessi
   }
   const client = { principal: `User:${session?.user ?? nameOf(checked, subject)}`, host, entrance };
   return {
-    ...request,
+    api,
+    header,
     client,
     message: session?.user === null ? withoutExpectation(message as Values | null) : message,
   };

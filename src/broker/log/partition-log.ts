@@ -229,7 +229,13 @@ export class PartitionLog {
       const found = segment.find(offset, maxBytes, limit);
       if (found !== null) {
         const isBehind = segment.endOffset <= limit && place < this.#segments.length - 1;
-        return { ...found, segment, readable: segment.bytesBefore(limit, found), isBehind };
+        return {
+          position: found.position,
+          length: found.length,
+          segment,
+          readable: segment.bytesBefore(limit, found),
+          isBehind,
+        };
       }
       if (segment.endOffset >= limit) break;
     }

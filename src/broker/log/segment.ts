@@ -88,7 +88,7 @@ export class Segment {
     segment.#isVerified = verify;
     for (const batch of segment.#scan(0, segment.fileBytes(), verify)) {
       if (!mayFollow(batch, segment)) break;
-      segment.#count(batch);
+      segment.#count(batch, batch.position);
     }
     return segment;
   }
@@ -145,7 +145,7 @@ export class Segment {
       throw error;
     }
     this.heldSinceMs = null;
-    this.#count({ ...header, position: this.#bytes });
+    this.#count(header, this.#bytes);
   }
 
   /**
@@ -237,7 +237,7 @@ export class Segment {
     this.#lastEpoch = -1;
     this.#maxTimestamp = -1;
     this.#firstTimestamp = Number.POSITIVE_INFINITY;
-    for (const batch of this.#scan(0, position, false)) this.#count(batch);
+    for (const batch of this.#scan(0, position, false)) this.#count(batch, batch.position);
   }
 
   close(): void {
@@ -252,7 +252,7 @@ export class Segment {
     return this.#index[countBefore(this.#index, isBefore) - 1];
   }
 
-  #count({ baseOffset, lastOffset, position, bytes, maxTimestamp, leaderEpoch }: StoredBatch): void {
+  #count({ baseOffset, lastOffset, bytes, maxTimestamp, leaderEpoch }: BatchHeader, position: number): void {
     const last = this.#index[this.#kept - 1];
     if (last === undefined || position - last.position >= INDEX_EVERY_BYTES) {
       this.#index.length = this.#kept;
@@ -281,7 +281,7 @@ export class Segment {
         continue;
       }
       if (verify && !isIntact(chunk.subarray(position - start, end - start))) return;
-      yield { ...header, position };
+      yield { position, ...header };
       position = end;
       length = scanLengthAfter(header, length);
     }

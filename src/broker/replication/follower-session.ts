@@ -118,12 +118,12 @@ function answerTo(replica: Replica, asked: FollowedPartition): FetchedPartition 
   const { key, leaderEpoch, offset } = asked;
   // The follower will delete its damaged segments, which may hold what this log has lost unnoticed.
   if (asked.condition === 'damaged') log.verify();
-  const usual = { key, leaderEpoch, offset, highWatermark, logStartOffset: log.startOffset };
-  const answer = asked.condition === 'whole' ? usual : { ...usual, wholeAt: log.endOffset };
   const diverging = divergence(replica, asked);
-  if (diverging !== null) return { ...answer, records: NOTHING, diverging };
-  const records = offset < log.startOffset ? NOTHING : log.read(offset, MAX_PARTITION_BYTES, Infinity);
-  return { ...answer, records };
+  const continues = diverging === null && offset >= log.startOffset;
+  const records = continues ? log.read(offset, MAX_PARTITION_BYTES, Infinity) : NOTHING;
+  const usual = { key, leaderEpoch, offset, highWatermark, logStartOffset: log.startOffset, records };
+  const answer = asked.condition === 'whole' ? usual : { ...usual, wholeAt: log.endOffset };
+  return diverging === null ? answer : { ...answer, diverging };
 }
 
 /** Null: the leader's log continues the follower's. */

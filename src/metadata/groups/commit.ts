@@ -129,11 +129,10 @@ function putOffsets(draft: ImageDraft, group: Group, committed: readonly Committ
 }
 
 function readOffsets(input: InputReader, rules: number, committedAt: number): CommittedOffset[] {
-  return input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map((each) => ({
-    ...readOffset(each, rules),
-    ...(rules >= 5 ? readLeaderEpoch(each) : {}),
-    committedAt,
-  }));
+  return input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map((each) => {
+    const { topic, partition, offset, metadata } = readOffset(each, rules);
+    return { topic, partition, offset, metadata, ...(rules >= 5 ? readLeaderEpoch(each) : {}), committedAt };
+  });
 }
 
 function readCommitter(image: ReadableImage, input: InputReader): Committer {
@@ -151,8 +150,10 @@ export function readOffset(
   rules = NEWEST_RULES,
 ): Omit<CommittedOffset, 'committedAt' | 'leaderEpoch'> {
   const wanted = `a text of at most ${MAX_OFFSET_METADATA_LENGTH} characters`;
+  const { topic, partition } = readPlace(input);
   return {
-    ...readPlace(input),
+    topic,
+    partition,
     offset: input.integer('offset', rules >= 10 ? Number.MIN_SAFE_INTEGER : 0, Number.MAX_SAFE_INTEGER),
     metadata: input.has('metadata')
       ? input.text('metadata', wanted, (text) => text.length <= MAX_OFFSET_METADATA_LENGTH)

@@ -29,7 +29,8 @@ export function endingOf(image: ReadableImage, transaction: Transaction): Ending
   });
   const isReplaced = previous !== null && previous.producerId !== transaction.producerId;
   return {
-    ...identityOf(transaction),
+    producerId: transaction.producerId,
+    producerEpoch: transaction.producerEpoch,
     number,
     commits: state === 'PrepareCommit' || state === 'CompleteCommit',
     partitions,

@@ -111,7 +111,7 @@ function noteAttempt({ header }: RequestContext, log: PartitionLog, batch: Batch
   const progress = progressOf(log, batch);
   const own = { producerEpoch, lowestSequence: baseSequence, progress };
   const known = byProducer.get(producerId);
-  let next = known?.progress === progress ? known : { ...own, followsProtocol2: header.version >= LEADER_ADDS };
+  let next = known?.progress === progress ? known : { followsProtocol2: header.version >= LEADER_ADDS, ...own };
   const isLower = producerEpoch === next.producerEpoch && baseSequence < next.lowestSequence;
   if (producerEpoch > next.producerEpoch || isLower) next = { ...next, ...own };
   attempts.set(log, byProducer.set(producerId, next));

@@ -72,7 +72,8 @@ export function planRead<Wanted extends WantedPartition>(
   }
   const extent = broker.logs.attempt(replica, () => replica.log.find(request.fetchOffset, maxBytes, limit));
   if (extent === undefined) return { wanted, errorCode: broker.logs.errorOf(replica), bytes: 0 };
-  return extent === null ? empty : { ...empty, extent, ...shareOf(extent, maxBytes, limits.isFirst) };
+  if (extent === null) return empty;
+  return { wanted, errorCode: ErrorCode.NONE, replica, extent, ...shareOf(extent, maxBytes, limits.isFirst) };
 }
 
 /** As in Kafka, an id keeps its name while a request waits and in a session, even if the topic is deleted. */
