@@ -8,7 +8,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/assert.js';
 import { APIS } from '../src/broker/apis/handlers.js';
 import { findLogEnd } from '../src/broker/apis/list-offsets.js';
-import { findProduceError, wantsResponse } from '../src/broker/apis/produce.js';
+import { findProduceError, isWrittenAtOnce, wantsResponse } from '../src/broker/apis/produce.js';
 import { Broker } from '../src/broker/broker.js';
 import { admit } from '../src/broker/connection/admission.js';
 import { ClientConnection, type ClientSocket, type HandleFrame } from '../src/broker/connection/connection.js';
@@ -44,9 +44,11 @@ import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';
 import { ClusterError } from '../src/errors.js';
 import { readRequest, writeResponse } from '../src/kafka/protocol/frames.js';
 import type { ScramMechanism } from '../src/kafka/protocol/scram-proof.js';
+import { buffersToMove } from '../src/messages.js';
 import { ThreadMeter } from '../src/metrics/thread-meter.js';
 import { createRandom } from '../src/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
+import { freeMemory } from '../src/runtime/free-memory.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
@@ -105,6 +107,7 @@ class BrokerActor implements BrokerControl {
   /** Counts the resets of the cluster. */
   #resets = 0;
   #isFlushing = false;
+  #nextFlushAt = 0;
   #connections = 0;
 
   constructor(context: ActorContext<BrokerConfig>) {
@@ -120,6 +123,7 @@ class BrokerActor implements BrokerControl {
       sendToBroker: (id, message) => {
         this.#sendToBroker(id, message);
       },
+      wantImage: (index) => this.#store.wantImage(index),
       callStore: (method, parameters, done) => {
         this.#callStore({ method, parameters }, done as (answer: StoreAnswer) => void);
       },
@@ -209,7 +213,7 @@ class BrokerActor implements BrokerControl {
 
   reach(index: number): Promise<void> {
     return new Promise((resolve) => {
-      this.#broker.awaitImage(() => this.#broker.imageIndex >= index, resolve);
+      this.#broker.awaitImage(this.#broker.reaching(index), resolve);
     });
   }
 
@@ -260,7 +264,11 @@ class BrokerActor implements BrokerControl {
     if (port === null) return;
     this.#brokers.set(id, { port, delayMs });
     port.on('message', (message: PeerMessage) => {
-      this.#input(() => this.#broker.hearBroker(id, message));
+      this.#guard.run(null, () => this.#broker.hearBroker(id, message));
+      freeMemory(recordsIn(message));
+      // The other broker waits. But before any timer is handled, the other ports must be read.
+      if (performance.now() < this.#nextFlushAt) this.#flush();
+      else this.#flushSoon();
     });
     this.#input(() => this.#broker.meet(id));
   }
@@ -320,7 +328,7 @@ class BrokerActor implements BrokerControl {
 
   #sendToBroker(id: number, message: PeerMessage): void {
     const peer = this.#brokers.get(id);
-    const send = (): void => peer?.port.postMessage(message, recordsIn(message));
+    const send = (): void => peer?.port.postMessage(message, buffersToMove(recordsIn(message)));
     if (peer === undefined || peer.delayMs === 0) send();
     else setTimeout(send, peer.delayMs);
   }
@@ -352,7 +360,9 @@ class BrokerActor implements BrokerControl {
     let subject: string | null = null;
     const handleFrame: HandleFrame = (frame, send) => {
       if (certificate !== null) subject ??= subjectOf(certificate);
-      this.#handle(socket, admit(broker, frame, { ...peer, session, subject }), send, client);
+      const request = admit(broker, frame, { session, subject, ...peer });
+      this.#handle(socket, request, send, client);
+      return isWrittenAtOnce(request) && this.#clients.isIdle && !broker.options.strict;
     };
     const disturbLogin: DisturbLogin = (request, step, respond) => {
       const handle: Handle = (_, done) => {
@@ -455,13 +465,13 @@ class BrokerActor implements BrokerControl {
   #flush(): void {
     this.#isFlushing = false;
     this.#guard.run(null, () => {
-      let nextAt = performance.now() + FLUSH_RETRY_MS;
+      this.#nextFlushAt = performance.now() + FLUSH_RETRY_MS;
       try {
         this.#renewLock();
-        nextAt = this.#broker.flush();
+        this.#nextFlushAt = this.#broker.flush();
         this.#copies.look(performance.now());
       } finally {
-        this.#deadlines.start('flush', nextAt - performance.now());
+        this.#deadlines.start('flush', this.#nextFlushAt - performance.now());
       }
     });
   }
@@ -482,9 +492,7 @@ function hostOf(address = ''): string {
   return address.replace(/^::ffff:/, '');
 }
 
-/** Moved to the other thread instead of copied, since a log reads into new memory each time. */
-function recordsIn(message: PeerMessage): ArrayBuffer[] {
-  if (message.kind !== 'fetched') return [];
-  const filled = message.partitions.filter(({ records }) => records.length > 0);
-  return filled.map(({ records }) => records.buffer as ArrayBuffer);
+/** They belong to the message alone, since a log reads into new memory each time. */
+function recordsIn(message: PeerMessage): Uint8Array[] {
+  return message.kind === 'fetched' ? message.partitions.map(({ records }) => records) : [];
 }

@@ -27,7 +27,7 @@ import type { RaftNodeMetrics } from './metrics/raft-node-meters.js';
 import type { ThreadUsage } from './metrics/thread-meter.js';
 
 /** Copying a smaller buffer costs less than moving it. */
-const MIN_MOVED_BYTES = 16 * 1024;
+const MIN_MOVED_BYTES = 12 * 1024;
 
 /**
  * The transfer list of a message whose bytes the sender no longer needs. Large buffers are moved, since a copy makes

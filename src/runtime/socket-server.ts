@@ -2,9 +2,12 @@
 import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import type { TlsOptions, TLSSocket } from 'node:tls';
+import { freeMemory } from './free-memory.js';
 
 /** A client that has not finished its TLS handshake by then is disconnected. */
 const HANDSHAKE_TIMEOUT_MS = 10_000;
+/** A socket takes one small chunk faster than several. */
+const MAX_JOINED_BYTES = 4_096;
 
 export interface SocketServerOptions {
   readonly host: string;
@@ -70,19 +73,29 @@ export function certificateOf(socket: Socket): Buffer | null {
   return isVerified ? ((socket as TLSSocket).getPeerX509Certificate()?.raw ?? null) : null;
 }
 
-/** Calls `taken` once the socket has room for more, or has closed. A closed socket discards the chunks. */
+/** Calls `taken` once the socket has room for more, or has closed. The chunks are given away: large ones are freed once sent. */
 export function writeChunks(socket: Socket, chunks: readonly Uint8Array[], taken: () => void): void {
-  if (socket.writable) {
-    socket.cork();
-    for (const chunk of chunks) socket.write(chunk);
-    socket.uncork();
-  }
+  if (socket.writable) write(socket, chunks);
   const done = (): void => {
     socket.off('drain', done).off('close', done);
     taken();
   };
   if (socket.writableNeedDrain) socket.on('drain', done).on('close', done);
   else taken();
+}
+
+function write(socket: Socket, chunks: readonly Uint8Array[]): void {
+  const bytes = chunks.reduce((sum, { length }) => sum + length, 0);
+  if (bytes < MAX_JOINED_BYTES) {
+    if (bytes > 0) socket.write(Buffer.concat(chunks, bytes));
+    return;
+  }
+  const written = (error?: Error | null): void => {
+    if (!error) freeMemory(chunks);
+  };
+  socket.cork();
+  for (const [place, chunk] of chunks.entries()) socket.write(chunk, place === chunks.length - 1 ? written : undefined);
+  socket.uncork();
 }
 
 /** Also delivers the bytes that a paused socket still holds when its connection is reset. */

@@ -62,7 +62,11 @@ export const produceHandler = defineHandler({
     }
     const deadline = broker.shell.now() + request.timeoutMs;
     const topics = collectWrites(exchange);
-    const responses = topics.map(({ topic }) => ({ ...topic, partitionResponses: [] as PartitionResponse[] }));
+    const responses = topics.map(({ topic: { name, topicId } }) => ({
+      name,
+      topicId,
+      partitionResponses: [] as PartitionResponse[],
+    }));
     let open = topics.reduce((sum, { writes }) => sum + writes.length, 0);
     const respondIfDone = (): void => {
       if (open > 0) return;
@@ -222,6 +226,11 @@ function responseOf(
 /** With `acks=0` the response is not sent. */
 export function wantsResponse({ api, message }: Request): boolean {
   return api.key !== produce.key || (message as RequestOf<typeof produce>).acks !== NO_ACKS;
+}
+
+/** Whether its handler has done all but wait for the followers when it returns. A transaction may ask the metadata first. */
+export function isWrittenAtOnce({ api, message }: Request): boolean {
+  return api.key === produce.key && (message as RequestOf<typeof produce>).transactionalId === null;
 }
 
 /** Describes the first error of a response to Produce. */

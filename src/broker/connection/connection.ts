@@ -1,15 +1,24 @@
 /**
  * The requests of one client and their responses, independent of the transport. As in Kafka, a request begins only once
  * the client has taken the previous response. So responses come in order, and a client that asks for much and reads nothing
- * uses only the memory of one response.
+ * uses only the memory of one response. Writes that are already waiting together are the exception: they begin together,
+ * in their order, and share one round of replication.
  */
 import { MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { FrameAssembler } from '../../kafka/protocol/frame-assembler.js';
+import { produce } from '../../kafka/protocol/schemas/records.js';
 
 /** How much a client may send ahead of the current request. Beyond this, its socket is not read. */
 const MAX_BYTES_AHEAD = 1024 * 1024;
 /** The largest request of a client that has not authenticated yet: Kafka's `sasl.server.max.receive.size`. */
 const MAX_BYTES_TO_AUTHENTICATE = 524_288;
+
+const MAX_OPEN_WRITES = 16;
+
+interface Response {
+  /** Null: its request is still open. */
+  chunks: readonly Uint8Array[] | null;
+}
 
 export interface ClientSocket {
   /** `taken` is called once, when the client has read enough to make space for more, or has disconnected. */
@@ -22,8 +31,11 @@ export interface ClientSocket {
   later(work: () => void): void;
 }
 
-/** Responds to a request, once. Throws `MalformedMessage` and `ClientRefused`. */
-export type HandleFrame = (frame: Uint8Array, respond: (chunks: readonly Uint8Array[]) => void) => void;
+/**
+ * Responds to a request, once. Throws `MalformedMessage` and `ClientRefused`. Returns true for a write that has taken
+ * effect, no longer needs its frame, and waits only for the followers.
+ */
+export type HandleFrame = (frame: Uint8Array, respond: (chunks: readonly Uint8Array[]) => void) => boolean | undefined;
 
 /** What a client must do before its requests are answered. */
 export interface Authentication {
@@ -49,6 +61,10 @@ export class ClientConnection {
   readonly #frames = new FrameAssembler({ reusesMemory: true });
   readonly #authentication: Authentication | null;
   readonly #maxRequestBytes: number | undefined;
+  /** Those that were not sent yet, in the order of their requests. */
+  readonly #responses: Response[] = [];
+  /** Ends the connection once the writes before the failed request have their responses. */
+  #failure: { readonly error: unknown } | null = null;
   #isBusy = false;
   #isAbandoned = false;
 
@@ -78,24 +94,55 @@ export class ClientConnection {
 
   #goOn(): void {
     if (this.#isAbandoned) return;
+    if (!this.#isBusy) this.#begin();
+    if (this.#isBusy && this.#frames.bytes > MAX_BYTES_AHEAD) this.#socket.pause();
+    else this.#socket.resume();
+  }
+
+  #begin(): void {
+    let writes = 0;
     try {
-      const authentication = this.#authentication;
-      const mostBytes = authentication?.isComplete === false ? MAX_BYTES_TO_AUTHENTICATE : this.#maxRequestBytes;
-      const frame = this.#isBusy ? null : this.#frames.take(mostBytes);
-      if (frame !== null) {
-        this.#isBusy = true;
-        const handleFrame = authentication?.takes(frame) === true ? authentication.handleFrame : this.#handleFrame;
-        handleFrame(frame, (chunks) => {
-          this.#socket.send(chunks, () => {
-            this.#taken();
-          });
-        });
+      while (this.#beginNext()) {
+        writes += 1;
+        if (writes === MAX_OPEN_WRITES || this.#frames.nextApiKey() !== produce.key) return;
       }
-      if (this.#isBusy && this.#frames.bytes > MAX_BYTES_AHEAD) this.#socket.pause();
-      else this.#socket.resume();
     } catch (error) {
-      this.refuse(error);
+      this.#responses.length = writes;
+      if (writes === 0) this.refuse(error);
+      else this.#failure = { error };
     }
+  }
+
+  /** Returns true if it has begun a write that others may join. */
+  #beginNext(): boolean {
+    const authentication = this.#authentication;
+    const frame = this.#frames.take(
+      authentication?.isComplete === false ? MAX_BYTES_TO_AUTHENTICATE : this.#maxRequestBytes,
+    );
+    if (frame === null) return false;
+    this.#isBusy = true;
+    const response: Response = { chunks: null };
+    this.#responses.push(response);
+    const handleFrame = authentication?.takes(frame) === true ? authentication.handleFrame : this.#handleFrame;
+    const isWritten = handleFrame(frame, (chunks) => {
+      response.chunks = chunks;
+      if (response !== this.#responses[0]) return;
+      // The others are usually committed in the same turn, and then leave together.
+      if (this.#responses.length === 1) this.#send();
+      else this.#socket.later(() => this.#send());
+    });
+    return isWritten === true && response.chunks === null && !this.#isAbandoned;
+  }
+
+  #send(): void {
+    const open = this.#responses.findIndex(({ chunks }) => chunks === null);
+    const ready = this.#responses.splice(0, open === -1 ? Infinity : open);
+    this.#socket.send(
+      ready.flatMap(({ chunks }) => chunks ?? []),
+      () => {
+        if (open === -1) this.#taken();
+      },
+    );
   }
 
   /** Ends the connection for `ClientRefused` and `MalformedMessage`, and throws anything else. */
@@ -107,11 +154,12 @@ export class ClientConnection {
   }
 
   #taken(): void {
-    if (this.#frames.bytes === 0) {
+    if (this.#frames.bytes === 0 && this.#failure === null) {
       this.#isBusy = false;
       return;
     }
     this.#socket.later(() => {
+      if (this.#failure !== null) this.refuse(this.#failure.error);
       this.#isBusy = false;
       this.#goOn();
     });

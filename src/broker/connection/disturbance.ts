@@ -70,6 +70,11 @@ export class DisturbedClients {
     this.#log = isRecording ? (this.#log ?? new RequestLog(this.#broker)) : null;
   }
 
+  /** Requests take effect at once, and nothing keeps them. */
+  get isIdle(): boolean {
+    return this.#faults.length === 0 && this.#log === null;
+  }
+
   /** See `RequestLog.take`. */
   takeRecord(isLast: boolean): readonly ClientRequest[] {
     return this.#log?.take(isLast) ?? [];
@@ -87,7 +92,7 @@ export class DisturbedClients {
   /** Calls `handle`, unless the request is to be disturbed. */
   receive(request: ReceivedRequest, connection: DisturbedConnection, handle: Handle, send: Respond): void {
     // A Fetch may still be waiting for messages when a fault begins.
-    if (this.#faults.length === 0 && this.#log === null && request.api.name !== 'Fetch') {
+    if (this.isIdle && request.api.name !== 'Fetch') {
       handle(request, send);
       return;
     }

@@ -97,14 +97,14 @@ class NodeDiskFile implements DiskFile {
 
   read(offset: number, length: number): Uint8Array {
     return this.#attempt('read', this.path, () => {
-      const bytes = new Uint8Array(length);
+      const bytes = new Uint8Array(Buffer.allocUnsafeSlow(length).buffer);
       let filled = 0;
       while (filled < length) {
         const taken = fs.readSync(this.#descriptor, bytes, filled, length - filled, offset + filled);
         if (taken === 0) break;
         filled += taken;
       }
-      return bytes.subarray(0, filled);
+      return filled === length ? bytes : bytes.slice(0, filled);
     });
   }
 

@@ -35,6 +35,12 @@ export class FrameAssembler {
     this.#bytes += chunk.length;
   }
 
+  /** The first field of the next request. Null: it has not arrived, or is split between chunks. */
+  nextApiKey(): number | null {
+    const [high, low] = [this.#chunks[0]?.[LENGTH_BYTES], this.#chunks[0]?.[LENGTH_BYTES + 1]];
+    return high === undefined || low === undefined ? null : (high << 8) | low;
+  }
+
   /** Returns the next frame without its length. Null if it is not complete yet. Throws `MalformedMessage`. */
   take(mostBytes = MAX_FRAME_BYTES): Uint8Array | null {
     if (this.#bytes < LENGTH_BYTES) return null;

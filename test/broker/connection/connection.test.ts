@@ -7,6 +7,9 @@ import { MalformedMessage } from '../../../src/kafka/protocol/bytes.js';
 
 const test = suite('client connection');
 
+/** The key of Produce. */
+const WRITE = '\0\0';
+
 function frameOf(text: string): Uint8Array {
   const frame = Buffer.alloc(4 + text.length);
   frame.writeInt32BE(text.length);
@@ -36,11 +39,12 @@ function createScene() {
     },
     (frame, answer) => {
       const text = Buffer.from(frame).toString();
-      if (text === 'noise') throw new MalformedMessage(text);
+      if (text.endsWith('noise')) throw new MalformedMessage(text);
       begun.push(text);
       answers.push(() => {
         answer([Buffer.from(`answer to ${text}`)]);
       });
+      return text.startsWith(WRITE);
     },
   );
   return {
@@ -48,7 +52,7 @@ function createScene() {
     begun,
     sent,
     refused,
-    answer: () => must(answers.shift(), 'a request')(),
+    answer: (place = 0) => must(answers.splice(place, 1)[0], 'a request')(),
     take: () => must(takings.shift(), 'an answer')(),
     isReading: () => isReading,
   };
@@ -89,6 +93,40 @@ test('a request that no Kafka client sends ends the connection', () => {
   const { connection, begun, refused } = createScene();
   connection.receive(frameOf('noise'));
   assert.equal([begun, refused], [[], ['noise']]);
+});
+
+test('writes that wait together begin together, and their responses keep the order', () => {
+  const { connection, begun, sent, answer, take } = createScene();
+  const [a = '', b = '', c = '', late = ''] = ['a', 'b', 'c', 'late'].map((name) => WRITE + name);
+  connection.receive(Buffer.concat([a, b, c].map(frameOf)));
+  connection.receive(frameOf(late));
+  assert.equal(begun, [a, b, c]);
+  answer(1);
+  assert.equal(sent, []);
+  answer();
+  take();
+  assert.equal([sent, begun.length], [[`answer to ${a}answer to ${b}`], 3]);
+  answer();
+  take();
+  assert.equal([sent.at(-1), begun.at(-1)], [`answer to ${c}`, late]);
+});
+
+test('another request waits for the writes before it, and so does the seventeenth write', () => {
+  const mixed = createScene();
+  mixed.connection.receive(Buffer.concat([WRITE, 'read', WRITE].map(frameOf)));
+  assert.equal(mixed.begun, [WRITE]);
+  const many = createScene();
+  many.connection.receive(Buffer.concat(Array.from({ length: 20 }, () => frameOf(WRITE))));
+  assert.is(many.begun.length, 16);
+});
+
+test('a malformed write ends the connection only after the response to the one before', () => {
+  const { connection, begun, sent, refused, answer, take } = createScene();
+  connection.receive(Buffer.concat([WRITE, `${WRITE}noise`, WRITE].map(frameOf)));
+  assert.equal(refused, []);
+  answer();
+  take();
+  assert.equal([begun, sent, refused], [[WRITE], [`answer to ${WRITE}`], [`${WRITE}noise`]]);
 });
 
 test.run();
