@@ -17,7 +17,9 @@ export type Victim = 'leader' | { readonly partitions: number };
 export async function timeFirstKill(victim: Victim): Promise<number> {
   const program = fileURLToPath(new URL('./first-kill-process.js', import.meta.url));
   const words = [program, JSON.stringify(victim)];
-  const { stdout } = await promisify(execFile)(process.execPath, words, { timeout: PROCESS_TIMEOUT_MS });
+  // Saved code may contain that of a failover, but only if the first runs after the installation have killed something.
+  const env = { ...process.env, CONCLAVE_CODE_CACHE: 'off' };
+  const { stdout } = await promisify(execFile)(process.execPath, words, { env, timeout: PROCESS_TIMEOUT_MS });
   return JSON.parse(stdout) as number;
 }
 
@@ -28,7 +30,7 @@ export function firstKillFigures(name: string, firstMs: readonly number[], later
       value: median(firstMs),
       unit: 'ms',
       repeats: firstMs,
-      note: 'each in a new process',
+      note: 'each in a new process, without saved code',
     },
     {
       name: `${name}: first kill, in times of the later ones`,
