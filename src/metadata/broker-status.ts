@@ -12,7 +12,7 @@ import { putBroker, removeBroker } from './image-draft.js';
 import { electionOf } from './elections.js';
 import type { BrokerInfo, PartitionInfo } from './model.js';
 import type { OperationContext } from './operation-handler.js';
-import type { PartitionTarget, RenewedReplica } from './change-and-elect.js';
+import type { ChangeContext, PartitionTarget, RenewedReplica } from './change-and-elect.js';
 import { changeAndElect } from './change-and-elect.js';
 import { writePartitions } from './partition-operations.js';
 
@@ -36,9 +36,13 @@ function changePartitions(draft: ImageDraft, change: BrokerTurn, { timestamp, re
   if (change.before === change.after && change.renewed === undefined) return;
   const brokers = brokerStates(draft);
   const changed: PartitionInfo[] = [];
+  let rules: (ChangeContext & { readonly topic: string }) | undefined;
   for (const partition of replicas.partitionsOf(id, draft)) {
-    const { config } = must(findTopic(draft, partition.topic), 'the topic of a partition').info;
-    const rules = { election: electionOf(config), brokers, timestamp };
+    const { topic } = partition;
+    if (rules?.topic !== topic) {
+      const { config } = must(findTopic(draft, topic), 'the topic of a partition').info;
+      rules = { topic, election: electionOf(config), brokers, timestamp };
+    }
     const next = changeAndElect(partition, targetOf(partition, change), rules);
     if (next !== partition) changed.push(next);
   }

@@ -142,7 +142,8 @@ function withPartitions(record: TopicRecord, partitions: readonly PartitionInfo[
       copied.set(position, chunk);
       chunks[position] = chunk;
     }
-    chunk[partition.partition % PARTITIONS_PER_CHUNK] = frozenPartition(partition);
+    const place = partition.partition % PARTITIONS_PER_CHUNK;
+    chunk[place] = frozenPartition(partition, chunk[place] ?? undefined);
   }
   return new TopicRecord(record.info, chunks);
 }

@@ -78,13 +78,15 @@ export function kafkaEpochOf({ leaderEpoch }: Pick<PartitionInfo, 'leaderEpoch'>
   return leaderEpoch % (MAX_LEADER_EPOCH + 1);
 }
 
+/** Built field by field, since object spread is slow, and a failover changes the states of many partitions at once. */
 export function stateOf(
   topic: Readonly<TopicInfo>,
   info: Readonly<PartitionInfo>,
   replicaLagMs?: number,
-): PartitionState {
+): Required<PartitionState> {
   const { config } = topic;
   const topicId = topicIdOf(topic);
+  const settings = settingsOf(config);
   return {
     key: partitionKey(topicId, info.partition),
     topicId,
@@ -98,7 +100,19 @@ export function stateOf(
     isr: info.isr,
     replicaLagMs,
     minInsyncReplicas: Math.min(config.minInsyncReplicas, info.replicas.length),
-    ...settingsOf(config),
+    maxMessageBytes: settings.maxMessageBytes,
+    intake: settings.intake,
+    segmentBytes: settings.segmentBytes,
+    segmentMs: settings.segmentMs,
+    segmentJitterMs: settings.segmentJitterMs,
+    index: settings.index,
+    flushMessages: settings.flushMessages,
+    flushMs: settings.flushMs,
+    retentionMs: settings.retentionMs,
+    retentionBytes: settings.retentionBytes,
+    deletes: settings.deletes,
+    compaction: settings.compaction,
+    stampsOnAppend: settings.stampsOnAppend,
   };
 }
 

@@ -24,6 +24,7 @@ export class RecordPacker {
   readonly #textPlaces = new Map<string, number>();
   #objects: unknown[] = [];
 
+  /** The value must be an integer. */
   number(value: number): void {
     if (this.#length === this.#numbers.length) {
       const larger = new Float64Array(2 * this.#length);
@@ -105,7 +106,8 @@ export class RecordReader {
   number(): number {
     const value = must(this.#packed.numbers[this.#place], 'a number where one was packed');
     this.#place += 1;
-    return value;
+    // Only integers are packed. Without this call, V8 would keep each as a boxed double wherever it is stored.
+    return Math.trunc(value);
   }
 
   text(): string {

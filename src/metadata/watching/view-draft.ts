@@ -135,7 +135,8 @@ class TopicDraft {
       this.#copied.set(position, chunk);
       this.#chunks[position] = chunk;
     }
-    chunk[place] = kept(this.#base?.chunks[position]?.[place] ?? undefined, info);
+    const before = this.#base?.chunks[position]?.[place];
+    chunk[place] = before?.partitionEpoch === info.partitionEpoch ? kept(before, info) : info;
   }
 
   /** Returns the previous record if nothing has changed. */
