@@ -29,7 +29,7 @@ Questions:
 
 Examples:
   $ conclave bench --quick                          only the figures with a goal, in less than a minute
-  $ conclave bench --json before.json               everything, in seven minutes; 20 more with Apache Kafka
+  $ conclave bench --json before.json               everything, in seven minutes; 22 more with Apache Kafka
   $ conclave bench --compare before.json            what has changed since
   $ conclave bench --only clients,failover          only these questions
   $ conclave bench --only kafka-warm                only beside a warm Apache Kafka, in about ten minutes

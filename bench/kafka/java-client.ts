@@ -15,6 +15,8 @@ export interface Round {
   readonly rate: number;
   /** CPU time of the brokers for each of them. */
   readonly cpuUs: number;
+  /** How often a thread of the brokers slept and was woken for each of them. NaN: they run in other processes. */
+  readonly wakeUps: number;
 }
 
 export interface RoundSize {
@@ -26,6 +28,10 @@ export interface RoundSize {
 
 export interface JavaClient extends Disposable {
   run(method: Method, brokers: Brokers, topic: string): Promise<Round>;
+}
+
+function sleepsOf({ processes }: Brokers): number {
+  return processes === null ? process.resourceUsage().voluntaryContextSwitches : Number.NaN;
 }
 
 export function startJavaClient(jars: string, { runMs, messages }: RoundSize): JavaClient {
@@ -48,11 +54,11 @@ export function startJavaClient(jars: string, { runMs, messages }: RoundSize): J
     async run(method, brokers, topic) {
       child.stdin.write(`${method} ${brokers.addresses.join()} ${topic} ${runMs} ${messages}\n`);
       await next();
-      const cpuBefore = brokers.cpuMs();
+      const [cpuBefore, sleepsBefore] = [brokers.cpuMs(), sleepsOf(brokers)];
       const [, count, rate] = (await next()).split(' ');
-      const cpuMs = brokers.cpuMs() - cpuBefore;
+      const [cpuMs, sleeps] = [brokers.cpuMs() - cpuBefore, sleepsOf(brokers) - sleepsBefore];
       await next();
-      return { rate: Number(rate), cpuUs: (1_000 * cpuMs) / Number(count) };
+      return { rate: Number(rate), cpuUs: (1_000 * cpuMs) / Number(count), wakeUps: sleeps / Number(count) };
     },
     [Symbol.dispose]: end,
   };

@@ -63,7 +63,8 @@ export function figuresOfLoad(measured: Measured): Figure[] {
 
 function rateOf({ work, topic }: Load, side: Side): Figure {
   const [unit, scale] = topic === 'bulk' ? (['MB/s', MB_A_MESSAGE] as const) : (['ops/s', 1] as const);
-  const cpu = `CPU ${quantity(warmOf(side, 'cpuUs'), 'µs')} each`;
+  const wakeUps = warmOf(side, 'wakeUps');
+  const cpu = `CPU ${quantity(warmOf(side, 'cpuUs'), 'µs')}${wakeUps >= 1 ? ` and ${wakeUps.toFixed(1)} wake-ups` : ''} each`;
   return {
     name: `Java client, ${work}: ${side.name}`,
     value: scale * warmOf(side),

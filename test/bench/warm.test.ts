@@ -8,7 +8,7 @@ import { questionsFor } from '../../bench/questions.js';
 import { must } from '../../src/assert.js';
 
 const test = suite('warm brokers');
-const series = (...loads: number[][]) => loads.map((rates) => rates.map((rate) => ({ rate, cpuUs: 1 })));
+const series = (...loads: number[][]) => loads.map((rates) => rates.map((rate) => ({ rate, cpuUs: 1, wakeUps: 2 })));
 const steady = (rate: number): number[] => [rate, rate, rate, rate];
 
 /** Kafka is warm at 100 a second, and the goal is twice that. */
