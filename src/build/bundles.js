@@ -15,7 +15,7 @@ const INCLUDED = {
   piscina: 'piscina/dist/index.js',
 };
 /** Each takes a millisecond or more to load, and most threads never call it. */
-const LOADED_ON_USE = /^(var \w+ = )(require\(['"]node:(?:crypto|fs\/promises|http2|net|os|tls|v8)['"]\));/gm;
+const LOADED_ON_USE = /^(var \w+ = )(require\(['"]node:(?:crypto|fs\/promises|http2|module|net|os|tls|v8)['"]\));/gm;
 /** Without comments. Names and lines stay, so that a stack trace can be read. */
 const ONLY_CODE = { compress: false, mangle: false, codegen: { removeWhitespace: false }, sourcemap: true };
 const COMMONJS = {

@@ -181,5 +181,6 @@ export function isWildcard(host: string): boolean {
 }
 
 export function isLoopback(host: string): boolean {
-  return host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'));
+  // The usual ones come first, so that a start need not load `node:net` into the host.
+  return ['127.0.0.1', 'localhost', '::1'].includes(host) || (isIP(host) === 4 && host.startsWith('127.'));
 }

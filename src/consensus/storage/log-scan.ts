@@ -214,12 +214,12 @@ class SegmentScan {
   }
 }
 
-/** The offset after the last non-zero byte. Searches block by block, since most of a segment is usually still empty. */
+/** The offset after the last non-zero byte. Searches in blocks of falling size, since most of a segment is usually still empty. */
 function endOfContent(bytes: Uint8Array): number {
   let end = bytes.length;
-  while (end >= ZEROS.length && Buffer.compare(bytes.subarray(end - ZEROS.length, end), ZEROS) === 0) {
-    end -= ZEROS.length;
+  for (let length = ZEROS.length; length >= 1; length >>= 1) {
+    const zeros = ZEROS.subarray(0, length);
+    while (end >= length && Buffer.compare(bytes.subarray(end - length, end), zeros) === 0) end -= length;
   }
-  while (end > 0 && bytes[end - 1] === 0) end -= 1;
   return end;
 }
