@@ -19,6 +19,7 @@ const LOADED_ON_USE = /^(var \w+ = )(require\(['"]node:(?:crypto|fs\/promises|ht
 /** Without comments. Names and lines stay, so that a stack trace can be read. */
 const ONLY_CODE = { compress: false, mangle: false, codegen: { removeWhitespace: false }, sourcemap: true };
 const COMMONJS = {
+  dynamicImportInCjs: false,
   hoistTransitiveImports: false,
   format: 'cjs',
   exports: 'named',
@@ -44,7 +45,7 @@ export async function bundleThreads() {
  */
 export async function bundleLibrary(entries) {
   for (const folder of ['dist/commonjs', 'dist/library']) fs.rmSync(folder, { recursive: true, force: true });
-  const library = await bundle(entries, { dir: 'dist/commonjs', dynamicImportInCjs: false });
+  const library = await bundle(entries, { dir: 'dist/commonjs' });
   // piscina starts each thread with the file of this name beside its own code.
   await bundle('node_modules/piscina/dist/worker.js', { dir: 'dist/commonjs', entryFileNames: 'worker.js' });
   fs.writeFileSync('dist/commonjs/package.json', '{ "type": "commonjs" }\n');
@@ -79,7 +80,8 @@ async function bundle(input, output, parsed = []) {
     },
     // A user's state machine is named by a URL, which `require` does not take. See `code-cache.ts` for `module.import`.
     renderDynamicImport: ({ targetModuleId }) =>
-      targetModuleId === null ? { left: '(module.import ?? ((name) => import(name)))(', right: ')' } : null,
+      targetModuleId === null ? { left: 'importOutsideBundle(', right: ')' } : null,
+    intro: 'const importOutsideBundle = module.import ?? ((name) => import(name));',
     renderChunk(text, { fileName }) {
       const { code, map } = minifySync(fileName, text, ONLY_CODE);
       return { code: inAscii(loadingOnUse(code)), map };

@@ -13,5 +13,5 @@ export function endpointOf(port: MessagePort): Endpoint {
     },
     removeEventListener: () => port.removeAllListeners('message'),
   };
-  return endpoint as unknown as Endpoint;
+  return endpoint;
 }
