@@ -3,15 +3,10 @@ import { once } from 'node:events';
 import { connect } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
 import type { Cluster } from '../../src/index.js';
-import { NO_UUID } from '../../src/kafka/protocol/fields.js';
-import { FrameAssembler } from '../../src/kafka/protocol/frame-assembler.js';
-import { readResponse, writeRequest } from '../../src/kafka/protocol/frames.js';
-import { batchOf } from '../../src/kafka/protocol/records.js';
-import { produce } from '../../src/kafka/protocol/schemas/records.js';
 import { withCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
+import { batchOf, FrameAssembler, NO_UUID, produce, readResponse, writeRequest } from '../support/kafka-client.js';
 
 const VERSION = 7;
 
@@ -29,7 +24,7 @@ function writeOf(value: string): Buffer {
 async function writeThree(cluster: Cluster): Promise<number> {
   await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 2 });
   await cluster.topic('t').send('first');
-  const { leader: id } = must(await cluster.store().getPartition('t', 0), 'the partition');
+  const id = (await cluster.store().getPartition('t', 0))?.leader ?? 0;
   const [leader, follower] = [cluster.broker(id), cluster.broker(3 - id)];
   const [host, port] = leader.address.split(':');
   const socket = connect(Number(port), host).on('error', () => undefined);

@@ -12,7 +12,8 @@ export * from '../../src/kafka/protocol/schemas/records.js';
 export * from '../../src/kafka/protocol/schemas/security.js';
 export * from '../../src/kafka/protocol/schemas/transactions.js';
 export { ErrorCode } from '../../src/kafka/protocol/error-codes.js';
-export { writeRequest } from '../../src/kafka/protocol/frames.js';
+export { FrameAssembler } from '../../src/kafka/protocol/frame-assembler.js';
+export { readResponse, writeRequest } from '../../src/kafka/protocol/frames.js';
 export { NO_UUID } from '../../src/kafka/protocol/fields.js';
 export { batchOf } from '../../src/kafka/protocol/records.js';
 
