@@ -8,8 +8,9 @@ import type { Endpoint } from 'comlink';
 export function endpointOf(port: MessagePort): Endpoint {
   const endpoint = {
     postMessage: (message: unknown, moved?: Transferable[]) => port.postMessage(message, moved),
-    addEventListener(_: 'message', listener: (event: { readonly data: unknown }) => void) {
-      port.on('message', (data: unknown) => listener({ data }));
+    // The live page is checked with a browser's types, which know other listeners.
+    addEventListener(_: string, listener: unknown) {
+      port.on('message', (data: unknown) => (listener as (event: { readonly data: unknown }) => void)({ data }));
     },
     removeEventListener: () => port.removeAllListeners('message'),
   };
