@@ -6,6 +6,7 @@ import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.serialization.*;
 
 /**
@@ -42,7 +43,15 @@ public class Ledger {
   /** The consumer's own thread changes the assignment at any time. */
   static void rewind(Consumer<String, String> consumer) {
     var partitions = consumer.assignment();
-    var committed = consumer.committed(partitions);
+    Map<TopicPartition, OffsetAndMetadata> committed;
+    try {
+      committed = consumer.committed(partitions);
+    } catch (UnknownMemberIdException evicted) {
+      // The consumer has not noticed yet. As a new member it begins at the committed offsets.
+      consumer.unsubscribe();
+      consumer.subscribe(List.of("payments"));
+      return;
+    }
     for (var partition : partitions) {
       var offset = committed.get(partition);
       try {
