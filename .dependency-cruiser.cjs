@@ -12,6 +12,7 @@ const parts = {
   'kafka/protocol': {},
   'kafka/client': { may: ['kafka/protocol'] },
   'kafka/migration': { may: ['kafka/protocol', 'kafka/client'] },
+  'registry/formats': {},
   'consensus/raft': {},
   'consensus/engine': { types: ['consensus/raft'] },
   'consensus/storage': { may: ['consensus/raft'] },

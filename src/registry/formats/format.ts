@@ -1,0 +1,48 @@
+/** What the registry needs of Avro, Protobuf and JSON Schema. A format is pure: it reads no file and asks no server. */
+
+export type SchemaType = 'AVRO' | 'PROTOBUF' | 'JSON';
+
+export interface SchemaSource {
+  readonly schema: string;
+  /** The names of the schemas that it refers to itself. */
+  readonly references: readonly string[];
+  /** The texts of all schemas that it reaches, by the names of the references. Each follows those that it needs. */
+  readonly resolved: ReadonlyMap<string, string>;
+}
+
+/** Throws `InvalidSchema`. */
+export type ParseSchema = (source: SchemaSource) => ParsedSchema;
+
+export interface ParsedSchema {
+  /** The text that is stored and served. Texts that differ only in their layout have the same one. */
+  readonly canonical: string;
+  /** The same for `normalize=true`, where the order of what has no order does not count either. */
+  normalized(): string;
+  /** The text for the parameter `format`, such as `serialized` or `resolved`. An unknown format gives `canonical`. */
+  formatted(format: string): string;
+  /**
+   * Why this schema cannot read what was written with `writer`, which has the same type. Empty: it can. Throws
+   * `Undecidable` where that is not known.
+   */
+  findIncompatibilities(writer: this): Incompatibility[];
+  /** The bytes that follow the id in a message. `messageType`: which one of a Protobuf file. Throws `UnfitData`. */
+  encode(value: unknown, messageType?: string): Uint8Array;
+  /** Returns plain data: what JSON has, `Uint8Array`, and `bigint` where a number would be rounded. Throws `UnfitData`. */
+  decode(bytes: Uint8Array): unknown;
+}
+
+export interface Incompatibility {
+  /** Confluent's name of the change, such as `READER_FIELD_MISSING_DEFAULT_VALUE`. */
+  readonly errorType: string;
+  /** A sentence that names the place. It says "the reader" and "the writer", since either may be the new schema. */
+  readonly description: string;
+}
+
+/** The text is no schema of its type, or exceeds a limit. */
+export class InvalidSchema extends Error {}
+
+/** It is not known whether two schemas are compatible. The message says which construct is the reason. */
+export class Undecidable extends Error {}
+
+/** A value does not fit its schema, or bytes were not written with it. */
+export class UnfitData extends Error {}
