@@ -241,7 +241,7 @@ class BrokerActor implements BrokerControl {
           resolve(new Uint8Array(Buffer.concat(chunks)));
         };
         this.#flushSoon();
-        dispatch(this.#broker, request, this.#guard.bind(respond));
+        dispatch(this.#broker, { ...request, isOwn: true }, this.#guard.bind(respond));
       };
       // The image with the host's last write may still wait in another port.
       setImmediate(() => this.#guard.run(fail, handle));

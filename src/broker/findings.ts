@@ -41,14 +41,17 @@ export class Findings {
 interface CheckedRequest {
   readonly broker: { readonly options: { readonly strict: boolean }; readonly findings: Findings };
   readonly header: Pick<RequestHeader, 'clientId'>;
+  readonly isOwn?: true | undefined;
 }
 
 /**
  * Call this for a request that Apache Kafka refuses. Returns whether this broker refuses it too. `describe` continues a
  * sentence whose subject is the client: "sent …; Apache Kafka responds with …".
  */
-export function refusesLikeKafka({ broker, header }: CheckedRequest, rule: string, describe: () => string): boolean {
+export function refusesLikeKafka(request: CheckedRequest, rule: string, describe: () => string): boolean {
+  const { broker, header, isOwn } = request;
   if (broker.options.strict) return true;
+  if (isOwn) return false;
   const { clientId } = header;
   broker.findings.add(rule, clientId, () => `${nameClient(clientId)} ${describe()}`);
   return false;

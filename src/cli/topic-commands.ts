@@ -71,6 +71,7 @@ export function topicCommands(ask: AskRemote): Command {
       });
     }),
   );
+  topic.addCommand(emptyVerb(ask));
   topic.addCommand(alterVerb(ask));
   for (const command of messageVerbs(ask)) topic.addCommand(command);
   return topic;
@@ -106,6 +107,18 @@ function createVerb(ask: AskRemote): Command {
         return done(created, `topic ${name} created: ${shapeOf(created)}`);
       });
     });
+}
+
+function emptyVerb(ask: AskRemote): Command {
+  return verb('empty <name>', 'delete all messages of a topic, and keep the topic').action(
+    (name: string, options: ParsedRemoteOptions) => {
+      const path = `/topics/${segment(name)}/empty`;
+      ask(options, async (remote) => {
+        await remote.send('POST', path);
+        return done({ emptied: name }, `topic ${name} emptied`);
+      });
+    },
+  );
 }
 
 function alterVerb(ask: AskRemote): Command {

@@ -84,6 +84,11 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   /** Writes and reads messages of a topic without a Kafka client. */
   topic(name: string): TopicHandle;
   /**
+   * For each of at most 1,000 topics, the sum of end minus start offset over its partitions. So it includes compacted
+   * messages and the outcomes of transactions. Null: there is no such topic, or a partition has no running leader.
+   */
+  countMessages(topics: readonly string[]): Promise<(number | null)[]>;
+  /**
    * Commits other offsets for a group without members, and resolves with them. Rejects with `GroupNotEmpty`,
    * `GroupNotFound` or `TopicNotFound`.
    */
@@ -240,6 +245,11 @@ export interface TopicHandle extends TopicHelpers {
    * replica had the message, and when it was committed.
    */
   trace(message: string | Uint8Array | NewMessage, options?: SendOptions): Promise<TracedMessage>;
+  /**
+   * Deletes all messages, also those of a compacted topic. The topic, its settings and the offsets of groups stay, and
+   * the next message of each partition gets the next offset. Rejects with `TopicNotFound`.
+   */
+  empty(options?: Wait): Promise<void>;
 }
 
 /** Faults apply to both directions. Clients still reach both brokers. */

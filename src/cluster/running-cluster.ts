@@ -148,6 +148,11 @@ export class RunningCluster implements Cluster {
     return withTrace(createTopic(this.#reached, name, more), this.#reached, this.#host.brokers);
   }
 
+  async countMessages(topics: readonly string[]): Promise<(number | null)[]> {
+    const { countMessages } = await import('./count-messages.js');
+    return countMessages(this.store(), (places) => this.#host.brokers.endOffsets(places), topics);
+  }
+
   async waitForGroup(groupId: string, options?: GroupWait): Promise<void> {
     return (await import('./group-waits.js')).waitForGroup(this.#reached, groupId, options);
   }

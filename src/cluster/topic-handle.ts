@@ -52,6 +52,10 @@ export function withTrace(topic: TopicHelpers, cluster: ReachedCluster, brokers:
       const sending = readSending([readMessage(message)], options);
       return (await import('./topic-calls.js')).trace({ cluster, topic: topic.name, deadline }, sending, brokers);
     },
+    async empty(options) {
+      const deadline = callerDeadline(options, cluster.timeoutMs, `deletion of the messages of topic ${topic.name}`);
+      return (await import('./empty-topic.js')).emptyTopic({ cluster, topic: topic.name, deadline });
+    },
   };
 }
 

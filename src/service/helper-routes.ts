@@ -21,6 +21,10 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
     await cluster.reset();
     return context.body(null, 204);
   });
+  app.post('/v1/topics/:name/empty', async (context) => {
+    await withBrokers(cluster).topic(context.req.param('name')).empty(waitOf(context));
+    return context.body(null, 204);
+  });
   app.get('/v1/findings', (context) => context.json(ownCluster(cluster).findings()));
   app.post('/v1/brokers/add', async (context) => {
     const { id, address } = await ownCluster(cluster).addBroker(context.var.body);

@@ -12,7 +12,6 @@ import {
   type BrokerInfo,
   type Cluster,
   type ConfigChange,
-  type ConsumerGroup,
   type LinkHandle,
   type LogEntry,
   type MetadataStore,
@@ -25,6 +24,7 @@ import {
 } from '../index.js';
 import { readFlag, readWhole, waitOf } from './body.js';
 import { tellBroker } from './brokers.js';
+import { addBrowseRoutes, summaryOf } from './browse-routes.js';
 import { invalid, Refusal } from './error-response.js';
 import { addHealthRoutes } from './health-routes.js';
 import { topics, type Topic } from './event-streams.js';
@@ -200,31 +200,6 @@ async function knownBroker(store: MetadataStore, id: number): Promise<BrokerInfo
   return broker;
 }
 
-// ------------------------------------------------------------ pages of records
-
-/** A page of brokers, topics or partitions, as the answering node has applied them. Works without a leader. */
-function addBrowseRoutes(app: App, { store }: Parts): void {
-  app.get('/v1/browse/:of', async (context) => {
-    const query = { type: 'browse', of: context.req.param('of'), ...readWanted(context) };
-    const { index, value } = await store.query(query, { consistency: 'local', timeoutMs: 5_000 });
-    return context.json({ index, ...(value as object) });
-  });
-}
-
-function readWanted(context: Context): object {
-  const wanted: Record<string, unknown> = {};
-  for (const name of ['find', 'topic']) {
-    const text = context.req.query(name);
-    if (text !== undefined) wanted[name] = text;
-  }
-  for (const name of ['offset', 'limit']) {
-    const text = context.req.query(name);
-    if (text !== undefined) wanted[name] = readWhole(text, name);
-  }
-  const onlyProblems = readFlag(context, 'onlyProblems');
-  return onlyProblems === undefined ? wanted : { ...wanted, onlyProblems };
-}
-
 // ------------------------------------------------------------ groups
 
 function addGroupRoutes(app: App, { served, store: { groups } }: Parts): void {
@@ -244,15 +219,6 @@ function addGroupRoutes(app: App, { served, store: { groups } }: Parts): void {
     await groups.delete(context.req.param('id'), waitOf(context));
     return context.body(null, 204);
   });
-}
-
-/** Leaves out the partitions, since a group may read thousands. */
-function summaryOf({
-  offsets: _offsets,
-  partitions: _partitions,
-  ...group
-}: ConsumerGroup): Omit<ConsumerGroup, 'offsets' | 'partitions'> {
-  return group;
 }
 
 // ------------------------------------------------------------ nodes and links

@@ -389,7 +389,7 @@ export const QUERIES: { readonly [Type in keyof Asked]: Shape } = {
   balance: query<Asked['balance']>({}),
   browse: query<Asked['browse']>({ of: null, find: null, topic: null, onlyProblems: null, offset: null, limit: null }),
   validate: query<Asked['validate']>({ operation: null }),
-  list_groups: query<Asked['list_groups']>({ groupId: null }),
+  list_groups: query<Asked['list_groups']>({ groupId: null, topic: null }),
   describe_group: query<Asked['describe_group']>({ groupId: null }),
   fetch_offsets: query<Asked['fetch_offsets']>({ groupId: null }),
   list_group_topics: query<Asked['list_group_topics']>({ groupId: null }),

@@ -44,7 +44,7 @@ for (const shell of shells) {
       answers.map((words, at) => [expected[at]?.[0], words]),
       expected,
     );
-    assert.equal(verbs, ['alter', 'consume', 'create', 'delete', 'describe', 'list', 'offsets', 'produce']);
+    assert.equal(verbs, ['alter', 'consume', 'create', 'delete', 'describe', 'empty', 'list', 'offsets', 'produce']);
   });
 }
 

@@ -143,7 +143,7 @@ test('pages of the metadata', async () => {
     assert.is(status, 200);
     const { total, rows } = body as { total: number; rows: { partition: number }[] };
     assert.equal([total, rows.map(({ partition }) => partition)], [5, [3]]);
-    for (const query of ['groups', 'topics?limit=0', 'topics?limit=x', 'topics?onlyProblems=1', 'topics?offset=-1']) {
+    for (const query of ['members', 'topics?limit=0', 'topics?limit=x', 'topics?onlyProblems=1', 'topics?offset=-1']) {
       const answer = await ask(service, `GET /v1/browse/${query}`);
       assert.equal([answer.status, codeIn(answer)], [400, 'InvalidArgument'], query);
     }

@@ -5,7 +5,7 @@ import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { deleteRecords } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
-import { defineHandler } from './shared/handler.js';
+import { defineHandler, type RequestContext } from './shared/handler.js';
 import { groupBy, onceEach } from './shared/repeated-entries.js';
 import { findLed, type Led } from './shared/topics.js';
 
@@ -25,7 +25,8 @@ export const deleteRecordsHandler = defineHandler({
       partitions: partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode, lowWatermark: -1 })),
     })),
   }),
-  handle({ broker, request, respond }) {
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
     const deadline = broker.shell.now() + request.timeoutMs;
     let open = 1;
     const finishOne = (): void => {
@@ -44,7 +45,7 @@ export const deleteRecordsHandler = defineHandler({
           ({ partitionIndex }) => String(partitionIndex),
         ).map(({ partitionIndex, offset }) => {
           const led = findLed(broker, { name, topicId: NO_UUID }, partitionIndex);
-          const errorCode = typeof led === 'number' ? led : deleteBefore(broker, led, offset);
+          const errorCode = typeof led === 'number' ? led : deleteBefore(exchange, led, offset);
           const result = { partitionIndex, errorCode, lowWatermark: -1 };
           if (typeof led === 'number' || errorCode !== ErrorCode.NONE) return result;
           open += 1;
@@ -60,9 +61,10 @@ export const deleteRecordsHandler = defineHandler({
   },
 });
 
-function deleteBefore(broker: Broker, { replica }: Led, requested: number): ErrorNumber {
+function deleteBefore({ broker, isOwn }: RequestContext, { replica }: Led, requested: number): ErrorNumber {
   const { log, highWatermark, state } = replica;
-  if (!state.deletes && state.compaction !== null) return ErrorCode.POLICY_VIOLATION;
+  // `topic.empty()` also empties a topic that is only compacted.
+  if (!state.deletes && state.compaction !== null && !isOwn) return ErrorCode.POLICY_VIOLATION;
   const offset = requested === ALL ? highWatermark : requested;
   if (offset < 0 || offset > highWatermark) return ErrorCode.OFFSET_OUT_OF_RANGE;
   const remove = (): ErrorNumber => {

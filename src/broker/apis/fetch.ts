@@ -215,8 +215,15 @@ function note(broker: Broker, partition: SessionPartition, { read, response }: R
   return hasMoved || read.bytes > 0;
 }
 
-function send({ broker, header, access, respond }: FetchExchange, sessionId: number, results: readonly Result[]): void {
+function send(exchange: FetchExchange, sessionId: number, results: readonly Result[]): void {
   const partitions = results.map(({ response }) => response);
+  const throttleTimeMs = exchange.isOwn ? 0 : countRead(exchange, partitions);
+  const responses: Response['responses'] = byTopic(results.map(({ read, response }) => [read.wanted.topic, response]));
+  exchange.respond({ sessionId, responses, throttleTimeMs, ...endpointsFor(exchange, partitions) });
+}
+
+/** Returns how long the client should pause to keep its quota. */
+function countRead({ broker, header, access }: FetchExchange, partitions: readonly PartitionResponse[]): number {
   let [messages, bytes] = [0, 0];
   for (const { records } of partitions) {
     messages += records ? countRecords(records) : 0;
@@ -224,14 +231,12 @@ function send({ broker, header, access, respond }: FetchExchange, sessionId: num
   }
   const now = broker.shell.now();
   if (bytes > 0) broker.traffic.read.add(messages, bytes, now);
-  const throttleTimeMs = broker.quotas.charge(broker.image, READ_RATE, {
+  return broker.quotas.charge(broker.image, READ_RATE, {
     user: access.user,
     clientId: header.clientId,
     bytes,
     now,
   });
-  const responses: Response['responses'] = byTopic(results.map(({ read, response }) => [read.wanted.topic, response]));
-  respond({ sessionId, responses, throttleTimeMs, ...endpointsFor({ broker, access }, partitions) });
 }
 
 /** Only neighbours share an entry, since the order of partitions has a meaning. */

@@ -241,7 +241,8 @@ export function findProduceError(response: object): string | null {
 }
 
 /** How long the client should pause to keep its quota. */
-function throttleTimeOf({ broker, header, access, request }: Exchange<typeof produce>): number {
+function throttleTimeOf({ broker, header, access, request, isOwn }: Exchange<typeof produce>): number {
+  if (isOwn) return 0;
   let bytes = 0;
   for (const { partitionData } of request.topicData) {
     for (const { records } of partitionData) bytes += records?.length ?? 0;

@@ -12,6 +12,8 @@ import { Access } from '../security/access.js';
 export interface ReceivedRequest extends Request {
   /** A request without a client comes from the cluster itself, and needs no permission. */
   readonly client?: Client | undefined;
+  /** See `RequestContext`. */
+  readonly isOwn?: true;
   /** It is a step of SASL. Those are not recorded, and only faults that name their API hit them. */
   readonly isLogin?: true;
 }
@@ -27,7 +29,8 @@ export function handlerOf({ api }: Request): Handler {
 export function dispatch(broker: Broker, received: ReceivedRequest, respond: Respond): void {
   const handler = handlerOf(received);
   const access = new Access(broker, received.client);
-  const exchange = { broker, header: received.header, access, request: received.message as Values, respond };
+  const { header, isOwn } = received;
+  const exchange = { broker, header, access, isOwn, request: received.message as Values, respond };
   const verdict = access.isUnrestricted ? ErrorCode.NONE : handler.authorize(exchange.request, access, broker);
   if (verdict === ErrorCode.NONE) handler.handle(exchange);
   else if (typeof verdict === 'number')

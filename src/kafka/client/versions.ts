@@ -13,7 +13,7 @@ import {
   offsetCommit,
   offsetFetch,
 } from '../protocol/schemas/groups.js';
-import { fetch, initProducerId, listOffsets, produce } from '../protocol/schemas/records.js';
+import { deleteRecords, fetch, initProducerId, listOffsets, produce } from '../protocol/schemas/records.js';
 import { must } from '../../assert.js';
 
 type Named = Pick<Api, 'key' | 'name'>;
@@ -37,6 +37,8 @@ const VERSIONS: ReadonlyMap<Named, number> = new Map<Named, number>([
 export function versionOf(api: Named): number {
   // Kafka 2.8 does not know this request, so callers check that first.
   if (api === consumerGroupDescribe) return 0;
+  // Only the brokers of this process get this request, so other clusters need not know it.
+  if (api === deleteRecords) return 2;
   return must(VERSIONS.get(api), 'a version of this API');
 }
 

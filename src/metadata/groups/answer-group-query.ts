@@ -30,7 +30,7 @@ import type {
   GroupTopic,
   JoinedGroup,
 } from './queries.js';
-import { readPartitionsOf } from './readers.js';
+import { readPartitionsOf, subscriptionOf } from './readers.js';
 
 const TYPES: Readonly<Record<GroupQueryType, true>> = {
   list_groups: true,
@@ -46,7 +46,7 @@ export const GROUP_QUERY_TYPES = Object.keys(TYPES) as GroupQueryType[];
 export function answerGroupQuery(image: Image, type: GroupQueryType, input: InputReader): OperationAnswer | NotYet {
   switch (type) {
     case 'list_groups':
-      return { value: groupsAsked(image, input).map(({ group }) => listingOf(group)) };
+      return { value: onlyReaders(groupsAsked(image, input), input).map(({ group }) => listingOf(group)) };
     case 'describe_group': {
       const record = findGroup(image, readGroupId(input));
       return { value: record === undefined ? undefined : describeGroup(record.group) };
@@ -68,6 +68,15 @@ function groupsAsked(image: Image, input: InputReader): readonly GroupRecord[] {
   if (!input.has('groupId')) return listGroups(image);
   const record = findGroup(image, readGroupId(input));
   return record === undefined ? [] : [record];
+}
+
+function onlyReaders(records: readonly GroupRecord[], input: InputReader): readonly GroupRecord[] {
+  if (!input.has('topic')) return records;
+  const name = input.text('topic', 'a text', () => true);
+  return records.filter(
+    ({ group, offsets }) =>
+      listOffsets(offsets).some(({ topic }) => topic === name) || subscriptionOf(describeGroup(group)).has(name),
+  );
 }
 
 function listingOf(group: Group): GroupListing {

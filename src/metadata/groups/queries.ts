@@ -73,8 +73,11 @@ export interface GroupTopic {
 }
 
 export interface GroupQueryMembers {
-  /** With `groupId` only that group, if it exists: its state without its members, of which there may be many. */
-  list_groups: { groupId?: string };
+  /**
+   * With `groupId` only that group, if it exists: its state without its members, of which there may be many. With
+   * `topic` only the groups that subscribe to it or have offsets in it.
+   */
+  list_groups: { groupId?: string; topic?: string };
   describe_group: { groupId: string };
   fetch_offsets: { groupId: string };
   list_group_topics: { groupId: string };

@@ -10,6 +10,11 @@ export interface RequestContext {
   readonly header: RequestHeader;
   /** A handler that lists resources leaves out those that the client may not see. */
   readonly access: Access;
+  /**
+   * The request comes from this process: from a test helper, the page or the schema registry. It is not the traffic of
+   * a client, so it has no quota and causes no finding. Only the messages that it writes are counted.
+   */
+  readonly isOwn?: true | undefined;
 }
 
 export interface Exchange<Of> extends RequestContext {

@@ -1,0 +1,76 @@
+/** Pages of brokers, topics, partitions and groups, as the answering node has applied them. Works without a leader. */
+import type { BrowsedTopic, BrowsePage, ConsumerGroup, GroupListing } from '../index.js';
+import { readFlag, readWhole } from './body.js';
+import { invalid } from './error-response.js';
+import type { Parts } from './parts.js';
+import type { App, Context } from './web.js';
+
+/** `index`: the page shows the metadata up to this entry of the log. */
+export type ServedPage<Row> = BrowsePage<Row> & { index: number };
+
+export interface TopicRow extends BrowsedTopic {
+  /** As `cluster.countMessages()`. Null: it is not known. */
+  messages: number | null;
+}
+
+export type GroupRow = Omit<ConsumerGroup, 'offsets' | 'partitions'>;
+
+interface Wanted {
+  find?: string;
+  topic?: string;
+  onlyProblems?: boolean;
+  offset?: number;
+  limit?: number;
+}
+
+const LOCAL = { consistency: 'local', timeoutMs: 5_000 } as const;
+/** The same as in the pages that the store makes. */
+const USUAL_ROWS = 50;
+const MAX_ROWS = 200;
+
+export function addBrowseRoutes(app: App, parts: Parts): void {
+  app.get('/v1/browse/:of', async (context) => {
+    const [of, wanted] = [context.req.param('of'), readWanted(context)];
+    if (of === 'groups') return context.json(await browseGroups(parts, wanted));
+    const { index, value } = await parts.store.query({ type: 'browse', of, ...wanted }, LOCAL);
+    const page = { index, ...(value as BrowsePage<BrowsedTopic>) };
+    return context.json(of === 'topics' ? { ...page, rows: await withMessages(parts, page.rows) } : page);
+  });
+}
+
+async function withMessages({ served: { cluster } }: Parts, rows: readonly BrowsedTopic[]): Promise<TopicRow[]> {
+  const counts = await cluster?.countMessages(rows.map(({ name }) => name));
+  return rows.map((row, place) => ({ ...row, messages: counts?.[place] ?? null }));
+}
+
+/** Only the groups on the page are described, and only their lag is computed. */
+async function browseGroups({ served, store }: Parts, wanted: Wanted): Promise<ServedPage<GroupRow>> {
+  const { find = '', topic, onlyProblems = false, offset = 0, limit = USUAL_ROWS } = wanted;
+  if (limit < 1 || limit > MAX_ROWS) throw invalid(`limit must be from 1 to ${MAX_ROWS}`);
+  const { index, value } = await store.query({ type: 'list_groups', ...(topic === undefined ? {} : { topic }) }, LOCAL);
+  const found = (value as GroupListing[]).filter(
+    ({ groupId, state }) => groupId.includes(find) && !(onlyProblems && (state === 'Stable' || state === 'Empty')),
+  );
+  const groupIds = found.slice(offset, offset + limit).map(({ groupId }) => groupId);
+  const groups = await served.consumerGroups({ ...LOCAL, groupIds });
+  return { index, total: found.length, rows: groups.map(summaryOf) };
+}
+
+/** Leaves out the partitions, since a group may read thousands. */
+export function summaryOf({ offsets: _offsets, partitions: _partitions, ...group }: ConsumerGroup): GroupRow {
+  return group;
+}
+
+function readWanted(context: Context): Wanted {
+  const wanted: Wanted = {};
+  for (const name of ['find', 'topic'] as const) {
+    const text = context.req.query(name);
+    if (text !== undefined) wanted[name] = text;
+  }
+  for (const name of ['offset', 'limit'] as const) {
+    const text = context.req.query(name);
+    if (text !== undefined) wanted[name] = readWhole(text, name);
+  }
+  const onlyProblems = readFlag(context, 'onlyProblems');
+  return onlyProblems === undefined ? wanted : { ...wanted, onlyProblems };
+}
