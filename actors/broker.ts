@@ -10,10 +10,12 @@ import { APIS } from '../src/broker/apis/handlers.js';
 import { findLogEnd } from '../src/broker/apis/list-offsets.js';
 import { findProduceError, isWrittenAtOnce, wantsResponse } from '../src/broker/apis/produce.js';
 import { Broker } from '../src/broker/broker.js';
+import type { ClientInfo } from '../src/broker/clients.js';
 import { admit } from '../src/broker/connection/admission.js';
+import { ClientWatch, type WatchedConnection } from '../src/broker/connection/client-watch.js';
 import { ClientConnection, type ClientSocket, type HandleFrame } from '../src/broker/connection/connection.js';
 import { ConsumerRequests } from '../src/broker/connection/consumer-requests.js';
-import { dispatch, type ReceivedRequest } from '../src/broker/connection/dispatch.js';
+import { dispatch, type ReceivedRequest, type Respond } from '../src/broker/connection/dispatch.js';
 import { DisturbedClients, type DisturbedConnection, type Handle } from '../src/broker/connection/disturbance.js';
 import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
 import { SaslSession, type DisturbLogin } from '../src/broker/connection/sasl-session.js';
@@ -72,6 +74,10 @@ interface PeerPort {
   readonly delayMs: number;
 }
 
+interface Connected extends DisturbedConnection {
+  readonly watched: WatchedConnection;
+}
+
 export default function broker(task: ActorTask): Promise<ActorOutcome> {
   return serveActor<BrokerConfig>(task, async (context) => {
     const actor = new BrokerActor(context);
@@ -95,6 +101,7 @@ class BrokerActor implements BrokerControl {
   readonly #dispatch: Handle = (request, respond) => dispatch(this.#broker, request, respond);
   readonly #copies: CopyRecords;
   readonly #consumers: ConsumerRequests;
+  readonly #watch: ClientWatch;
   readonly #deadlines = createDeadlines<'flush'>(() => {
     setImmediate(() => {
       if (this.#deadlines.takeDue() !== null) this.#flush();
@@ -130,6 +137,7 @@ class BrokerActor implements BrokerControl {
     });
     this.#copies = new CopyRecords(this.#broker);
     this.#consumers = new ConsumerRequests(this.#broker);
+    this.#watch = new ClientWatch(this.#broker);
     this.#broker.deadlines.guard = (callback) => this.#guard.bind(callback);
     this.#store = new BrokerStore({ proposalTimeoutMs, random: createRandom(seed) }, (image, index) => {
       this.#input(() => this.#broker.learn(image, index));
@@ -182,6 +190,7 @@ class BrokerActor implements BrokerControl {
         this.#context.log('warn', 'connection not accepted', { reason: message });
       },
       refused: (socket, reason) => {
+        this.#watch.turnedAway(hostOf(socket.remoteAddress), name, reason);
         this.#logClosed(socket, reason);
       },
     });
@@ -220,7 +229,7 @@ class BrokerActor implements BrokerControl {
   async completeReset(index: number): Promise<void> {
     await this.reach(index);
     const { traffic, quotas, findings, sightings } = this.#broker;
-    for (const part of [traffic, quotas, findings, sightings, this.#consumers]) part.reset();
+    for (const part of [traffic, quotas, findings, sightings, this.#consumers, this.#watch]) part.reset();
   }
 
   problems(): readonly string[] {
@@ -229,6 +238,10 @@ class BrokerActor implements BrokerControl {
 
   consumerActivity(): ConsumerActivity {
     return this.#consumers.describe();
+  }
+
+  clients(): readonly ClientInfo[] {
+    return this.#watch.describe();
   }
 
   exchange(frame: Uint8Array): Promise<Uint8Array> {
@@ -339,8 +352,10 @@ class BrokerActor implements BrokerControl {
   #serve(socket: Socket, peer: { readonly host: string; readonly entrance: Entrance }, users: SaslUsers | null): void {
     /** The number of resets before the socket closed. Later ones discard the requests that it has left. */
     let resetsAtClose = Number.POSITIVE_INFINITY;
+    const watched = this.#watch.opened(peer.host, peer.entrance.listener, users && (() => session?.user ?? null));
     const close = (reason: string): void => {
       connection.abandon();
+      watched.refused(reason);
       this.#logClosed(socket, reason);
       socket.destroy();
     };
@@ -349,12 +364,13 @@ class BrokerActor implements BrokerControl {
       if (this.#resets <= resetsAtClose) this.#guard.run(fail, work);
     };
     const broker = this.#broker;
-    const client: DisturbedConnection = {
+    const client: Connected = {
       id: `${broker.options.id}-${broker.options.incarnationId.slice(0, LIFE_DIGITS)}-${(this.#connections += 1)}`,
       get isClosed() {
         return !socket.writable;
       },
       close,
+      watched,
     };
     const certificate = users === null ? certificateOf(socket) : null;
     let subject: string | null = null;
@@ -372,10 +388,9 @@ class BrokerActor implements BrokerControl {
           connection.refuse(error);
         }
       };
-      this.#flushSoon();
-      this.#clients.receive({ ...request, isLogin: true }, client, handle, respond);
+      this.#handleLogin({ ...request, isLogin: true }, client, handle, respond);
     };
-    const session =
+    const session: SaslSession | null =
       users === null
         ? null
         : new SaslSession(
@@ -385,7 +400,7 @@ class BrokerActor implements BrokerControl {
             disturbLogin,
           );
     const { 'socket.request.max.bytes': maxBytes, 'connections.max.idle.ms': idleMs = 0 } = broker.options.config ?? {};
-    const connection = new ClientConnection(this.#wrap(socket, session, run), handleFrame, session, maxBytes);
+    const connection = new ClientConnection(this.#wrap(socket, session, run, watched), handleFrame, session, maxBytes);
     if (idleMs > 0 && idleMs <= MAX_DELAY_MS)
       socket.setTimeout(idleMs, () => close('connections.max.idle.ms has passed'));
     const demandPassword = (): void => {
@@ -396,17 +411,24 @@ class BrokerActor implements BrokerControl {
       clearTimeout(timer);
       resetsAtClose = this.#resets;
       this.#consumers.closed(socket);
+      this.#watch.closed(watched);
     });
     readChunks(socket, (chunk) => run(() => connection.receive(chunk)));
   }
 
-  #wrap(socket: Socket, session: SaslSession | null, run: (work: () => void) => void): ClientSocket {
+  #wrap(
+    socket: Socket,
+    session: SaslSession | null,
+    run: (work: () => void) => void,
+    watched: WatchedConnection,
+  ): ClientSocket {
     return {
       send: (chunks, taken) => writeChunks(socket, chunks, taken),
       pause: () => socket.pause(),
       resume: () => socket.resume(),
       later: (work) => setImmediate(run, work),
-      refuse: (reason, lastResponse) => {
+      refuse: (reason, lastResponse, loginError) => {
+        watched.refused(reason, loginError);
         this.#logClosed(socket, reason);
         const end = (): void => {
           for (const chunk of lastResponse) socket.write(chunk);
@@ -419,14 +441,10 @@ class BrokerActor implements BrokerControl {
     };
   }
 
-  #handle(
-    socket: Socket,
-    request: ReceivedRequest,
-    send: Parameters<HandleFrame>[1],
-    client: DisturbedConnection,
-  ): void {
+  #handle(socket: Socket, request: ReceivedRequest, send: Parameters<HandleFrame>[1], client: Connected): void {
     const respond = (response: object): void => {
       if (!socket.destroyed) this.#consumers.responded(socket, request);
+      client.watched.responded(request, response);
       if (wantsResponse(request)) {
         send(writeResponse(request, response));
         return;
@@ -438,7 +456,17 @@ class BrokerActor implements BrokerControl {
     };
     this.#flushSoon();
     if (!socket.destroyed) this.#consumers.received(socket, request);
+    client.watched.received(request);
     this.#clients.receive(request, client, this.#dispatch, this.#guard.bind(respond));
+  }
+
+  #handleLogin(request: ReceivedRequest, client: Connected, handle: Handle, respond: Respond): void {
+    this.#flushSoon();
+    client.watched.received(request);
+    this.#clients.receive(request, client, handle, (response) => {
+      client.watched.responded(request, response);
+      respond(response);
+    });
   }
 
   #logClosed(socket: Socket, reason: string): void {

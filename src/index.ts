@@ -38,6 +38,7 @@ export type {
 export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/disturbed-requests.js';
 export type { ClusterEvent } from './cluster/events.js';
 export type { LinkFaults } from './cluster/link-faults.js';
+export type { ClientError, ClientInfo } from './broker/clients.js';
 export type { Finding } from './broker/findings.js';
 export { isBrokerSetting } from './cluster/setting-names.js';
 export type { BrokerListener } from './broker/endpoints.js';

@@ -2,6 +2,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ThreadUsage } from '../metrics/thread-meter.js';
 import type { HeldLock } from '../consensus/storage/lock-file.js';
+import type { ClientInfo } from './clients.js';
 import type { Endpoint } from './endpoints.js';
 import type { BrokerOptions } from './shell.js';
 import type { SaslConfig } from './security/sasl-users.js';
@@ -217,6 +218,8 @@ export interface BrokerControl {
   /** Sentences for the status. */
   problems(): readonly string[];
   consumerActivity(): ConsumerActivity;
+  /** Its part of each client. */
+  clients(): readonly ClientInfo[];
   /**
    * Sets the link to another broker, replacing the previous one. Null: the link is cut. `delayMs` applies to everything
    * sent. `endpoints`: the listeners of that broker.

@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { must } from '../assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../broker/endpoints.js';
+import type { ClientInfo } from '../broker/clients.js';
 import type { Finding } from '../broker/findings.js';
 import type { Sighting } from '../broker/sightings.js';
 import { wipeLogs } from '../broker/log/checkpoints.js';
@@ -289,6 +290,13 @@ export class BrokerHost {
       ?.call('consumerActivity', [], timeoutMs)
       .catch(() => null);
     return activity ?? { syncs: [], fetches: [] };
+  }
+
+  async clients(timeoutMs: number): Promise<readonly ClientInfo[]> {
+    const clients = await this.#serving()
+      ?.call('clients', [], timeoutMs)
+      .catch(() => null);
+    return clients ?? [];
   }
 
   /** Like kill -9. */

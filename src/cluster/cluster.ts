@@ -2,6 +2,7 @@
  * The public interface of a running cluster. Types only, implemented in `running-cluster.ts`. Every promise settles
  * within its deadline, and every rejection is a `ClusterError`.
  */
+import type { ClientInfo } from '../broker/clients.js';
 import type { BrokerListener } from '../broker/endpoints.js';
 import type { Finding } from '../broker/findings.js';
 import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
@@ -104,6 +105,11 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * also has habits of clients that harm in production.
    */
   findings(): Finding[];
+  /**
+   * The Kafka clients that are connected, sorted by client id, and then the last 200 that have left, each with its recent
+   * errors. A dead or paused broker contributes nothing. `reset()` forgets everything but the open connections.
+   */
+  clients(): Promise<ClientInfo[]>;
   /**
    * Makes another broker the coordinator of a group or a transactional id, and resolves with its id once all running
    * brokers know that. The others then respond with NOT_COORDINATOR, even without `strict`. Default: the next running

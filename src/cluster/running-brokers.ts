@@ -1,5 +1,6 @@
 /** The brokers that run in this process: those from the cluster's start, and those added since. */
 import { join } from 'node:path';
+import { listClients, type ClientInfo } from '../broker/clients.js';
 import { Findings, type Finding } from '../broker/findings.js';
 import type { ConsumerActivity, CopiedMessage, NamedPartition } from '../broker/host-messages.js';
 import type { HeldLock } from '../consensus/storage/lock-file.js';
@@ -102,6 +103,10 @@ export class RunningBrokers {
   async consumerActivity(): Promise<ConsumerActivity> {
     const all = await Promise.all(this.#each((host) => host.consumerActivity(ANSWER_TIMEOUT_MS)));
     return { syncs: all.flatMap(({ syncs }) => syncs), fetches: all.flatMap(({ fetches }) => fetches) };
+  }
+
+  async clients(): Promise<ClientInfo[]> {
+    return listClients((await Promise.all(this.#each((host) => host.clients(ANSWER_TIMEOUT_MS)))).flat());
   }
 
   add(given?: AddedBroker): Promise<BrokerHandle> {

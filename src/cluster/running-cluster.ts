@@ -2,6 +2,7 @@
  * The `Cluster` object of users. It checks arguments and enforces deadlines, and leaves the work to `ClusterHost` and
  * the router.
  */
+import type { ClientInfo } from '../broker/clients.js';
 import type { Finding } from '../broker/findings.js';
 import { ClusterError, invalid } from '../errors.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
@@ -167,6 +168,11 @@ export class RunningCluster implements Cluster {
 
   findings(): Finding[] {
     return this.#host.brokers.findings();
+  }
+
+  async clients(options?: unknown): Promise<ClientInfo[]> {
+    readOptions(options);
+    return this.#host.brokers.clients();
   }
 
   async moveCoordinator(target: unknown, brokerId?: number): Promise<number> {

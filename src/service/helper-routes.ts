@@ -26,6 +26,7 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
     return context.body(null, 204);
   });
   app.get('/v1/findings', (context) => context.json(ownCluster(cluster).findings()));
+  app.get('/v1/clients', async (context) => context.json(await ownCluster(cluster).clients()));
   app.post('/v1/brokers/add', async (context) => {
     const { id, address } = await ownCluster(cluster).addBroker(context.var.body);
     return context.json({ id, address }, 201);

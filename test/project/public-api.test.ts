@@ -66,6 +66,8 @@ const types = [
   'BrowsedTopic',
   'CallOptions',
   'CaughtRequest',
+  'ClientError',
+  'ClientInfo',
   'ClientMetrics',
   'ClientRequest',
   'Cluster',

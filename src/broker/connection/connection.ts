@@ -26,7 +26,7 @@ export interface ClientSocket {
   pause(): void;
   resume(): void;
   /** Ends the connection after `lastResponse`: the client does not speak Kafka's protocol, or may not connect. */
-  refuse(reason: string, lastResponse: readonly Uint8Array[]): void;
+  refuse(reason: string, lastResponse: readonly Uint8Array[], loginError?: number): void;
   /** Runs the work in its own turn, so that a client with many requests does not delay the others. */
   later(work: () => void): void;
 }
@@ -48,9 +48,12 @@ export interface Authentication {
 /** The client may not connect. The message is the reason for the log. */
 export class ClientRefused extends Error {
   readonly lastResponse: readonly Uint8Array[];
+  /** Only if a login has failed: Kafka's code for that. */
+  readonly loginError: number | undefined;
 
-  constructor(reason: string, lastResponse: readonly Uint8Array[]) {
+  constructor(reason: string, lastResponse: readonly Uint8Array[], loginError?: number) {
     super(reason);
+    this.loginError = loginError;
     this.lastResponse = lastResponse;
   }
 }
@@ -148,7 +151,7 @@ export class ClientConnection {
   /** Ends the connection for `ClientRefused` and `MalformedMessage`, and throws anything else. */
   refuse(error: unknown): void {
     this.abandon();
-    if (error instanceof ClientRefused) this.#socket.refuse(error.message, error.lastResponse);
+    if (error instanceof ClientRefused) this.#socket.refuse(error.message, error.lastResponse, error.loginError);
     else if (error instanceof MalformedMessage) this.#socket.refuse(error.message, []);
     else throw error;
   }

@@ -121,6 +121,7 @@ export class SaslSession implements Authentication {
       throw new ClientRefused(
         `the client asks for ${wanted}; known are ${mechanisms.join(', ')}`,
         writeResponse(request, response),
+        errorCode,
       );
     }
     this.#begun = { mechanism, exchange: beginExchange(this.#users, mechanism), header };
@@ -152,7 +153,11 @@ export class SaslSession implements Authentication {
     } catch (error) {
       if (!(error instanceof WrongCredentials)) throw error;
       const forClient = error.forClient ?? `wrong user name or password (${mechanism})`;
-      throw new ClientRefused(`authentication failed: ${error.message}`, refusal(forClient));
+      throw new ClientRefused(
+        `authentication failed: ${error.message}`,
+        refusal(forClient),
+        ErrorCode.SASL_AUTHENTICATION_FAILED,
+      );
     }
   }
 
