@@ -122,6 +122,7 @@ class BrokerActor implements BrokerControl {
     const { options, memory, lock, proposalTimeoutMs, seed } = context.config;
     this.#keepLock = lock === null ? null : lockKeeper(lock);
     const disk = memory === null ? createNodeDisk({ lock: must(lock, 'a lock') }) : createSharedDisk(memory);
+    const host = context.port('host');
     this.#broker = new Broker(options, disk, {
       now: () => performance.now(),
       unixMs: () => Date.now(),
@@ -130,6 +131,7 @@ class BrokerActor implements BrokerControl {
       sendToBroker: (id, message) => {
         this.#sendToBroker(id, message);
       },
+      tellReason: (reason) => host.postMessage(reason),
       wantImage: (index) => this.#store.wantImage(index),
       callStore: (method, parameters, done) => {
         this.#callStore({ method, parameters }, done as (answer: StoreAnswer) => void);
@@ -142,7 +144,6 @@ class BrokerActor implements BrokerControl {
     this.#store = new BrokerStore({ proposalTimeoutMs, random: createRandom(seed) }, (image, index) => {
       this.#input(() => this.#broker.learn(image, index));
     });
-    const host = context.port('host');
     this.#broker.findings.onNew = (finding) => host.postMessage(finding);
     this.#broker.sightings.onNew = (sighting) => host.postMessage(sighting);
     this.#clients = new DisturbedClients(this.#broker, (notice) => host.postMessage(notice));

@@ -46,6 +46,7 @@ export type { BrokerCounts, CaughtRequest, ClientRequest, CopiedMessage } from '
 export type { BrokerMetrics, ClusterMetrics, LinkMetrics, NodeMetrics, ProcessMetrics } from './cluster/metrics.js';
 export type { ClusterOptions } from './cluster/options.js';
 export { prometheusText } from './cluster/prometheus.js';
+export type { Rebalance } from './cluster/rebalances.js';
 export type { ClusterReason, ClusterStatus, LinkStatus, NodeStatus } from './cluster/status.js';
 export { drill } from './drill/drill.js';
 export type {

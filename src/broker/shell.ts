@@ -1,5 +1,6 @@
 /** What a broker is given by the thread or the simulator that runs it. */
 import type { GivenBrokerSettings } from './broker-settings.js';
+import type { GivenReason } from './given-reasons.js';
 import type { AuthorizationConfig } from './security/access-rules.js';
 import type { GivenTopicDefaults } from './topic-defaults.js';
 import type { PeerMessage } from './replication/peer-messages.js';
@@ -47,6 +48,8 @@ export interface BrokerShell {
   diskSpace?(): { readonly totalBytes: number; readonly usableBytes: number } | null;
   /** Asks for an image of this index, where images come only when they have changed. */
   wantImage?(index: number): void;
+  /** Passes on why a member of a group joins or leaves. */
+  tellReason?(reason: GivenReason): void;
   /** Calls the metadata store. */
   readonly callStore: CallStore;
 }

@@ -8,6 +8,7 @@ import { must } from '../assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../broker/endpoints.js';
 import type { ClientInfo } from '../broker/clients.js';
 import type { Finding } from '../broker/findings.js';
+import type { GivenReason } from '../broker/given-reasons.js';
 import type { Sighting } from '../broker/sightings.js';
 import { wipeLogs } from '../broker/log/checkpoints.js';
 import type {
@@ -45,7 +46,7 @@ type HostedBrokerConfig = Omit<BrokerConfig, 'options'> & {
 };
 
 /** What a broker posts by itself. */
-type Told = Finding | Sighting | FaultNotice;
+type Told = Finding | Sighting | GivenReason | FaultNotice;
 
 export interface BrokerHostOptions {
   readonly system: ActorSystem;
@@ -58,7 +59,7 @@ export interface BrokerHostOptions {
   readonly others: () => Iterable<BrokerHost>;
   readonly faultsTo: (id: number) => BrokerLinkFaults;
   readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'hear' | 'loseBroker'>;
-  readonly found: (found: Finding | Sighting) => void;
+  readonly found: (found: Finding | Sighting | GivenReason) => void;
 }
 
 export class BrokerHost {

@@ -12,6 +12,7 @@ import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed
 import type { ClusterEvent } from './events.js';
 import type { LinkFaults } from './link-faults.js';
 import type { BrokerMetrics, ClusterMetrics } from './metrics.js';
+import type { Rebalance } from './rebalances.js';
 import type {
   GroupWait,
   MessageOptions,
@@ -140,6 +141,8 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
   recordRequests(): Promise<RequestRecord>;
   /** The consumer groups, sorted by id, with their number of unread messages. */
   consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]>;
+  /** The last 50 rebalances of a group, the newest first, each with its causes. Rejects with `GroupNotFound`. */
+  rebalances(groupId: string, options?: ReadOptions): Promise<Rebalance[]>;
   /** Changes of leaders, nodes, links, members and health, in the order in which the host learns of them. */
   events(options?: { signal?: AbortSignal }): AsyncIterable<ClusterEvent>;
   /** Cuts every link between nodes of different groups. */

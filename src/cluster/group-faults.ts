@@ -5,6 +5,7 @@ import { ClusterError } from '../errors.js';
 import { writeSubscription } from '../metadata/groups/consumer-data.js';
 import type { GroupDescription } from '../metadata/groups/queries.js';
 import { subscriptionOf } from '../metadata/groups/readers.js';
+import { GUEST_CLIENT_ID } from '../metadata/groups/rebalance-causes.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { Wait } from '../store/options.js';
 import { textOption } from '../store/start-options.js';
@@ -15,7 +16,7 @@ import type { ReachedCluster } from './helper-client.js';
 const REBALANCE_TIMEOUT_MS = 30_000;
 /** If the process ends in between, the guests expire after this time. */
 const GUEST_SESSION_MS = 60_000;
-const GUEST = { id: 'conclave-guest', host: '' };
+const GUEST = { id: GUEST_CLIENT_ID, host: '' };
 const MAX_GUESTS = 100;
 const MAX_NAMED_MEMBERS = 5;
 

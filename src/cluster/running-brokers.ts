@@ -2,6 +2,7 @@
 import { join } from 'node:path';
 import { listClients, type ClientInfo } from '../broker/clients.js';
 import { Findings, type Finding } from '../broker/findings.js';
+import { GivenReasons } from '../broker/given-reasons.js';
 import type { ConsumerActivity, CopiedMessage, NamedPartition } from '../broker/host-messages.js';
 import type { HeldLock } from '../consensus/storage/lock-file.js';
 import { createSharedMemory } from '../consensus/storage/shared-disk.js';
@@ -46,6 +47,7 @@ export class RunningBrokers {
   readonly #places = new Map<number, { readonly place: number; readonly plan: BrokerPlan }>();
   readonly #links = new BrokerLinks();
   readonly #findings = new Findings();
+  readonly #reasons = new GivenReasons();
   readonly advisor = new Advisor(this.#findings);
   readonly disturbances = new ClientDisturbances(() => [...this.#hosts.values()]);
   /** The starts and stops in progress. */
@@ -98,6 +100,11 @@ export class RunningBrokers {
     for (const host of this.#hosts.values()) host.takeFindings();
     this.advisor.conclude();
     return this.#findings.list();
+  }
+
+  givenReasons(): GivenReasons {
+    for (const host of this.#hosts.values()) host.takeFindings();
+    return this.#reasons;
   }
 
   async consumerActivity(): Promise<ConsumerActivity> {
@@ -238,6 +245,7 @@ export class RunningBrokers {
     await Promise.all(hosts.map((host) => host.completeReset(index)));
     for (const host of hosts) host.takeFindings();
     this.#findings.reset();
+    this.#reasons.reset();
     this.advisor.reset();
   }
 
@@ -289,8 +297,9 @@ export class RunningBrokers {
       others: () => this.#hosts.values(),
       disturbances: this.disturbances,
       found: (found) => {
-        if ('kind' in found) this.advisor.see(found);
-        else this.#findings.add(found.rule, found.clientId, () => found.message);
+        if (!('kind' in found)) this.#findings.add(found.rule, found.clientId, () => found.message);
+        else if (found.kind === 'reason') this.#reasons.add(found);
+        else this.advisor.see(found);
       },
       faultsTo: (other) => this.#links.faultsBetween(id, other),
       config: {

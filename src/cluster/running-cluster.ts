@@ -34,6 +34,7 @@ import { dismiss, enlist } from './membership.js';
 import type { ClusterMetrics } from './metrics.js';
 import { MAX_NODES } from './options.js';
 import { reachOwnCluster } from './own-cluster.js';
+import type { Rebalance } from './rebalances.js';
 import { resetCluster } from './reset.js';
 import type { ClusterStatus } from './status.js';
 import { createTopic, withTrace } from './topic-handle.js';
@@ -218,6 +219,10 @@ export class RunningCluster implements Cluster {
   async consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]> {
     const { brokers } = this.#host;
     return consumerGroups(this.store().groups, (partitions) => brokers.endOffsets(partitions), options);
+  }
+
+  async rebalances(groupId: string, options?: ReadOptions): Promise<Rebalance[]> {
+    return (await import('./rebalances.js')).listRebalances(this.store(), this.#host.brokers, groupId, options);
   }
 
   events(options?: { signal?: AbortSignal }): AsyncIterable<ClusterEvent> {

@@ -10,6 +10,7 @@ import { browse } from './browse.js';
 import { dryRun } from './apply.js';
 import { answerGroupQuery, GROUP_QUERY_TYPES } from './groups/answer-group-query.js';
 import type { GroupQueryType } from './groups/queries.js';
+import type { RebalanceHistory } from './groups/rebalance-history.js';
 import { healthOf } from './health.js';
 import type { Image } from './image.js';
 import { findBroker, findPartition, findTopic, listBrokers, listPartitionsOf, listTopicRecords } from './image.js';
@@ -53,6 +54,7 @@ interface State {
   readonly image: Image;
   /** Belongs to the image. */
   readonly replicas: ReplicaIndex;
+  readonly rebalances: RebalanceHistory;
 }
 
 /** `query` is untrusted. */
@@ -67,7 +69,7 @@ function answerWanted(state: State, wanted: string, input: InputReader): Operati
   const type = QUERY_TYPES.find((known) => known === wanted);
   if (type !== undefined) return answerKnown(state, type, input);
   const groupType = GROUP_QUERY_TYPES.find((known) => known === wanted);
-  if (groupType !== undefined) return answerGroupQuery(state.image, groupType, input);
+  if (groupType !== undefined) return answerGroupQuery(state, groupType, input);
   const transactionType = TRANSACTION_QUERY_TYPES.find((known) => known === wanted);
   if (transactionType === undefined) return unknownQuery(wanted);
   return answerTransactionQuery(state.image, transactionType, input);

@@ -25,6 +25,7 @@ import { dumpImage } from './dump.js';
 import { findGroup } from './groups/group-image.js';
 import { keysOfDueAnswers } from './groups/held-answers.js';
 import type { GroupHeartbeat } from './groups/queries.js';
+import { RebalanceHistory } from './groups/rebalance-history.js';
 import type { Image, ImageDraft, MutableImage } from './image.js';
 import { emptyImage } from './image.js';
 import { draftOf, writeDraft } from './image-draft.js';
@@ -65,6 +66,7 @@ export interface MetadataMachine extends HostedStateMachine {
 export function createMetadataMachine(): MetadataMachine {
   let image: Image = emptyImage();
   let replicas = new ReplicaIndex();
+  const rebalances = new RebalanceHistory();
   let draft: ImageDraft | null = null;
   let changes: MetadataChange[] = [];
   let changedKeys: ReadonlySet<string> = NO_KEYS;
@@ -84,6 +86,7 @@ export function createMetadataMachine(): MetadataMachine {
       const answer = applyCommand(draft, command, { index, replicas });
       if (draft.changes.length > 0) {
         replicas.follow(draft.changes);
+        rebalances.follow(draft, command);
         changes.push(new MetadataChange(index, draft.changes));
         draft.changes = [];
       }
@@ -115,7 +118,7 @@ export function createMetadataMachine(): MetadataMachine {
       shown = show;
     },
     query(request) {
-      const state = { image: shown(settled()), replicas };
+      const state = { image: shown(settled()), replicas, rebalances };
       return answerQuery(state, request instanceof Uint8Array ? decodeJson(request) : request);
     },
     queryInPieces: (request) => answerInPieces(shown(settled()), request),
@@ -124,6 +127,7 @@ export function createMetadataMachine(): MetadataMachine {
       settled();
       image = readSnapshot(snapshot);
       replicas = ReplicaIndex.of(image);
+      rebalances.clear();
       changes = [];
     },
     dump: () => dumpImage(settled()),

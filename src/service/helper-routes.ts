@@ -27,6 +27,9 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
   });
   app.get('/v1/findings', (context) => context.json(ownCluster(cluster).findings()));
   app.get('/v1/clients', async (context) => context.json(await ownCluster(cluster).clients()));
+  app.get('/v1/groups/:id/rebalances', async (context) =>
+    context.json(await ownCluster(cluster).rebalances(context.req.param('id'), waitOf(context))),
+  );
   app.post('/v1/brokers/add', async (context) => {
     const { id, address } = await ownCluster(cluster).addBroker(context.var.body);
     return context.json({ id, address }, 201);

@@ -393,6 +393,7 @@ export const QUERIES: { readonly [Type in keyof Asked]: Shape } = {
   describe_group: query<Asked['describe_group']>({ groupId: null }),
   fetch_offsets: query<Asked['fetch_offsets']>({ groupId: null }),
   list_group_topics: query<Asked['list_group_topics']>({ groupId: null }),
+  list_rebalances: query<Asked['list_rebalances']>({ groupId: null }),
   get_transaction: query<Asked['get_transaction']>({ transactionalId: null }),
   list_transactions: query<Asked['list_transactions']>({}),
   pending_offsets: query<Asked['pending_offsets']>({ groupId: null }),

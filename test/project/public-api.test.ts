@@ -171,6 +171,7 @@ const types = [
   'RaftNodeMetrics',
   'ReadOptions',
   'Reassignment',
+  'Rebalance',
   'RecoverOptions',
   'RecoverReport',
   'RefusedOffset',

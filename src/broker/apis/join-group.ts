@@ -17,12 +17,14 @@ import { noteJoin } from './shared/advice.js';
 import { callAsMember, callWithClaims, groupErrorOf, instanceOf, refuseGroup, type Callback } from './shared/groups.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { isMadeHere, makeMemberId, senderOf } from './shared/member-ids.js';
+import { noteReason } from './shared/reasons.js';
 
 /** How long a rebalance waits for members that do not specify a time. */
 const DEFAULT_REBALANCE_MS = 60_000;
 /** Older clients do not know that they must repeat the request with the new id. */
 const KNOWS_MEMBER_ID_REQUIRED = 4;
 const KNOWS_NO_PROTOCOL = 7;
+const KNOWS_REASON = 8;
 const KNOWS_SKIPPING = 9;
 
 export const joinGroupHandler = defineHandler({
@@ -41,6 +43,7 @@ export const joinGroupHandler = defineHandler({
     }
     const call = callOf(exchange, memberId);
     if (endsWithoutJoining(exchange, call)) return;
+    if (header.version >= KNOWS_REASON) noteReason(broker, 'join', { ...request, memberId });
     const goOn = (): void => {
       join(exchange, call, (errorCode, joined) => {
         if (joined !== null && request.protocolType === 'consumer') noteJoin(exchange, request.groupId, joined);

@@ -5,8 +5,12 @@ import type { Removal } from '../../metadata/groups/operations.js';
 import { Operation } from '../security/access-rules.js';
 import { groupErrorOf, instanceOf, refuseGroup } from './shared/groups.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
+import { noteReason } from './shared/reasons.js';
 
 const KNOWS_SEVERAL_MEMBERS = 3;
+const KNOWS_REASON = 5;
+/** A rebalance lists only its first causes. */
+const MAX_REASONS = 100;
 const ERRORS = { removed: ErrorCode.NONE, unknown: ErrorCode.UNKNOWN_MEMBER_ID, fenced: ErrorCode.FENCED_INSTANCE_ID };
 
 export const leaveGroupHandler = defineHandler({
@@ -24,6 +28,8 @@ export const leaveGroupHandler = defineHandler({
     const hasList = header.version >= KNOWS_SEVERAL_MEMBERS;
     const leaving = hasList ? request.members : [{ memberId: request.memberId, groupInstanceId: null }];
     const data = { groupId, members: leaving.map((each) => ({ memberId: each.memberId, ...instanceOf(each) })) };
+    const reasoned = header.version >= KNOWS_REASON ? request.members.slice(0, MAX_REASONS) : [];
+    for (const member of reasoned) noteReason(broker, 'leave', { ...member, groupId });
     broker.shell.callStore('propose', [{ type: 'remove_members', data }], (result) => {
       if ('error' in result) {
         respond({ errorCode: groupErrorOf(result.error, 'leave'), members: [] });

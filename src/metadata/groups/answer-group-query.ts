@@ -31,19 +31,25 @@ import type {
   JoinedGroup,
 } from './queries.js';
 import { readPartitionsOf, subscriptionOf } from './readers.js';
+import type { RebalanceHistory } from './rebalance-history.js';
 
 const TYPES: Readonly<Record<GroupQueryType, true>> = {
   list_groups: true,
   describe_group: true,
   fetch_offsets: true,
   list_group_topics: true,
+  list_rebalances: true,
   await_join: true,
   await_sync: true,
 };
 
 export const GROUP_QUERY_TYPES = Object.keys(TYPES) as GroupQueryType[];
 
-export function answerGroupQuery(image: Image, type: GroupQueryType, input: InputReader): OperationAnswer | NotYet {
+export function answerGroupQuery(
+  { image, rebalances }: { readonly image: Image; readonly rebalances: RebalanceHistory },
+  type: GroupQueryType,
+  input: InputReader,
+): OperationAnswer | NotYet {
   switch (type) {
     case 'list_groups':
       return { value: onlyReaders(groupsAsked(image, input), input).map(({ group }) => listingOf(group)) };
@@ -55,6 +61,8 @@ export function answerGroupQuery(image: Image, type: GroupQueryType, input: Inpu
       return { value: fetchOffsets(image, readGroupId(input)) };
     case 'list_group_topics':
       return { value: listGroupTopics(image, readGroupId(input)) };
+    case 'list_rebalances':
+      return { value: listRebalances(image, rebalances, readGroupId(input)) };
     case 'await_join':
       return awaitJoin(image, readGroupId(input), readMemberId(input));
     case 'await_sync':
@@ -116,6 +124,10 @@ function fetchOffsets(image: Image, groupId: string): GroupQueryValue['fetch_off
   const record = findGroup(image, groupId);
   if (record === undefined) return [];
   return listOffsets(record.offsets).map(({ committedAt: _, ...offset }) => offset);
+}
+
+function listRebalances(image: Image, history: RebalanceHistory, groupId: string): GroupQueryValue['list_rebalances'] {
+  return findGroup(image, groupId) === undefined ? undefined : history.list(groupId);
 }
 
 function listGroupTopics(image: Image, groupId: string): GroupTopic[] {

@@ -3,6 +3,7 @@ import type { Claims } from './operations.js';
 import type { ConsumerMember, GroupMember } from './group-member.js';
 import type { GroupState, SubscribedTopic } from './group-record.js';
 import type { CommittedOffset } from './offsets.js';
+import type { RecordedRebalance } from './rebalance-history.js';
 
 export interface GroupListing {
   groupId: string;
@@ -81,6 +82,7 @@ export interface GroupQueryMembers {
   describe_group: { groupId: string };
   fetch_offsets: { groupId: string };
   list_group_topics: { groupId: string };
+  list_rebalances: { groupId: string };
   /**
    * Answered once the generation that the member has joined is complete. UnknownMember: the member was removed in the
    * meantime. RebalanceInProgress: it must join again.
@@ -106,6 +108,8 @@ export interface GroupQueryValue {
    * empty for an unknown group.
    */
   list_group_topics: GroupTopic[];
+  /** Those that the answering node has seen, the newest first. Undefined for an unknown group. */
+  list_rebalances: RecordedRebalance[] | undefined;
   await_join: JoinedGroup;
   await_sync: { assignment: string };
 }

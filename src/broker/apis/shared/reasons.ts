@@ -1,0 +1,17 @@
+/** Reports why a member says that it joins or leaves. */
+import type { Broker } from '../../broker.js';
+import type { GivenReason } from '../../given-reasons.js';
+import { keptText } from '../../kept-text.js';
+import type { NamedMember } from './groups.js';
+
+/** Call this before the write, so that the reason is never younger than its effect. */
+export function noteReason(
+  { shell }: Broker,
+  request: GivenReason['request'],
+  { groupId, memberId, groupInstanceId, reason }: NamedMember & { readonly reason: string | null },
+): void {
+  shell.tellReason?.({
+    ...{ kind: 'reason', request, groupId: keptText(groupId), member: keptText(groupInstanceId ?? memberId) },
+    ...{ text: reason ? keptText(reason) : null, unixMs: shell.unixMs() },
+  });
+}

@@ -1,0 +1,163 @@
+/** Tells why a group rebalances, from the group before and after an operation. */
+import { findTopic, type ReadableImage } from '../image.js';
+import { readAssignment, readSubscription } from './consumer-data.js';
+import { metadataOf, type GroupMember } from './group-member.js';
+import { isConsumerGroup, type Group } from './group-record.js';
+import { isEmptySet, isSubset } from './partition-sets.js';
+
+/** The client id of the members that `rebalanceGroup()` adds for a moment. */
+export const GUEST_CLIENT_ID = 'conclave-guest';
+const MAX_NAMED_TOPICS = 3;
+
+export interface RebalanceCause {
+  readonly kind:
+    | 'joined'
+    | 'left'
+    | 'session-timeout'
+    | 'rebalance-timeout'
+    | 'subscription-changed'
+    | 'topics-changed'
+    | 'partitions-revoked'
+    | 'leader-rejoined'
+    | 'member-rejoined'
+    | 'evicted'
+    | 'forced';
+  /** A sentence for people. */
+  readonly message: string;
+  /** Milliseconds since 1970. */
+  readonly at: number;
+  /** Null if no member is the cause. */
+  readonly memberId: string | null;
+  /** Only for static members. */
+  readonly instanceId: string | null;
+  readonly clientId: string | null;
+}
+
+/** The numbers of partitions of the existing topics that a group subscribes to. */
+export type TopicSizes = ReadonlyMap<string, number>;
+
+export interface GroupStep {
+  readonly image: ReadableImage;
+  /** The type of the operation. */
+  readonly type: string;
+  /** The member that the operation names, or ''. */
+  readonly memberId: string;
+  readonly at: number;
+  readonly before: Group;
+  readonly after: Group;
+}
+
+type Why = readonly [kind: RebalanceCause['kind'], predicate: string];
+
+/** The members that have come or gone, at most `limit`. */
+export function findMemberCauses(step: GroupStep, limit: number): RebalanceCause[] {
+  const { before, after } = step;
+  const known = new Set(Array.from(before.members, ({ memberId }) => memberId));
+  const joined = [...after.members].filter(({ memberId }) => !known.has(memberId));
+  const gone = [...before.members].filter(({ memberId }) => after.members.find(memberId) === undefined);
+  // An operation that adds a member removes only the earlier self of a static one.
+  const why: Why = ['joined', gone.length > 0 ? 'restarted and joined again' : 'joined the group'];
+  if (joined.length > 0) return joined.slice(0, limit).map((member) => causeOf(step, member, why));
+  return gone.slice(0, limit).map((member) => causeOf(step, member, whyGone(step, member)));
+}
+
+function whyGone({ type, before, at }: GroupStep, member: GroupMember): Why {
+  const { sessionTimeoutMs, rebalanceTimeoutMs, consumer, client } = member;
+  if (type === 'complete_rebalance') {
+    const missed = before.state === 'PreparingRebalance' ? 'join again' : 'ask for its assignment';
+    return [
+      'rebalance-timeout',
+      `did not ${missed} within the rebalance timeout of ${before.members.rebalanceTimeoutMs} ms`,
+    ];
+  }
+  // The log does not say which time was over, so the member's state decides.
+  const isLate =
+    consumer !== undefined && !isEmptySet(consumer.revoking) && at - before.stateSince >= rebalanceTimeoutMs;
+  if (type === 'fence_consumers' && isLate) {
+    return ['rebalance-timeout', `did not give up partitions within its rebalance timeout of ${rebalanceTimeoutMs} ms`];
+  }
+  if (type === 'fence_consumers' || type === 'expire_group_members') {
+    return ['session-timeout', `sent no heartbeat within its session timeout of ${sessionTimeoutMs} ms`];
+  }
+  // Kafka clients leave by other operations.
+  return type === 'leave_group' && client !== undefined
+    ? ['evicted', 'was evicted by a test']
+    : ['left', 'left the group'];
+}
+
+/** For a rebalance that begins with the same members. `sizes`: when the last generation began. Null: not known. */
+export function findOtherCause(step: GroupStep, sizes: TopicSizes | null): RebalanceCause {
+  const { before, after, memberId, at } = step;
+  const [known, member] = [before, after].map(({ members }) => [...members].find((each) => each.memberId === memberId));
+  const nobody = { at, memberId: null, instanceId: null, clientId: null };
+  if (known === undefined || member === undefined)
+    return { kind: 'member-rejoined', message: 'A member joined again.', ...nobody };
+  const [old, now] = [subscriptionOf(before, known), subscriptionOf(before, member)];
+  if (old.join() !== now.join()) {
+    return causeOf(step, member, [
+      'subscription-changed',
+      `changed its subscription from ${named(old)} to ${named(now)}`,
+    ]);
+  }
+  const changes = sizes === null ? [] : describeChanges(sizes, topicSizesOf(step.image, after, before.protocol));
+  if (changes.length > 0) return { kind: 'topics-changed', message: `Topic ${named(changes, '; topic ')}.`, ...nobody };
+  return causeOf(step, member, whyRejoined(before, known));
+}
+
+function whyRejoined(group: Group, member: GroupMember): Why {
+  if (isConsumerGroup(group)) return ['member-rejoined', 'joined again, or asked for another assignor'];
+  const owned = readSubscription(metadataOf(member, group.protocol))?.owned ?? {};
+  const assigned = readAssignment(member.assignment, { ignoresUserData: true });
+  if (group.state === 'Stable' && assigned !== null && !isSubset(owned, assigned)) {
+    return ['partitions-revoked', 'gave up partitions, which the second round of a cooperative rebalance assigns'];
+  }
+  if (member.memberId === group.leader)
+    return ['leader-rejoined', 'joined again as the leader, to assign partitions again'];
+  return ['member-rejoined', 'joined again with other data for its assignor'];
+}
+
+/** `protocol`: the one whose data is read. */
+export function topicSizesOf(image: ReadableImage, group: Group, protocol = group.protocol): TopicSizes {
+  if (isConsumerGroup(group)) return new Map(group.subscribed.map(({ name, partitions }) => [name, partitions]));
+  const sizes = new Map<string, number>();
+  for (const metadata of new Set(Array.from(group.members, (member) => metadataOf(member, protocol)))) {
+    for (const name of readSubscription(metadata)?.topics ?? []) {
+      const info = findTopic(image, name)?.info;
+      if (info !== undefined) sizes.set(info.name, info.numPartitions);
+    }
+  }
+  return sizes;
+}
+
+function describeChanges(before: TopicSizes, after: TopicSizes): string[] {
+  return [...new Set([...before.keys(), ...after.keys()])].flatMap((name) => {
+    const [old, now] = [before.get(name), after.get(name)];
+    if (old === now) return [];
+    if (old === undefined || now === undefined) return `${name} was ${old === undefined ? 'created' : 'deleted'}`;
+    return `${name} went from ${old} to ${now} partitions`;
+  });
+}
+
+function subscriptionOf({ protocol }: Group, member: GroupMember): string[] {
+  const { consumer, protocols } = member;
+  const metadata = metadataOf(member, protocol) || (protocols[0]?.metadata ?? '');
+  const topics = consumer?.topics ?? readSubscription(metadata)?.topics ?? [];
+  return [...[...topics].sort(), ...(consumer?.pattern ? [`/${consumer.pattern}/`] : [])];
+}
+
+function named(names: readonly string[], separator = ', '): string {
+  const more = names.length > MAX_NAMED_TOPICS ? ` (and ${names.length - MAX_NAMED_TOPICS} more)` : '';
+  return `${names.slice(0, MAX_NAMED_TOPICS).join(separator) || 'nothing'}${more}`;
+}
+
+function causeOf({ at }: GroupStep, member: GroupMember, [kind, predicate]: Why): RebalanceCause {
+  const { memberId, instanceId = null, client, consumer } = member;
+  const clientId = (client?.id ?? consumer?.clientId ?? '') || null;
+  const who = { at, memberId, instanceId, clientId };
+  if (clientId !== GUEST_CLIENT_ID) return { kind, message: `Member ${instanceId ?? memberId} ${predicate}.`, ...who };
+  return {
+    kind: 'forced',
+    message: `A test forced it: a guest member ${kind === 'joined' ? 'joined' : 'left'}.`,
+    ...who,
+  };
+}

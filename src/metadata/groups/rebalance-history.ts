@@ -1,0 +1,136 @@
+/**
+ * The recent rebalances of each group. Every node derives them from the operations that it applies. They are not part
+ * of the image, so they change neither snapshots nor the result of any operation, and a restored node begins without.
+ */
+import { isObject } from '../input-reader.js';
+import type { ImageDraft } from '../image.js';
+import { MAX_GENERATION } from '../limits.js';
+import { decodeOperation } from '../operation-codec.js';
+import { emptyGroup, isConsumerGroup, type Group } from './group-record.js';
+import {
+  findMemberCauses,
+  findOtherCause,
+  topicSizesOf,
+  type GroupStep,
+  type RebalanceCause,
+  type TopicSizes,
+} from './rebalance-causes.js';
+
+export interface RecordedRebalance<Cause = RebalanceCause> {
+  /** When it began, in milliseconds since 1970. */
+  readonly at: number;
+  /** Until the group was stable or empty. Null: it goes on, or the next one has interrupted it. */
+  readonly durationMs: number | null;
+  readonly protocol: 'classic' | 'consumer';
+  /** The generation that it leads to. The consumer protocol calls it the group epoch. */
+  readonly generation: number;
+  /** The number of members in that generation, and the ids of the first 20. */
+  readonly members: number;
+  readonly memberIds: readonly string[];
+  /** The first one has begun it. The others are members that came or went while the group was waiting for joins. */
+  readonly causes: readonly [Cause, ...Cause[]];
+}
+
+const MAX_GROUPS = 1_000;
+const MAX_REBALANCES = 50;
+const MAX_CAUSES = 10;
+const MAX_MEMBER_IDS = 20;
+
+interface History {
+  /** The newest first. Entries are replaced, never changed, since callers may hold them. */
+  readonly rebalances: RecordedRebalance[];
+  /** When the last generation began. */
+  sizes: TopicSizes | null;
+}
+
+export class RebalanceHistory {
+  /** Beginning with the group whose last rebalance is oldest. */
+  readonly #groups = new Map<string, History>();
+
+  /** The newest first. */
+  list(groupId: string): RecordedRebalance[] {
+    return [...(this.#groups.get(groupId)?.rebalances ?? [])];
+  }
+
+  clear(): void {
+    this.#groups.clear();
+  }
+
+  /** Call this after each command, while the draft has its changes. */
+  follow(draft: ImageDraft, command: Uint8Array): void {
+    for (const change of draft.changes) {
+      if (change.kind !== 'group' || change.before?.group === change.after?.group) continue;
+      const [known, after] = [change.before?.group, change.after?.group];
+      if (after === undefined) this.#groups.delete(known?.groupId ?? '');
+      else {
+        const before = known ?? emptyGroup(after.groupId, 0);
+        if (matters(before, after)) this.#see({ image: draft, before, after, ...readCommand(command, draft) });
+      }
+    }
+  }
+
+  #see(step: GroupStep): void {
+    const { before, after, at } = step;
+    const begins = beginsRebalance(before, after);
+    const history = begins ? this.#begin(step) : this.#groups.get(after.groupId);
+    const last = history?.rebalances[0];
+    if (history === undefined || last?.durationMs !== null) return;
+    const room = MAX_CAUSES - last.causes.length;
+    const hasMore = !begins && room > 0 && before.members.length !== after.members.length;
+    const isOver = after.state === 'Stable' || after.state === 'Empty';
+    history.rebalances[0] = {
+      ...last,
+      ...membersOf(after),
+      durationMs: isOver ? Math.max(0, at - last.at) : null,
+      causes: hasMore ? [...last.causes, ...findMemberCauses(step, room)] : last.causes,
+    };
+    if (after.generation !== before.generation) history.sizes = topicSizesOf(step.image, after);
+  }
+
+  #begin(step: GroupStep): History {
+    const { after, at } = step;
+    const history = this.#groups.get(after.groupId) ?? { rebalances: [], sizes: null };
+    this.#groups.delete(after.groupId);
+    const [oldest = ''] = this.#groups.set(after.groupId, history).keys();
+    if (this.#groups.size > MAX_GROUPS) this.#groups.delete(oldest);
+    const [first = findOtherCause(step, history.sizes), ...others] = findMemberCauses(step, MAX_CAUSES);
+    history.rebalances.unshift({
+      ...{ at, durationMs: null, protocol: isConsumerGroup(after) ? 'consumer' : 'classic' },
+      generation: after.state === 'PreparingRebalance' ? (after.generation % MAX_GENERATION) + 1 : after.generation,
+      ...{ members: 0, memberIds: [], causes: [first, ...others] },
+    });
+    history.rebalances.splice(MAX_REBALANCES);
+    return history;
+  }
+}
+
+/** Most changes of a large group are members that join again or sync. They cost only this check. */
+function matters(before: Group, after: Group): boolean {
+  if (before.members.length === 0 && after.members.length === 0) return false;
+  return (
+    before.state !== after.state ||
+    before.generation !== after.generation ||
+    before.members.length !== after.members.length
+  );
+}
+
+function beginsRebalance(before: Group, after: Group): boolean {
+  const hasMoved = before.generation !== after.generation;
+  // An empty group that changes its protocol counts its generations from the start.
+  if (isConsumerGroup(after)) return hasMoved || before.members.length === 0;
+  if (before.state === 'PreparingRebalance') return false;
+  return hasMoved || after.state === 'PreparingRebalance' || before.members.length === 0;
+}
+
+function membersOf({ members }: Group): Pick<RecordedRebalance, 'members' | 'memberIds'> {
+  const memberIds: string[] = [];
+  for (const { memberId } of members) if (memberIds.push(memberId) === MAX_MEMBER_IDS) break;
+  return { members: members.length, memberIds };
+}
+
+/** The command has changed a group, so it is a valid operation. */
+function readCommand(command: Uint8Array, draft: ImageDraft): Pick<GroupStep, 'type' | 'memberId' | 'at'> {
+  const { type, data, timestamp } = decodeOperation(command) as { type: string; data: unknown; timestamp?: number };
+  const memberId = isObject(data) && typeof data['memberId'] === 'string' ? data['memberId'] : '';
+  return { type, memberId, at: timestamp ?? draft.lastModified };
+}
