@@ -90,7 +90,7 @@ export type { RequestedTopic } from './metadata/formats/parse-kafka-topics.js';
 export { readReassignment, writeReassignment, type Reassignment } from './metadata/formats/reassignment.js';
 export type { BrowsedBroker, BrowsedPartition, BrowsedTopic, BrowsePage } from './metadata/browse.js';
 export type { HealthProblem, MetadataHealth, MetadataReason } from './metadata/health.js';
-export { changedSettingsOf, kafkaSettingsOf, topicConfigOf } from './metadata/kafka-settings.js';
+export { allSettingsOf, changedSettingsOf, kafkaSettingsOf, topicConfigOf } from './metadata/kafka-settings.js';
 export {
   assignRange,
   assignUniform,

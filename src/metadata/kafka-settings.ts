@@ -6,7 +6,7 @@ import { invalid } from '../errors.js';
 import { InputReader } from './input-reader.js';
 import { defaultTopicConfig, type TopicConfig } from './model.js';
 import { isWholeConfig, setByName, settingText } from './topic-config.js';
-import { TYPED_FIELDS } from './topic-settings.js';
+import { TOPIC_SETTINGS, TYPED_FIELDS } from './topic-settings.js';
 
 /**
  * Converts settings to a config for `createTopic`. Six of them become typed fields, and all others go to `extra` in
@@ -42,4 +42,10 @@ export function changedSettingsOf(config: Readonly<TopicConfig>): Record<string,
     return settingText(config, name) !== settingText(usual, name);
   };
   return Object.fromEntries(Object.entries(kafkaSettingsOf(config)).filter(([name]) => wasSet(name)));
+}
+
+/** Every setting with its value or its default. Those that Kafka 4 no longer has are listed only if they were set. */
+export function allSettingsOf(config: Readonly<TopicConfig>): Record<string, string> {
+  const present = [...TOPIC_SETTINGS].filter(([name, { isFormer }]) => isFormer !== true || name in config.extra);
+  return Object.fromEntries(present.map(([name]) => [name, settingText(config, name)]));
 }

@@ -5,6 +5,8 @@
 import { readFile } from 'node:fs/promises';
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
 import {
+  allSettingsOf,
+  changedSettingsOf,
   ClusterError,
   prometheusText,
   type BrokerChange,
@@ -102,6 +104,14 @@ function addTopicRoutes(app: App, { store, longAnswers }: Parts): void {
   app.delete('/v1/topics/:name', async (context) => {
     await store.deleteTopic(context.req.param('name'), waitOf(context));
     return context.body(null, 204);
+  });
+  app.get('/v1/topics/:name/configs', async (context) => {
+    const name = context.req.param('name');
+    const topic = await store.getTopic(name, waitOf(context));
+    if (topic === undefined) throw topicNotFound(name);
+    const changed = changedSettingsOf(topic.config);
+    const settings = Object.entries(allSettingsOf(topic.config));
+    return context.json(settings.map(([key, value]) => ({ key, value, isSet: key in changed })));
   });
   app.patch('/v1/topics/:name/configs', async (context) => {
     const { changes, validateOnly } = context.var.body;

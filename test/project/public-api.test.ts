@@ -6,6 +6,7 @@ import { readProjectFile } from '../support/repository.js';
 
 const values = [
   'ClusterError',
+  'allSettingsOf',
   'assignRange',
   'assignUniform',
   'changedSettingsOf',

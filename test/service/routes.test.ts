@@ -114,6 +114,15 @@ test('topics: create, look, settings, partitions, delete', async () => {
     1_000,
   );
   assert.is(retention(await expectStatus(200, path, { changes })), 2_000);
+  const settings = await get<{ key: string }[]>('/v1/topics/orders/configs');
+  assert.equal(
+    settings.filter(({ key }) => ['retention.ms', 'cleanup.policy', 'message.format.version'].includes(key)),
+    [
+      { key: 'retention.ms', value: '2000', isSet: true },
+      { key: 'cleanup.policy', value: 'delete', isSet: false },
+    ],
+  );
+  await expectError(404, 'TopicNotFound', 'GET /v1/topics/absent/configs');
   await expectError(400, 'InvalidArgument', path, { changes: 'all' });
   await expectError(404, 'TopicNotFound', 'PATCH /v1/topics/absent/configs', { changes });
 
