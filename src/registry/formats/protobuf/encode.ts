@@ -1,0 +1,159 @@
+/** Turns plain data into the bytes of a message. It refuses what does not fit, where protobufjs would convert it. */
+import { types } from 'node:util';
+import protobuf from 'protobufjs';
+import { UnfitData } from '../format.js';
+import { MAX_DEPTH } from '../limits.js';
+import { GROUP_END, WITH_LENGTH, type Scalar } from './scalars.js';
+import { findMapFields, wireTypeOf, type LinkedField, type MessageType } from './types.js';
+
+interface Place {
+  readonly writer: protobuf.Writer;
+  readonly path: string;
+  readonly depth: number;
+}
+
+type Primitive = number | bigint | boolean | string | Uint8Array;
+
+export function encodeMessage(type: MessageType, value: unknown): Uint8Array {
+  const writer = protobuf.Writer.create();
+  writeMessage(type, value, { writer, path: 'value', depth: 1 });
+  return writer.finish();
+}
+
+function unfit({ path }: Place, reason: string): UnfitData {
+  return new UnfitData(`${path} ${reason}`);
+}
+
+function entriesOf(value: unknown, place: Place): [string, unknown][] {
+  if (Object.prototype.toString.call(value) !== '[object Object]') throw unfit(place, 'must be an object');
+  return Object.entries(value as object);
+}
+
+function writeMessage(type: MessageType, value: unknown, place: Place): void {
+  if (place.depth > MAX_DEPTH) throw new UnfitData(`the value is nested deeper than ${MAX_DEPTH} levels`);
+  const given = new Map<LinkedField, unknown>();
+  const oneofs = new Map<string | undefined, string>();
+  for (const [name, member] of entriesOf(value, place)) {
+    const field = type.byName.get(name);
+    if (field === undefined)
+      throw unfit(place, `has ${JSON.stringify(name)}, which is not a field of ${type.fullName}`);
+    if (member === undefined || member === null) continue;
+    const { oneof } = field.declaration;
+    const rival = oneofs.get(oneof);
+    if (rival !== undefined) throw unfit(place, `has both ${rival} and ${name}, which belong to the same oneof`);
+    if (oneof !== undefined) oneofs.set(oneof, name);
+    given.set(field, member);
+  }
+  const missing = type.alwaysPresent.find((field) => field.isRequired && !given.has(field));
+  if (missing !== undefined) throw unfit(place, `lacks the required field ${missing.name}`);
+  for (const [field, member] of [...given].sort(([a], [b]) => a.declaration.number - b.declaration.number)) {
+    writeField(field, member, { ...place, path: `${place.path}.${field.name}` });
+  }
+}
+
+function writeField(field: LinkedField, value: unknown, place: Place): void {
+  const map = findMapFields(field);
+  if (map !== undefined) writeMap(field, map, value, place);
+  else if (field.isRepeated) writeList(field, value, place);
+  else if (field.hasPresence || !isDefault(check(field, value, place))) writeTagged(field, value, place);
+}
+
+function isDefault(value: Primitive): boolean {
+  return typeof value === 'object' ? value.length === 0 : [0, 0n, false, ''].some((zero) => Object.is(zero, value));
+}
+
+function writeMap(field: LinkedField, map: Record<'key' | 'value', LinkedField>, value: unknown, place: Place): void {
+  const hasFlags = map.key.type.fullName === 'bool';
+  for (const [key, member] of entriesOf(value, place)) {
+    const path = `${place.path}[${JSON.stringify(key)}]`;
+    const typedKey = hasFlags && /^(true|false)$/.test(key) ? key === 'true' : key;
+    writeTag(field, WITH_LENGTH, place).fork();
+    writeTagged(map.key, typedKey, { ...place, path: `the key of ${path}` });
+    writeTagged(map.value, member, { ...place, path, depth: place.depth + 1 });
+    place.writer.ldelim();
+  }
+}
+
+function writeList(field: LinkedField, value: unknown, place: Place): void {
+  if (!Array.isArray(value)) throw unfit(place, 'must be a list');
+  const isPacked = field.isPacked && value.length > 0;
+  if (isPacked) writeTag(field, WITH_LENGTH, place).fork();
+  for (const [index, item] of value.entries()) {
+    (isPacked ? writePrimitive : writeTagged)(field, item, { ...place, path: `${place.path}[${index}]` });
+  }
+  if (isPacked) place.writer.ldelim();
+}
+
+function writeTag(field: LinkedField, wireType: number, { writer }: Place): protobuf.Writer {
+  return writer.uint32(field.declaration.number * 8 + wireType);
+}
+
+function writeTagged(field: LinkedField, value: unknown, place: Place): void {
+  const writer = writeTag(field, wireTypeOf(field), place);
+  if (field.type.kind !== 'message') {
+    writePrimitive(field, value, place);
+    return;
+  }
+  if (!field.isDelimited) writer.fork();
+  writeMessage(field.type, value, { ...place, depth: place.depth + 1 });
+  if (field.isDelimited) writeTag(field, GROUP_END, place);
+  else writer.ldelim();
+}
+
+function writePrimitive(field: LinkedField, value: unknown, place: Place): void {
+  const checked = check(field, value, place);
+  const method = field.type.kind === 'scalar' ? field.type.fullName : 'int32';
+  const halves = (long: bigint): object => ({ low: Number(long & 0xffffffffn), high: Number(long >> 32n) });
+  place.writer[method]((typeof checked === 'bigint' ? halves(checked) : checked) as never);
+}
+
+function check({ type }: LinkedField, value: unknown, place: Place): Primitive {
+  if (type.kind === 'scalar') {
+    const checked = toScalar(type.fullName, value);
+    if (checked === undefined) throw unfit(place, `must be ${describe(type.fullName)}`);
+    return checked;
+  }
+  const number =
+    typeof value === 'string' && type.kind === 'enum' ? type.numbers.get(value) : toInteger('int32', value);
+  if (number === undefined) throw unfit(place, `must be a name or a number of the enum ${type.fullName}`);
+  return number;
+}
+
+function describe(type: Scalar): string {
+  if (type === 'bytes') return 'a Uint8Array or base64 text';
+  if (type === 'bool') return 'true or false';
+  if (type === 'string') return 'a string';
+  if (type === 'float' || type === 'double') return `a number that fits into a ${type}`;
+  return `a whole number that fits into ${type}${type.endsWith('64') ? '; past 2^53, pass a bigint or digits' : ''}`;
+}
+
+/** Returns undefined if the value does not fit. */
+function toScalar(type: Scalar, value: unknown): Primitive | undefined {
+  if (type === 'string') return typeof value === 'string' ? value : undefined;
+  if (type === 'bool') return typeof value === 'boolean' ? value : undefined;
+  if (type === 'bytes') return toBytes(value);
+  return type === 'float' || type === 'double' ? toFloat(type, value) : toInteger(type, value);
+}
+
+function toBytes(value: unknown): Uint8Array | undefined {
+  if (types.isUint8Array(value)) return value;
+  if (typeof value !== 'string') return undefined;
+  const bytes = Buffer.from(value, 'base64');
+  return bytes.toString('base64') === value.padEnd(Math.ceil(value.length / 4) * 4, '=') ? bytes : undefined;
+}
+
+function toFloat(type: 'float' | 'double', value: unknown): number | undefined {
+  const isSpecial = typeof value === 'string' && /^(NaN|-?Infinity)$/.test(value);
+  if (typeof value !== 'number' && typeof value !== 'bigint' && !isSpecial) return undefined;
+  const number = Number(value);
+  return type === 'float' && Number.isFinite(number) && !Number.isFinite(Math.fround(number)) ? undefined : number;
+}
+
+function toInteger(type: Scalar, value: unknown): number | bigint | undefined {
+  const isDigits = typeof value === 'string' && /^-?\d{1,20}$/.test(value);
+  if (typeof value !== 'bigint' && !isDigits && !Number.isSafeInteger(value)) return undefined;
+  const integer = BigInt(value as bigint | number | string);
+  const bits = Number(type.slice(-2));
+  if (integer !== (/^[uf]/.test(type) ? BigInt.asUintN(bits, integer) : BigInt.asIntN(bits, integer))) return undefined;
+  return bits === 64 ? integer : Number(integer);
+}

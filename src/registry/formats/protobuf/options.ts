@@ -1,0 +1,134 @@
+/**
+ * Options between their text and their bytes. In a descriptor they are a message such as `FieldOptions`, and a custom
+ * option is an extension of it.
+ */
+import { UnfitData } from '../format.js';
+import { MAX_DEPTH } from '../limits.js';
+import { DESCRIPTOR_PATH, findBuiltIn } from './built-in.js';
+import { decodeMessage } from './decode.js';
+import { encodeMessage } from './encode.js';
+import type { Option, OptionValue, ProtoFile } from './file.js';
+import { link } from './link.js';
+import { isQuoted, quote, readFloat, readInteger, unquote, writeNumber } from './literals.js';
+import type { Scope } from './scope.js';
+import { findMapFields, type LinkedField, type MessageType } from './types.js';
+
+export type OptionKind = 'File' | 'Message' | 'Field' | 'Oneof' | 'Enum' | 'EnumValue' | 'Service' | 'Method';
+
+let standardScope: Scope | undefined;
+
+/** Without a scope, or without an import of descriptor.proto, the type has the standard options only. */
+function typeOf(kind: OptionKind, scope: Scope | undefined): MessageType {
+  const name = `.google.protobuf.${kind}Options`;
+  const imported = scope?.findType(name);
+  if (imported?.kind === 'message') return imported;
+  standardScope ??= link(findBuiltIn(DESCRIPTOR_PATH) as ProtoFile, []).scope;
+  return standardScope.findType(name) as MessageType;
+}
+
+/** `unknown`: the options that are not declared or do not fit their declaration. Confluent accepts those too. */
+export function encodeOptions(
+  kind: OptionKind,
+  options: readonly Option[],
+  scope: Scope,
+): { bytes: Uint8Array; unknown: Option[] } {
+  const unknown: Option[] = [];
+  // The bytes of two messages, one after the other, are read as one message with the fields of both.
+  const parts = options.flatMap((option) => {
+    try {
+      const type = typeOf(kind, scope);
+      return [encodeMessage(type, toObject(type, [expand(option)], scope))];
+    } catch (error) {
+      if (!(error instanceof UnfitData)) throw error;
+      unknown.push(option);
+      return [];
+    }
+  });
+  return { bytes: Buffer.concat(parts), unknown };
+}
+
+/** Throws `UnfitData`. */
+export function decodeOptions(kind: OptionKind, bytes: Uint8Array | undefined, scope: Scope | undefined): Option[] {
+  if (bytes === undefined || bytes.length === 0) return [];
+  const type = typeOf(kind, scope);
+  return toMembers(type, decodeMessage(type, bytes, false)).flatMap(({ name, value }) => {
+    // protobufjs, which some clients use, understands features only in this form.
+    if (name !== 'features' || typeof value === 'string') return [{ name: inParentheses(name), value }];
+    return value.map((feature) => ({ name: `features.${inParentheses(feature.name)}`, value: feature.value }));
+  });
+}
+
+function inParentheses(name: string): string {
+  return name.replace(/^\[(.*)]$/, '($1)');
+}
+
+/** Turns `(a).b = 1` into `[a] { b: 1 }`. */
+function expand({ name, value }: Option): Option {
+  const [first = '', ...rest] = (name.match(/\([^()]*\)|[^.()]+/g) ?? []).map((part) =>
+    part.replace(/^\((.*)\)$/, '[$1]'),
+  );
+  if (rest.length > MAX_DEPTH) throw new UnfitData();
+  return { name: first, value: rest.reduceRight<OptionValue>((inner, part) => [{ name: part, value: inner }], value) };
+}
+
+function toObject(type: MessageType, members: OptionValue, scope: Scope): Record<string, unknown> {
+  if (typeof members === 'string') throw new UnfitData();
+  const given = new Map<LinkedField, unknown[]>();
+  for (const { name, value } of members) {
+    const extension = name.startsWith('[') ? scope.find(name.slice(1, -1), (found) => found.isExtension) : undefined;
+    const field = type.byName.get(extension === undefined ? name : `[${extension.fullName}]`);
+    if (field === undefined) throw new UnfitData();
+    const values = given.get(field) ?? [];
+    values.push(field.type.kind === 'message' ? toObject(field.type, value, scope) : fromLiteral(field.type, value));
+    given.set(field, values);
+  }
+  return Object.fromEntries([...given].map(([field, values]) => [field.name, combine(field, values)]));
+}
+
+function combine(field: LinkedField, values: unknown[]): unknown {
+  const map = findMapFields(field);
+  if (map === undefined) return field.isRepeated ? values : values.at(-1);
+  const entries = values as Record<string, string | undefined>[];
+  return Object.fromEntries(entries.map((entry) => [entry[map.key.name] ?? '', entry[map.value.name] ?? '']));
+}
+
+/** Returns the value that `encodeMessage` takes for a scalar or an enum. Throws `UnfitData`. */
+function fromLiteral(type: LinkedField['type'], literal: OptionValue): unknown {
+  const value = typeof literal === 'string' ? readLiteral(type, literal) : undefined;
+  if (value === undefined) throw new UnfitData();
+  return value;
+}
+
+function readLiteral({ kind, fullName }: LinkedField['type'], literal: string): unknown {
+  if (kind !== 'scalar') return /^-?\d/.test(literal) ? readFloat(literal) : literal;
+  if (isQuoted(literal) !== ['string', 'bytes'].includes(fullName)) return undefined;
+  if (isQuoted(literal)) return fullName === 'bytes' ? unquote(literal) : unquote(literal).toString();
+  if (fullName === 'bool') return /^(true|false)$/i.test(literal) ? /^t/i.test(literal) : undefined;
+  return fullName === 'float' || fullName === 'double' ? readFloat(literal) : readInteger(literal);
+}
+
+function toMembers(type: MessageType, object: object): Option[] {
+  return Object.entries(object).flatMap(([name, value]: [string, unknown]) => {
+    const field = type.byName.get(name) as LinkedField;
+    const map = findMapFields(field);
+    if (map === undefined) {
+      const items = field.isRepeated ? (value as unknown[]) : [value];
+      return items.map((item) => ({ name, value: toOptionValue(field.type, item) }));
+    }
+    const entries = Object.entries(value as object).sort(([a], [b]) => (a < b ? -1 : 1));
+    return entries.map(([key, item]) => ({
+      name,
+      value: [
+        { name: map.key.name, value: toOptionValue(map.key.type, key) },
+        { name: map.value.name, value: toOptionValue(map.value.type, item) },
+      ],
+    }));
+  });
+}
+
+function toOptionValue(type: LinkedField['type'], value: unknown): OptionValue {
+  if (type.kind === 'message') return toMembers(type, value as object);
+  if (type.kind === 'enum') return String(value);
+  if (type.fullName === 'bytes') return quote(value as Uint8Array, true);
+  return type.fullName === 'string' ? quote(value as string) : writeNumber(value);
+}

@@ -1,0 +1,22 @@
+/** What the tests of the formats share. */
+import * as assert from 'uvu/assert';
+import type { SchemaSource } from '../../src/registry/formats/format.js';
+
+export function sourceOf(schema: string, references: Readonly<Record<string, string>> = {}): SchemaSource {
+  return { schema, references: Object.keys(references), resolved: new Map(Object.entries(references)) };
+}
+
+export function assertRefused(act: () => unknown, kind: new () => Error, message: RegExp): void {
+  let thrown: unknown;
+  try {
+    act();
+  } catch (error) {
+    thrown = error;
+  }
+  assert.ok(thrown instanceof kind, `expected ${kind.name} with ${String(message)}, but got ${String(thrown)}`);
+  assert.match(thrown.message, message);
+}
+
+export function repeat(count: number, write: (index: number) => string): string {
+  return Array.from({ length: count }, (_, index) => write(index)).join('');
+}
