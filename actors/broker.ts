@@ -50,6 +50,7 @@ import { buffersToMove } from '../src/messages.js';
 import { ThreadMeter } from '../src/metrics/thread-meter.js';
 import { createRandom } from '../src/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
+import { serveExchanges } from '../src/runtime/exchange-ports.js';
 import { freeMemory } from '../src/runtime/free-memory.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/runtime/socket-server.js';
@@ -163,7 +164,7 @@ class BrokerActor implements BrokerControl {
         await server.listen();
       } catch (error) {
         for (const each of this.#servers) each.close();
-        throw cannotListen(options.id, endpoint, (error as NodeJS.ErrnoException).code ?? '');
+        throw cannotListen(`broker ${options.id}`, endpoint.bound, (error as NodeJS.ErrnoException).code ?? '');
       }
       endpoints.push(boundTo(endpoint, server.port));
     }
@@ -260,6 +261,10 @@ class BrokerActor implements BrokerControl {
       // The image with the host's last write may still wait in another port.
       setImmediate(() => this.#guard.run(fail, handle));
     });
+  }
+
+  attachRegistry(port: MessagePort): void {
+    serveExchanges(port, (frame) => this.exchange(frame));
   }
 
   disturb(disturbances: readonly Disturbance[], isRecording: boolean): void {

@@ -33,6 +33,16 @@ export function writeJson(value: unknown): string {
   }
 }
 
+/** Writes a value that was decoded with a schema. Bytes become Base64, and numbers that JSON lacks become their names. */
+export function decodedJson(value: unknown): string {
+  const json = JSON.stringify(value, (_, member: unknown) => {
+    if (types.isUint8Array(member)) return Buffer.from(member).toString('base64');
+    if (typeof member === 'bigint') return `${MARK}${member}`;
+    return typeof member === 'number' && !Number.isFinite(member) ? String(member) : member;
+  });
+  return json.replace(MARKED, '$1');
+}
+
 function checkMember(this: Readonly<Record<string, unknown>>, name: string, value: unknown): unknown {
   if (typeof value === 'bigint') return `${MARK}${value}`;
   const isOmitted = ['undefined', 'function', 'symbol'].includes(typeof value);

@@ -35,6 +35,8 @@ export type {
   TopicMessage,
   TracedMessage,
 } from './cluster/topic-messages.js';
+export type { SchemaRegistryOptions } from './cluster/registry-options.js';
+export type { UsedSchema } from './registry/codec.js';
 export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/disturbed-requests.js';
 export type { ClusterEvent } from './cluster/events.js';
 export type { LinkFaults } from './cluster/link-faults.js';

@@ -68,8 +68,8 @@ const REASONS: Readonly<Record<string, string>> = {
   EAI_AGAIN: UNKNOWN_HOST,
 };
 
-/** `reason`: the system's code, such as EADDRINUSE. */
-export function cannotListen(brokerId: number, { bound }: Endpoint, reason: string): ClusterError {
+/** `who`: such as `broker 1`. `reason`: the system's code, such as EADDRINUSE. */
+export function cannotListen(who: string, bound: Endpoint['bound'], reason: string): ClusterError {
   const cause = reason in REASONS ? `${REASONS[reason] ?? ''}, so ` : '';
-  return invalid(`${cause}broker ${brokerId} cannot listen on ${addressText(bound)}: ${reason}`, { reason });
+  return invalid(`${cause}${who} cannot listen on ${addressText(bound)}: ${reason}`, { reason });
 }

@@ -234,6 +234,8 @@ export interface BrokerControl {
   describeCopies(place: NamedPartition, offset: number): CopiedMessage | null;
   /** Answers a request as it would answer a client. Neither has its length before it. */
   exchange(request: Uint8Array): Promise<Uint8Array>;
+  /** Answers the requests on this port in the same way. */
+  attachRegistry(port: MessagePort): void;
   /** Replaces the disturbances that were set before. */
   disturb(disturbances: readonly Disturbance[], isRecording: boolean): void;
   /** `isLast`: the broker is about to be ended. It does nothing more, so that its record is complete. */

@@ -5,7 +5,7 @@
 import fs from 'node:fs';
 import { relative, resolve } from 'node:path';
 
-const ACTORS = ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker'];
+const ACTORS = ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry'];
 /** The packages that become part of the bundles, each with its file. Those that end in `.js` are CommonJS. */
 const INCLUDED = {
   comlink: 'comlink/dist/esm/comlink.mjs',

@@ -19,9 +19,12 @@ export interface Consumption {
   /** Ends after this many messages. */
   readonly count: number;
   readonly follows: boolean;
+  /** Does not decode messages with the schema registry. */
+  readonly isRaw: boolean;
 }
 
 const LOOK_AGAIN_MS = 100;
+const MAX_REASONS = 20;
 const MAX_PAGE_MESSAGES = 1_000;
 /** Half of what the service answers without cutting messages. */
 const PAGE_BYTES = 512 * 1024;
@@ -29,9 +32,13 @@ const PAGE_BYTES = 512 * 1024;
 export async function consume(remote: Remote, consumption: Consumption, terminal: Terminal): Promise<null> {
   const reader = new Reader(remote, consumption);
   let said = '';
+  const reasons = new Set<string>();
   for (;;) {
     try {
-      for await (const page of reader.readOn()) await print(page, consumption);
+      for await (const page of reader.readOn()) {
+        for (const line of undecodableIn(page, reasons)) remark(terminal.stderr, line);
+        await print(page, consumption);
+      }
       if (!consumption.follows || reader.isDone) return null;
       said = '';
     } catch (error) {
@@ -43,6 +50,15 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
       said = code;
     }
     await remote.pause(LOOK_AGAIN_MS);
+  }
+}
+
+/** `known`: the reasons that were given. Each is given once. */
+function* undecodableIn(page: readonly ServedMessage[], known: Set<string>): Generator<string> {
+  for (const { partition, offset, undecodable } of page) {
+    if (undecodable === undefined || known.has(undecodable) || known.size >= MAX_REASONS) continue;
+    known.add(undecodable);
+    yield `the value at offset ${offset} of partition ${partition} is shown as bytes: ${undecodable}`;
   }
 }
 
@@ -117,8 +133,9 @@ class Reader {
 
   /** The service cuts messages if a page is too large for it. Then a shorter page is asked for. */
   async #readPage(partition: number, offset: number): Promise<ServedMessage[]> {
-    const { position, key } = this.#consumption;
+    const { position, key, isRaw } = this.#consumption;
     const filter = {
+      ...(isRaw ? {} : { as: 'schema' }),
       ...('time' in position ? { time: String(position.time) } : {}),
       ...(key === undefined ? {} : { key }),
     };

@@ -9,9 +9,11 @@ import { closeSync, openSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { must } from '../assert.js';
+import type { Cluster } from '../index.js';
 import type { DetachRequest } from './detach-command.js';
 import { describe, listDetached, newFiles, onlyRunning, removeFiles, type DetachedFiles } from './detached-files.js';
 import { CommandError, ExitCode } from './errors.js';
+import { clientSettings } from './tables.js';
 import { createProgress } from './progress.js';
 import { coloursFor } from './screen.js';
 import type { Terminal } from './terminal.js';
@@ -65,12 +67,12 @@ async function startInBackground({ output }: DetachRequest['up'], terminal: Term
     throw new CommandError(`${String(signal)} ended the cluster while it started`, ExitCode.failure);
   }
   child.unref();
-  const { url, bootstrapServers = [] } = JSON.parse(line) as { url: string; bootstrapServers?: string[] };
+  const { url, bootstrapServers = [], schemaRegistryUrl } = JSON.parse(line) as { url: string } & Partial<Cluster>;
   const folder = process.cwd();
   const others = await onlyRunning(listDetached().filter((other) => other.folder === folder));
   describe(files, { url, folder, pid: must(child.pid, 'it has printed a line') });
   if (output === 'json') stdout.write(`${line}\n`);
-  else if (bootstrapServers.length > 0) stdout.write(`bootstrap.servers=${bootstrapServers.join()}\n`);
+  else if (bootstrapServers.length > 0) stdout.write(clientSettings({ bootstrapServers, schemaRegistryUrl }));
   // Lines that begin with a time are events, which stay in the log.
   stderr.write(readFileSync(files.log, 'utf8').replace(/^\d\d:\d\d:.*\n/gm, ''));
   for (const other of others) stderr.write(`Another cluster of this folder still runs at ${other.url}\n`);

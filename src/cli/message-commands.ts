@@ -27,6 +27,7 @@ interface ConsumeOptions extends ParsedRemoteOptions, Delimiters {
   num?: number;
   count?: number;
   follow?: true;
+  raw?: true;
 }
 
 const OFFSET_COLUMNS: readonly Column<PartitionOffsets>[] = [
@@ -67,6 +68,9 @@ function produceVerb(ask: AskRemote): Command {
         'librdkafka',
       ]),
     )
+    .option('--subject <name>', 'encode each value, which is JSON, with the latest schema of this subject')
+    .option('--key-subject <name>', 'the same for keys')
+    .option('--message-type <name>', 'with --subject: the type in a Protobuf schema (default: the first)')
     .option('-Z, --tombstone', 'write empty values and keys as null')
     .action((topic: string, options: ProduceOptions) => {
       segment(topic);
@@ -114,11 +118,16 @@ function consumeVerb(ask: AskRemote): Command {
       ).argParser(parseOutputFormat),
     )
     .option('-J, --json', 'the same as -o json: each message as an object on a line')
+    .option('--raw', 'print the bytes of keys and values that have a schema, instead of JSON')
     .option('-Z, --show-null', 'print NULL for a missing key or value')
     .action((topic: string, options: ConsumeOptions) => {
       segment(topic);
       const { offset: position, partition: partitions, key, num = options.count ?? Infinity } = options;
-      const shown = { format: formatOf(options), nullText: options.showNull ? 'NULL' : '' };
+      const shown = {
+        format: formatOf(options),
+        nullText: options.showNull ? 'NULL' : '',
+        isRaw: options.raw === true,
+      };
       const consumption = { topic, ...shown, position, partitions, key, count: num, follows: options.follow === true };
       ask(options, async (remote, _, takeOver) =>
         (await import('./consume.js')).consume(remote, consumption, takeOver()),

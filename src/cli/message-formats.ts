@@ -42,8 +42,10 @@ export type PrintedMessage = ServedMessage & { readonly topic: string };
 type Placeholder = (message: PrintedMessage) => Buffer | null;
 export type OutputFormat = readonly (Buffer | Placeholder)[];
 
-const keyOf: Placeholder = ({ key, keyBase64 }) => bytesOf(key, keyBase64);
-const valueOf: Placeholder = ({ value, base64 }) => bytesOf(value, base64);
+const keyOf: Placeholder = ({ key, keyBase64, decodedKey }) =>
+  decodedKey ? Buffer.from(decodedKey.json) : bytesOf(key, keyBase64);
+const valueOf: Placeholder = ({ value, base64, decoded }) =>
+  decoded ? Buffer.from(decoded.json) : bytesOf(value, base64);
 const textOf =
   (name: 'topic' | 'partition' | 'offset' | 'timestamp'): Placeholder =>
   (message) =>

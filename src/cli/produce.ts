@@ -19,6 +19,9 @@ export interface Production extends Delimiters {
   readonly partition?: number;
   readonly partitioner?: string;
   readonly tombstone?: true;
+  readonly subject?: string;
+  readonly keySubject?: string;
+  readonly messageType?: string;
 }
 
 type Posted = Readonly<Record<string, unknown>>;
@@ -29,8 +32,10 @@ const MAX_LINE_BYTES = 5 * 1024 * 1024;
 
 export async function produce(remote: Remote, production: Production, terminal: Terminal): Promise<Answer | null> {
   const { topic, partitioner, printsJson, delimiter = Buffer.from('\n') } = production;
+  const { subject, keySubject, messageType } = production;
+  const options = { partitioner, subject, keySubject, messageType };
   const post = async (messages: readonly Posted[]): Promise<object[]> =>
-    (await remote.send('POST', `/topics/${segment(topic)}/messages`, { messages, partitioner })) as object[];
+    (await remote.send('POST', `/topics/${segment(topic)}/messages`, { messages, ...options })) as object[];
   // Nobody should type lines for a cluster that does not run.
   await post([]);
   if (process.stdin.isTTY) remark(terminal.stderr, 'each line that you type becomes a message; Ctrl-D ends');

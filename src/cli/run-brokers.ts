@@ -62,10 +62,13 @@ export async function runBrokers(
         await cluster.addBroker({ id, ...(rack !== '' && { rack }), ...(ports !== 'configured' && { port }) });
         return;
       } catch (error) {
-        const isInUse = error instanceof ClusterError && error.details['reason'] === 'EADDRINUSE';
-        if (!isInUse || !mayMove || next > MAX_PORT) throw error;
+        if (!isPortInUse(error) || !mayMove || next > MAX_PORT) throw error;
       }
     }
   };
   await Promise.all(brokers.map(run));
+}
+
+export function isPortInUse(error: unknown): boolean {
+  return error instanceof ClusterError && error.details['reason'] === 'EADDRINUSE';
 }

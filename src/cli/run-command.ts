@@ -36,9 +36,9 @@ Examples:
   $ conclave run --env SPRING_KAFKA_BOOTSTRAP_SERVERS -- mvn test
   $ conclave run -- sh -c 'kcat -L -b $KAFKA_BOOTSTRAP_SERVERS'
 
-The command finds the brokers in KAFKA_BOOTSTRAP_SERVERS and the HTTP service in
-CONCLAVE_URL. It has stdin and stdout to itself, and gets the signals. The cluster
-stops when the command has ended.
+The command finds the brokers in KAFKA_BOOTSTRAP_SERVERS, the HTTP service in
+CONCLAVE_URL, and a --schema-registry in SCHEMA_REGISTRY_URL. It has stdin and stdout
+to itself, and gets the signals. The cluster stops when the command has ended.
 
 Exit codes:
   that of the command, or 128 plus the number of the signal that ended it

@@ -38,6 +38,7 @@ export function variablesFor(
   return {
     ...Object.fromEntries(['KAFKA_BOOTSTRAP_SERVERS', ...variables].map((name) => [name, servers])),
     CONCLAVE_URL: url,
+    ...(cluster.schemaRegistryUrl === undefined ? {} : { SCHEMA_REGISTRY_URL: cluster.schemaRegistryUrl }),
     ...(token === null ? {} : { CONCLAVE_TOKEN: token }),
   };
 }

@@ -7,7 +7,7 @@ import { printable } from '../printable.js';
 import type { Colours } from './screen.js';
 import { changedSettingsOf } from '../metadata/kafka-settings.js';
 import { textWidth } from './text-width.js';
-import type { NodeStatus, TopicInfo } from '../index.js';
+import type { Cluster, NodeStatus, TopicInfo } from '../index.js';
 
 export interface RecordCounts {
   brokers: number;
@@ -180,4 +180,11 @@ export function orDash(text: string): string {
 
 export function plural(count: number, noun: string): string {
   return `${count} ${noun}${count === 1 ? '' : 's'}`;
+}
+
+/** The lines that a Kafka client needs in its configuration. */
+export function clientSettings(cluster: Pick<Cluster, 'bootstrapServers' | 'schemaRegistryUrl'>): string {
+  const { bootstrapServers, schemaRegistryUrl } = cluster;
+  const registry = schemaRegistryUrl === undefined ? '' : `schema.registry.url=${schemaRegistryUrl}\n`;
+  return `bootstrap.servers=${bootstrapServers.join()}\n${registry}`;
 }

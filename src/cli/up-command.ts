@@ -57,6 +57,8 @@ export interface ClusterRequest extends UpWork {
   wipe: number[];
   strict: boolean;
   advice: boolean;
+  /** True: at the default address. */
+  schemaRegistry: boolean | ListenAddress;
   /** Null: Kafka clients connect without TLS and passwords. */
   security: SecurityFiles | null;
 }
@@ -93,6 +95,7 @@ Examples:
   $ conclave up                           six brokers on three racks, sample topics
   $ conclave up --brokers 1 --empty       one broker, no topics
   $ conclave up --topic orders:6          one topic with six partitions
+  $ conclave up --schema-registry         with a schema registry at 127.0.0.1:8081
   $ conclave up --config-from-env         in place of a Kafka container, with its KAFKA_* variables
   $ conclave up --topics shop.yaml        your own topics
   $ conclave up --data ./cluster          keep it in a folder; the next start continues
@@ -143,7 +146,9 @@ export function addClusterOptions(command: Command, defaults: ClusterDefaults): 
   const habits = 'habits of clients that harm in production, such as acks=1';
   if (defaults.hasAdvice === true) command.option('--no-advice', `do not report ${habits}`);
   else command.option('--advice', `report ${habits}`);
-  return addSecurityOptions(command);
+  const usual = defaults.hasFreePorts ? 'any free port' : '127.0.0.1:8081';
+  const registry = new Option('--schema-registry [address]', `also run a schema registry (default address: ${usual})`);
+  return addSecurityOptions(command.addOption(registry.argParser(parseListenAddress)));
 }
 
 function addWorkOptions(command: Command, { brokers, hasSample, hasFreePorts }: ClusterDefaults): Command {
@@ -197,18 +202,20 @@ function embeddedRequest(options: ParsedUpOptions): UpRequest {
   const ofBrokers = check ? givenFlag(options, BROKER_FLAGS) : undefined;
   if (ofBrokers !== undefined)
     throw usageError(`--check runs brokers with settings and ports of its own: remove ${ofBrokers}`);
+  if (check && options.schemaRegistry !== undefined)
+    throw usageError('--check does not use --schema-registry: remove one');
   if (check && nodes !== null) checkSurvivors(nodes);
   return { command: 'up', ...clusterRequest(options), output, check };
 }
 
 /** Throws a usage `CommandError`. */
 export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
-  const { nodes = null, data = null, durability = 'fsync', wipe } = options;
+  const { nodes = null, data = null, durability = 'fsync', wipe, schemaRegistry = false } = options;
   const work = workOf(options);
   if (data === null && options.durability !== undefined) throw usageError('--durability requires --data');
   if (data === null && wipe.length > 0) throw usageError('--wipe requires --data');
   const [strict, advice, security] = [options.strict === true, options.advice === true, securityFiles(options)];
-  return { ...work, nodes, data, durability, wipe, strict, advice, security };
+  return { ...work, nodes, data, durability, wipe, strict, advice, schemaRegistry, security };
 }
 
 function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
@@ -222,6 +229,8 @@ function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
   if (securityFiles(options) !== null) {
     throw usageError('--tls-cert, --tls-key and --sasl-users are for brokers, and none runs with --engine etcd');
   }
+  if (options.schemaRegistry !== undefined)
+    throw usageError('--schema-registry needs brokers, and none runs with --engine etcd');
   const check = (['strict', 'advice'] as const).find((flag) => options[flag] === true);
   const ofBrokers = check === undefined ? givenFlag(options, BROKER_FLAGS) : `--${check}`;
   if (ofBrokers !== undefined) throw usageError(`${ofBrokers} is for brokers, and none runs with --engine etcd`);
@@ -258,6 +267,7 @@ interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
 export interface ParsedClusterOptions
   extends Pick<ClusterRequest, 'brokerOffset' | 'wipe'>, ParsedSecurityOptions, BrokerConfigOptions {
   strict?: boolean;
+  schemaRegistry?: true | ListenAddress;
   advice?: boolean;
   nodes?: number;
   brokers?: number;

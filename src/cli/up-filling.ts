@@ -96,7 +96,7 @@ function wantedTopic(
 
 /** True if there are only topics of the sample, since an earlier run may have been interrupted while creating them. */
 export function hasOnlySample({ topics }: ClusterMetadata, sample: Filling): boolean {
-  return Object.keys(topics).every((topic) => sample.topics.some(({ name }) => name === topic));
+  return Object.keys(topics).every((topic) => topic === '_schemas' || sample.topics.some(({ name }) => name === topic));
 }
 
 /** True if there are only brokers that `up` registers. */

@@ -26,10 +26,11 @@ import { checkMessages, type MessageReport } from './message-check.js';
 import type { OutputFormat } from './options.js';
 import { createProgress, type Progress } from './progress.js';
 import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
-import { brokersToRun, runBrokers, type Ports } from './run-brokers.js';
+import { brokersToRun, isPortInUse, runBrokers, type Ports } from './run-brokers.js';
 import { coloursFor, withPlainText, type Screen } from './screen.js';
 import { checkAddress, serve } from './serving.js';
 import {
+  clientSettings,
   countsText,
   formatDuration,
   nodeTable,
@@ -52,6 +53,7 @@ import { fillingOf, hasOnlySample, type UpFilling } from './up-filling.js';
 import { packageVersion } from './version.js';
 
 const DEFAULT_NODES = 3;
+const REGISTRY_PORT = 8081;
 /** The settings of brokers that give the defaults for columns of the table of topics. */
 const TOPIC_DEFAULT = /^(min\.insync\.replicas|log\.retention\.(ms|minutes|hours|bytes))$/;
 const LISTENER_COLUMNS: readonly Column<BrokerListener & { broker: number }>[] = [
@@ -302,7 +304,26 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
     partitions: recovered.partitions + created,
   };
   progress.end(`${countsText(expected)} in ${createMs} ms`);
+  await runRegistry(run, cluster);
   return { cluster, store, startMs, createMs, recovered: options.data === null ? null : recovered, expected };
+}
+
+/** If its default port is taken, it uses a free one. */
+async function runRegistry(
+  { options: { schemaRegistry }, defaults, progress, terminal }: Run,
+  cluster: Cluster,
+): Promise<void> {
+  if (schemaRegistry === false) return;
+  progress.begin('Starting the schema registry');
+  const usual = { port: defaults.hasFreePorts ? 0 : REGISTRY_PORT };
+  const url = await cluster
+    .startSchemaRegistry(schemaRegistry === true ? usual : schemaRegistry)
+    .catch((error: unknown) => {
+      if (schemaRegistry !== true || !isPortInUse(error)) throw error;
+      remark(terminal.stderr, `port ${REGISTRY_PORT} is in use, so the schema registry takes a free one`);
+      return cluster.startSchemaRegistry();
+    });
+  progress.end(`Schema registry at ${url}`);
 }
 
 /** `url`: the address of the service. Null: there is none. */
@@ -313,7 +334,7 @@ async function printState(
   output: OutputFormat,
 ): Promise<void> {
   const { stdout, stderr, environment } = run.terminal;
-  const { bootstrapServers } = cluster;
+  const { bootstrapServers, schemaRegistryUrl } = cluster;
   run.progress.begin('Reading the state');
   const status = await settledStatus(cluster, run.wait);
   const topics = await store.listTopics(run.wait);
@@ -323,13 +344,13 @@ async function printState(
   const listeners = ids.flatMap((broker) => cluster.broker(broker).listeners.map((each) => ({ broker, ...each })));
   if (output === 'json') {
     stdout.write(
-      `${printableJson({ bootstrapServers, ...(ids.length > 0 && { listeners }), url, status, brokers, topics })}\n`,
+      `${printableJson({ bootstrapServers, schemaRegistryUrl, ...(ids.length > 0 && { listeners }), url, status, brokers, topics })}\n`,
     );
     return;
   }
   if (stderr.isTTY) stderr.write('\n');
   const colours = coloursFor(stdout, environment);
-  if (bootstrapServers.length > 0) stdout.write(`bootstrap.servers=${bootstrapServers.join()}\n\n`);
+  if (bootstrapServers.length > 0) stdout.write(`${clientSettings(cluster)}\n`);
   if (listeners.length > 0)
     stdout.write(`${listing(LISTENER_COLUMNS, listeners, { colours, wide: false, headers: true })}\n\n`);
   stdout.write(`${nodeTable(status.nodes, colours)}\n\n${topicTable(topics, colours)}\n`);

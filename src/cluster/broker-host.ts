@@ -57,6 +57,8 @@ export interface BrokerHostOptions {
   readonly callTimeoutMs: number;
   /** The brokers to which a new life must be connected. */
   readonly others: () => Iterable<BrokerHost>;
+  /** Returns the broker's end of a new channel to the schema registry. Undefined: there is no registry. */
+  readonly connectRegistry: (id: number) => MessagePort | undefined;
   readonly faultsTo: (id: number) => BrokerLinkFaults;
   readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'hear' | 'loseBroker'>;
   readonly found: (found: Finding | Sighting | GivenReason) => void;
@@ -210,6 +212,13 @@ export class BrokerHost {
     // It first reads its messages, which can take minutes after a crash. The start has a deadline of its own.
     await actor.call('register', [brokerEpoch], MAX_DELAY_MS).catch(ended);
     this.#hasJoined = this.#isReady;
+    this.attachRegistry();
+  }
+
+  /** A paused broker takes the port when it resumes. */
+  attachRegistry(): void {
+    const port = this.#hasJoined ? this.#options.connectRegistry(this.id) : undefined;
+    if (port !== undefined) this.#actor?.call('attachRegistry', [port], MAX_DELAY_MS).catch(() => port.close());
   }
 
   /** Deletes the messages, so that the next life begins without any. */

@@ -98,6 +98,7 @@ export interface ResolvedBrokerOptions {
   readonly sessionTimeoutMs: number | undefined;
   /** Passes the warnings on. */
   readonly warn: () => void;
+  readonly onWarning: (message: string) => void;
 }
 
 export const MAX_RUNNING_BROKERS = 9;
@@ -149,6 +150,7 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
     settings: { ...settings, givenTexts, initialIds: initial.map(({ id }) => id) },
     dataDir: folder,
     sessionTimeoutMs,
+    onWarning: onWarning as (message: string) => void,
     warn() {
       for (const warning of warnings) (onWarning as (message: string) => void)(warning);
     },

@@ -21,6 +21,7 @@ import { LinkTable } from './link-table.js';
 import { MembershipView, NO_MEMBERS } from './membership-view.js';
 import { NodeHost, type NodeLife } from './node-host.js';
 import type { ResolvedOptions } from './options.js';
+import { RegistryHost } from './registry-host.js';
 import type { ClusterStatus } from './status.js';
 import { keepDismissing, keepEnlisting } from './membership.js';
 import { RunningBrokers } from './running-brokers.js';
@@ -45,6 +46,7 @@ export class ClusterHost {
   readonly #health = new HealthMonitor(this.events, () => this.status());
   readonly sources: StatusSources;
   readonly brokers: RunningBrokers;
+  readonly registry: RegistryHost;
   #lastNodeId = 0;
   /** Ids of nodes that are being removed. */
   readonly leaving = new Set<number>();
@@ -69,6 +71,7 @@ export class ClusterHost {
     });
     this.router = new Router({ proposalTimeoutMs: options.proposalTimeoutMs, random: createRandom(options.seed) });
     const metadata = options.stateMachine === null ? new MetadataCalls(this.router, null) : null;
+    this.registry = new RegistryHost(this.system, options, () => this.brokers.attachRegistry());
     this.brokers = new RunningBrokers({
       system: this.system,
       nodes: this.nodes,
@@ -76,10 +79,12 @@ export class ClusterHost {
       options,
       store: createMetadataStore(this.router),
       lock: storage.lock,
+      connectRegistry: (id) => this.registry.connect(id),
       found: (finding) => this.events.emit('finding', { ...finding }),
     });
     this.events.onEvent = eventLog(logger, () => this.router.leader()?.term);
-    this.sources = { router: this.router, nodes: this.nodes, links: this.links, brokers: this.brokers, metadata };
+    const { router, nodes, links, brokers, registry } = this;
+    this.sources = { router, nodes, links, brokers, registry, metadata };
     this.router.news.on('leadership', () => {
       this.#announceLeader();
       this.#learnConfiguration();

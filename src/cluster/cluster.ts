@@ -13,6 +13,7 @@ import type { ClusterEvent } from './events.js';
 import type { LinkFaults } from './link-faults.js';
 import type { BrokerMetrics, ClusterMetrics } from './metrics.js';
 import type { Rebalance } from './rebalances.js';
+import type { SchemaRegistryOptions } from './registry-options.js';
 import type {
   GroupWait,
   MessageOptions,
@@ -55,6 +56,10 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * certificate of your own.
    */
   readonly caCertificate: string | undefined;
+  /** The address of the schema registry, such as `http://127.0.0.1:8081`. Undefined without one. */
+  readonly schemaRegistryUrl: string | undefined;
+  /** For a cluster that was started without the option `schemaRegistry`. Resolves with `schemaRegistryUrl`. */
+  startSchemaRegistry(options?: SchemaRegistryOptions): Promise<string>;
   /** Throws `BrokerNotFound` if no broker with this id runs here. */
   broker(id: number): BrokerHandle;
   /** The link through which one broker follows the other. Throws `BrokerNotFound`. */
@@ -237,10 +242,15 @@ export interface TopicHelpers {
     messages: string | Uint8Array | NewMessage | readonly (string | Uint8Array | NewMessage)[],
     options?: SendOptions,
   ): Promise<{ partition: number; offset: number }[]>;
+  /** With `keySubject`, a key is whatever its schema takes. */
+  send(
+    messages: NewMessage<unknown> | readonly NewMessage<unknown>[],
+    options: SendOptions & { keySubject: string },
+  ): Promise<{ partition: number; offset: number }[]>;
   /** The messages that consumers can read, sorted by partition and offset, with their values as bytes. */
   messages(options: MessageOptions & { as: 'bytes' }): Promise<TopicMessage<Uint8Array | null>[]>;
-  /** The same with parsed values, whose type you can name. */
-  messages<Value = unknown>(options: MessageOptions & { as: 'json' }): Promise<TopicMessage<Value>[]>;
+  /** The same with parsed or decoded values, whose type you can name. */
+  messages<Value = unknown>(options: MessageOptions & { as: 'json' | 'schema' }): Promise<TopicMessage<Value>[]>;
   /** The same with texts as values. Without options these are all messages. */
   messages<Value = string | null>(options?: MessageOptions): Promise<TopicMessage<Value>[]>;
   /** Where the messages of each partition begin and end. */

@@ -8,6 +8,7 @@ import { refuseUnknown } from '../known-names.js';
 import { readFlag, readOptions, type Wait } from '../store/options.js';
 import { callerDeadline } from '../store/waiting.js';
 import type { KafkaHelpers } from './cluster.js';
+import { readRegistryUrl } from './other-registry.js';
 import { createTopic } from './topic-handle.js';
 
 export interface KafkaOptions extends Wait {
@@ -16,6 +17,8 @@ export interface KafkaOptions extends Wait {
   /** `true`: trusts the authorities that Node trusts. Default: false. */
   tls?: boolean | KafkaTlsOptions;
   sasl?: KafkaSaslOptions;
+  /** For messages with schemas. It may contain a user and a password. */
+  schemaRegistryUrl?: string | undefined;
   /** The time to connect, and the default of all later calls. Default: 30 s. */
   timeoutMs?: number;
 }
@@ -47,7 +50,7 @@ export interface ConnectedKafka extends KafkaHelpers, AsyncDisposable {
 }
 
 const TIMEOUT_MS = 30_000;
-const OPTIONS = ['bootstrapServers', 'tls', 'sasl'];
+const OPTIONS = ['bootstrapServers', 'tls', 'sasl', 'schemaRegistryUrl'];
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 /**
@@ -58,10 +61,11 @@ export async function connectKafka(options: KafkaOptions): Promise<ConnectedKafk
   const given = readOptions(options, OPTIONS);
   const servers = readServers(given['bootstrapServers']);
   const security = { tls: readTls(given['tls']), credentials: readSasl(given['sasl']) };
+  const registryUrl = readRegistryUrl(given['schemaRegistryUrl']);
   const deadline = callerDeadline(options, TIMEOUT_MS, `answer from ${servers.join(',')}`, OPTIONS);
   const timeoutMs = options.timeoutMs ?? TIMEOUT_MS;
   const [{ reachOtherCluster }, waits] = await Promise.all([import('./other-cluster.js'), import('./group-waits.js')]);
-  const cluster = await reachOtherCluster({ servers, ...security }, timeoutMs, deadline);
+  const cluster = await reachOtherCluster({ servers, ...security, registryUrl }, timeoutMs, deadline);
   const close = (): Promise<void> => {
     cluster.close();
     return Promise.resolve();

@@ -20,13 +20,14 @@ export interface StatusSources {
   readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly links: LinkTable;
   readonly brokers: RunningBrokers;
+  readonly registry: { readonly problems: readonly string[] };
   /** Null: the state machine is the user's own. */
   readonly metadata: MetadataCalls | null;
 }
 
 export async function gatherStatus(sources: StatusSources): Promise<ClusterStatus> {
   const { router, nodes: hosts, links } = sources;
-  const [nodes, linkStatuses, metadata, brokers, brokerProblems] = await Promise.all([
+  const [nodes, linkStatuses, metadata, brokers, ofBrokers] = await Promise.all([
     Promise.all([...hosts.values()].map((node) => node.status(STATUS_TIMEOUT_MS))),
     Promise.all(links.all().map((link) => link.status())),
     metadataHealth(sources),
@@ -34,6 +35,7 @@ export async function gatherStatus(sources: StatusSources): Promise<ClusterStatu
     // Callers that leave out the metadata only need to know whether the nodes are healthy.
     sources.metadata === null ? [] : sources.brokers.problems(),
   ]);
+  const brokerProblems = [...ofBrokers, ...sources.registry.problems];
   const failures = new Map([...hosts.values()].map((node) => [node.id, node.crash ?? `it was ${node.stopReason}`]));
   const status = judge({ leader: router.leader(), nodes, links: linkStatuses, failures, metadata });
   return {

@@ -4,6 +4,7 @@
  */
 import { ClusterError, invalid } from '../errors.js';
 import { KafkaClient, KafkaError, MissingTopic, type Place, type Transport } from '../kafka/client/client.js';
+import type { AskRegistry } from '../registry/codec.js';
 import { checkDeadline, endsBy, type Deadline } from '../store/waiting.js';
 
 export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
@@ -11,6 +12,8 @@ export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
   readonly timeoutMs: number;
   /** Waits before the next attempt. Rejects if no attempt can succeed any more. */
   rest(deadline: Deadline): Promise<void>;
+  /** Throws if there is no schema registry. */
+  reachRegistry(deadline: Deadline): AskRegistry;
   /** Null: there is no such group. */
   describeGroup(client: KafkaClient, groupId: string): Promise<GroupFacts | null>;
   readOffsets(client: KafkaClient, groupId: string): Promise<readonly (Place & { readonly offset: number })[]>;

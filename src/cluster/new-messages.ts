@@ -14,14 +14,23 @@ type Raw = Pick<TopicMessage, 'rawKey' | 'rawValue' | 'rawHeaders'>;
 
 const MESSAGE: readonly (keyof NewMessage)[] = ['key', 'value', 'headers', 'partition', 'timestamp'];
 /** A message that was read has more, and may be sent again. */
-const MEMBERS = [...MESSAGE, 'offset', 'rawKey', 'rawValue', 'rawHeaders'];
+const DECODED = ['schema', 'undecodable', 'decodedKey', 'keySchema', 'undecodableKey'];
+const MEMBERS = [...MESSAGE, 'offset', 'rawKey', 'rawValue', 'rawHeaders', ...DECODED];
+
+/** The parts that get a schema. */
+export type Encoded = Readonly<Record<'key' | 'value', object | null>>;
+
+export interface PlainMessage extends SentMessage {
+  /** Copies of the parts that are still to be encoded. */
+  readonly plain?: Readonly<Record<'key' | 'value', unknown>>;
+}
 
 /** `given`: one message, or a list. */
-export function readMessages(given: unknown): SentMessage[] {
-  if (!Array.isArray(given)) return [readMessage(given)];
+export function readMessages(given: unknown, encoded: Encoded): PlainMessage[] {
+  if (!Array.isArray(given)) return [readMessage(given, encoded)];
   return Array.from(given, (message: unknown, at) => {
     try {
-      return readMessage(message);
+      return readMessage(message, encoded);
     } catch (error) {
       if (!(error instanceof ClusterError) || given.length === 1) throw error;
       throw invalid(`message ${at + 1} of ${given.length}: ${error.message}`);
@@ -29,13 +38,35 @@ export function readMessages(given: unknown): SentMessage[] {
   });
 }
 
-export function readMessage(given: unknown): SentMessage {
-  if (isField(given)) return { key: null, value: bytesOf(given, 'the value'), partition: undefined };
+export function readMessage(given: unknown, encoded: Encoded): PlainMessage {
+  if (isField(given)) return readPlainMessage({ value: given }, encoded);
   if (!isRecord(given)) throw invalid('a message must be a text, bytes, or an object with a value');
   const unknown = Object.entries(given).find(([name, member]) => member !== undefined && !MEMBERS.includes(name));
-  if (unknown === undefined) return readNewMessage(given as NewMessage);
+  if (unknown === undefined) return readPlainMessage(given as NewMessage, encoded);
   const advice = 'value' in given ? '' : '; to send an object as JSON, write { value: … }';
   throw invalid(`${unknownName(unknown[0], MESSAGE, 'member of a message')}${advice}`);
+}
+
+function readPlainMessage(
+  given: NewMessage & Pick<TopicMessage, 'schema' | 'decodedKey'>,
+  encoded: Encoded,
+): PlainMessage {
+  if (encoded.value === null && given.schema !== undefined) {
+    throw invalid("the value was decoded: give the option subject, or read the message with as: 'bytes'");
+  }
+  if (encoded.key === null && encoded.value === null) return readNewMessage(given);
+  if (given.value === undefined) throw invalid('a message must have a value, which may be null');
+  const rest = { ...given, ...(encoded.key && { key: null }), ...(encoded.value && { value: null }) };
+  const plain = { key: encoded.key && (given.decodedKey ?? given.key), value: encoded.value && given.value };
+  return { ...readNewMessage(rest), plain: copyOf(plain) };
+}
+
+function copyOf<Value>(value: Value): Value {
+  try {
+    return structuredClone(value);
+  } catch (error) {
+    throw invalid(`only plain data can be encoded: ${(error as Error).message}`);
+  }
 }
 
 function readNewMessage(given: NewMessage & Raw): SentMessage {

@@ -6,6 +6,7 @@ import { refuseUnknown } from '../known-names.js';
 import type { HostLogger, LogLevel, LogSink } from '../runtime/logger.js';
 import { integer, loggerOption, MAX_DELAY_MS, MAX_ENTRIES, signalOption, startLimit } from '../store/start-options.js';
 import { brokerOptions, type BrokerOptions, type ResolvedBrokerOptions } from './broker-options.js';
+import { registryOptions, type SchemaRegistryOptions } from './registry-options.js';
 
 export interface ClusterOptions {
   /** The number of voters, 1 to 9. Default: 3, or as stored in an existing `dataDir`. */
@@ -32,6 +33,8 @@ export interface ClusterOptions {
   brokerSessionTimeoutMs?: number;
   /** Brokers for Kafka clients, each in its own thread: their number, or an object with more options. Default: none. */
   brokers?: number | BrokerOptions;
+  /** A schema registry with Confluent's REST API, in a thread of its own. It needs `brokers`. Default: false. */
+  schemaRegistry?: boolean | SchemaRegistryOptions;
   /** Takes a snapshot after this many applied entries. Default: 10_000. */
   snapshotEntries?: number;
   /** Entries kept before a snapshot's index for slow followers. Default: 5_000. */
@@ -70,6 +73,8 @@ export interface ResolvedOptions {
   readonly trailingEntries: number;
   readonly stateMachine: string | null;
   readonly brokers: ResolvedBrokerOptions;
+  /** Null: none. */
+  readonly schemaRegistry: Required<SchemaRegistryOptions> | null;
   readonly seed: number;
   readonly logger: HostLogger | LogLevel | LogSink;
   readonly signal: AbortSignal | null;
@@ -92,6 +97,7 @@ const NAMES = Object.keys({
   proposalTimeoutMs: true,
   brokerSessionTimeoutMs: true,
   brokers: true,
+  schemaRegistry: true,
   snapshotEntries: true,
   trailingEntries: true,
   stateMachine: true,
@@ -116,6 +122,7 @@ export function resolveOptions(given: unknown): ResolvedOptions {
     );
   }
   const brokers = brokerOptions(options.brokers, options.dataDir);
+  const { schemaRegistry = false } = options;
   return {
     nodes: options.nodes === undefined ? null : integer(options.nodes, 'nodes', DEFAULT_NODES, [1, MAX_NODES]),
     files: fileOptions(options.dataDir === undefined ? brokers.dataDir : options.dataDir, options.durability),
@@ -133,6 +140,7 @@ export function resolveOptions(given: unknown): ResolvedOptions {
     trailingEntries: integer(options.trailingEntries, 'trailingEntries', 5_000, [0, MAX_ENTRIES]),
     stateMachine: moduleUrl(options.stateMachine),
     brokers,
+    schemaRegistry: schemaRegistry === false ? null : registryOptions(schemaRegistry, brokers.initial.length),
     seed: integer(options.seed, 'seed', Math.floor(Math.random() * MAX_SEED), [0, MAX_SEED]),
     logger: loggerOption(options.logger),
     signal: signalOption(options.signal) ?? null,

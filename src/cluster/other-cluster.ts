@@ -10,12 +10,13 @@ import { partitionId } from '../metadata/model.js';
 import { performance, setTimeout } from '../real-time.js';
 import { endsBy, remainingMs, type Deadline } from '../store/waiting.js';
 import type { GroupFacts, PositionWatch, ReachedCluster } from './helper-client.js';
+import { askOtherRegistry } from './other-registry.js';
 
 const BETWEEN_ATTEMPTS_MS = 50;
 /** The time that a consumer gets between its assignment and the lookup of its offsets, which no broker reports. */
 const POSITION_MS = 2_000;
 
-type Terms = Omit<NetworkTerms, 'signal'>;
+type Terms = Omit<NetworkTerms, 'signal'> & { readonly registryUrl: URL | null };
 
 export async function reachOtherCluster(
   terms: Terms,
@@ -30,6 +31,7 @@ export async function reachOtherCluster(
   return {
     timeoutMs,
     exchange: (broker, request) => network.exchange(broker, request),
+    reachRegistry: (until) => askOtherRegistry(terms.registryUrl, until),
     learn: (brokers) => network.learn(brokers),
     async rest(until) {
       if (network.isClosed) throw new ClusterError('Stopped', 'the connection to Kafka is closed');

@@ -11,6 +11,7 @@ export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi): Reac
   return {
     timeoutMs: options.proposalTimeoutMs,
     exchange: (broker, request) => brokers.exchange(broker, request),
+    reachRegistry: () => host.registry.reach(),
     async rest(deadline) {
       if (host.stopped) throw new ClusterError('Stopped', 'the cluster is stopped');
       if (brokers.ids.length === 0) {

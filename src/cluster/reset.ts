@@ -21,6 +21,7 @@ export async function resetCluster(cluster: Cluster, host: ClusterHost): Promise
         if (refusal?.code === 'CorruptLog') await cluster.node(id).restart({ wipe: true });
       }
       await host.brokers.reset();
+      await host.registry.reset();
       await cluster.waitForHealthy();
       return;
     } catch (error) {

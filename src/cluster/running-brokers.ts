@@ -14,7 +14,7 @@ import { readFlag, readOptions, type Wait } from '../store/options.js';
 import { integer, textOption } from '../store/start-options.js';
 import { callerDeadline, endsBy } from '../store/waiting.js';
 import { Advisor } from './advisor.js';
-import { BrokerHost } from './broker-host.js';
+import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
 import { BrokerLinks } from './broker-links.js';
 import { MAX_RUNNING_BROKERS } from './broker-options.js';
 import type { BrokerPlan } from './broker-plans.js';
@@ -31,7 +31,7 @@ const MAX_BYTES_IN_MEMORY = 1024 ** 3;
 /** The longest delay that a silent broker can cause. */
 const ANSWER_TIMEOUT_MS = 1_000;
 
-export interface RunningBrokersTerms {
+export interface RunningBrokersTerms extends Pick<BrokerHostOptions, 'connectRegistry'> {
   readonly system: ActorSystem;
   readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly clusterId: string;
@@ -89,6 +89,11 @@ export class RunningBrokers {
   /** A new life of this node has started. */
   attachNode(node: NodeHost): void {
     for (const host of this.#hosts.values()) host.attachNode(node);
+  }
+
+  /** A schema registry has started. */
+  attachRegistry(): void {
+    for (const host of this.#hosts.values()) host.attachRegistry();
   }
 
   /** Lines for the status, sorted by broker. */
@@ -301,6 +306,7 @@ export class RunningBrokers {
         else if (found.kind === 'reason') this.#reasons.add(found);
         else this.advisor.see(found);
       },
+      connectRegistry: this.#terms.connectRegistry,
       faultsTo: (other) => this.#links.faultsBetween(id, other),
       config: {
         listeners,

@@ -35,6 +35,7 @@ import type { ClusterMetrics } from './metrics.js';
 import { MAX_NODES } from './options.js';
 import { reachOwnCluster } from './own-cluster.js';
 import type { Rebalance } from './rebalances.js';
+import { registryOptions, type SchemaRegistryOptions } from './registry-options.js';
 import { resetCluster } from './reset.js';
 import type { ClusterStatus } from './status.js';
 import { createTopic, withTrace } from './topic-handle.js';
@@ -88,6 +89,15 @@ export class RunningCluster implements Cluster {
 
   get caCertificate(): string | undefined {
     return this.#host.brokers.caCertificate;
+  }
+
+  get schemaRegistryUrl(): string | undefined {
+    return this.#host.registry.url;
+  }
+
+  async startSchemaRegistry(options: SchemaRegistryOptions = {}): Promise<string> {
+    this.#checkRuns();
+    return this.#host.registry.spawn(registryOptions(options, this.brokerIds.length))();
   }
 
   broker(id: number): BrokerHandle {

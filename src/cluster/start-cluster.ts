@@ -46,6 +46,9 @@ async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> 
   const isNew = host.open();
   const listening = host.brokers.start();
   listening.catch(() => undefined); // awaited below, if the start gets that far
+  const { schemaRegistry } = host.options;
+  // Its thread loads the libraries of the formats meanwhile.
+  const openRegistry = schemaRegistry === null ? null : host.registry.spawn(schemaRegistry);
   const candidates = isNew ? [...host.nodes.values()] : await bestNodes(host, deadline);
   deadline.advance('majority of nodes that are connected');
   await campaignOnce(host, candidates, deadline);
@@ -61,6 +64,8 @@ async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> 
   await listening;
   deadline.advance('brokers that have read their messages');
   await host.brokers.register();
+  deadline.advance('schema registry that has read its topic');
+  await openRegistry?.();
 }
 
 /**

@@ -1,15 +1,25 @@
 /** Writes and reads the messages of a topic. Loaded by the first call, so that a start does not wait for it. */
 import { must } from '../assert.js';
 import { ClusterError } from '../errors.js';
+import { decodedJson } from '../exact-json.js';
 import type { KafkaClient } from '../kafka/client/client.js';
 import { collectMessages, type Selection } from '../kafka/client/collecting.js';
-import type { ReadMessage } from '../kafka/client/reading.js';
 import { findEnd, findStart } from '../kafka/client/reading.js';
 import { choosePartitions, sendMessages, type Sending, type SentMessage } from '../kafka/client/sending.js';
+import type { Encoding } from '../registry/codec.js';
 import type { Deadline } from '../store/waiting.js';
 import { withClient, type ReachedCluster } from './helper-client.js';
+import type { PlainMessage } from './new-messages.js';
 import type { RunningBrokers } from './running-brokers.js';
-import type { PartitionOffsets, TracedMessage } from './topic-messages.js';
+import type { SchemaMessages } from './schema-messages.js';
+import {
+  shownMessage,
+  textOf,
+  type PartitionOffsets,
+  type readSelection,
+  type TopicMessage,
+  type TracedMessage,
+} from './topic-messages.js';
 
 export interface TopicCall {
   readonly cluster: ReachedCluster;
@@ -17,21 +27,27 @@ export interface TopicCall {
   readonly deadline: Deadline;
 }
 
-export function send(
-  { cluster, topic, deadline }: TopicCall,
-  sending: Sending,
-): Promise<{ partition: number; offset: number }[]> {
+export interface PlainSending extends Sending {
+  readonly messages: readonly PlainMessage[];
+  readonly encodings: Readonly<Record<'key' | 'value', Encoding | null>>;
+}
+
+export async function send(call: TopicCall, plain: PlainSending): Promise<{ partition: number; offset: number }[]> {
+  const { cluster, topic, deadline } = call;
+  const sending = await encode(call, plain);
   return withClient(cluster, deadline, 'OutcomeUnknown', async (client) =>
     sendMessages(client, topic, await place(client, topic, sending)),
   );
 }
 
 /** Writes one message, and tells how it reached its replicas. */
-export function trace(
-  { cluster, topic, deadline }: TopicCall,
-  sending: Sending,
+export async function trace(
+  call: TopicCall,
+  plain: PlainSending,
   brokers: Pick<RunningBrokers, 'recordCopies' | 'describeCopies'>,
 ): Promise<TracedMessage> {
+  const { cluster, topic, deadline } = call;
+  const sending = await encode(call, plain);
   return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
     const placed = await place(client, topic, sending);
     const { partition } = must(placed[0], 'a message');
@@ -39,6 +55,15 @@ export function trace(
     const { offset } = must((await sendMessages(client, topic, placed))[0], 'a place');
     return { partition, offset, copies: await brokers.describeCopies({ topic, partition }, offset) };
   });
+}
+
+async function encode(call: TopicCall, { messages, partitioner, encodings }: PlainSending): Promise<Sending> {
+  if (encodings.key === null && encodings.value === null) return { messages, partitioner };
+  return { messages: await (await loadSchemas(call)).encodeAll(messages, encodings), partitioner };
+}
+
+async function loadSchemas({ cluster, deadline }: TopicCall): Promise<SchemaMessages> {
+  return new (await import('./schema-messages.js')).SchemaMessages(cluster, deadline);
 }
 
 async function place(
@@ -51,10 +76,29 @@ async function place(
   return choosePartitions(topic, count, sending);
 }
 
-export async function read({ cluster, topic, deadline }: TopicCall, selection: Selection): Promise<ReadMessage[]> {
-  const found = await withClient(cluster, deadline, 'Timeout', (client) => collectMessages(client, topic, selection));
+export async function read(
+  call: TopicCall,
+  { selection, as, contains }: ReturnType<typeof readSelection>,
+): Promise<TopicMessage<unknown>[]> {
+  const { cluster, topic, deadline } = call;
+  const schemas = as === 'schema' ? await loadSchemas(call) : null;
+  const wanted = contains === '' ? selection : { ...selection, isWanted: containing(contains.toLowerCase(), schemas) };
+  const found = await withClient(cluster, deadline, 'Timeout', (client) => collectMessages(client, topic, wanted));
   if (found === null) throw topicNotFound(topic);
-  return found;
+  if (as === 'schema') return must(schemas, 'schemas').decodeAll(found);
+  return found.map((message) => shownMessage(message, as));
+}
+
+function containing(text: string, schemas: SchemaMessages | null): NonNullable<Selection['isWanted']> {
+  const has = (field: string | Uint8Array | null): boolean =>
+    field !== null && (typeof field === 'string' ? field : textOf(field)).toLowerCase().includes(text);
+  return async (message) => {
+    if (has(message.key) || has(message.value) || message.headers.flat().some(has)) return true;
+    const { schema, value, keySchema, decodedKey } = (await schemas?.decode(message)) ?? {};
+    return (
+      (schema !== undefined && has(decodedJson(value))) || (keySchema !== undefined && has(decodedJson(decodedKey)))
+    );
+  };
 }
 
 export function offsets({ cluster, topic, deadline }: TopicCall): Promise<PartitionOffsets[]> {

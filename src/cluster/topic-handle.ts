@@ -3,17 +3,23 @@
  * since the caller may change them afterwards.
  */
 import { invalid } from '../errors.js';
-import type { Sending, SentMessage } from '../kafka/client/sending.js';
 import { readOptions, type Wait } from '../store/options.js';
+import { integer, textOption } from '../store/start-options.js';
 import { callerDeadline } from '../store/waiting.js';
 import type { TopicHelpers, TopicHandle } from './cluster.js';
 import type { ReachedCluster } from './helper-client.js';
-import { readMessage, readMessages } from './new-messages.js';
+import { readMessage, readMessages, type Encoded, type PlainMessage } from './new-messages.js';
 import type { RunningBrokers } from './running-brokers.js';
-import type { TopicCall } from './topic-calls.js';
-import { readSelection, SELECTION, shownMessage, type MessageOptions, type TopicMessage } from './topic-messages.js';
+import type { PlainSending, TopicCall } from './topic-calls.js';
+import {
+  readSelection,
+  SELECTION,
+  type MessageOptions,
+  type SendOptions,
+  type TopicMessage,
+} from './topic-messages.js';
 
-const SENDING = ['partitioner'];
+const SENDING: readonly (keyof SendOptions)[] = ['partitioner', 'subject', 'version', 'messageType', 'keySubject'];
 
 /** `more`: what the caller has passed after the name. */
 export function createTopic(cluster: ReachedCluster, name: string, more: readonly unknown[]): TopicHelpers {
@@ -24,17 +30,17 @@ export function createTopic(cluster: ReachedCluster, name: string, more: readonl
   };
   return {
     name,
-    async send(messages, options) {
+    async send(messages: unknown, options?: SendOptions) {
       const terms = call(options, 'acknowledgement', SENDING);
-      const sending = readSending(readMessages(messages), options);
+      const sending = readSending((encodings) => readMessages(messages, encodings), options);
       return sending.messages.length === 0 ? [] : (await import('./topic-calls.js')).send(terms, sending);
     },
     async messages<Value>(options?: MessageOptions): Promise<TopicMessage<Value>[]> {
-      const { selection, as } = readSelection(options);
-      const wanted = selection.atLeast === 0 ? 'answer about' : `${selection.atLeast} messages in`;
+      const reading = readSelection(options);
+      const { atLeast } = reading.selection;
+      const wanted = atLeast === 0 ? 'answer about' : `${atLeast} messages in`;
       const terms = call(options, `${wanted} topic ${name}`, SELECTION);
-      const found = await (await import('./topic-calls.js')).read(terms, selection);
-      return found.map((message) => shownMessage<Value>(message, as));
+      return (await (await import('./topic-calls.js')).read(terms, reading)) as TopicMessage<Value>[];
     },
     async offsets(options) {
       const terms = call(options, `answer about topic ${name}`);
@@ -49,7 +55,7 @@ export function withTrace(topic: TopicHelpers, cluster: ReachedCluster, brokers:
     ...topic,
     async trace(message, options) {
       const deadline = callerDeadline(options, cluster.timeoutMs, 'acknowledgement', SENDING);
-      const sending = readSending([readMessage(message)], options);
+      const sending = readSending((encodings) => [readMessage(message, encodings)], options);
       return (await import('./topic-calls.js')).trace({ cluster, topic: topic.name, deadline }, sending, brokers);
     },
     async empty(options) {
@@ -59,8 +65,25 @@ export function withTrace(topic: TopicHelpers, cluster: ReachedCluster, brokers:
   };
 }
 
-function readSending(messages: readonly SentMessage[], options: unknown): Sending {
-  const { partitioner = 'java' } = readOptions(options, SENDING);
-  if (partitioner === 'java' || partitioner === 'librdkafka') return { messages, partitioner };
+function readSending(read: (encodings: Encoded) => PlainMessage[], options: unknown): PlainSending {
+  const given = readOptions(options, SENDING);
+  const { partitioner = 'java' } = given;
+  const encodings = readEncodings(given);
+  const messages = read(encodings);
+  if (partitioner === 'java' || partitioner === 'librdkafka') return { messages, partitioner, encodings };
   throw invalid("partitioner must be 'java' (murmur2, as in kafkajs too) or 'librdkafka' (CRC-32)");
+}
+
+function readEncodings(given: Readonly<Record<string, unknown>>): PlainSending['encodings'] {
+  const [subject, keySubject, messageType] = ['subject', 'keySubject', 'messageType'].map((name) =>
+    textOption(given[name], name),
+  );
+  if (subject === undefined && (given['version'] ?? messageType) !== undefined) {
+    throw invalid('version and messageType need the option subject');
+  }
+  const version = given['version'] === undefined ? 'latest' : integer(given['version'], 'version', 1, [1, 2 ** 31 - 1]);
+  return {
+    key: keySubject === undefined ? null : { subject: keySubject, version: 'latest', messageType: undefined },
+    value: subject === undefined ? null : { subject, version, messageType },
+  };
 }

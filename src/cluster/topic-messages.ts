@@ -6,12 +6,13 @@ import { invalid } from '../errors.js';
 import { parseJson } from '../exact-json.js';
 import type { Selection } from '../kafka/client/collecting.js';
 import type { ReadMessage } from '../kafka/client/reading.js';
+import type { UsedSchema } from '../registry/codec.js';
 import { readOptions, type Wait } from '../store/options.js';
 import { integer } from '../store/start-options.js';
 
-export interface NewMessage {
+export interface NewMessage<Key = string | Uint8Array> {
   /** Messages with the same key go to the same partition, as with Kafka's producers. */
-  key?: string | Uint8Array | null;
+  key?: Key | null;
   /** Texts and bytes are written as they are, everything else as JSON. Null deletes the key in a compacted topic. */
   value: unknown;
   headers?: Readonly<Record<string, string | Uint8Array | null | readonly (string | Uint8Array | null)[]>>;
@@ -26,6 +27,14 @@ export interface SendOptions extends Wait {
    * or 'librdkafka' (also confluent-kafka, node-rdkafka, kcat).
    */
   partitioner?: 'java' | 'librdkafka';
+  /** Encodes the values with a schema of this subject in the registry, such as 'orders-value'. Null stays null. */
+  subject?: string;
+  /** The version of that subject. Default: the latest. */
+  version?: number;
+  /** The message type in a Protobuf schema of that subject. Default: the first. */
+  messageType?: string;
+  /** Encodes the keys with the latest schema of this subject. */
+  keySubject?: string;
 }
 
 export interface PartitionOffsets {
@@ -47,10 +56,18 @@ export interface TopicMessage<Value = string | null> {
   headers: Record<string, string | string[]>;
   /** The bytes of the key, if they are not text in UTF-8. */
   rawKey?: Uint8Array;
-  /** The bytes of the value, if it was read as text and is not text in UTF-8. */
+  /** The bytes of the value, if it was read as text and is not text in UTF-8, or with `as: 'schema'`. */
   rawValue?: Uint8Array;
   /** The bytes of those headers that are not text in UTF-8. Null: the header has no value, not even an empty one. */
   rawHeaders?: Record<string, Uint8Array | null | (Uint8Array | null)[]>;
+  /** With `as: 'schema'`: the schema with which the value was decoded. */
+  schema?: UsedSchema;
+  /** With `as: 'schema'`: why the value was not decoded. It is then bytes. */
+  undecodable?: string;
+  /** These are only there for a key that names a schema. */
+  decodedKey?: unknown;
+  keySchema?: UsedSchema;
+  undecodableKey?: string;
 }
 
 export interface TracedMessage {
@@ -69,14 +86,19 @@ export interface MessageOptions extends Wait {
   time?: number | Date;
   /** Only messages with this key. */
   key?: string | Uint8Array;
+  /** Only messages with this text in their key, value or headers, whatever its case. Decoded values count as JSON. */
+  contains?: string;
   /** Only the oldest ones that match, at most this many. */
   limit?: number;
   /** Only the newest ones that match, at most this many. */
   last?: number;
   /** Waits until there are this many. Default: 0. */
   atLeast?: number;
-  /** The form of the values: 'text' (the default), 'json' (parsed; a whole number that would be rounded is a `bigint`), or 'bytes' (a `Uint8Array`). */
-  as?: 'text' | 'json' | 'bytes';
+  /**
+   * The form of the values: 'text' (the default), 'json' (parsed; a whole number that would be rounded is a `bigint`),
+   * 'bytes' (a `Uint8Array`), or 'schema' (decoded with the schema registry).
+   */
+  as?: 'text' | 'json' | 'bytes' | 'schema';
 }
 
 export interface GroupWait extends Wait {
@@ -90,6 +112,7 @@ export const SELECTION: readonly (keyof MessageOptions)[] = [
   'offset',
   'time',
   'key',
+  'contains',
   'limit',
   'last',
   'atLeast',
@@ -101,11 +124,11 @@ export const PARTITIONS = [0, 2 ** 31 - 1] as const;
 export function readSelection(options: unknown): {
   readonly selection: Selection;
   readonly as: NonNullable<MessageOptions['as']>;
+  readonly contains: string;
 } {
   const given: MessageOptions = readOptions(options, SELECTION);
-  const { key, time, as = 'text' } = given;
+  const { key, time } = given;
   if (key !== undefined && !isField(key)) throw invalid('key must be a text or bytes');
-  if (!['text', 'json', 'bytes'].includes(as)) throw invalid("as must be 'text', 'json' or 'bytes'");
   if (given.limit !== undefined && given.last !== undefined) throw invalid('use either limit or last');
   const number = (name: 'partition' | 'offset' | 'limit' | 'last'): number | null =>
     given[name] === undefined ? null : integer(given[name], name, 0, ANY_NUMBER);
@@ -120,7 +143,14 @@ export function readSelection(options: unknown): {
   };
   const most = selection.limit ?? selection.last ?? Infinity;
   if (selection.atLeast > most) throw invalid(`atLeast is ${selection.atLeast}, but limit or last allows only ${most}`);
-  return { selection, as };
+  return { selection, ...readForm(given) };
+}
+
+function readForm({ as = 'text', contains = '' }: MessageOptions): Required<Pick<MessageOptions, 'as' | 'contains'>> {
+  if (!['text', 'json', 'bytes', 'schema'].includes(as))
+    throw invalid("as must be 'text', 'json', 'bytes' or 'schema'");
+  if (typeof contains !== 'string') throw invalid('contains must be a text');
+  return { as, contains };
 }
 
 export function isField(value: unknown): value is string | Uint8Array {
@@ -135,7 +165,7 @@ export function readTime(time: unknown, name: string): number {
   throw invalid(`${name} must be a date, or a whole number of milliseconds since 1970`);
 }
 
-export function shownMessage<Value>(message: ReadMessage, as: NonNullable<MessageOptions['as']>): TopicMessage<Value> {
+export function shownMessage<Value>(message: ReadMessage, as: 'text' | 'json' | 'bytes'): TopicMessage<Value> {
   const { partition, offset, timestamp, key, value } = message;
   const headers = new Map<string, (Uint8Array | null)[]>();
   for (const [name, bytes] of message.headers) {

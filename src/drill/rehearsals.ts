@@ -140,8 +140,10 @@ export class Rehearsals {
     await cluster.reset();
     const store = cluster.store();
     try {
+      // A schema registry has created its topic again.
+      const present = new Set((await store.listTopics()).map(({ name }) => name));
       for (const { name, numPartitions: partitions, replicationFactor, config } of this.#topics) {
-        await store.createTopic(name, { partitions, replicationFactor, config });
+        if (!present.has(name)) await store.createTopic(name, { partitions, replicationFactor, config });
       }
     } finally {
       await store.close();

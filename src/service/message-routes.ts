@@ -6,7 +6,7 @@ import { invalid } from './error-response.js';
 import type { ServiceLimits } from './limits.js';
 import type { Parts } from './parts.js';
 import { readBase64, readPosted } from './posted-messages.js';
-import { serveMessages } from './served-messages.js';
+import { serveMessages, withJson } from './served-messages.js';
 import type { App, Context } from './web.js';
 
 const USUAL_COUNT = 50;
@@ -15,20 +15,29 @@ export function addMessageRoutes(app: App, { served: { cluster }, limits }: Part
   const topicOf = (context: Context): TopicHandle => withBrokers(cluster).topic(context.req.param('name') ?? '');
   app.get('/v1/topics/:name/messages', async (context) => {
     const selection = withCount(readSelection(context), limits);
-    const found = await topicOf(context).messages({ ...longWaitOf(context), ...selection, as: 'bytes' });
+    const [topic, options, as] = [topicOf(context), { ...longWaitOf(context), ...selection }, context.req.query('as')];
+    if (as !== undefined && as !== 'schema') throw invalid('as must be schema');
+    const found =
+      as === undefined || cluster?.schemaRegistryUrl === undefined
+        ? await topic.messages({ ...options, as: 'bytes' })
+        : (await topic.messages({ ...options, as })).map(withJson);
     return context.json(serveMessages(found, limits.messagesBytes));
   });
   app.post('/v1/topics/:name/messages', async (context) => {
     const { messages, ...options } = context.var.body;
     if (messages === undefined) throw invalid('the body must be like {"messages":[{"key":"a","value":"first"}]}');
     const list: unknown[] = Array.isArray(messages) ? messages : [messages];
-    const sent = topicOf(context).send(list.map(readPosted), { ...options, ...waitOf(context) });
+    const sent = topicOf(context).send(
+      list.map((message) => readPosted(message, options)),
+      { ...options, ...waitOf(context) },
+    );
     return context.json(await sent, 201);
   });
   app.post('/v1/topics/:name/trace', async (context) => {
-    const { partitioner, ...message } = context.var.body;
-    const options = { ...({ partitioner } as object), ...waitOf(context) };
-    return context.json(await topicOf(context).trace(readPosted(message), options), 201);
+    const { partitioner, subject, version, messageType, keySubject, ...message } = context.var.body;
+    const options = { partitioner, subject, version, messageType, keySubject };
+    const traced = topicOf(context).trace(readPosted(message, options), { ...(options as object), ...waitOf(context) });
+    return context.json(await traced, 201);
   });
   app.get('/v1/topics/:name/offsets', async (context) => context.json(await topicOf(context).offsets(waitOf(context))));
 }
@@ -39,7 +48,8 @@ function readSelection(context: Context): MessageOptions {
     const text = context.req.query(name);
     if (text !== undefined) selection[name] = readWhole(text, name);
   }
-  const { key, keyBase64 } = context.req.query();
+  const { key, keyBase64, contains } = context.req.query();
+  if (contains !== undefined) selection.contains = contains;
   if (key !== undefined && keyBase64 !== undefined) throw invalid('use either key or keyBase64');
   if (key !== undefined) selection.key = key;
   // A plus sign that the client has not encoded arrives as a blank.

@@ -22,9 +22,13 @@ const TAKEN: Readonly<Record<string, Taken>> = {
   'PATCH /v1/topics/:name/configs': { body: ['changes', 'validateOnly'] },
   'POST /v1/topics/:name/partitions': { body: ['total'] },
   'GET /v1/topics/:name/messages': {
-    query: ['partition', 'offset', 'time', 'key', 'keyBase64', 'limit', 'last', 'atLeast'],
+    query: ['partition', 'offset', 'time', 'key', 'keyBase64', 'contains', 'limit', 'last', 'atLeast', 'as'],
   },
-  'POST /v1/topics/:name/messages': { body: ['messages', 'partitioner'] },
+  'POST /v1/topics/:name/messages': {
+    body: ['messages', 'partitioner', 'subject', 'version', 'messageType', 'keySubject'],
+  },
+  'GET /v1/schemas': { query: ['find', 'offset', 'limit'] },
+  'GET /v1/schemas/:subject': { query: ['version'] },
   'POST /v1/topics/:name/trace': { body: 'checked' },
   'POST /v1/groups/:id/wait': { body: ['topics'] },
   'POST /v1/groups/:id/wait-for-consumers': { body: ['topics', 'members'] },

@@ -1,17 +1,42 @@
 /** Messages in the form in which the service takes them, which includes the form in which it answers them. */
+import { isUtf8 } from 'node:buffer';
+import { parseJson } from '../exact-json.js';
 import type { NewMessage } from '../index.js';
 import { invalid } from './error-response.js';
 
-/** Decodes the members in Base64. The cluster checks all others. */
-export function readPosted(given: unknown): NewMessage {
-  if (!isRecord(given)) return given as NewMessage;
-  const { base64, keyBase64, headersBase64, valueBytes: _valueBytes, cut, ...message } = given;
+/** A message that was read has these beside its bytes. */
+const DERIVED = ['valueBytes', 'decoded', 'decodedKey', 'undecodable', 'undecodableKey'];
+
+/** What gets a schema is JSON. The cluster checks all members. */
+export function readPosted(given: unknown, { subject, keySubject }: Readonly<Record<string, unknown>>): NewMessage {
+  const message = withBytes(typeof given === 'string' ? { value: given } : given);
+  if (!isRecord(message)) return message as NewMessage;
+  if (subject !== undefined) message['value'] = readData(message['value']);
+  if (keySubject !== undefined) message['key'] = readData(message['key']);
+  return message as unknown as NewMessage;
+}
+
+/** A text that is not JSON is a string. */
+function readData(field: unknown): unknown {
+  const text = Buffer.isBuffer(field) && isUtf8(field) ? field.toString() : field;
+  try {
+    return typeof text === 'string' ? parseJson(text) : text;
+  } catch {
+    return text;
+  }
+}
+
+/** Decodes the members in Base64. */
+function withBytes(given: unknown): unknown {
+  if (!isRecord(given)) return given;
+  const { base64, keyBase64, headersBase64, cut, ...rest } = given;
+  const message = Object.fromEntries(Object.entries(rest).filter(([name]) => !DERIVED.includes(name)));
   if (cut === true)
     throw invalid('the message was cut when it was read; read it alone, with limit=1, to get all of it');
   if (isGiven(base64)) message['value'] = readBytes(base64, message['value'], ['base64', 'value']);
   if (isGiven(keyBase64)) message['key'] = readBytes(keyBase64, message['key'], ['keyBase64', 'key']);
   if (isGiven(headersBase64)) message['headers'] = readHeaders(headersBase64, message['headers'] ?? {});
-  return message as unknown as NewMessage;
+  return message;
 }
 
 /** Many languages write null for a member that was not set. */

@@ -33,6 +33,7 @@ import { topics, type Topic } from './event-streams.js';
 import { addHelperRoutes } from './helper-routes.js';
 import type { ServiceLimits } from './limits.js';
 import { addMessageRoutes } from './message-routes.js';
+import { addSchemaRoutes } from './schema-routes.js';
 import type { Parts } from './parts.js';
 import type { App, Context } from './web.js';
 
@@ -42,6 +43,7 @@ export function addRoutes(app: App, parts: Parts): void {
   addStatusRoutes(app, parts);
   addTopicRoutes(app, parts);
   addMessageRoutes(app, parts);
+  addSchemaRoutes(app, parts);
   addHelperRoutes(app, parts);
   addPartitionRoutes(app, parts);
   addBrokerRoutes(app, parts);

@@ -1,8 +1,20 @@
 /** Messages in the form in which the service answers them. Long ones are cut, so that an answer has a limited size. */
 import { isUtf8 } from 'node:buffer';
-import type { TopicMessage } from '../index.js';
+import { decodedJson } from '../exact-json.js';
+import type { TopicMessage, UsedSchema } from '../index.js';
 
-export interface ServedMessage extends Omit<TopicMessage, 'rawKey' | 'rawValue' | 'rawHeaders'> {
+export interface ServedDecoded {
+  readonly schemaId: number;
+  readonly schemaType: UsedSchema['type'];
+  /** A text, so that long numbers keep their digits. */
+  readonly json: string;
+}
+
+type Kept = 'partition' | 'offset' | 'timestamp' | 'key' | 'value' | 'headers' | 'undecodable' | 'undecodableKey';
+
+export interface ServedMessage extends Pick<TopicMessage, Kept> {
+  readonly decoded?: ServedDecoded;
+  readonly decodedKey?: ServedDecoded;
   /** The length of the whole value. */
   readonly valueBytes: number;
   /** The bytes of the value, if they are not text in UTF-8. */
@@ -15,7 +27,24 @@ export interface ServedMessage extends Omit<TopicMessage, 'rawKey' | 'rawValue' 
   readonly cut?: true;
 }
 
-type Found = TopicMessage<Uint8Array | null>;
+type Decodings = Pick<ServedMessage, 'decoded' | 'decodedKey' | 'undecodable' | 'undecodableKey'>;
+type Found = TopicMessage<Uint8Array | null> & { readonly decodings?: Decodings };
+
+/** For a message that was read with `as: 'schema'`. Plain text needs no reason why it was not decoded. */
+export function withJson(message: TopicMessage<unknown>): Found {
+  const { value, rawValue = null, schema, keySchema, decodedKey, undecodable, undecodableKey } = message;
+  const isPlain = rawValue !== null && rawValue[0] !== 0 && isUtf8(rawValue);
+  const served = ({ id, type }: UsedSchema, data: unknown): ServedDecoded => {
+    return { schemaId: id, schemaType: type, json: decodedJson(data) };
+  };
+  const decodings = {
+    ...(schema && { decoded: served(schema, value) }),
+    ...(keySchema && { decodedKey: served(keySchema, decodedKey) }),
+    ...(undecodable !== undefined && !isPlain && { undecodable }),
+    ...(undecodableKey !== undefined && { undecodableKey }),
+  };
+  return { ...message, value: rawValue, decodings };
+}
 
 /** If the messages have more than `bytes` together, the longest ones are cut to one length. One alone is never cut. */
 export function serveMessages(messages: readonly Found[], bytes: number): ServedMessage[] {
@@ -31,13 +60,14 @@ export function serveMessages(messages: readonly Found[], bytes: number): Served
 }
 
 /** As `Room` counts. */
-function sizeOf({ key, rawKey, value, headers, rawHeaders }: Found): number {
+function sizeOf({ key, rawKey, value, headers, rawHeaders, decodings }: Found): number {
+  const { decoded, decodedKey } = decodings ?? {};
   const values = Object.values({ ...headers, ...rawHeaders }).flat();
-  const fields = [rawKey ?? key, value, ...Object.keys(headers), ...values];
+  const fields = [rawKey ?? key, value, decoded?.json, decodedKey?.json, ...Object.keys(headers), ...values];
   return fields.reduce((sum, field) => sum + (field?.length ?? 0), 0);
 }
 
-/** Each message keeps at most this many bytes. They are spent on its key first, then on its headers and its value. */
+/** Each message keeps at most this many bytes. They are spent on its key first, then on its headers, what was decoded, and its value. */
 function serveMessage(message: Found, mostBytes: number): ServedMessage {
   const { partition, offset, timestamp } = message;
   const room = new Room(mostBytes);
@@ -45,9 +75,19 @@ function serveMessage(message: Found, mostBytes: number): ServedMessage {
     ...{ partition, offset, timestamp },
     ...keyOf(message, room),
     ...headersOf(message, room),
+    ...decodingsOf(message.decodings ?? {}, room),
     ...valueOf(message.value, room),
   };
   return room.wasTooSmall ? { ...served, cut: true } : served;
+}
+
+function decodingsOf({ decoded, decodedKey, undecodable, undecodableKey }: Decodings, room: Room): Decodings {
+  return {
+    ...(decodedKey && { decodedKey: { ...decodedKey, json: room.text(decodedKey.json) } }),
+    ...(decoded && { decoded: { ...decoded, json: room.text(decoded.json) } }),
+    ...(undecodableKey !== undefined && { undecodableKey }),
+    ...(undecodable !== undefined && { undecodable }),
+  };
 }
 
 function keyOf(

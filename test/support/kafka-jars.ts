@@ -9,6 +9,7 @@ import { download } from './downloads.js';
 
 type Artifact = readonly [group: string, name: string, version: string];
 
+const AVRO_VERSION = '1.12.2';
 const logging: Artifact = ['org.slf4j', 'slf4j-simple', '1.7.36'];
 const tools: readonly Artifact[] = [
   ['org.apache.kafka', 'kafka_2.13', KAFKA_VERSION],
@@ -34,6 +35,11 @@ export function findKafkaJars(): Promise<string> {
 /** The same for applications of Kafka Streams. */
 export function findStreamsJars(): Promise<string> {
   return findJars(`${kafkaJarsFolder()}-streams`, streams);
+}
+
+/** The same for Apache Avro. */
+export function findAvroJars(): Promise<string> {
+  return findJars(`avro-${AVRO_VERSION}`, [['org.apache.avro', 'avro', AVRO_VERSION]]);
 }
 
 async function findJars(folder: string, artifacts: readonly Artifact[]): Promise<string> {

@@ -11,6 +11,8 @@ export interface Selection {
   /** Only messages with this timestamp or a later one. */
   readonly time: number | null;
   readonly key: Uint8Array | null;
+  /** Only those for which this holds. */
+  readonly isWanted?: (message: ReadMessage) => Promise<boolean>;
   /** Only the oldest ones, or only the newest ones. */
   readonly limit: number | null;
   readonly last: number | null;
@@ -88,7 +90,7 @@ class Reader {
     }
     this.#next ??= await this.#findFirst(end);
     for await (const messages of readPartition(this.#client, this.#place, this.#next, end)) {
-      this.messages.push(...this.#matching(messages, (limit ?? Infinity) - this.messages.length));
+      this.messages.push(...(await this.#matching(messages, (limit ?? Infinity) - this.messages.length)));
       if (limit !== null && this.messages.length >= limit) break;
     }
     this.#next = Math.max(this.#next, end);
@@ -103,7 +105,7 @@ class Reader {
       const missing = count - this.messages.length;
       const earlier: ReadMessage[] = [];
       for await (const messages of readPartition(this.#client, this.#place, from, to)) {
-        earlier.push(...this.#matching(messages));
+        earlier.push(...(await this.#matching(messages)));
         if (earlier.length > 2 * missing) this.#room.bytes += bytesOf(earlier.splice(0, earlier.length - missing));
       }
       this.messages = earlier.concat(this.messages);
@@ -118,15 +120,15 @@ class Reader {
     return Math.max(start, offset ?? 0, timed === -1 ? end : timed);
   }
 
-  #matching(messages: readonly ReadMessage[], limit = Infinity): ReadMessage[] {
-    const { key, time } = this.#selection;
-    const matching = messages
-      .filter(
-        (message) =>
-          (key === null || (message.key !== null && Buffer.compare(message.key, key) === 0)) &&
-          (time === null || message.timestamp >= time),
-      )
-      .slice(0, limit);
+  async #matching(messages: readonly ReadMessage[], limit = Infinity): Promise<ReadMessage[]> {
+    const { key, time, isWanted } = this.#selection;
+    const selected = messages.filter(
+      (message) =>
+        (key === null || (message.key !== null && Buffer.compare(message.key, key) === 0)) &&
+        (time === null || message.timestamp >= time),
+    );
+    const verdicts = isWanted && (await Promise.all(selected.map(isWanted)));
+    const matching = selected.filter((_, place) => verdicts?.[place] ?? true).slice(0, limit);
     this.#room.bytes -= bytesOf(matching);
     if (this.#room.bytes >= 0) return matching;
     const advice = 'select fewer with partition, offset, time, key, limit or last';

@@ -78,10 +78,10 @@ export interface Creation {
   readonly validateOnly: boolean;
 }
 
-/** `controller`: a broker. Null: the topic exists now, or could. */
+/** `controller`: a broker, or null for any. Returns null if the topic exists now, or could. */
 export async function createTopic(
   client: KafkaClient,
-  controller: number,
+  controller: number | null,
   { topic, settings, validateOnly }: Creation,
 ): Promise<Refusal | null> {
   const { name, partitions: numPartitions, replicationFactor } = topic;

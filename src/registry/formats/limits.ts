@@ -17,3 +17,6 @@ export const MAX_PROTOBUF_FIELDS = 3_000;
 export const MAX_PROTOBUF_TEXT_LENGTH = 4 * MAX_SCHEMA_BYTES;
 /** The characters of a Protobuf name with its package. The normalized text repeats it for each field of that type. */
 export const MAX_PROTOBUF_NAME_LENGTH = 500;
+/** The schemas that one schema reaches through references, and their texts together. */
+export const MAX_REFERENCES = 500;
+export const MAX_REFERRED_BYTES = 4 * 1024 * 1024;

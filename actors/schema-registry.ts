@@ -1,0 +1,79 @@
+/** The thread of the schema registry: its HTTP server, and its ports to the brokers. `src/registry` contains the logic. */
+import { once } from 'node:events';
+import { createServer, type Server } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { setTimeout } from 'node:timers/promises';
+import type { MessagePort } from 'node:worker_threads';
+import { RegistryError } from '../src/registry/errors.js';
+import type { RegistryConfig, RegistryControl } from '../src/registry/host-messages.js';
+import { serveRequest, type HttpTerms } from '../src/registry/http.js';
+import type { Members } from '../src/registry/records.js';
+import { Registry } from '../src/registry/registry.js';
+import { ExchangePorts } from '../src/runtime/exchange-ports.js';
+import { serveActor, type ActorContext } from '../src/runtime/serve.js';
+import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
+
+/** Longer than clients keep an idle connection, so that none sends a request into one that is closing. */
+const KEEP_ALIVE_MS = 600_000;
+
+export default function schemaRegistry(task: ActorTask): Promise<ActorOutcome> {
+  return serveActor<RegistryConfig>(task, (context) => new RegistryActor(context));
+}
+
+class RegistryActor implements RegistryControl {
+  readonly #config: RegistryConfig;
+  readonly #brokers = new ExchangePorts();
+  readonly #registry: Registry;
+  readonly #server: Server;
+
+  constructor({ config, log }: ActorContext<RegistryConfig>) {
+    this.#config = config;
+    this.#registry = new Registry({
+      timeoutMs: config.timeoutMs,
+      exchange: (broker, request) => this.#brokers.exchange(broker, request),
+      now: () => performance.now(),
+      sleep: (ms) => setTimeout(ms),
+    });
+    const terms: HttpTerms = {
+      ...config,
+      respond: (request) => this.#registry.respond(request),
+      report: (error) => log('error', 'unexpected exception', { error: error instanceof Error ? error.stack : error }),
+    };
+    this.#server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, (...pair) => void serveRequest(terms, ...pair));
+    this.#server.on('error', ({ message }) => {
+      if (this.#server.listening) log('warn', 'connection not accepted', { reason: message });
+    });
+  }
+
+  attachBroker(id: number, port: MessagePort): void {
+    this.#brokers.attach(id, port);
+  }
+
+  open(timeoutMs: number): Promise<string | null> {
+    return this.#registry.open(timeoutMs).then(() => null, messageOf);
+  }
+
+  async listen(): Promise<number | string> {
+    try {
+      await once(this.#server.listen(this.#config.port, this.#config.host), 'listening');
+      return (this.#server.address() as AddressInfo).port;
+    } catch (error) {
+      return (error as NodeJS.ErrnoException).code ?? String(error);
+    }
+  }
+
+  get(url: string): ReturnType<RegistryControl['get']> {
+    const json = this.#registry.respond({ method: 'GET', url, body: {} });
+    return json.then((text) => JSON.parse(text) as Members, messageOf);
+  }
+
+  stop(): void {
+    this.#server.close().closeAllConnections();
+    this.#brokers.close();
+  }
+}
+
+function messageOf(error: unknown): string {
+  if (error instanceof RegistryError) return error.message;
+  throw error;
+}

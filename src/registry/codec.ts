@@ -1,0 +1,127 @@
+/**
+ * Encodes and decodes the keys and values of messages in the registry's wire format: the byte 0, the id of a schema in
+ * four bytes, and the data. Newer serializers can put the byte 1 and a GUID into a header instead.
+ */
+import { InvalidSchema, UnfitData, type ParsedSchema, type SchemaType } from './formats/format.js';
+import { MAX_REFERENCES } from './formats/limits.js';
+import { parseSchema, type Reference, type SchemaText } from './formats/parse-schema.js';
+import { guidText, readContent, type Members } from './records.js';
+
+/** Sends a GET to a registry. Resolves with its JSON, or with the message of a response that says "not found". */
+export type AskRegistry = (path: string) => Promise<Members | string>;
+
+export interface UsedSchema {
+  id: number;
+  type: SchemaType;
+}
+
+export type Decoded = { readonly schema: UsedSchema; readonly value: unknown } | { readonly undecodable: string };
+
+export interface Encoding {
+  readonly subject: string;
+  readonly version: number | 'latest';
+  readonly messageType: string | undefined;
+}
+
+interface FoundSchema {
+  readonly used: UsedSchema;
+  readonly parsed: ParsedSchema;
+}
+
+const PREFIX_BYTES = 5;
+const GUID_PREFIX_BYTES = 17;
+
+/** `header`: the value of `__key_schema_id` or `__value_schema_id`. */
+export function namesSchema(bytes: Uint8Array, header: Uint8Array | null): boolean {
+  return header !== null || (bytes.length >= PREFIX_BYTES && bytes[0] === 0);
+}
+
+/** Asks for each schema once, so it is for one call: a later one may find a schema that was missing. */
+export class SchemaCodec {
+  readonly #ask: AskRegistry;
+  /** By path. A text is the reason why there is none. */
+  readonly #schemas = new Map<string, Promise<FoundSchema | string>>();
+
+  constructor(ask: AskRegistry) {
+    this.#ask = ask;
+  }
+
+  async decode(bytes: Uint8Array, header: Uint8Array | null): Promise<Decoded> {
+    const whole = Buffer.concat(header === null ? [bytes] : [header, bytes]);
+    const hasGuid = header?.[0] === 1 && header.length >= GUID_PREFIX_BYTES;
+    if (!hasGuid && !namesSchema(whole, null))
+      return { undecodable: 'it does not begin with 0 and the id of a schema' };
+    const name = hasGuid ? `guids/${guidText(whole.subarray(1, GUID_PREFIX_BYTES))}` : `ids/${whole.readUInt32BE(1)}`;
+    const found = await this.#find(`/schemas/${name}`);
+    if (typeof found === 'string') return { undecodable: found };
+    try {
+      return {
+        schema: found.used,
+        value: found.parsed.decode(whole.subarray(hasGuid ? GUID_PREFIX_BYTES : PREFIX_BYTES)),
+      };
+    } catch (error) {
+      if (!(error instanceof UnfitData)) throw error;
+      return { undecodable: `it does not fit schema ${found.used.id}: ${error.message}` };
+    }
+  }
+
+  /** A text is the reason why that is not possible. */
+  async encode(value: unknown, { subject, version, messageType }: Encoding): Promise<Uint8Array | string> {
+    const found = await this.#find(pathOf({ subject, version }));
+    if (typeof found === 'string') return found;
+    const prefix = Buffer.alloc(PREFIX_BYTES);
+    prefix.writeUInt32BE(found.used.id, 1);
+    try {
+      return Buffer.concat([prefix, found.parsed.encode(value, messageType)]);
+    } catch (error) {
+      if (!(error instanceof UnfitData)) throw error;
+      return `it does not fit the schema of subject ${subject}: ${error.message}`;
+    }
+  }
+
+  #find(path: string): Promise<FoundSchema | string> {
+    const found = this.#schemas.get(path) ?? this.#load(path);
+    this.#schemas.set(path, found);
+    return found;
+  }
+
+  async #load(path: string): Promise<FoundSchema | string> {
+    const described = await this.#ask(path);
+    if (typeof described === 'string') return `the registry says: ${described}`;
+    const root = readContent(described);
+    if (typeof root === 'string') return `the registry's response is malformed: ${root}`;
+    const id = described['id'] ?? /\/ids\/(\d+)$/.exec(path)?.[1] ?? (await this.#idOf(path));
+    const referred = await this.#loadReferred(root);
+    try {
+      const parsed = parseSchema(root, (reference) => referred.get(pathOf(reference)));
+      return { used: { id: Number(id), type: root.schemaType }, parsed };
+    } catch (error) {
+      if (!(error instanceof InvalidSchema)) throw error;
+      return `schema ${Number(id)} cannot be read: ${error.message}`;
+    }
+  }
+
+  async #idOf(guidPath: string): Promise<unknown> {
+    const ids = await this.#ask(`${guidPath}/ids`);
+    return (Array.isArray(ids) ? (ids[0] as Members | undefined) : undefined)?.['id'] ?? 0;
+  }
+
+  /** By path. Those that are missing are left to the parser, which names them. */
+  async #loadReferred(root: SchemaText): Promise<Map<string, SchemaText>> {
+    const referred = new Map<string, SchemaText>();
+    const paths = new Set(root.references.map(pathOf));
+    for (const path of paths) {
+      if (referred.size > MAX_REFERENCES) break;
+      const described = await this.#ask(`${path}?deleted=true`);
+      const text = typeof described === 'string' ? described : readContent(described);
+      if (typeof text === 'string') continue;
+      referred.set(path, text);
+      for (const reference of text.references) paths.add(pathOf(reference));
+    }
+    return referred;
+  }
+}
+
+function pathOf({ subject, version }: Pick<Reference, 'subject'> & Pick<Encoding, 'version'>): string {
+  return `/subjects/${encodeURIComponent(Buffer.from(subject).toString())}/versions/${version}`;
+}

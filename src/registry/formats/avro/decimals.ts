@@ -1,0 +1,33 @@
+/** Avro's decimals as texts, such as "12.50". Their bytes are a whole number in two's complement. */
+import { definitionOf, type AvroType } from './types.js';
+
+/** Longer ones stay bytes, since the time to write digits grows faster than their number. */
+const MAX_BYTES = 128;
+const MAX_DIGITS = 300;
+
+/** The digits after the point. Null: the type is no decimal. */
+export function scaleOf(type: AvroType): number | null {
+  const { logicalType, scale = 0 } = definitionOf(type);
+  const isScale = typeof scale === 'number' && Number.isInteger(scale) && scale >= 0 && scale <= MAX_DIGITS;
+  return logicalType === 'decimal' && isScale ? scale : null;
+}
+
+export function decimalText(bytes: Buffer, scale: number): string | null {
+  if (bytes.length === 0 || bytes.length > MAX_BYTES) return null;
+  const whole = BigInt.asIntN(8 * bytes.length, BigInt(`0x${bytes.toString('hex')}`));
+  const digits = String(whole < 0n ? -whole : whole).padStart(scale + 1, '0');
+  const point = digits.length - scale;
+  return `${whole < 0n ? '-' : ''}${digits.slice(0, point)}${scale > 0 ? '.' : ''}${digits.slice(point)}`;
+}
+
+/** `size` null: as few bytes as possible. Returns null if the text is no decimal, or would lose digits. */
+export function decimalBytes(text: string, scale: number, size: number | null): Buffer | null {
+  const [, before, after = ''] = /^(-?\d{1,300})(?:\.(\d+))?$/.exec(text) ?? [];
+  if (before === undefined || /[^0]/.test(after.slice(scale))) return null;
+  const whole = BigInt(before + after.slice(0, scale).padEnd(scale, '0'));
+  let length = size ?? 1;
+  while (size === null && BigInt.asIntN(8 * length, whole) !== whole) length += 1;
+  if (length > MAX_BYTES || BigInt.asIntN(8 * length, whole) !== whole) return null;
+  const digits = BigInt.asUintN(8 * length, whole).toString(16);
+  return Buffer.from(digits.padStart(2 * length, '0'), 'hex');
+}

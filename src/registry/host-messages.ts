@@ -1,0 +1,22 @@
+/** The messages between the registry's thread and the host. */
+import type { MessagePort } from 'node:worker_threads';
+import type { AskRegistry } from './codec.js';
+import type { Listening } from './http.js';
+
+export interface RegistryConfig extends Listening {
+  /** 0: any free one. */
+  readonly port: number;
+  /** How long a change may take. */
+  readonly timeoutMs: number;
+}
+
+export interface RegistryControl {
+  /** Sets the port to a new life of a broker. */
+  attachBroker(id: number, port: MessagePort): void;
+  /** Creates and reads the topic. Resolves with the reason if that fails, and otherwise with null. */
+  open(timeoutMs: number): Promise<string | null>;
+  /** Resolves with the port, or with the system's code of the error. */
+  listen(): Promise<number | string>;
+  readonly get: AskRegistry;
+  stop(): void;
+}

@@ -1,0 +1,100 @@
+/** Keeps the registry's state and its topic the same: reads what was added, and writes changes with `acks=all`. */
+import { KafkaError, type KafkaClient } from '../kafka/client/client.js';
+import { findEnd, findStart, readPartition } from '../kafka/client/reading.js';
+import { createProducer, createWriter, inBatches } from '../kafka/client/writing.js';
+import { alterSettings, createTopic } from '../kafka/migration/topics.js';
+import { NO_UUID } from '../kafka/protocol/fields.js';
+import { metadata } from '../kafka/protocol/schemas/cluster.js';
+import { readRecord, SCHEMAS_TOPIC, storing, writeRecord, type Change } from './records.js';
+import { RETIRED, type RegistryState } from './state.js';
+
+const PLACE = { topic: SCHEMAS_TOPIC, partition: 0 };
+const COMPACTED = new Map([['cleanup.policy', 'compact']]);
+const MAX_REPLICAS = 3;
+
+/** Its calls must not overlap. */
+export class SchemasTopic {
+  readonly #state: RegistryState;
+  /** The id and the start of the topic that was read. Null: there was none. */
+  #identity: string | null = null;
+  #next = 0;
+  /** False: a write of unknown outcome, perhaps of an earlier process, may still become visible. */
+  #isSettled = false;
+  /** False: the topic may lack the schemas from before a reset. */
+  #hasRetired = true;
+
+  constructor(state: RegistryState) {
+    this.#state = state;
+  }
+
+  /** A topic that was deleted or emptied counts as a reset. Returns false if there is no topic. */
+  async read(client: KafkaClient): Promise<boolean> {
+    const { topics } = await describe(client);
+    const topicId = topics.find(({ partitions }) => partitions.length > 0)?.topicId;
+    const start = topicId === undefined ? 0 : await findStart(client, PLACE);
+    const identity = topicId === undefined ? null : `${topicId} ${start}`;
+    if (identity !== this.#identity) {
+      this.#state.retire();
+      this.#identity = identity;
+      this.#next = start;
+      this.#isSettled = false;
+      this.#hasRetired = this.#state.versions(RETIRED, true).length === 0;
+    }
+    if (identity === null) return false;
+    const end = await findEnd(client, PLACE);
+    for await (const messages of readPartition(client, PLACE, this.#next, end)) {
+      for (const { key, value, offset } of messages) {
+        const change = readRecord(key, value);
+        if (change !== null) this.#state.apply(change);
+        this.#next = offset + 1;
+      }
+    }
+    this.#next = Math.max(this.#next, end);
+    return true;
+  }
+
+  /** Afterwards the topic exists, and the state has everything that was ever written to it. */
+  async prepare(client: KafkaClient): Promise<void> {
+    while (!(await this.read(client))) await create(client);
+    if (this.#isSettled && this.#hasRetired) return;
+    // A client may have created the topic, with a retention that would delete schemas.
+    await alterSettings(client, SCHEMAS_TOPIC, COMPACTED);
+    // Once this is committed, so is everything before it.
+    await this.write(client, [{ keytype: 'NOOP', subject: null, value: null }]);
+    await this.read(client);
+    const retired = this.#hasRetired ? [] : this.#state.versions(RETIRED, true);
+    // An imported topic may use the same ids.
+    const free = retired.filter(({ id }) => this.#state.withId(id).length === 1);
+    await this.write(client, free.map(storing));
+    this.#hasRetired = true;
+  }
+
+  async write(client: KafkaClient, changes: readonly Change[]): Promise<void> {
+    if (changes.length === 0) return;
+    this.#isSettled = false;
+    const write = createWriter(client, PLACE, await createProducer(client));
+    for (const batch of inBatches(changes.map((change) => ({ ...writeRecord(change), change })))) {
+      const offset = await write(batch);
+      // At once, since a client learns the id even if a reset deletes the topic before the next read.
+      for (const { change } of batch) this.#state.apply(change);
+      if (offset === this.#next) this.#next += batch.length;
+    }
+    this.#isSettled = true;
+  }
+}
+
+function describe(client: KafkaClient): Promise<{
+  readonly brokers: readonly { readonly nodeId: number }[];
+  readonly topics: readonly { readonly topicId: string; readonly partitions: readonly unknown[] }[];
+}> {
+  const request = { topics: [{ topicId: NO_UUID, name: SCHEMAS_TOPIC }], allowAutoTopicCreation: false };
+  return client.askAny(`topic ${SCHEMAS_TOPIC}`, () => client.ask(null, metadata, request));
+}
+
+async function create(client: KafkaClient): Promise<void> {
+  const { brokers } = await describe(client);
+  const replicationFactor = Math.min(MAX_REPLICAS, brokers.length);
+  const topic = { name: SCHEMAS_TOPIC, id: NO_UUID, partitions: 1, replicationFactor };
+  const refusal = await createTopic(client, null, { topic, settings: COMPACTED, validateOnly: false });
+  if (refusal !== null) throw new KafkaError(refusal.code, refusal.reason);
+}

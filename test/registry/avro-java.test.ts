@@ -1,0 +1,173 @@
+/**
+ * Apache Avro for Java judges generated pairs of schemas: whether they are valid and compatible, and their texts.
+ * `AVRO_PAIRS=100000` searches longer.
+ */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { javaArguments, SHORT_RUN } from '../../bench/kafka/jars.js';
+import { createRandom, drawInteger } from '../../src/random.js';
+import { parseAvro } from '../../src/registry/formats/avro/parse.js';
+import { InvalidSchema } from '../../src/registry/formats/format.js';
+import { withDataDir } from '../support/data-dirs.js';
+import { runProgram } from '../support/installed-package.js';
+import { findAvroJars } from '../support/kafka-jars.js';
+import { repositoryRoot } from '../support/repository.js';
+
+const PAIRS = Number(process.env['AVRO_PAIRS'] ?? 3_000);
+const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'];
+const DEFAULTS: Readonly<Record<string, unknown>> = {
+  null: null,
+  boolean: true,
+  int: 1,
+  long: 2,
+  float: 0.5,
+  double: 1.5,
+  array: [],
+  map: {},
+  record: {},
+};
+
+/** Makes a schema from a list of choices. Two lists that differ in a few places give related schemas. */
+class Maker {
+  readonly #choose: (place: string, count: number) => number;
+  readonly #defined = new Map<string, string>();
+
+  constructor(choose: (place: string, count: number) => number) {
+    this.#choose = choose;
+  }
+
+  #pick<Each>(place: string, all: readonly Each[]): Each {
+    return all[this.#choose(place, all.length)] as Each;
+  }
+
+  type(place: string, depth: number, mayBeUnion = true): unknown {
+    const nested = depth > 0 ? ['record', 'record', 'array', 'map', ...(mayBeUnion ? ['union', 'union'] : [])] : [];
+    const kind =
+      place === ''
+        ? this.#pick('root', ['record', 'record', 'record', 'union'])
+        : this.#pick(`${place} kind`, ['simple', 'simple', 'enum', 'fixed', 'known', ...nested]);
+    if (kind === 'array') return { items: this.type(`${place}[]`, depth - 1), type: kind };
+    if (kind === 'map') return { type: kind, values: this.type(`${place}[]`, depth - 1) };
+    if (kind === 'union') return this.#union(place, depth);
+    if (kind === 'known' && this.#defined.size > 0) return this.#pick(`${place} known`, [...this.#defined.keys()]);
+    if (kind !== 'simple' && kind !== 'known') return this.#named(place, kind, depth);
+    const type = this.#pick(`${place} simple`, PRIMITIVES);
+    return this.#pick(`${place} form`, [type, type, { type }, { note: 'x', type }]);
+  }
+
+  #union(place: string, depth: number): unknown[] {
+    const branches = new Map<string, unknown>();
+    for (const step of ['1', '2', '3'].filter((each) => each === '1' || this.#choose(`${place}|${each}?`, 3) > 0)) {
+      const branch = this.type(`${place}|${step}`, depth - 1, false) as string | { name?: string; type: string };
+      const name = typeof branch === 'string' ? branch : (branch.name ?? branch.type);
+      if (!branches.has(name)) branches.set(name, branch);
+    }
+    return [...branches.values()];
+  }
+
+  #named(place: string, type: string, depth: number): object {
+    const base = `T${place.replace(/\W/g, '_')}`;
+    const [space, name] = [
+      this.#pick(`${place} space`, ['a', 'a', 'a.b']),
+      this.#pick(`${place} name`, [base, base, `${base}x`]),
+    ];
+    const named = {
+      ...this.#pick(`${place} full`, [
+        { name: `${space}.${name}`, namespace: 'ignored' },
+        { name: `${space}.${name}` },
+        { namespace: space, name },
+        { name },
+        { namespace: '', name },
+      ]),
+      type,
+      ...this.#pick(`${place} aliases`, [
+        {},
+        { doc: 'Text' },
+        { aliases: [name === base ? `${base}x` : base] },
+        { aliases: [`a.${base}`] },
+      ]),
+    };
+    // Some of these are not found from where they are used.
+    this.#defined.set(named.namespace === space ? `${space}.${name}` : named.name, type);
+    if (type === 'fixed') return { ...named, size: this.#pick(`${place} size`, [4, 8]) };
+    const names = ['p', 'q', 'r', 's'].filter((each) => each === 'p' || this.#choose(`${place}.${each}?`, 3) > 0);
+    if (type === 'enum') return { ...named, symbols: names, ...this.#pick(`${place} default`, [{}, { default: 'p' }]) };
+    return { ...named, fields: names.map((each) => this.#field(`${place}.${each}`, each, depth)) };
+  }
+
+  #field(place: string, name: string, depth: number): object {
+    const type = this.type(place, depth - 1);
+    const first = this.#pick(`${place} branch`, [type].flat()) as string | { type: string };
+    const kind = typeof first === 'string' ? (this.#defined.get(first) ?? first) : first.type;
+    const isDefault = this.#choose(`${place} default`, kind === 'record' ? 20 : 2) === 0;
+    return {
+      ...(isDefault && { default: kind in DEFAULTS ? DEFAULTS[kind] : 'p' }),
+      name: this.#pick(`${place} renamed`, [name, name, `${name}2`]),
+      ...this.#pick(`${place} alias`, [
+        {},
+        { order: 'descending' },
+        { aliases: [name === 's' ? 'p' : `${name}2`] },
+        { aliases: [name] },
+      ]),
+      type,
+    };
+  }
+}
+
+function pairOf(seed: number): string[] {
+  const random = createRandom(seed);
+  const choices = new Map<string, number>();
+  const oneIn = [8, 15, 30, 60][seed % 4] ?? 1;
+  const make = (changes: boolean): string => {
+    const choose = (place: string, count: number): number => {
+      if (!choices.has(place) || (changes && drawInteger(random, 0, oneIn) === 0))
+        choices.set(place, drawInteger(random, 0, 720));
+      return (choices.get(place) ?? 0) % count;
+    };
+    return JSON.stringify(new Maker(choose).type('', 1 + (seed % 3)));
+  };
+  return [make(false), make(true)];
+}
+
+function judge(pair: readonly string[]): string {
+  try {
+    const [reader, writer] = pair.map((schema) => parseAvro({ schema, references: [], resolved: new Map() }));
+    const isCompatible = writer !== undefined && reader?.findIncompatibilities(writer).length === 0;
+    return `${isCompatible ? '' : 'IN'}COMPATIBLE ${reader?.canonical}`;
+  } catch (error) {
+    if (error instanceof InvalidSchema) return 'INVALID';
+    throw error;
+  }
+}
+
+const test = suite('Avro beside Apache Avro');
+
+test('they agree on generated pairs', async () => {
+  const jars = await findAvroJars().catch((error: unknown) => {
+    console.log(`skipped: Apache Avro: ${String(error)}`);
+    return null;
+  });
+  if (jars === null) return;
+  const pairs = Array.from({ length: PAIRS }, (_, seed) => pairOf(seed + 1)).filter(([one, other]) => one !== other);
+  const { stdout } = await withDataDir((folder) => {
+    const [source, input] = [
+      fileURLToPath(new URL('test/registry/AvroPairs.java', repositoryRoot)),
+      join(folder, 'pairs'),
+    ];
+    writeFileSync(input, pairs.map((pair) => `${pair.join('\t')}\n`).join(''));
+    return runProgram(folder, 'java', javaArguments(jars, SHORT_RUN, [source, input]));
+  });
+  const theirs = stdout.trimEnd().split('\n');
+  for (const [at, pair] of pairs.entries())
+    assert.ok(judge(pair) === theirs[at], [...pair, judge(pair), theirs[at]].join('\n'));
+  const counts = ['COMPATIBLE', 'INCOMPATIBLE', 'INVALID'].map(
+    (word) => theirs.filter((line) => line.startsWith(word)).length,
+  );
+  console.log(`${pairs.length} pairs of different schemas: ${counts.join(', ')} compatible, incompatible, invalid`);
+  assert.ok(Math.min(counts[0] ?? 0, counts[1] ?? 0) >= PAIRS / 6, 'both verdicts must be frequent');
+});
+
+test.run();
