@@ -7,12 +7,13 @@ import type {
   GroupMemberDescription,
   GroupOffset,
   GroupPartition,
+  Rebalance,
 } from '../index.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
 import { groupHelperVerbs } from './group-helper-commands.js';
 import { GROUP_COLUMNS, lagText, type ListedGroup } from './group-table.js';
 import { segment } from './remote.js';
-import { factLines, formatDuration, listing, orDash, type Column } from './tables.js';
+import { factLines, formatDuration, formatTime, listing, orDash, type Column } from './tables.js';
 import { lookingVerb, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const EXAMPLES = [
@@ -35,6 +36,7 @@ interface Described {
   /** Older services send only those with a committed offset. */
   partitions?: Partition[];
   lag?: number | null;
+  rebalances?: Rebalance[];
 }
 
 function memberColumns(topics: GroupDescription['subscribed']): readonly Column<GroupMemberDescription>[] {
@@ -71,6 +73,23 @@ const PARTITION_COLUMNS: readonly Column<Partition>[] = [
   { heading: 'METADATA', text: ({ metadata }) => orDash(metadata), wide: true },
 ];
 
+const REBALANCE_COLUMNS: readonly Column<Rebalance>[] = [
+  { heading: 'REBALANCED', text: ({ at }) => formatTime(at) },
+  { heading: 'GENERATION', text: ({ generation }) => generation, align: 'right' },
+  { heading: 'MEMBERS', text: ({ members }) => members, align: 'right' },
+  {
+    heading: 'TOOK',
+    text: ({ durationMs }) => (durationMs === null ? '-' : formatDuration(durationMs)),
+    align: 'right',
+  },
+  { heading: 'CAUSE', text: causeOf },
+];
+
+function causeOf({ causes: [{ message, clientReason }, ...others] }: Rebalance): string {
+  const reason = clientReason === null ? '' : ` Its reason: "${clientReason}"`;
+  return `${message}${reason}${others.length === 0 ? '' : ` (and ${others.length} more)`}`;
+}
+
 export function groupCommands(ask: AskRemote): Command {
   const group = noun('group', 'manage consumer groups: members, offsets and lag', EXAMPLES);
   group.addCommand(
@@ -79,7 +98,7 @@ export function groupCommands(ask: AskRemote): Command {
     }),
   );
   group.addCommand(
-    lookingVerb('describe <id>', 'show a group with its members, offsets and lag').action(
+    lookingVerb('describe <id>', 'show a group with its members, offsets, lag and last rebalances').action(
       (id: string, options: ParsedRemoteOptions) => {
         const path = `/groups/${segment(id)}`;
         ask(options, async (remote) => description((await remote.get(path)) as Described));
@@ -102,7 +121,7 @@ export function groupCommands(ask: AskRemote): Command {
 }
 
 function description(described: Described): Answer {
-  const { group, offsets, lag } = described;
+  const { group, offsets, lag, rebalances = [] } = described;
   const partitions = described.partitions ?? offsets.map((each) => ({ ...each, unread: each.lag ?? null }));
   return {
     json: described,
@@ -118,6 +137,7 @@ function description(described: Described): Answer {
         ]),
         group.members.length === 0 ? 'no members' : listing(memberColumns(group.subscribed), group.members, style),
         partitions.length === 0 ? 'no offsets' : listing(PARTITION_COLUMNS, partitions, style),
+        rebalances.length === 0 ? '' : listing(REBALANCE_COLUMNS, rebalances, style),
       ),
   };
 }

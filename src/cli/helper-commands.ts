@@ -1,8 +1,9 @@
-/** The commands for tests that concern the whole cluster: `reset`, `findings`, `request` and `transaction`. */
+/** The commands for tests that concern the whole cluster: `reset`, `clients`, `findings`, `request` and `transaction`. */
 
 import type { Command } from 'commander';
 import type { ClientRequest, Finding } from '../index.js';
 import { done, rowsOf } from './answer.js';
+import { clientsCommand } from './clients-command.js';
 import { disturbanceVerbs } from './disturb-commands.js';
 import { segment } from './remote.js';
 import { orDash, type Column } from './tables.js';
@@ -51,7 +52,7 @@ export function helperCommands(ask: AskRemote): Command[] {
   });
   const request = noun('request', 'record, refuse and delay the requests of Kafka clients', EXAMPLES);
   for (const command of [...recordVerbs(ask), ...disturbanceVerbs(ask)]) request.addCommand(command);
-  return [transactionCommands(ask), request, findings, reset];
+  return [transactionCommands(ask), request, clientsCommand(ask), findings, reset];
 }
 
 function recordVerbs(ask: AskRemote): Command[] {

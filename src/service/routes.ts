@@ -214,18 +214,22 @@ async function knownBroker(store: MetadataStore, id: number): Promise<BrokerInfo
 
 // ------------------------------------------------------------ groups
 
+/** In the description of a group. All of them have a path of their own. */
+const SHOWN_REBALANCES = 5;
+
 function addGroupRoutes(app: App, { served, store: { groups } }: Parts): void {
   app.get('/v1/groups', async (context) => context.json((await served.consumerGroups(waitOf(context))).map(summaryOf)));
   app.get('/v1/groups/:id', async (context) => {
     const id = context.req.param('id');
     const wait = waitOf(context);
-    const [group, [found]] = await Promise.all([
+    const [group, [found], rebalances] = await Promise.all([
       groups.describe(id, wait),
       served.consumerGroups({ ...wait, groupIds: [id] }),
+      served.cluster?.rebalances(id, wait).catch(noneFrom),
     ]);
     if (group === undefined) throw new ClusterError('GroupNotFound', `there is no group ${JSON.stringify(id)}`);
     const { offsets = [], partitions = [], lag = null } = found ?? {};
-    return context.json({ group, offsets, partitions, lag });
+    return context.json({ group, offsets, partitions, lag, rebalances: rebalances?.slice(0, SHOWN_REBALANCES) ?? [] });
   });
   app.delete('/v1/groups/:id', async (context) => {
     await groups.delete(context.req.param('id'), waitOf(context));

@@ -65,6 +65,7 @@ const REMOTE: Readonly<Record<string, string>> = {
   'group evict': 'billing',
   'group rebalance': 'billing',
   'transaction expire': 'billing-1',
+  'topic empty': 'orders',
   'group list': '',
   'group describe': 'billing',
   'group delete': 'billing',
@@ -91,6 +92,7 @@ const REMOTE: Readonly<Record<string, string>> = {
   'request disturbances': '',
   'request wait': '1',
   'request heal': '1',
+  clients: '',
   findings: '',
   reset: '',
 };

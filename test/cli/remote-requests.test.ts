@@ -77,6 +77,7 @@ const asked: readonly (readonly [words: string, ...sent: unknown[]])[] = [
       ],
     },
   ],
+  ['topic empty orders', 'POST /topics/orders/empty'],
   ['broker list', 'GET /brokers'],
   ['broker describe 1', 'GET /brokers/1', 'GET /balance'],
   [

@@ -161,6 +161,7 @@ export const cannedAnswers: Readonly<Record<string, unknown>> = {
     lag: 8,
   },
   'DELETE /groups/billing': undefined,
+  'POST /topics/orders/empty': undefined,
   'GET /nodes': nodes,
   'POST /nodes': cannedNode(4, { role: 'learner', voter: false }),
   'DELETE /nodes/3': undefined,

@@ -154,7 +154,10 @@ function causeOf({ at }: GroupStep, member: GroupMember, [kind, predicate]: Why)
   const { memberId, instanceId = null, client, consumer } = member;
   const clientId = (client?.id ?? consumer?.clientId ?? '') || null;
   const who = { at, memberId, instanceId, clientId };
-  if (clientId !== GUEST_CLIENT_ID) return { kind, message: `Member ${instanceId ?? memberId} ${predicate}.`, ...who };
+  const name = instanceId ?? memberId;
+  // Under the classic protocol, the id of a member begins with that of its client.
+  const subject = name.startsWith(clientId ?? '') ? name : `${name} (client ${clientId ?? ''})`;
+  if (clientId !== GUEST_CLIENT_ID) return { kind, message: `Member ${subject} ${predicate}.`, ...who };
   return {
     kind: 'forced',
     message: `A test forced it: a guest member ${kind === 'joined' ? 'joined' : 'left'}.`,
