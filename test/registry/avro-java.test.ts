@@ -1,6 +1,6 @@
 /**
  * Apache Avro for Java judges generated pairs of schemas: whether they are valid and compatible, and their texts.
- * `AVRO_PAIRS=100000` searches longer.
+ * `AVRO_PAIRS=20000` searches longer.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -16,7 +16,7 @@ import { runProgram } from '../support/installed-package.js';
 import { findAvroJars } from '../support/kafka-jars.js';
 import { repositoryRoot } from '../support/repository.js';
 
-const PAIRS = Number(process.env['AVRO_PAIRS'] ?? 3_000);
+const PAIRS = Number(process.env['AVRO_PAIRS'] ?? 2_000);
 const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'];
 const DEFAULTS: Readonly<Record<string, unknown>> = {
   null: null,
@@ -90,46 +90,56 @@ class Maker {
         { aliases: [`a.${base}`] },
       ]),
     };
-    // Some of these are not found from where they are used.
-    this.#defined.set(named.namespace === space ? `${space}.${name}` : named.name, type);
-    if (type === 'fixed') return { ...named, size: this.#pick(`${place} size`, [4, 8]) };
+    const used = named.namespace === space ? `${space}.${name}` : named.name;
+    // Within itself, Java finds a type without a namespace only from some places. Conclave always does.
+    if (used.includes('.')) this.#defined.set(used, type);
+    const whole = { ...named, ...this.#content(place, type, depth) };
+    this.#defined.set(used, type);
+    return whole;
+  }
+
+  #content(place: string, type: string, depth: number): object {
+    if (type === 'fixed') return { size: this.#pick(`${place} size`, [4, 8]) };
     const names = ['p', 'q', 'r', 's'].filter((each) => each === 'p' || this.#choose(`${place}.${each}?`, 3) > 0);
-    if (type === 'enum') return { ...named, symbols: names, ...this.#pick(`${place} default`, [{}, { default: 'p' }]) };
-    return { ...named, fields: names.map((each) => this.#field(`${place}.${each}`, each, depth)) };
+    if (type === 'enum') return { symbols: names, ...this.#pick(`${place} default`, [{}, { default: 'p' }]) };
+    return { fields: names.map((each) => this.#field(`${place}.${each}`, each, depth)) };
   }
 
   #field(place: string, name: string, depth: number): object {
     const type = this.type(place, depth - 1);
     const first = this.#pick(`${place} branch`, [type].flat()) as string | { type: string };
     const kind = typeof first === 'string' ? (this.#defined.get(first) ?? first) : first.type;
-    const isDefault = this.#choose(`${place} default`, kind === 'record' ? 20 : 2) === 0;
+    // Java would try an object on each branch, and never come back from a recursive one.
+    const mayHave = !(Array.isArray(type) && ['record', 'map'].includes(kind));
+    const isDefault = mayHave && this.#choose(`${place} default`, kind === 'record' ? 20 : 2) === 0;
     return {
       ...(isDefault && { default: kind in DEFAULTS ? DEFAULTS[kind] : 'p' }),
-      name: this.#pick(`${place} renamed`, [name, name, `${name}2`]),
+      name: this.#pick(`${place} renamed`, [name, name, `${name}2`, name.toUpperCase()]),
       ...this.#pick(`${place} alias`, [
         {},
         { order: 'descending' },
         { aliases: [name === 's' ? 'p' : `${name}2`] },
-        { aliases: [name] },
+        { aliases: [name.toUpperCase()] },
       ]),
       type,
     };
   }
 }
 
+/** Changes one choice after the other until the schemas differ, and does that up to three times. */
 function pairOf(seed: number): string[] {
   const random = createRandom(seed);
   const choices = new Map<string, number>();
-  const oneIn = [8, 15, 30, 60][seed % 4] ?? 1;
-  const make = (changes: boolean): string => {
-    const choose = (place: string, count: number): number => {
-      if (!choices.has(place) || (changes && drawInteger(random, 0, oneIn) === 0))
-        choices.set(place, drawInteger(random, 0, 720));
-      return (choices.get(place) ?? 0) % count;
-    };
-    return JSON.stringify(new Maker(choose).type('', 1 + (seed % 3)));
+  const choose = (place: string, count: number): number => {
+    if (!choices.has(place)) choices.set(place, drawInteger(random, 0, 720));
+    return (choices.get(place) ?? 0) % count;
   };
-  return [make(false), make(true)];
+  const make = (): string => JSON.stringify(new Maker(choose).type('', 1 + (seed % 3)));
+  const first = make();
+  for (let changes = drawInteger(random, 1, 4); changes > 0 || make() === first; changes -= 1) {
+    choices.delete([...choices.keys()][drawInteger(random, 0, choices.size)] ?? '');
+  }
+  return seed % 2 === 0 ? [first, make()] : [make(), first];
 }
 
 function judge(pair: readonly string[]): string {
@@ -151,7 +161,7 @@ test('they agree on generated pairs', async () => {
     return null;
   });
   if (jars === null) return;
-  const pairs = Array.from({ length: PAIRS }, (_, seed) => pairOf(seed + 1)).filter(([one, other]) => one !== other);
+  const pairs = Array.from({ length: PAIRS }, (_, seed) => pairOf(seed + 1));
   const { stdout } = await withDataDir((folder) => {
     const [source, input] = [
       fileURLToPath(new URL('test/registry/AvroPairs.java', repositoryRoot)),

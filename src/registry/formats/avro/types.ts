@@ -77,14 +77,14 @@ export class AvroTypes {
       omitRecordMethods: true,
       typeHook: (part: unknown, terms: avsc.ForSchemaOptions) => this.#define(part, terms),
     };
-    let type: AvroType;
     try {
-      type = avsc.Type.forSchema(schema as avsc.Schema, options) as unknown as AvroType;
+      const type = avsc.Type.forSchema(schema as avsc.Schema, options) as unknown as AvroType;
+      const verdicts: Verdicts = new Map();
+      for (const field of this.#fields.splice(0)) checkDefault(field, verdicts);
+      return type;
     } catch (error) {
       throw new InvalidSchema((error as Error).message);
     }
-    for (const field of this.#fields.splice(0)) checkDefault(field);
-    return type;
   }
 
   /** avsc refuses defaults that Avro allows, such as the largest long, so it gets a copy without any. */
@@ -140,19 +140,27 @@ export function isObject(value: unknown): value is Members {
   return Object.prototype.toString.call(value) === '[object Object]';
 }
 
-function checkDefault(field: Field): void {
+/** By value and type. Without them, nested unions would take exponential time. */
+type Verdicts = Map<unknown, Map<AvroType, boolean>>;
+
+function checkDefault(field: Field, verdicts: Verdicts): void {
   const value = definitionOf(field)['default'];
-  if (value === undefined || isDefaultOf(field.type, value, new Map())) return;
-  throw new InvalidSchema(`the default of the field ${field.name} does not have the type of that field`);
+  if (value === undefined || isDefaultOf(field.type, value, verdicts)) return;
+  throw new Error(`the default of the field ${field.name} does not have the type of that field`);
 }
 
-/** `known`: the verdicts so far, without which nested unions would take exponential time. */
-function isDefaultOf(type: AvroType, value: unknown, known: Map<unknown, Map<AvroType, boolean>>): boolean {
+function isDefaultOf(type: AvroType, value: unknown, known: Verdicts): boolean {
   const verdicts = known.get(value) ?? new Map<AvroType, boolean>();
   known.set(value, verdicts);
-  const verdict = verdicts.get(type) ?? judgeDefault(type, value, (...part) => isDefaultOf(...part, known));
-  verdicts.set(type, verdict);
-  return verdict;
+  if (!verdicts.has(type)) {
+    // A default that needs itself would have no end.
+    verdicts.set(type, false);
+    verdicts.set(
+      type,
+      judgeDefault(type, value, (...part) => isDefaultOf(...part, known)),
+    );
+  }
+  return verdicts.get(type) === true;
 }
 
 function judgeDefault(type: AvroType, value: unknown, fits: (type: AvroType, value: unknown) => boolean): boolean {
@@ -177,7 +185,7 @@ function judgeDefault(type: AvroType, value: unknown, fits: (type: AvroType, val
       return (
         isObject(value) &&
         type.fields.every((field) =>
-          Object.hasOwn(value, field.name) ? fits(field.type, value[field.name]) : 'default' in definitionOf(field),
+          fits(field.type, Object.hasOwn(value, field.name) ? value[field.name] : definitionOf(field)['default']),
         )
       );
     default:
