@@ -1,0 +1,50 @@
+/** The regular expressions of a schema. They come from strangers, and some were written for Java. */
+import { createContext, Script, type Context } from 'node:vm';
+import { MAX_PATTERN_TIME_MS } from '../limits.js';
+
+/** Flags inside a pattern, and the `+` of a possessive quantifier. */
+const ONLY_IN_JAVA = /\(\?[a-zA-Z-]+\)|(?<=\(\?)[a-zA-Z-]+(?=:)|(?<=[+*?}])\+/g;
+
+/** Confluent accepts the patterns of Java, so a schema with one can be registered, though it cannot be run here. */
+export function isPattern(pattern: string): boolean {
+  return compiles(pattern, 'u') || compiles(pattern.replace(ONLY_IN_JAVA, '').replaceAll('(?>', '(?:'), '');
+}
+
+function compiles(pattern: string, flags: string): boolean {
+  try {
+    new RegExp(pattern, flags);
+    return true;
+  } catch {
+    return false;
+  }
+}
+
+/** The validator uses the flag `u`, which refuses harmless and common forms such as `\_` and `[\w-.]`. */
+export function forUnicodeMode(pattern: string): string {
+  if (compiles(pattern, 'u')) return pattern;
+  return pattern.replace(/\\[wds]-|\\./gi, (escape) => {
+    if (escape.length === 3) return `${escape.slice(0, 2)}\\x2d`;
+    return /[a-z\d]/i.test(escape) ? escape : `\\u${escape.charCodeAt(1).toString(16).padStart(4, '0')}`;
+  });
+}
+
+let runner: { readonly script: Script; readonly context: Context } | undefined;
+
+/**
+ * Only the timeout of `node:vm` can stop a running pattern. `fail` makes the error for a reason why `work` could not be
+ * finished.
+ */
+export function runBounded<Result>(work: () => Result, fail: (reason: string) => Error): Result {
+  runner ??= { script: new Script('work()'), context: createContext() };
+  runner.context['work'] = work;
+  try {
+    return runner.script.runInContext(runner.context, { timeout: MAX_PATTERN_TIME_MS }) as Result;
+  } catch (error) {
+    const { code, name, message } = error as NodeJS.ErrnoException;
+    if (code === 'ERR_SCRIPT_EXECUTION_TIMEOUT')
+      throw fail(`it takes over ${MAX_PATTERN_TIME_MS} ms, perhaps for a pattern`);
+    throw ['SyntaxError', 'RangeError', 'URIError'].includes(name) ? fail(message) : error;
+  } finally {
+    runner.context['work'] = undefined;
+  }
+}

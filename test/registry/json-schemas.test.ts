@@ -1,0 +1,131 @@
+/** JSON Schemas: their texts, their references, and the messages that are written with them. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { InvalidSchema, UnfitData, type ParsedSchema } from '../../src/registry/formats/format.js';
+import { parseJsonSchema } from '../../src/registry/formats/json/parse.js';
+import { assertRefused, sourceOf } from './format-checks.js';
+
+const test = suite('JSON Schemas');
+const DRAFT_4 = { $schema: 'http://json-schema.org/draft-04/schema#' };
+const DRAFT_2019 = { $schema: 'https://json-schema.org/draft/2019-09/schema' };
+const DRAFT_2020 = { $schema: 'https://json-schema.org/draft/2020-12/schema' };
+
+function parse(schema: unknown, references: Record<string, unknown> = {}): ParsedSchema {
+  const texts = Object.entries(references).map(([name, other]) => [name, JSON.stringify(other)] as const);
+  return parseJsonSchema(
+    sourceOf(typeof schema === 'string' ? schema : JSON.stringify(schema), Object.fromEntries(texts)),
+  );
+}
+
+function assertDivides(schema: ParsedSchema, fitting: unknown, unfit: unknown): void {
+  assert.equal(schema.decode(schema.encode(fitting)), fitting);
+  assertRefused(() => schema.encode(unfit), UnfitData, /does not fit the schema/);
+}
+
+test('the canonical text keeps the order of keys and the digits of numbers, and the normalized one sorts', () => {
+  const schema = parse(
+    '{ "title": "\\u00e9 [", "maximum": 9223372036854775807,\n "default": {"b": 1.0, "1": [2, 1]} }',
+  );
+  assert.is(schema.canonical, '{"title":"é [","maximum":9223372036854775807,"default":{"b":1.0,"1":[2,1]}}');
+  assert.is(schema.normalized(), '{"default":{"1":[2,1],"b":1.0},"maximum":9223372036854775807,"title":"é ["}');
+});
+
+test('each draft has its own keywords, and draft 7 is the default', () => {
+  assertDivides(parse({ ...DRAFT_4, maximum: 3, exclusiveMaximum: true, const: 0 }), 2, 3);
+  assertDivides(parse({ items: [{ type: 'string' }], additionalItems: false, prefixItems: [false] }), ['a'], ['a', 1]);
+  assertDivides(parse({ ...DRAFT_2020, prefixItems: [{ type: 'string' }], items: false }), ['a'], ['a', 1]);
+  assertDivides(parse({ dependencies: { a: ['b'], b: { required: ['c'] } } }), { a: 1, b: 1, c: 1 }, { a: 1, b: 1 });
+  const beside = { $ref: '#/$defs/number', maximum: 1, $defs: { number: { type: 'number' } } };
+  assertDivides(parse(beside), 2, 'a');
+  assertDivides(parse({ ...DRAFT_2019, ...beside }), 1, 2);
+  const closed = {
+    ...DRAFT_2019,
+    allOf: [{ properties: { a: true } }],
+    properties: { b: true },
+    unevaluatedProperties: false,
+  };
+  assertDivides(parse(closed), { a: 1, b: 1 }, { c: 1 });
+});
+
+test('a $ref finds pointers, anchors, ids and references', () => {
+  const text = { type: 'string' };
+  const cases: [object, Record<string, unknown>?][] = [
+    [{ $ref: '#/components/a~1b%20c', components: { 'a/b c': text } }],
+    [{ $ref: '#name', definitions: { a: { $id: '#name', ...text } } }],
+    [{ ...DRAFT_2020, $ref: 'inner#name', $defs: { a: { $id: 'inner', $defs: { b: { $anchor: 'name', ...text } } } } }],
+    [{ $ref: 'a.json#/definitions/b' }, { 'c.json': text, 'a.json': { definitions: { b: { $ref: 'c.json' } } } }],
+    [{ $id: 'https://shop.example/order', allOf: [{ $ref: 'name' }] }, { 'https://shop.example/name': text }],
+    [{ $id: 'urn:order', allOf: [{ $ref: 'name.json' }] }, { 'name.json': text }],
+    [{ $ref: 'https://shop.example/name' }, { other: { $id: 'https://shop.example/name', ...text } }],
+  ];
+  for (const [schema, references] of cases) assertDivides(parse(schema, references), 'a', 1);
+  const list = { ...DRAFT_2020, $dynamicAnchor: 'node', items: { $dynamicRef: '#node' } };
+  assertDivides(parse({ ...DRAFT_2020, $dynamicAnchor: 'node', $ref: 'list', maxItems: 1 }, { list }), [[1]], [[1, 2]]);
+});
+
+test('what is not a valid schema is refused with its place', () => {
+  const chain = Object.fromEntries(
+    Array.from({ length: 5_000 }, (_, index) => [index, { $ref: `#/$defs/${index + 1}` }]),
+  );
+  const cases: [unknown, RegExp][] = [
+    ['', /not JSON/],
+    [[], /# must be a schema/],
+    [{ properties: { a: { type: 'int' } } }, /#\/properties\/a\/type must be one or several of/],
+    [{ properties: { a: 'string' } }, /#\/properties\/a must be a schema/],
+    [{ required: true }, /list of strings/],
+    [{ minLength: -1 }, /whole number/],
+    [{ exclusiveMinimum: true }, /must be a number/],
+    [{ oneOf: [] }, /at least one/],
+    [{ pattern: '(' }, /regular expression/],
+    [{ ...DRAFT_2020, items: [] }, /items must be a schema/],
+    [{ $ref: '#/definitions/gone' }, /leads nowhere/],
+    [{ $ref: '#/__proto__' }, /leads nowhere/],
+    [{ $ref: 'https://shop.example/order.json' }, /URLs are not fetched/],
+    [{ $id: 'a'.repeat(3_000) }, /more than 2000 characters/],
+    [{ anyOf: [true, { not: { $ref: '#' } }] }, /form a circle/],
+    [{ $defs: { ...chain, 5000: true } }, /chain of more than 100/],
+    [`${'{"not":'.repeat(10_000)}{}${'}'.repeat(10_000)}`, /deeper than 100/],
+  ];
+  for (const [schema, message] of cases) assertRefused(() => parse(schema), InvalidSchema, message);
+});
+
+test('values keep their digits, and one that does not fit is refused with its path', () => {
+  const schema = parse({ properties: { ids: { items: { type: 'integer' } } }, additionalProperties: false });
+  assert.is(
+    Buffer.from(schema.encode({ ids: [2n ** 63n], gone: undefined })).toString(),
+    '{"ids":[9223372036854775808]}',
+  );
+  assert.equal(schema.decode(schema.encode({ ids: [2n ** 63n] })), { ids: [2n ** 63n] });
+  assertRefused(() => schema.encode({ ids: [1, 'a'] }), UnfitData, /^value.ids.1 does not fit.*"string"/);
+  assertRefused(() => schema.encode({ other: 1 }), UnfitData, /^value.other does not fit.*No value is allowed/);
+  assertRefused(() => schema.encode({ ids: [NaN] }), UnfitData, /NaN/);
+  assertRefused(() => schema.decode(Buffer.from('{')), UnfitData, /not JSON/);
+  assertRefused(() => schema.decode(Uint8Array.of(34, 255, 34)), UnfitData, /not UTF-8/);
+});
+
+test('names of the prototype are ordinary names', () => {
+  const schema = parse(
+    '{"properties":{"__proto__":{"type":"object"}},"required":["constructor"],"format":"__proto__"}',
+  );
+  const text = '{"__proto__":{"a":12345678901234567890},"constructor":1}';
+  assert.is(Buffer.from(schema.encode(schema.decode(Buffer.from(text)))).toString(), text);
+  assertRefused(() => schema.encode({}), UnfitData, /"constructor"/);
+  assertRefused(() => schema.encode(JSON.parse('{"__proto__":1,"constructor":1}')), UnfitData, /^value.__proto__/);
+});
+
+test('patterns of other languages can be registered, and none can hang the caller', () => {
+  assertDivides(parse({ pattern: '^[\\w-.]+\\@\\_$' }), 'a-.@_', 'a @_');
+  assertRefused(() => parse({ pattern: '(?i)a++' }).encode('a'), UnfitData, /cannot be checked/);
+  assertRefused(() => parse({ pattern: '^(a+)+$' }).encode(`${'a'.repeat(60)}b`), UnfitData, /takes over 2000 ms/);
+});
+
+test('the depth and the number of values are limited', () => {
+  const schema = parse(true);
+  const deep = `${'['.repeat(101)}${']'.repeat(101)}`;
+  assertRefused(() => schema.encode(JSON.parse(deep)), UnfitData, /deeper than 100/);
+  assertRefused(() => schema.decode(Buffer.from(deep)), UnfitData, /deeper than 100/);
+  assertRefused(() => schema.decode(Buffer.from(`[${'0,'.repeat(1_000_000)}0]`)), UnfitData, /more than 1000000/);
+  assert.is(schema.decode(Buffer.from(JSON.stringify(`"${deep}`))), `"${deep}`);
+});
+
+test.run();
