@@ -55,6 +55,7 @@ test('a $ref finds pointers, anchors, ids and references', () => {
     [{ ...DRAFT_2020, $ref: 'inner#name', $defs: { a: { $id: 'inner', $defs: { b: { $anchor: 'name', ...text } } } } }],
     [{ $ref: 'a.json#/definitions/b' }, { 'c.json': text, 'a.json': { definitions: { b: { $ref: 'c.json' } } } }],
     [{ $id: 'https://shop.example/order', allOf: [{ $ref: 'name' }] }, { 'https://shop.example/name': text }],
+    [{ allOf: [{ $id: 'https://ignored.example/', $ref: '#/definitions/a' }], definitions: { a: text } }],
     [{ $id: 'urn:order', allOf: [{ $ref: 'name.json' }] }, { 'name.json': text }],
     [{ $ref: 'https://shop.example/name' }, { other: { $id: 'https://shop.example/name', ...text } }],
   ];

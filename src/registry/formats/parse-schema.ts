@@ -1,6 +1,7 @@
 /** Parses a schema of any type, together with those that it refers to. */
 import { parseAvro } from './avro/parse.js';
 import { InvalidSchema, type ParsedSchema, type ParseSchema, type SchemaType } from './format.js';
+import { parseJsonSchema } from './json/parse.js';
 import { MAX_REFERENCES, MAX_REFERRED_BYTES, MAX_SCHEMA_BYTES } from './limits.js';
 import { parseProtobuf } from './protobuf/parse.js';
 
@@ -19,6 +20,7 @@ export interface SchemaText {
 
 const PARSERS: Readonly<Partial<Record<SchemaType, ParseSchema>>> = {
   AVRO: parseAvro,
+  JSON: parseJsonSchema,
   PROTOBUF: parseProtobuf,
 };
 

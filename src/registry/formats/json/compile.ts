@@ -86,7 +86,9 @@ class Compiler {
     if (known !== undefined) return known;
     const keywords = readKeywords(schema, outer.draft, path);
     this.hasPatternProperties ||= keywords.has('patternProperties');
-    const from = this.#enter(schema, keywords, outer, path);
+    // Up to draft 7, the keywords beside a `$ref` are ignored. Generators rely on the id of a document all the same.
+    const isOnlyReference = outer.draft <= 7 && keywords.has('$ref');
+    const from = isOnlyReference && schema !== outer.schema ? outer : this.#enter(schema, keywords, outer, path);
     const compileInner = (inner: unknown, ...steps: string[]): Rule =>
       this.#compile(inner, from, `${path}/${steps.join('/')}`);
     for (const keyword of ['definitions', '$defs']) {
@@ -98,11 +100,7 @@ class Compiler {
       return rule;
     });
     const whole = toRule({ keywords, draft: from.draft, path, references, compile: compileInner });
-    // Up to draft 7, the keywords beside a `$ref` are ignored.
-    const rule =
-      from.draft <= 7 && references.length > 0
-        ? { path, allOf: references, hasDefault: keywords.has('default') }
-        : whole;
+    const rule = isOnlyReference ? { path, allOf: references, hasDefault: keywords.has('default') } : whole;
     this.#rules.set(schema, rule);
     return rule;
   }
