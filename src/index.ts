@@ -42,13 +42,13 @@ export type { ClusterEvent } from './cluster/events.js';
 export type { LinkFaults } from './cluster/link-faults.js';
 export type { ClientError, ClientInfo } from './broker/clients.js';
 export type { Finding } from './broker/findings.js';
+export type { Rebalance } from './broker/given-reasons.js';
 export { isBrokerSetting } from './cluster/setting-names.js';
 export type { BrokerListener } from './broker/endpoints.js';
 export type { BrokerCounts, CaughtRequest, ClientRequest, CopiedMessage } from './broker/host-messages.js';
 export type { BrokerMetrics, ClusterMetrics, LinkMetrics, NodeMetrics, ProcessMetrics } from './cluster/metrics.js';
 export type { ClusterOptions } from './cluster/options.js';
 export { prometheusText } from './cluster/prometheus.js';
-export type { Rebalance } from './cluster/rebalances.js';
 export type { ClusterReason, ClusterStatus, LinkStatus, NodeStatus } from './cluster/status.js';
 export { drill } from './drill/drill.js';
 export type {

@@ -2,8 +2,15 @@
  * The reasons that clients give in JoinGroup and LeaveGroup (KIP-800). They are not in the log of the metadata. Brokers
  * pass them to the host, which keeps them beyond the end of a broker, and adds them to the causes of rebalances.
  */
-import type { RebalanceCause } from '../metadata/groups/rebalance-causes.js';
+import type { RebalanceCause, RecordedRebalance } from '../metadata/groups/recorded-rebalance.js';
 import { keptText } from './kept-text.js';
+
+export type Rebalance = RecordedRebalance<
+  RebalanceCause & {
+    /** What the client has written in JoinGroup or LeaveGroup, as the Java client does. */
+    readonly clientReason: string | null;
+  }
+>;
 
 export interface GivenReason {
   readonly kind: 'reason';

@@ -5,6 +5,7 @@
 import type { ClientInfo } from '../broker/clients.js';
 import type { BrokerListener } from '../broker/endpoints.js';
 import type { Finding } from '../broker/findings.js';
+import type { Rebalance } from '../broker/given-reasons.js';
 import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { CallOptions, ReadOptions, Wait } from '../store/options.js';
@@ -12,7 +13,6 @@ import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed
 import type { ClusterEvent } from './events.js';
 import type { LinkFaults } from './link-faults.js';
 import type { BrokerMetrics, ClusterMetrics } from './metrics.js';
-import type { Rebalance } from './rebalances.js';
 import type { SchemaRegistryOptions } from './registry-options.js';
 import type {
   GroupWait,

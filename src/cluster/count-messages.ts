@@ -15,7 +15,7 @@ export async function countMessages(
   if (names?.every((name) => typeof name === 'string') !== true) {
     throw invalid(`topics must be a list of at most ${MAX_TOPICS} names, such as ['orders']`);
   }
-  const topics = await Promise.all(names.map((name) => store.getTopic(name as string, { consistency: 'local' })));
+  const topics = await Promise.all(names.map((name) => store.getTopic(name, { consistency: 'local' })));
   const places = topics.flatMap((info) =>
     Array.from({ length: info?.numPartitions ?? 0 }, (_, partition) => ({ topic: info?.name ?? '', partition })),
   );

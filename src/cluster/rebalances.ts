@@ -1,18 +1,11 @@
 /** `cluster.rebalances()`: the history that the nodes keep, with the reasons that clients have given to the brokers. */
+import type { Rebalance } from '../broker/given-reasons.js';
 import { ClusterError } from '../errors.js';
-import type { RebalanceCause } from '../metadata/groups/rebalance-causes.js';
-import type { RecordedRebalance } from '../metadata/groups/rebalance-history.js';
+import type { RebalanceCause, RecordedRebalance } from '../metadata/groups/recorded-rebalance.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { ReadOptions } from '../store/options.js';
 import { checkGroupId } from './group-waits.js';
 import type { RunningBrokers } from './running-brokers.js';
-
-export type Rebalance = RecordedRebalance<
-  RebalanceCause & {
-    /** What the client has written in JoinGroup or LeaveGroup, as the Java client does. */
-    readonly clientReason: string | null;
-  }
->;
 
 export async function listRebalances(
   store: MetadataStore,

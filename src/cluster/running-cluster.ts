@@ -4,6 +4,7 @@
  */
 import type { ClientInfo } from '../broker/clients.js';
 import type { Finding } from '../broker/findings.js';
+import type { Rebalance } from '../broker/given-reasons.js';
 import { ClusterError, invalid } from '../errors.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
 import type { GroupApi } from '../store/group-calls.js';
@@ -34,7 +35,6 @@ import { dismiss, enlist } from './membership.js';
 import type { ClusterMetrics } from './metrics.js';
 import { MAX_NODES } from './options.js';
 import { reachOwnCluster } from './own-cluster.js';
-import type { Rebalance } from './rebalances.js';
 import { registryOptions, type SchemaRegistryOptions } from './registry-options.js';
 import { resetCluster } from './reset.js';
 import type { ClusterStatus } from './status.js';

@@ -84,12 +84,11 @@ export function createMetadataMachine(): MetadataMachine {
     apply(command, { index }) {
       assert(draft !== null, 'operations are applied within a batch');
       const answer = applyCommand(draft, command, { index, replicas });
-      if (draft.changes.length > 0) {
-        replicas.follow(draft.changes);
-        rebalances.follow(draft, command);
-        changes.push(new MetadataChange(index, draft.changes));
-        draft.changes = [];
-      }
+      if (draft.changes.length === 0) return answer;
+      replicas.follow(draft.changes);
+      rebalances.follow(draft, command);
+      changes.push(new MetadataChange(index, draft.changes));
+      draft.changes = [];
       return answer;
     },
     useRules(version) {
@@ -100,9 +99,7 @@ export function createMetadataMachine(): MetadataMachine {
     end() {
       assert(draft !== null, 'a batch that ends has begun');
       const changed = draft;
-      image = immer.produce<Image, MutableImage>(image, (containers) => {
-        writeDraft(changed, containers);
-      });
+      image = immer.produce<Image, MutableImage>(image, (containers) => writeDraft(changed, containers));
       draft = null;
       changedKeys = keysOf(changed);
       committers = changed.committers;

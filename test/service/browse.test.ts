@@ -6,6 +6,7 @@ import { startCluster, topicConfigOf, type Cluster } from '../../src/index.js';
 import type { GroupRow, ServedPage, TopicRow } from '../../src/service/browse-routes.js';
 import { startService, type Service } from '../../src/service/service.js';
 import { eventually } from '../support/deadline.js';
+import { alterClientQuotas, ask as askBroker, batchOf, NO_UUID, produce } from '../support/kafka-client.js';
 import { ask } from '../support/service.js';
 
 const test = suite('browsing and emptying');
@@ -105,6 +106,24 @@ test('messages that a helper writes are counted, and those that it reads are not
   const sum = (name: 'messagesIn' | 'messagesOut' | 'bytesOut' | 'messagesOutPerSecond'): number =>
     brokers.reduce((total, broker) => total + (broker.counts?.[name] ?? NaN), 0);
   assert.equal([sum('messagesIn'), sum('messagesOut'), sum('bytesOut'), sum('messagesOutPerSecond')], [3, 0, 0, 0]);
+});
+
+test('helpers use up no quota of clients', async () => {
+  const [address] = cluster.bootstrapServers;
+  const ops = ['producer_byte_rate', 'consumer_byte_rate'].map((key) => ({ key, value: 1_000, remove: false }));
+  const entries = [{ entity: [{ entityType: 'user', entityName: null }], ops }];
+  await askBroker(address, alterClientQuotas, { entries, validateOnly: false });
+  await cluster.store().createTopic('a', { partitions: 1, replicationFactor: 2 });
+  await cluster.topic('a').send('x'.repeat(500_000));
+  await cluster.topic('a').messages();
+  const leader = cluster.broker((await cluster.store().getPartition('a', 0))?.leader ?? 0).address;
+  const pauseAfter = async (bytes: number): Promise<number> => {
+    const partitionData = [{ index: 0, records: batchOf(['x'.repeat(bytes)]) }];
+    const request = { acks: 1, timeoutMs: 5_000, topicData: [{ name: 'a', topicId: NO_UUID, partitionData }] };
+    return (await askBroker(leader, produce, request, 9)).throttleTimeMs;
+  };
+  assert.is(await pauseAfter(1), 0);
+  assert.ok((await pauseAfter(500_000)) > 0);
 });
 
 test.run();

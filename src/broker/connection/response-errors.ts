@@ -12,6 +12,8 @@ type FoundError = Subject & Pick<ClientError, 'error' | 'message'>;
 
 /** A request for a thousand partitions must not push all other errors of its client out. */
 const MAX_ERRORS_OF_RESPONSE = 5;
+/** What the APIs call the number of a partition. */
+const PARTITION_FIELDS = ['partitionIndex', 'index', 'partition', 'partitionId'];
 
 /** Steps of the protocol that healthy clients go through, by API. */
 const ROUTINE: Readonly<Record<string, readonly number[]>> = {
@@ -56,12 +58,12 @@ function isRoutine({ options }: Broker, { api, message }: Request, code: number)
 /** `path`: the entry with the error, and then those that contain it. */
 function subjectOf(broker: Broker, path: readonly Values[], { message }: Request): Subject {
   const [entry = {}] = path;
-  const partition = entry['partitionIndex'] ?? entry['index'] ?? entry['partition'] ?? entry['partitionId'];
+  const partition = PARTITION_FIELDS.map((name) => entry[name]).find((value) => typeof value === 'number');
   const topicId = textIn(path, 'topicId') ?? NO_UUID;
   const byId = topicId === NO_UUID ? null : (broker.findTopicById(topicId)?.info.name ?? topicId);
   return {
     topic: textIn(path, 'name') ?? textIn(path, 'topic') ?? byId,
-    partition: typeof partition === 'number' ? partition : null,
+    partition: partition ?? null,
     group: textIn([...path, (message ?? {}) as Values], 'groupId'),
   };
 }

@@ -3,7 +3,7 @@ import type { Claims } from './operations.js';
 import type { ConsumerMember, GroupMember } from './group-member.js';
 import type { GroupState, SubscribedTopic } from './group-record.js';
 import type { CommittedOffset } from './offsets.js';
-import type { RecordedRebalance } from './rebalance-history.js';
+import type { RecordedRebalance } from './recorded-rebalance.js';
 
 export interface GroupListing {
   groupId: string;

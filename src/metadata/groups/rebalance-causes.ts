@@ -4,34 +4,11 @@ import { readAssignment, readSubscription } from './consumer-data.js';
 import { metadataOf, type GroupMember } from './group-member.js';
 import { isConsumerGroup, type Group } from './group-record.js';
 import { isEmptySet, isSubset } from './partition-sets.js';
+import type { RebalanceCause } from './recorded-rebalance.js';
 
 /** The client id of the members that `rebalanceGroup()` adds for a moment. */
 export const GUEST_CLIENT_ID = 'conclave-guest';
 const MAX_NAMED_TOPICS = 3;
-
-export interface RebalanceCause {
-  readonly kind:
-    | 'joined'
-    | 'left'
-    | 'session-timeout'
-    | 'rebalance-timeout'
-    | 'subscription-changed'
-    | 'topics-changed'
-    | 'partitions-revoked'
-    | 'leader-rejoined'
-    | 'member-rejoined'
-    | 'evicted'
-    | 'forced';
-  /** A sentence for people. */
-  readonly message: string;
-  /** Milliseconds since 1970. */
-  readonly at: number;
-  /** Null if no member is the cause. */
-  readonly memberId: string | null;
-  /** Only for static members. */
-  readonly instanceId: string | null;
-  readonly clientId: string | null;
-}
 
 /** The numbers of partitions of the existing topics that a group subscribes to. */
 export type TopicSizes = ReadonlyMap<string, number>;
@@ -150,9 +127,13 @@ function named(names: readonly string[], separator = ', '): string {
   return `${names.slice(0, MAX_NAMED_TOPICS).join(separator) || 'nothing'}${more}`;
 }
 
+function clientIdOf({ client, consumer }: GroupMember): string | null {
+  return (client?.id ?? consumer?.clientId ?? '') || null;
+}
+
 function causeOf({ at }: GroupStep, member: GroupMember, [kind, predicate]: Why): RebalanceCause {
-  const { memberId, instanceId = null, client, consumer } = member;
-  const clientId = (client?.id ?? consumer?.clientId ?? '') || null;
+  const { memberId, instanceId = null } = member;
+  const clientId = clientIdOf(member);
   const who = { at, memberId, instanceId, clientId };
   const name = instanceId ?? memberId;
   // Under the classic protocol, the id of a member begins with that of its client.

@@ -2,34 +2,14 @@
  * The recent rebalances of each group. Every node derives them from the operations that it applies. They are not part
  * of the image, so they change neither snapshots nor the result of any operation, and a restored node begins without.
  */
+import { must } from '../../assert.js';
 import { isObject } from '../input-reader.js';
 import type { ImageDraft } from '../image.js';
 import { MAX_GENERATION } from '../limits.js';
 import { decodeOperation } from '../operation-codec.js';
 import { emptyGroup, isConsumerGroup, type Group } from './group-record.js';
-import {
-  findMemberCauses,
-  findOtherCause,
-  topicSizesOf,
-  type GroupStep,
-  type RebalanceCause,
-  type TopicSizes,
-} from './rebalance-causes.js';
-
-export interface RecordedRebalance<Cause = RebalanceCause> {
-  /** When it began, in milliseconds since 1970. */
-  readonly at: number;
-  /** Until the group was stable or empty. Null: it goes on, or the next one has interrupted it. */
-  readonly durationMs: number | null;
-  readonly protocol: 'classic' | 'consumer';
-  /** The generation that it leads to. The consumer protocol calls it the group epoch. */
-  readonly generation: number;
-  /** The number of members in that generation, and the ids of the first 20. */
-  readonly members: number;
-  readonly memberIds: readonly string[];
-  /** The first one has begun it. The others are members that came or went while the group was waiting for joins. */
-  readonly causes: readonly [Cause, ...Cause[]];
-}
+import { findMemberCauses, findOtherCause, topicSizesOf, type GroupStep, type TopicSizes } from './rebalance-causes.js';
+import type { RecordedRebalance } from './recorded-rebalance.js';
 
 const MAX_GROUPS = 1_000;
 const MAX_REBALANCES = 50;
@@ -59,10 +39,11 @@ export class RebalanceHistory {
   /** Call this after each command, while the draft has its changes. */
   follow(draft: ImageDraft, command: Uint8Array): void {
     for (const change of draft.changes) {
-      if (change.kind !== 'group' || change.before?.group === change.after?.group) continue;
+      if (change.kind !== 'group') continue;
       const [known, after] = [change.before?.group, change.after?.group];
-      if (after === undefined) this.#groups.delete(known?.groupId ?? '');
-      else {
+      if (after === undefined) this.#groups.delete(must(known, 'a side of the change').groupId);
+      // A commit of offsets leaves the group itself as it is.
+      else if (after !== known) {
         const before = known ?? emptyGroup(after.groupId, 0);
         if (matters(before, after)) this.#see({ image: draft, before, after, ...readCommand(command, draft) });
       }
