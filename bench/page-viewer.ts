@@ -1,6 +1,6 @@
 /**
  * Reads a cluster as an open live page does, in a thread of its own, just as a browser is a process of its own. It
- * reads the event stream, and requests a page of brokers, topics and partitions every second. It draws nothing.
+ * reads the event stream, and requests the tables of the overview every second. It draws nothing.
  */
 import { setTimeout as delay } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
@@ -12,7 +12,7 @@ export interface FromViewer {
   readonly bytes: number;
 }
 
-const tables = ['brokers', 'topics', 'partitions'];
+const tables = ['brokers', 'topics', 'groups'];
 const AGAIN_MS = 1_000;
 
 const parent = must(parentPort, 'a viewer is a thread');

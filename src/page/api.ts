@@ -1,4 +1,5 @@
 /** Sends requests to the service that delivered this page, and shows its errors. */
+import { encode } from './state/route.js';
 import { authorization } from './token.js';
 
 /** An error from the service or from the network. */
@@ -17,26 +18,31 @@ export function asFailure(error: unknown): ApiFailure {
   return new ApiFailure('Unreachable', 'the service does not answer');
 }
 
+/** Where the service has one topic, group or subject. */
+export function pathOf(kind: 'topics' | 'groups' | 'schemas', name: string): string {
+  return `/v1/${kind}/${encode(name)}`;
+}
+
 export async function post(path: string, body: object = {}): Promise<void> {
-  await send(path, body);
+  await ask(path, withBody('POST', body));
 }
 
-/** Resolves with what the service answers. */
-export async function postFor<Value>(path: string, body: object): Promise<Value> {
-  return (await (await send(path, body)).json()) as Value;
+export async function patch(path: string, body: object): Promise<void> {
+  await ask(path, withBody('PATCH', body));
 }
 
-function send(path: string, body: object): Promise<Response> {
-  return ask(path, {
-    method: 'POST',
-    headers: { ...authorization(), 'Content-Type': 'application/json' },
-    body: JSON.stringify(body),
-  });
+export async function remove(path: string): Promise<void> {
+  await ask(path, { method: 'DELETE', headers: authorization() });
 }
 
-export async function get<Value>(path: string): Promise<Value> {
-  const answer = await ask(path, { headers: authorization() });
-  return (await answer.json()) as Value;
+/** Resolves with what the service answers. With a body, the request is a POST. */
+export async function read<Value>(path: string, body?: object, signal: AbortSignal | null = null): Promise<Value> {
+  const init = body === undefined ? { headers: authorization() } : withBody('POST', body);
+  return (await (await ask(path, { ...init, signal })).json()) as Value;
+}
+
+function withBody(method: string, body: object): RequestInit {
+  return { method, headers: { ...authorization(), 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
 }
 
 /** Rejects with an `ApiFailure` if the request is refused, and with the browser's error if there is no answer. */

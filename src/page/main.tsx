@@ -1,9 +1,10 @@
 /** Entry point of the live page: shows it, and begins to listen. */
 import { render } from 'preact';
-import { App } from './components/app.js';
 import { Feed } from './feed.js';
 import { tell } from './store.js';
 import { keepToken } from './token.js';
+import { App } from './views/app.js';
+import { makeAllTextVisible } from './visible-text.js';
 
 const feed = new Feed(tell);
 
@@ -13,6 +14,7 @@ function takeToken(token: string | null): void {
   feed.start();
 }
 
+makeAllTextVisible();
 const place = document.getElementById('page');
 if (place !== null) render(<App onToken={takeToken} />, place);
 feed.start();

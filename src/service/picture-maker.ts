@@ -46,6 +46,8 @@ export class PictureMaker {
       at: Date.now(),
       version: options.version,
       readOnly: options.readOnly,
+      bootstrapServers: served.cluster?.bootstrapServers ?? [],
+      schemaRegistryUrl: served.cluster?.schemaRegistryUrl ?? null,
       upMs: Math.round(performance.now() - startedAtMs),
       ...(isEtcd(status) ? withoutNodes(status, metrics) : this.#members(status, metrics)),
       healthy,

@@ -20,6 +20,10 @@ export interface Picture {
   /** The version of the package. */
   readonly version: string;
   readonly readOnly: boolean;
+  /** Empty: no broker runs here. */
+  readonly bootstrapServers: readonly string[];
+  /** Null: no schema registry runs here. */
+  readonly schemaRegistryUrl: string | null;
   /** How long the service has been running. */
   readonly upMs: number;
   /** Null: the cluster's own nodes order the entries. */

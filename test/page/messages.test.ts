@@ -1,60 +1,46 @@
 /**
- * The messages of topics on the live page, in a real browser with real brokers.
+ * The messages of topics on the page, in a real browser with real brokers, and their schemas.
  * @long It starts a browser, and waits until the page is drawn.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Browser, Locator, Page } from 'playwright-core';
+import type { Locator, Page } from 'playwright-core';
 import { must } from '../../src/assert.js';
 import { startCluster, type Cluster } from '../../src/index.js';
-import { findChromium, openBrowser, withPage } from '../support/browser.js';
+import { assertNoSidewaysScroll, browsing, follow, press } from '../support/browser.js';
 import { eventually } from '../support/deadline.js';
-import { withService } from '../support/service.js';
 
-const test = suite('messages on the live page');
-const executable = findChromium();
-if (executable === null)
-  console.log('skipped: messages in a browser: no chromium (apt-get install chromium-headless-shell)');
-const inBrowser = (name: string, body: () => Promise<void>): void => {
-  if (executable === null) test.skip(name, body);
-  else test(name, body);
-};
+const test = suite('page: messages and schemas');
 
-let browser: Browser;
 let cluster: Cluster;
-test.before(async () => {
-  if (executable === null) return;
-  cluster = await startCluster({ nodes: 3, brokers: 3 });
-  browser = await openBrowser(executable);
-});
-test.after(async () => {
-  if (executable === null) return;
-  await browser.close();
-  await cluster.stop();
+const { inBrowser, onPage } = browsing(test, async () => {
+  cluster = await startCluster({ nodes: 1, brokers: 3, schemaRegistry: true });
+  return cluster;
 });
 
 async function onTopic(topic: string, body: (page: Page) => Promise<void>, expected = /^$/): Promise<void> {
   if ((await cluster.store().getTopic(topic)) === undefined) {
     await cluster.store().createTopic(topic, { partitions: 2, replicationFactor: 3 });
   }
-  await withService(cluster, {}, ({ url }) =>
-    withPage(browser, { url, expected }, async (page) => {
-      await page.getByLabel('Topic', { exact: true }).fill(topic);
-      await page.getByRole('heading', { name: `Partitions of ${topic}` }).waitFor();
-      await body(page);
-    }),
-  );
+  await onPage({ hash: `#/topics/${topic}`, expected }, body);
 }
 
-const press = (page: Page, name: string): Promise<void> => page.getByRole('button', { name, exact: true }).click();
+/** Waits until the list has this many rows, and the first one ends with this text. */
+async function listed(page: Page, count: number, first: string): Promise<void> {
+  await eventually(async () => {
+    const texts = await page.locator('.message-list tbody tr').allInnerTexts();
+    return texts.length === count && texts[0]?.trimEnd().endsWith(first) === true;
+  }, `${count} messages from ${first} on`);
+}
 
 inBrowser('writes a message with a key and headers, and shows it', async () => {
   await onTopic('orders', async (page) => {
-    await page.getByText('There are no such messages.').waitFor();
+    await page.getByText('This topic has no messages.').waitFor();
+    await press(page, 'Write a message');
     await page.getByLabel('Message key').fill('a');
     await page.getByLabel('To partition').fill('1');
     await page.getByLabel('Value', { exact: true }).fill('{"total":5}');
-    await page.getByLabel('Headers, such as trace: 1').fill('trace: 7');
+    await page.getByLabel('Headers').fill('trace: 7');
     await press(page, 'Write');
     await page.getByText('Written to partition 1 at offset 0.').waitFor();
     const { leader, isr } = must((await cluster.store().listPartitions('orders'))[1], 'partition 1');
@@ -80,6 +66,7 @@ inBrowser('writes a message without a value, which deletes its key', async () =>
         page
           .getByRole('row')
           .filter({ has: page.getByRole('button', { name: `Show offset ${offset} of partition 0` }) });
+      await press(page, 'Write a message');
       await page.getByLabel('Message key').fill('a');
       await press(page, 'Write');
       await row(0).getByRole('cell', { name: 'empty', exact: true }).waitFor();
@@ -98,28 +85,126 @@ inBrowser('writes a message without a value, which deletes its key', async () =>
   );
 });
 
-inBrowser('finds messages by offset, time, partition and key', async () => {
-  const key = (number: number): string => (number % 2 === 0 ? 'even' : 'odd');
-  await cluster.store().createTopic('numbers', { partitions: 1, replicationFactor: 1 });
-  const messages = Array.from({ length: 70 }, (_, number) => ({ key: key(number), value: `number ${number}` }));
+inBrowser('finds messages by text, offset, time, partition and key, also after a reload', async () => {
+  await cluster.store().createTopic('numbers', { partitions: 2, replicationFactor: 1 });
+  const noon = new Date(2020, 0, 1, 12).getTime();
+  const messages = Array.from({ length: 70 }, (_, number) => ({
+    ...{ key: number % 2 === 0 ? 'even' : 'odd', value: `number ${number}` },
+    ...{ partition: number === 0 ? 1 : 0, timestamp: noon + number * 1_000 },
+  }));
   await cluster.topic('numbers').send(messages);
   await onTopic('numbers', async (page) => {
-    const shown = async (expected: readonly [first: string, rows: number]): Promise<void> => {
-      const rows = page.locator('.message-list tbody tr');
-      await eventually(async () => {
-        const texts = await rows.allInnerTexts();
-        return texts.length === expected[1] && texts[0]?.endsWith(expected[0]) === true;
-      }, `${expected[1]} messages from ${expected[0]} on`);
-    };
-    await shown(['number 69', 50]);
+    await listed(page, 50, 'number 69');
+    await press(page, 'Show more');
+    await listed(page, 70, 'number 69');
+    await page.getByLabel('Partition', { exact: true }).fill('1');
+    await listed(page, 1, 'number 0');
+    await page.getByLabel('Partition', { exact: true }).fill('');
     await page.getByLabel('Show', { exact: true }).selectOption('from an offset');
-    await page.getByRole('spinbutton', { name: 'Offset' }).fill('65');
-    await shown(['number 65', 5]);
+    await page.getByRole('spinbutton', { name: 'Offset' }).fill('64');
+    await listed(page, 5, 'number 65');
     await page.getByLabel('Key', { exact: true }).fill('even');
-    await shown(['number 66', 2]);
+    await listed(page, 2, 'number 66');
     await page.getByLabel('Show', { exact: true }).selectOption('from a time');
-    await page.getByLabel('Time').fill('2020-01-01T00:00:00');
-    await shown(['number 0', 35]);
+    await page.getByLabel('Time').fill('2020-01-01T12:00:30');
+    await listed(page, 20, 'number 30');
+    await page.getByLabel('Find text in messages').fill('ber 4');
+    await listed(page, 5, 'number 40');
+    await page.reload();
+    await listed(page, 5, 'number 40');
+    assert.is(await page.getByLabel('Find text in messages').inputValue(), 'ber 4');
+  });
+});
+
+inBrowser('follows new messages unless told not to, and links to one that the list does not have', async () => {
+  await onTopic('news', async (page) => {
+    const send = (value: string): Promise<unknown> => cluster.topic('news').send({ value, partition: 0 });
+    await page.getByText('This topic has no messages.').waitFor();
+    await send('first');
+    await listed(page, 1, 'first');
+    await page.getByLabel('Follow').uncheck();
+    // The count above the list goes on, so time enough has passed once it has changed twice.
+    for (const count of [2, 3]) {
+      await send(`number ${count}`);
+      await page
+        .locator('.facts div')
+        .filter({ hasText: `Messages${count}` })
+        .waitFor();
+    }
+    await listed(page, 1, 'first');
+    await page.getByLabel('Follow').check();
+    await listed(page, 3, 'number 3');
+    await page.goto(`${page.url()}?count=1&open=0-0`);
+    await page.getByRole('region', { name: 'Offset 0 of partition 0' }).getByText('first').waitFor();
+    await press(page, 'Empty topic news');
+    await press(page, 'Empty');
+    await page.getByText('This topic has no messages.').waitFor();
+    await page.getByText('The topic does not have this message.').waitFor();
+  });
+});
+
+async function register(subject: string, body: object): Promise<void> {
+  const answer = await fetch(`${cluster.schemaRegistryUrl}/subjects/${encodeURIComponent(subject)}/versions`, {
+    method: 'POST',
+    headers: { 'Content-Type': 'application/json' },
+    body: JSON.stringify(body),
+  });
+  assert.ok(answer.ok, await answer.text());
+}
+
+const record = (name: string, ...fields: object[]): string => JSON.stringify({ type: 'record', name, fields });
+
+inBrowser('writes a message for a subject, decodes it, and says why another one cannot be decoded', async () => {
+  await register('bills-value', { schema: record('Bill', { name: 'total', type: 'int' }) });
+  await onTopic(
+    'bills',
+    async (page) => {
+      await press(page, 'Write a message');
+      await page.locator('datalist option[value="bills-value"]').waitFor({ state: 'attached' });
+      await page.getByLabel('Encode the JSON value for a subject').fill('bills-value');
+      await page.getByLabel('To partition').fill('0');
+      await page.getByLabel('Value', { exact: true }).fill('{"total":"five"}');
+      await press(page, 'Write');
+      await page.getByRole('alert').filter({ hasText: 'InvalidArgument' }).waitFor();
+      await page.getByLabel('Value', { exact: true }).fill('{"total": 5}');
+      await press(page, 'Write');
+      await listed(page, 1, '{"total":5}');
+      await cluster.topic('bills').send({ value: Uint8Array.of(0, 0, 0, 3, 231, 2), partition: 0 });
+      await press(page, 'Show offset 1 of partition 0');
+      await page.getByText(/^Not decoded: .*999/).waitFor();
+      assert.match(await page.locator('.message pre').innerText(), /^000000 {2}00 00 00 03 e7 02/);
+      await press(page, 'Show offset 0 of partition 0');
+      await page.getByText(/^Avro, schema \d+$/).waitFor();
+      assert.is(await page.locator('.message pre').innerText(), '{\n  "total": 5\n}');
+      await page.getByLabel('Hex').check();
+      assert.match(await page.locator('.message pre').innerText(), /^000000 {2}00 00 00 00 0. 0a /);
+    },
+    /status of 400/,
+  );
+});
+
+inBrowser('lists subjects, and shows the versions, references and compatibility level of one', async () => {
+  const [common, money] = ['common/money?.avsc', { name: 'price', type: 'Money' }];
+  const references = [{ name: 'Money', subject: common, version: 1 }];
+  await register(common, { schema: record('Money', { name: 'cents', type: 'long' }) });
+  await register('offers-value', { schema: record('Offer', money), references });
+  const note = { name: 'note', type: 'string', default: '' };
+  await register('offers-value', { schema: record('Offer', money, note), references });
+  await onPage({}, async (page) => {
+    await page.getByText(must(cluster.schemaRegistryUrl, 'a registry')).waitFor();
+    await follow(page, 'Schemas');
+    await page.getByRole('link', { name: common }).waitFor();
+    await page.getByLabel('Find subjects').fill('offers');
+    await page.getByText('1 subject', { exact: true }).waitFor();
+    await follow(page, 'offers-value');
+    const schema = page.getByLabel('Schema', { exact: true });
+    await schema.filter({ hasText: '"name": "note"' }).waitFor();
+    assert.match(await page.locator('.facts').innerText(), /Avro\s+Versions\s+2\s+Compatibility\s+BACKWARD/);
+    await page.getByLabel('Version', { exact: true }).selectOption('1');
+    await page.reload();
+    await schema.filter({ hasText: '"name": "price"', hasNotText: 'note' }).waitFor();
+    await follow(page, common);
+    await schema.filter({ hasText: '"name": "cents"' }).waitFor();
   });
 });
 
@@ -164,52 +249,32 @@ inBrowser('no message runs, or breaks the page', async () => {
   await cluster.topic('strange').send(STRANGE.map((value) => ({ key: value.slice(0, 2_000), value, headers })));
   await cluster.topic('strange').send({ value: Uint8Array.of(0xff, 0xfe, 0) });
   await onTopic('strange', async (page) => {
-    const width = (): Promise<number[]> => page.evaluate<number[]>('[document.body.scrollWidth, innerWidth]');
     for (const [offset, value] of STRANGE.entries()) {
       await press(page, `Show offset ${offset} of partition 0`);
       const message = page.getByRole('region', { name: `Offset ${offset} of partition 0` });
       await message.getByText(`${Buffer.byteLength(value).toLocaleString('en-US')} bytes`).waitFor();
       for (const form of ['Text', 'JSON', 'Hex']) {
         await message.getByLabel(form, { exact: true }).check();
-        const [scrolled, shown] = await width();
-        assert.is(scrolled, shown, `message ${offset} as ${form}: nothing to scroll sideways`);
+        await assertNoSidewaysScroll(page, `message ${offset} as ${form}`);
       }
     }
     await press(page, 'Show offset 4 of partition 0');
     const long = page.getByRole('region', { name: 'Offset 4 of partition 0' });
     await long.getByRole('button', { name: 'Show all' }).click();
     await eventually(async () => ((await long.locator('pre').textContent()) ?? '').length > 499_000, 'the whole value');
-    assert.is(await page.title(), 'Conclave');
+    assert.is(await page.title(), 'strange · Conclave');
   });
 });
 
 inBrowser('writes many messages until it is stopped', async () => {
   await onTopic('busy', async (page) => {
+    await press(page, 'Write a message');
     await page.getByRole('spinbutton', { name: 'Per second' }).fill('200');
     await press(page, 'Start');
     await page.getByText(/^\d+ messages written so far\.$/).waitFor();
     await press(page, 'Stop');
     const text = await page.getByText(/^\d+ messages written\.$/).innerText();
     await eventually(async () => (await cluster.topic('busy').messages()).length >= Number.parseInt(text, 10), 'all');
-  });
-});
-
-inBrowser('shows who reads which partition of a group, also without a commit', async () => {
-  await cluster.store().createTopic('read', { partitions: 2, replicationFactor: 1 });
-  await cluster.topic('read').send(['a', 'b', 'c'].map((value) => ({ value, partition: 1 })));
-  const { groups } = cluster.store();
-  const { memberId, generation } = await groups.join({
-    ...{ groupId: 'billing', memberId: '', protocolType: 'consumer', sessionTimeoutMs: 60_000 },
-    rebalanceTimeoutMs: 60_000,
-    protocols: [{ name: 'range', metadata: '{"topics":["read"]}' }],
-  });
-  const member = { groupId: 'billing', memberId, generation };
-  await groups.sync(member);
-  await groups.commitOffsets({ ...member, offsets: [{ topic: 'read', partition: 0, offset: 0 }] });
-  await onTopic('read', async (page) => {
-    await press(page, 'Lag of billing by partition');
-    await page.getByRole('row', { name: `read 0 0 0 0 ${memberId}` }).waitFor();
-    await page.getByRole('row', { name: `read 1 no commit 3 3 waiting ${memberId}` }).waitFor();
   });
 });
 

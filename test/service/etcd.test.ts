@@ -8,7 +8,7 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import { connectStore, type ClusterEvent, type ConnectedStore, type EtcdStatus } from '../../src/index.js';
 import type { Picture } from '../../src/service/picture.js';
-import { findChromium, openBrowser, withPage } from '../support/browser.js';
+import { findChromium, follow, openBrowser, press, withPage } from '../support/browser.js';
 import { registerBrokers } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
 import type { EtcdCluster } from '../support/etcd-cluster.js';
@@ -105,14 +105,16 @@ if (executable === null) {
       const browser = await openBrowser(executable);
       try {
         await withService(store, {}, ({ url }) =>
-          withPage(browser, { url, expected: /^$/ }, async (page) => {
-            await page.getByText('✓ healthy').waitFor();
-            assert.is(await page.locator('#leader').innerText(), 'this process');
+          withPage(browser, { url, hash: '#/cluster' }, async (page) => {
+            await page.locator('#leader').getByText('this process').waitFor();
             await page.getByText('Manage the members with etcdctl').waitFor();
-            await page.getByRole('textbox', { name: 'Name' }).fill('orders');
-            await page.getByRole('button', { name: 'Create', exact: true }).click();
-            await page.getByRole('heading', { name: 'Partitions of orders' }).waitFor();
             assert.is(await page.getByRole('button', { name: /^Kill/ }).count(), 0);
+            await follow(page, 'Overview');
+            await page.getByText('With the engine etcd, Conclave keeps only metadata.').waitFor();
+            await press(page, 'Create a topic');
+            await page.getByLabel('Name').fill('orders');
+            await press(page, 'Create');
+            await page.getByRole('row', { name: /^2 .* in sync$/ }).waitFor();
           }),
         );
       } finally {

@@ -1,112 +1,162 @@
 /**
- * Takes the pictures of the live page for `src/service/README.md`, of a real cluster under load and faults: `node
- * dist/test/support/take-screenshots.js`. It is not a test, since it takes most of a minute, and no two pictures are
- * equal.
+ * Takes the two pictures for `src/page/README.md`, of a real cluster with clients: `node
+ * dist/test/support/take-screenshots.js`. With a folder as its argument, it fills that instead with pictures to look
+ * through: each view, light and dark, wide and narrow, of an empty cluster, a busy one, and one with 5,000 topics.
  */
+import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
-import { Kafka, logLevel } from 'kafkajs';
-import type { Browser, BrowserContextOptions } from 'playwright-core';
+import { Kafka, logLevel, Partitioners, type Consumer } from 'kafkajs';
+import type { Page } from 'playwright-core';
 import { must } from '../../src/assert.js';
 import { startCluster, type Cluster } from '../../src/index.js';
-import { findChromium, openBrowser } from './browser.js';
+import { findChromium, openBrowser, press, withPage } from './browser.js';
 import { withService } from './service.js';
 
 /** The path is relative to dist/test/support. */
-const FOLDER = fileURLToPath(new URL('../../../src/page/screenshots/', import.meta.url));
-/** The time that the charts show. */
-const HISTORY_MS = 45_000;
-const FAULTS_MS = 4_000;
-const WRITERS = 4;
-const RACKS = ['rack-1', 'rack-1', 'rack-2', 'rack-2', 'rack-3', 'rack-3'];
+const MANUAL = fileURLToPath(new URL('../../../src/page/screenshots/', import.meta.url));
+/** Time for the answers that a view waits for. */
+const SETTLE_MS = 1_500;
+const WIDE = { width: 1440, height: 900 };
+const NARROW = { width: 360, height: 740 };
 
-const topics = [
-  ['carts.events', 32, 2],
-  ['customers.profiles', 12, 3],
-  ['inventory.levels', 16, 3],
-  ['orders.changed', 24, 3],
-  ['orders.placed', 24, 3],
-  ['payments.authorized', 12, 3],
-  ['payments.ledger', 6, 3],
-  ['search.index-updates', 8, 3],
-  ['web.clickstream', 64, 2],
+const TOPICS = [
+  ['carts.events', 6, 1_840],
+  ['customers.profiles', 3, 212],
+  ['inventory.levels', 3, 96],
+  ['orders.placed', 3, 0],
+  ['orders.placed.dead-letters', 1, 3],
+  ['payments.authorized', 3, 655],
+  ['web.clickstream', 12, 12_408],
 ] as const;
 
+const ORDER_FIELDS = [
+  { name: 'id', type: 'long' },
+  { name: 'customer', type: 'string' },
+  { name: 'total', type: 'double' },
+  { name: 'currency', type: 'string', default: 'EUR' },
+];
+
+/** The name of a picture, its route, and the buttons to press first. */
+type Shot = readonly [name: string, route: string, ...buttons: string[]];
+
+const LISTS: Shot[] = [
+  ['overview', ''],
+  ['topics', 'topics'],
+];
+const EMPTY: Shot[] = [...LISTS, ...['groups', 'schemas', 'clients', 'cluster'].map((view): Shot => [view, view])];
+const BUSY: Shot[] = [
+  ...EMPTY,
+  ['create', 'topics', 'Create a topic'],
+  ['messages', 'topics/orders.placed?from=offset&count=12&open=0-1', 'Write a message'],
+  ['partitions', 'topics/orders.placed/partitions'],
+  ['settings', 'topics/orders.placed/settings'],
+  ['delete', 'topics/carts.events', 'Delete topic carts.events'],
+  ['group', 'groups/billing'],
+  ['reset', 'groups/analytics', 'Reset offsets'],
+  ['subject', 'schemas/orders.placed-value'],
+];
+
 async function fill(cluster: Cluster): Promise<void> {
-  const store = cluster.store();
-  for (const [name, partitions, replicationFactor] of topics) {
-    await store.createTopic(name, { partitions, replicationFactor });
+  for (const [name, partitions, count] of TOPICS) {
+    await cluster.store().createTopic(name, { partitions, replicationFactor: 3, config: { retentionMs: 86_400_000 } });
+    const messages = Array.from({ length: count }, (_, id) => ({
+      key: `user-${id % 97}`,
+      value: { id, step: 'view' },
+    }));
+    await cluster.topic(name).send(messages);
+  }
+  for (const fields of [ORDER_FIELDS.slice(0, -1), ORDER_FIELDS]) {
+    await fetch(`${cluster.schemaRegistryUrl}/subjects/orders.placed-value/versions`, {
+      method: 'POST',
+      headers: { 'Content-Type': 'application/json' },
+      body: JSON.stringify({ schema: JSON.stringify({ type: 'record', name: 'Order', fields }) }),
+    });
+  }
+  const orders = Array.from({ length: 340 }, (_, id) => ({
+    key: `order-${1_000 + id}`,
+    value: { id: 1_000 + id, customer: `user-${(id * 31) % 97}`, total: ((id * 733) % 9_000) / 20, currency: 'EUR' },
+    headers: { source: 'checkout' },
+  }));
+  await cluster.topic('orders.placed').send(orders, { subject: 'orders.placed-value' });
+  await cluster.resetOffsets('analytics', { topics: ['web.clickstream'], to: 100 });
+  await cluster.resetOffsets('search-indexer', { topics: ['customers.profiles'], to: 'latest' });
+}
+
+/** Consumers that join one after the other, and a producer with a bad habit and an error. Returns their end. */
+async function connectClients(cluster: Cluster): Promise<() => Promise<unknown>> {
+  const kafka = (clientId: string): Kafka =>
+    new Kafka({ clientId, brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
+  const producer = kafka('web-shop').producer({ createPartitioner: Partitioners.DefaultPartitioner });
+  await producer.connect();
+  await producer.send({ topic: 'carts.events', acks: 1, messages: [{ value: '{"step":"add"}' }] });
+  await producer.send({ topic: 'carts.events', messages: [{ value: 'x'.repeat(2 ** 21) }] }).catch(() => undefined);
+  const consumers: Consumer[] = [];
+  for (const clientId of ['billing-1', 'billing-2']) {
+    const consumer = kafka(clientId).consumer({ groupId: 'billing', maxWaitTimeInMs: 500, heartbeatInterval: 500 });
+    await consumer.subscribe({ topics: ['orders.placed'], fromBeginning: true });
+    await consumer.run({ eachMessage: () => Promise.resolve() });
+    consumers.push(consumer);
+  }
+  return () => Promise.all([producer, ...consumers].map((client) => client.disconnect()));
+}
+
+async function show(page: Page, url: string, [, route, ...buttons]: Shot): Promise<void> {
+  await page.goto('about:blank');
+  await page.goto(`${url}/#/${route}`);
+  for (const name of buttons) await press(page, name);
+  await page.getByRole('heading', { level: 1 }).waitFor({ state: 'attached' });
+  await delay(SETTLE_MS);
+}
+
+async function inBothColours(page: Page, pathOf: (colours: string) => string, fullPage: boolean): Promise<void> {
+  for (const colorScheme of ['light', 'dark'] as const) {
+    await page.emulateMedia({ colorScheme });
+    await page.screenshot({ path: pathOf(colorScheme), fullPage });
   }
 }
 
-/** Some writers, each at its own speed, until the signal is aborted. */
-async function load(cluster: Cluster, signal: AbortSignal): Promise<void> {
-  const write = async (writer: number): Promise<void> => {
-    const store = cluster.store();
-    for (let number = 1; !signal.aborted; number += 1) {
-      await delay(4 + 3 * Math.sin(number / (200 + 50 * writer)));
-      await store.updateBroker(writer, { lastHeartbeat: number }).catch(() => undefined);
-      if (number % 4 === 0) await store.getBroker(writer).catch(() => undefined);
+async function takeAll(page: Page, url: string, prefix: string, shots: readonly Shot[]): Promise<void> {
+  for (const shot of shots) {
+    await show(page, url, shot);
+    for (const [width, viewport] of Object.entries({ wide: WIDE, narrow: NARROW })) {
+      await page.setViewportSize(viewport);
+      const hasDialog = await page.locator('dialog').isVisible();
+      await inBothColours(page, (colours) => `${prefix}-${shot[0]}-${width}-${colours}.png`, !hasDialog);
     }
-  };
-  await Promise.all(Array.from({ length: WRITERS }, (_, writer) => write(writer + 1)));
-}
-
-/** A Kafka client writes and reads. */
-async function send(cluster: Cluster, signal: AbortSignal): Promise<void> {
-  const kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
-  const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 })];
-  await Promise.all([producer.connect(), consumer.connect()]);
-  await consumer.subscribe({ topics: ['orders.placed'] });
-  await consumer.run({ autoCommitInterval: 500, eachMessage: () => Promise.resolve() });
-  const messages = Array.from({ length: 50 }, (_, key) => ({ key: String(key), value: 'an order' }));
-  while (!signal.aborted) {
-    await producer.send({ topic: 'orders.placed', messages }).catch(() => undefined);
-    await delay(100);
   }
-  await Promise.all([producer.disconnect(), consumer.disconnect()]);
 }
 
-/** One direction cut, another link slow and lossy, a node and a broker dead. */
-async function disturb(cluster: Cluster): Promise<void> {
-  const { id: leader } = await cluster.waitForLeader();
-  const [one, two, three, dead] = cluster.nodeIds.filter((id) => id !== leader) as [number, number, number, number];
-  await cluster.link(one, two).cut({ from: one });
-  await cluster.link(leader, three).setFaults({ delayMs: 20, dropRate: 0.05 });
-  await cluster.node(dead).kill();
-  await cluster.broker(5).kill();
+async function takeForManual(page: Page, url: string): Promise<void> {
+  await page.setViewportSize({ width: 1280, height: 860 });
+  await show(page, url, ['overview', '']);
+  await inBothColours(page, (colours) => join(MANUAL, `${colours}.png`), false);
 }
 
-async function take(
-  browser: Browser,
-  url: string,
-  { file, fullPage = false, ...options }: BrowserContextOptions & { file: string; fullPage?: boolean },
-): Promise<() => Promise<void>> {
-  const context = await browser.newContext(options);
-  const page = await context.newPage();
-  await page.goto(url);
-  return async () => {
-    await page.screenshot({ path: `${FOLDER}${file}`, fullPage });
-    await context.close();
-  };
+async function takeWithFaults(cluster: Cluster, page: Page, url: string, folder: string): Promise<void> {
+  await cluster.link(1, 2).setFaults({ delayMs: 20, dropRate: 0.05 });
+  await cluster.broker(3).kill();
+  await takeAll(page, url, join(folder, 'faults'), [...LISTS, ['cluster', 'cluster']]);
+  await cluster.reset();
+  const create = (_: unknown, id: number): Promise<unknown> =>
+    cluster.store().createTopic(`tenant-${id}.events`, { partitions: 1, replicationFactor: 1 }, { timeoutMs: 120_000 });
+  await Promise.all(Array.from({ length: 5_000 }, create));
+  await takeAll(page, url, join(folder, '5000'), [...LISTS, ['search', 'topics?find=123'], ['cluster', 'cluster']]);
 }
 
+const [folder] = process.argv.slice(2);
 const browser = await openBrowser(must(findChromium(), 'chromium on PATH'));
-const cluster = await startCluster({ nodes: 5, brokers: { count: 6, racks: RACKS } });
-const loading = new AbortController();
-await fill(cluster);
-const loaded = Promise.all([load(cluster, loading.signal), send(cluster, loading.signal)]);
-await withService(cluster, { version: '0.1.0', deadlineMs: 5 * HISTORY_MS }, async ({ url }) => {
-  const desktop = { viewport: { width: 1280, height: 800 } };
-  const light = await take(browser, url, { ...desktop, colorScheme: 'light', file: 'light.png' });
-  const dark = await take(browser, url, { ...desktop, colorScheme: 'dark', file: 'dark.png' });
-  await delay(HISTORY_MS);
-  await disturb(cluster);
-  await delay(FAULTS_MS);
-  await light();
-  await dark();
-});
-loading.abort();
-await loaded;
+const brokers = { count: 3, racks: ['rack-1', 'rack-2', 'rack-3'], advice: true };
+const cluster = await startCluster({ nodes: 3, brokers, schemaRegistry: true });
+await withService(cluster, { version: '0.1.0', deadlineMs: 900_000 }, ({ url }) =>
+  withPage(browser, { url, expected: /./ }, async (page) => {
+    if (folder !== undefined) await takeAll(page, url, join(folder, 'empty'), EMPTY);
+    await fill(cluster);
+    const disconnect = await connectClients(cluster);
+    await (folder === undefined ? takeForManual(page, url) : takeAll(page, url, join(folder, 'busy'), BUSY));
+    await disconnect();
+    if (folder !== undefined) await takeWithFaults(cluster, page, url, folder);
+  }),
+);
 await cluster.stop();
 await browser.close();

@@ -1,57 +1,27 @@
-/** A button that asks once more where what it does cannot easily be undone. */
+/** A button that asks once more, since what it does cannot easily be undone. */
 import type { JSX } from 'preact';
-import { useState } from 'preact/hooks';
+import { Dialog, DialogButton } from './dialog.js';
 
 interface ConfirmedButtonProps {
-  /** For screen readers: says of what. */
-  readonly label: string;
-  readonly text: string;
-  /** Null: it is done at once. */
-  readonly risk: string | null;
-  readonly busy: boolean;
-  readonly onPress: () => void;
+  readonly verb: string;
+  /** Such as `topic orders`. */
+  readonly object: string;
+  /** What will be lost. */
+  readonly risk: string;
+  readonly onConfirm: () => Promise<void>;
 }
 
-export function ConfirmedButton({ label, text, risk, busy, onPress }: ConfirmedButtonProps): JSX.Element {
-  const [asks, setAsks] = useState(false);
-  if (!asks || risk === null) {
-    return (
-      <button
-        type="button"
-        class="danger"
-        aria-label={label}
-        aria-busy={busy}
-        onClick={() => {
-          if (risk === null) onPress();
-          else setAsks(true);
-        }}
-      >
-        {text}
-      </button>
-    );
-  }
+export function ConfirmedButton({ verb, object, risk, onConfirm }: ConfirmedButtonProps): JSX.Element {
   return (
-    <span class="confirm" role="alertdialog" aria-label={risk}>
-      <span class="confirm-risk">{risk}</span>
-      <button
-        type="button"
-        class="danger"
-        onClick={() => {
-          setAsks(false);
-          onPress();
-        }}
-      >
-        {text}
-      </button>
-      <button
-        type="button"
-        ref={(button) => button?.focus()}
-        onClick={() => {
-          setAsks(false);
-        }}
-      >
-        Cancel
-      </button>
-    </span>
+    <DialogButton
+      text={verb}
+      label={`${verb} ${object}`}
+      look="danger"
+      dialog={(onClose) => (
+        <Dialog title={`${verb} ${object}?`} verb={verb} isRisky onSubmit={onConfirm} onClose={onClose}>
+          <p>{risk}</p>
+        </Dialog>
+      )}
+    />
   );
 }

@@ -1,6 +1,7 @@
 /** Runs one request of a panel at a time. Tells whether one is running, and how the last one failed. */
 import { useState } from 'preact/hooks';
 import { asFailure, type ApiFailure } from '../api.js';
+import { askAllAgain } from './polling.js';
 
 export interface Deed {
   /** The name of the running request. Null: none. */
@@ -23,6 +24,7 @@ export function useDeed(): Deed {
       setFailure(null);
       try {
         await deed();
+        askAllAgain();
         return true;
       } catch (error) {
         setFailure(asFailure(error));

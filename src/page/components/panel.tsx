@@ -13,7 +13,7 @@ interface PanelProps {
 export function Panel({ title, aside, children }: PanelProps): JSX.Element {
   const id = useId();
   return (
-    <section class={`panel panel-${title.toLowerCase()}`} aria-labelledby={id}>
+    <section class={`panel panel-${title.toLowerCase().replaceAll(' ', '-')}`} aria-labelledby={id}>
       <div class="panel-head">
         <h2 id={id}>{title}</h2>
         {aside}
@@ -26,7 +26,8 @@ export function Panel({ title, aside, children }: PanelProps): JSX.Element {
 interface FailureNoteProps {
   /** Null: there was none. */
   readonly failure: ApiFailure | null;
-  readonly onDismiss: () => void;
+  /** Absent: the note goes away by itself, once a repeated request succeeds. */
+  readonly onDismiss?: () => void;
 }
 
 export function FailureNote({ failure, onDismiss }: FailureNoteProps): JSX.Element {
@@ -34,10 +35,14 @@ export function FailureNote({ failure, onDismiss }: FailureNoteProps): JSX.Eleme
     <div role="alert">
       {failure !== null && (
         <p class="failure">
-          <strong>{failure.code}</strong> {failure.message}
-          <button type="button" class="quiet" onClick={onDismiss} aria-label="Dismiss the error">
-            ✕
-          </button>
+          <span>
+            <strong>{failure.code}</strong> {failure.message}
+          </span>
+          {onDismiss !== undefined && (
+            <button type="button" class="quiet" onClick={onDismiss} aria-label="Dismiss the error">
+              ✕
+            </button>
+          )}
         </p>
       )}
     </div>

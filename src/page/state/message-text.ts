@@ -6,7 +6,7 @@ import type { ServedMessage } from '../../service/served-messages.js';
 
 export type Form = 'text' | 'json' | 'hex';
 
-type Value = Pick<ServedMessage, 'value' | 'base64'>;
+type Value = Pick<ServedMessage, 'value' | 'base64' | 'decoded' | 'undecodable'>;
 
 /** Line breaks and tabs are kept. */
 const HIDDEN = /[\p{Cf}\u2028\u2029]|(?![\n\t])\p{Cc}/gu;
@@ -15,14 +15,36 @@ export function visible(text: string): string {
   return text.replace(HIDDEN, (each) => `\\u{${(each.codePointAt(0) ?? 0).toString(16)}}`);
 }
 
+/** For names, in which a line break or a tab would look like a space. */
+export function visibleName(name: string): string {
+  return visible(name).replaceAll('\n', '\\n').replaceAll('\t', '\\t');
+}
+
 /** The beginning of a text, on one line. */
 export function preview(text: string, length: number): string {
   return visible(text.slice(0, length).replace(/\s+/g, ' '));
 }
 
-/** JSON for objects and lists, hex for bytes that are no text. */
-export function usualForm({ value, base64 }: Value): Form {
-  if (base64 !== undefined) return 'hex';
+/** The key or the value of a message, as it is best read. */
+export interface Field {
+  readonly text: string | null;
+  /** Undefined: the text is to be shown. */
+  readonly base64: string | undefined;
+  readonly isEmpty: boolean;
+}
+
+export function keyOf({ key, keyBase64, decodedKey }: ServedMessage): Field {
+  return { text: decodedKey?.json ?? key, base64: decodedKey ? undefined : keyBase64, isEmpty: key === '' };
+}
+
+export function valueOf({ value, base64, decoded, valueBytes }: ServedMessage): Field {
+  return { text: decoded?.json ?? value, base64: decoded ? undefined : base64, isEmpty: valueBytes === 0 };
+}
+
+/** JSON for decoded values, objects and lists, and hex for bytes that are not text. */
+export function usualForm({ value, base64, decoded, undecodable }: Value): Form {
+  if (decoded !== undefined) return 'json';
+  if (base64 !== undefined || undecodable !== undefined) return 'hex';
   return /^\s*[[{]/.test(value ?? '') && isJson(value ?? '') ? 'json' : 'text';
 }
 
@@ -37,7 +59,8 @@ export function showValue(message: Value, form: Form, most: number): Shown | nul
   const text = message.value ?? '';
   if (form === 'hex') return hexDump(bytesOf(message), most);
   if (form === 'text') return { text: visible(text.slice(0, most)), hasMore: text.length > most };
-  return isJson(text) ? indentJson(text, most) : null;
+  const json = message.decoded?.json ?? text;
+  return isJson(json) ? indentJson(json, most) : null;
 }
 
 function isJson(text: string): boolean {

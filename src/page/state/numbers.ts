@@ -41,3 +41,23 @@ export function niceCeiling(value: number): number {
 export function clock(unixMs: number): string {
   return new Date(unixMs).toLocaleTimeString('en-GB');
 }
+
+/** The time of day, after the date unless that is the one of `nowMs`. */
+export function moment(unixMs: number, nowMs: number): string {
+  const date = new Date(unixMs);
+  // Producers choose timestamps freely, also beyond the dates that exist.
+  if (Number.isNaN(date.getTime())) return String(unixMs);
+  const isToday = date.toDateString() === new Date(nowMs).toDateString();
+  return isToday ? clock(unixMs) : `${date.toLocaleDateString('sv-SE')} ${clock(unixMs)}`;
+}
+
+/** A dash for a number that is not known. */
+export function known(value: number | null | undefined): string {
+  return value === null || value === undefined ? '–' : whole(value);
+}
+
+/** In UTC, with milliseconds. */
+export function timeInFull(unixMs: number): string {
+  const date = new Date(unixMs);
+  return Number.isNaN(date.getTime()) ? String(unixMs) : date.toISOString();
+}

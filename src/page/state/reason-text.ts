@@ -1,5 +1,5 @@
 /** Describes one problem in a line: its kind, the number, and a few names. */
-import type { HealthProblem } from '../../index.js';
+import type { BrowsedTopic, HealthProblem } from '../../index.js';
 import { whole } from './numbers.js';
 
 /** Singular and plural. */
@@ -24,4 +24,19 @@ export function reasonText({ reason, count, names, detail }: HealthProblem): str
   if (nouns === undefined) return detail;
   const shown = names.slice(0, SHOWN_NAMES).join(', ');
   return `${whole(count)} ${count === 1 ? nouns[0] : nouns[1]}: ${shown}${count > SHOWN_NAMES ? ', …' : ''}`;
+}
+
+export const PARTITION_PROBLEMS = {
+  offlinePartitions: 'offline',
+  underReplicatedPartitions: 'under-replicated',
+  underMinIsrPartitions: 'under min ISR',
+} as const;
+
+/** How many partitions of a topic have each problem. Empty if none has any. */
+export function problemsText(problems: BrowsedTopic['problems']): string {
+  const counted = Object.entries(PARTITION_PROBLEMS).flatMap(([reason, text]) => {
+    const count = problems[reason as keyof typeof PARTITION_PROBLEMS];
+    return count === undefined ? [] : [`${whole(count)} ${text}`];
+  });
+  return counted.join(', ');
 }

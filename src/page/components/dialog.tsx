@@ -1,0 +1,78 @@
+/** A form in a modal dialog. It closes once its request has succeeded, and shows the refusal otherwise. */
+import type { ComponentChildren, JSX } from 'preact';
+import { useId, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useDeed } from './deed.js';
+import { FailureNote } from './panel.js';
+
+interface DialogProps {
+  readonly title: string;
+  /** The text of the button that submits. */
+  readonly verb: string;
+  /** True: it cannot be undone, so the keyboard starts on Cancel. */
+  readonly isRisky?: boolean;
+  readonly isDisabled?: boolean;
+  readonly onSubmit: () => Promise<void>;
+  readonly onClose: () => void;
+  readonly children: ComponentChildren;
+}
+
+export function Dialog({ title, verb, isRisky = false, onSubmit, onClose, ...more }: DialogProps): JSX.Element {
+  const id = useId();
+  const deed = useDeed();
+  const dialog = useRef<HTMLDialogElement>(null);
+  useLayoutEffect(() => dialog.current?.showModal(), []);
+  // The browser returns the focus to the button only if the dialog is closed, not if it is just removed.
+  const close = (): void => dialog.current?.close();
+  const submit = async (): Promise<void> => {
+    if (await deed.run(verb, onSubmit)) close();
+  };
+  return (
+    <dialog ref={dialog} role={isRisky ? 'alertdialog' : undefined} aria-labelledby={id} onClose={onClose}>
+      <form
+        class="stack"
+        onSubmit={(event) => {
+          event.preventDefault();
+          void submit();
+        }}
+      >
+        <h2 id={id}>{title}</h2>
+        {more.children}
+        <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+        <div class="deeds">
+          <button type="button" autofocus={isRisky} onClick={close}>
+            Cancel
+          </button>
+          <button
+            type="submit"
+            class={isRisky ? 'primary risky' : 'primary'}
+            disabled={more.isDisabled}
+            aria-busy={deed.busy !== null}
+          >
+            {verb}
+          </button>
+        </div>
+      </form>
+    </dialog>
+  );
+}
+
+interface DialogButtonProps {
+  readonly text: string;
+  /** For screen readers, if the text does not say of what. */
+  readonly label?: string;
+  readonly look?: 'primary' | 'danger';
+  /** Called only while the dialog is open, so its fields are new each time. */
+  readonly dialog: (onClose: () => void) => JSX.Element;
+}
+
+export function DialogButton({ text, label, look, dialog }: DialogButtonProps): JSX.Element {
+  const [isOpen, setOpen] = useState(false);
+  return (
+    <>
+      <button type="button" class={look} aria-label={label} aria-haspopup="dialog" onClick={() => setOpen(true)}>
+        {text}
+      </button>
+      {isOpen && dialog(() => setOpen(false))}
+    </>
+  );
+}

@@ -1,0 +1,42 @@
+/** One page of a long list. The number of the page is a term of the URL. */
+import type { BrowsePage } from '../../index.js';
+import type { ApiFailure } from '../api.js';
+import { useQuery } from '../location.js';
+import { readCount, searchOf, type Query } from '../state/route.js';
+import { usePolled, type Polled } from './polling.js';
+
+export interface Paging {
+  /** The name of the term, which differs between the lists of one view. */
+  readonly term: string;
+  readonly size: number;
+}
+
+/** For the only list of a view. */
+const WHOLE_VIEW: Paging = { term: 'page', size: 50 };
+
+export interface Paged<Row> extends Paging {
+  /** Counts from 1. */
+  readonly number: number;
+  /** Null before the first answer. */
+  readonly page: BrowsePage<Row> | null;
+  readonly failure: ApiFailure | null;
+}
+
+/** The service searches, and sends only the page. */
+export function useServedPage<Row>(path: string, wanted: Query, paging = WHOLE_VIEW): Paged<Row> {
+  const number = readCount(useQuery()[paging.term], 1);
+  const part = { offset: String((number - 1) * paging.size), limit: String(paging.size) };
+  const { value: page, failure } = usePolled<BrowsePage<Row>>(`${path}${searchOf({ ...wanted, ...part })}`);
+  return { ...paging, number, page, failure };
+}
+
+/** For lists that the service sends completely. */
+export function usePageOf<Row>(
+  all: readonly Row[] | null | undefined,
+  failure: Polled<unknown>['failure'],
+  paging = WHOLE_VIEW,
+): Paged<Row> {
+  const number = readCount(useQuery()[paging.term], 1);
+  const rows = all?.slice((number - 1) * paging.size, number * paging.size);
+  return { ...paging, number, page: rows === undefined ? null : { total: all?.length ?? 0, rows }, failure };
+}

@@ -1,0 +1,33 @@
+/** Keeps the route in the browser's address, so that reloading, back and forward work. */
+import { useEffect, useState } from 'preact/hooks';
+import { hashOf, readRoute, type Query, type Route } from './state/route.js';
+
+export function useRoute(): Route {
+  const [, setHash] = useState(location.hash);
+  useEffect(() => {
+    const look = (): void => setHash(location.hash);
+    addEventListener('hashchange', look);
+    look();
+    return () => removeEventListener('hashchange', look);
+  }, []);
+  return readRoute(location.hash);
+}
+
+export function useQuery(): Query {
+  return useRoute().query ?? {};
+}
+
+export function go(route: Route): void {
+  location.hash = hashOf(route);
+}
+
+/** The present route with other terms. An empty text removes a term. */
+export function withTerms(terms: Query): Route {
+  const route = readRoute(location.hash);
+  return { ...route, query: { ...route.query, ...terms } };
+}
+
+/** Changes terms without a new entry in the history, so that going back does not undo a search letter by letter. */
+export function changeTerms(terms: Query): void {
+  location.replace(hashOf(withTerms(terms)));
+}

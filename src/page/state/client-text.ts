@@ -1,0 +1,34 @@
+/** Finds Kafka clients, and puts their errors into one list. */
+import type { ClientError, ClientInfo } from '../../index.js';
+
+export function isFound(clientId: string | null, find: string): boolean {
+  return (clientId ?? '').includes(find);
+}
+
+/** Several clients may have the same id. */
+export function keyOfClient({ clientId, host, listener, principal, software }: ClientInfo): string {
+  return JSON.stringify([clientId, host, listener, principal, software]);
+}
+
+export interface ListedError extends ClientError {
+  readonly key: string;
+  readonly clientId: string | null;
+}
+
+/** The newest first. */
+export function errorsOf(clients: readonly ClientInfo[]): ListedError[] {
+  const errors = clients.flatMap((client) =>
+    client.errors.map((error, place) => ({
+      ...error,
+      clientId: client.clientId,
+      key: `${keyOfClient(client)}${place}`,
+    })),
+  );
+  return errors.sort((one, other) => other.at - one.at);
+}
+
+/** What the error was about, such as `Produce, topic orders, partition 2, broker 1`. */
+export function circumstancesOf({ api, topic, partition, group, broker }: ClientError): string {
+  const parts = Object.entries({ topic, partition, group, broker }).filter(([, value]) => value !== null);
+  return [...(api === null ? [] : [api]), ...parts.map((part) => part.join(' '))].join(', ');
+}

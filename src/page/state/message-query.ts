@@ -1,0 +1,42 @@
+/** Turns the search terms in the URL into the request for a topic's messages. */
+import { readCount, searchOf, type Query } from './route.js';
+
+const USUAL_COUNT = 50;
+/** The service sends no more. */
+export const MAX_COUNT = 1_000;
+
+export const STARTS = [
+  ['', 'newest first'],
+  ['offset', 'from an offset'],
+  ['time', 'from a time'],
+] as const;
+
+export interface MessageQuery {
+  /** For the service, from the `?` on. */
+  readonly search: string;
+  readonly count: number;
+  readonly isNewestFirst: boolean;
+  /** Whether messages may be left out for another reason than their number. */
+  readonly isFiltered: boolean;
+}
+
+export function messageQuery(query: Query): MessageQuery {
+  const { contains = '', key = '', partition = '' } = query;
+  const count = Math.min(MAX_COUNT, readCount(query['count'], USUAL_COUNT));
+  const start = startOf(query);
+  const terms = { contains, key, partition, ...start };
+  return {
+    search: searchOf({ ...terms, [start === null ? 'last' : 'limit']: String(count), as: 'schema' }),
+    count,
+    isNewestFirst: start === null,
+    isFiltered: searchOf(terms) !== '',
+  };
+}
+
+/** Null: the newest messages are wanted. An empty field means the beginning. */
+function startOf({ from, offset = '', time = '' }: Query): Query | null {
+  if (from === 'offset') return { offset };
+  if (from !== 'time') return null;
+  const unixMs = new Date(time).getTime();
+  return Number.isNaN(unixMs) ? {} : { time: String(Math.max(0, unixMs)) };
+}

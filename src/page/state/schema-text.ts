@@ -1,0 +1,14 @@
+/** Shows what the schema registry has. */
+import type { SchemaVersion } from '../../service/schema-routes.js';
+import { showValue } from './message-text.js';
+
+const FORMATS: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
+
+export function formatName(schemaType: string): string {
+  return FORMATS[schemaType] ?? schemaType;
+}
+
+/** The registry keeps schemas in JSON on one line, so they are indented. Those of Protobuf stay as they are. */
+export function schemaText({ schema }: Pick<SchemaVersion, 'schema'>): string {
+  return showValue({ value: schema }, 'json', Infinity)?.text ?? schema.replaceAll('\r\n', '\n');
+}

@@ -1,0 +1,70 @@
+/** The whole page: the header, and the view that the URL names. */
+import type { JSX } from 'preact';
+import { memo } from 'preact/compat';
+import { useMemo } from 'preact/hooks';
+import type { Picture } from '../../service/picture.js';
+import { AbilitiesContext } from '../abilities.js';
+import { useRoute } from '../location.js';
+import { usePageState } from '../store.js';
+import { ClientsView } from './clients/clients.js';
+import { ClusterView } from './cluster/cluster.js';
+import { GroupView } from './groups/group.js';
+import { GroupsView } from './groups/groups.js';
+import { Banner, Header } from './header.js';
+import { Overview } from './overview.js';
+import { SubjectView } from './schemas/subject.js';
+import { SubjectsView } from './schemas/subjects.js';
+import { TokenForm } from './token-form.js';
+import { TopicView } from './topics/topic.js';
+import { TopicsView } from './topics/topics.js';
+
+export function App({ onToken }: { readonly onToken: (token: string | null) => void }): JSX.Element {
+  const state = usePageState();
+  const { connection, picture } = state;
+  return (
+    <>
+      <Header state={state} />
+      {connection.kind === 'tokenNeeded' ? (
+        <TokenForm refused={connection.refused} onToken={onToken} />
+      ) : (
+        <main>
+          <Banner state={state} />
+          <div class={connection.kind === 'lost' ? 'view stale' : 'view'}>
+            {picture === null ? <p class="none loading">Waiting for the cluster…</p> : <Connected picture={picture} />}
+          </div>
+        </main>
+      )}
+    </>
+  );
+}
+
+function Connected({ picture: { readOnly, brokers, schemaRegistryUrl } }: { readonly picture: Picture }): JSX.Element {
+  const abilities = useMemo(
+    () => ({ mayChange: !readOnly, brokers: brokers.length, hasRegistry: schemaRegistryUrl !== null }),
+    [readOnly, brokers.length, schemaRegistryUrl],
+  );
+  return (
+    <AbilitiesContext.Provider value={abilities}>
+      <RoutedView />
+    </AbilitiesContext.Provider>
+  );
+}
+
+/** It is not drawn again with each picture. The parts that show the picture watch it themselves. */
+const RoutedView = memo(function RoutedView(): JSX.Element {
+  const { view, name, tab } = useRoute();
+  switch (view) {
+    case 'overview':
+      return <Overview />;
+    case 'topics':
+      return name === undefined ? <TopicsView /> : <TopicView key={name} topic={name} tab={tab} />;
+    case 'groups':
+      return name === undefined ? <GroupsView /> : <GroupView key={name} groupId={name} />;
+    case 'schemas':
+      return name === undefined ? <SubjectsView /> : <SubjectView key={name} subject={name} />;
+    case 'clients':
+      return <ClientsView />;
+    case 'cluster':
+      return <ClusterView />;
+  }
+});

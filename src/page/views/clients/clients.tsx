@@ -1,0 +1,149 @@
+/** The view of Kafka clients: who is connected, which errors they got, and what was found about them. */
+import type { JSX } from 'preact';
+import type { ClientInfo } from '../../../index.js';
+import { useAbilities } from '../../abilities.js';
+import { Listing } from '../../components/listing.js';
+import { Name } from '../../components/name.js';
+import { usePageOf } from '../../components/paging.js';
+import { Panel } from '../../components/panel.js';
+import { usePolled } from '../../components/polling.js';
+import { SearchField } from '../../components/search.js';
+import { ViewHead } from '../../components/view.js';
+import { useQuery } from '../../location.js';
+import { circumstancesOf, errorsOf, isFound, keyOfClient, type ListedError } from '../../state/client-text.js';
+import { moment, plural, whole } from '../../state/numbers.js';
+import { Findings } from './findings.js';
+
+const NO_ID = '(no id)';
+const SHOWN_NAMES = 3;
+
+export function ClientsView(): JSX.Element {
+  return (
+    <>
+      <ViewHead title="Clients" />
+      {useAbilities().brokers > 0 ? (
+        <Clients />
+      ) : (
+        <p class="panel none">No broker runs here, so there are no clients.</p>
+      )}
+    </>
+  );
+}
+
+function Clients(): JSX.Element {
+  const { find = '' } = useQuery();
+  const { value, failure } = usePolled<ClientInfo[]>('/v1/clients');
+  const clients = value?.filter(({ clientId }) => isFound(clientId, find));
+  const connected = clients?.filter(({ leftAt }) => leftAt === null).length;
+  return (
+    <>
+      <div class="panel">
+        <div class="toolbar" role="search">
+          <SearchField name="Find clients" />
+          <span class="note">{connected !== undefined && `${whole(connected)} connected`}</span>
+        </div>
+        <Listing
+          noun="clients"
+          list={usePageOf(clients, failure, { term: 'page', size: 15 })}
+          none={find === '' ? 'No Kafka client has connected yet.' : 'No client matches.'}
+          keyOf={keyOfClient}
+          columns={[
+            { name: 'client', share: 30, cell: (client) => <Who client={client} /> },
+            { name: 'uses', share: 45, cell: (client) => <Uses client={client} /> },
+            { name: 'state', cell: stateOf },
+            { name: 'last request', isWideOnly: true, cell: lastRequestOf },
+          ]}
+        />
+      </div>
+      {clients !== undefined && <Errors errors={errorsOf(clients)} />}
+      <Findings />
+    </>
+  );
+}
+
+function Who({ client: { clientId, host, principal, software } }: { readonly client: ClientInfo }): JSX.Element {
+  const user = principal === 'User:ANONYMOUS' ? null : principal;
+  const details = [software && `${software.name} ${software.version}`, user, host].filter(Boolean);
+  return (
+    <>
+      <Name text={clientId ?? NO_ID} />
+      <div class="note">
+        <Name text={details.join(', ')} />
+      </div>
+    </>
+  );
+}
+
+function Uses({ client: { writes, reads, groups } }: { readonly client: ClientInfo }): JSX.Element {
+  const uses = [
+    ['writes', 'topics', writes],
+    ['reads', 'topics', reads],
+    ['in group', 'groups', groups],
+  ] as const;
+  const lines = uses.filter(([, , names]) => names.length > 0);
+  if (lines.length === 0) return <span class="soft">–</span>;
+  return (
+    <>
+      {lines.map(([verb, view, names]) => (
+        <div key={verb} class="with-remark">
+          <span class="soft">{verb}</span>{' '}
+          {names.slice(0, SHOWN_NAMES).map((name) => (
+            <Name key={name} text={name} to={{ view, name }} />
+          ))}
+          {names.length > SHOWN_NAMES && <span class="remark">and {whole(names.length - SHOWN_NAMES)} more</span>}
+        </div>
+      ))}
+    </>
+  );
+}
+
+function stateOf({ leftAt, connections }: ClientInfo): JSX.Element {
+  const open = connections.reduce((sum, { count }) => sum + count, 0);
+  return (
+    <>
+      <span class={leftAt === null ? 'badge good' : 'badge'}>{leftAt === null ? 'connected' : 'left'}</span>
+      <div class="note">{leftAt === null ? plural(open, 'connection') : moment(leftAt, Date.now())}</div>
+    </>
+  );
+}
+
+function lastRequestOf({ lastRequest }: ClientInfo): JSX.Element | string {
+  if (lastRequest === null) return '–';
+  return (
+    <>
+      {lastRequest.api}
+      <div class="note">{moment(lastRequest.at, Date.now())}</div>
+    </>
+  );
+}
+
+function Errors({ errors }: { readonly errors: readonly ListedError[] }): JSX.Element {
+  return (
+    <Panel title="Recent errors" aside={<span class="note">also those that a client has retried silently</span>}>
+      <Listing
+        noun="errors"
+        list={usePageOf(errors, null, { term: 'errors', size: 10 })}
+        none="The brokers have refused nothing."
+        keyOf={({ key }) => key}
+        columns={[
+          { name: 'time', isWideOnly: true, cell: ({ at }) => <span class="soft">{moment(at, Date.now())}</span> },
+          { name: 'client', share: 25, cell: ({ clientId }) => <Name text={clientId ?? NO_ID} /> },
+          { name: 'error', share: 75, cell: errorOf },
+          { name: 'times', kind: 'number', cell: ({ count }) => whole(count) },
+        ]}
+      />
+    </Panel>
+  );
+}
+
+function errorOf(error: ListedError): JSX.Element {
+  return (
+    <>
+      <span class="bad">{error.error ?? 'connection closed'}</span>
+      {error.message !== null && <p class="sentence">{error.message}</p>}
+      <div class="note">
+        <Name text={circumstancesOf(error)} />
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,108 @@
+/** One row for each broker: its address, whether it runs, how many messages pass, and what can be done to it. */
+import type { JSX } from 'preact';
+import type { BrowsedBroker } from '../../../index.js';
+import type { BrokerPicture } from '../../../service/picture.js';
+import { useAbilities } from '../../abilities.js';
+import { post } from '../../api.js';
+import { useDeed, type Deed } from '../../components/deed.js';
+import { Listing } from '../../components/listing.js';
+import { Name } from '../../components/name.js';
+import { useServedPage } from '../../components/paging.js';
+import { FailureNote, Panel } from '../../components/panel.js';
+import type { Column } from '../../components/table.js';
+import { brokerState } from '../../state/broker-text.js';
+import { compact } from '../../state/numbers.js';
+import { hashOf } from '../../state/route.js';
+import { usePageState } from '../../store.js';
+
+/** `isBrief`: without the buttons, and with a link to the view that has them. */
+export function Brokers({ isBrief = false }: { readonly isBrief?: boolean }): JSX.Element {
+  const deed = useDeed();
+  const { picture } = usePageState();
+  const hasButtons = useAbilities().mayChange && !isBrief;
+  const list = useServedPage<BrowsedBroker>('/v1/browse/brokers', {}, { term: 'brokers', size: 15 });
+  const runningOf = (broker: BrowsedBroker): BrokerPicture | undefined =>
+    picture?.brokers.find(({ id }) => id === broker.id);
+  const counted = (name: string, count: keyof NonNullable<BrokerPicture['counts']>): Column<BrowsedBroker> => ({
+    name,
+    kind: 'number',
+    isWideOnly: isBrief,
+    cell(broker) {
+      const value = runningOf(broker)?.counts?.[count];
+      return value === undefined ? '–' : compact(value);
+    },
+  });
+  const aside = isBrief ? (
+    <a href={hashOf({ view: 'cluster' })}>Inspect and break the cluster →</a>
+  ) : (
+    <span class="note">messages written and read by Kafka clients</span>
+  );
+  return (
+    <Panel title="Brokers" aside={aside}>
+      <div class={isBrief ? 'stack' : 'stack running'}>
+        <Listing
+          noun="brokers"
+          list={list}
+          none="No broker is registered."
+          keyOf={({ id }) => id}
+          toneOf={(broker) => brokerState(broker.status, runningOf(broker)).tone}
+          columns={[
+            { name: 'id', cell: ({ id }) => id },
+            { name: 'address', share: 30, cell: ({ addr }) => <Name text={addr} /> },
+            { name: 'rack', share: 20, isWideOnly: true, cell: ({ rack }) => <Name text={rack || '–'} /> },
+            { name: 'state', cell: (broker) => brokerState(broker.status, runningOf(broker)).text },
+            counted('leads', 'partitionsLed'),
+            counted('in/s', 'messagesInPerSecond'),
+            counted('out/s', 'messagesOutPerSecond'),
+            hasButtons && {
+              name: 'actions',
+              kind: 'buttons',
+              cell(broker) {
+                const running = runningOf(broker);
+                return running !== undefined && <BrokerDeeds broker={running} deed={deed} />;
+              },
+            },
+          ]}
+        />
+      </div>
+      <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+    </Panel>
+  );
+}
+
+const DEEDS: Readonly<Record<BrokerPicture['state'], readonly string[]>> = {
+  running: ['Kill', 'Stop', 'Pause'],
+  paused: ['Kill', 'Stop', 'Resume'],
+  stopped: ['Restart'],
+  killed: ['Restart'],
+  failed: ['Restart'],
+};
+
+function BrokerDeeds({
+  broker: { id, state },
+  deed,
+}: {
+  readonly broker: BrokerPicture;
+  readonly deed: Deed;
+}): JSX.Element {
+  return (
+    <div class="deeds">
+      {DEEDS[state].map((name) => {
+        const verb = name.toLowerCase();
+        const what = `${verb} ${id}`;
+        return (
+          <button
+            key={name}
+            type="button"
+            class={verb === 'kill' || verb === 'stop' ? 'danger' : ''}
+            aria-label={`${name} broker ${id}`}
+            aria-busy={deed.busy === what}
+            onClick={() => void deed.run(what, () => post(`/v1/brokers/${id}/${verb}`))}
+          >
+            {name}
+          </button>
+        );
+      })}
+    </div>
+  );
+}

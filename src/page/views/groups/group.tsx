@@ -1,0 +1,149 @@
+/** The view of one consumer group: its offsets and lag, its members, and its rebalances. */
+import type { JSX } from 'preact';
+import type { GroupDescription, GroupPartition } from '../../../index.js';
+import { useAbilities } from '../../abilities.js';
+import { pathOf, remove } from '../../api.js';
+import { ConfirmedButton } from '../../components/confirmed-button.js';
+import { DialogButton } from '../../components/dialog.js';
+import { Listing } from '../../components/listing.js';
+import { Name } from '../../components/name.js';
+import { usePageOf } from '../../components/paging.js';
+import { FailureNote, Panel } from '../../components/panel.js';
+import { usePolled } from '../../components/polling.js';
+import { ViewHead } from '../../components/view.js';
+import { go } from '../../location.js';
+import { known, whole } from '../../state/numbers.js';
+import { GroupState, Lag } from './groups.js';
+import { Rebalances } from './rebalances.js';
+import { ResetOffsets } from './reset-offsets.js';
+
+interface ServedGroup {
+  readonly group: GroupDescription;
+  readonly partitions: readonly GroupPartition[];
+  readonly lag: number | null;
+}
+
+const PARENT = ['Groups', { view: 'groups' }] as const;
+
+export function GroupView({ groupId }: { readonly groupId: string }): JSX.Element {
+  const { mayChange, brokers } = useAbilities();
+  const { value, failure } = usePolled<ServedGroup>(pathOf('groups', groupId));
+  const isMissing = failure?.code === 'GroupNotFound';
+  const served = isMissing ? null : value;
+  return (
+    <>
+      <ViewHead title={groupId} parent={PARENT} facts={served === null ? [] : factsOf(served)}>
+        {mayChange && served !== null && <GroupDeeds {...served} />}
+      </ViewHead>
+      <FailureNote failure={isMissing ? null : failure} />
+      {isMissing && <p class="panel none">There is no such group. It appears here once a consumer joins it.</p>}
+      {served !== null && (
+        <>
+          <Offsets {...served} />
+          <Members {...served} />
+          {brokers > 0 && <Rebalances groupId={groupId} />}
+        </>
+      )}
+    </>
+  );
+}
+
+function factsOf({ group, lag }: ServedGroup): ([string, JSX.Element | string] | false)[] {
+  return [
+    ['State', <GroupState state={group.state} />],
+    ['Lag', known(lag)],
+    ['Members', whole(group.members.length)],
+    ['Generation', whole(group.generation)],
+    group.protocol !== '' && ['Assignor', <Name text={group.protocol} />],
+  ];
+}
+
+function GroupDeeds({ group: { groupId, members }, partitions }: ServedGroup): JSX.Element {
+  const topics = [...new Set(partitions.map(({ topic }) => topic))];
+  return (
+    <>
+      {useAbilities().brokers > 0 && (
+        <DialogButton
+          text="Reset offsets"
+          dialog={(onClose) => (
+            <ResetOffsets groupId={groupId} topics={topics} members={members.length} onClose={onClose} />
+          )}
+        />
+      )}
+      <ConfirmedButton
+        verb="Delete"
+        object={`group ${groupId}`}
+        risk="Its committed offsets are deleted for good."
+        onConfirm={async () => {
+          await remove(pathOf('groups', groupId));
+          go({ view: 'groups' });
+        }}
+      />
+    </>
+  );
+}
+
+function Offsets({ partitions }: ServedGroup): JSX.Element {
+  return (
+    <Panel title="Offsets">
+      <Listing
+        noun="offsets"
+        list={usePageOf(partitions, null, { term: 'offsets', size: 15 })}
+        none="The group has committed no offsets."
+        keyOf={({ topic, partition }) => `${topic}:${partition}`}
+        columns={[
+          { name: 'topic', share: 30, cell: ({ topic }) => <Name text={topic} to={{ view: 'topics', name: topic }} /> },
+          { name: 'partition', kind: 'number', cell: ({ partition }) => partition },
+          {
+            name: 'committed',
+            kind: 'number',
+            cell: ({ offset }) => (offset === null ? <span class="soft">none</span> : whole(offset)),
+          },
+          { name: 'end', kind: 'number', isWideOnly: true, cell: ({ endOffset }) => known(endOffset) },
+          { name: 'lag', kind: 'number', cell: unreadOf },
+          {
+            name: 'read by',
+            share: 40,
+            isWideOnly: true,
+            cell: ({ member }) => (member === undefined ? <span class="soft">no member</span> : <Name text={member} />),
+          },
+        ]}
+      />
+    </Panel>
+  );
+}
+
+/** Without a commit, the consumer's settings decide whether it will read these messages, so they are not lag. */
+function unreadOf({ offset, unread }: GroupPartition): JSX.Element {
+  return offset === null && unread !== null ? <span class="soft">{whole(unread)} waiting</span> : <Lag lag={unread} />;
+}
+
+function Members({ group: { members }, partitions }: ServedGroup): JSX.Element {
+  const counts = new Map<string | undefined, number>();
+  for (const { member } of partitions) counts.set(member, (counts.get(member) ?? 0) + 1);
+  return (
+    <Panel title="Members">
+      <Listing
+        noun="members"
+        list={usePageOf(members, null, { term: 'members', size: 15 })}
+        none="No consumer is in the group now."
+        keyOf={({ memberId }) => memberId}
+        columns={[
+          { name: 'member', share: 45, cell: ({ memberId }) => <Name text={memberId} /> },
+          {
+            name: 'client',
+            share: 25,
+            cell: ({ client }) =>
+              client === undefined ? (
+                '–'
+              ) : (
+                <Name text={client.id} to={{ view: 'clients', query: { find: client.id } }} />
+              ),
+          },
+          { name: 'host', share: 15, isWideOnly: true, cell: ({ client }) => client?.host.replace(/^\//, '') ?? '–' },
+          { name: 'partitions', kind: 'number', cell: ({ memberId }) => whole(counts.get(memberId) ?? 0) },
+        ]}
+      />
+    </Panel>
+  );
+}

@@ -1,0 +1,61 @@
+/** The list of consumer groups with their lag. */
+import type { JSX } from 'preact';
+import type { GroupRow } from '../../../service/browse-routes.js';
+import { Listing } from '../../components/listing.js';
+import { Name } from '../../components/name.js';
+import { useServedPage, type Paged } from '../../components/paging.js';
+import { SearchField } from '../../components/search.js';
+import { ViewHead } from '../../components/view.js';
+import { useQuery } from '../../location.js';
+import { known, plural, whole } from '../../state/numbers.js';
+
+const NO_GROUPS = 'There are no groups yet. One appears when a consumer joins it or commits an offset.';
+
+export function GroupsView(): JSX.Element {
+  const { find = '' } = useQuery();
+  const list = useServedPage<GroupRow>('/v1/browse/groups', { find });
+  return (
+    <>
+      <ViewHead title="Groups" />
+      <div class="panel">
+        <div class="toolbar" role="search">
+          <SearchField name="Find groups" />
+          <span class="note">{list.page !== null && plural(list.page.total, 'group')}</span>
+        </div>
+        <GroupList list={list} none={find === '' ? NO_GROUPS : 'No group matches.'} />
+      </div>
+    </>
+  );
+}
+
+export function GroupList({ list, none = NO_GROUPS }: { list: Paged<GroupRow>; none?: string }): JSX.Element {
+  return (
+    <Listing
+      noun="groups"
+      list={list}
+      none={none}
+      keyOf={({ groupId }) => groupId}
+      columns={[
+        { name: 'group', share: 60, cell: ({ groupId: name }) => <Name text={name} to={{ view: 'groups', name }} /> },
+        { name: 'state', cell: ({ state }) => <GroupState state={state} /> },
+        { name: 'members', kind: 'number', isWideOnly: true, cell: ({ members }) => whole(members) },
+        { name: 'lag', kind: 'number', cell: ({ lag }) => <Lag lag={lag} /> },
+      ]}
+    />
+  );
+}
+
+/** Kafka's names for the states between two generations are long, and differ between its two protocols. */
+export function GroupState({ state }: Pick<GroupRow, 'state'>): JSX.Element {
+  if (state === 'Stable') return <span class="badge good">stable</span>;
+  if (state === 'Empty') return <span class="badge">empty</span>;
+  return (
+    <span class="badge warn" title={state}>
+      rebalancing
+    </span>
+  );
+}
+
+export function Lag({ lag }: { readonly lag: number | null }): JSX.Element {
+  return lag === null || lag === 0 ? <span class="soft">{known(lag)}</span> : <strong>{whole(lag)}</strong>;
+}

@@ -1,0 +1,91 @@
+/** The dialog that moves the offsets of a group. It shows where they would go before anything is changed. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { MovedOffset } from '../../../index.js';
+import { pathOf, post } from '../../api.js';
+import { Dialog } from '../../components/dialog.js';
+import { NumberField, SelectField, TextField } from '../../components/fields.js';
+import { Name } from '../../components/name.js';
+import { FailureNote } from '../../components/panel.js';
+import { usePolled } from '../../components/polling.js';
+import { Table } from '../../components/table.js';
+import { known, plural, whole } from '../../state/numbers.js';
+import { FIRST_RESET, resetOf, TARGETS, type ResetForm } from '../../state/offset-reset.js';
+
+const PREVIEW_ROWS = 200;
+
+interface ResetOffsetsProps {
+  readonly groupId: string;
+  /** Those that the group reads. */
+  readonly topics: readonly string[];
+  readonly members: number;
+  readonly onClose: () => void;
+}
+
+export function ResetOffsets({ groupId, topics, members, onClose }: ResetOffsetsProps): JSX.Element {
+  const [form, setForm] = useState(FIRST_RESET);
+  const field = (name: keyof ResetForm): { value: string; onValue: (value: string) => void } => ({
+    value: form[name],
+    onValue: (value) => setForm((was) => ({ ...was, [name]: value })),
+  });
+  const path = `${pathOf('groups', groupId)}/reset-offsets`;
+  const reset = members === 0 ? resetOf(form) : null;
+  const body = { ...reset, validateOnly: true };
+  const { value: moved, failure, isCurrent } = usePolled<MovedOffset[]>(reset === null ? null : path, { body });
+  return (
+    <Dialog
+      title={`Reset the offsets of ${groupId}`}
+      verb="Reset"
+      isDisabled={!isCurrent || failure !== null}
+      onSubmit={() => post(path, { ...reset })}
+      onClose={onClose}
+    >
+      <div class="fields">
+        <SelectField name="Move to" choices={TARGETS} {...field('target')} />
+        {form.target === 'offset' && <NumberField name="Offset" least={0} {...field('offset')} />}
+        {form.target === 'time' && <TextField name="Time" kind="time" isRequired {...field('time')} />}
+        {form.target === 'shift' && <NumberField name="Messages (negative: back)" {...field('shift')} />}
+      </div>
+      <div class="fields">
+        <SelectField
+          name="Topic"
+          choices={[['', 'all'], ...topics.map((name) => [name, name] as const)]}
+          {...field('topic')}
+        />
+        {form.topic !== '' && <NumberField name="Partition" least={0} ifEmpty="all" {...field('partition')} />}
+      </div>
+      {members > 0 && (
+        <p class="banner">
+          The group has {plural(members, 'member')}. Stop its consumers first, since they would overwrite the offsets.
+        </p>
+      )}
+      <FailureNote failure={failure} />
+      {moved !== null && failure === null && <Preview moved={moved} isCurrent={isCurrent} />}
+    </Dialog>
+  );
+}
+
+function Preview({ moved, isCurrent }: { moved: readonly MovedOffset[]; isCurrent: boolean }): JSX.Element {
+  const changed = moved.filter(({ previous, offset }) => previous !== offset).length;
+  return (
+    <>
+      <div class="reset-preview" aria-busy={!isCurrent}>
+        <Table
+          label="preview"
+          rows={moved.slice(0, PREVIEW_ROWS)}
+          keyOf={({ topic, partition }) => `${topic}:${partition}`}
+          columns={[
+            { name: 'topic', share: 50, cell: ({ topic }) => <Name text={topic} /> },
+            { name: 'partition', kind: 'number', cell: ({ partition }) => partition },
+            { name: 'now', kind: 'number', cell: ({ previous }) => <span class="soft">{known(previous)}</span> },
+            { name: 'new', kind: 'number', cell: ({ offset }) => <strong>{whole(offset)}</strong> },
+          ]}
+        />
+      </div>
+      <p class="note" role="status">
+        {whole(changed)} of {plural(moved.length, 'offset')} will change.
+        {moved.length > PREVIEW_ROWS && ` The first ${PREVIEW_ROWS} are shown.`}
+      </p>
+    </>
+  );
+}

@@ -1,0 +1,87 @@
+/** The view of one subject: its settings, its versions, and the text and the references of one of them. */
+import type { JSX } from 'preact';
+import type { SchemaVersion, ServedSubject } from '../../../service/schema-routes.js';
+import { pathOf } from '../../api.js';
+import { CopyButton } from '../../components/copy-button.js';
+import { SelectField } from '../../components/fields.js';
+import { Name } from '../../components/name.js';
+import { FailureNote, Panel } from '../../components/panel.js';
+import { usePolled } from '../../components/polling.js';
+import { Table } from '../../components/table.js';
+import { ViewHead } from '../../components/view.js';
+import { go, useQuery, withTerms } from '../../location.js';
+import { whole } from '../../state/numbers.js';
+import { searchOf } from '../../state/route.js';
+import { formatName, schemaText } from '../../state/schema-text.js';
+
+const PARENT = ['Schemas', { view: 'schemas' }] as const;
+
+export function SubjectView({ subject }: { readonly subject: string }): JSX.Element {
+  const { version = '' } = useQuery();
+  const { value, failure } = usePolled<ServedSubject>(`${pathOf('schemas', subject)}${searchOf({ version })}`);
+  const served = failure?.code === 'NotFound' ? null : value;
+  return (
+    <>
+      <ViewHead title={subject} parent={PARENT} facts={served === null ? [] : factsOf(served)} />
+      <FailureNote failure={failure} />
+      {served !== null && <Version {...served} />}
+      {served !== null && <References {...served.shown} />}
+    </>
+  );
+}
+
+function factsOf({ shown, versions, compatibility, mode }: ServedSubject): [string, string][] {
+  return [
+    ['Format', formatName(shown.schemaType)],
+    ['Versions', whole(versions.length)],
+    ['Compatibility', compatibility],
+    ['Mode', mode],
+  ];
+}
+
+function Version({ shown, versions }: ServedSubject): JSX.Element {
+  const choices = versions
+    .toReversed()
+    .map((each, place) => [String(each), `${each}${place === 0 ? ' (latest)' : ''}`] as const);
+  return (
+    <div class="panel schema">
+      <div class="toolbar">
+        <SelectField
+          name="Version"
+          choices={choices}
+          value={String(shown.version)}
+          onValue={(version) => go(withTerms({ version }))}
+        />
+        <span class="note">schema id {shown.id}</span>
+        <CopyButton text={shown.schema} what="the schema" />
+      </div>
+      <pre class="editor" tabIndex={0} aria-label="Schema">
+        {schemaText(shown)}
+      </pre>
+    </div>
+  );
+}
+
+function References({ references = [] }: SchemaVersion): JSX.Element | null {
+  if (references.length === 0) return null;
+  return (
+    <Panel title="References">
+      <Table
+        label="references"
+        rows={references}
+        keyOf={({ name }) => name}
+        columns={[
+          { name: 'name', share: 45, cell: ({ name }) => <Name text={name} /> },
+          {
+            name: 'subject',
+            share: 45,
+            cell: ({ subject: name, version }) => (
+              <Name text={name} to={{ view: 'schemas', name, query: { version: String(version) } }} />
+            ),
+          },
+          { name: 'version', kind: 'number', cell: ({ version }) => version },
+        ]}
+      />
+    </Panel>
+  );
+}

@@ -1,0 +1,73 @@
+/** Writes messages to a topic at a chosen rate, until it is stopped or its form is closed. */
+import type { JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
+import { asFailure, pathOf, post, type ApiFailure } from '../../api.js';
+import { MAX_PER_SECOND, MAX_SIZE, nextBatch, NOTHING_SENT } from '../../state/load.js';
+import { whole } from '../../state/numbers.js';
+import { NumberField } from '../../components/fields.js';
+import { FailureNote } from '../../components/panel.js';
+
+const EVERY_MS = 100;
+
+export function LoadForm({ topic }: { readonly topic: string }): JSX.Element {
+  const [perSecond, setPerSecond] = useState('100');
+  const [size, setSize] = useState('100');
+  const [sent, setSent] = useState<number | null>(null);
+  const [failure, setFailure] = useState<ApiFailure | null>(null);
+  const running = useRef<AbortController | null>(null);
+  const [runs, setRuns] = useState(false);
+  const stop = (): void => {
+    running.current?.abort();
+    setRuns(false);
+  };
+  useEffect(() => stop, []);
+  const start = async (): Promise<void> => {
+    const { signal } = (running.current = new AbortController());
+    const load = { perSecond: Number(perSecond), size: Number(size) };
+    setRuns(true);
+    setFailure(null);
+    try {
+      for (let progress = { ...NOTHING_SENT, atMs: performance.now() }; !signal.aborted;) {
+        await new Promise((resolve) => setTimeout(resolve, EVERY_MS));
+        const { messages, next } = nextBatch(load, progress, performance.now());
+        if (messages.length > 0) await post(`${pathOf('topics', topic)}/messages`, { messages });
+        progress = next;
+        setSent(next.sent);
+      }
+    } catch (error) {
+      setFailure(asFailure(error));
+      stop();
+    }
+  };
+  return (
+    <form
+      class="panel"
+      aria-label="Write many messages"
+      onSubmit={(event) => {
+        event.preventDefault();
+        if (runs) stop();
+        else void start();
+      }}
+    >
+      <h2>Write many messages</h2>
+      <div class="fields">
+        <NumberField name="Per second" least={1} most={MAX_PER_SECOND} value={perSecond} onValue={setPerSecond} />
+        <NumberField name="Bytes each" least={1} most={MAX_SIZE} value={size} onValue={setSize} />
+        <button type="submit" class={runs ? 'danger' : ''}>
+          {runs ? 'Stop' : 'Start'}
+        </button>
+      </div>
+      <p class="note">
+        {sent === null
+          ? 'This ends when the form is closed.'
+          : `${whole(sent)} messages written${runs ? ' so far' : ''}.`}
+      </p>
+      <FailureNote
+        failure={failure}
+        onDismiss={() => {
+          setFailure(null);
+        }}
+      />
+    </form>
+  );
+}

@@ -1,0 +1,32 @@
+/** Chooses which messages of a topic are listed. Each change takes effect at once, and is kept in the URL. */
+import type { ComponentChildren, JSX } from 'preact';
+import { Checkbox, NumberField, SelectField, TextField } from '../../components/fields.js';
+import { search, SearchField, useTerm } from '../../components/search.js';
+import { changeTerms, useQuery } from '../../location.js';
+import { STARTS } from '../../state/message-query.js';
+
+/** `children`: buttons at the end of the first line. */
+export function MessageSearch({ children }: { readonly children: ComponentChildren }): JSX.Element {
+  const { from = '', follow } = useQuery();
+  const [key, partition, offset, time] = [useTerm('key'), useTerm('partition'), useTerm('offset'), useTerm('time')];
+  return (
+    <div class="stack" role="search" aria-label="Messages">
+      <div class="toolbar">
+        <SearchField name="Find text in messages" term="contains" />
+        <Checkbox
+          name="Follow"
+          isChecked={follow !== 'false'}
+          onChange={(isChecked) => changeTerms({ follow: isChecked ? '' : 'false', open: '' })}
+        />
+        <div class="deeds">{children}</div>
+      </div>
+      <div class="fields filters">
+        <TextField name="Key" example="any" {...key} />
+        <NumberField name="Partition" least={0} ifEmpty="all" {...partition} />
+        <SelectField name="Show" choices={STARTS} value={from} onValue={(value) => search('from', value)} />
+        {from === 'offset' && <NumberField name="Offset" least={0} ifEmpty="0" {...offset} />}
+        {from === 'time' && <TextField name="Time" kind="time" {...time} />}
+      </div>
+    </div>
+  );
+}

@@ -1,0 +1,155 @@
+/** One message with its key and headers. The value is shown decoded, as text, as indented JSON, or as bytes. */
+import { Fragment, type JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { ServedMessage } from '../../../service/served-messages.js';
+import { CopyButton } from '../../components/copy-button.js';
+import { FailureNote } from '../../components/panel.js';
+import { usePolled } from '../../components/polling.js';
+import { changeTerms } from '../../location.js';
+import { keyOf, showValue, usualForm, valueOf, type Form } from '../../state/message-text.js';
+import { plural, timeInFull, whole } from '../../state/numbers.js';
+import { searchOf } from '../../state/route.js';
+import { formatName } from '../../state/schema-text.js';
+import { Hex } from './hex.js';
+
+/** A browser takes long to lay out more. */
+const FIRST_LENGTH = 20_000;
+const MAX_LENGTH = 8_000_000;
+/** The limit for a key or a header that is not text. */
+const MAX_BYTES = 5_000;
+
+const FORMS: readonly (readonly [form: Form, name: string])[] = [
+  ['text', 'Text'],
+  ['json', 'JSON'],
+  ['hex', 'Hex'],
+];
+
+interface MessageViewProps {
+  /** Where the service has the messages of the topic. */
+  readonly path: string;
+  /** The partition and the offset, such as `2-17`. */
+  readonly place: string;
+  /** The list has only the beginning of long messages. Undefined: it does not have this one. */
+  readonly listed: ServedMessage | undefined;
+}
+
+export function MessageView({ path, place, listed }: MessageViewProps): JSX.Element {
+  const [partition = '', offset = ''] = place.split('-');
+  const alone = `${path}${searchOf({ partition, offset, limit: '1', as: 'schema' })}`;
+  const isWhole = listed !== undefined && listed.cut !== true;
+  const { value: found, failure } = usePolled<ServedMessage[]>(isWhole ? null : alone, { isPaused: true });
+  const message = found?.find((each) => each.offset === Number(offset)) ?? listed;
+  const title = `Offset ${whole(Number(offset))} of partition ${partition}`;
+  return (
+    <section class="editor message" aria-label={title}>
+      <div class="panel-head">
+        <h3>{title}</h3>
+        <span class="note">
+          {message !== undefined && `${timeInFull(message.timestamp)}, ${plural(message.valueBytes, 'byte')}`}
+        </span>
+        <button type="button" class="quiet" aria-label="Close the message" onClick={() => changeTerms({ open: '' })}>
+          ✕
+        </button>
+      </div>
+      <FailureNote failure={failure} />
+      {message === undefined && found !== null && <p class="note">The topic does not have this message.</p>}
+      {message !== undefined && <Fields message={message} />}
+      {message?.value === null && <p class="note">This message has no value.</p>}
+      {typeof message?.value === 'string' && <Value key={String(message.cut)} message={message} />}
+    </section>
+  );
+}
+
+function Fields({ message }: { readonly message: ServedMessage }): JSX.Element {
+  const { decodedKey, headers } = message;
+  const key = keyOf(message);
+  const headersBase64 = new Map(Object.entries(message.headersBase64 ?? {}));
+  return (
+    <dl class="message-fields">
+      <dt>key</dt>
+      <dd>
+        {key.text === null ? <span class="soft">none</span> : fieldOf(key.text, key.base64)}
+        <Decoding decoded={decodedKey} reason={message.undecodableKey} />
+      </dd>
+      {Object.entries(headers).flatMap(([name, values]) => {
+        const base64 = [headersBase64.get(name)].flat();
+        return [values].flat().map((each, place) => (
+          <Fragment key={`${name} ${place}`}>
+            <dt>
+              header <bdi>{name}</bdi>
+            </dt>
+            <dd>{fieldOf(each, base64[place] ?? undefined)}</dd>
+          </Fragment>
+        ));
+      })}
+    </dl>
+  );
+}
+
+function fieldOf(text: string, base64: string | undefined): JSX.Element {
+  return base64 === undefined ? <bdi>{text}</bdi> : <Hex base64={base64} most={MAX_BYTES} />;
+}
+
+interface DecodingProps {
+  readonly decoded: ServedMessage['decoded'];
+  /** Why it could not be decoded. */
+  readonly reason: string | undefined;
+}
+
+function Decoding({ decoded, reason }: DecodingProps): JSX.Element | null {
+  if (reason !== undefined) return <p class="note warn">Not decoded: {reason}</p>;
+  if (decoded === undefined) return null;
+  return (
+    <p class="note">
+      {formatName(decoded.schemaType)}, schema {decoded.schemaId}
+    </p>
+  );
+}
+
+function Value({ message }: { readonly message: ServedMessage }): JSX.Element {
+  const [form, setForm] = useState(usualForm(message));
+  const [most, setMost] = useState(FIRST_LENGTH);
+  const shown = showValue(message, form, most);
+  const { text, base64 } = valueOf(message);
+  return (
+    <>
+      <div class="toolbar">
+        <div class="deeds" role="radiogroup" aria-label="Form of the value">
+          {FORMS.map(([each, name]) => (
+            <label key={each} class="choice">
+              <input
+                type="radio"
+                name="form"
+                checked={form === each}
+                onChange={() => {
+                  setForm(each);
+                  setMost(FIRST_LENGTH);
+                }}
+              />
+              <span>{name}</span>
+            </label>
+          ))}
+        </div>
+        <Decoding decoded={message.decoded} reason={message.undecodable} />
+        {text !== null && base64 === undefined && message.cut !== true && <CopyButton text={text} what="the value" />}
+      </div>
+      {shown === null ? (
+        <p class="note">This value is not JSON.</p>
+      ) : (
+        <pre class={form} dir="auto" tabIndex={0} aria-label="Value">
+          {shown.text}
+        </pre>
+      )}
+      {shown?.hasMore === true && (
+        <p class="note">
+          This is only the beginning.{' '}
+          {most < MAX_LENGTH && (
+            <button type="button" onClick={() => setMost(MAX_LENGTH)}>
+              Show all
+            </button>
+          )}
+        </p>
+      )}
+    </>
+  );
+}

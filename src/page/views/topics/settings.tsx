@@ -1,0 +1,96 @@
+/** All settings of a topic under Kafka's names, and the dialog that changes one. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { ConfigChange } from '../../../index.js';
+import { useAbilities } from '../../abilities.js';
+import { patch, pathOf } from '../../api.js';
+import { Dialog, DialogButton } from '../../components/dialog.js';
+import { Checkbox, TextField } from '../../components/fields.js';
+import { Listing } from '../../components/listing.js';
+import { Name } from '../../components/name.js';
+import { usePageOf } from '../../components/paging.js';
+import { usePolled } from '../../components/polling.js';
+import { SearchField } from '../../components/search.js';
+import { useQuery } from '../../location.js';
+import { inWords, USUAL_SETTINGS } from '../../state/setting-text.js';
+
+interface Setting {
+  readonly key: string;
+  readonly value: string;
+  /** False: it has Kafka's default. */
+  readonly isSet: boolean;
+}
+
+export function Settings({ topic }: { readonly topic: string }): JSX.Element {
+  const { find = '' } = useQuery();
+  const path = `${pathOf('topics', topic)}/configs`;
+  const { value: all, failure } = usePolled<Setting[]>(path);
+  const found = all?.filter(({ key }) => key.includes(find.toLowerCase())).sort(byUse);
+  return (
+    <div class="panel">
+      <div class="toolbar" role="search">
+        <SearchField name="Find settings" />
+        <span class="note">The defaults are Kafka's. A setting of the brokers may replace one.</span>
+      </div>
+      <Listing
+        noun="settings"
+        list={usePageOf(found, failure)}
+        none="No setting matches."
+        keyOf={({ key }) => key}
+        columns={[
+          { name: 'setting', share: 55, cell: ({ key }) => <Name text={key} /> },
+          { name: 'value', share: 45, cell: (setting) => <Value setting={setting} /> },
+          useAbilities().mayChange && {
+            name: 'actions',
+            kind: 'buttons',
+            cell: (setting) => (
+              <DialogButton
+                text="Change"
+                label={`Change ${setting.key}`}
+                dialog={(onClose) => <Change path={path} setting={setting} onClose={onClose} />}
+              />
+            ),
+          },
+        ]}
+      />
+    </div>
+  );
+}
+
+/** Those that were set come first, then the usual ones. */
+function byUse(one: Setting, other: Setting): number {
+  const rank = ({ key, isSet }: Setting): number => (isSet ? 0 : USUAL_SETTINGS.has(key) ? 1 : 2);
+  return rank(one) - rank(other) || one.key.localeCompare(other.key, 'en');
+}
+
+function Value({ setting: { key, value, isSet } }: { readonly setting: Setting }): JSX.Element {
+  return (
+    <div class={isSet ? 'with-remark' : 'with-remark soft'}>
+      <Name text={value === '' ? '–' : value} /> <span class="remark">{inWords(key, value)}</span>{' '}
+      {isSet && <span class="badge accent">set</span>}
+    </div>
+  );
+}
+
+interface ChangeProps {
+  readonly path: string;
+  readonly setting: Setting;
+  readonly onClose: () => void;
+}
+
+function Change({ path, setting: { key, isSet, ...setting }, onClose }: ChangeProps): JSX.Element {
+  const [value, setValue] = useState(setting.value);
+  const [isRestored, setRestored] = useState(false);
+  const change: ConfigChange = isRestored ? { key, op: 'delete' } : { key, op: 'set', value };
+  const meaning = USUAL_SETTINGS.get(key);
+  return (
+    <Dialog title={`Change ${key}`} verb="Save" onSubmit={() => patch(path, { changes: [change] })} onClose={onClose}>
+      {meaning !== undefined && <p>{meaning}</p>}
+      <TextField name="Value" value={value} isDisabled={isRestored} onValue={setValue} />
+      <p class="note" role="status">
+        {!isRestored && inWords(key, value)}
+      </p>
+      {isSet && <Checkbox name="Restore the default" isChecked={isRestored} onChange={setRestored} />}
+    </Dialog>
+  );
+}

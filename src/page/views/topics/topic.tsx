@@ -1,0 +1,119 @@
+/** The view of one topic: its figures, what can be done to it, and the tabs. */
+import type { JSX } from 'preact';
+import type { BrowsePage } from '../../../index.js';
+import type { GroupRow, TopicRow } from '../../../service/browse-routes.js';
+import { useAbilities } from '../../abilities.js';
+import { pathOf, post, remove } from '../../api.js';
+import { ConfirmedButton } from '../../components/confirmed-button.js';
+import { useServedPage } from '../../components/paging.js';
+import { FailureNote } from '../../components/panel.js';
+import { usePolled } from '../../components/polling.js';
+import { OnlyProblems } from '../../components/search.js';
+import { Tabs, ViewHead } from '../../components/view.js';
+import { go } from '../../location.js';
+import { known, whole } from '../../state/numbers.js';
+import { problemsText } from '../../state/reason-text.js';
+import { searchOf } from '../../state/route.js';
+import { GroupList } from '../groups/groups.js';
+import { Messages } from './messages.js';
+import { Partitions } from './partitions.js';
+import { Settings } from './settings.js';
+import { REGISTRY_TOPIC } from './topics.js';
+
+interface TopicProps {
+  readonly topic: string;
+}
+
+const PARENT = ['Topics', { view: 'topics' }] as const;
+const TABS = [
+  { tab: 'messages', name: 'Messages', Content: Messages },
+  { tab: 'partitions', name: 'Partitions', Content: TopicPartitions },
+  { tab: 'settings', name: 'Settings', Content: Settings },
+  { tab: 'groups', name: 'Groups', Content: TopicGroups },
+] as const;
+
+export function TopicView({ topic, tab }: TopicProps & { readonly tab: string | undefined }): JSX.Element {
+  const { mayChange, brokers } = useAbilities();
+  const { value, failure } = usePolled<BrowsePage<TopicRow>>(`/v1/browse/topics${searchOf({ topic })}`);
+  const row = value?.rows[0];
+  const tabs = brokers > 0 ? TABS : TABS.slice(1);
+  const current = tabs.find((each) => each.tab === tab) ?? TABS[brokers > 0 ? 0 : 1];
+  return (
+    <>
+      <ViewHead title={topic} parent={PARENT} facts={row === undefined ? [] : factsOf(row, brokers > 0)}>
+        {mayChange && row !== undefined && <TopicDeeds topic={topic} />}
+      </ViewHead>
+      <FailureNote failure={failure} />
+      {value?.total === 0 && <p class="panel none">There is no such topic. It appears here once it is created.</p>}
+      {row !== undefined && (
+        <>
+          <Tabs
+            label="Parts of the topic"
+            tabs={tabs.map((each) => [each.name, { view: 'topics', name: topic, tab: each.tab }])}
+            current={current.name}
+          />
+          <current.Content topic={topic} />
+        </>
+      )}
+    </>
+  );
+}
+
+function factsOf(row: TopicRow, hasMessages: boolean): ([string, JSX.Element | string] | false)[] {
+  const problems = problemsText(row.problems);
+  return [
+    hasMessages && ['Messages', known(row.messages)],
+    ['Partitions', whole(row.partitions)],
+    ['Replicas', whole(row.replicationFactor)],
+    problems !== '' && ['Problems', <span class="bad">{problems}</span>],
+  ];
+}
+
+function TopicDeeds({ topic }: TopicProps): JSX.Element {
+  const { brokers, hasRegistry } = useAbilities();
+  const path = pathOf('topics', topic);
+  const warning =
+    hasRegistry && topic === REGISTRY_TOPIC ? ' The schema registry keeps all schemas in this topic.' : '';
+  return (
+    <>
+      {brokers > 0 && (
+        <ConfirmedButton
+          verb="Empty"
+          object={`topic ${topic}`}
+          risk={`All its messages are deleted for good. The topic and its settings stay.${warning}`}
+          onConfirm={() => post(`${path}/empty`)}
+        />
+      )}
+      <ConfirmedButton
+        verb="Delete"
+        object={`topic ${topic}`}
+        risk={`The topic is deleted for good, with its messages and the offsets of groups in it.${warning}`}
+        onConfirm={async () => {
+          await remove(path);
+          go({ view: 'topics' });
+        }}
+      />
+    </>
+  );
+}
+
+function TopicPartitions({ topic }: TopicProps): JSX.Element {
+  return (
+    <div class="panel">
+      <div class="toolbar">
+        <OnlyProblems />
+      </div>
+      <Partitions topic={topic} size={50} />
+    </div>
+  );
+}
+
+function TopicGroups({ topic }: TopicProps): JSX.Element {
+  const list = useServedPage<GroupRow>('/v1/browse/groups', { topic });
+  return (
+    <div class="panel">
+      <GroupList list={list} none="No group subscribes to this topic or has offsets in it." />
+      {list.page !== null && list.page.total > 0 && <p class="note">The lag is that of all topics of the group.</p>}
+    </div>
+  );
+}

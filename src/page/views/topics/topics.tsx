@@ -1,0 +1,68 @@
+/** The list of topics with their message counts. */
+import type { JSX } from 'preact';
+import type { TopicRow } from '../../../service/browse-routes.js';
+import { useAbilities } from '../../abilities.js';
+import { Listing } from '../../components/listing.js';
+import { Name } from '../../components/name.js';
+import { useServedPage, type Paged } from '../../components/paging.js';
+import { OnlyProblems, SearchField } from '../../components/search.js';
+import { ViewHead } from '../../components/view.js';
+import { useQuery } from '../../location.js';
+import { known, plural, whole } from '../../state/numbers.js';
+import { problemsText } from '../../state/reason-text.js';
+import { CreateTopic } from './create-topic.js';
+
+/** The schema registry keeps its state in this topic. */
+export const REGISTRY_TOPIC = '_schemas';
+
+export function TopicsView(): JSX.Element {
+  const { find = '', onlyProblems = '' } = useQuery();
+  const list = useServedPage<TopicRow>('/v1/browse/topics', { find, onlyProblems });
+  return (
+    <>
+      <ViewHead title="Topics">{useAbilities().mayChange && <CreateTopic />}</ViewHead>
+      <div class="panel">
+        <div class="toolbar" role="search">
+          <SearchField name="Find topics" />
+          <OnlyProblems />
+          <span class="note">{list.page !== null && plural(list.page.total, 'topic')}</span>
+        </div>
+        <TopicList list={list} isSearch={find + onlyProblems !== ''} />
+      </div>
+    </>
+  );
+}
+
+interface TopicListProps {
+  readonly list: Paged<TopicRow>;
+  readonly isSearch?: boolean;
+  /** True: with fewer columns. */
+  readonly isBrief?: boolean;
+}
+
+export function TopicList({ list, isSearch = false, isBrief = false }: TopicListProps): JSX.Element {
+  return (
+    <Listing
+      noun="topics"
+      list={list}
+      none={isSearch ? 'No topic matches.' : 'There are no topics yet.'}
+      keyOf={({ name }) => name}
+      columns={[
+        { name: 'topic', share: 70, cell: (row) => <TopicCell row={row} /> },
+        useAbilities().brokers > 0 && { name: 'messages', kind: 'number', cell: ({ messages }) => known(messages) },
+        { name: 'partitions', kind: 'number', cell: ({ partitions }) => whole(partitions) },
+        !isBrief && { name: 'replicas', kind: 'number', isWideOnly: true, cell: (row) => row.replicationFactor },
+      ]}
+    />
+  );
+}
+
+function TopicCell({ row: { name, problems } }: { readonly row: TopicRow }): JSX.Element {
+  const text = problemsText(problems);
+  return (
+    <div class="with-remark">
+      <Name text={name} to={{ view: 'topics', name }} />
+      {text !== '' && <span class="remark bad">! {text}</span>}
+    </div>
+  );
+}
