@@ -73,6 +73,11 @@ test('text, descriptor and every form that the registry serves are the same sche
   }
 });
 
+test('a default of bytes that are UTF-8 has one spelling', () => {
+  const schema = parse(String.raw`message A { optional bytes b = 1 [default = "\303\251"]; }`);
+  assert.is(parse(schema.formatted('serialized')).canonical, schema.canonical);
+});
+
 test('a descriptor is served with the messages that protoc described', () => {
   const messagesOf = (base64: string): unknown =>
     decodeDescriptor(base64).messageType.map((message) => ({

@@ -91,9 +91,6 @@ class Compiler {
     const from = isOnlyReference && schema !== outer.schema ? outer : this.#enter(schema, keywords, outer, path);
     const compileInner = (inner: unknown, ...steps: string[]): Rule =>
       this.#compile(inner, from, `${path}/${steps.join('/')}`);
-    for (const keyword of ['definitions', '$defs']) {
-      for (const [name, inner] of Object.entries(keywords.get(keyword) ?? {})) compileInner(inner, keyword, name);
-    }
     const references = REFERRING.filter((keyword) => keywords.has(keyword)).map((keyword) => {
       const rule = { path, allOf: [] };
       this.#references.push({ keyword, text: keywords.get(keyword) as string, from, rule });

@@ -93,6 +93,8 @@ function addSubschemas(members: Members, { keywords, draft, compile }: Parts): v
   add(WITH_ONE_RULE, compile);
   add(WITH_RULE_LIST, (list: unknown[], written) => list.map((item, index) => compile(item, written, String(index))));
   add(WITH_NAMED_RULES, (named: object, written) => readNamed(Object.entries(named), written));
+  // A definition is not part of the rule, but it must be valid, and its ids must be known.
+  for (const written of ['definitions', '$defs']) readNamed(Object.entries(keywords.get(written) ?? {}), written);
   if (!keywords.has('dependencies')) return;
   const dependencies = Object.entries(keywords.get('dependencies') as object);
   members.set('dependentRequired', Object.fromEntries(dependencies.filter(([, value]) => Array.isArray(value))));

@@ -149,7 +149,11 @@ export function findBuiltIn(path: string): ProtoFile | undefined {
   if (declarations !== undefined) {
     return readText(`syntax = "proto3"; package ${folder.replaceAll('/', '.')}; ${declarations}`);
   }
-  const root = folder === 'google/protobuf' ? protobuf.common.get(path) : null;
+  return folder === 'google/protobuf' ? findBundled(path) : undefined;
+}
+
+function findBundled(path: string): ProtoFile | undefined {
+  const root = protobuf.common.get(path);
   const google: protobuf.INamespace | undefined = root?.nested?.['google'];
   const types = google?.nested?.['protobuf'];
   return types === undefined ? undefined : readBundled(types, 'proto3');

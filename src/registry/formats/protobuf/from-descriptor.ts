@@ -113,7 +113,7 @@ function labelOf(field: described.FieldDescriptor, context: Context): Field['lab
 }
 
 function defaultLiteralOf(type: string, text: string): string {
-  if (type === 'bytes') return quote(unquote(`"${text}"`), true);
+  if (type === 'bytes') return quote(unquote(`"${text}"`));
   return type !== 'string' && /^[-+\w.]+$/.test(text) ? text : quote(text);
 }
 

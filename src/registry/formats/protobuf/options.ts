@@ -129,6 +129,5 @@ function toMembers(type: MessageType, object: object): Option[] {
 function toOptionValue(type: LinkedField['type'], value: unknown): OptionValue {
   if (type.kind === 'message') return toMembers(type, value as object);
   if (type.kind === 'enum') return String(value);
-  if (type.fullName === 'bytes') return quote(value as Uint8Array, true);
-  return type.fullName === 'string' ? quote(value as string) : writeNumber(value);
+  return ['string', 'bytes'].includes(type.fullName) ? quote(value as string | Uint8Array) : writeNumber(value);
 }

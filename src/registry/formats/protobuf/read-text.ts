@@ -103,7 +103,8 @@ function isProto3Optional(field: protobuf.Field): boolean {
 }
 
 function readField(field: protobuf.Field, context: Context): Field {
-  const name = field.protoName ?? field.name;
+  // The bundled JSON has names in camel case, and the real name beside each that differs.
+  const name = field.protoName || field.name;
   const common = { name, number: field.id, options: context.optionsOf(field.options), extendee: field.extend };
   if (field.map) return { ...common, label: 'repeated', type: entryNameOf(name) };
   const isGroup = isGroupType(field.parent?.get(field.type)) && name === protobuf.util.lcFirst(field.type);
