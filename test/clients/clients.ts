@@ -55,10 +55,11 @@ function fromDebian(module: string, script: string, debianPackage: string): Find
 const PYPI_VERSIONS = { 'confluent-kafka': '2.16.2', 'kafka-python': '3.0.13' };
 
 /** Returns the folder with the current release of this client. */
-export async function installFromPypi(name: keyof typeof PYPI_VERSIONS): Promise<string> {
+export async function installFromPypi(name: keyof typeof PYPI_VERSIONS, extras: string[] = []): Promise<string> {
   const { stdout } = await runProgram(scripts, 'python3', ['-c', 'import sys; print(sys.implementation.cache_tag)']);
-  const command = ['python3', '-m', 'pip', 'install', '--target', '.', `${name}==${PYPI_VERSIONS[name]}`] as const;
-  return download(`${name}-${PYPI_VERSIONS[name]}-${stdout.trim()}`, command);
+  const wanted = extras.length === 0 ? name : `${name}[${extras.join()}]`;
+  const command = ['python3', '-m', 'pip', 'install', '--target', '.', `${wanted}==${PYPI_VERSIONS[name]}`] as const;
+  return download([name, ...extras, PYPI_VERSIONS[name], stdout.trim()].join('-'), command);
 }
 
 /** The command that runs the script of this client with that release. */
@@ -66,12 +67,11 @@ export async function fromPypi(name: keyof typeof PYPI_VERSIONS): Promise<Words>
   return ['env', `PYTHONPATH=${await installFromPypi(name)}`, 'python3', join(scripts, `${name}.py`)];
 }
 
+export const FRANZ_GO = { module: 'github.com/twmb/franz-go', version: 'v1.22.3' };
+
 const findFranzGo: FindClient = async (servers) => {
   const source = readFileSync(join(scripts, 'franz.go'), 'utf8');
-  return scripted(
-    [await buildWithGo('franz-go', { module: 'github.com/twmb/franz-go', version: 'v1.22.3' }, source)],
-    servers,
-  );
+  return scripted([await buildWithGo('franz-go', FRANZ_GO, source)], servers);
 };
 
 /** It needs a newer Node than the oldest one supported here. */

@@ -47,9 +47,10 @@ export async function download(
 }
 
 /** Returns the folder that contains `node_modules`. */
-export function installWithNpm(nameAndVersion: string): Promise<string> {
+export function installWithNpm(...namesAndVersions: readonly string[]): Promise<string> {
   const flags = ['--no-save', '--no-audit', '--no-fund', '--ignore-scripts', '--loglevel=error'];
-  return download(nameAndVersion.replace('/', '-'), ['npm', 'install', '--prefix', '.', ...flags, nameAndVersion]);
+  const folder = namesAndVersions.join('+').replaceAll('/', '-');
+  return download(folder, ['npm', 'install', '--prefix', '.', ...flags, ...namesAndVersions]);
 }
 
 /** Returns the program of a line such as `24`, or of an exact version. */
@@ -67,10 +68,11 @@ export async function installNode(version: string): Promise<string> {
 /** Returns the program built from `source`, or from the module itself. `go install` refuses modules with `replace`. */
 export async function buildWithGo(
   name: string,
-  { module, version }: { readonly module: string; readonly version: string },
+  { module, version, others = [] }: { readonly module: string; readonly version: string; readonly others?: string[] },
   source = '',
 ): Promise<string> {
-  const files = { 'go.mod': `module program\n\ngo 1.26\n\nrequire ${module} ${version}\n`, 'main.go': source };
+  const required = [`${module} ${version}`, ...others].map((each) => `require ${each}\n`).join('');
+  const files = { 'go.mod': `module program\n\ngo 1.26\n\n${required}`, 'main.go': source };
   const folder = `${name}-${version}-${createHash('sha256').update(source).digest('hex').slice(0, 8)}`;
   return join(await download(folder, ['go', 'build', '-mod=mod', '-o', name, source ? '.' : module], files), name);
 }
