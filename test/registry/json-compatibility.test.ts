@@ -113,6 +113,8 @@ test('oneOf, anyOf and allOf', () => {
 test('references are followed, in circles and into other schemas', () => {
   const tree = (value: object): object => closed({ children: { items: { $ref: '#' } }, value });
   assertCases([[tree(INTEGER), tree(NUMBER), '', 'TYPE_NARROWED']]);
+  const endless = { properties: { next: { $ref: '#' } }, required: ['next'] };
+  assert.is(errorTypes({}, endless), 'REQUIRED_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL');
   const user = open({ id: { $ref: 'other' } });
   assert.equal(parse(user, INTEGER).findIncompatibilities(parse(user, NUMBER)), [
     { errorType: 'TYPE_NARROWED', description: 'At other#, the writer allows number, but the reader only integer.' },

@@ -77,16 +77,17 @@ export function compareArrays(pair: Pair): Findings {
 
 export function compareObjects(pair: Pair): Findings {
   const { writer, reader, comparer } = pair;
-  const names = new Set([...Object.keys(reader.properties ?? {}), ...Object.keys(writer.properties ?? {})]);
   const required = new Set(reader.required);
   const alwaysWritten = new Set(writer.required);
+  const names = new Set([...Object.keys(reader.properties ?? {}), ...Object.keys(writer.properties ?? {})]);
   comparer.spend((required.size + alwaysWritten.size) / 10);
-  return [
-    [...names].flatMap((name) => compareProperty(name, required.has(name), pair)),
-    [...required].flatMap((name) => (alwaysWritten.has(name) ? [] : compareRequired(name, pair))),
-    compareOtherProperties(pair),
-    compareDependencies(pair),
-  ].flat();
+  const ofProperties = [...new Set([...names, ...required])].flatMap((name) => {
+    const ofValue = names.has(name) ? compareProperty(name, required.has(name), pair) : [];
+    const ofPresence = required.has(name) && !alwaysWritten.has(name) ? compareRequired(name, pair) : [];
+    // A required property that is added to an open model can get the same error type for both reasons.
+    return [...ofValue, ...ofPresence.filter(({ errorType }) => errorType !== ofValue[0]?.errorType)];
+  });
+  return [...ofProperties, ...compareOtherProperties(pair), ...compareDependencies(pair)];
 }
 
 /** All rules that the value of a property must fit. */
@@ -123,10 +124,8 @@ function compareRequired(name: string, pair: Pair): Findings {
   const text = `the reader requires the property ${quote(name)}, which the writer may leave out`;
   const isNew = declared !== undefined && own(writer.properties, name) === undefined;
   if (!isNew) return finding('REQUIRED_ATTRIBUTE_ADDED', reader, text);
-  if (!rulesFor(name, writer, pair).every(isOpen))
-    return finding('REQUIRED_PROPERTY_ADDED_TO_UNOPEN_CONTENT_MODEL', reader, text);
-  // Unless it accepts any value, the new property has been reported under this name already.
-  return isOpen(declared) ? finding('REQUIRED_PROPERTY_ADDED_TO_OPEN_CONTENT_MODEL', reader, text) : [];
+  const model = rulesFor(name, writer, pair).every(isOpen) ? 'OPEN' : 'UNOPEN';
+  return finding(`REQUIRED_PROPERTY_ADDED_TO_${model}_CONTENT_MODEL`, reader, text);
 }
 
 /** The properties that neither side declares. Which names two different patterns share is not known. */
