@@ -26,6 +26,7 @@ export interface ClientError {
 export interface ClientInfo {
   /** Null: the client has not named itself. */
   readonly clientId: string | null;
+  /** '' if it has disconnected during the TLS handshake. */
   readonly host: string;
   readonly listener: string;
   /** Such as `User:alice`. Null: it has not logged in. */
