@@ -8,6 +8,8 @@ import { toRule } from './to-rule.js';
 /** The draft that Confluent assumes without `$schema`. */
 const DEFAULT_DRAFT = 7;
 const DEFAULT_URL = 'schema:/root/';
+/** A path appears in messages, which a huge name of a property must not inflate. */
+const MAX_STEP_LENGTH = 200;
 const REFERRING = ['$ref', '$recursiveRef', '$dynamicRef'];
 
 /** A document, or a subschema with an `$id`. */
@@ -90,7 +92,7 @@ class Compiler {
     const isOnlyReference = outer.draft <= 7 && keywords.has('$ref');
     const from = isOnlyReference && schema !== outer.schema ? outer : this.#enter(schema, keywords, outer, path);
     const compileInner = (inner: unknown, ...steps: string[]): Rule =>
-      this.#compile(inner, from, `${path}/${steps.join('/')}`);
+      this.#compile(inner, from, `${path}/${steps.join('/').slice(0, MAX_STEP_LENGTH)}`);
     const references = REFERRING.filter((keyword) => keywords.has(keyword)).map((keyword) => {
       const rule = { path, allOf: [] };
       this.#references.push({ keyword, text: keywords.get(keyword) as string, from, rule });
