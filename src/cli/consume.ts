@@ -36,7 +36,7 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
   for (;;) {
     try {
       for await (const page of reader.readOn()) {
-        for (const line of undecodableIn(page, reasons)) remark(terminal.stderr, line);
+        tellUndecodable(page, reasons, terminal);
         await print(page, consumption);
       }
       if (!consumption.follows || reader.isDone) return null;
@@ -54,11 +54,11 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
 }
 
 /** `known`: the reasons that were given. Each is given once. */
-function* undecodableIn(page: readonly ServedMessage[], known: Set<string>): Generator<string> {
+function tellUndecodable(page: readonly ServedMessage[], known: Set<string>, { stderr }: Terminal): void {
   for (const { partition, offset, undecodable } of page) {
     if (undecodable === undefined || known.has(undecodable) || known.size >= MAX_REASONS) continue;
     known.add(undecodable);
-    yield `the value at offset ${offset} of partition ${partition} is shown as bytes: ${undecodable}`;
+    remark(stderr, `the value at offset ${offset} of partition ${partition} is shown as bytes: ${undecodable}`);
   }
 }
 
