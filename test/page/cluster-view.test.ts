@@ -71,7 +71,7 @@ inBrowser('shows the nodes, the leader and the health', async () => {
   });
 });
 
-inBrowser('without brokers, it says how to get some, and still manages topics', async () => {
+inBrowser('without brokers, it says how to get some, and still has topics and groups', async () => {
   await onPage({}, async (page) => {
     await page.getByText('conclave up --brokers 3').waitFor();
     await press(page, 'Create a topic');
@@ -79,6 +79,11 @@ inBrowser('without brokers, it says how to get some, and still manages topics', 
     await press(page, 'Create');
     await page.getByRole('row', { name: /^2 .* in sync$/ }).waitFor();
     assert.is(await page.getByRole('link', { name: 'Messages' }).count(), 0);
+    const offsets = [{ topic: 'orders', partition: 1, offset: 7 }];
+    await cluster.store().groups.commitOffsets({ groupId: '<b>billing</b>', offsets });
+    await follow(page, 'Overview');
+    await follow(page, '<b>billing</b>');
+    await page.getByRole('row', { name: 'orders 1 7 – –' }).waitFor();
     await follow(page, 'Clients');
     await page.getByText('No broker runs here, so there are no clients.').waitFor();
     await follow(page, 'Schemas');

@@ -35,7 +35,12 @@ interface PagesProps {
 
 function Pages({ noun, list: { term, size, number }, total }: PagesProps): JSX.Element {
   const last = Math.ceil(total / size);
-  const turnTo = (wanted: number) => (): void => go(withTerms({ [term]: wanted === 1 ? '' : String(wanted) }));
+  const turnTo = (wanted: number) => (event: { readonly currentTarget: Element }) => {
+    go(withTerms({ [term]: wanted === 1 ? '' : String(wanted) }));
+    // The buttons are below the rows, and the next page is read from its top.
+    const panel = event.currentTarget.closest('.panel');
+    if (panel !== null && panel.getBoundingClientRect().top < 0) panel.scrollIntoView();
+  };
   const shown = `${whole((number - 1) * size + 1)} to ${whole(Math.min(total, number * size))} of ${whole(total)}`;
   return (
     <div class="pages">

@@ -11,7 +11,7 @@ import { useServedPage } from '../../components/paging.js';
 import { FailureNote, Panel } from '../../components/panel.js';
 import type { Column } from '../../components/table.js';
 import { brokerState } from '../../state/broker-text.js';
-import { compact } from '../../state/numbers.js';
+import { compact, known } from '../../state/numbers.js';
 import { hashOf } from '../../state/route.js';
 import { usePageState } from '../../store.js';
 
@@ -29,7 +29,7 @@ export function Brokers({ isBrief = false }: { readonly isBrief?: boolean }): JS
     isWideOnly: isBrief,
     cell(broker) {
       const value = runningOf(broker)?.counts?.[count];
-      return value === undefined ? '–' : compact(value);
+      return value === undefined || count === 'partitionsLed' ? known(value) : compact(value);
     },
   });
   const aside = isBrief ? (

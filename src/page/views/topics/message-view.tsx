@@ -53,10 +53,21 @@ export function MessageView({ path, place, listed }: MessageViewProps): JSX.Elem
       </div>
       <FailureNote failure={failure} />
       {message === undefined && found !== null && <p class="note">The topic does not have this message.</p>}
-      {message !== undefined && <Fields message={message} />}
-      {message?.value === null && <p class="note">This message has no value.</p>}
-      {typeof message?.value === 'string' && <Value key={String(message.cut)} message={message} />}
+      {message !== undefined && <Content message={message} />}
     </section>
+  );
+}
+
+function Content({ message }: { readonly message: ServedMessage }): JSX.Element {
+  return (
+    <>
+      <Fields message={message} />
+      {message.value === null ? (
+        <p class="note">This message has no value.</p>
+      ) : (
+        <Value key={String(message.cut)} message={message} />
+      )}
+    </>
   );
 }
 
