@@ -35,10 +35,23 @@ export async function remove(path: string): Promise<void> {
   await ask(path, { method: 'DELETE', headers: authorization() });
 }
 
-/** Resolves with what the service answers. With a body, the request is a POST. */
-export async function read<Value>(path: string, body?: object, signal: AbortSignal | null = null): Promise<Value> {
+export interface Reading {
+  /** Makes the request a POST. */
+  readonly body?: object;
+  /** How long the service may take. Default: its own limit of a few seconds. */
+  readonly timeoutMs?: number;
+}
+
+/** Resolves with what the service answers. */
+export async function read<Value>(
+  path: string,
+  { body, timeoutMs }: Reading,
+  signal: AbortSignal | null = null,
+): Promise<Value> {
   const init = body === undefined ? { headers: authorization() } : withBody('POST', body);
-  return (await (await ask(path, { ...init, signal })).json()) as Value;
+  const headers = new Headers(init.headers);
+  if (timeoutMs !== undefined) headers.set('Conclave-Timeout-Ms', String(timeoutMs));
+  return (await (await ask(path, { ...init, headers, signal })).json()) as Value;
 }
 
 function withBody(method: string, body: object): RequestInit {

@@ -36,6 +36,11 @@ test('only the terms of the chosen start reach the service, and no more messages
   assert.is(messageQuery({ from: 'time', offset: '5' }).search, '?limit=50&as=schema');
 });
 
+test('a search that may read the whole topic gets more time', () => {
+  const times = [{ partition: '1' }, { key: 'a' }, { contains: 'a' }].map((query) => messageQuery(query).timeoutMs);
+  assert.equal(times, [5_000, 60_000, 60_000]);
+});
+
 test('a reset of offsets is requested only once its target is filled in', () => {
   assert.equal(resetOf({ ...FIRST_RESET, partition: '1' }), { to: 'earliest' });
   assert.equal(resetOf({ ...FIRST_RESET, target: 'shift', topic: 'a' }), { shiftBy: -1, topics: ['a'] });

@@ -1,11 +1,12 @@
 /** Keeps what a view shows up to date: requests it again one second after each answer, while the page is visible. */
 import { useEffect, useState } from 'preact/hooks';
-import { asFailure, read, type ApiFailure } from '../api.js';
+import { asFailure, read, type ApiFailure, type Reading } from '../api.js';
 
 const AGAIN_MS = 1_000;
 /** The least pause after an answer, as a multiple of the time that it took. So a search does not keep the cluster busy. */
 const REST = 4;
-const LONGEST_PAUSE_MS = 10_000;
+/** Most failures that take long are timeouts, whose cause may soon be gone. */
+const LONGEST_AFTER_FAILURE_MS = 5_000;
 
 export interface Polled<Value> {
   /** Null before the first answer. After a change of the request, the former answer stays until the next one is there. */
@@ -16,9 +17,8 @@ export interface Polled<Value> {
   readonly isCurrent: boolean;
 }
 
-interface Polling {
-  /** Makes the request a POST, which must change nothing. */
-  readonly body?: object;
+/** A POST must change nothing, since it is repeated. */
+interface Polling extends Reading {
   /** True: once there is an answer, it is requested again only after a change that was made on this page. */
   readonly isPaused?: boolean;
 }
@@ -31,8 +31,8 @@ export function askAllAgain(): void {
 }
 
 /** `path` null: nothing is requested. */
-export function usePolled<Value>(path: string | null, { body, isPaused = false }: Polling = {}): Polled<Value> {
-  const request = JSON.stringify([path, body]);
+export function usePolled<Value>(path: string | null, { isPaused = false, ...reading }: Polling = {}): Polled<Value> {
+  const request = JSON.stringify([path, reading]);
   const [last, setLast] = useState({ request: '', value: null as Value | null, failure: null as ApiFailure | null });
   const isCurrent = last.request === request;
   const isDone = isPaused && isCurrent && last.failure === null;
@@ -40,19 +40,25 @@ export function usePolled<Value>(path: string | null, { body, isPaused = false }
     if (path === null) return undefined;
     return repeat(isDone, async (signal) => {
       try {
-        const value = await read<Value>(path, body, signal);
+        const value = await read<Value>(path, reading, signal);
         if (!signal.aborted) setLast({ request, value, failure: null });
+        return true;
       } catch (error) {
-        if (signal.aborted) return;
-        setLast((was) => ({ request, value: was.request === request ? was.value : null, failure: asFailure(error) }));
+        const failure = asFailure(error);
+        if (!signal.aborted)
+          setLast((was) => ({ request, value: was.request === request ? was.value : null, failure }));
+        return false;
       }
     });
   }, [request, isDone]);
   return path === null ? { value: null, failure: null, isCurrent: false } : { ...last, isCurrent };
 }
 
-/** Returns a function that ends the repetition. `isResting`: only `askAllAgain` causes a request. */
-function repeat(isResting: boolean, ask: (signal: AbortSignal) => Promise<void>): () => void {
+/**
+ * Returns a function that ends the repetition. `isResting`: only `askAllAgain` causes a request. `ask` resolves to
+ * whether it has succeeded.
+ */
+function repeat(isResting: boolean, ask: (signal: AbortSignal) => Promise<boolean>): () => void {
   let running = new AbortController();
   let timer: number | undefined;
   const stop = (): void => {
@@ -63,8 +69,8 @@ function repeat(isResting: boolean, ask: (signal: AbortSignal) => Promise<void>)
     stop();
     const { signal } = (running = new AbortController());
     const beganAt = performance.now();
-    void (document.visibilityState === 'visible' ? ask(signal) : Promise.resolve()).then(() => {
-      const restMs = Math.min(LONGEST_PAUSE_MS, REST * (performance.now() - beganAt));
+    void (document.visibilityState === 'visible' ? ask(signal) : Promise.resolve(true)).then((isAnswered) => {
+      const restMs = Math.min(isAnswered ? Infinity : LONGEST_AFTER_FAILURE_MS, REST * (performance.now() - beganAt));
       if (!signal.aborted && !isResting) timer = window.setTimeout(start, Math.max(AGAIN_MS, restMs));
     });
   };

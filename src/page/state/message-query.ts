@@ -5,6 +5,10 @@ const USUAL_COUNT = 50;
 /** The service sends no more. */
 export const MAX_COUNT = 1_000;
 
+/** A search for a text or a key may read the whole topic. */
+const SEARCH_MS = 60_000;
+const LIST_MS = 5_000;
+
 export const STARTS = [
   ['', 'newest first'],
   ['offset', 'from an offset'],
@@ -14,6 +18,7 @@ export const STARTS = [
 export interface MessageQuery {
   /** For the service, from the `?` on. */
   readonly search: string;
+  readonly timeoutMs: number;
   readonly count: number;
   readonly isNewestFirst: boolean;
   /** Whether messages may be left out for another reason than their number. */
@@ -27,6 +32,7 @@ export function messageQuery(query: Query): MessageQuery {
   const terms = { contains, key, partition, ...start };
   return {
     search: searchOf({ ...terms, [start === null ? 'last' : 'limit']: String(count), as: 'schema' }),
+    timeoutMs: contains + key === '' ? LIST_MS : SEARCH_MS,
     count,
     isNewestFirst: start === null,
     isFiltered: searchOf(terms) !== '',

@@ -70,7 +70,9 @@ export function Banner({ state: { picture, connection } }: { readonly state: Pag
       {connection.kind !== 'lost' && reasons.length + problems.length > 0 && (
         <ul class="banner" aria-label="Problems">
           {[...reasons, ...problems].map((problem) => (
-            <li key={problem.reason}>{reasonText(problem)}</li>
+            <li key={problem.reason} class="name">
+              {reasonText(problem)}
+            </li>
           ))}
         </ul>
       )}

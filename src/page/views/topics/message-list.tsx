@@ -21,7 +21,8 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
   const path = `${pathOf('topics', topic)}/messages`;
   // New rows would push the open message away while it is read.
   const isPaused = follow === 'false' || open !== '';
-  const { value, failure, isCurrent } = usePolled<ServedMessage[]>(`${path}${query.search}`, { isPaused });
+  const { search, timeoutMs } = query;
+  const { value, failure, isCurrent } = usePolled<ServedMessage[]>(`${path}${search}`, { isPaused, timeoutMs });
   const direction = query.isNewestFirst ? -1 : 1;
   const rows = value?.toSorted(
     (one, other) => direction * (one.timestamp - other.timestamp || one.offset - other.offset),
@@ -34,6 +35,7 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
     return failure === null ? <p class="none loading">Loading…</p> : <FailureNote failure={failure} />;
   return (
     <div class="stack message-list" aria-busy={!isCurrent}>
+      {!isCurrent && <p class="searching loading">Searching…</p>}
       <FailureNote failure={failure} />
       {open !== '' && !rows.some(isOpen) && view()}
       {rows.length === 0 ? (

@@ -34,7 +34,7 @@ export function SendForm({ topic }: { readonly topic: string }): JSX.Element {
       ...(partition === '' ? {} : { partition: Number(partition) }),
       ...(subject === '' || isTombstone ? {} : { subject }),
     };
-    setTraced(await read<TracedMessage>(`${pathOf('topics', topic)}/trace`, message));
+    setTraced(await read<TracedMessage>(`${pathOf('topics', topic)}/trace`, { body: message }));
   };
   return (
     <form
