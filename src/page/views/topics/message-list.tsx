@@ -23,16 +23,13 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
   const isPaused = follow === 'false' || open !== '';
   const { search, timeoutMs } = query;
   const { value, failure, isCurrent } = usePolled<ServedMessage[]>(`${path}${search}`, { isPaused, timeoutMs });
-  const direction = query.isNewestFirst ? -1 : 1;
-  const rows = value?.toSorted(
-    (one, other) => direction * (one.timestamp - other.timestamp || one.offset - other.offset),
-  );
   const isOpen = (message: ServedMessage): boolean => placeOf(message) === open;
   const view = (listed?: ServedMessage): JSX.Element => (
     <MessageView key={open} path={path} place={open} listed={listed} />
   );
-  if (rows === undefined)
+  if (value === null)
     return failure === null ? <p class="none loading">Loading…</p> : <FailureNote failure={failure} />;
+  const rows = inOrder(value, query);
   return (
     <div class="stack message-list" aria-busy={!isCurrent}>
       {!isCurrent && <p class="searching loading">Searching…</p>}
@@ -55,6 +52,11 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
       )}
     </div>
   );
+}
+
+function inOrder(messages: readonly ServedMessage[], { isNewestFirst }: MessageQuery): ServedMessage[] {
+  const direction = isNewestFirst ? -1 : 1;
+  return messages.toSorted((one, other) => direction * (one.timestamp - other.timestamp || one.offset - other.offset));
 }
 
 /** As the URL names a message. */
