@@ -45,6 +45,18 @@ const work = `
 `;
 const printed = { stdout: "[ 'orders' ]\n3 undefined\n", stderr: '' };
 
+installed('the libraries of the schema registry are installed, and loaded only when they are needed', async () => {
+  const text = `
+    const loaded = () => Object.keys(require.cache).some((path) => /avsc|protobufjs|cfworker/.test(path));
+    require('conclave').startCluster({ nodes: 1, brokers: 1, schemaRegistry: true }).then(async (cluster) => {
+      await cluster.topic('a').send('plain');
+      await cluster.topic('a').messages();
+      console.log(loaded(), (await cluster.topic('a').messages({ as: 'schema' })).length, loaded());
+      await cluster.stop();
+    });`;
+  assert.equal(await program('registry.cjs', text), { stdout: 'false 1 true\n', stderr: '' });
+});
+
 installed('import gives a cluster, and prints nothing of its own', async () => {
   const imports = "import { startCluster } from 'conclave';\nimport { simulate } from 'conclave/testing';\n";
   assert.equal(await program('import.mjs', imports + work), printed);

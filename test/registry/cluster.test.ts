@@ -1,9 +1,11 @@
 /** The registry in a running cluster: under faults, after resets and restarts, and against foreign callers. */
+import { execFileSync } from 'node:child_process';
 import { request } from 'node:http';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { codeOf, withCluster } from '../support/clusters.js';
+import { runCommand } from '../support/command.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import { askRegistry, register } from '../support/registry.js';
@@ -108,6 +110,39 @@ test('it follows what others do to its topic', async () => {
     await topic.empty();
     await lists('');
     assert.is(await register(cluster, 'c', fixed(3)), 3);
+  });
+});
+
+test('it takes a schema while the thread of its host is blocked', async () => {
+  await withCluster('blocked', { ...OPTIONS, nodes: 1, brokers: 1 }, async (cluster) => {
+    const posted = `{ method: 'POST', body: new Blob([JSON.stringify({ schema: '"int"' })]) }`;
+    execFileSync(process.execPath, ['-e', `fetch('${cluster.schemaRegistryUrl}/subjects/a/versions', ${posted})`], {
+      timeout: 60_000,
+    });
+    assert.is(await schemaOf(cluster, 1), 'int');
+  });
+});
+
+test('migrate moves its schemas, which a registry of the target then serves', async () => {
+  await withDataDir(async (dataDir) => {
+    await withCluster('source', { ...OPTIONS, nodes: 1, brokers: 1, dataDir }, async (source) => {
+      await register(source, 'sizes', fixed(1));
+      await source.topic('orders').send({ value: Uint8Array.of(7) }, { subject: 'sizes' });
+    });
+    await withCluster('target', { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 }, async (target) => {
+      const moved = await runCommand([
+        'migrate',
+        '--to',
+        'kafka',
+        '--data',
+        dataDir,
+        '--bootstrap',
+        target.bootstrapServers.join(),
+      ]);
+      assert.is(moved.exitCode, 0, moved.stderr);
+      await target.startSchemaRegistry();
+      assert.equal((await target.topic('orders').messages({ as: 'schema' }))[0]?.value, Uint8Array.of(7));
+    });
   });
 });
 
