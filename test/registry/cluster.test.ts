@@ -65,10 +65,9 @@ test('without brokers it still reads, and a write that timed out never shares it
     for (const id of followers) await cluster.brokerLink(partition?.leader ?? 0, id).cut();
     // The leader has the record, but cannot commit it.
     assert.match(await register(cluster, 's2', fixed(2)).then(String, String), '50002');
-    const third = attempt(3);
+    assert.is(await attempt(3), 0);
     assert.equal(await schemaOf(cluster, 1), fixed(1));
     await cluster.heal();
-    await third;
     const ids = [await eventually(() => attempt(2), 'the second'), await eventually(() => attempt(3), 'the third')];
     assert.equal(await Promise.all(ids.map((id) => schemaOf(cluster, id))), [fixed(2), fixed(3)]);
     for (const id of cluster.brokerIds) await cluster.broker(id).kill();
