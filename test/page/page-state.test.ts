@@ -84,11 +84,10 @@ const at = (ms: number, commitIndex: number, changes: Partial<Picture['client']>
   picture({ at: ms, nodes: [node(1, { commitIndex })], client: { ...picture().client, ...changes } });
 
 test('the charts have a step for each half second, of a minute at most', () => {
-  const state = seen(at(0, 0), at(250, 100), at(500, 200, { readsAnswered: 10 }), at(600, 900));
+  const state = seen(at(0, 0), at(250, 100), at(500, 200), at(600, 900));
   assert.is(state.history.steps.length, 1);
   const [step] = state.history.steps;
   assert.is(step?.commits, 400);
-  assert.is(step?.reads, 20);
   assert.is(step?.writeMs, null, 'no write was answered');
   const many = seen(...Array.from({ length: 300 }, (_, place) => at(place * 500, place)));
   assert.is(many.history.steps.length, STEPS);

@@ -9,11 +9,8 @@ export interface Step {
   readonly at: number;
   /** Committed entries per second. */
   readonly commits: number;
-  /** Answered reads of this process per second. */
-  readonly reads: number;
   /** Null: there was no sample. */
   readonly writeMs: LatencyPicture | null;
-  readonly readMs: LatencyPicture | null;
 }
 
 export interface History {
@@ -21,43 +18,37 @@ export interface History {
   /** The counters at the start of the current step. Null before the first picture. */
   readonly began: Counters | null;
   readonly writes: readonly LatencyPicture[];
-  readonly reads: readonly LatencyPicture[];
 }
 
 interface Counters {
   readonly at: number;
   readonly commitIndex: number;
-  readonly readsAnswered: number;
 }
 
-export const emptyHistory: History = { steps: [], began: null, writes: [], reads: [] };
+export const emptyHistory: History = { steps: [], began: null, writes: [] };
 
 export function addToHistory(history: History, picture: Picture): History {
   const now = countersOf(picture);
   const writes = withLatency(history.writes, picture.client.writeLatency);
-  const reads = withLatency(history.reads, picture.client.readLatency);
   const { began } = history;
   // The counters of a cluster that lost its state start again.
-  if (began === null || now.commitIndex < began.commitIndex || now.readsAnswered < began.readsAnswered) {
-    return { ...history, began: now, writes: [], reads: [] };
+  if (began === null || now.commitIndex < began.commitIndex) {
+    return { ...history, began: now, writes: [] };
   }
   const elapsedMs = now.at - began.at;
-  if (elapsedMs < STEP_MS) return { ...history, writes, reads };
+  if (elapsedMs < STEP_MS) return { ...history, writes };
   const step: Step = {
     at: now.at,
     commits: ((now.commitIndex - began.commitIndex) * 1_000) / elapsedMs,
-    reads: ((now.readsAnswered - began.readsAnswered) * 1_000) / elapsedMs,
     writeMs: summary(writes),
-    readMs: summary(reads),
   };
-  return { steps: [...history.steps, step].slice(-STEPS), began: now, writes: [], reads: [] };
+  return { steps: [...history.steps, step].slice(-STEPS), began: now, writes: [] };
 }
 
-function countersOf({ at, nodes, engine, client }: Picture): Counters {
+function countersOf({ at, nodes, engine }: Picture): Counters {
   return {
     at,
     commitIndex: Math.max(engine?.appliedIndex ?? 0, ...nodes.map((node) => node.commitIndex)),
-    readsAnswered: client.readsAnswered,
   };
 }
 

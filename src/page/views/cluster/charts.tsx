@@ -11,10 +11,8 @@ interface Series {
   readonly valueOf: (step: Step) => number | null;
 }
 
-const rates: readonly Series[] = [
-  { name: 'commits', kind: 'first', valueOf: ({ commits }) => commits },
-  { name: 'reads', kind: 'second', valueOf: ({ reads }) => reads },
-];
+/** Reads are not drawn, since nearly all would be those of the page itself. */
+const rates: readonly Series[] = [{ name: 'commits', kind: 'first', valueOf: ({ commits }) => commits }];
 const latencies: readonly Series[] = [
   { name: 'p50', kind: 'first', valueOf: ({ writeMs }) => writeMs?.p50Ms ?? null },
   { name: 'p99', kind: 'second', valueOf: ({ writeMs }) => writeMs?.p99Ms ?? null },
@@ -36,8 +34,8 @@ export function Charts({ history, picture: { client } }: ChartsProps): JSX.Eleme
   );
 }
 
-function pendingText({ writesPending, readsPending }: ClientPicture): string {
-  return `waiting for answers: ${plural(writesPending, 'write')}, ${plural(readsPending, 'read')}`;
+function pendingText({ writesPending }: ClientPicture): string {
+  return `waiting for answers: ${plural(writesPending, 'write')}`;
 }
 
 const BOX = { width: 360, height: 92 };
