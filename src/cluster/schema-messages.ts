@@ -1,5 +1,6 @@
 /** Messages whose keys and values have schemas in a registry. Loaded on first use, with the libraries of the formats. */
 import { invalid } from '../errors.js';
+import { decodedJson } from '../exact-json.js';
 import type { ReadMessage } from '../kafka/client/reading.js';
 import type { SentMessage } from '../kafka/client/sending.js';
 import { namesSchema, SchemaCodec, type Decoded, type Encoding } from '../registry/codec.js';
@@ -25,7 +26,7 @@ export class SchemaMessages {
     const decoded: TopicMessage<unknown>[] = [];
     let values = 0;
     for (const message of messages) {
-      const shown = await this.decode(message);
+      const shown = await this.#decode(message);
       values += countValues(shown.value) + countValues(shown.decodedKey);
       if (values > MAX_VALUES) throw invalid(`the messages have more than ${MAX_VALUES} values; select fewer`);
       decoded.push(shown);
@@ -33,17 +34,25 @@ export class SchemaMessages {
     return decoded;
   }
 
-  async decode(message: ReadMessage): Promise<TopicMessage<unknown>> {
+  async #decode(message: ReadMessage): Promise<TopicMessage<unknown>> {
     checkDeadline(this.#deadline);
     const shown = shownMessage<unknown>(message, 'bytes');
-    const headerOf = (name: string): Uint8Array | null =>
-      message.headers.findLast(([each]) => each === name)?.[1] ?? null;
-    const [key, keyHeader] = [message.key, headerOf('__key_schema_id')];
-    if (key !== null && namesSchema(key, keyHeader))
-      Object.assign(shown, keyMembers(await this.#codec.decode(key, keyHeader)));
-    if (message.value === null) return shown;
-    const decoded = await this.#codec.decode(message.value, headerOf('__value_schema_id'));
-    return { ...shown, rawValue: shown.value as Uint8Array, ...decoded };
+    const [key, value] = partsOf(message);
+    if (key !== null && namesSchema(...key)) Object.assign(shown, keyMembers(await this.#codec.decode(...key)));
+    if (value === null) return shown;
+    return { ...shown, rawValue: shown.value as Uint8Array, ...(await this.#codec.decode(...value)) };
+  }
+
+  /** The key and the value, as far as they can be decoded. */
+  async decodeToJson(message: ReadMessage): Promise<string[]> {
+    const texts: string[] = [];
+    for (const part of partsOf(message)) {
+      if (part === null || !namesSchema(...part)) continue;
+      checkDeadline(this.#deadline);
+      const decoded = await this.#codec.decode(...part);
+      if ('value' in decoded) texts.push(decodedJson(decoded.value));
+    }
+    return texts;
   }
 
   async encodeAll(
@@ -65,6 +74,14 @@ export class SchemaMessages {
     }
     return encoded;
   }
+}
+
+/** The bytes, and the header that may name their schema. Null: there are no bytes. */
+type Part = Parameters<SchemaCodec['decode']> | null;
+
+function partsOf({ key, value, headers }: ReadMessage): readonly [key: Part, value: Part] {
+  const headerOf = (name: string): Uint8Array | null => headers.findLast(([each]) => each === name)?.[1] ?? null;
+  return [key && [key, headerOf('__key_schema_id')], value && [value, headerOf('__value_schema_id')]];
 }
 
 function keyMembers(decoded: Decoded): Partial<TopicMessage> {

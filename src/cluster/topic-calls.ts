@@ -1,7 +1,6 @@
 /** Writes and reads the messages of a topic. Loaded by the first call, so that a start does not wait for it. */
 import { must } from '../assert.js';
 import { ClusterError } from '../errors.js';
-import { decodedJson } from '../exact-json.js';
 import type { KafkaClient } from '../kafka/client/client.js';
 import { collectMessages, type Selection } from '../kafka/client/collecting.js';
 import { findEnd, findStart } from '../kafka/client/reading.js';
@@ -94,10 +93,7 @@ function containing(text: string, schemas: SchemaMessages | null): NonNullable<S
     field !== null && (typeof field === 'string' ? field : textOf(field)).toLowerCase().includes(text);
   return async (message) => {
     if (has(message.key) || has(message.value) || message.headers.flat().some(has)) return true;
-    const { schema, value, keySchema, decodedKey } = (await schemas?.decode(message)) ?? {};
-    return (
-      (schema !== undefined && has(decodedJson(value))) || (keySchema !== undefined && has(decodedJson(decodedKey)))
-    );
+    return schemas !== null && (await schemas.decodeToJson(message)).some(has);
   };
 }
 
