@@ -55,7 +55,10 @@ export class SchemasTopic {
 
   /** Afterwards the topic exists, and the state has everything that was ever written to it. */
   async prepare(client: KafkaClient): Promise<void> {
-    while (!(await this.read(client))) await create(client);
+    for (let attempt = 0; !(await this.read(client)); attempt += 1) {
+      if (attempt > 0) await client.pause(`topic ${SCHEMAS_TOPIC} has no partition`);
+      await create(client);
+    }
     if (this.#isSettled && this.#hasRetired) return;
     // A client may have created the topic, with a retention that would delete schemas.
     await alterSettings(client, SCHEMAS_TOPIC, COMPACTED);

@@ -112,6 +112,20 @@ test('it follows what others do to its topic', async () => {
   });
 });
 
+test('a write ends in time if its topic has no partition', async () => {
+  await withCluster(
+    'unplaced',
+    { ...OPTIONS, nodes: 1, brokers: 1, proposalTimeoutMs: 2_000 },
+    async (cluster) => {
+      const [store, wait] = [cluster.store(), { timeoutMs: 60_000 }];
+      await store.deleteTopic('_schemas', wait);
+      await store.createTopic('_schemas', { partitions: 1, replicationFactor: 1, assignment: 'none' }, wait);
+      assert.match(await register(cluster, 'a', fixed(1)).then(String, String), '50002');
+    },
+    60_000,
+  );
+});
+
 test('it takes a schema while the thread of its host is blocked', async () => {
   await withCluster('blocked', { ...OPTIONS, nodes: 1, brokers: 1 }, async (cluster) => {
     const posted = `{ method: 'POST', body: new Blob([JSON.stringify({ schema: '"int"' })]) }`;
