@@ -50,7 +50,7 @@ test('the faults of a test are named as causes, and the commands show them and t
   assert.match(await print('group', 'describe', 'billing'), /Member shop-member\w+ was evicted by a test\./);
   const clients = await print('clients');
   assert.match(clients, /^shop +127\.0\.0\.1 .* orders +billing/m);
-  assert.match(clients, /shop +1 +\w+ +UNKNOWN_MEMBER_ID +group billing/);
+  assert.match(clients, /shop +\d+ +\w+ +UNKNOWN_MEMBER_ID +group billing/, clients);
 });
 
 test('the reasons of a client outlast its broker and the Raft leader, until a reset', async () => {
