@@ -18,7 +18,7 @@ const DECODED = ['schema', 'undecodable', 'decodedKey', 'keySchema', 'undecodabl
 const MEMBERS = [...MESSAGE, 'offset', 'rawKey', 'rawValue', 'rawHeaders', ...DECODED];
 
 /** The parts that get a schema. */
-export type Encoded = Readonly<Record<'key' | 'value', object | null>>;
+type Encoded = Readonly<Record<'key' | 'value', object | null>>;
 
 export interface PlainMessage extends SentMessage {
   /** Copies of the parts that are still to be encoded. */
@@ -38,7 +38,7 @@ export function readMessages(given: unknown, encoded: Encoded): PlainMessage[] {
   });
 }
 
-export function readMessage(given: unknown, encoded: Encoded): PlainMessage {
+function readMessage(given: unknown, encoded: Encoded): PlainMessage {
   if (isField(given)) return readPlainMessage({ value: given }, encoded);
   if (!isRecord(given)) throw invalid('a message must be a text, bytes, or an object with a value');
   const unknown = Object.entries(given).find(([name, member]) => member !== undefined && !MEMBERS.includes(name));

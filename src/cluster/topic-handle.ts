@@ -8,7 +8,7 @@ import { integer, textOption } from '../store/start-options.js';
 import { callerDeadline } from '../store/waiting.js';
 import type { TopicHelpers, TopicHandle } from './cluster.js';
 import type { ReachedCluster } from './helper-client.js';
-import { readMessage, readMessages, type Encoded, type PlainMessage } from './new-messages.js';
+import { readMessages } from './new-messages.js';
 import type { RunningBrokers } from './running-brokers.js';
 import type { PlainSending, TopicCall } from './topic-calls.js';
 import {
@@ -32,7 +32,7 @@ export function createTopic(cluster: ReachedCluster, name: string, more: readonl
     name,
     async send(messages: unknown, options?: SendOptions) {
       const terms = call(options, 'acknowledgement', SENDING);
-      const sending = readSending((encodings) => readMessages(messages, encodings), options);
+      const sending = readSending(messages, options);
       return sending.messages.length === 0 ? [] : (await import('./topic-calls.js')).send(terms, sending);
     },
     async messages<Value>(options?: MessageOptions): Promise<TopicMessage<Value>[]> {
@@ -55,7 +55,7 @@ export function withTrace(topic: TopicHelpers, cluster: ReachedCluster, brokers:
     ...topic,
     async trace(message, options) {
       const deadline = callerDeadline(options, cluster.timeoutMs, 'acknowledgement', SENDING);
-      const sending = readSending((encodings) => [readMessage(message, encodings)], options);
+      const sending = readSending([message], options);
       return (await import('./topic-calls.js')).trace({ cluster, topic: topic.name, deadline }, sending, brokers);
     },
     async empty(options) {
@@ -65,11 +65,11 @@ export function withTrace(topic: TopicHelpers, cluster: ReachedCluster, brokers:
   };
 }
 
-function readSending(read: (encodings: Encoded) => PlainMessage[], options: unknown): PlainSending {
+function readSending(sent: unknown, options: unknown): PlainSending {
   const given = readOptions(options, SENDING);
   const { partitioner = 'java' } = given;
   const encodings = readEncodings(given);
-  const messages = read(encodings);
+  const messages = readMessages(sent, encodings);
   if (partitioner === 'java' || partitioner === 'librdkafka') return { messages, partitioner, encodings };
   throw invalid("partitioner must be 'java' (murmur2, as in kafkajs too) or 'librdkafka' (CRC-32)");
 }

@@ -25,8 +25,8 @@ interface Wanted {
 
 const LOCAL = { consistency: 'local', timeoutMs: 5_000 } as const;
 /** The same as in the pages that the store makes. */
-const USUAL_ROWS = 50;
-const MAX_ROWS = 200;
+export const USUAL_ROWS = 50;
+export const MAX_ROWS = 200;
 
 export function addBrowseRoutes(app: App, parts: Parts): void {
   app.get('/v1/browse/:of', async (context) => {

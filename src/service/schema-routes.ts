@@ -1,6 +1,7 @@
 /** The subjects of the schema registry, for the page: a browser cannot ask the registry itself. */
 import { ClusterError, type UsedSchema } from '../index.js';
 import { readWhole } from './body.js';
+import { MAX_ROWS, USUAL_ROWS } from './browse-routes.js';
 import { Refusal } from './error-response.js';
 import type { Parts } from './parts.js';
 import type { App } from './web.js';
@@ -31,9 +32,6 @@ export interface ServedSubject {
   /** The one that `?version=` names, or the latest. */
   readonly shown: SchemaVersion;
 }
-
-const USUAL_ROWS = 50;
-const MAX_ROWS = 200;
 
 export function addSchemaRoutes(app: App, { served: { cluster } }: Parts): void {
   const ask = async <Answer>(path: string): Promise<Answer> => {

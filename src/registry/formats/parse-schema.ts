@@ -18,7 +18,7 @@ export interface SchemaText {
   readonly references: readonly Reference[];
 }
 
-const PARSERS: Readonly<Partial<Record<SchemaType, ParseSchema>>> = {
+const PARSERS: Readonly<Record<SchemaType, ParseSchema>> = {
   AVRO: parseAvro,
   JSON: parseJsonSchema,
   PROTOBUF: parseProtobuf,
@@ -29,10 +29,9 @@ export const SCHEMA_TYPES = Object.keys(PARSERS).sort();
 /** `find` returns undefined for a version that does not exist. Throws `InvalidSchema`. */
 export function parseSchema(text: SchemaText, find: (reference: Reference) => SchemaText | undefined): ParsedSchema {
   const { schemaType, schema, references } = text;
-  const parse = SCHEMA_TYPES.includes(schemaType) ? PARSERS[schemaType] : undefined;
-  if (parse === undefined) throw new InvalidSchema(`its type must be one of ${SCHEMA_TYPES.join(', ')}`);
+  if (!SCHEMA_TYPES.includes(schemaType)) throw new InvalidSchema(`its type must be one of ${SCHEMA_TYPES.join(', ')}`);
   if (Buffer.byteLength(schema) > MAX_SCHEMA_BYTES) throw new InvalidSchema(`it has over ${MAX_SCHEMA_BYTES} bytes`);
-  return parse({ schema, references: references.map(({ name }) => name), resolved: resolve(text, find) });
+  return PARSERS[schemaType]({ schema, references: references.map(({ name }) => name), resolved: resolve(text, find) });
 }
 
 function resolve(root: SchemaText, find: (reference: Reference) => SchemaText | undefined): Map<string, string> {

@@ -1,7 +1,7 @@
 /** Avro as a format of the registry. */
 import { parseJson } from '../../../exact-json.js';
 import { InvalidSchema, type Incompatibility, type ParsedSchema, type SchemaSource } from '../format.js';
-import { MAX_DEPTH } from '../limits.js';
+import { findExcess } from '../json-text.js';
 import { findIncompatibilities } from './compatibility.js';
 import { decodeAvro } from './decode.js';
 import { encodeAvro } from './encode.js';
@@ -17,11 +17,8 @@ export function parseAvro({ schema, resolved }: SchemaSource): ParsedSchema {
 }
 
 function readJson(text: string): unknown {
-  let depth = 0;
-  for (const [token] of text.matchAll(/"[^"\\]*(?:\\.[^"\\]*)*"?|[[\]{}]/g)) {
-    depth += Number(token === '[' || token === '{') - Number(token === ']' || token === '}');
-    if (depth > MAX_DEPTH) throw new InvalidSchema(`it is nested more than ${MAX_DEPTH} levels deep`);
-  }
+  const excess = findExcess(text);
+  if (excess !== undefined) throw new InvalidSchema(`it ${excess}`);
   try {
     return parseJson(text);
   } catch (error) {

@@ -4,10 +4,10 @@ import { validate, type OutputUnit, type Schema } from '@cfworker/json-schema';
 import { parseJson, writeJson } from '../../../exact-json.js';
 import { InvalidSchema, Undecidable, UnfitData } from '../format.js';
 import type { Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
+import { compact, findExcess } from '../json-text.js';
 import { findIncompatibilities } from './compatibility.js';
 import { compile, type Compiled } from './compile.js';
 import { runBounded } from './patterns.js';
-import { compact, findExcess } from './text.js';
 
 export function parseJsonSchema({ schema, resolved }: SchemaSource): ParsedSchema {
   const documents = new Map([...resolved].map(([name, text]) => [name, readSchema(text)]));

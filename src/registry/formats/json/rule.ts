@@ -3,7 +3,7 @@
  * target, so rules can form circles. A rule has either `allOf`, or `anyOf`, or `oneOf`, or the other keywords. Only
  * `unevaluatedProperties` and `unevaluatedItems` can stand beside `allOf`.
  */
-import { compact } from './text.js';
+import { compact } from '../json-text.js';
 
 export const BOUNDS = {
   number: ['maximum', 'minimum', 'exclusiveMaximum', 'exclusiveMinimum'],

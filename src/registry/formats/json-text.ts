@@ -1,6 +1,6 @@
 /** JSON as text. `JSON.parse` would round long numbers, and move the keys that look like numbers to the front. */
-import { TOKEN } from '../../../exact-json.js';
-import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';
+import { TOKEN } from '../../exact-json.js';
+import { MAX_DECODED_VALUES, MAX_DEPTH } from './limits.js';
 
 /** Returns the limit that the text exceeds, if any. It does not build the values, so it can run before a parser. */
 export function findExcess(text: string): string | undefined {
