@@ -119,7 +119,7 @@ function isObject(given: unknown): given is Members {
   return typeof given === 'object' && given !== null && !Array.isArray(given);
 }
 
-/** Null: the bytes are no JSON object. */
+/** Null: the bytes are not a JSON object. */
 export function readObject(bytes: Uint8Array | null): Members | null {
   try {
     const parsed: unknown = JSON.parse(Buffer.from(bytes ?? []).toString());

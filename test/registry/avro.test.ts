@@ -80,7 +80,7 @@ test('a value that does not fit is refused with its place', () => {
     () => schema.encode({ items: [null, { count: '1' }] }),
     unfit(/^items\[1\].count must be of the type int$/),
   );
-  assert.throws(() => schema.encode({ items: [], item: 1 }), unfit(/^item is no field of R$/));
+  assert.throws(() => schema.encode({ items: [], item: 1 }), unfit(/^item is not a field of R$/));
   assert.throws(() => schema.encode({}), unfit(/^items is missing/));
 });
 

@@ -38,7 +38,7 @@ export interface Incompatibility {
   readonly description: string;
 }
 
-/** The text is no schema of its type, or exceeds a limit. */
+/** The text is not a valid schema of its type, or exceeds a limit. */
 export class InvalidSchema extends Error {}
 
 /** It is not known whether two schemas are compatible. The message says which construct is the reason. */

@@ -18,7 +18,7 @@ export function findExcess(text: string): string | undefined {
   return undefined;
 }
 
-/** Writes valid JSON without blanks. Of a key that is given twice, the last value counts. */
+/** Removes the whitespace from valid JSON. If a key occurs twice, its last value wins. */
 export function compact(text: string, order: 'as written' | 'sorted'): string {
   const tokens = (text.match(TOKEN) ?? []).filter((token) => token !== ',' && token !== ':');
   let next = 0;

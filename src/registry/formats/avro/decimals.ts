@@ -5,7 +5,7 @@ import { definitionOf, type AvroType } from './types.js';
 const MAX_BYTES = 128;
 const MAX_DIGITS = 300;
 
-/** The digits after the point. Null: the type is no decimal. */
+/** The digits after the point. Null: the type is not a decimal. */
 export function scaleOf(type: AvroType): number | null {
   const { logicalType, scale = 0 } = definitionOf(type);
   const isScale = typeof scale === 'number' && Number.isInteger(scale) && scale >= 0 && scale <= MAX_DIGITS;
@@ -20,7 +20,7 @@ export function decimalText(bytes: Buffer, scale: number): string | null {
   return `${whole < 0n ? '-' : ''}${digits.slice(0, point)}${scale > 0 ? '.' : ''}${digits.slice(point)}`;
 }
 
-/** `size` null: as few bytes as possible. Returns null if the text is no decimal, or would lose digits. */
+/** `size` null: as few bytes as possible. Returns null if the text is not a decimal, or would lose digits. */
 export function decimalBytes(text: string, scale: number, size: number | null): Buffer | null {
   const [, before, after = ''] = /^(-?\d{1,300})(?:\.(\d+))?$/.exec(text) ?? [];
   if (before === undefined || /[^0]/.test(after.slice(scale))) return null;

@@ -55,7 +55,8 @@ class DataWriter {
       else this.write(field.type, usual, { ...inner, isDefault: true });
       left.delete(field.name);
     }
-    for (const unknown of place.isDefault ? [] : left.keys()) refuse(within(place, unknown), `is no field of ${name}`);
+    for (const unknown of place.isDefault ? [] : left.keys())
+      refuse(within(place, unknown), `is not a field of ${name}`);
   }
 
   /** The keys of a map are texts, and are written too. */
