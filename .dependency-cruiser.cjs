@@ -78,9 +78,9 @@ function rulesOf([part, { may = [], types = [] }], place) {
 
 /** The part of the command that works with a cluster, or with the files of one. */
 const withCluster = [
-  '^src/cli/(up|up-etcd|up-filling|live-status|live-events|check|heartbeats|message-check|provision|run-brokers)\\.ts$',
-  '^src/cli/(run|drill|up-config)\\.ts$',
-  '^src/cli/(export|import|import-file|import-place|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
+  '^src/cli/up/(up|up-config|up-etcd|up-filling|live-status|live-events|check|heartbeats|message-check)\\.ts$',
+  '^src/cli/(up/provision|up/run-brokers|run/run|run/drill|input/import-file)\\.ts$',
+  '^src/cli/data/(export|import|import-place|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
 ];
 
 /** Forbids every import of a project file, from the files that match `from`, that `may` does not allow. */

@@ -6,7 +6,7 @@
 import { closeSync, mkdirSync, openSync, readFileSync, writeFileSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
-import { coloursFor, type Colours } from '../src/cli/screen.js';
+import { coloursFor, type Colours } from '../src/cli/output/screen.js';
 import { endWithReader } from '../src/closed-output.js';
 import { oneLine } from '../src/printable.js';
 import { drawCharts } from './charts.js';

@@ -1,6 +1,6 @@
 /** The tables that a run prints: all figures, what has changed, and at the end the goals. */
-import type { Colours } from '../src/cli/screen.js';
-import { table } from '../src/cli/tables.js';
+import type { Colours } from '../src/cli/output/screen.js';
+import { table } from '../src/cli/output/tables.js';
 import type { Answer, Change } from './compare.js';
 import { detailText, goalText, isMeasured, isMet, quantity, reachedText, verdictText } from './figure.js';
 

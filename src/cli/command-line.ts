@@ -4,26 +4,26 @@
  */
 
 import { Command, CommanderError } from 'commander';
-import { brokerCommands } from './broker-commands.js';
-import { clusterCommands } from './cluster-commands.js';
+import { brokerCommands } from './remote/broker-commands.js';
+import { clusterCommands } from './remote/cluster-commands.js';
 import { completionCommand, type CompletionRequest } from './completion.js';
-import { detachableUpCommand, downCommand, type DetachRequest, type DownRequest } from './detach-command.js';
-import { drillCommand, type DrillRequest } from './drill-command.js';
+import { detachableUpCommand, downCommand, type DetachRequest, type DownRequest } from './up/detach-command.js';
+import { drillCommand, type DrillRequest } from './run/drill-command.js';
 import { oneLine } from '../printable.js';
 import { usageError } from './errors.js';
-import { fileCommands, folderCommands, type OfflineRequest } from './folder-commands.js';
-import { groupCommands } from './group-commands.js';
-import { helperCommands } from './helper-commands.js';
-import { linkCommands } from './link-commands.js';
-import { migrateCommand } from './migrate-command.js';
-import { nodeCommands } from './node-commands.js';
+import { fileCommands, folderCommands, type OfflineRequest } from './data/folder-commands.js';
+import { groupCommands } from './remote/group-commands.js';
+import { helperCommands } from './remote/helper-commands.js';
+import { linkCommands } from './remote/link-commands.js';
+import { migrateCommand } from './data/migrate-command.js';
+import { nodeCommands } from './remote/node-commands.js';
 import { expandHome } from './options.js';
-import { partitionCommands } from './partition-commands.js';
-import { runCommand, type RunRequest } from './run-command.js';
-import { topicCommands } from './topic-commands.js';
-import type { UpEtcdRequest, UpRequest } from './up-command.js';
-import { upgradeCommand } from './upgrade-command.js';
-import { remoteRequest, type AskRemote, type RemoteRequest } from './verbs.js';
+import { partitionCommands } from './remote/partition-commands.js';
+import { runCommand, type RunRequest } from './run/run-command.js';
+import { topicCommands } from './remote/topic-commands.js';
+import type { UpEtcdRequest, UpRequest } from './up/up-command.js';
+import { upgradeCommand } from './data/upgrade-command.js';
+import { remoteRequest, type AskRemote, type RemoteRequest } from './remote/verbs.js';
 import { packageVersion } from './version.js';
 
 export type Request =

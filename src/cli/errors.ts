@@ -5,7 +5,7 @@
 
 import { ClusterError } from '../errors.js';
 import { oneLine } from '../printable.js';
-import type { Screen } from './screen.js';
+import type { Screen } from './output/screen.js';
 
 export const ExitCode = {
   ok: 0,

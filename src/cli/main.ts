@@ -5,8 +5,8 @@ import { endWithReader } from '../closed-output.js';
 import { parseCommandLine, type Request } from './command-line.js';
 import { describeError, ExitCode, exitCodeOf, remark } from './errors.js';
 import { createInterrupts, endBy, type Interrupts } from './interrupts.js';
-import { screenOf } from './screen.js';
-import type { Terminal } from './terminal.js';
+import { screenOf } from './output/screen.js';
+import type { Terminal } from './output/terminal.js';
 
 process.exitCode = await main();
 
@@ -46,31 +46,31 @@ async function main(): Promise<number> {
 async function answer(request: Request, terminal: Terminal, interrupts: Interrupts): Promise<number> {
   switch (request.command) {
     case 'up': {
-      const { up } = await import('./up.js');
+      const { up } = await import('./up/up.js');
       return up(request, terminal);
     }
     case 'up etcd': {
-      const { upOnEtcd } = await import('./up-etcd.js');
+      const { upOnEtcd } = await import('./up/up-etcd.js');
       return upOnEtcd(request, terminal);
     }
     case 'up detach': {
-      const { detach } = await import('./detach.js');
+      const { detach } = await import('./up/detach.js');
       return detach(request, terminal, (up) => answer(up, terminal, interrupts));
     }
     case 'down': {
-      const { down } = await import('./down.js');
+      const { down } = await import('./up/down.js');
       return down(request, terminal);
     }
     case 'run': {
-      const { run } = await import('./run.js');
+      const { run } = await import('./run/run.js');
       return run(request, terminal, interrupts);
     }
     case 'drill': {
-      const { drill } = await import('./drill.js');
+      const { drill } = await import('./run/drill.js');
       return drill(request, terminal);
     }
     case 'remote': {
-      const { workRemote } = await import('./work-remote.js');
+      const { workRemote } = await import('./remote/work-remote.js');
       return workRemote(request, terminal);
     }
     case 'bench':
@@ -82,7 +82,7 @@ async function answer(request: Request, terminal: Terminal, interrupts: Interrup
       terminal.stdout.write(request.script);
       return ExitCode.ok;
     default: {
-      const { workOffline } = await import('./offline.js');
+      const { workOffline } = await import('./data/offline.js');
       return workOffline(request, terminal);
     }
   }

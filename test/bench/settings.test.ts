@@ -5,7 +5,7 @@ import { barText, createProgress } from '../../bench/progress.js';
 import { parseSettings, type Settings } from '../../bench/settings.js';
 import { changeTable, figureTable, goalTable } from '../../bench/tables.js';
 import { compareAnswers } from '../../bench/compare.js';
-import { coloursFor } from '../../src/cli/screen.js';
+import { coloursFor } from '../../src/cli/output/screen.js';
 import { answer } from './samples.js';
 
 const flags = suite('flags');

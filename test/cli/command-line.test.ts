@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseCommandLine, type Request } from '../../src/cli/command-line.js';
 import { CommandError } from '../../src/cli/errors.js';
-import type { UpRequest } from '../../src/cli/up-command.js';
+import type { UpRequest } from '../../src/cli/up/up-command.js';
 import { readProjectFile } from '../support/repository.js';
 
 const test = suite('command line');

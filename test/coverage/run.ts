@@ -4,8 +4,8 @@
  * elsewhere.
  */
 import { parseArgs } from 'node:util';
-import { coloursFor } from '../../src/cli/screen.js';
-import { table } from '../../src/cli/tables.js';
+import { coloursFor } from '../../src/cli/output/screen.js';
+import { table } from '../../src/cli/output/tables.js';
 import { measureCoverage } from './measure.js';
 
 const { values } = parseArgs({ options: { core: { type: 'boolean', default: false } } });

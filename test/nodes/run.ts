@@ -10,7 +10,7 @@ const CHOSEN = [
   ...['test/consensus/raft/turn', 'test/consensus/storage/', 'test/metadata/snapshot', 'test/simulation/parts'],
   ...['test/runtime/actor-system', 'test/cluster/user-state-machine', 'test/cluster/logs'],
   ...['test/kafka/protocol/', 'test/cluster/brokers', 'test/cluster/broker-security', 'test/cluster/topic'],
-  ...['test/cli/command-line', 'test/cli/remote-verbs', 'test/project/installed-package'],
+  ...['test/cli/command-line', 'test/cli/remote/remote-verbs', 'test/project/installed-package'],
 ];
 
 const runner = fileURLToPath(new URL('../run.js', import.meta.url));

@@ -6,8 +6,8 @@
  */
 import { availableParallelism, cpus } from 'node:os';
 import { parseArgs } from 'node:util';
-import { coloursFor } from '../../src/cli/screen.js';
-import { table } from '../../src/cli/tables.js';
+import { coloursFor } from '../../src/cli/output/screen.js';
+import { table } from '../../src/cli/output/tables.js';
 import type { GateRow } from './gate.js';
 import { killGates, runGate } from './run-gate.js';
 

@@ -3,12 +3,12 @@
  * answers.
  */
 import * as assert from 'uvu/assert';
-import { answerText } from '../../src/cli/answer.js';
+import { answerText } from '../../src/cli/remote/answer.js';
 import { parseCommandLine } from '../../src/cli/command-line.js';
 import { CommandError } from '../../src/cli/errors.js';
-import type { Remote } from '../../src/cli/remote.js';
-import { coloursFor } from '../../src/cli/screen.js';
-import type { RemoteRequest } from '../../src/cli/verbs.js';
+import type { Remote } from '../../src/cli/remote/remote.js';
+import { coloursFor } from '../../src/cli/output/screen.js';
+import type { RemoteRequest } from '../../src/cli/remote/verbs.js';
 import { cannedAnswers } from './canned-cluster.js';
 
 const plain = coloursFor({ write: () => true }, { NO_COLOR: '1' });

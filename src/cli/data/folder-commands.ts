@@ -1,0 +1,196 @@
+/**
+ * The arguments and options of the commands for a data folder without a running cluster, and of those that read and
+ * write other tools' files, which also work with a running cluster. `offline.ts` performs them.
+ */
+
+import { Command, Option } from 'commander';
+import { must } from '../../assert.js';
+import { usageError } from '../errors.js';
+import type { PlaceRequest } from './import-place.js';
+import type { MigrateRequest } from './migrate-command.js';
+import type { MigrateToKafkaRequest } from './migrate-to-kafka-command.js';
+import type { UpgradeRequest } from './upgrade-command.js';
+import {
+  countUpTo,
+  dataOption,
+  offsetOption,
+  outputOption,
+  parseId,
+  timeoutOption,
+  type OutputFormat,
+} from '../options.js';
+import { placeFor, type ParsedPlace } from './place-options.js';
+import { tokenOption, urlOption } from '../remote/verbs.js';
+import type { FileFormat, KafkaTopicOptions } from '../../index.js';
+
+/** Work on a folder without a running cluster. */
+export type OfflineRequest =
+  | { command: 'log dump'; folder: string; node: number | null }
+  | { command: 'snapshot inspect'; file: string; output: OutputFormat }
+  | { command: 'snapshot save'; file: string; data: string }
+  | { command: 'snapshot restore'; file: string; data: string; nodes: number | null }
+  | { command: 'recover'; data: string; fromNode: number }
+  | { command: 'repair'; data: string }
+  | ImportRequest
+  | ExportRequest
+  | MigrateRequest
+  | MigrateToKafkaRequest
+  | UpgradeRequest;
+
+export interface ImportRequest {
+  command: 'import';
+  place: PlaceRequest;
+  file: string;
+  /** Added to every broker id of the file. */
+  brokerOffset: number;
+  dryRun: boolean;
+  output: OutputFormat;
+  timeoutMs: number;
+}
+
+export interface ExportRequest {
+  command: 'export';
+  place: PlaceRequest;
+  format: FileFormat;
+  /** Added to every broker id. */
+  brokerOffset: number;
+  /** For the resources of 'strimzi'. */
+  resources: KafkaTopicOptions;
+}
+
+const IMPORT_HELP = `
+Examples:
+  $ conclave import topics.yaml                          Strimzi KafkaTopic resources, to the cluster at --url
+  $ conclave import ./cluster topics.yaml                to the folder of a stopped cluster
+  $ kcat -b broker:9092 -L -J > kafka.json; conclave import ./cluster kafka.json
+  $ conclave import moves.json --dry-run                 a file for kafka-reassign-partitions
+  $ conclave export ./cluster --format kcat | conclave up --topics /dev/stdin
+
+Existing brokers and topics are not changed. A reassignment is started, and is complete
+once its new replicas are in sync. The whole file is checked first: if anything is refused,
+each problem is listed and nothing is changed. Broker ids start at 1 in Conclave, so a
+Kafka cluster with a broker 0 needs --broker-offset 1.`;
+
+/** The commands that inspect, save, restore and repair a folder. */
+export function folderCommands(ask: (request: OfflineRequest) => void): Command[] {
+  const log = new Command('log').description('inspect the log of a data folder');
+  log
+    .command('dump <folder>')
+    .description('print the entries of a data folder, or of one of its nodes, as JSON lines (read-only)')
+    .addOption(new Option('--node <id>', 'only the entries of this node').argParser(parseId))
+    .action((folder: string, { node = null }: { node?: number | null }) => {
+      ask({ command: 'log dump', folder, node });
+    });
+
+  const snapshot = new Command('snapshot').description('save, inspect and restore snapshots');
+  snapshot
+    .command('inspect <file>')
+    .description('show what a snapshot contains (read-only)')
+    .addOption(outputOption())
+    .action((file: string, { output }: { output: OutputFormat }) => {
+      ask({ command: 'snapshot inspect', file, output });
+    });
+  snapshot
+    .command('save <file>')
+    .description('write the state of a data folder to a file: its cluster is started, takes a snapshot, and stops')
+    .addOption(dataOption())
+    .action((file: string, { data }: { data: string }) => {
+      ask({ command: 'snapshot save', file, data });
+    });
+  snapshot
+    .command('restore <file>')
+    .description('create a new cluster, with a new id, from a snapshot')
+    .addOption(dataOption())
+    .addOption(new Option('--nodes <count>', 'Raft nodes (default: 3)').argParser(countUpTo(9)))
+    .action((file: string, { data, nodes = null }: { data: string; nodes?: number | null }) => {
+      ask({ command: 'snapshot restore', file, data, nodes });
+    });
+
+  const recover = new Command('recover')
+    .description('create a new cluster from the log of one node, after a majority of the disks is lost')
+    .addOption(dataOption())
+    .addOption(new Option('--from-node <id>', 'the node whose log is kept').argParser(parseId).makeOptionMandatory())
+    .addOption(
+      new Option('--accept-data-loss', 'accept that newer entries of other nodes are lost, even acknowledged ones'),
+    )
+    .action(({ data, fromNode, acceptDataLoss }: { data: string; fromNode: number; acceptDataLoss?: true }) => {
+      if (acceptDataLoss !== true) {
+        throw usageError(
+          `recover loses all entries that node ${fromNode} lacks; to accept that, add --accept-data-loss`,
+        );
+      }
+      ask({ command: 'recover', data, fromNode });
+    });
+
+  const repair = new Command('repair')
+    .argument('<folder>')
+    .description(
+      'rebuild damaged logs from the intact records of all nodes; if entries are lost, list them and change nothing',
+    )
+    .action((data: string) => {
+      ask({ command: 'repair', data });
+    });
+  return [log, snapshot, recover, repair];
+}
+
+/** The commands that import and export other tools' files. */
+export function fileCommands(ask: (request: OfflineRequest) => void): Command[] {
+  const importing = new Command('import')
+    .usage('[options] [folder] <file>')
+    .argument(
+      '<file...>',
+      'the file, and before it the data folder of a stopped cluster (default: the cluster at --url)',
+    )
+    .description("import another tool's file: topics (Strimzi), a cluster (kcat), a reassignment")
+    .addOption(urlOption())
+    .addOption(tokenOption())
+    .addOption(offsetOption('of the file'))
+    .option('--dry-run', 'only show what would change')
+    .addOption(outputOption())
+    .addOption(timeoutOption('for the whole command'))
+    .addHelpText('after', IMPORT_HELP)
+    .action((words: readonly string[], options: ParsedImportOptions, command: Command) => {
+      const { dryRun = false, timeout: timeoutMs, brokerOffset, output } = options;
+      if (words.length > 2)
+        throw usageError('too many arguments: import takes a file, and optionally a folder before it');
+      const place = placeFor(words.length === 2 ? words[0] : undefined, options, command);
+      const file = must(words.at(-1), 'a file');
+      ask({ command: 'import', place, file, dryRun, timeoutMs, brokerOffset, output });
+    });
+
+  const exporting = new Command('export')
+    .argument('[folder]', 'data folder of a stopped cluster (default: the cluster at --url)')
+    .description("print a cluster's topics in the format of another tool (read-only)")
+    .addOption(urlOption())
+    .addOption(tokenOption())
+    .addOption(
+      new Option('--format <format>', 'format of the output')
+        .choices(['kcat', 'strimzi', 'reassignment'])
+        .makeOptionMandatory(),
+    )
+    .addOption(offsetOption('of the cluster'))
+    .option('--strimzi-cluster <name>', 'with strimzi: the Kafka resource that the topics belong to')
+    .addOption(
+      new Option('--api-version <version>', 'with strimzi: v1beta2 for Strimzi before 0.49')
+        .choices(['v1', 'v1beta2'])
+        .default('v1'),
+    )
+    .action((data: string | undefined, options: ParsedExportOptions, command: Command) => {
+      const place = placeFor(data, options, command);
+      const { format, brokerOffset, strimziCluster: cluster, apiVersion } = options;
+      const resources = { apiVersion, ...(cluster === undefined ? {} : { cluster }) };
+      ask({ command: 'export', place, format, brokerOffset, resources });
+    });
+  return [importing, exporting];
+}
+
+/** As commander returns them. */
+interface ParsedImportOptions extends ParsedPlace, Pick<ImportRequest, 'brokerOffset' | 'output'> {
+  dryRun?: true;
+  timeout: number;
+}
+
+interface ParsedExportOptions extends ParsedPlace, Pick<ExportRequest, 'format' | 'brokerOffset'> {
+  strimziCluster?: string;
+  apiVersion: 'v1' | 'v1beta2';
+}

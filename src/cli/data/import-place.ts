@@ -1,0 +1,97 @@
+/**
+ * The target of an import or the source of an export: a folder without a running cluster, or a running cluster, reached
+ * through HTTP. `import.ts` and `export.ts` do the work.
+ */
+
+import { readMetadata, startCluster } from '../../index.js';
+import type { BrokerInfo, ClusterMetadata, MetadataStore, PartitionInfo, TopicInfo, Wait } from '../../index.js';
+import { WITHOUT_HEARTBEATS } from '../up/heartbeats.js';
+import type { Progress } from '../output/progress.js';
+import type { FilledStore } from '../up/provision.js';
+import { connect, segment, type Remote } from '../remote/remote.js';
+import { packageVersion } from '../version.js';
+
+/** A request with this many partitions stays within the size limit, whatever their names are. */
+const PARTITIONS_AT_ONCE = 1_000;
+
+/** As given on the command line. */
+export type PlaceRequest = { data: string } | { url: string; token: string | null };
+
+/** The methods of a store that an import uses. */
+export type ImportedStore = FilledStore & Pick<MetadataStore, 'alterReassignments'>;
+
+export interface Place {
+  /** Shown in messages. */
+  name: string;
+  /** The complete metadata at one moment. */
+  metadata(): Promise<ClusterMetadata>;
+  /** Runs calls on the store. `wait` applies to all of them together. */
+  change(wait: Wait, progress: Progress, calls: (store: ImportedStore) => Promise<void>): Promise<void>;
+}
+
+/** `timeoutMs`: the limit for everything together. Null: each call to a running cluster has its own. */
+export function placeOf(request: PlaceRequest, timeoutMs: number | null, interrupt: AbortSignal): Place {
+  if ('data' in request) return folder(request.data);
+  return running(connect({ ...request, version: packageVersion(), timeoutMs, interrupt }));
+}
+
+function folder(dataDir: string): Place {
+  return {
+    name: dataDir,
+    metadata: async () => (await readMetadata(dataDir)).state,
+    async change(wait, progress, calls) {
+      progress.begin(`Starting the nodes of ${dataDir}`);
+      const cluster = await startCluster({ ...WITHOUT_HEARTBEATS, dataDir, ...startLimits(wait) });
+      try {
+        progress.begin(`Importing into ${dataDir}`);
+        await calls(cluster.store());
+        progress.begin(`Stopping the nodes of ${dataDir}`);
+      } finally {
+        await cluster.stop();
+      }
+    },
+  };
+}
+
+function startLimits({ timeoutMs, signal }: Wait): { startTimeoutMs?: number; signal?: AbortSignal } {
+  return {
+    ...(timeoutMs === undefined ? {} : { startTimeoutMs: timeoutMs }),
+    ...(signal === undefined ? {} : { signal }),
+  };
+}
+
+function running(remote: Remote): Place {
+  return {
+    name: remote.url,
+    metadata: async () => (await remote.get('/metadata')) as ClusterMetadata,
+    async change(_, progress, calls) {
+      progress.begin(`Importing into ${remote.url}`);
+      await calls(storeAt(remote));
+    },
+  };
+}
+
+/** Sends one call at a time, since each is a request, and services limit the rate of requests. */
+function storeAt(remote: Remote): ImportedStore {
+  let last: Promise<unknown> = Promise.resolve();
+  const send = <Result>(...request: Parameters<Remote['send']>): Promise<Result> => {
+    const sent = last.then(() => remote.send(...request)) as Promise<Result>;
+    last = sent.catch(() => undefined);
+    return sent;
+  };
+  return {
+    registerBroker: (broker) => send<BrokerInfo>('POST', '/brokers', broker),
+    updateBroker: (id, change) => send<BrokerInfo>('PATCH', `/brokers/${id}`, change),
+    createTopic: (name, spec) => send<TopicInfo>('POST', '/topics', { name, ...spec }),
+    async createPartitions(partitions) {
+      const created: PartitionInfo[] = [];
+      for (let first = 0; first < partitions.length; first += PARTITIONS_AT_ONCE) {
+        const some = partitions.slice(first, first + PARTITIONS_AT_ONCE);
+        created.push(...(await send<PartitionInfo[]>('POST', '/partitions', { partitions: some })));
+      }
+      return created;
+    },
+    deleteTopic: (name) => send<undefined>('DELETE', `/topics/${segment(name)}`),
+    alterReassignments: (changes) => send('POST', '/reassignments', { changes }),
+  };
+}

@@ -1,0 +1,176 @@
+/**
+ * `conclave import`: brings another tool's file into a data folder or a running cluster. First it reads the existing
+ * content and reports everything that would be refused. Only then does it make the rehearsed calls.
+ */
+
+import {
+  ClusterError,
+  partitionId,
+  type ClusterMetadata,
+  type PartitionInfo,
+  type Reassignment,
+  type Wait,
+} from '../../index.js';
+import { printableJson } from '../../printable.js';
+import { CommandError, ExitCode, isTimeout, remark } from '../errors.js';
+import type { ImportRequest } from './folder-commands.js';
+import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.js';
+import { placeOf, type ImportedStore } from './import-place.js';
+import { createProgress } from '../output/progress.js';
+import { differencesFrom, fill, missingFrom, refusalText, rehearse, type Refusal } from '../up/provision.js';
+import { coloursFor } from '../output/screen.js';
+import { formatDuration, plural } from '../output/tables.js';
+import type { Terminal } from '../output/terminal.js';
+
+/**
+ * Each call changes all of these or none. This is the largest number that fits into an operation, whatever the names
+ * are.
+ */
+const REASSIGNMENTS_AT_ONCE = 1_000;
+
+/** What was done, or would be done. `-o json` prints it unchanged. */
+interface Report {
+  format: ImportFile['format'];
+  dryRun: boolean;
+  /** Ids. */
+  registered: number[];
+  fenced: number[];
+  /** Names. */
+  created: string[];
+  /** Existing topics that lacked some of their partitions. */
+  completed: string[];
+  kept: string[];
+  /** As "topic:partition". */
+  reassigned: string[];
+  /** Those whose new replicas are not all in sync yet. */
+  underWay: string[];
+}
+
+interface Plan {
+  report: Report;
+  /** One line for each difference from the file that remains. */
+  remarks: readonly string[];
+  refusals: readonly Refusal[];
+  apply(store: ImportedStore, wait: Wait): Promise<void>;
+}
+
+/** Returns the exit code. */
+export async function importFile(request: ImportRequest, terminal: Terminal): Promise<number> {
+  const { stdout, stderr, environment, interrupt } = terminal;
+  const progress = createProgress(stderr, coloursFor(stderr, environment));
+  const deadline = AbortSignal.timeout(request.timeoutMs);
+  const wait = { timeoutMs: request.timeoutMs, signal: AbortSignal.any([deadline, interrupt]) };
+  const place = placeOf(request.place, request.timeoutMs, interrupt);
+  try {
+    progress.begin(`Reading ${request.file} and ${place.name}`);
+    const file = await readImportFile(request.file, request.brokerOffset);
+    const found = await place.metadata();
+    progress.begin('Comparing the file with the cluster');
+    const plan = await planOf(file, found, request.dryRun, wait);
+    progress.stop();
+    for (const line of plan.remarks) remark(stderr, line);
+    refuse(plan.refusals, terminal);
+    if (!request.dryRun) await place.change(wait, progress, (store) => plan.apply(store, wait));
+    stdout.write(`${request.output === 'json' ? printableJson(plan.report) : reportText(plan.report)}\n`);
+    return ExitCode.ok;
+  } catch (error) {
+    if (error instanceof CommandError || interrupt.aborted || !(deadline.aborted || isTimeout(error))) throw error;
+    const limit = formatDuration(request.timeoutMs);
+    throw new CommandError(`timed out after ${limit}: ${progress.step}`, ExitCode.timeout);
+  } finally {
+    progress.stop();
+  }
+}
+
+/** Prints a line for each, and throws the last one. */
+function refuse(refusals: readonly Refusal[], { stderr }: Terminal): void {
+  const lines = refusals.map(refusalText);
+  const last = lines.pop();
+  for (const line of lines) remark(stderr, line);
+  if (last !== undefined) throw new CommandError(`${last}; nothing was changed`, ExitCode.failure);
+}
+
+async function planOf(file: ImportFile, found: ClusterMetadata, dryRun: boolean, wait: Wait): Promise<Plan> {
+  const { format } = file;
+  const none = { registered: [], fenced: [], created: [], completed: [], kept: [], reassigned: [], underWay: [] };
+  const report: Report = { format, dryRun, ...none };
+  if (file.format === 'reassignment') return reassigning(file.reassignments, found, report);
+  return filling(file, found, report, wait);
+}
+
+async function filling(file: FillingFile, found: ClusterMetadata, report: Report, wait: Wait): Promise<Plan> {
+  const missing = missingFrom(found, file.filling);
+  report.registered = missing.brokers.map(({ id }) => id);
+  report.fenced = [...missing.fenced];
+  report.created = missing.topics.map(({ name }) => name);
+  report.completed = missing.incomplete.map(({ name }) => name);
+  const changed = new Set([...report.created, ...report.completed]);
+  const isKept = (name: string): boolean => !changed.has(name);
+  report.kept = file.filling.topics.map(({ name }) => name).filter(isKept);
+  return {
+    report,
+    remarks: differencesFrom(found, file.filling),
+    refusals: await rehearse(found, missing, wait),
+    apply: (store) => fill(store, missing, wait),
+  };
+}
+
+/** Leaves out partitions that already have their replicas or are being moved to them. */
+function reassigning(all: readonly Reassignment[], found: ClusterMetadata, report: Report): Plan {
+  const nameOf = ({ topic, partition }: Reassignment): string => partitionId(topic, partition);
+  const moves = all.filter((each) => targetOf(found.partitions[nameOf(each)]).join() !== each.replicas.join());
+  report.reassigned = moves.map(nameOf);
+  report.underWay = moves
+    .filter((move) => !move.replicas.every((id) => found.partitions[nameOf(move)]?.isr.includes(id)))
+    .map(nameOf);
+  return {
+    report,
+    remarks: [],
+    refusals: moves.flatMap((move): Refusal[] => {
+      const reason = refusalOf(move, found);
+      return reason === null ? [] : [{ what: `partition ${nameOf(move)}`, reason }];
+    }),
+    async apply(store, wait) {
+      for (let first = 0; first < moves.length; first += REASSIGNMENTS_AT_ONCE) {
+        await store.alterReassignments(moves.slice(first, first + REASSIGNMENTS_AT_ONCE), wait);
+      }
+    },
+  };
+}
+
+/** The replicas that the partition will have in the end. */
+function targetOf(partition: PartitionInfo | undefined): readonly number[] {
+  const { replicas = [], removingReplicas = [] } = partition ?? {};
+  return replicas.filter((id) => !removingReplicas.includes(id));
+}
+
+function refusalOf({ topic, partition, replicas }: Reassignment, found: ClusterMetadata): ClusterError | null {
+  if (found.topics[topic] === undefined) return new ClusterError('TopicNotFound', `topic ${topic} does not exist`);
+  if (found.partitions[partitionId(topic, partition)] === undefined) {
+    return new ClusterError('PartitionNotFound', `topic ${topic} has no partition ${partition}`);
+  }
+  if (new Set(replicas).size < replicas.length) {
+    return new ClusterError('InvalidAssignment', `replicas ${replicas.join(', ')} are not distinct`);
+  }
+  const stranger = replicas.find((id) => found.brokers[id] === undefined);
+  if (stranger === undefined) return null;
+  return new ClusterError('InvalidAssignment', `broker ${stranger} is not registered`);
+}
+
+function reportText(report: Report): string {
+  const { format, dryRun, registered, fenced, created, completed, kept, reassigned, underWay } = report;
+  const waiting =
+    underWay.length > 0 ? `, ${underWay.length} of them in progress until the new replicas are in sync` : '';
+  const facts =
+    format === 'reassignment'
+      ? [`${plural(reassigned.length, 'partition')} reassigned${waiting}`]
+      : [
+          `${plural(registered.length, 'broker')} registered${fenced.length > 0 ? `, ${fenced.length} fenced` : ''}`,
+          [
+            `${plural(created.length, 'topic')} created`,
+            ...(completed.length > 0 ? [`${completed.length} completed`] : []),
+            ...(kept.length > 0 ? [`${kept.length} kept`] : []),
+          ].join(', '),
+        ];
+  return [...facts, ...(dryRun ? ['dry run: nothing was changed'] : [])].join('\n');
+}

@@ -1,0 +1,60 @@
+/** The brokers from which messages are copied: those of a running cluster, or of a folder for the time of the copy. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { startCluster } from '../../index.js';
+import type { BrokerMetrics } from '../../index.js';
+import { CommandError, ExitCode, remark } from '../errors.js';
+import { WITHOUT_HEARTBEATS } from '../up/heartbeats.js';
+import type { PlaceRequest } from './import-place.js';
+import { connect } from '../remote/remote.js';
+import { brokersToRun, runBrokers } from '../up/run-brokers.js';
+import type { Terminal } from '../output/terminal.js';
+import { packageVersion } from '../version.js';
+
+/** After a crash, brokers read their whole logs before they serve. */
+const START_MS = 600_000;
+
+export interface KafkaSource {
+  /** The addresses of its brokers. */
+  readonly servers: readonly string[];
+  stop(): Promise<void>;
+}
+
+export async function openSource(place: PlaceRequest, terminal: Terminal): Promise<KafkaSource> {
+  const source = 'data' in place ? await startFrom(place.data, terminal) : await findRunning(place, terminal);
+  if (source.servers.length > 0) return source;
+  await source.stop();
+  const name = 'data' in place ? place.data : place.url;
+  throw new CommandError(`${name} has no brokers that store messages, so there is nothing to copy`, ExitCode.failure);
+}
+
+async function findRunning(
+  place: Exclude<PlaceRequest, { data: string }>,
+  { interrupt }: Terminal,
+): Promise<KafkaSource> {
+  const remote = connect({ ...place, version: packageVersion(), timeoutMs: null, interrupt });
+  const { brokers = [] } = (await remote.get('/status')) as { readonly brokers?: readonly BrokerMetrics[] };
+  const running = brokers.filter(({ state }) => state === 'running');
+  return { servers: running.map(({ address }) => address), stop: () => Promise.resolve() };
+}
+
+/** Its brokers get the addresses that `up` would give them. */
+async function startFrom(dataDir: string, { stderr, interrupt }: Terminal): Promise<KafkaSource> {
+  // Otherwise the start would create a cluster.
+  if (!existsSync(join(dataDir, 'cluster.json'))) {
+    throw new CommandError(`${dataDir} contains no cluster`, ExitCode.failure);
+  }
+  const patience = { startTimeoutMs: START_MS, proposalTimeoutMs: START_MS };
+  const cluster = await startCluster({ ...WITHOUT_HEARTBEATS, ...patience, dataDir, signal: interrupt });
+  try {
+    const { brokers, partitions } = await cluster.store().metadata({ signal: interrupt });
+    const running = brokersToRun(Object.values(brokers), Object.keys(partitions).length, (line) => {
+      remark(stderr, line);
+    });
+    await runBrokers(cluster, running, 'byId');
+    return { servers: cluster.bootstrapServers, stop: () => cluster.stop() };
+  } catch (error) {
+    await cluster.stop();
+    throw error;
+  }
+}

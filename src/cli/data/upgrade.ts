@@ -1,0 +1,23 @@
+/** `conclave upgrade`: puts the newest rules in force on a prefix of etcd, and prints what has changed. */
+
+import { upgradeRules, type UpgradeReport } from '../../index.js';
+import { printableJson } from '../../printable.js';
+import { ExitCode } from '../errors.js';
+import { readPlace, withAdvice } from '../etcd-options.js';
+import type { Terminal } from '../output/terminal.js';
+import type { UpgradeRequest } from './upgrade-command.js';
+
+/** Returns the exit code. */
+export async function upgrade(request: UpgradeRequest, { stdout }: Terminal): Promise<number> {
+  const place = await readPlace(request.etcd);
+  const report = await upgradeRules(place).catch((error: unknown) => {
+    throw withAdvice(error, place);
+  });
+  stdout.write(`${request.output === 'json' ? printableJson(report) : reportText(report, place.prefix)}\n`);
+  return ExitCode.ok;
+}
+
+function reportText({ from, to, changes }: UpgradeReport, prefix = ''): string {
+  if (from === to) return `${prefix} already has the newest rules: version ${to}`;
+  return [`${prefix} now has version ${to} of the rules; it had version ${from}`, ...changes].join('\n');
+}

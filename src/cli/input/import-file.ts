@@ -1,0 +1,126 @@
+/**
+ * Reads the files that can fill a cluster: Strimzi `KafkaTopic` resources, the output of `kcat -L -J`, and
+ * reassignments of `kafka-reassign-partitions`. The format is detected from the content. The store decides whether
+ * names, counts and values are acceptable.
+ */
+
+import { readFile } from 'node:fs/promises';
+import { ClusterError, detectFormat, readKafkaTopics, readKcatMetadata, readReassignment } from '../../index.js';
+import type { KcatMetadata, KcatTopic, NewBroker, NewPartition, Reassignment, TopicConfig } from '../../index.js';
+import { decodeText } from '../../text-input.js';
+import { usageError } from '../errors.js';
+
+export type ImportFile = FillingFile | ReassignmentFile;
+
+export interface FillingFile {
+  format: 'strimzi' | 'kcat';
+  filling: Filling;
+}
+
+export interface ReassignmentFile {
+  format: 'reassignment';
+  reassignments: readonly Reassignment[];
+}
+
+/** The content that a cluster must have afterwards. */
+export interface Filling {
+  brokers: readonly NewBroker[];
+  /** The ids of brokers that were not running. */
+  fenced: readonly number[];
+  topics: readonly WantedTopic[];
+}
+
+export interface WantedTopic {
+  name: string;
+  partitions: number;
+  /** Undefined: the cluster decides. */
+  replicationFactor: number | undefined;
+  config: Partial<TopicConfig>;
+  /** The partitions with their replicas, leaders and in-sync replicas. Null: the cluster places them. */
+  placed: readonly NewPartition[] | null;
+  /** What has asked for it. Default: a file. */
+  source?: string;
+}
+
+const UNREADABLE: Readonly<Record<string, string>> = {
+  ENOENT: 'no such file',
+  EACCES: 'permission denied',
+  EISDIR: 'it is a directory',
+  ERR_ENCODING_INVALID_ENCODED_DATA: 'not text in UTF-8 or UTF-16',
+};
+
+/**
+ * `brokerOffset`: added to every broker id in the file. Rejects with a usage `CommandError` that begins with the file
+ * and the line.
+ */
+export async function readImportFile(path: string, brokerOffset: number): Promise<ImportFile> {
+  const text = await readText(path);
+  try {
+    const format = detectFormat(text);
+    switch (format) {
+      case 'strimzi': {
+        const topics = (await readKafkaTopics(text)).map((topic) => ({ ...topic, placed: null }));
+        return { format, filling: { brokers: [], fenced: [], topics } };
+      }
+      case 'kcat':
+        return { format, filling: fillingOf(readKcatMetadata(text), shiftBy(brokerOffset)) };
+      case 'reassignment': {
+        const shift = shiftBy(brokerOffset);
+        const reassignments = readReassignment(text).map((each) => ({ ...each, replicas: each.replicas.map(shift) }));
+        return { format, reassignments };
+      }
+    }
+  } catch (error) {
+    if (!(error instanceof ClusterError)) throw error;
+    const { line } = error.details;
+    throw usageError(`${path}${typeof line === 'number' ? `:${line}` : ''}: ${error.message}`);
+  }
+}
+
+async function readText(path: string): Promise<string> {
+  try {
+    return decodeText(await readFile(path));
+  } catch (error) {
+    const code = error instanceof Error && 'code' in error ? String(error.code) : '';
+    throw usageError(`cannot read ${path}: ${UNREADABLE[code] ?? code}`);
+  }
+}
+
+/** In Kafka, 0 is an ordinary broker id. Here it means "none". */
+function shiftBy(offset: number): (id: number) => number {
+  return (id) => {
+    if (id + offset >= 1) return id + offset;
+    const advice = `ids begin at 1 here; --broker-offset ${1 - id} makes it broker 1`;
+    throw new ClusterError('InvalidArgument', `broker ${id}: ${advice}`);
+  };
+}
+
+/** Brokers that occur only in replica lists were not running. Their addresses are unknown, so they get invalid ones. */
+function fillingOf({ brokers, topics }: KcatMetadata, shift: (id: number) => number): Filling {
+  const present = brokers.map(({ id, addr }) => ({ id: shift(id), addr }));
+  const known = new Set(present.map(({ id }) => id));
+  const placed = topics.map((topic) => topicOf(topic, shift));
+  const absent = new Set<number>();
+  for (const topic of placed) {
+    for (const { replicas } of topic.placed ?? []) {
+      for (const id of replicas) if (!known.has(id)) absent.add(id);
+    }
+  }
+  const fenced = [...absent].sort((a, b) => a - b);
+  const unknown = fenced.map((id) => ({ id, addr: `broker-${id}.invalid:9092` }));
+  return { brokers: [...present, ...unknown], fenced, topics: placed };
+}
+
+function topicOf({ name, partitions }: KcatTopic, shift: (id: number) => number): WantedTopic {
+  const created = partitions.filter(({ replicas }) => replicas.length > 0);
+  const placed = created.map(({ partition, leader, replicas, isr }) => ({
+    topic: name,
+    partition,
+    replicas: replicas.map(shift),
+    isr: isr.map(shift),
+    leader: leader === null ? 0 : shift(leader),
+  }));
+  const counts = placed.map(({ replicas }) => replicas.length);
+  const replicationFactor = counts.length === 0 ? undefined : Math.min(...new Set(counts));
+  return { name, partitions: partitions.length, replicationFactor, config: {}, placed };
+}

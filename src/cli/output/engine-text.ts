@@ -1,0 +1,34 @@
+/** The texts for a store whose entries etcd orders: its controller and its log. */
+
+import type { EtcdStatus } from '../../index.js';
+import { formatBytes } from './tables.js';
+
+const SHOWN_LENGTH = 8;
+
+/** Older services do not report refusals. */
+export type ToldRefusals = Partial<Pick<EtcdStatus, 'refused'>>;
+
+export function engineFacts(
+  status: Omit<EtcdStatus, 'refused'> & ToldRefusals,
+): (readonly [name: string, value: string])[] {
+  const { endpoint, endpoints, prefix, etcd, head, appliedIndex, snapshotIndex, refused = [] } = status;
+  const others = endpoints.length > 1 ? ` (of ${endpoints.length})` : '';
+  const size = 'unknown' in etcd ? '' : `, ${formatBytes(etcd.databaseBytes)}`;
+  const version = 'unknown' in etcd ? '' : ` ${etcd.version}`;
+  return [
+    ['engine', `etcd${version} at ${endpoint}${others}, prefix ${prefix}${size}`],
+    ...refused.map(({ detail }) => ['', detail] as const),
+    ['log', `up to entry ${head.index}, applied ${appliedIndex}, snapshot ${snapshotIndex}`],
+    ['leader', leaderText(status)],
+  ];
+}
+
+/** For example "process 1b2c3d4e (here), term 3". */
+function leaderText({ controller, writer, head }: Pick<EtcdStatus, 'controller' | 'writer' | 'head'>): string {
+  return controller === null ? 'none' : `${processText(controller, writer)}, term ${head.term}`;
+}
+
+/** The names of processes are long, and their beginnings are enough to distinguish them. */
+export function processText(writer: string, here: string): string {
+  return `process ${writer.slice(0, SHOWN_LENGTH)}${writer === here ? ' (here)' : ''}`;
+}

@@ -1,0 +1,50 @@
+/** The progress of the command: a spinner on a terminal, and nothing elsewhere. */
+
+import { printable } from '../../printable.js';
+import type { Colours, Screen } from './screen.js';
+
+export interface Progress {
+  /** The current step, for the message of a time-out. */
+  readonly step: string;
+  begin(step: string): void;
+  /** Ends the step. `outcome` stays on the screen. */
+  end(outcome: string): void;
+  /** Removes the spinner, so that an error message can replace it. */
+  stop(): void;
+}
+
+const FRAMES = ['⠋', '⠙', '⠹', '⠸', '⠼', '⠴', '⠦', '⠧', '⠇', '⠏'];
+const FRAME_MS = 80;
+const CLEAR_LINE = '\r\u001b[2K';
+
+export function createProgress(screen: Screen, colours: Colours): Progress {
+  let step = '';
+  let frame = 0;
+  let timer: NodeJS.Timeout | undefined;
+  const draw = (): void => {
+    const spinner = FRAMES[frame++ % FRAMES.length] ?? '';
+    screen.write(`${CLEAR_LINE}${colours.cyan(spinner)} ${step}`);
+  };
+  const stop = (): void => {
+    if (!timer) return;
+    clearInterval(timer);
+    timer = undefined;
+    screen.write(CLEAR_LINE);
+  };
+  return {
+    get step() {
+      return step;
+    },
+    begin(text) {
+      step = printable(text);
+      if (screen.isTTY !== true) return;
+      draw();
+      timer ??= setInterval(draw, FRAME_MS).unref();
+    },
+    end(outcome) {
+      stop();
+      if (screen.isTTY === true) screen.write(`${colours.green('✓')} ${printable(outcome)}\n`);
+    },
+    stop,
+  };
+}

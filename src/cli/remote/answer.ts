@@ -1,0 +1,34 @@
+/**
+ * The result of a verb and its two forms: JSON on one line, or text for people. Only this file knows both. It sends
+ * nothing to a cluster.
+ */
+
+import { printable, printableJson } from '../../printable.js';
+import { listing, type Column, type Style } from '../output/tables.js';
+
+export type RemoteFormat = 'table' | 'wide' | 'json';
+
+export interface Answer {
+  json: unknown;
+  text: (style: Style) => string;
+  /** Default: 0. */
+  exitCode?: number;
+}
+
+/** A result that one line describes. */
+export function done(json: unknown, line: string): Answer {
+  return { json, text: () => printable(line) };
+}
+
+export function rowsOf<Row>(rows: readonly Row[], columns: readonly Column<Row>[]): Answer {
+  return { json: rows, text: (style) => listing(columns, rows, style) };
+}
+
+/** Joins texts with a blank line in between. */
+export function sections(...texts: readonly string[]): string {
+  return texts.filter((text) => text !== '').join('\n\n');
+}
+
+export function answerText({ json, text }: Answer, format: RemoteFormat, style: Style): string {
+  return format === 'json' ? printableJson(json) : text(style);
+}

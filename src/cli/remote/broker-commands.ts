@@ -1,0 +1,211 @@
+/**
+ * `conclave broker`: shows and changes the brokers of a running cluster, and controls those that run in its process.
+ */
+
+import { Argument, Option, type Command } from 'commander';
+import type { AddedBroker, BalanceReport, BrokerBalance, BrokerInfo, NewBroker } from '../../index.js';
+import { brokerLinkVerbs } from './broker-link-commands.js';
+import { rateText, STATE_COLUMN, TRAFFIC_COLUMNS, type RunningState } from '../output/broker-table.js';
+import { done, rowsOf, type Answer } from './answer.js';
+import { usageError } from '../errors.js';
+import { parseId } from '../options.js';
+import type { Remote } from './remote.js';
+import { factLines, formatBytes, formatTime, orDash, plural, type Column } from '../output/tables.js';
+import {
+  lookingVerb,
+  MEMBER_VERBS,
+  noun,
+  parseWholeNumber,
+  verb,
+  type AskRemote,
+  type ParsedRemoteOptions,
+} from './verbs.js';
+
+const EXAMPLES = [
+  'broker list -o wide',
+  'broker kill 2                            others lead its partitions',
+  'broker restart 2 --wipe                  restart it without its messages',
+  'broker cut 1 2                           they no longer replicate from each other',
+  'broker register 7 127.0.0.1:9098 --rack rack-1',
+  'broker drain 7                           move its leaderships to others',
+  'broker unregister 7                      its replicas stay, offline',
+];
+
+/** Older services send no state. */
+type ToldBroker = BrokerInfo & Partial<RunningState>;
+
+const COLUMNS: readonly Column<ToldBroker>[] = [
+  { heading: 'BROKER', text: ({ id }) => id },
+  { heading: 'ADDRESS', text: ({ addr }) => addr },
+  { heading: 'RACK', text: ({ rack }) => orDash(rack) },
+  {
+    heading: 'STATUS',
+    text: ({ status }) => status,
+    colour: ({ status }) => (status === 'alive' ? 'green' : status === 'draining' ? 'yellow' : 'red'),
+  },
+  STATE_COLUMN,
+  ...TRAFFIC_COLUMNS,
+  { heading: 'EPOCH', text: ({ brokerEpoch }) => brokerEpoch, align: 'right', wide: true },
+  { heading: 'LAST HEARTBEAT', text: ({ lastHeartbeat }) => timeText(lastHeartbeat), wide: true },
+  { heading: 'DISK', text: ({ resources }) => share(resources.diskUsedBytes, resources.diskTotalBytes), wide: true },
+  {
+    heading: 'MEMORY',
+    text: ({ resources }) => share(resources.memoryUsedBytes, resources.memoryTotalBytes),
+    wide: true,
+  },
+  { heading: 'CORES', text: ({ resources }) => resources.cpuCores, align: 'right', wide: true },
+];
+
+export function brokerCommands(ask: AskRemote): Command {
+  const broker = noun('broker', 'manage brokers: kill, restart, pause, register, drain', EXAMPLES);
+  const id = (): Argument => new Argument('<id>', 'number of a broker').argParser(parseId);
+  broker.addCommand(
+    lookingVerb('list', 'list the brokers by id').action((options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => rowsOf((await remote.get('/brokers')) as ToldBroker[], COLUMNS));
+    }),
+  );
+  broker.addCommand(
+    lookingVerb('describe', 'show a broker and its load')
+      .addArgument(id())
+      .action((broker: number, options: ParsedRemoteOptions) => {
+        ask(options, (remote) => describe(remote, broker));
+      }),
+  );
+  broker.addCommand(
+    verb('register', 'add a broker to the metadata, without starting it')
+      .addArgument(id())
+      .argument('<address>', 'host:port')
+      .option('--rack <name>', 'the rack that it is in')
+      .action((id: number, addr: string, options: ParsedRemoteOptions & { rack?: string }) => {
+        const { rack } = options;
+        const body: NewBroker = { id, addr, ...(rack === undefined ? {} : { rack }) };
+        ask(options, async (remote) => done(await remote.send('POST', '/brokers', body), `broker ${id} registered`));
+      }),
+  );
+  broker.addCommand(
+    verb('unregister', 'remove a broker from the cluster')
+      .addArgument(id())
+      .action((id: number, options: ParsedRemoteOptions) => {
+        ask(options, async (remote) => {
+          await remote.send('DELETE', `/brokers/${id}`);
+          return done({ unregistered: id }, `broker ${id} unregistered`);
+        });
+      }),
+  );
+  broker.addCommand(
+    verb('drain', 'move leadership away from a broker, as a shutdown does')
+      .addArgument(id())
+      .action((id: number, options: ParsedRemoteOptions) => {
+        ask(options, async (remote) => {
+          const drained = (await remote.send('POST', `/brokers/${id}/drain`)) as BrokerInfo;
+          return done(drained, `broker ${id} is ${drained.status}`);
+        });
+      }),
+  );
+  broker.addCommand(
+    verb('restart', 'restart it with its messages')
+      .addArgument(id())
+      .option('--wipe', 'without its messages')
+      .action((id: number, options: ParsedRemoteOptions & { wipe?: true }) => {
+        const body = options.wipe === true ? { wipe: true } : {};
+        ask(options, (remote) => act(remote, id, ['restart', 'restarted'], body));
+      }),
+  );
+  for (const [action, description, outcome] of MEMBER_VERBS) {
+    broker.addCommand(
+      verb(action, description)
+        .addArgument(id())
+        .action((id: number, options: ParsedRemoteOptions) => {
+          ask(options, (remote) => act(remote, id, [action, outcome]));
+        }),
+    );
+  }
+  for (const command of [...brokerLinkVerbs(ask), addVerb(ask), coordinateVerb(ask)]) broker.addCommand(command);
+  return broker;
+}
+
+function addVerb(ask: AskRemote): Command {
+  return verb('add', 'start another broker')
+    .addOption(new Option('--id <id>', 'default: the next free one').argParser(parseId))
+    .addOption(new Option('--port <port>', 'default: a free one').argParser(parseWholeNumber))
+    .option('--rack <name>', 'the rack that it is in')
+    .action((options: ParsedRemoteOptions & AddedBroker) => {
+      const { id, port, rack } = options;
+      ask(options, async (remote) => {
+        const added = (await remote.send('POST', '/brokers/add', { id, port, rack })) as {
+          id: number;
+          address: string;
+        };
+        return done(added, `broker ${added.id} runs at ${added.address}`);
+      });
+    });
+}
+
+function coordinateVerb(ask: AskRemote): Command {
+  return verb('coordinate', 'make a broker the coordinator of a group or a transactional id')
+    .addArgument(new Argument('[id]', 'default: the next running broker').argParser(parseId))
+    .option('--group <id>', 'the group')
+    .addOption(new Option('--transactional-id <id>', 'the transactional id').conflicts('group'))
+    .action(
+      (broker: number | undefined, options: ParsedRemoteOptions & { group?: string; transactionalId?: string }) => {
+        const { group, transactionalId } = options;
+        const name = group ?? transactionalId;
+        if (name === undefined) throw usageError('give --group or --transactional-id');
+        ask(options, async (remote) => {
+          const moved = (await remote.send('POST', '/coordinators', { group, transactionalId, broker })) as {
+            broker: number;
+          };
+          return done(moved, `broker ${moved.broker} coordinates ${name}`);
+        });
+      },
+    );
+}
+
+async function act(
+  remote: Remote,
+  id: number,
+  [action, outcome]: readonly [string, string],
+  body?: object,
+): Promise<Answer> {
+  return done(await remote.send('POST', `/brokers/${id}/${action}`, body), `broker ${id} ${outcome}`);
+}
+
+async function describe(remote: Remote, id: number): Promise<Answer> {
+  const broker = (await remote.get(`/brokers/${id}`)) as ToldBroker;
+  const { brokers } = (await remote.get('/balance')) as BalanceReport;
+  const load: BrokerBalance | null = brokers.find((each) => each.id === id) ?? null;
+  const { resources, state = '-', counts } = broker;
+  return {
+    json: { broker, load },
+    text: () =>
+      factLines([
+        ['broker', String(id)],
+        ['address', broker.addr],
+        ['rack', orDash(broker.rack)],
+        ['status', broker.status],
+        ['state', state],
+        ['in', trafficText(counts?.messagesIn, counts?.messagesInPerSecond)],
+        ['out', trafficText(counts?.messagesOut, counts?.messagesOutPerSecond)],
+        ['epoch', String(broker.brokerEpoch)],
+        ['registered', timeText(broker.registeredAt)],
+        ['heartbeat', timeText(broker.lastHeartbeat)],
+        ['replicas', String(load?.replicas ?? 0)],
+        ['leaders', String(load?.leaders ?? 0)],
+        ['disk', share(resources.diskUsedBytes, resources.diskTotalBytes)],
+        ['memory', share(resources.memoryUsedBytes, resources.memoryTotalBytes)],
+        ['cores', String(resources.cpuCores)],
+      ]),
+  };
+}
+
+function trafficText(messages: number | undefined, perSecond: number | undefined): string {
+  return messages === undefined ? '-' : `${plural(messages, 'message')}, ${rateText(perSecond)}/s`;
+}
+
+function timeText(unixMs: number): string {
+  return unixMs === 0 ? '-' : formatTime(unixMs);
+}
+
+function share(usedBytes: number, totalBytes: number): string {
+  return totalBytes === 0 ? '-' : `${formatBytes(usedBytes)} of ${formatBytes(totalBytes)}`;
+}

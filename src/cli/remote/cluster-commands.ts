@@ -1,0 +1,227 @@
+/** The verbs about a running cluster as a whole: `conclave status`, `conclave health` and `conclave watch`. */
+
+import { InvalidArgumentError, Option, type Command } from 'commander';
+import type { BrokerMetrics, ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem } from '../../index.js';
+import { whyNoBrokerServes } from '../../broker-health.js';
+import { printable, printableJson } from '../../printable.js';
+import { sections, type Answer } from './answer.js';
+import { RUNNING_BROKER_COLUMNS } from '../output/broker-table.js';
+import { engineFacts, processText, type ToldRefusals } from '../output/engine-text.js';
+import { CommandError, ExitCode } from '../errors.js';
+import { clusterLine, metadataLines, statusLine, type ChangedRecord } from '../output/event-lines.js';
+import { readEvents, type ServerEvent } from './event-stream.js';
+import { GROUP_COLUMNS, type ListedGroup } from '../output/group-table.js';
+import { NODE_COLUMNS } from './node-commands.js';
+import { refusalIn, Unreachable, type Remote } from './remote.js';
+import { countsText, factLines, listing } from '../output/tables.js';
+import { lookingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+
+interface Status {
+  version: string;
+  upMs: number;
+  readOnly: boolean;
+  status: ClusterStatus | EtcdStatus;
+  /** Older services send neither brokers nor groups. */
+  brokers?: BrokerMetrics[];
+  groups?: ListedGroup[];
+}
+
+/** The leader is a node, or a process if etcd orders the entries. */
+type Health = Pick<ClusterStatus, 'healthy' | 'metadata' | 'brokerProblems'> & { reasons: readonly HealthProblem[] } & (
+    Pick<ClusterStatus, 'leader'> | (Pick<EtcdStatus, 'engine' | 'controller' | 'writer'> & ToldRefusals)
+  );
+
+interface WatchOptions extends ParsedRemoteOptions {
+  include: string[];
+  fromIndex?: number;
+}
+
+const LOOK_AGAIN_MS = 200;
+const KINDS = ['cluster', 'metadata', 'status'];
+
+const HEALTH_HELP = `
+Examples:
+  $ conclave health                       exit code 0, or 10 if unhealthy
+  $ conclave health --exit-when-healthy --timeout 30s
+  $ conclave broker restart 1 && conclave health --brokers --exit-when-healthy
+  $ conclave health --watch -o json
+
+A cluster is unhealthy if a Raft node or a link between nodes has a problem, or if
+brokers were started and none of them serves.`;
+
+const WATCH_HELP = `
+Examples:
+  $ conclave watch                        a line for each event: leaders, nodes, links, health, metadata
+  $ conclave watch -o json --include metadata --from-index 1200
+  $ conclave watch -o json | jq -r 'select(.event == "cluster").data.kind'
+
+With -o json, each line has the event, its id (the metadata index, or null) and its data.`;
+
+export function clusterCommands(ask: AskRemote): Command[] {
+  const status = lookingVerb('status', 'show a summary: health, nodes, brokers, groups').action(
+    (options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => {
+        const answer = (await remote.get('/status')) as Status;
+        remote.demandVersion(answer.version);
+        return statusAnswer(remote.url, answer);
+      });
+    },
+  );
+  const health = lookingVerb(
+    'health',
+    'show whether the cluster is healthy, and its problems; exit code 10 if it is not',
+  )
+    .option('--exit-when-healthy', 'wait until the cluster has started and is healthy, then exit')
+    .option('--brokers', 'also require that every broker serves and every replica is in sync')
+    .addHelpText('after', HEALTH_HELP)
+    .action((options: ParsedRemoteOptions & { brokers?: true }) => {
+      const path = options.brokers === true ? '/health?brokers=true' : '/health';
+      ask(options, async (remote) => {
+        const answer = await (options.exitWhenHealthy === true ? getOnceStarted(remote, path) : remote.get(path));
+        return healthAnswer(answer as Health);
+      });
+    });
+  const watch = verb('watch', 'print events of the cluster as they happen')
+    .addOption(
+      new Option('--include <kinds>', `events to print: any of ${KINDS.join(',')}`)
+        .argParser(parseKinds)
+        .default(['cluster', 'metadata'], 'cluster,metadata'),
+    )
+    .addOption(
+      new Option('--from-index <index>', 'continue after this index of the metadata').argParser(parseWholeNumber),
+    )
+    .addHelpText('after', WATCH_HELP)
+    .action((options: WatchOptions) => {
+      const from = options.fromIndex === undefined ? '' : `&fromIndex=${options.fromIndex}`;
+      const path = `/events?include=${options.include.join(',')}${from}`;
+      const linesOf = options.output === 'json' ? jsonLines : textLines;
+      ask(options, (remote, print) => follow(remote, path, linesOf, print));
+    });
+  return [status, health, watch];
+}
+
+/** Repeats the request while nothing answers. The port of a container accepts connections early, and closes them. */
+async function getOnceStarted(remote: Remote, path: string): Promise<unknown> {
+  for (;;) {
+    try {
+      return await remote.get(path);
+    } catch (error) {
+      if (!(error instanceof Unreachable)) throw error;
+      await remote.pause(LOOK_AGAIN_MS, error.message);
+    }
+  }
+}
+
+function statusAnswer(url: string, answer: Status): Answer {
+  const { version, upMs, readOnly, status, brokers = [], groups = [] } = answer;
+  const { metadata } = status;
+  const problems = [...status.problems, ...whyNoBrokerServes(status).map(({ detail }) => detail)];
+  const brokerProblems = 'engine' in status ? [] : (status.brokerProblems ?? []);
+  return {
+    json: answer,
+    text: (style) =>
+      sections(
+        factLines([
+          ['cluster', `${url}, conclave ${version}, up ${upText(upMs)}${readOnly ? ', read-only' : ''}`],
+          ['health', status.healthy && problems.length === 0 ? 'healthy' : `unhealthy: ${problems.join('; ')}`],
+          ...leadFacts(status),
+          ['metadata', metadata === null ? 'unknown' : countsText(metadata)],
+          ...(metadata?.problems ?? []).map(({ detail }) => ['', detail] as const),
+          ...brokerProblems.map((line, place) => [place === 0 ? 'brokers' : '', line] as const),
+        ]),
+        'engine' in status ? '' : listing(NODE_COLUMNS, status.nodes, style),
+        brokers.length === 0 ? '' : listing(RUNNING_BROKER_COLUMNS, brokers, style),
+        groups.length === 0 ? '' : listing(GROUP_COLUMNS, groups, style),
+      ),
+  };
+}
+
+function leadFacts(status: ClusterStatus | EtcdStatus): (readonly [name: string, value: string])[] {
+  if ('engine' in status) return engineFacts(status);
+  const { leader, term } = status;
+  return [['leader', leader === null ? 'none' : `node ${leader}, term ${term}`]];
+}
+
+function leaderName(answer: Health): string | null {
+  if (!('engine' in answer)) return answer.leader === null ? null : `node ${answer.leader}`;
+  const { controller, writer } = answer;
+  return controller === null ? null : processText(controller, writer);
+}
+
+function healthAnswer(answer: Health): Answer {
+  const { healthy, reasons, metadata, brokerProblems = [] } = answer;
+  const refused = ('engine' in answer && answer.refused) || [];
+  const details = new Set([...reasons, ...refused, ...(metadata?.problems ?? [])].map(({ detail }) => detail));
+  return {
+    json: answer,
+    text: ({ colours }) => {
+      const colour = healthy ? colours.green : colours.red;
+      const leader = leaderName(answer);
+      const by = leader === null ? 'no leader' : `${leader} leads`;
+      return [
+        `${colour(healthy ? 'healthy' : 'unhealthy')}, ${by}`,
+        ...[...details, ...brokerProblems].map((line) => printable(`! ${line}`)),
+      ].join('\n');
+    },
+    exitCode: healthy ? ExitCode.ok : ExitCode.unhealthy,
+  };
+}
+
+/** Runs until the stream ends. That is an error, since a stream has no regular end. */
+async function follow(
+  remote: Remote,
+  path: string,
+  linesOf: (event: ServerEvent, data: unknown) => string[],
+  print: (line: string) => void,
+): Promise<null> {
+  for await (const event of readEvents(remote.stream(path))) {
+    const data = JSON.parse(event.data) as unknown;
+    const refused = event.event === 'failure' ? refusalIn(data) : undefined;
+    if (refused !== undefined) throw refused;
+    for (const line of linesOf(event, data)) print(line);
+  }
+  throw new CommandError(`the cluster at ${remote.url} closed the stream`, ExitCode.failure);
+}
+
+function jsonLines({ event, id }: ServerEvent, data: unknown): string[] {
+  return [printableJson({ event, id: id === '' ? null : Number(id), data })];
+}
+
+function textLines({ event }: ServerEvent, data: unknown): string[] {
+  switch (event) {
+    case 'cluster':
+      return [clusterLine(data as ClusterEvent)];
+    case 'metadata': {
+      const { index, events } = data as { index: number; events: ChangedRecord[] };
+      return metadataLines(Date.now(), index, events);
+    }
+    case 'status':
+      return [statusLine(Date.now(), data as ClusterStatus | EtcdStatus)];
+    default:
+      return [];
+  }
+}
+
+function parseKinds(text: string): string[] {
+  const kinds = text.split(',');
+  if (kinds.every((kind) => KINDS.includes(kind))) return kinds;
+  throw new InvalidArgumentError(`It must be a list of ${KINDS.join(',')}.`);
+}
+
+const UNITS = [
+  [86_400, 'd'],
+  [3_600, 'h'],
+  [60, 'm'],
+] as const;
+
+/** Uses the two largest units. */
+function upText(upMs: number): string {
+  let seconds = Math.floor(upMs / 1_000);
+  const parts = UNITS.map(([size, name]) => {
+    const count = Math.floor(seconds / size);
+    seconds %= size;
+    return [count, name] as const;
+  });
+  const shown = [...parts, [seconds, 's'] as const].filter(([count]) => count > 0).slice(0, 2);
+  return shown.map(([count, name]) => `${count}${name}`).join(' ') || '0s';
+}

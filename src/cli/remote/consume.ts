@@ -1,0 +1,168 @@
+/** `conclave topic consume`: prints the messages of a topic, partition by partition and page by page. */
+import type { PartitionOffsets } from '../../index.js';
+import { printableJson } from '../../printable.js';
+import type { ServedMessage } from '../../service/served-messages.js';
+import { CommandError, ExitCode, remark } from '../errors.js';
+import { formatMessage, type OutputFormat } from './message-formats.js';
+import type { Position } from './positions.js';
+import { segment, type Remote } from './remote.js';
+import type { Terminal } from '../output/terminal.js';
+
+export interface Consumption {
+  readonly topic: string;
+  readonly format: OutputFormat | 'json';
+  readonly nullText: string;
+  readonly position: Position;
+  /** Empty: all. */
+  readonly partitions: readonly number[];
+  readonly key: string | undefined;
+  /** Ends after this many messages. */
+  readonly count: number;
+  readonly follows: boolean;
+  /** Does not decode messages with the schema registry. */
+  readonly isRaw: boolean;
+}
+
+const LOOK_AGAIN_MS = 100;
+const MAX_REASONS = 20;
+const MAX_PAGE_MESSAGES = 1_000;
+/** Half of what the service answers without cutting messages. */
+const PAGE_BYTES = 512 * 1024;
+
+export async function consume(remote: Remote, consumption: Consumption, terminal: Terminal): Promise<null> {
+  const reader = new Reader(remote, consumption);
+  let said = '';
+  const reasons = new Set<string>();
+  for (;;) {
+    try {
+      for await (const page of reader.readOn()) {
+        tellUndecodable(page, reasons, terminal);
+        await print(page, consumption);
+      }
+      if (!consumption.follows || reader.isDone) return null;
+      said = '';
+    } catch (error) {
+      // The service under test may create the topic later, and a partition may be between two leaders.
+      const [code] = error instanceof CommandError ? (/^(TopicNotFound|Timeout)(?=:)/.exec(error.message) ?? []) : [];
+      if (!consumption.follows || code === undefined) throw error;
+      if (code === 'TopicNotFound') reader.beginAgain();
+      if (code !== said) remark(terminal.stderr, `${(error as CommandError).message}; waiting`);
+      said = code;
+    }
+    await remote.pause(LOOK_AGAIN_MS);
+  }
+}
+
+/** `known`: the reasons that were given. Each is given once. */
+function tellUndecodable(page: readonly ServedMessage[], known: Set<string>, { stderr }: Terminal): void {
+  for (const { partition, offset, undecodable } of page) {
+    if (undecodable === undefined || known.has(undecodable) || known.size >= MAX_REASONS) continue;
+    known.add(undecodable);
+    remark(stderr, `the value at offset ${offset} of partition ${partition} is shown as bytes: ${undecodable}`);
+  }
+}
+
+/** Resolves once stdout has taken the page, so that a slow reader does not fill the memory. */
+function print(page: readonly ServedMessage[], { topic, format, nullText }: Consumption): Promise<unknown> {
+  const style = { nullText, isTerminal: process.stdout.isTTY };
+  const parts = page.flatMap((served) => {
+    const message = { topic, ...served };
+    return format === 'json' ? [Buffer.from(`${printableJson(message)}\n`)] : formatMessage(message, format, style);
+  });
+  return new Promise((resolve) => process.stdout.write(Buffer.concat(parts), resolve));
+}
+
+class Reader {
+  readonly #remote: Remote;
+  readonly #consumption: Consumption;
+  readonly #path: string;
+  /** By partition. Null: the topic has not been seen yet. */
+  #next: Map<number, number> | null = null;
+  /** By partition: the end at the last look. */
+  readonly #ends = new Map<number, number>();
+  #left: number;
+  #pageMessages = 16;
+
+  constructor(remote: Remote, consumption: Consumption) {
+    this.#remote = remote;
+    this.#consumption = consumption;
+    this.#path = `/topics/${segment(consumption.topic)}`;
+    this.#left = consumption.count;
+  }
+
+  get isDone(): boolean {
+    return this.#left === 0;
+  }
+
+  /** A topic that is created from now on is read from its start. */
+  beginAgain(): void {
+    this.#next = new Map();
+    this.#ends.clear();
+  }
+
+  /** Yields the messages up to the present ends. */
+  async *readOn(): AsyncGenerator<ServedMessage[], void, void> {
+    const all = this.#choose((await this.#remote.get(`${this.#path}/offsets`)) as PartitionOffsets[]);
+    // Ends go back only if the topic was deleted and created again.
+    if (all.some(({ partition, end }) => end < (this.#ends.get(partition) ?? 0))) this.beginAgain();
+    const next = (this.#next ??= new Map(all.map((each) => [each.partition, this.#firstOffset(each)])));
+    for (const { partition, start, end } of all) {
+      this.#ends.set(partition, end);
+      for (let from = next.get(partition) ?? start; from < end && !this.isDone; next.set(partition, from)) {
+        const page = (await this.#readPage(partition, from)).filter(({ offset }) => offset < end);
+        from = (page.at(-1)?.offset ?? end - 1) + 1;
+        this.#left -= page.length;
+        yield page;
+      }
+    }
+  }
+
+  #choose(all: readonly PartitionOffsets[]): readonly PartitionOffsets[] {
+    const { topic, partitions } = this.#consumption;
+    const unknown = partitions.find((number) => number >= all.length);
+    if (unknown === undefined)
+      return all.filter(({ partition }) => partitions.length === 0 || partitions.includes(partition));
+    throw new CommandError(`topic ${topic} has no partition ${unknown}, only ${all.length}`, ExitCode.failure);
+  }
+
+  #firstOffset(offsets: PartitionOffsets): number {
+    const { position } = this.#consumption;
+    if ('from' in position) return Math.max(offsets.start, offsets[position.from] + position.distance);
+    return 'offset' in position ? position.offset : offsets.start;
+  }
+
+  /** The service cuts messages if a page is too large for it. Then a shorter page is asked for. */
+  async #readPage(partition: number, offset: number): Promise<ServedMessage[]> {
+    const { position, key, isRaw } = this.#consumption;
+    const filter = {
+      ...(isRaw ? {} : { as: 'schema' }),
+      ...('time' in position ? { time: String(position.time) } : {}),
+      ...(key === undefined ? {} : { key }),
+    };
+    for (;;) {
+      const limit = Math.min(this.#pageMessages, this.#left);
+      const query = new URLSearchParams({
+        partition: `${partition}`,
+        offset: `${offset}`,
+        limit: `${limit}`,
+        ...filter,
+      });
+      const page = (await this.#remote.get(`${this.#path}/messages?${query.toString()}`).catch(noneIfTooLarge)) as
+        ServedMessage[] | null;
+      if (page === null && limit === 1)
+        throw new CommandError(`the message at offset ${offset} is too large`, ExitCode.failure);
+      if (page !== null && !page.some(({ cut }) => cut)) {
+        const bytes = page.reduce((sum, { valueBytes }) => sum + valueBytes, 0);
+        if (bytes < PAGE_BYTES / 2) this.#pageMessages = Math.min(MAX_PAGE_MESSAGES, 2 * this.#pageMessages);
+        return page;
+      }
+      this.#pageMessages = Math.ceil((page?.length ?? limit) / 8);
+    }
+  }
+}
+
+/** The service reads a limited number of bytes for one request. */
+function noneIfTooLarge(error: unknown): null {
+  if (error instanceof CommandError && error.message.includes('select fewer')) return null;
+  throw error;
+}

@@ -1,0 +1,118 @@
+/**
+ * The text forms of messages for `topic produce` and `topic consume`. Delimiters, escapes and placeholders are those
+ * that kcat and rpk have in common.
+ */
+import { isUtf8 } from 'node:buffer';
+import { InvalidArgumentError } from 'commander';
+import { printable } from '../../printable.js';
+import type { ServedMessage } from '../../service/served-messages.js';
+
+const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '0': '\0', '\\': '\\' };
+
+/** Takes `\n`, `\r`, `\t`, `\0`, `\\` and `\xNN`. */
+function unescaped(text: string): Buffer {
+  const parts = text.split(/(\\x[0-9a-fA-F]{2}|\\[nrt0\\])/).map((part, at) => {
+    if (at % 2 === 0) return Buffer.from(part);
+    return part[1] === 'x' ? Buffer.from(part.slice(2), 'hex') : Buffer.from(ESCAPED[part.slice(1)] ?? '');
+  });
+  return Buffer.concat(parts);
+}
+
+export function parseDelimiter(text: string): Buffer {
+  if (text === '') throw new InvalidArgumentError("It must have a character, such as : or '\\t'.");
+  return unescaped(text);
+}
+
+export interface Delimiters {
+  keyDelimiter?: Buffer;
+  delimiter?: Buffer;
+}
+
+/** The formats of rpk that consist of delimiters. */
+export function parseInputFormat(text: string): Delimiters | 'json' {
+  if (text === 'json') return text;
+  const [, key, end] = /^(?:%k([^%{][^%]*))?%[vs]([^%{][^%]*)$/.exec(text) ?? [];
+  if (end === undefined) throw new InvalidArgumentError("It must be json, or like '%v\\n' or '%k %v\\n'.");
+  return { delimiter: unescaped(end), ...(key === undefined ? {} : { keyDelimiter: unescaped(key) }) };
+}
+
+export type PrintedMessage = ServedMessage & { readonly topic: string };
+
+/** Null: the message has no such part. */
+type Placeholder = (message: PrintedMessage) => Buffer | null;
+export type OutputFormat = readonly (Buffer | Placeholder)[];
+
+const keyOf: Placeholder = ({ key, keyBase64, decodedKey }) =>
+  decodedKey ? Buffer.from(decodedKey.json) : bytesOf(key, keyBase64);
+const valueOf: Placeholder = ({ value, base64, decoded }) =>
+  decoded ? Buffer.from(decoded.json) : bytesOf(value, base64);
+const textOf =
+  (name: 'topic' | 'partition' | 'offset' | 'timestamp'): Placeholder =>
+  (message) =>
+    Buffer.from(String(message[name]));
+
+const PLACEHOLDERS: Readonly<Record<string, Placeholder>> = {
+  k: keyOf,
+  v: valueOf,
+  s: valueOf,
+  h: headersOf,
+  t: textOf('topic'),
+  p: textOf('partition'),
+  o: textOf('offset'),
+  d: textOf('timestamp'),
+  T: textOf('timestamp'),
+};
+
+function bytesOf(text: string | null, base64: string | undefined): Buffer | null {
+  if (base64 !== undefined) return Buffer.from(base64, 'base64');
+  return text === null ? null : Buffer.from(text);
+}
+
+/** As kcat prints them: `name=value,name=NULL`. */
+function headersOf({ headers, headersBase64 = {} }: PrintedMessage): Buffer {
+  const encoded = new Map(Object.entries(headersBase64));
+  const parts = Object.entries(headers).flatMap(([name, texts]) => {
+    const base64 = [encoded.get(name)].flat();
+    return [texts].flat().flatMap((text, at) => {
+      const value = base64[at] === null ? null : bytesOf(text, base64[at]);
+      return [Buffer.from(`,${name}=`), value ?? Buffer.from('NULL')];
+    });
+  });
+  return Buffer.concat(parts).subarray(1);
+}
+
+export function parseOutputFormat(text: string): OutputFormat | 'json' {
+  if (text === 'json') return text;
+  const known = 'It must be json, or a text with %k, %v, %h, %t, %p, %o, %d and %%, without modifiers.';
+  if (!text.includes('%')) throw new InvalidArgumentError(`${known} To wait for more messages, use --follow.`);
+  return text.split(/(%.?(?:\{[^%"}]*\})?)/s).map((part, at) => {
+    if (at % 2 === 0) return unescaped(part);
+    const placeholder = part === '%%' ? Buffer.from('%') : PLACEHOLDERS[part.slice(1)];
+    if (placeholder === undefined) throw new InvalidArgumentError(known);
+    return placeholder;
+  });
+}
+
+export function delimitedFormat({ keyDelimiter, delimiter = Buffer.from('\n') }: Delimiters): OutputFormat {
+  return [...(keyDelimiter === undefined ? [] : [keyOf, keyDelimiter]), valueOf, delimiter];
+}
+
+export interface OutputStyle {
+  /** What stands for a missing key or value. */
+  readonly nullText: string;
+  /** A terminal would obey the control characters in a message. Elsewhere the bytes pass unchanged. */
+  readonly isTerminal: boolean;
+}
+
+export function formatMessage(message: PrintedMessage, format: OutputFormat, style: OutputStyle): Buffer[] {
+  return format.map((part) => {
+    if (typeof part !== 'function') return part;
+    const bytes = part(message) ?? Buffer.from(style.nullText);
+    return style.isTerminal ? Buffer.from(forTerminal(bytes)) : bytes;
+  });
+}
+
+function forTerminal(bytes: Buffer): string {
+  if (isUtf8(bytes)) return bytes.toString().replace(/[^\n\t]+/g, printable);
+  return bytes.toString('latin1').replace(/[^ -~]/g, (each) => `\\x${Buffer.from(each, 'latin1').toString('hex')}`);
+}

@@ -1,0 +1,123 @@
+/** `conclave node`: shows and controls the Raft nodes of a running cluster. */
+
+import { Argument, type Command } from 'commander';
+import type { ClusterStatus, NodeStatus } from '../../index.js';
+import { done, rowsOf, type Answer } from './answer.js';
+import { CommandError, ExitCode } from '../errors.js';
+import { parseId } from '../options.js';
+import type { Remote } from './remote.js';
+import { ROLE_COLUMN, type Column } from '../output/tables.js';
+import {
+  lookingVerb,
+  MEMBER_VERBS,
+  noun,
+  verb,
+  type AskRemote,
+  type ParsedRemoteOptions,
+  type PlainVerb,
+} from './verbs.js';
+
+const EXAMPLES = [
+  'node list',
+  'node kill leader                         the node that leads now',
+  'node restart 2 --wipe                    it comes back empty, as a new member',
+  'node pause 3 && conclave node resume 3',
+  'node transfer 2                          node 2 leads from now on',
+];
+
+/** The same columns as `etcdctl endpoint status`. */
+export const NODE_COLUMNS: readonly Column<NodeStatus>[] = [
+  { heading: 'NODE', text: ({ id }) => id },
+  ROLE_COLUMN,
+  { heading: 'IS LEADER', text: ({ role }) => String(role === 'leader') },
+  { heading: 'IS LEARNER', text: ({ voter }) => String(!voter) },
+  { heading: 'RAFT TERM', text: ({ term }) => term, align: 'right' },
+  { heading: 'RAFT INDEX', text: ({ commitIndex }) => commitIndex, align: 'right' },
+  { heading: 'RAFT APPLIED INDEX', text: ({ appliedIndex }) => appliedIndex, align: 'right' },
+  { heading: 'FIRST LOG', text: ({ firstLogIndex }) => firstLogIndex, align: 'right', wide: true },
+  { heading: 'LAST LOG', text: ({ lastLogIndex }) => lastLogIndex, align: 'right', wide: true },
+  { heading: 'SNAPSHOT', text: ({ snapshotIndex }) => snapshotIndex, align: 'right', wide: true },
+  { heading: 'FOLLOWS', text: ({ leader }) => leader ?? 'none', align: 'right', wide: true },
+];
+
+type NodeName = number | 'leader';
+
+const PLAIN_VERBS: readonly PlainVerb[] = [...MEMBER_VERBS, ['transfer', 'make this node the leader', 'leads']];
+
+export function nodeCommands(ask: AskRemote): Command {
+  const node = noun('node', 'manage Raft nodes: kill, restart, pause, add, remove', EXAMPLES);
+  node.addCommand(
+    lookingVerb('list', 'list the nodes, with the columns of etcdctl endpoint status').action(
+      (options: ParsedRemoteOptions) => {
+        ask(options, async (remote) => rowsOf((await remote.get('/nodes')) as NodeStatus[], NODE_COLUMNS));
+      },
+    ),
+  );
+  node.addCommand(
+    verb('add', 'add a node, first as a learner and then as a voter').action((options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => {
+        const added = (await remote.send('POST', '/nodes')) as NodeStatus;
+        return done(added, `node ${added.id} added`);
+      });
+    }),
+  );
+  node.addCommand(
+    namedVerb('remove', 'remove a node for good').action((name: NodeName, options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => {
+        const id = await idOf(remote, name);
+        await remote.send('DELETE', `/nodes/${id}`);
+        return done({ removed: id }, `node ${id} removed`);
+      });
+    }),
+  );
+  node.addCommand(
+    namedVerb('restart', 'restart it with its stored data')
+      .option('--wipe', 'without its stored data, as a new member')
+      .action((name: NodeName, options: ParsedRemoteOptions & { wipe?: true }) => {
+        const body = options.wipe === true ? { wipe: true } : {};
+        ask(options, (remote) => act(remote, name, ['restart', 'restarted'], body));
+      }),
+  );
+  node.addCommand(
+    namedVerb('snapshot', 'take a snapshot of its state').action((name: NodeName, options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => {
+        const id = await idOf(remote, name);
+        const taken = (await remote.send('POST', `/nodes/${id}/snapshot`)) as { index: number };
+        return done(taken, `node ${id}: a snapshot up to entry ${taken.index}`);
+      });
+    }),
+  );
+  for (const [action, description, outcome] of PLAIN_VERBS) {
+    node.addCommand(
+      namedVerb(action, description).action((name: NodeName, options: ParsedRemoteOptions) => {
+        ask(options, (remote) => act(remote, name, [action, outcome]));
+      }),
+    );
+  }
+  return node;
+}
+
+function namedVerb(name: string, description: string): Command {
+  return verb(name, description).addArgument(
+    new Argument('<id>', 'number of a node, or: leader').argParser((text) =>
+      text === 'leader' ? text : parseId(text),
+    ),
+  );
+}
+
+async function act(
+  remote: Remote,
+  name: NodeName,
+  [action, outcome]: readonly [string, string],
+  body?: object,
+): Promise<Answer> {
+  const id = await idOf(remote, name);
+  return done(await remote.send('POST', `/nodes/${id}/${action}`, body), `node ${id} ${outcome}`);
+}
+
+async function idOf(remote: Remote, name: NodeName): Promise<number> {
+  if (name !== 'leader') return name;
+  const { status } = (await remote.get('/status')) as { status: ClusterStatus };
+  if (status.leader !== null) return status.leader;
+  throw new CommandError('no node leads now', ExitCode.failure);
+}

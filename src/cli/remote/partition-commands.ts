@@ -1,0 +1,158 @@
+/** `conclave partition`: shows the partitions of a running cluster, and changes their replicas and leaders. */
+
+import { readFileSync } from 'node:fs';
+import { Argument, Option, type Command } from 'commander';
+import { ClusterError } from '../../errors.js';
+import { readReassignment } from '../../metadata/formats/reassignment.js';
+import { partitionId } from '../../metadata/model.js';
+import type { PartitionInfo } from '../../index.js';
+import { decodeText } from '../../text-input.js';
+import { done, rowsOf, type Answer } from './answer.js';
+import { usageError } from '../errors.js';
+import { parseId } from '../options.js';
+import { isUnderReplicated, PARTITION_COLUMNS } from '../output/partition-table.js';
+import { listing, plural } from '../output/tables.js';
+import { lookingVerb, noun, parseBrokerIds, parsePartition, repeatable, verb } from './verbs.js';
+import type { AskRemote, ParsedRemoteOptions } from './verbs.js';
+
+const EXAMPLES = [
+  'partition list orders',
+  'partition list --under-replicated',
+  'partition reassign orders:0 4,1,2',
+  'partition reassign --file moves.json',
+  'partition reassign orders:0 --cancel',
+  'partition elect                          preferred leaders of all partitions',
+  'partition elect orders:0 --unclean',
+  'partition move-leader orders:0',
+];
+
+interface PartitionName {
+  topic: string;
+  partition: number;
+}
+
+interface ListOptions extends ParsedRemoteOptions {
+  underReplicated?: true;
+  offline?: true;
+  reassigning?: true;
+}
+
+interface ReassignOptions extends ParsedRemoteOptions {
+  file?: string;
+  cancel?: true;
+}
+
+interface Move extends PartitionName {
+  /** Null cancels the reassignment. */
+  replicas: readonly number[] | null;
+}
+
+export function partitionCommands(ask: AskRemote): Command {
+  const partition = noun('partition', 'manage partitions: list, reassign, elect leaders', EXAMPLES);
+  partition.addCommand(
+    lookingVerb('list [topic]', 'list the partitions of a topic, or of all topics')
+      .option('--under-replicated', 'only partitions with replicas that are not in sync')
+      .option('--offline', 'only partitions without a leader')
+      .option('--reassigning', 'only partitions that are being reassigned')
+      .action((topic: string | undefined, options: ListOptions) => {
+        ask(options, async (remote) => {
+          const all = (await remote.get(listPath(topic, options))) as PartitionInfo[];
+          return rowsOf(all.filter(wanted(topic, options)), PARTITION_COLUMNS);
+        });
+      }),
+  );
+  partition.addCommand(
+    verb('reassign', 'move a partition to these brokers, the preferred leader first')
+      .addArgument(new Argument('[partition]', 'such as orders:0').argParser(parsePartition))
+      .addArgument(new Argument('[brokers]', 'such as 4,1,2').argParser(parseBrokerIds))
+      .option('--file <file>', 'a reassignment file of kafka-reassign-partitions')
+      .option('--cancel', 'cancel a reassignment that is in progress')
+      .action((name: PartitionName | undefined, replicas: number[] | undefined, options: ReassignOptions) => {
+        const changes = movesOf(name, replicas, options);
+        const what = options.cancel === true ? 'back to where they were' : 'reassigned';
+        ask(options, async (remote) =>
+          changed((await remote.send('POST', '/reassignments', { changes })) as PartitionInfo[], what),
+        );
+      }),
+  );
+  partition.addCommand(
+    verb('elect', 'elect the preferred leaders')
+      .addArgument(
+        new Argument('[partitions...]', 'such as orders:0 orders:1 (default: all)').argParser(
+          repeatable(parsePartition),
+        ),
+      )
+      .addOption(
+        new Option('--unclean', 'also elect a replica that is not in sync; the messages that it lacks are lost'),
+      )
+      .action((partitions: PartitionName[] | undefined, options: ParsedRemoteOptions & { unclean?: true }) => {
+        const named = partitions !== undefined && partitions.length > 0;
+        if (options.unclean === true && !named) throw usageError('--unclean can lose messages, so name the partitions');
+        const body = { kind: options.unclean === true ? 'unclean' : 'preferred', ...(named ? { partitions } : {}) };
+        ask(options, async (remote) =>
+          changed((await remote.send('POST', '/elections', body)) as PartitionInfo[], 'led by another replica now'),
+        );
+      }),
+  );
+  return partition.addCommand(moveLeaderVerb(ask));
+}
+
+function moveLeaderVerb(ask: AskRemote): Command {
+  return verb('move-leader', 'make another in-sync replica the leader')
+    .addArgument(new Argument('<partition>', 'such as orders:0').argParser(parsePartition))
+    .addArgument(new Argument('[broker]', 'default: the next in-sync replica').argParser(parseId))
+    .action((name: PartitionName, broker: number | undefined, options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => {
+        const moved = (await remote.send('POST', '/leaders', { ...name, broker })) as { broker: number };
+        return done(moved, `broker ${moved.broker} leads ${partitionId(name.topic, name.partition)}`);
+      });
+    });
+}
+
+function listPath(topic: string | undefined, { reassigning }: ListOptions): string {
+  if (reassigning === true) return '/reassignments';
+  return topic === undefined ? '/partitions' : `/partitions?topic=${encodeURIComponent(topic)}`;
+}
+
+function wanted(topic: string | undefined, options: ListOptions): (partition: PartitionInfo) => boolean {
+  return (partition) =>
+    (topic === undefined || partition.topic === topic) &&
+    (options.underReplicated !== true || isUnderReplicated(partition)) &&
+    (options.offline !== true || partition.leader === 0);
+}
+
+function movesOf(name: PartitionName | undefined, replicas: number[] | undefined, options: ReassignOptions): Move[] {
+  if (options.file !== undefined) {
+    if (replicas !== undefined || name !== undefined) throw usageError('name either --file or a partition');
+    const moves = readMoves(options.file);
+    return options.cancel === true ? moves.map((move) => ({ ...move, replicas: null })) : moves;
+  }
+  if (name === undefined) throw usageError('name a partition, such as: partition reassign orders:0 4,1,2');
+  if (options.cancel === true) {
+    if (replicas !== undefined) throw usageError('--cancel must be used without brokers');
+    return [{ ...name, replicas: null }];
+  }
+  if (replicas !== undefined) return [{ ...name, replicas }];
+  throw usageError(
+    `name the new brokers, such as: partition reassign ${partitionId(name.topic, name.partition)} 4,1,2`,
+  );
+}
+
+function readMoves(file: string): Move[] {
+  try {
+    return readReassignment(decodeText(readFileSync(file)));
+  } catch (error) {
+    if (error instanceof ClusterError) throw usageError(`${file}: ${error.message}`);
+    throw usageError(`${file}: cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+  }
+}
+
+function changed(partitions: PartitionInfo[], what: string): Answer {
+  return {
+    json: partitions,
+    text: (style) => {
+      const line = `${plural(partitions.length, 'partition')} ${what}`;
+      return partitions.length === 0 ? line : `${line}\n\n${listing(PARTITION_COLUMNS, partitions, style)}`;
+    },
+  };
+}

@@ -1,0 +1,240 @@
+/**
+ * The command's HTTP client: takes a path below /v1, and returns JSON. Every failure is a `CommandError` of one line:
+ * no cluster, a time-out, an error with the library's code, or another kind of server. It never repeats a request. If
+ * the answer to a change is lost, the line says that the change may have been made.
+ */
+
+import { setTimeout as delay } from 'node:timers/promises';
+import { CommandError, ExitCode, usageError } from '../errors.js';
+import { formatDuration } from '../output/tables.js';
+
+export interface Remote {
+  readonly url: string;
+  get(path: string): Promise<unknown>;
+  /** Returns the answer. Undefined if it has no body. */
+  send(method: 'POST' | 'PATCH' | 'DELETE', path: string, body?: unknown): Promise<unknown>;
+  /** Yields the pieces of a stream until the server or the time limit ends it. */
+  stream(path: string): AsyncIterable<Uint8Array>;
+  /** Throws if the time limit ends first. That error names the `reason` of the pause. */
+  pause(durationMs: number, reason?: string): Promise<void>;
+  /** Throws unless major and minor version are the same. */
+  demandVersion(theirs: string): void;
+}
+
+export interface RemoteTarget {
+  url: string;
+  token: string | null;
+  version: string;
+  /** Null: each call has its own limit. */
+  timeoutMs: number | null;
+  interrupt: AbortSignal;
+}
+
+/** The message for a server that is something else. */
+export const NOT_OURS = 'answers, but it is not a Conclave cluster';
+const CALL_TIMEOUT_MS = 60_000;
+/** Time for the answer to arrive. */
+const ANSWER_MS = 200;
+/** Every response of a service has this header. */
+const VERSION_HEADER = 'conclave-version';
+
+/** Nothing has answered, as is the case before a cluster has started. */
+export class Unreachable extends CommandError {
+  constructor(message: string) {
+    super(message, ExitCode.failure);
+  }
+}
+
+export function connect(target: RemoteTarget): Remote {
+  return new Client(target);
+}
+
+/** Encodes one part of a path, whatever characters it contains. */
+export function segment(name: string): string {
+  if (name !== '' && name !== '.' && name !== '..') return encodeURIComponent(name);
+  throw usageError(`"${name}" is not a valid name`);
+}
+
+class Client implements Remote {
+  readonly url: string;
+  readonly #target: RemoteTarget;
+  readonly #limit: AbortSignal | null;
+  readonly #limitAtMs: number | null;
+
+  constructor(target: RemoteTarget) {
+    this.url = target.url;
+    this.#target = target;
+    this.#limit = target.timeoutMs === null ? null : AbortSignal.timeout(target.timeoutMs);
+    this.#limitAtMs = target.timeoutMs === null ? null : performance.now() + target.timeoutMs;
+  }
+
+  async get(path: string): Promise<unknown> {
+    return this.#valueOf(await this.#fetch({ method: 'GET', path }));
+  }
+
+  async send(method: string, path: string, body?: unknown): Promise<unknown> {
+    return this.#valueOf(await this.#fetch({ method, path, body }));
+  }
+
+  async *stream(path: string): AsyncGenerator<Uint8Array, void, void> {
+    const { response, told } = await this.#fetch({ method: 'GET', path, endless: true });
+    const kind = response.headers.get('content-type') ?? '';
+    if (!response.ok || response.body === null || !kind.startsWith('text/event-stream')) {
+      await this.#valueOf({ response, told });
+      throw new CommandError(`${this.url} ${NOT_OURS}: it sent no event stream`, ExitCode.failure);
+    }
+    const reader = response.body.getReader();
+    for (;;) {
+      const read = (await told(reader.read())) as { done: boolean; value: Uint8Array };
+      if (read.done) return;
+      yield read.value;
+    }
+  }
+
+  /** Resolves once the headers have arrived. `told` is for the rest. */
+  async #fetch({ method, path, body, endless = false }: Call): Promise<Answered> {
+    const { url, token, interrupt, timeoutMs } = this.#target;
+    const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
+    const told = async <T>(promise: Promise<T>): Promise<T> => {
+      try {
+        return await unlessAbandoned(promise);
+      } catch (error) {
+        if (limit?.aborted !== true) throw unreachable(url, method, error);
+        throw timedOut(timeoutMs, `${method} ${path}`);
+      }
+    };
+    const response = await told(
+      fetch(`${url}/v1${path}`, {
+        method,
+        headers: {
+          accept: endless ? 'text/event-stream' : 'application/json',
+          ...(body === undefined ? {} : { 'content-type': 'application/json' }),
+          ...(token === null ? {} : { authorization: `Bearer ${token}` }),
+          ...(endless ? {} : this.#patience()),
+        },
+        ...(body === undefined ? {} : { body: JSON.stringify(body) }),
+        redirect: 'manual',
+        signal: limit === null ? interrupt : AbortSignal.any([interrupt, limit]),
+      }),
+    );
+    const version = response.headers.get(VERSION_HEADER);
+    if (version !== null) this.demandVersion(version);
+    return { response, told };
+  }
+
+  /** The service gets slightly less time, so that it can still report what it was waiting for. */
+  #patience(): Record<string, string> {
+    if (this.#limitAtMs === null) return {};
+    const leftMs = Math.round(this.#limitAtMs - performance.now() - ANSWER_MS);
+    return { 'conclave-timeout-ms': String(Math.max(1, leftMs)) };
+  }
+
+  async #valueOf({ response, told }: Answered): Promise<unknown> {
+    const text = await told(response.text());
+    if (response.ok && text === '') return undefined;
+    const value = parsed(text);
+    if (value !== undefined && response.ok) return value;
+    const refused = refusalIn(value);
+    if (refused !== undefined) throw refused;
+    throw new CommandError(`${this.#target.url} ${NOT_OURS}: status ${response.status}`, ExitCode.failure);
+  }
+
+  async pause(durationMs: number, reason = 'waiting'): Promise<void> {
+    const { interrupt, timeoutMs } = this.#target;
+    const signal = this.#limit === null ? interrupt : AbortSignal.any([interrupt, this.#limit]);
+    await delay(durationMs, undefined, { signal }).catch(() => undefined);
+    interrupt.throwIfAborted();
+    if (signal.aborted) throw timedOut(timeoutMs, reason);
+  }
+
+  demandVersion(theirs: string): void {
+    const { version } = this.#target;
+    if (seriesOf(theirs) === seriesOf(version)) return;
+    const advice = `this command is ${version}; use the command of that version`;
+    throw new CommandError(`${this.url} is conclave ${theirs}, ${advice}`, ExitCode.failure);
+  }
+}
+
+interface Call {
+  method: string;
+  path: string;
+  body?: unknown;
+  /** Only the user's own limit applies. */
+  endless?: boolean;
+}
+
+interface Answered {
+  response: Response;
+  /** Turns network errors into errors of one line. */
+  told: <T>(promise: Promise<T>) => Promise<T>;
+}
+
+const abandonments = new Set<() => void>();
+process.on('beforeExit', () => {
+  for (const abandon of abandonments) abandon();
+});
+
+/**
+ * Node's first `fetch` never settles if the other side closes the connection at once. The process would then end
+ * without a word, since it has nothing left to wait for.
+ */
+function unlessAbandoned<T>(promise: Promise<T>): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const abandon = (): void => {
+      abandonments.delete(abandon);
+      setImmediate(reject, Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' }));
+    };
+    abandonments.add(abandon);
+    void promise.then(resolve, reject).finally(() => abandonments.delete(abandon));
+  });
+}
+
+function timedOut(timeoutMs: number | null, what: string): CommandError {
+  return new CommandError(`timed out after ${formatDuration(timeoutMs ?? CALL_TIMEOUT_MS)}: ${what}`, ExitCode.timeout);
+}
+
+/** Until 1.0, a minor version may change the answers. One rule for all versions is easier to remember. */
+function seriesOf(version: string): string {
+  return version.split('.', 2).join('.');
+}
+
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text) as unknown;
+  } catch {
+    return undefined;
+  }
+}
+
+const ADVICE: Readonly<Record<string, string>> = {
+  Unauthorized: '; give its token with --token or CONCLAVE_TOKEN',
+  NotFound: '; it may be another version of Conclave',
+};
+
+/** Returns the error that an answer contains. */
+export function refusalIn(value: unknown): CommandError | undefined {
+  const { code, message } = fieldsOf(fieldsOf(value)['error']);
+  if (typeof code !== 'string' || typeof message !== 'string') return undefined;
+  const exitCode = code === 'Timeout' || code === 'OutcomeUnknown' ? ExitCode.timeout : ExitCode.failure;
+  return new CommandError(`${code}: ${message}${ADVICE[code] ?? ''}`, exitCode);
+}
+
+function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
+  return typeof value === 'object' && value !== null ? (value as Record<string, unknown>) : {};
+}
+
+/** After these errors the request has certainly reached no one. */
+const NOBODY_THERE = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH']);
+
+function unreachable(url: string, method: string, error: unknown): CommandError {
+  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+  const code = cause instanceof Error && 'code' in cause ? String(cause.code) : undefined;
+  if (code?.startsWith('HPE_') === true) {
+    return new CommandError(`${url} ${NOT_OURS}: it does not speak HTTP`, ExitCode.failure);
+  }
+  if (code === undefined || NOBODY_THERE.has(code)) {
+    return new Unreachable(`no cluster at ${url}; start one with: conclave up`);
+  }
+  const fate = method === 'GET' ? '' : '; the change may have taken effect';
+  return new Unreachable(`the cluster at ${url} did not answer (${code})${fate}`);
+}

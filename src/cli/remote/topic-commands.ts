@@ -1,0 +1,216 @@
+/** `conclave topic`: shows and changes the topics of a running cluster. */
+
+import { Option, type Command } from 'commander';
+import { ClusterError } from '../../errors.js';
+import type { ConfigChange, NewTopic, PartitionInfo, Strategy, TopicInfo } from '../../index.js';
+import { changedSettingsOf, topicConfigOf } from '../../metadata/kafka-settings.js';
+import { done, rowsOf, sections, type Answer } from './answer.js';
+import { CommandError, usageError } from '../errors.js';
+import { messageVerbs } from './message-commands.js';
+import { countUpTo } from '../options.js';
+import { PARTITION_COLUMNS } from '../output/partition-table.js';
+import { segment, type Remote } from './remote.js';
+import { factLines, formatTime, listing, orDash, plural, TOPIC_COLUMNS } from '../output/tables.js';
+import { lookingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+
+const MAX_PARTITIONS = 1_000_000;
+const MAX_REPLICATION = 1_000;
+
+const EXAMPLES = [
+  'topic create orders --partitions 12 --replication-factor 3',
+  'topic create audit --config cleanup.policy=compact --config retention.ms=-1',
+  'topic describe orders',
+  'topic alter orders --partitions 24 --config retention.ms=86400000',
+  "topic list -o json | jq -r '.[].name'",
+  'topic produce orders -K : < orders.txt   each line is KEY:VALUE',
+  'topic consume orders -o json',
+  'topic consume bills --follow -n 3 --timeout 10s',
+];
+
+interface Described {
+  topic: TopicInfo;
+  partitions: PartitionInfo[];
+}
+
+interface CreateOptions extends ParsedRemoteOptions {
+  partitions: number;
+  replicationFactor: number;
+  config: ConfigChange[];
+  strategy?: Strategy;
+}
+
+interface AlterOptions extends ParsedRemoteOptions {
+  partitions?: number;
+  config: ConfigChange[];
+  deleteConfig: string[];
+  dryRun?: true;
+}
+
+export function topicCommands(ask: AskRemote): Command {
+  const topic = noun('topic', 'manage topics, their settings and messages', EXAMPLES);
+  topic.addCommand(
+    lookingVerb('list', 'list the topics by name').action((options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => rowsOf((await remote.get('/topics')) as TopicInfo[], TOPIC_COLUMNS));
+    }),
+  );
+  topic.addCommand(
+    lookingVerb('describe <name>', 'show a topic with its settings and partitions').action(
+      (name: string, options: ParsedRemoteOptions) => {
+        const path = `/topics/${segment(name)}`;
+        ask(options, async (remote) => description((await remote.get(path)) as Described));
+      },
+    ),
+  );
+  topic.addCommand(createVerb(ask));
+  topic.addCommand(
+    verb('delete <name>', 'delete a topic with its partitions').action((name: string, options: ParsedRemoteOptions) => {
+      const path = `/topics/${segment(name)}`;
+      ask(options, async (remote) => {
+        await remote.send('DELETE', path);
+        return done({ deleted: name }, `topic ${name} deleted`);
+      });
+    }),
+  );
+  topic.addCommand(emptyVerb(ask));
+  topic.addCommand(alterVerb(ask));
+  for (const command of messageVerbs(ask)) topic.addCommand(command);
+  return topic;
+}
+
+function createVerb(ask: AskRemote): Command {
+  return verb('create <name>', 'create a topic')
+    .addOption(new Option('--partitions <count>', 'partitions').argParser(countUpTo(MAX_PARTITIONS)).default(1))
+    .addOption(
+      new Option('--replication-factor <count>', 'replicas of each partition')
+        .argParser(countUpTo(MAX_REPLICATION))
+        .default(1),
+    )
+    .addOption(configOption("KEY=VALUE, with Kafka's name of the setting"))
+    .addOption(
+      new Option('--strategy <name>', 'how replicas are placed (default: "striped")').choices([
+        'striped',
+        'resource',
+        'roundRobin',
+      ]),
+    )
+    .action((name: string, options: CreateOptions) => {
+      const { partitions, replicationFactor, strategy } = options;
+      const config = configOf(options.config);
+      const spec: NewTopic = {
+        partitions,
+        replicationFactor,
+        ...config,
+        ...(strategy === undefined ? {} : { strategy }),
+      };
+      ask(options, async (remote) => {
+        const created = (await remote.send('POST', '/topics', { name, ...spec })) as TopicInfo;
+        return done(created, `topic ${name} created: ${shapeOf(created)}`);
+      });
+    });
+}
+
+function emptyVerb(ask: AskRemote): Command {
+  return verb('empty <name>', 'delete all messages of a topic, and keep the topic').action(
+    (name: string, options: ParsedRemoteOptions) => {
+      const path = `/topics/${segment(name)}/empty`;
+      ask(options, async (remote) => {
+        await remote.send('POST', path);
+        return done({ emptied: name }, `topic ${name} emptied`);
+      });
+    },
+  );
+}
+
+function alterVerb(ask: AskRemote): Command {
+  return verb('alter <name>', 'add partitions to a topic, or change its settings')
+    .addOption(new Option('--partitions <total>', 'the new total').argParser(countUpTo(MAX_PARTITIONS)))
+    .addOption(configOption('KEY=VALUE; for a list also KEY+=VALUE and KEY-=VALUE'))
+    .addOption(
+      new Option('--delete-config <key>', 'reset a setting to its default (may be repeated)')
+        .argParser(repeatable((key) => key))
+        .default([], 'none'),
+    )
+    .option('--dry-run', 'only show the new settings')
+    .action((name: string, options: AlterOptions) => {
+      const { partitions: total, config, deleteConfig, dryRun: validateOnly } = options;
+      const changes = [...config, ...deleteConfig.map((key): ConfigChange => ({ key, op: 'delete' }))];
+      if (changes.length === 0 && total === undefined) {
+        throw usageError('nothing to alter: give --partitions, --config or --delete-config');
+      }
+      if (validateOnly === true && total !== undefined)
+        throw usageError('--dry-run works only for settings: remove --partitions');
+      const path = `/topics/${segment(name)}`;
+      ask(options, async (remote) => {
+        if (changes.length === 0) return raise(remote, path, total ?? 0);
+        const body = { changes, ...(validateOnly === undefined ? {} : { validateOnly }) };
+        const topic = (await remote.send('PATCH', `${path}/configs`, body)) as TopicInfo;
+        if (total !== undefined) return raise(remote, path, total, '; its settings are changed');
+        return done(topic, `topic ${name}${validateOnly === true ? ' would have' : ':'} ${settingsOf(topic)}`);
+      });
+    });
+}
+
+/** `before`: describes what was already done, for both outcomes. */
+async function raise(remote: Remote, path: string, total: number, before = ''): Promise<Answer> {
+  try {
+    const added = (await remote.send('POST', `${path}/partitions`, { total })) as PartitionInfo[];
+    return done(added, `${plural(added.length, 'partition')} added, ${total} in all${before}`);
+  } catch (error) {
+    if (error instanceof CommandError) throw new CommandError(`${error.message}${before}`, error.exitCode);
+    throw error;
+  }
+}
+
+function configOption(description: string): Option {
+  return new Option('--config <setting>', `${description} (may be repeated)`)
+    .argParser(repeatable(parseSetting))
+    .default([], 'none');
+}
+
+const OPERATIONS: Readonly<Record<string, ConfigChange['op']>> = { '': 'set', '+': 'append', '-': 'subtract' };
+
+function parseSetting(text: string): ConfigChange {
+  const [, key, sign = '', value] = /^([\w.]+)([+-]?)=(.*)$/s.exec(text) ?? [];
+  if (key === undefined || value === undefined) throw usageError(`--config '${text}' must be KEY=VALUE`);
+  return { key, op: OPERATIONS[sign] ?? 'set', value };
+}
+
+/** Names and values are already checked here. */
+function configOf(changes: readonly ConfigChange[]): Pick<NewTopic, 'config'> {
+  if (changes.length === 0) return {};
+  const other = changes.find(({ op }) => op !== 'set');
+  if (other !== undefined) throw usageError(`--config ${other.key}: a new topic has no list yet; give KEY=VALUE`);
+  try {
+    return { config: topicConfigOf(changes.map(({ key, value = '' }) => [key, value] as const)) };
+  } catch (error) {
+    if (error instanceof ClusterError) throw usageError(`--config: ${error.message}`);
+    throw error;
+  }
+}
+
+function description({ topic, partitions }: Described): Answer {
+  return {
+    json: { topic, partitions },
+    text: (style) =>
+      sections(
+        factLines([
+          ['topic', topic.name],
+          ['partitions', String(topic.numPartitions)],
+          ['replication', String(topic.replicationFactor)],
+          ['created', formatTime(topic.createdAt)],
+          ['settings', settingsOf(topic)],
+        ]),
+        listing(PARTITION_COLUMNS, partitions, style),
+      ),
+  };
+}
+
+/** The settings that differ from their defaults, as in `kafka-topics --describe`. */
+function settingsOf({ config }: TopicInfo): string {
+  const changed = Object.entries(changedSettingsOf(config)).map(([key, value]) => `${key}=${value}`);
+  return orDash(changed.join(' '));
+}
+
+function shapeOf({ numPartitions, replicationFactor }: TopicInfo): string {
+  return `${plural(numPartitions, 'partition')}, replication ${replicationFactor}`;
+}

@@ -1,0 +1,106 @@
+/** Runs a command of the user as a child process, and leaves nothing of it behind. It knows nothing of clusters. */
+
+import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
+import { once } from 'node:events';
+import { constants } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
+import { CommandError, ExitCode } from '../errors.js';
+
+interface ChildTerms {
+  environment: NodeJS.ProcessEnv;
+  stdio: StdioOptions;
+  /**
+   * In a process group of its own, the command has no terminal. Signals then also reach the processes that it has
+   * started, and these end with it.
+   */
+  hasOwnGroup: boolean;
+}
+
+export interface ChildEnd {
+  /** As in a shell, 128 plus the number of the signal if one ended it. */
+  exitCode: number;
+  signal: NodeJS.Signals | null;
+}
+
+export interface Child {
+  readonly process: ChildProcess;
+  readonly ended: Promise<ChildEnd>;
+  kill(signal: NodeJS.Signals): void;
+}
+
+/** The time between SIGTERM and SIGKILL. */
+export const GRACE_MS = 2_000;
+const LOOK_AGAIN_MS = 20;
+
+/** A command that cannot be started causes a `CommandError`, here or in `ended`. */
+export function startChild([program, ...words]: readonly [string, ...string[]], terms: ChildTerms): Child {
+  const { environment: env, stdio, hasOwnGroup } = terms;
+  const guard = startGuard();
+  let child: ChildProcess;
+  try {
+    child = spawn(program, words, { env, stdio, detached: hasOwnGroup });
+  } catch (error) {
+    guard.kill('SIGKILL');
+    throw cannotRun(program, error as NodeJS.ErrnoException);
+  }
+  const target = child.pid === undefined ? null : child.pid * (hasOwnGroup ? -1 : 1);
+  if (target !== null) guard.stdin?.write(`${target}\n`);
+  let hasEnded = false;
+  const waitForEnd = async (): Promise<ChildEnd> => {
+    try {
+      const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
+      if (hasOwnGroup && target !== null) await endGroup(target);
+      return { exitCode: code ?? 128 + (signal === null ? 0 : constants.signals[signal]), signal };
+    } catch (error) {
+      throw cannotRun(program, error as NodeJS.ErrnoException);
+    } finally {
+      hasEnded = true;
+      guard.kill('SIGKILL');
+    }
+  };
+  return {
+    process: child,
+    ended: waitForEnd(),
+    kill(signal) {
+      if (target !== null && !hasEnded) send(target, signal);
+    },
+  };
+}
+
+/**
+ * The guard reads what to kill, and kills it when its input ends because this process was killed. It starts before the
+ * command, which would otherwise run unguarded for a moment. Without a shell there is no guard.
+ */
+function startGuard(): ChildProcess {
+  const script = 'read target && ! read more && kill -s KILL -- "$target"';
+  const guard = spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+  guard.stdin.on('error', () => undefined);
+  return guard.on('error', () => undefined);
+}
+
+async function endGroup(group: number): Promise<void> {
+  const deadlineMs = performance.now() + GRACE_MS;
+  send(group, 'SIGTERM');
+  while (send(group, 0)) {
+    if (performance.now() > deadlineMs) return void send(group, 'SIGKILL');
+    await delay(LOOK_AGAIN_MS);
+  }
+}
+
+/** False: there is no such process any more. */
+function send(target: number, signal: NodeJS.Signals | 0): boolean {
+  try {
+    return process.kill(target, signal);
+  } catch {
+    return false;
+  }
+}
+
+function cannotRun(program: string, { code }: NodeJS.ErrnoException): CommandError {
+  if (code !== 'ENOENT' && code !== 'ENOTDIR') {
+    const reason = code === 'EACCES' ? 'it is not executable' : String(code);
+    return new CommandError(`cannot run ${program}: ${reason}`, ExitCode.notExecutable);
+  }
+  const advice = /[\s=]/.test(program) ? "; for the syntax of a shell, write: -- sh -c 'COMMAND'" : '';
+  return new CommandError(`command not found: ${program}${advice}`, ExitCode.notFound);
+}

@@ -1,0 +1,78 @@
+/** `conclave run`: its options and its help. Turns words into a request. */
+
+import { Command, InvalidArgumentError, Option } from 'commander';
+import { usageError } from '../errors.js';
+import {
+  addClusterOptions,
+  clusterRequest,
+  type ClusterDefaults,
+  type ClusterRequest,
+  type ParsedClusterOptions,
+} from '../up/up-command.js';
+
+export interface RunRequest extends TestCommand {
+  command: 'run';
+}
+
+export interface ParsedRunOptions extends ParsedClusterOptions {
+  env?: string[];
+}
+
+/** The user's command, and the cluster that it gets. */
+export interface TestCommand {
+  cluster: ClusterRequest;
+  /** The program and its arguments. */
+  words: readonly [string, ...string[]];
+  /** The variables that get the addresses of the brokers, beside KAFKA_BOOTSTRAP_SERVERS. */
+  variables: readonly string[];
+}
+
+export const RUN_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, hasFreePorts: true, hasAdvice: true };
+
+const RUN_HELP = `
+Examples:
+  $ conclave run -- pytest
+  $ conclave run --strict -- go test -count=1 ./...
+  $ conclave run --env SPRING_KAFKA_BOOTSTRAP_SERVERS -- mvn test
+  $ conclave run -- sh -c 'kcat -L -b $KAFKA_BOOTSTRAP_SERVERS'
+
+The command finds the brokers in KAFKA_BOOTSTRAP_SERVERS, the HTTP service in
+CONCLAVE_URL, and a --schema-registry in SCHEMA_REGISTRY_URL. It has stdin and stdout
+to itself, and gets the signals. The cluster stops when the command has ended.
+
+Exit codes:
+  that of the command, or 128 plus the number of the signal that ended it
+  1, 2, 124  the cluster did not start, as with up
+  126, 127   the command cannot be run, or is not found`;
+
+export function runCommand(ask: (request: RunRequest) => void): Command {
+  return commandWithCluster('run', [])
+    .description('start an empty cluster on free ports, run a command with it, and stop it')
+    .addHelpText('after', RUN_HELP)
+    .action((words: string[], options: ParsedRunOptions) => {
+      ask({ command: 'run', ...testCommandOf('run', words, options) });
+    });
+}
+
+/** Takes the user's command, its `own` options, and those of a cluster. `testCommandOf` reads the values. */
+export function commandWithCluster(name: string, own: readonly Option[]): Command {
+  const command = new Command(name).usage('[options] -- <command...>').argument('[command...]');
+  const env = new Option('--env <name>', 'another variable for the addresses of the brokers; may be repeated');
+  for (const option of [...own, env.argParser(parseVariables)]) command.addOption(option);
+  return addClusterOptions(command, RUN_DEFAULTS);
+}
+
+/** Throws a usage `CommandError`. */
+export function testCommandOf(name: string, [program = '', ...rest]: string[], options: ParsedRunOptions): TestCommand {
+  if (program === '') throw usageError(`${name} needs a command, as in: conclave ${name} -- pytest`);
+  return { cluster: clusterRequest(options), words: [program, ...rest], variables: options.env ?? [] };
+}
+
+function parseVariables(text: string, before: string[] = []): string[] {
+  const names = text.split(',');
+  if (!names.every((name) => /^[a-z_][\w.-]*$/i.test(name))) {
+    throw new InvalidArgumentError('It must be the name of a variable without a value, such as KAFKA_BROKERS.');
+  }
+  if (names.includes('CONCLAVE_URL')) throw new InvalidArgumentError('That variable has the URL of the HTTP service.');
+  return [...before, ...names];
+}

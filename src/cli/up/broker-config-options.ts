@@ -1,0 +1,92 @@
+/** The options of `up` that give the brokers Kafka's own settings, and the short ones for ports and topics. */
+import { InvalidArgumentError, type Command } from 'commander';
+import { expandHome } from '../options.js';
+import { repeatable } from '../remote/verbs.js';
+
+/** `NAME[:PARTITIONS[:REPLICAS[:CLEANUP_POLICY]]]`. Undefined: as the settings of the brokers say. */
+export interface NamedTopic {
+  name: string;
+  partitions: number | undefined;
+  replicas: number | undefined;
+  cleanupPolicy: string | undefined;
+}
+
+/** As commander returns them. */
+export interface BrokerConfigOptions {
+  /** One file for each broker. */
+  config?: string[];
+  set?: (readonly [name: string, value: string])[];
+  configFromEnv?: boolean;
+  port?: number;
+  empty?: boolean;
+  topic?: NamedTopic[];
+}
+
+const FLAGS = {
+  config: '--config',
+  set: '--set',
+  configFromEnv: '--config-from-env',
+  port: '--port',
+  empty: '--empty',
+  topic: '--topic',
+} as const satisfies Record<keyof BrokerConfigOptions, string>;
+
+export const TOPIC_FORM = 'NAME[:PARTITIONS[:REPLICAS]], such as orders:6:1';
+
+export function addBrokerConfigOptions(command: Command): Command {
+  return command
+    .option(
+      '--topic <name:partitions:replicas>',
+      'a topic to create; the numbers are optional (may be repeated)',
+      repeatable(parseTopic),
+    )
+    .option('--empty', 'create no sample topics')
+    .option('--port <port>', 'port of the first broker; the others take the next ones; 0: any free ones', parsePort)
+    .option(
+      '--config <properties>',
+      "Kafka's server.properties for one broker (may be repeated for more)",
+      repeatable(expandHome),
+    )
+    .option('--config-from-env', "read the settings of one broker from the KAFKA_* variables of Kafka's images")
+    .option('--set <name=value>', "a setting of Kafka's brokers (may be repeated)", repeatable(parseSetting));
+}
+
+/** Only those that were given. */
+export function brokerConfigOf(options: BrokerConfigOptions): BrokerConfigOptions {
+  return Object.fromEntries(Object.entries(options).filter(([name]) => name in FLAGS));
+}
+
+/** The flag of the first of these options that was given. */
+export function givenFlag(
+  options: BrokerConfigOptions,
+  names: readonly (keyof BrokerConfigOptions)[],
+): string | undefined {
+  const given = names.find((name) => options[name] !== undefined);
+  return given === undefined ? undefined : FLAGS[given];
+}
+
+/** Null: the text does not have the form. */
+export function namedTopic(text: string): NamedTopic | null {
+  const [, name, partitions, replicas, cleanupPolicy] =
+    /^([^:\s]+)(?::([1-9]\d{0,8})?(?::([1-9]\d{0,3})?(?::([a-z,]+))?)?)?$/.exec(text) ?? [];
+  if (name === undefined) return null;
+  const countOf = (digits?: string): number | undefined => (digits === undefined ? undefined : Number(digits));
+  return { name, partitions: countOf(partitions), replicas: countOf(replicas), cleanupPolicy };
+}
+
+function parseTopic(text: string): NamedTopic {
+  const topic = namedTopic(text);
+  if (topic === null) throw new InvalidArgumentError(`It must be ${TOPIC_FORM}.`);
+  return topic;
+}
+
+function parsePort(text: string): number {
+  if (/^\d{1,5}$/.test(text) && Number(text) <= 65_535) return Number(text);
+  throw new InvalidArgumentError('It must be a port from 0 to 65535.');
+}
+
+function parseSetting(text: string): readonly [string, string] {
+  const [, name, value] = /^\s*([^\s=]+)\s*=(.*)$/s.exec(text) ?? [];
+  if (name !== undefined && value !== undefined) return [name, value.trim()];
+  throw new InvalidArgumentError('It must be NAME=VALUE, such as num.partitions=3.');
+}

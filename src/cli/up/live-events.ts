@@ -1,0 +1,87 @@
+/**
+ * The events that `up` shows while a cluster runs: changes of leaders, nodes, links and health, and of brokers and
+ * topics. `conclave watch` shows all events.
+ */
+
+import { ClusterError } from '../../index.js';
+import type { Cluster, ClusterEvent, MetadataStore, WatchedChange } from '../../index.js';
+import { clusterText, eventLine, metadataTexts } from '../output/event-lines.js';
+import type { Screen } from '../output/screen.js';
+
+export interface ToldEvent {
+  /** Unix ms. */
+  at: number;
+  kind: string;
+  text: string;
+}
+
+/** Writes one plain line for each event until the signal is aborted. */
+export async function writeEvents(
+  source: Pick<Cluster, 'events'>,
+  store: Pick<MetadataStore, 'watch'>,
+  signal: AbortSignal,
+  screen: Screen,
+): Promise<void> {
+  await followEvents(source, store, signal, ({ at, kind, text }) => {
+    screen.write(`${eventLine(at, kind, text)}\n`);
+  });
+}
+
+/** Reports events until the signal is aborted. */
+export async function followEvents(
+  cluster: Pick<Cluster, 'events'>,
+  store: Pick<MetadataStore, 'watch'>,
+  signal: AbortSignal,
+  tell: (event: ToldEvent) => void,
+): Promise<void> {
+  await Promise.all([followCluster(cluster, signal, tell), followMetadata(store, signal, tell)]);
+}
+
+async function followCluster(
+  cluster: Pick<Cluster, 'events'>,
+  signal: AbortSignal,
+  tell: (event: ToldEvent) => void,
+): Promise<void> {
+  await untilAborted(signal, async () => {
+    for await (const event of cluster.events({ signal })) {
+      if (isWorthALine(event)) tell({ at: event.at, kind: event.kind, text: clusterText(event) });
+    }
+  });
+}
+
+/** Connections change with nodes and cuts, which are shown anyway. */
+function isWorthALine({ kind, change }: ClusterEvent): boolean {
+  return kind !== 'link' || (change !== 'connected' && change !== 'disconnected');
+}
+
+async function followMetadata(
+  store: Pick<MetadataStore, 'watch'>,
+  signal: AbortSignal,
+  tell: (event: ToldEvent) => void,
+): Promise<void> {
+  await untilAborted(signal, async () => {
+    for await (const { index, events } of store.watch({ signal })) {
+      for (const text of textsOf(index, events)) tell({ at: Date.now(), kind: 'metadata', text });
+    }
+  });
+}
+
+/** Leaves out single partitions, since a topic has many, and members of groups, since they change often. */
+function textsOf(index: number, events: WatchedChange['events']): string[] {
+  return metadataTexts(
+    index,
+    events.filter(({ kind }) => kind === 'topic' || kind === 'broker'),
+  );
+}
+
+/** A reader that was too slow to receive every event continues with the current ones. */
+async function untilAborted(signal: AbortSignal, follow: () => Promise<void>): Promise<void> {
+  while (!signal.aborted) {
+    try {
+      await follow();
+      return;
+    } catch (error) {
+      if (!(error instanceof ClusterError) || error.code !== 'SlowConsumer') throw error;
+    }
+  }
+}

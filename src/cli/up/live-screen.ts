@@ -1,0 +1,176 @@
+/**
+ * The screen of `conclave up`: turns the state of the cluster into lines that fit the terminal. It reads and writes
+ * nothing.
+ */
+
+import type { BrokerMetrics, ClusterStatus, ConsumerGroup, MetadataReason, NodeStatus } from '../../index.js';
+import { printable } from '../../printable.js';
+import { rateText, RUNNING_BROKER_COLUMNS } from '../output/broker-table.js';
+import { GROUP_COLUMNS, lagText } from '../output/group-table.js';
+import type { Colours } from '../output/screen.js';
+import { listing, plural, ROLE_COLUMN, type Column } from '../output/tables.js';
+import { cutText, textWidth } from '../output/text-width.js';
+
+export interface LiveState {
+  url: string;
+  status: ClusterStatus;
+  upMs: number;
+  /** Null: not measured yet. */
+  operationsPerSecond: number | null;
+  writesPending: number;
+  /** The brokers that run in this process or can be restarted. */
+  brokers: readonly BrokerMetrics[];
+  groups: readonly Omit<ConsumerGroup, 'offsets' | 'partitions'>[];
+  /** The newest comes last. */
+  events: readonly LiveEvent[];
+}
+
+export interface LiveEvent {
+  /** Unix ms. */
+  at: number;
+  text: string;
+}
+
+export interface ScreenSize {
+  columns: number;
+  rows: number;
+}
+
+const DEFAULT_URL = 'http://127.0.0.1:7400';
+/** If fewer lines than this are left for events, the blank lines between the parts are omitted. */
+const FEW_EVENTS = 3;
+const FOOT_LINES = 2;
+const MAX_GROUPS = 5;
+
+/** As many lines as the screen has rows, and none wider than the screen. */
+export function screenLines(state: LiveState, { columns, rows }: ScreenSize, colours: Colours): string[] {
+  const nodes = nodeLines(state.status.nodes, columns, colours);
+  const foot = footLines(state.url, colours);
+  const { top, isRoomy } = upperPart(state, nodes, rows, colours);
+  const shownFoot = isRoomy ? ['', ...foot] : foot.slice(-1);
+  const room = Math.max(0, rows - shownFoot.length);
+  // The newest event is more useful than the last row of numbers.
+  const kept = top.slice(0, state.events.length > 0 && room > 2 + nodes.length ? room - 1 : room);
+  const events = state.events.slice(Math.max(0, state.events.length - (room - kept.length)));
+  const upper = [...kept, ...events.map((event) => eventLine(event, colours))];
+  const blank = Array.from({ length: room - upper.length }, () => '');
+  return [...upper, ...blank, ...shownFoot].slice(-rows).map((line) => cutText(line, columns));
+}
+
+interface Upper {
+  readonly top: readonly string[];
+  /** There is space for blank lines and the complete footer. */
+  readonly isRoomy: boolean;
+}
+
+/** The tables of brokers and groups appear if they leave space for events, even if there is none for blank lines. */
+function upperPart(state: LiveState, nodes: readonly string[], rows: number, colours: Colours): Upper {
+  const title = [titleLine(state, colours)];
+  const troubles = troubleLines(state.status, colours);
+  const facts = factLines(state);
+  const tables = [brokerLines(state.brokers, colours), groupLines(state.groups, colours)].filter(
+    ({ length }) => length > 0,
+  );
+  for (let shown = tables.length; shown >= 0; shown -= 1) {
+    const parts = [title, nodes, ...tables.slice(0, shown), [...facts, ...troubles]];
+    const lines = parts.flat();
+    if (lines.length + parts.length + FEW_EVENTS + FOOT_LINES + 1 <= rows) {
+      return { top: parts.flatMap((part) => [...part, '']), isRoomy: true };
+    }
+    if (shown > 0 && lines.length + FEW_EVENTS + 1 <= rows) return { top: lines, isRoomy: false };
+  }
+  return { top: [...title, ...nodes, ...troubles, ...facts], isRoomy: false };
+}
+
+function brokerLines(brokers: readonly BrokerMetrics[], colours: Colours): string[] {
+  if (brokers.length === 0) return [];
+  return listing(RUNNING_BROKER_COLUMNS, brokers, { colours, wide: false, headers: true }).split('\n');
+}
+
+/** The groups with the largest lag. */
+function groupLines(groups: LiveState['groups'], colours: Colours): string[] {
+  if (groups.length === 0) return [];
+  const shown = [...groups].sort((one, other) => (other.lag ?? -1) - (one.lag ?? -1)).slice(0, MAX_GROUPS);
+  return listing(GROUP_COLUMNS, shown, { colours, wide: false, headers: true }).split('\n');
+}
+
+function titleLine({ status, upMs }: LiveState, colours: Colours): string {
+  const health = status.healthy ? colours.green('healthy') : colours.red('unhealthy');
+  const leader = status.leader === null ? colours.red('no leader') : `leader ${status.leader}`;
+  return [health, leader, `term ${status.term}`, `up ${clock(upMs)}`].join('  ');
+}
+
+const COLUMNS: readonly Column<NodeStatus>[] = [
+  { heading: 'NODE', text: ({ id }) => id },
+  ROLE_COLUMN,
+  { heading: 'TERM', text: ({ term }) => term, align: 'right', wide: true },
+  { heading: 'COMMIT', text: ({ commitIndex }) => commitIndex, align: 'right' },
+  { heading: 'APPLIED', text: ({ appliedIndex }) => appliedIndex, align: 'right' },
+  { heading: 'LAST LOG', text: ({ lastLogIndex }) => lastLogIndex, align: 'right', wide: true },
+];
+
+function nodeLines(nodes: readonly NodeStatus[], columns: number, colours: Colours): string[] {
+  const linesOf = (wide: boolean): string[] => listing(COLUMNS, nodes, { colours, wide, headers: true }).split('\n');
+  const lines = linesOf(true);
+  return lines.every((line) => textWidth(line) <= columns) ? lines : linesOf(false);
+}
+
+function factLines({ status, operationsPerSecond, writesPending, brokers, groups }: LiveState): string[] {
+  const { links, metadata } = status;
+  const connected = links.filter(({ state }) => state === 'connected').length;
+  const count = (reason: MetadataReason): number =>
+    metadata?.problems.find((problem) => problem.reason === reason)?.count ?? 0;
+  const rate = operationsPerSecond === null ? '-' : String(Math.round(operationsPerSecond));
+  const partitions = `${count('offlinePartitions')} offline, ${count('underReplicatedPartitions')} under-replicated`;
+  return [
+    `load        ${rate} operations/s, ${plural(writesPending, 'write')} pending`,
+    ...(metadata === null
+      ? []
+      : [
+          `brokers     ${metadata.brokers}: ${count('fencedBrokers')} fenced${trafficText(brokers)}`,
+          `partitions  ${metadata.partitions}: ${partitions}; ${plural(metadata.topics, 'topic')}`,
+        ]),
+    ...(groups.length === 0 ? [] : [`groups      ${groups.length}: lag ${lagText(lagOf(groups))}`]),
+    `links       ${links.length}: ${connected} connected`,
+  ];
+}
+
+/** '' if no broker is running. */
+function trafficText(brokers: readonly BrokerMetrics[]): string {
+  if (brokers.length === 0) return '';
+  const sum = (of: 'messagesInPerSecond' | 'messagesOutPerSecond'): string =>
+    rateText(brokers.reduce((total, { counts }) => total + (counts?.[of] ?? 0), 0));
+  return `; messages ${sum('messagesInPerSecond')}/s in, ${sum('messagesOutPerSecond')}/s out`;
+}
+
+/** Null: the lag of a group is unknown. */
+function lagOf(groups: LiveState['groups']): number | null {
+  return groups.reduce<number | null>((sum, { lag }) => (sum === null || lag === null ? null : sum + lag), 0);
+}
+
+function troubleLines({ problems, metadata, brokerProblems = [] }: ClusterStatus, colours: Colours): string[] {
+  return [
+    ...problems.map((problem) => colours.red(printable(`! ${problem}`))),
+    ...(metadata?.problems ?? []).map(({ detail }) => colours.yellow(printable(`! ${detail}`))),
+    ...brokerProblems.map((line) => colours.yellow(printable(`! ${line}`))),
+  ];
+}
+
+function eventLine({ at, text }: LiveEvent, colours: Colours): string {
+  return `${colours.dim(new Date(at).toTimeString().slice(0, 8))}  ${printable(text)}`;
+}
+
+function footLines(url: string, colours: Colours): string[] {
+  const where = url === DEFAULT_URL ? '' : ` --url ${url}`;
+  const commands = ['status', 'node kill leader'].map((words) => `npx conclave ${words}${where}`);
+  return [
+    `In another terminal: ${where === '' ? commands.join(', ') : commands.slice(1, 2).join('')}`,
+    `${url}  ${colours.dim('Ctrl-C stops it')}`,
+  ];
+}
+
+function clock(elapsedMs: number): string {
+  const seconds = Math.floor(elapsedMs / 1_000);
+  const parts = [Math.floor(seconds / 3_600), Math.floor(seconds / 60) % 60, seconds % 60];
+  return parts.map((part) => String(part).padStart(2, '0')).join(':');
+}

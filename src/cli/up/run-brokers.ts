@@ -1,0 +1,74 @@
+/** Runs the brokers that `up` offers to Kafka clients. */
+import { ClusterError, type BrokerInfo, type Cluster } from '../../index.js';
+import { usageError } from '../errors.js';
+import { FIRST_PORT, isOwn, MAX_ID_WITH_PORT } from './provision.js';
+
+/** Each broker is a thread. If there are more than this, none runs. */
+export const MAX_RUNNING = 9;
+/** Each running broker keeps all metadata in its memory, and up to 4 kB more for each of its replicas. */
+const MAX_PARTITIONS = 50_000;
+const MAX_PORT = 65_535;
+
+type OwnBroker = Pick<BrokerInfo, 'id' | 'addr'> & Partial<Pick<BrokerInfo, 'rack' | 'logs'>>;
+
+/**
+ * Returns the brokers at the command's own addresses. If there are too many brokers or `partitions`, returns none, and
+ * passes the reason to `warn`.
+ */
+export function brokersToRun(
+  brokers: readonly OwnBroker[],
+  partitions: number,
+  warn: (line: string) => void,
+): readonly OwnBroker[] {
+  const own = brokers.filter(isOwn);
+  if (own.length === 0 && brokers.length > 0) {
+    warn(
+      'no Kafka client can connect: all brokers have the addresses of another cluster; --brokers adds some with higher ids',
+    );
+  }
+  if (own.length <= MAX_RUNNING && partitions <= MAX_PARTITIONS) return own;
+  const reason =
+    own.length > MAX_RUNNING
+      ? `at most ${MAX_RUNNING} brokers can run, and there are ${own.length}`
+      : `brokers run with at most ${counted(MAX_PARTITIONS)} partitions, and there are ${counted(partitions)}`;
+  warn(`no Kafka client can connect: ${reason}`);
+  return [];
+}
+
+function counted(number: number): string {
+  return number.toLocaleString('en-US');
+}
+
+/**
+ * The ports of the brokers. `byId` and `inOrder` count from 9092, and a broker whose port is in use takes the next free
+ * one after them all. A number is the port of the first broker. It must be free, as must those of `configured`.
+ */
+export type Ports = 'byId' | 'inOrder' | 'free' | 'configured' | number;
+
+export async function runBrokers(
+  cluster: Pick<Cluster, 'addBroker'>,
+  brokers: readonly OwnBroker[],
+  ports: Ports,
+): Promise<void> {
+  const isById = ports === 'byId' && brokers.every(({ id }) => id <= MAX_ID_WITH_PORT);
+  const first = typeof ports === 'number' ? ports : ports === 'free' ? 0 : FIRST_PORT;
+  const wanted = brokers.map(({ id }, place) => first && first + (isById ? id - 1 : place));
+  let next = Math.max(...wanted) + 1;
+  if (next - 1 > MAX_PORT) throw usageError(`--port ${first} leaves no ports for ${brokers.length} brokers`);
+  const mayMove = ports === 'byId' || ports === 'inOrder';
+  const run = async ({ id, rack = '' }: OwnBroker, place: number): Promise<void> => {
+    for (let port = wanted[place] ?? 0; ; port = next++) {
+      try {
+        await cluster.addBroker({ id, ...(rack !== '' && { rack }), ...(ports !== 'configured' && { port }) });
+        return;
+      } catch (error) {
+        if (!isPortInUse(error) || !mayMove || next > MAX_PORT) throw error;
+      }
+    }
+  };
+  await Promise.all(brokers.map(run));
+}
+
+export function isPortInUse(error: unknown): boolean {
+  return error instanceof ClusterError && error.details['reason'] === 'EADDRINUSE';
+}

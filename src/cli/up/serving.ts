@@ -1,0 +1,89 @@
+/** Starts the HTTP service for `up`: its address, its access rules, and the messages about it. */
+import { once } from 'node:events';
+import { createServer, isIP } from 'node:net';
+import type { Cluster, ConnectedStore } from '../../index.js';
+import type { Service } from '../../service/service.js';
+import { CommandError, ExitCode, usageError } from '../errors.js';
+import type { ListenAddress } from '../options.js';
+import type { Screen } from '../output/screen.js';
+
+const DEFAULT_ADDRESS: ListenAddress = { host: '127.0.0.1', port: 7400 };
+
+interface Serving {
+  /** Null: the default address, or any free port if it is taken. */
+  listen: ListenAddress | null;
+  token: string | null;
+  readOnly: boolean;
+  version: string;
+}
+
+/** Checks the options. Throws a usage `CommandError`. */
+export function checkServing(options: {
+  check?: boolean;
+  listen?: ListenAddress;
+  token?: string;
+  readOnly?: boolean;
+}): void {
+  const { check = false, listen = DEFAULT_ADDRESS, token, readOnly } = options;
+  if (check && (options.listen !== undefined || readOnly === true)) {
+    throw usageError('--check serves no HTTP: remove --listen and --read-only');
+  }
+  if (token === '') throw usageError('the token is empty');
+  if (token === undefined && !isLoopback(listen.host)) {
+    throw usageError(`--listen ${listen.host}: other machines can reach this address, so add --token`);
+  }
+}
+
+function isLoopback(host: string): boolean {
+  return host === 'localhost' || host === '::1' || (isIP(host) === 4 && host.startsWith('127.'));
+}
+
+/** Checks the address before the cluster starts, and throws the same error as `serve`. */
+export async function checkAddress(listen: ListenAddress | null): Promise<void> {
+  if (listen === null) return;
+  const server = createServer().listen(listen.port, listen.host);
+  try {
+    await once(server, 'listening');
+  } catch (error) {
+    throw cannotServe(listen, codeOf(error), error);
+  }
+  server.close();
+  await once(server, 'close');
+}
+
+/** Starts the service and prints its address. */
+export async function serve(served: Cluster | ConnectedStore, serving: Serving, stderr: Screen): Promise<Service> {
+  const { listen, token, readOnly, version } = serving;
+  const address = listen ?? DEFAULT_ADDRESS;
+  const options = { ...address, token, readOnly, version };
+  // Loaded only now, since no other work of the command needs HTTP.
+  const { startService } = await import('../../service/service.js');
+  try {
+    const service = await startService(served, options);
+    stderr.write(`Serving ${service.url}\n`);
+    return service;
+  } catch (error) {
+    const code = codeOf(error);
+    if (listen !== null || code !== 'EADDRINUSE') throw cannotServe(address, code, error);
+    const service = await startService(served, { ...options, port: 0 });
+    stderr.write(`Serving ${service.url} (${address.host}:${address.port} is in use)\n`);
+    return service;
+  }
+}
+
+function codeOf(error: unknown): string | undefined {
+  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
+}
+
+const REASONS: Readonly<Record<string, string>> = {
+  EADDRINUSE: 'the port is in use; --listen 127.0.0.1:0 selects a free one',
+  EACCES: 'permission denied',
+  EADDRNOTAVAIL: 'this machine does not have that address',
+  ENOTFOUND: 'the host is unknown',
+};
+
+function cannotServe({ host, port }: ListenAddress, code: string | undefined, error: unknown): unknown {
+  const reason = code === undefined ? undefined : REASONS[code];
+  if (reason === undefined) return error;
+  return new CommandError(`cannot listen on ${host}:${port}: ${reason}`, ExitCode.failure);
+}

@@ -1,0 +1,288 @@
+/** `conclave up`: its options, the rules between them, and its help. Turns words into a request. */
+
+import { Command, Option } from 'commander';
+import {
+  addBrokerConfigOptions,
+  brokerConfigOf,
+  givenFlag,
+  type BrokerConfigOptions,
+} from './broker-config-options.js';
+import {
+  addSecurityOptions,
+  securityFiles,
+  type ParsedSecurityOptions,
+  type SecurityFiles,
+} from './broker-security.js';
+import { usageError } from '../errors.js';
+import { parseToken } from '../remote/verbs.js';
+import { addEtcdOptions, etcdTarget, givenEtcdFlag, type EtcdTarget, type ParsedEtcdOptions } from '../etcd-options.js';
+import {
+  countUpTo,
+  offsetOption,
+  outputOption,
+  parseIds,
+  parseListenAddress,
+  timeoutOption,
+  type ListenAddress,
+  type OutputFormat,
+} from '../options.js';
+import { checkServing } from './serving.js';
+
+/** The options that do not depend on the engine. */
+export interface UpWork {
+  /** Null: the brokers in the topic file, or the default. */
+  brokers: number | null;
+  /** Null: the sample in the package. */
+  topics: string | null;
+  kafka: BrokerConfigOptions;
+  /** Added to every broker id in the topic file. */
+  brokerOffset: number;
+  /** Null: the default address, or any free port if it is taken. */
+  listen: ListenAddress | null;
+  token: string | null;
+  readOnly: boolean;
+  /** Null: no logging. */
+  logLevel: LogLevel | null;
+  timeoutMs: number;
+}
+
+/** A cluster with Raft nodes in this process. */
+export interface ClusterRequest extends UpWork {
+  /** Null: as stored, or the default. */
+  nodes: number | null;
+  /** Null: the cluster stays in memory. */
+  data: string | null;
+  durability: 'fsync' | 'os';
+  /** The nodes whose files are deleted before they start. */
+  wipe: number[];
+  strict: boolean;
+  advice: boolean;
+  /** True: at the default address. */
+  schemaRegistry: boolean | ListenAddress;
+  /** Null: Kafka clients connect without TLS and passwords. */
+  security: SecurityFiles | null;
+}
+
+export interface UpRequest extends ClusterRequest {
+  command: 'up';
+  output: OutputFormat;
+  check: boolean;
+}
+
+/** For a log in etcd. */
+export interface UpEtcdRequest extends UpWork {
+  command: 'up etcd';
+  output: OutputFormat;
+  etcd: EtcdTarget;
+}
+
+/** What a command starts where its options are silent. */
+export interface ClusterDefaults {
+  readonly brokers: number;
+  readonly hasSample: boolean;
+  /** For the brokers and for HTTP. */
+  readonly hasFreePorts: boolean;
+  readonly hasAdvice?: boolean;
+}
+
+export const UP_DEFAULTS: ClusterDefaults = { brokers: 6, hasSample: true, hasFreePorts: false };
+
+const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
+type LogLevel = (typeof LOG_LEVELS)[number];
+
+const UP_HELP = `
+Examples:
+  $ conclave up                           six brokers on three racks, sample topics
+  $ conclave up --brokers 1 --empty       one broker, no topics
+  $ conclave up --topic orders:6          one topic with six partitions
+  $ conclave up --schema-registry         with a schema registry at 127.0.0.1:8081
+  $ conclave up --config-from-env         in place of a Kafka container, with its KAFKA_* variables
+  $ conclave up --topics shop.yaml        your own topics
+  $ conclave up --data ./cluster          keep it in a folder; the next start continues
+  $ conclave up --listen 127.0.0.1:0      serve HTTP on any free port
+  $ conclave up --engine etcd             keep only metadata, in an etcd cluster
+  $ conclave up --check                   run a failover check; exit code 0 if it succeeds
+  $ conclave up --check -o json | jq .failoverMs
+
+The first line of output has the bootstrap.servers for your Kafka client.
+
+--config and --config-from-env describe one broker without sample topics. Each setting takes
+effect, is named as not needed, or is refused. --set counts first, then the environment.
+
+A topic file contains Strimzi KafkaTopic resources in YAML (several documents, a List,
+or an OpenShift Template), or the output of kcat -L -J with topics and brokers. Without
+--check the cluster runs until Ctrl-C; a second Ctrl-C ends it at once. While it runs, it
+serves HTTP and a live page; an address that other machines can reach requires a --token.
+Brokers and topics that already exist in --data are not changed. With --engine etcd, all
+processes with the same --prefix share one store, and existing topics are not changed.
+
+Exit codes:
+  0    done                               124  the --timeout passed
+  1    failed, or the nodes differ        130  stopped by Ctrl-C
+  2    wrong command line or topic file   143  stopped by SIGTERM`;
+
+export function upCommand(ask: (request: UpRequest | UpEtcdRequest) => void): Command {
+  const command = new Command('up').description(
+    'start Kafka brokers from 127.0.0.1:9092 on, create topics, and run until Ctrl-C',
+  );
+  addClusterOptions(command, UP_DEFAULTS)
+    .addOption(outputOption())
+    .option('--check', 'run a failover check: kill a broker and the Raft leader, verify the data, exit')
+    .addOption(
+      new Option('--engine <engine>', 'where the metadata is stored; with etcd, Kafka clients cannot connect')
+        .choices(['embedded', 'etcd'])
+        .default('embedded'),
+    );
+  return addEtcdOptions(command, 'with --engine etcd')
+    .addHelpText('after', UP_HELP)
+    .action((options: ParsedUpOptions) => {
+      ask(options.engine === 'etcd' ? etcdRequest(options) : embeddedRequest(options));
+    });
+}
+
+/** Adds the options that describe a cluster. `clusterRequest` reads their values. */
+export function addClusterOptions(command: Command, defaults: ClusterDefaults): Command {
+  addEmbeddedOptions(addBrokerConfigOptions(addWorkOptions(command, defaults)));
+  const habits = 'habits of clients that harm in production, such as acks=1';
+  if (defaults.hasAdvice === true) command.option('--no-advice', `do not report ${habits}`);
+  else command.option('--advice', `report ${habits}`);
+  const usual = defaults.hasFreePorts ? 'any free port' : '127.0.0.1:8081';
+  const registry = new Option('--schema-registry [address]', `also run a schema registry (default address: ${usual})`);
+  return addSecurityOptions(command.addOption(registry.argParser(parseListenAddress)));
+}
+
+function addWorkOptions(command: Command, { brokers, hasSample, hasFreePorts }: ClusterDefaults): Command {
+  return command
+    .addOption(
+      new Option(
+        '--brokers <count>',
+        `brokers to start; with more than 9, all are only registered (default: ${brokers}, or those of the topic file)`,
+      ).argParser(countUpTo(1_000)),
+    )
+    .option('--topics <file>', `file with the topics to create (default: ${hasSample ? 'sample topics' : 'none'})`)
+    .addOption(offsetOption('in the topic file'))
+    .addOption(
+      new Option(
+        '--listen <address>',
+        `address for HTTP and the live page (default: ${hasFreePorts ? 'any free port' : '127.0.0.1:7400'})`,
+      ).argParser(parseListenAddress),
+    )
+    .addOption(
+      new Option('--token <token>', 'the token that every HTTP request must send')
+        .env('CONCLAVE_TOKEN')
+        .argParser(parseToken),
+    )
+    .option('--read-only', 'refuse all changes over HTTP')
+    .addOption(new Option('--log-level <level>', 'log the events of all threads to stderr').choices(LOG_LEVELS))
+    .addOption(timeoutOption('for the start, until the cluster is ready'));
+}
+
+function addEmbeddedOptions(command: Command): Command {
+  return command
+    .addOption(new Option('--nodes <count>', 'Raft nodes (default: 3, or those in --data)').argParser(countUpTo(9)))
+    .option('--data <folder>', 'keep the cluster in this folder, and continue with the one in it')
+    .addOption(
+      new Option('--durability <mode>', 'with --data: when a metadata write is safe (default: "fsync")').choices([
+        'fsync',
+        'os',
+      ]),
+    )
+    .addOption(
+      new Option('--wipe <ids>', 'with --data: nodes that start without their stored data')
+        .argParser(parseIds)
+        .default([], 'none'),
+    )
+    .option('--strict', 'refuse what Apache Kafka refuses by default, instead of only reporting it');
+}
+
+function embeddedRequest(options: ParsedUpOptions): UpRequest {
+  const { nodes = null, output, check = false } = options;
+  const foreign = givenEtcdFlag(options);
+  if (foreign !== undefined) throw usageError(`${foreign} requires --engine etcd`);
+  const ofBrokers = check ? givenFlag(options, BROKER_FLAGS) : undefined;
+  if (ofBrokers !== undefined)
+    throw usageError(`--check runs brokers with settings and ports of its own: remove ${ofBrokers}`);
+  if (check && options.schemaRegistry !== undefined)
+    throw usageError('--check does not use --schema-registry: remove one');
+  if (check && nodes !== null) checkSurvivors(nodes);
+  return { command: 'up', ...clusterRequest(options), output, check };
+}
+
+/** Throws a usage `CommandError`. */
+export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
+  const { nodes = null, data = null, durability = 'fsync', wipe, schemaRegistry = false } = options;
+  const work = workOf(options);
+  if (data === null && options.durability !== undefined) throw usageError('--durability requires --data');
+  if (data === null && wipe.length > 0) throw usageError('--wipe requires --data');
+  const [strict, advice, security] = [options.strict === true, options.advice === true, securityFiles(options)];
+  return { ...work, nodes, data, durability, wipe, strict, advice, schemaRegistry, security };
+}
+
+function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
+  const foreign = EMBEDDED_FLAGS.find((flag) => {
+    const given = options[flag];
+    return given !== undefined && !(Array.isArray(given) && given.length === 0);
+  });
+  if (foreign !== undefined) {
+    throw usageError(`--${foreign} is for Raft nodes in this process: remove it, or --engine etcd`);
+  }
+  if (securityFiles(options) !== null) {
+    throw usageError('--tls-cert, --tls-key and --sasl-users are for brokers, and none runs with --engine etcd');
+  }
+  if (options.schemaRegistry !== undefined)
+    throw usageError('--schema-registry needs brokers, and none runs with --engine etcd');
+  const check = (['strict', 'advice'] as const).find((flag) => options[flag] === true);
+  const ofBrokers = check === undefined ? givenFlag(options, BROKER_FLAGS) : `--${check}`;
+  if (ofBrokers !== undefined) throw usageError(`${ofBrokers} is for brokers, and none runs with --engine etcd`);
+  return { command: 'up etcd', ...workOf(options), output: options.output, etcd: etcdTarget(options) };
+}
+
+const BROKER_FLAGS = ['config', 'configFromEnv', 'set', 'port'] as const;
+const EMBEDDED_FLAGS = ['nodes', 'data', 'durability', 'wipe', 'check'] as const;
+
+function workOf(options: ParsedClusterOptions): UpWork {
+  checkServing(options);
+  const { brokers = null, topics = null, brokerOffset, timeout: timeoutMs } = options;
+  const { listen = null, token = null, readOnly = false, logLevel = null } = options;
+  return {
+    brokers,
+    topics,
+    kafka: brokerConfigOf(options),
+    brokerOffset,
+    listen,
+    token,
+    readOnly,
+    logLevel,
+    timeoutMs,
+  };
+}
+
+interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
+  engine: 'embedded' | 'etcd';
+  output: OutputFormat;
+  check?: boolean;
+}
+
+/** As commander returns them. */
+export interface ParsedClusterOptions
+  extends Pick<ClusterRequest, 'brokerOffset' | 'wipe'>, ParsedSecurityOptions, BrokerConfigOptions {
+  strict?: boolean;
+  schemaRegistry?: true | ListenAddress;
+  advice?: boolean;
+  nodes?: number;
+  brokers?: number;
+  topics?: string;
+  data?: string;
+  durability?: UpRequest['durability'];
+  listen?: ListenAddress;
+  token?: string;
+  readOnly?: boolean;
+  logLevel?: LogLevel;
+  timeout: number;
+}
+
+/** Throws a usage `CommandError` if killing the leader would leave no majority. */
+export function checkSurvivors(nodes: number): void {
+  if (nodes >= 3) return;
+  throw usageError(`--check needs at least 3 nodes, not ${nodes}, because it writes while the leader is down`);
+}

@@ -1,0 +1,105 @@
+/**
+ * Gathers Kafka's settings for the brokers of `up`. `--set` counts before the environment, and that before the files.
+ * The library checks their values.
+ */
+import { isBrokerSetting } from '../../index.js';
+import type { BrokerConfigOptions, NamedTopic } from './broker-config-options.js';
+import { usageError } from '../errors.js';
+import { completeLikeImages, settingsIn, topicsIn } from '../input/image-environment.js';
+import { readProperties, type Properties } from '../input/properties-file.js';
+
+export interface UpConfig {
+  /** For `brokers.config`: one for each file, and at least one. */
+  readonly settings: readonly Readonly<Record<string, string>>[];
+  /** The ids of the brokers that the settings describe. Empty: they only change those of the command. */
+  readonly ids: readonly number[];
+  readonly namesPorts: boolean;
+  /** The first folder of `log.dirs`. */
+  readonly folder: string | null;
+  readonly topics: readonly NamedTopic[];
+}
+
+const ADDRESSES = ['listeners', 'advertised.listeners', 'host.name', 'port', 'advertised.host.name', 'advertised.port'];
+const IDS = ['node.id', 'broker.id'];
+const FOLDERS = ['log.dirs', 'log.dir'];
+const MAX_NAMED = 20;
+
+/** `leavesNothing`: the cluster must not store anything by itself. Rejects with a usage `CommandError`. */
+export async function readUpConfig(
+  options: BrokerConfigOptions,
+  environment: NodeJS.ProcessEnv,
+  leavesNothing: boolean,
+  warn: (line: string) => void,
+): Promise<UpConfig> {
+  const { config: paths, configFromEnv = false, topic = [] } = options;
+  const all = await gather(options, environment, warn);
+  const folders = leavesNothing ? remove(all, (name) => FOLDERS.includes(name)) : [];
+  if (folders.length > 0) {
+    warn(`${folders.join(', ')} is not needed here, since this cluster ends with its command; --data keeps it`);
+  }
+  const has = (name: string): boolean => all.some((settings) => settings.has(name));
+  const describes = paths !== undefined || configFromEnv || [...ADDRESSES, ...IDS].some(has);
+  const [folder = null] = FOLDERS.flatMap((name) => all[0]?.get(name)?.split(',', 1)[0]?.trim() ?? []);
+  warnOfOtherBrokers(all, warn);
+  return {
+    settings: all.map((settings) => Object.fromEntries(settings)),
+    ids: describes ? idsOf(all) : [],
+    namesPorts: ADDRESSES.some(has),
+    folder,
+    topics: [...(configFromEnv ? topicsIn(environment) : []), ...topic],
+  };
+}
+
+async function gather(
+  { config: paths = [], set = [], configFromEnv }: BrokerConfigOptions,
+  environment: NodeJS.ProcessEnv,
+  warn: (line: string) => void,
+): Promise<Map<string, string>[]> {
+  const files = await Promise.all(paths.map(readSettingsFile));
+  const variables = configFromEnv === true ? settingsIn(environment) : [];
+  const all = (files.length === 0 ? [[]] : files).map((file) => new Map([...file, ...variables, ...set]));
+  for (const settings of all) {
+    for (const [name, value] of settings) if (value === '' && isBrokerSetting(name)) settings.delete(name);
+    if (configFromEnv === true) await completeLikeImages(settings, environment);
+  }
+  // Like Kafka, a file or an environment may have settings for other programs. A wrong name that was typed is refused.
+  const unknown = remove(all, (name) => !isBrokerSetting(name) && !set.some(([typed]) => typed === name));
+  if (unknown.length > 0) warn(`settings that Kafka does not know either are ignored: ${namesText(unknown)}`);
+  return all;
+}
+
+async function readSettingsFile(path: string): Promise<Properties> {
+  const settings = await readProperties(path);
+  if (settings.size === 0 || [...settings.keys()].some(isBrokerSetting)) return settings;
+  throw usageError(`${path} has no setting of Kafka's brokers; --config takes a file like server.properties`);
+}
+
+/** Returns the names that were removed. */
+function remove(all: readonly Map<string, string>[], isRemoved: (name: string) => boolean): string[] {
+  const names = [...new Set(all.flatMap((settings) => [...settings.keys()]))].filter(isRemoved).sort();
+  for (const settings of all) for (const name of names) settings.delete(name);
+  return names;
+}
+
+/** What does not look like a name may be a part of a key or a password, from a line that was meant to continue. */
+function namesText(names: readonly string[]): string {
+  const shown = names.filter((name) => /^[a-z][a-z\d._-]{0,79}$/.test(name)).slice(0, MAX_NAMED);
+  return [...shown, ...(shown.length < names.length ? [`${names.length - shown.length} not shown`] : [])].join(', ');
+}
+
+/** The ids that the library gives these brokers. It refuses those that are not numbers. */
+function idsOf(all: readonly Properties[]): number[] {
+  const ids = all.map(
+    (settings, place) => IDS.map((name) => Number(settings.get(name))).find((id) => id >= 0) ?? place + 1,
+  );
+  return ids.includes(0) ? ids.map((id) => id + 1) : ids;
+}
+
+/** Three containers with one broker each would be three clusters. */
+function warnOfOtherBrokers(all: readonly Properties[], warn: (line: string) => void): void {
+  const voters = all[0]?.get('controller.quorum.voters')?.split(',').length ?? 0;
+  if (voters <= all.length) return;
+  warn(
+    `controller.quorum.voters has ${voters} nodes, but Conclave joins no other process: start it once, with --brokers or a --config for each broker`,
+  );
+}

@@ -1,0 +1,153 @@
+/**
+ * `conclave up --engine etcd`: connects to the log in etcd, registers brokers and creates topics if they are missing,
+ * prints the state, and then stays up and serves. Other processes may do the same on the same prefix at the same time.
+ * Whatever one of them has created first stays.
+ */
+
+import {
+  connectStore,
+  type ConnectedStore,
+  type ErrorCode,
+  type EtcdPlace,
+  type LogSink,
+  type Wait,
+} from '../../index.js';
+import { printableJson } from '../../printable.js';
+import type { Service } from '../../service/service.js';
+import { countsOf, elapsedMs } from './check.js';
+import { engineFacts } from '../output/engine-text.js';
+import { CommandError, ExitCode, isTimeout, remark } from '../errors.js';
+import { readPlace, withAdvice } from '../etcd-options.js';
+import { Heartbeats } from './heartbeats.js';
+import { writeEvents } from './live-events.js';
+import { logWriter } from '../output/log-lines.js';
+import { createProgress, type Progress } from '../output/progress.js';
+import { checkFilling, differencesFrom, isComplete, isOwn, missingFrom, refusalError, tryToFill } from './provision.js';
+import { coloursFor, withPlainText } from '../output/screen.js';
+import { checkAddress, serve } from './serving.js';
+import { countsText, factLines, formatDuration, plural, topicTable } from '../output/tables.js';
+import type { Terminal } from '../output/terminal.js';
+import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
+import { fillingOf, hasLocalBrokers, hasOnlySample, type UpFilling } from './up-filling.js';
+import { readUpConfig } from './up-config.js';
+import { packageVersion } from '../version.js';
+
+/** A reachable etcd answers sooner, or has no majority. */
+const LONGEST_CONNECT_MS = 10_000;
+
+interface Run {
+  options: UpEtcdRequest;
+  terminal: Terminal;
+  progress: Progress;
+  /** Limits every call until the store stays up. */
+  wait: Wait & { timeoutMs: number };
+}
+
+/** Returns the exit code. An interrupt rejects with the error of the interrupted call. */
+export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Promise<number> {
+  const stderr = options.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
+  const terminal = { ...onTerminal, stderr };
+  const config = await readUpConfig(options.kafka, {}, false, (line) => remark(stderr, line));
+  const requested = await fillingOf(options, UP_DEFAULTS, config, false);
+  const place = await readPlace(options.etcd);
+  await checkAddress(options.listen);
+  const deadline = new AbortController();
+  const timer = setTimeout(() => {
+    deadline.abort();
+  }, options.timeoutMs);
+  const wait = { timeoutMs: options.timeoutMs, signal: AbortSignal.any([deadline.signal, terminal.interrupt]) };
+  const progress = createProgress(stderr, coloursFor(stderr, terminal.environment));
+  const run = { options, terminal, progress, wait };
+  const heartbeats = new Heartbeats();
+  let store: ConnectedStore | undefined;
+  let service: Service | undefined;
+  try {
+    store = await connect(run, place);
+    await prepare(run, store, requested);
+    heartbeats.begin(store, (await store.listBrokers(wait)).filter(isOwn));
+    service = await serve(store, { ...options, version: packageVersion() }, stderr);
+    await printState(run, store, service.url);
+    clearTimeout(timer);
+    await writeEvents(store, store, terminal.interrupt, stderr);
+    // The store has ended by itself, and this rejects with the reason.
+    if (!terminal.interrupt.aborted) await store.status();
+    return ExitCode.ok;
+  } catch (error) {
+    if (error instanceof CommandError || !(deadline.signal.aborted || isTimeout(error))) throw error;
+    const limit = formatDuration(options.timeoutMs);
+    throw new CommandError(`timed out after ${limit}: ${progress.step}`, ExitCode.timeout);
+  } finally {
+    clearTimeout(timer);
+    progress.stop();
+    await service?.close();
+    await heartbeats.end();
+    await store?.close();
+  }
+}
+
+async function connect({ options, terminal, progress, wait }: Run, place: EtcdPlace): Promise<ConnectedStore> {
+  const { logLevel, timeoutMs } = options;
+  const endpoints = place.endpoints.join(', ');
+  const write: LogSink['write'] = logWriter(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
+  progress.begin(`Joining ${place.prefix} in etcd at ${endpoints}`);
+  const beganAtMs = performance.now();
+  try {
+    const store = await connectStore({
+      engine: 'etcd',
+      ...place,
+      ...(logLevel === null ? {} : { logger: { level: logLevel, write } }),
+      startTimeoutMs: Math.min(Math.ceil(timeoutMs / 2), LONGEST_CONNECT_MS),
+      ...(wait.signal === undefined ? {} : { signal: wait.signal }),
+    });
+    progress.end(`Joined ${place.prefix} in etcd at ${endpoints} in ${elapsedMs(beganAtMs)} ms`);
+    return store;
+  } catch (error) {
+    throw withAdvice(error, place);
+  }
+}
+
+const MADE_BY_OTHERS: ReadonlySet<ErrorCode> = new Set(['BrokerExists', 'TopicExists', 'PartitionExists']);
+
+/** Repeats while other processes create the same things, which then exist. */
+async function prepare(run: Run, store: ConnectedStore, requested: UpFilling): Promise<void> {
+  const { progress, wait, options, terminal } = run;
+  progress.begin('Reading the state');
+  let isFirst = true;
+  for (;;) {
+    const found = await store.metadata(wait);
+    const isAsked = !requested.isSample || options.brokers !== null;
+    const isWanted = isAsked || (hasOnlySample(found, requested) && hasLocalBrokers(found));
+    const wanted = isWanted ? requested : { brokers: [], fenced: [], topics: [] };
+    if (isFirst) for (const line of differencesFrom(found, wanted)) remark(terminal.stderr, line);
+    isFirst = false;
+    const missing = missingFrom(found, wanted);
+    const { brokers, topics } = missing;
+    if (isComplete(missing)) {
+      progress.end(`${countsText(countsOf(found))} exist`);
+      return;
+    }
+    progress.begin(`Registering ${plural(brokers.length, 'broker')} and creating ${plural(topics.length, 'topic')}`);
+    await checkFilling(found, missing, wait);
+    const refusals = await tryToFill(store, missing, wait);
+    const others = refusals.filter(({ reason }) => !MADE_BY_OTHERS.has(reason.code));
+    if (others.length > 0) throw refusalError(others);
+  }
+}
+
+async function printState(
+  { options, terminal, progress, wait }: Run,
+  store: ConnectedStore,
+  url: string,
+): Promise<void> {
+  const { stdout, stderr, environment } = terminal;
+  progress.begin('Reading the state');
+  const status = await store.status();
+  const [brokers, topics] = await Promise.all([store.listBrokers(wait), store.listTopics(wait)]);
+  progress.stop();
+  if (options.output === 'json') {
+    stdout.write(`${printableJson({ url, status, brokers, topics })}\n`);
+    return;
+  }
+  if (stderr.isTTY === true) stderr.write('\n');
+  stdout.write(`${factLines(engineFacts(status))}\n\n${topicTable(topics, coloursFor(stdout, environment))}\n`);
+}

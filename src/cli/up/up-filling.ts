@@ -1,0 +1,105 @@
+/** What `up` adds to a store: a topic file or the sample, the topics that are named, and the requested brokers. */
+
+import { fileURLToPath } from 'node:url';
+import { ClusterError, topicConfigOf, type ClusterMetadata, type NewBroker } from '../../index.js';
+import type { NamedTopic } from './broker-config-options.js';
+import { usageError } from '../errors.js';
+import { readImportFile, type Filling, type WantedTopic } from '../input/import-file.js';
+import { addressOf, isOwn, localBrokers } from './provision.js';
+import { MAX_RUNNING } from './run-brokers.js';
+import type { ClusterDefaults, UpWork } from './up-command.js';
+import type { UpConfig } from './up-config.js';
+
+/** Relative to dist/src/cli. The compiler does not copy YAML, so the package contains the source file. */
+const SAMPLE_TOPICS = fileURLToPath(new URL('../../../../src/cli/sample-topics.yaml', import.meta.url));
+const USUAL_REPLICAS = 3;
+
+export interface UpFilling extends Filling {
+  /** Nobody has asked for the topics. */
+  readonly isSample: boolean;
+  /** A file or the settings have chosen the ids of the brokers. */
+  readonly hasGivenIds: boolean;
+}
+
+/** Combines the brokers of the topic file, the requested ones, and the topics. `runsBrokers`: false with etcd. */
+export async function fillingOf(
+  { topics: path, brokers: count, brokerOffset, kafka }: UpWork,
+  defaults: ClusterDefaults,
+  config: UpConfig,
+  runsBrokers: boolean,
+): Promise<UpFilling> {
+  const isSample =
+    defaults.hasSample && path === null && kafka.empty !== true && config.ids.length + config.topics.length === 0;
+  const file = await readFilling(isSample ? SAMPLE_TOPICS : path, brokerOffset);
+  const present = file.brokers.filter(({ id }) => !file.fenced.includes(id));
+  // The addresses in the file are those of another cluster.
+  const runsHere = (broker: NewBroker): boolean =>
+    runsBrokers && present.length <= MAX_RUNNING && present.includes(broker);
+  const listed = file.brokers.map((broker) => (runsHere(broker) ? { ...broker, addr: addressOf(broker.id) } : broker));
+  const wanted = count ?? (listed.length > 0 ? 0 : config.ids.length || defaults.brokers);
+  const requested = requestedBrokers(wanted, config, defaults);
+  const brokers = [...listed, ...requested.filter(({ id }) => !listed.some((broker) => broker.id === id))];
+  const alive = brokers.length - file.fenced.length;
+  const topics = [
+    ...(isSample ? file.topics.map((topic) => fitted(topic, alive)) : file.topics),
+    ...config.topics.map((topic) => wantedTopic(topic, config, alive)),
+  ];
+  const twice = config.topics.find(({ name }) => topics.filter((topic) => topic.name === name).length > 1);
+  if (twice !== undefined) throw usageError(`the topic ${twice.name} is named twice`);
+  return { brokers, fenced: file.fenced, topics, isSample, hasGivenIds: listed.length + config.ids.length > 0 };
+}
+
+async function readFilling(path: string | null, brokerOffset: number): Promise<Filling> {
+  if (path === null) return { brokers: [], fenced: [], topics: [] };
+  const file = await readImportFile(path, brokerOffset);
+  if (file.format !== 'reassignment') return file.filling;
+  throw usageError(`${path}: a reassignment file contains no topics; use it with conclave import`);
+}
+
+/** Brokers that the settings describe have only the rack that these name. */
+function requestedBrokers(count: number, { ids, settings }: UpConfig, { hasSample }: ClusterDefaults): NewBroker[] {
+  // The pairs of the sample would put three brokers in two racks, and two of three leaders on one broker.
+  if (ids.length === 0 && settings[0]?.['broker.rack'] === undefined)
+    return localBrokers(count).map((broker, at) => (hasSample ? broker : { ...broker, rack: `rack-${(at % 3) + 1}` }));
+  return Array.from({ length: count }, (_, place) => {
+    const id = ids[place] ?? Math.max(0, ...ids) + place - ids.length + 1;
+    return { id, addr: addressOf(id) };
+  });
+}
+
+/** A sample topic has no more replicas than there are brokers. */
+function fitted(topic: WantedTopic, brokers: number): WantedTopic {
+  const { replicationFactor = 1, config } = topic;
+  if (replicationFactor <= brokers) return topic;
+  const least = config.minInsyncReplicas === undefined ? {} : { minInsyncReplicas: Math.max(1, brokers - 1) };
+  return { ...topic, replicationFactor: brokers, config: { ...config, ...least } };
+}
+
+function wantedTopic(
+  { name, partitions, replicas, cleanupPolicy }: NamedTopic,
+  { settings: [given] }: UpConfig,
+  brokers: number,
+): WantedTopic {
+  try {
+    return {
+      name,
+      partitions: partitions ?? Number(given?.['num.partitions'] ?? 1),
+      replicationFactor: replicas ?? Math.min(Number(given?.['default.replication.factor'] ?? USUAL_REPLICAS), brokers),
+      config: topicConfigOf(cleanupPolicy === undefined ? [] : [['cleanup.policy', cleanupPolicy]]),
+      placed: null,
+      source: 'the command',
+    };
+  } catch (error) {
+    throw error instanceof ClusterError ? usageError(`topic "${name}": ${error.message}`) : error;
+  }
+}
+
+/** True if there are only topics of the sample, since an earlier run may have been interrupted while creating them. */
+export function hasOnlySample({ topics }: ClusterMetadata, sample: Filling): boolean {
+  return Object.keys(topics).every((topic) => topic === '_schemas' || sample.topics.some(({ name }) => name === topic));
+}
+
+/** True if there are only brokers that `up` registers. */
+export function hasLocalBrokers({ brokers }: ClusterMetadata): boolean {
+  return Object.values(brokers).every(isOwn);
+}

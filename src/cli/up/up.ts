@@ -1,0 +1,417 @@
+/**
+ * `conclave up`: starts a new or stored cluster, registers brokers, creates topics, prints the state, and then stays up
+ * or runs the check. This file determines the order and the output. Parsing, tables, the check and the live display are
+ * in other files.
+ */
+
+import {
+  ClusterError,
+  startCluster,
+  type BrokerListener,
+  type Cluster,
+  type ClusterOptions,
+  type ClusterStatus,
+  type LogSink,
+  type MetadataStore,
+  type Wait,
+} from '../../index.js';
+import { printableJson } from '../../printable.js';
+import { readSecurity } from './broker-security.js';
+import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
+import { CommandError, ExitCode, isTimeout, remark, usageError } from '../errors.js';
+import { Heartbeats } from './heartbeats.js';
+import { showUntil } from './live-status.js';
+import { logWriter } from '../output/log-lines.js';
+import { checkMessages, type MessageReport } from './message-check.js';
+import type { OutputFormat } from '../options.js';
+import { createProgress, type Progress } from '../output/progress.js';
+import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
+import { brokersToRun, isPortInUse, runBrokers, type Ports } from './run-brokers.js';
+import { coloursFor, withPlainText, type Screen } from '../output/screen.js';
+import { checkAddress, serve } from './serving.js';
+import {
+  clientSettings,
+  countsText,
+  formatDuration,
+  nodeTable,
+  listing,
+  plural,
+  topicTable,
+  type Column,
+  type RecordCounts,
+} from '../output/tables.js';
+import type { Terminal } from '../output/terminal.js';
+import {
+  checkSurvivors,
+  UP_DEFAULTS,
+  type ClusterDefaults,
+  type ClusterRequest,
+  type UpRequest,
+} from './up-command.js';
+import { readUpConfig, type UpConfig } from './up-config.js';
+import { fillingOf, hasOnlySample, type UpFilling } from './up-filling.js';
+import { packageVersion } from '../version.js';
+
+const DEFAULT_NODES = 3;
+const REGISTRY_PORT = 8081;
+/** The settings of brokers that give the defaults for columns of the table of topics. */
+const TOPIC_DEFAULT = /^(min\.insync\.replicas|log\.retention\.(ms|minutes|hours|bytes))$/;
+const LISTENER_COLUMNS: readonly Column<BrokerListener & { broker: number }>[] = [
+  { heading: 'BROKER', text: ({ broker }) => broker, align: 'right' },
+  { heading: 'LISTENER', text: ({ name }) => name },
+  { heading: 'PROTOCOL', text: ({ protocol }) => protocol },
+  { heading: 'LISTENS ON', text: ({ boundAddress }) => boundAddress.replace(/^:(?=\d)/, '*:') },
+  { heading: 'ADVERTISES', text: ({ address }) => address },
+];
+
+interface Run {
+  options: ClusterRequest;
+  defaults: ClusterDefaults;
+  config: UpConfig;
+  isCheck: boolean;
+  terminal: Terminal;
+  progress: Progress;
+  /** Limits every call until the cluster stays up. */
+  wait: Wait;
+  heartbeats: Heartbeats;
+  /** What must end before the cluster, in this order. */
+  endings: (() => Promise<void>)[];
+}
+
+interface Started {
+  cluster: Cluster;
+  store: MetadataStore;
+  startMs: number;
+  createMs: number;
+  /** What an earlier run has left. Null without --data. */
+  recovered: RecordCounts | null;
+  expected: RecordCounts;
+}
+
+/** A cluster that clients can use, and the address of its HTTP service. */
+export interface ServedCluster {
+  cluster: Cluster;
+  url: string;
+  /** Stops the service and the cluster. */
+  stop: () => Promise<void>;
+}
+
+/** Returns the exit code. An interrupt rejects with the error of the interrupted call. */
+export async function up(options: UpRequest, onTerminal: Terminal): Promise<number> {
+  if (options.check) {
+    // No client needs to find the brokers, and while the check has one down, another `up` may take its port.
+    const terms = { defaults: { ...UP_DEFAULTS, hasFreePorts: true }, isCheck: true };
+    const checked = await start(options, onTerminal, terms, (run, started) => check(run, started, options.output));
+    await checked.stop();
+    return checked.result;
+  }
+  const terms = { defaults: UP_DEFAULTS, isCheck: false };
+  const { result, stop } = await start(options, onTerminal, terms, async (run, started) => {
+    const url = await serveUntilStop(run, started.cluster, run.terminal.stderr);
+    await printState(run, started, url, options.output);
+    return { shown: { cluster: started.cluster, store: started.store, url }, terminal: run.terminal };
+  });
+  const { shown, terminal } = result;
+  try {
+    await showUntil(terminal.interrupt, shown, terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
+    // If the cluster has ended by itself, this rejects with the reason.
+    if (!terminal.interrupt.aborted) await shown.store.listBrokers();
+    return ExitCode.ok;
+  } finally {
+    await stop();
+  }
+}
+
+/** Starts, fills and serves a cluster, and prints nothing on stdout. If it rejects, nothing runs any more. */
+export async function startServed(
+  options: ClusterRequest,
+  terminal: Terminal,
+  defaults: ClusterDefaults,
+): Promise<ServedCluster> {
+  const { result, stop } = await start(options, terminal, { defaults, isCheck: false }, async (run, { cluster }) => ({
+    cluster,
+    url: await serveUntilStop(run, cluster, { write: () => true }),
+  }));
+  return { ...result, stop };
+}
+
+async function serveUntilStop(run: Run, cluster: Cluster, stderr: Screen): Promise<string> {
+  const listen = run.options.listen ?? (run.defaults.hasFreePorts ? { host: '127.0.0.1', port: 0 } : null);
+  const service = await serve(cluster, { ...run.options, listen, version: packageVersion() }, stderr);
+  run.endings.unshift(() => service.close());
+  return service.url;
+}
+
+/** Starts and fills the cluster and calls `finish`, all within the time limit. If it rejects, nothing runs any more. */
+async function start<Result>(
+  request: ClusterRequest,
+  onTerminal: Terminal,
+  terms: Pick<Run, 'defaults' | 'isCheck'>,
+  finish: (run: Run, started: Started) => Promise<Result>,
+): Promise<{ result: Result; stop: () => Promise<void> }> {
+  const log = logWriter(onTerminal.stderr, coloursFor(onTerminal.stderr, onTerminal.environment));
+  const stderr = request.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
+  const terminal = { ...onTerminal, stderr };
+  const onWarning = (line: string): void => remark(stderr, line);
+  // Clusters on free ports run side by side, so they cannot share the folder that a file names.
+  const config = await readUpConfig(request.kafka, terminal.environment, terms.defaults.hasFreePorts, onWarning);
+  const options = { ...request, data: request.data ?? config.folder };
+  const requested = await fillingOf(options, terms.defaults, config, true);
+  const security = options.security === null ? {} : await readSecurity(options.security);
+  await checkAddress(options.listen);
+  const deadline = new AbortController();
+  const timer = setTimeout(() => {
+    deadline.abort();
+  }, options.timeoutMs);
+  const wait = { timeoutMs: options.timeoutMs, signal: AbortSignal.any([deadline.signal, terminal.interrupt]) };
+  const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
+  const heartbeats = new Heartbeats();
+  const run: Run = {
+    ...terms,
+    options,
+    config,
+    terminal,
+    progress,
+    wait,
+    heartbeats,
+    endings: [() => heartbeats.end()],
+  };
+  let cluster: Cluster | undefined;
+  const stop = async (): Promise<void> => {
+    for (const end of run.endings.splice(0)) await end();
+    await cluster?.stop();
+  };
+  try {
+    const startedAtMs = performance.now();
+    const { strict, advice } = options;
+    const brokers = { count: 0, strict, advice, ...security, config: config.settings, onWarning };
+    // The warnings come at once, so the spinner begins after them.
+    const starting = startCluster({ ...clusterOptions(options, log, wait.signal), brokers });
+    progress.begin(startingText(options));
+    cluster = await starting;
+    const startMs = elapsedMs(startedAtMs);
+    const nodes = cluster.nodeIds.length;
+    if (terms.isCheck) checkSurvivors(nodes);
+    const leader = await cluster.waitForLeader(wait);
+    progress.end(`${plural(nodes, 'node')} up in ${startMs} ms; node ${leader.id} leads`);
+    await mend(run, cluster);
+    return { result: await finish(run, await prepare(run, cluster, requested, startMs)), stop };
+  } catch (error) {
+    const isLate = !(error instanceof CommandError) && (deadline.signal.aborted || isTimeout(error));
+    const trouble = isLate ? [progress.step, ...(await troubleOf(cluster))].join('; ') : '';
+    progress.stop();
+    await stop();
+    if (!isLate) throw inWordsOfCommand(error, request.data === null && options.data !== null);
+    throw new CommandError(`timed out after ${formatDuration(options.timeoutMs)}: ${trouble}`, ExitCode.timeout);
+  } finally {
+    clearTimeout(timer);
+    progress.stop();
+  }
+}
+
+/** A wrong setting is a fault of the command line. `isFolderFromSettings`: `log.dirs` has named the data folder. */
+function inWordsOfCommand(error: unknown, isFolderFromSettings: boolean): unknown {
+  if (!(error instanceof ClusterError)) return error;
+  if (isFolderFromSettings && ['StorageFailed', 'DataDirInUse'].includes(error.code)) {
+    const advice = 'log.dirs names this folder; --data names another, and --set log.dirs= keeps the cluster in memory';
+    return new CommandError(`${error.message}; ${advice}`, ExitCode.failure);
+  }
+  if (error.code !== 'InvalidArgument') return error;
+  if ('setting' in error.details) return usageError(error.message.replace(/^brokers: /, ''));
+  return error.message.includes(' cannot listen on ') ? new CommandError(error.message, ExitCode.failure) : error;
+}
+
+function portsOf({ options, config, defaults }: Run, { hasGivenIds }: UpFilling): Ports {
+  if (options.kafka.port !== undefined) return options.kafka.port;
+  if (config.namesPorts) return 'configured';
+  if (defaults.hasFreePorts) return 'free';
+  return hasGivenIds ? 'inOrder' : 'byId';
+}
+
+function startingText({ nodes, data }: ClusterRequest): string {
+  if (data !== null) return `Starting the nodes of ${data}`;
+  return `Starting ${plural(nodes ?? DEFAULT_NODES, 'node')}`;
+}
+
+function clusterOptions(options: ClusterRequest, log: LogSink['write'], signal: AbortSignal): ClusterOptions {
+  const { nodes, data, durability, logLevel, timeoutMs } = options;
+  return {
+    ...(logLevel === null ? {} : { logger: { level: logLevel, write: log } }),
+    ...(nodes === null ? {} : { nodes }),
+    ...(data === null ? {} : { dataDir: data, durability }),
+    startTimeoutMs: timeoutMs,
+    signal,
+  };
+}
+
+/** The likely cause. All problems together would be too long for a line. */
+async function troubleOf(cluster: Cluster | undefined): Promise<string[]> {
+  const problems = (await cluster?.status().catch(() => undefined))?.problems ?? [];
+  return problems.filter((problem) => problem.startsWith('node ')).slice(0, 1);
+}
+
+/** Wipes the requested nodes, and reports all others that cannot start because of their files. */
+async function mend({ options, isCheck, terminal, progress, wait }: Run, cluster: Cluster): Promise<void> {
+  for (const id of options.wipe) {
+    progress.begin(`Wiping node ${id}`);
+    await cluster.node(id).restart({ ...wait, wipe: true });
+    progress.end(`Node ${id} was wiped and is copying the state from the leader`);
+  }
+  const { nodes, problems } = await cluster.status();
+  for (const { id, role, stopReason } of nodes) {
+    if (role !== 'stopped') continue;
+    const problem = problems.find((line) => line.startsWith(`node ${id} `)) ?? `node ${id} is stopped`;
+    const advice = stopReason === 'CorruptLog' ? `${problem}; --wipe ${id} restores it from the other nodes` : problem;
+    if (isCheck) throw new CommandError(advice, ExitCode.failure);
+    remark(terminal.stderr, advice);
+  }
+}
+
+async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs: number): Promise<Started> {
+  const { progress, wait, options, terminal } = run;
+  progress.begin('Reading the state');
+  const store = cluster.store();
+  const found = await store.metadata(wait);
+  const recovered = countsOf(found);
+  const isWanted = !requested.isSample || hasOnlySample(found, requested);
+  const filling = { ...requested, topics: isWanted ? requested.topics : [] };
+  for (const line of differencesFrom(found, filling)) remark(terminal.stderr, line);
+  if (recovered.brokers > 0) progress.end(`${countsText(recovered)} found`);
+
+  const missing = missingFrom(found, filling);
+  const brokers = recovered.brokers + missing.brokers.length;
+  await checkFilling(found, missing, wait);
+  const partitions = missing.topics.reduce((sum, topic) => sum + topic.partitions, recovered.partitions);
+  const running = brokersToRun([...Object.values(found.brokers), ...missing.brokers], partitions, (line) => {
+    remark(terminal.stderr, line);
+  });
+  progress.begin(`Starting ${plural(running.length, 'broker')}`);
+  await runBrokers(cluster, running, portsOf(run, requested));
+  const records = missing.brokers.filter((broker) => !running.includes(broker));
+  progress.begin(`Creating ${plural(missing.topics.length, 'topic')}`);
+  const createdAtMs = performance.now();
+  await fill(store, { ...missing, brokers: records }, wait);
+  const standing = (await store.listBrokers(wait)).filter(({ id }) => !cluster.brokerIds.includes(id));
+  run.heartbeats.begin(store, standing.filter(isOwn));
+  const createMs = elapsedMs(createdAtMs);
+  const created = [...missing.topics, ...missing.incomplete].reduce(
+    (sum, { partitions, placed }) => sum + (placed?.length ?? partitions),
+    0,
+  );
+  const expected = {
+    brokers,
+    topics: recovered.topics + missing.topics.length,
+    partitions: recovered.partitions + created,
+  };
+  progress.end(`${countsText(expected)} in ${createMs} ms`);
+  await runRegistry(run, cluster);
+  return { cluster, store, startMs, createMs, recovered: options.data === null ? null : recovered, expected };
+}
+
+/** If its default port is taken, it uses a free one. */
+async function runRegistry(
+  { options: { schemaRegistry }, defaults, progress, terminal }: Run,
+  cluster: Cluster,
+): Promise<void> {
+  if (schemaRegistry === false) return;
+  progress.begin('Starting the schema registry');
+  const usual = { port: defaults.hasFreePorts ? 0 : REGISTRY_PORT };
+  const url = await cluster
+    .startSchemaRegistry(schemaRegistry === true ? usual : schemaRegistry)
+    .catch((error: unknown) => {
+      if (schemaRegistry !== true || !isPortInUse(error)) throw error;
+      remark(terminal.stderr, `port ${REGISTRY_PORT} is in use, so the schema registry takes a free one`);
+      return cluster.startSchemaRegistry();
+    });
+  progress.end(`Schema registry at ${url}`);
+}
+
+/** `url`: the address of the service. Null: there is none. */
+async function printState(
+  run: Run,
+  { cluster, store }: Started,
+  url: string | null,
+  output: OutputFormat,
+): Promise<void> {
+  const { stdout, stderr, environment } = run.terminal;
+  const { bootstrapServers, schemaRegistryUrl } = cluster;
+  run.progress.begin('Reading the state');
+  const status = await settledStatus(cluster, run.wait);
+  const topics = await store.listTopics(run.wait);
+  const brokers = await store.listBrokers(run.wait);
+  run.progress.stop();
+  const ids = run.config.namesPorts ? cluster.brokerIds : [];
+  const listeners = ids.flatMap((broker) => cluster.broker(broker).listeners.map((each) => ({ broker, ...each })));
+  if (output === 'json') {
+    stdout.write(
+      `${printableJson({ bootstrapServers, schemaRegistryUrl, ...(ids.length > 0 && { listeners }), url, status, brokers, topics })}\n`,
+    );
+    return;
+  }
+  if (stderr.isTTY) stderr.write('\n');
+  const colours = coloursFor(stdout, environment);
+  if (bootstrapServers.length > 0) stdout.write(`${clientSettings(cluster)}\n`);
+  if (listeners.length > 0)
+    stdout.write(`${listing(LISTENER_COLUMNS, listeners, { colours, wide: false, headers: true })}\n\n`);
+  stdout.write(`${nodeTable(status.nodes, colours)}\n\n${topicTable(topics, colours)}\n`);
+  const defaults = Object.keys(run.config.settings[0] ?? {}).filter((name) => TOPIC_DEFAULT.test(name));
+  if (topics.length > 0 && defaults.length > 0) {
+    stdout.write(
+      `\nWhere a topic has no setting of its own, these hold instead of the table: ${defaults.join(', ')}\n`,
+    );
+  }
+}
+
+/** Followers learn of commits with the next heartbeat. A first table in which they lag behind would be confusing. */
+async function settledStatus(cluster: Cluster, wait: Wait): Promise<ClusterStatus> {
+  for (;;) {
+    const status = await cluster.status();
+    const committed = Math.max(...status.nodes.map((node) => node.commitIndex));
+    if (status.nodes.every((node) => node.appliedIndex >= committed || node.role === 'stopped')) return status;
+    await pause(wait);
+  }
+}
+
+async function check(run: Run, started: Started, output: OutputFormat): Promise<number> {
+  const { terminal, progress, wait } = run;
+  if (output === 'table') await printState(run, started, null, output);
+  const messages = started.cluster.brokerIds.length === 0 ? null : await checkMessages(started, wait, progress);
+  const report = await checkFailover(started, started.expected, wait, progress);
+  if (messages !== null && messages.read < messages.written) {
+    report.differences.push(`${messages.written} messages were acknowledged, and others were read back`);
+  }
+  const nodes = started.cluster.nodeIds.length;
+  const { startMs, createMs, recovered } = started;
+  const summary = {
+    nodes,
+    startMs,
+    createMs,
+    ...(recovered === null ? {} : { recovered }),
+    ...report,
+    ...(messages === null ? {} : { messages }),
+    nodeVersion: process.version,
+  };
+  if (output === 'json') terminal.stdout.write(`${printableJson(summary)}\n`);
+  else terminal.stdout.write(`\n${summaryText(nodes, report, messages)}\n`);
+  if (report.differences.length === 0) return ExitCode.ok;
+  throw new CommandError(`check failed: ${report.differences.join('; ')}`, ExitCode.failure);
+}
+
+export function summaryText(nodes: number, report: CheckReport, messages: MessageReport | null = null): string {
+  const killed = `node ${report.leaderBefore}`;
+  const successor = `node ${report.leaderAfter}`;
+  const records = (['brokers', 'topics', 'partitions'] as const).map((kind) => `${report[kind]} ${kind}`);
+  return [
+    ...(messages === null ? [] : [messagesText(messages)]),
+    `failover   ${killed} killed; ${successor} acknowledged a write ${report.failoverMs} ms later`,
+    `recovery   ${killed} restarted; all nodes healthy ${report.recoveryMs} ms later`,
+    `state      ${records.join(', ')} at log index ${report.appliedIndex}`,
+    `hash       ${report.stateHash}`,
+    `equal      ${report.equal ? `yes, on all ${nodes} nodes` : 'NO, the nodes differ'}`,
+  ].join('\n');
+}
+
+function messagesText({ written, read, killedBroker, failoverMs }: MessageReport): string {
+  const taken = `broker ${killedBroker} killed; the next leader took messages ${failoverMs} ms later`;
+  return `messages   ${written} written with acks=all, ${read} read back; ${taken}`;
+}

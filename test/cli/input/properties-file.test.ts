@@ -1,0 +1,70 @@
+/** Properties files, and the settings of a client in them, in the forms that people and their editors write. */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { readClientSecurity } from '../../../src/cli/input/client-properties.js';
+import { parseProperties, readProperties } from '../../../src/cli/input/properties-file.js';
+
+const test = suite('properties files');
+const folder = mkdtempSync(join(tmpdir(), 'conclave-properties-'));
+test.after(() => rmSync(folder, { recursive: true }));
+
+function file(name: string, content: string | Uint8Array): string {
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+
+test('lines are read as java.util.Properties reads them, and values are trimmed', () => {
+  const forms: [text: string, expected: Record<string, string>][] = [
+    ['a=1\rb : 2\r\n\t c 3 \nd\ne==5', { a: '1', b: '2', c: '3', d: '', e: '=5' }],
+    ['# C:\\kafka\\\na=1\n ! b=2\\\nc=3 # stays', { a: '1', c: '3 # stays' }],
+    ['a=1,\\\n   2,\\\n #3\nb=4\\', { a: '1,2,#3', b: '4' }],
+    ['a=C:\\\\\nb=2\\\\\\\n3', { a: 'C:\\', b: '2\\3' }],
+    ['a=1\\\n\nb=2', { a: '1', b: '2' }],
+    ['a\\ b\\:c=\\u00e9\\tx\\=\na=1\na=2', { 'a b:c': 'é\tx=', a: '2' }],
+  ];
+  for (const [text, expected] of forms) assert.equal(Object.fromEntries(parseProperties(text)), expected, text);
+});
+
+test('a file may be in UTF-8, UTF-16 or Latin-1', async () => {
+  const marked = '\ufeffname=café\r\n';
+  const wide = (): Buffer => Buffer.from(marked, 'utf16le');
+  for (const bytes of [marked, wide(), wide().swap16(), Buffer.from('name=café', 'latin1')]) {
+    assert.equal([...(await readProperties(file('encoded', bytes)))], [['name', 'café']]);
+  }
+  const store = file('store.jks', Uint8Array.of(0xfe, 0xed, 0xfe, 0xed, 0, 0, 0, 2, 0x61));
+  assert.match(await readProperties(store).then(() => '', String), 'store.jks: it is not a text');
+});
+
+test('a login is found in every form of JAAS, and under the names of librdkafka', async () => {
+  const module =
+    'sasl.mechanism=PLAIN\nsasl.jaas.config=org.apache.kafka.common.security.plain.PlainLoginModule required';
+  const forms: [text: string, password: string][] = [
+    [`${module} username='alice' password='a"b;c';`, 'a"b;c'],
+    [`${module} \\\n  password = "x username='bob' //" \\\n  username = alice;`, "x username='bob' //"],
+    [`${module} /* password="old" */ username="alice" password="a\\\\"b"; // password="older"`, 'a"b'],
+    ['sasl.mechanisms=plain\nsasl.username=alice\nsasl.password=a+b/c=', 'a+b/c='],
+  ];
+  for (const [text, password] of forms) {
+    const { credentials } = await readClientSecurity(file('client', `security.protocol=sasl_plaintext\n${text}`));
+    assert.equal(credentials, { mechanism: 'PLAIN', username: 'alice', password }, text);
+  }
+});
+
+test('a certificate is found on one line, on continued lines and in files of any encoding', async () => {
+  const pem = `-----BEGIN CERTIFICATE-----\n${'A'.repeat(64)}\nnQ==\n-----END CERTIFICATE-----\n`;
+  const read = (text: string) => readClientSecurity(file('client', `security.protocol=SSL\n${text}`));
+  const forms = [
+    ...[' \\\n  ', '\\\n', '\\n', '\\\\n', ' '].map(
+      (end) => `ssl.truststore.certificates=${pem.trim().replaceAll('\n', end)}`,
+    ),
+    `ssl.truststore.location=${file('marked.pem', `\ufeff${pem.replaceAll('\n', '\r\n')}`)}`,
+    `ssl.keystore.location=\nssl.ca.location=${file('wide.pem', Buffer.from(`\ufeffsubject=x\n${pem}`, 'utf16le'))}`,
+  ];
+  for (const text of forms) assert.equal((await read(text)).tls, { ca: pem }, text);
+  assert.match(await read(`ssl.truststore.certificates=${pem}`).then(() => '', String), 'a backslash after each line');
+});
+
+test.run();

@@ -1,0 +1,62 @@
+/**
+ * The test helpers as commands: each one has its effect on a real cluster.
+ * @long Each command starts a process.
+ */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { startCluster, type Cluster } from '../../../src/index.js';
+import { startService, type Service } from '../../../src/service/service.js';
+import { printed, runCommand } from '../../support/command.js';
+import { ask, metadata } from '../../support/kafka-client.js';
+
+const test = suite('helpers on the command line');
+
+let cluster: Cluster;
+let service: Service;
+test.before(async () => {
+  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: 2 });
+  service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '0.1.0' });
+});
+test.after(async () => {
+  await service.close();
+  await cluster.stop();
+});
+
+const wordsOf = (line: string): string[] => [...line.split(' '), '--url', service.url, '-o', 'json'];
+const conclave = async (line: string): Promise<unknown> => JSON.parse(await printed(...wordsOf(line))) as unknown;
+const exitCodeOf = async (line: string): Promise<number> => (await runCommand(wordsOf(line))).exitCode;
+
+test('offsets are reset, a group is waited for, and a reset empties the cluster', async () => {
+  await cluster.topic('orders').send(['a', 'b', 'c']);
+  const moved = (previous: number | null, offset: number) => [{ topic: 'orders', partition: 0, previous, offset }];
+  assert.equal(await conclave('group reset-offsets billing --to end --topic orders'), moved(null, 3));
+  assert.equal(await conclave('group reset-offsets billing --to start --dry-run'), moved(3, 0));
+  assert.is(await exitCodeOf('group wait billing'), 0);
+  assert.is(await exitCodeOf('group wait-for-consumers billing --timeout 1s'), 124);
+  assert.equal(await conclave('group reset-offsets billing --shift-by -2'), moved(3, 1));
+  assert.is(await exitCodeOf('group wait billing --timeout 1s'), 124);
+  await conclave('reset');
+  assert.equal(await cluster.store().listTopics(), []);
+});
+
+test('requests are recorded until the record is stopped', async () => {
+  await conclave('request record');
+  await ask(cluster.bootstrapServers[0], metadata, { topics: [] });
+  const requests = (await conclave('request list --api Metadata')) as { api: string }[];
+  assert.equal(
+    requests.map(({ api }) => api),
+    ['Metadata'],
+  );
+  await conclave('request stop');
+  assert.is.not(await exitCodeOf('request list'), 0);
+});
+
+test('links between brokers are cut, delayed and healed', async () => {
+  await conclave('broker cut 1 2');
+  await conclave('broker delay 1 2 20ms');
+  assert.equal(await conclave('broker links'), [{ ends: [1, 2], isCut: true, delayMs: 20 }]);
+  await conclave('broker heal');
+  assert.equal(cluster.brokerLink(1, 2).status(), { ends: [1, 2], isCut: false, delayMs: 0 });
+});
+
+test.run();

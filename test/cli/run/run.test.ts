@@ -1,0 +1,145 @@
+/**
+ * `conclave run`: what the command gets, what its caller sees, and what remains afterwards.
+ * @long Each test starts a cluster in a process of its own.
+ */
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { createRequire } from 'node:module';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { findProgram } from '../../../bench/peers/availability.js';
+import { startChild } from '../../../src/cli/run/child.js';
+import { parseCommandLine } from '../../../src/cli/command-line.js';
+import { describeError, exitCodeOf } from '../../../src/cli/errors.js';
+import type { RunRequest } from '../../../src/cli/run/run-command.js';
+import { mainFile, runCommand, startCommand } from '../../support/command.js';
+import { eventually } from '../../support/deadline.js';
+
+const test = suite('conclave run');
+
+const SMALL = ['run', '--nodes', '1', '--brokers', '1', '--'];
+const node = (code: string): string[] => [process.execPath, '-e', code];
+const parse = (line: string): RunRequest =>
+  parseCommandLine(line.split(' '), { stdout: () => undefined, columns: 80 }) as RunRequest;
+
+/** A process that nothing has reaped yet counts as ended. */
+function isRunning(pid: string): boolean {
+  return /^\s*[^Z\s]/.test(spawnSync('ps', ['-o', 'stat=', '-p', pid], { encoding: 'utf8' }).stdout);
+}
+
+test('the words after the program are its own, and mistakes are refused', () => {
+  for (const line of [
+    'run --env A,b.c --env D -- go --strict -V -- x',
+    'run --env A,b.c --env D go --strict -V -- x',
+  ]) {
+    const { words, variables, cluster } = parse(line);
+    assert.equal([words, variables, cluster.strict], [['go', '--strict', '-V', '--', 'x'], ['A', 'b.c', 'D'], false]);
+  }
+  assert.throws(() => parse('run --strict --'), /run needs a command/);
+  assert.throws(() => parse('run --env A=1 -- go'), /name of a variable without a value/);
+  assert.throws(() => parse('run --strcit -- go'), /Did you mean --strict/);
+});
+
+test('two runs side by side get empty clusters of three brokers, and end with the code of the command', async () => {
+  const code = `
+    const { KAFKA_BOOTSTRAP_SERVERS: servers, BROKERS: also, CONCLAVE_URL: url, CONCLAVE_TOKEN: token } = process.env;
+    fetch(url + '/v1/topics', { headers: { authorization: 'Bearer ' + token } }).then(async (response) => {
+      console.log(JSON.stringify({ servers, also, topics: await response.json() }));
+      process.exit(7);
+    });`;
+  const words = ['run', '--env', 'BROKERS', '--token', 'secret', '--', ...node(code)];
+  const ports = new Set<string>();
+  for (const { exitCode, stdout, stderr } of await Promise.all([runCommand(words), runCommand(words)])) {
+    const { servers, also, topics } = JSON.parse(stdout) as { servers: string; also: string; topics: unknown };
+    assert.equal([exitCode, stderr, also, topics], [7, '', servers, []]);
+    for (const address of servers.split(',')) ports.add(address);
+  }
+  assert.is(ports.size, 6);
+});
+
+test('at the end, it prints the findings', async () => {
+  const code = `
+    const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))});
+    const brokers = process.env.KAFKA_BOOTSTRAP_SERVERS.split(',');
+    const producer = new Kafka({ clientId: 'shop', brokers, logLevel: 0 }).producer();
+    const send = () => producer.send({ topic: 'orders', acks: 1, messages: [{ value: 'first' }] });
+    producer.connect().then(send).then(() => process.exit());`;
+  const { exitCode, stderr } = await runCommand(['run', '--nodes', '1', '--', ...node(code)]);
+  assert.is(exitCode, 0, stderr);
+  assert.match(stderr, /^conclave: .*shop.*acks=1/m);
+});
+
+test('the command has stdin, and what it leaves running is ended', async () => {
+  const script = 'cat; (trap "" TERM; exec sleep 600) >/dev/null 2>&1 & echo $!';
+  const { stdout, status } = spawnSync(process.execPath, [mainFile, ...SMALL, 'sh', '-c', script], {
+    input: 'typed ',
+    encoding: 'utf8',
+  });
+  const [typed, pid = ''] = stdout.trim().split(' ');
+  assert.equal([status, typed], [0, 'typed']);
+  await eventually(() => !isRunning(pid), 'the end of the background process');
+});
+
+test('the command gets signals, and the cluster serves until it has cleaned up', async () => {
+  const code = `
+    process.on('SIGINT', () => fetch(process.env.CONCLAVE_URL + '/readyz').then(({ status }) => console.log(status)));
+    setInterval(() => {}, 1000);
+    console.log('ready');`;
+  const command = startCommand([...SMALL, ...node(code)]);
+  await command.waitForOutput('its start', (stdout) => stdout === 'ready\n');
+  command.child.kill('SIGINT');
+  await command.waitForOutput('its clean-up', (stdout) => stdout === 'ready\n200\n');
+  command.child.kill('SIGTERM');
+  assert.equal(await command.ended, { exitCode: 143, signal: null, stdout: 'ready\n200\n', stderr: '' });
+});
+
+test('the command does not outlive a kill -9 of conclave', async () => {
+  const code = `
+    fetch(process.env.CONCLAVE_URL + '/livez').then(() => console.log(String(process.pid)));
+    setTimeout(() => {}, 150_000);`;
+  const command = startCommand([...SMALL, ...node(code)]);
+  await command.waitForOutput('its start', (stdout) => stdout.endsWith('\n'));
+  command.child.kill('SIGKILL');
+  const { stdout } = await command.ended;
+  await eventually(() => !isRunning(stdout.trim()), 'the end of the command');
+});
+
+test('on a terminal, the command can open it, and gets Ctrl-C and kill once each', async () => {
+  if (findProgram('python3') === null) {
+    console.log('skipped: run on a terminal: there is no python3 on PATH');
+    return;
+  }
+  const code = `
+    require('node:fs').openSync('/dev/tty');
+    let presses = 0;
+    process.on('SIGINT', () => (presses += 1) === 1 && process.kill(process.ppid, 'SIGUSR2'));
+    process.on('SIGUSR2', () => (console.log('presses', presses), process.exit(3)));
+    setInterval(() => {}, 1000);
+    console.log('ready');`;
+  const onTerminal = 'import os, pty, sys; sys.exit(os.waitstatus_to_exitcode(pty.spawn(sys.argv[1:])))';
+  const python = spawn('python3', ['-c', onTerminal, process.execPath, mainFile, ...SMALL, ...node(code)]);
+  let output = '';
+  python.stdout.on('data', (bytes: Buffer) => (output += String(bytes)));
+  const closed = once(python, 'close');
+  await eventually(() => output.includes('ready') || python.exitCode !== null, 'its start');
+  python.stdin.write('\x03');
+  assert.equal(await closed, [3, null], output);
+  assert.match(output, /presses \S*1\b/);
+});
+
+test('a command that cannot be started has the exit code of a shell', async () => {
+  const failure = async (program: string): Promise<string> => {
+    try {
+      return String(
+        (await startChild([program], { environment: {}, stdio: 'ignore', hasOwnGroup: true }).ended).exitCode,
+      );
+    } catch (error) {
+      return `${exitCodeOf(error)} ${describeError(error)}`;
+    }
+  };
+  assert.match(await failure('npm test'), /^127 command not found: npm test; .* sh -c/);
+  assert.match(await failure(`${mainFile}/below`), /^127 command not found/);
+  assert.match(await failure('/'), /^126 cannot run \/: it is not executable/);
+});
+
+test.run();

@@ -1,0 +1,77 @@
+/**
+ * A cluster that scripts manage: `up --detach`, `health` and `down`.
+ * @long Each step is a process of its own.
+ */
+import { once } from 'node:events';
+import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { createServer, type AddressInfo } from 'node:net';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { runCommand, type CommandResult } from '../../support/command.js';
+import { eventually } from '../../support/deadline.js';
+
+const test = suite('up --detach and down');
+const folder = mkdtempSync(join(tmpdir(), 'conclave-'));
+const records = join(folder, `conclave-${String(process.getuid?.())}`);
+const conclave = (line: string): Promise<CommandResult> => runCommand(line.split(' '), { TMPDIR: folder });
+const UP = 'up --detach --nodes 1 --brokers 1 --empty --port 0';
+
+test.after(async () => {
+  await conclave('down --all');
+  rmSync(folder, { recursive: true });
+});
+
+async function up(more = ''): Promise<string> {
+  const { exitCode, stdout, stderr } = await conclave(`${UP} --listen 0 -o json${more}`);
+  assert.is(exitCode, 0, stderr);
+  return (JSON.parse(stdout) as { url: string }).url;
+}
+
+const isReady = (url: string): Promise<boolean> =>
+  fetch(`${url}/readyz`).then(
+    ({ ok }) => ok,
+    () => false,
+  );
+
+test('health waits for the start, up returns when clients can connect, and down leaves nothing', async () => {
+  // As the port of a container does before its program listens.
+  const early = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
+  await once(early, 'listening');
+  const address = `127.0.0.1:${(early.address() as AddressInfo).port}`;
+  const health = conclave(`health --exit-when-healthy --url ${address}`);
+  await once(early, 'connection');
+  await once(early.close(), 'close');
+  const started = await conclave(`${UP} --listen ${address}`);
+  assert.match(started.stdout, /^bootstrap\.servers=127\.0\.0\.1:\d+\n$/, started.stderr);
+  assert.match(started.stderr, /stop it with: conclave down\n$/);
+  assert.ok(await isReady(`http://${address}`));
+  assert.is((await health).exitCode, 0);
+  assert.is((await conclave('down')).stdout, `cluster at http://${address} stopped\n`);
+  assert.equal([await isReady(`http://${address}`), readdirSync(records)], [false, []]);
+  const late = await conclave(`health --exit-when-healthy --timeout 1s --url ${address}`);
+  assert.equal([late.exitCode, (await conclave(`down --url ${address}`)).exitCode], [124, 0]);
+});
+
+test('down does not guess between two clusters, needs no token, and forgets one that was killed', async () => {
+  const [first, second] = await Promise.all([up(' --read-only --token secret'), up()]);
+  const unclear = await conclave('down');
+  assert.equal([unclear.exitCode, unclear.stderr.includes(first), unclear.stderr.includes(second)], [2, true, true]);
+  assert.is((await conclave(`down --url ${first.replace('127.0.0.1', 'localhost')}`)).exitCode, 0);
+  assert.equal([await isReady(first), await isReady(second)], [false, true]);
+  const foreign = await runCommand(['down', '--url', second], { TMPDIR: join(folder, 'other') });
+  assert.equal([foreign.exitCode, /you did not start/.test(foreign.stderr)], [1, true]);
+  const [description = ''] = readdirSync(records).filter((name) => name.endsWith('.json'));
+  process.kill((JSON.parse(readFileSync(join(records, description), 'utf8')) as { pid: number }).pid, 'SIGKILL');
+  await eventually(async () => !(await isReady(second)), 'the end of the cluster');
+  assert.equal([(await conclave('down')).exitCode, readdirSync(records)], [0, []]);
+});
+
+test('a start that fails has the message and the exit code of up', async () => {
+  const { exitCode, stderr } = await conclave(`up --detach --topics ${folder}/absent`);
+  assert.match(stderr, /^conclave: cannot read .*absent: no such file\n$/);
+  assert.equal([exitCode, readdirSync(records)], [2, []]);
+});
+
+test.run();
