@@ -162,7 +162,7 @@ const folders = [
   },
   only({
     name: 'cluster-tests-use-the-public-api',
-    from: '^test/(cluster|etcd|linearizability)/[^/]+$',
+    from: '^test/(cluster/(?!parts/).*|(etcd|linearizability)/[^/]+)$',
     may: ['^src/index\\.ts$', '^test/support/', '^test/metadata/(groups/naive-groups|naive-model)\\.ts$'],
     comment: 'They are the proof that the public API is enough.',
   }),
@@ -220,8 +220,8 @@ const packages = [
   {
     name: 'registry-is-loaded-late',
     comment: 'A static import would load the libraries of its formats with the public API.',
-    from: { path: '^src/', pathNot: '^src/(registry/|cluster/schema-messages\\.ts$)' },
-    to: { path: '^src/(registry/|cluster/schema-messages\\.ts$)', dependencyTypesNot: ['dynamic-import', 'type-only'] },
+    from: { path: '^src/', pathNot: '^src/(registry/|cluster/helpers/schema-messages\\.ts$)' },
+    to: { path: '^src/(registry/|cluster/helpers/schema-messages\\.ts$)', dependencyTypesNot: ['dynamic-import', 'type-only'] },
   },
   {
     name: 'yaml-is-loaded-late',

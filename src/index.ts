@@ -9,7 +9,7 @@ export {
   type KafkaOptions,
   type KafkaSaslOptions,
   type KafkaTlsOptions,
-} from './cluster/connect-kafka.js';
+} from './cluster/helpers/connect-kafka.js';
 export type {
   AddedBroker,
   BrokerHandle,
@@ -34,21 +34,21 @@ export type {
   SendOptions,
   TopicMessage,
   TracedMessage,
-} from './cluster/topic-messages.js';
-export type { SchemaRegistryOptions } from './cluster/registry-options.js';
+} from './cluster/helpers/topic-messages.js';
+export type { SchemaRegistryOptions } from './cluster/options/registry-options.js';
 export type { UsedSchema } from './registry/codec.js';
-export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/disturbed-requests.js';
+export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/faults/disturbed-requests.js';
 export type { ClusterEvent } from './cluster/events.js';
-export type { LinkFaults } from './cluster/link-faults.js';
+export type { LinkFaults } from './cluster/faults/link-faults.js';
 export type { ClientError, ClientInfo } from './broker/clients.js';
 export type { Finding } from './broker/findings.js';
 export type { Rebalance } from './broker/given-reasons.js';
-export { isBrokerSetting } from './cluster/setting-names.js';
+export { isBrokerSetting } from './cluster/options/setting-names.js';
 export type { BrokerListener } from './broker/endpoints.js';
 export type { BrokerCounts, CaughtRequest, ClientRequest, CopiedMessage } from './broker/host-messages.js';
-export type { BrokerMetrics, ClusterMetrics, LinkMetrics, NodeMetrics, ProcessMetrics } from './cluster/metrics.js';
-export type { ClusterOptions } from './cluster/options.js';
-export { prometheusText } from './cluster/prometheus.js';
+export type { BrokerMetrics, ClusterMetrics, LinkMetrics, NodeMetrics, ProcessMetrics } from './cluster/metrics/metrics.js';
+export type { ClusterOptions } from './cluster/options/options.js';
+export { prometheusText } from './cluster/metrics/prometheus.js';
 export type { ClusterReason, ClusterStatus, LinkStatus, NodeStatus } from './cluster/status.js';
 export { drill } from './drill/drill.js';
 export type {

@@ -9,11 +9,11 @@ import type { Rebalance } from '../broker/given-reasons.js';
 import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { CallOptions, ReadOptions, Wait } from '../store/options.js';
-import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
+import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
 import type { ClusterEvent } from './events.js';
-import type { LinkFaults } from './link-faults.js';
-import type { BrokerMetrics, ClusterMetrics } from './metrics.js';
-import type { SchemaRegistryOptions } from './registry-options.js';
+import type { LinkFaults } from './faults/link-faults.js';
+import type { BrokerMetrics, ClusterMetrics } from './metrics/metrics.js';
+import type { SchemaRegistryOptions } from './options/registry-options.js';
 import type {
   GroupWait,
   MessageOptions,
@@ -22,7 +22,7 @@ import type {
   SendOptions,
   TopicMessage,
   TracedMessage,
-} from './topic-messages.js';
+} from './helpers/topic-messages.js';
 import type { ClusterStatus, LinkStatus, NodeStatus } from './status.js';
 
 /** The helpers that work on any Kafka: both `startCluster` and `connectKafka` offer them. */

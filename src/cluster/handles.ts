@@ -7,12 +7,12 @@ import { contentOf } from '../offline/entry-content.js';
 import { readFlag, readOptions, type Wait } from '../store/options.js';
 import { integer } from '../store/start-options.js';
 import { callerDeadline, endsBy, remainingMs, type Deadline } from '../store/waiting.js';
-import { stepMs } from './cluster-folder.js';
-import type { ClusterHost } from './cluster-host.js';
+import { stepMs } from './hosts/cluster-folder.js';
+import type { ClusterHost } from './hosts/cluster-host.js';
 import type { LinkHandle, LogEntry, NodeHandle } from './cluster.js';
-import { checkDirection, checkFaults, type LinkFaults } from './link-faults.js';
-import type { LinkHost } from './link-host.js';
-import type { NodeHost } from './node-host.js';
+import { checkDirection, checkFaults, type LinkFaults } from './faults/link-faults.js';
+import type { LinkHost } from './hosts/link-host.js';
+import type { NodeHost } from './hosts/node-host.js';
 
 const USUAL_ENTRIES = 20;
 const MAX_ENTRIES = 1_000;

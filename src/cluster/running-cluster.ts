@@ -13,7 +13,7 @@ import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, 
 import { createProposer, type Proposer } from '../store/proposer.js';
 import { createMetadataStore } from '../store/routed-store.js';
 import { callerDeadline, deadlineIn, remainingMs, type Deadline } from '../store/waiting.js';
-import type { ClusterHost } from './cluster-host.js';
+import type { ClusterHost } from './hosts/cluster-host.js';
 import type {
   AddedBroker,
   BrokerHandle,
@@ -26,20 +26,20 @@ import type {
   OffsetReset,
   TopicHandle,
 } from './cluster.js';
-import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
+import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
 import type { ClusterEvent } from './events.js';
-import { gatherMetrics } from './gather.js';
+import { gatherMetrics } from './metrics/gather.js';
 import { createLinkHandle, createNodeHandle } from './handles.js';
-import type { ReachedCluster } from './helper-client.js';
-import { dismiss, enlist } from './membership.js';
-import type { ClusterMetrics } from './metrics.js';
-import { MAX_NODES } from './options.js';
-import { reachOwnCluster } from './own-cluster.js';
-import { registryOptions, type SchemaRegistryOptions } from './registry-options.js';
-import { resetCluster } from './reset.js';
+import type { ReachedCluster } from './helpers/helper-client.js';
+import { dismiss, enlist } from './hosts/membership.js';
+import type { ClusterMetrics } from './metrics/metrics.js';
+import { MAX_NODES } from './options/options.js';
+import { reachOwnCluster } from './helpers/own-cluster.js';
+import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
+import { resetCluster } from './helpers/reset.js';
 import type { ClusterStatus } from './status.js';
-import { createTopic, withTrace } from './topic-handle.js';
-import type { GroupWait } from './topic-messages.js';
+import { createTopic, withTrace } from './helpers/topic-handle.js';
+import type { GroupWait } from './helpers/topic-messages.js';
 import { waitForHealthy } from './wait-for-healthy.js';
 
 export class RunningCluster implements Cluster {
@@ -161,20 +161,20 @@ export class RunningCluster implements Cluster {
   }
 
   async countMessages(topics: readonly string[]): Promise<(number | null)[]> {
-    const { countMessages } = await import('./count-messages.js');
+    const { countMessages } = await import('./helpers/count-messages.js');
     return countMessages(this.store(), (places) => this.#host.brokers.endOffsets(places), topics);
   }
 
   async waitForGroup(groupId: string, options?: GroupWait): Promise<void> {
-    return (await import('./group-waits.js')).waitForGroup(this.#reached, groupId, options);
+    return (await import('./helpers/group-waits.js')).waitForGroup(this.#reached, groupId, options);
   }
 
   async waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void> {
-    return (await import('./group-waits.js')).waitForConsumers(this.#reached, groupId, options);
+    return (await import('./helpers/group-waits.js')).waitForConsumers(this.#reached, groupId, options);
   }
 
   async resetOffsets(groupId: string, options: OffsetReset): Promise<MovedOffset[]> {
-    return (await import('./reset-offsets.js')).resetOffsets(this.#reached, this.store().groups, groupId, options);
+    return (await import('./helpers/reset-offsets.js')).resetOffsets(this.#reached, this.store().groups, groupId, options);
   }
 
   findings(): Finding[] {
@@ -189,27 +189,27 @@ export class RunningCluster implements Cluster {
   async moveCoordinator(target: unknown, brokerId?: number): Promise<number> {
     if (brokerId !== undefined) this.broker(brokerId);
     this.#host.brokers.advisor.noteFault();
-    const { moveCoordinator } = await import('./move-coordinator.js');
+    const { moveCoordinator } = await import('./faults/move-coordinator.js');
     return moveCoordinator(this.#reached, this.store(), { target, brokerId, brokerIds: this.brokerIds });
   }
 
   async moveLeader(place: unknown, brokerId?: number): Promise<number> {
     if (brokerId !== undefined) this.broker(brokerId);
-    return (await import('./move-leader.js')).moveLeader(this.#host.brokers, this.store(), place, brokerId);
+    return (await import('./faults/move-leader.js')).moveLeader(this.#host.brokers, this.store(), place, brokerId);
   }
 
   async evictMember(groupId: string, member?: string): Promise<string> {
     this.#host.brokers.advisor.noteFault();
-    return (await import('./group-faults.js')).evictMember(this.store(), groupId, member);
+    return (await import('./faults/group-faults.js')).evictMember(this.store(), groupId, member);
   }
 
   async rebalanceGroup(groupId: string, options?: Wait): Promise<void> {
     this.#host.brokers.advisor.noteFault();
-    return (await import('./group-faults.js')).rebalanceGroup(this.#reached, this.store(), groupId, options);
+    return (await import('./faults/group-faults.js')).rebalanceGroup(this.#reached, this.store(), groupId, options);
   }
 
   async expireTransaction(transactionalId: string): Promise<void> {
-    return (await import('./expire-transaction.js')).expireTransaction(this.#reached, this.store(), transactionalId);
+    return (await import('./faults/expire-transaction.js')).expireTransaction(this.#reached, this.store(), transactionalId);
   }
 
   async disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {
@@ -232,7 +232,7 @@ export class RunningCluster implements Cluster {
   }
 
   async rebalances(groupId: string, options?: ReadOptions): Promise<Rebalance[]> {
-    return (await import('./rebalances.js')).listRebalances(this.store(), this.#host.brokers, groupId, options);
+    return (await import('./helpers/rebalances.js')).listRebalances(this.store(), this.#host.brokers, groupId, options);
   }
 
   events(options?: { signal?: AbortSignal }): AsyncIterable<ClusterEvent> {

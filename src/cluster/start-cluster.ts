@@ -8,13 +8,13 @@ import { ClusterError, invalid } from '../errors.js';
 import { openHostLogger } from '../runtime/logger.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import { checkDeadline, endsBy, StartDeadline, type Deadline } from '../store/waiting.js';
-import { openClusterFolder, stepMs } from './cluster-folder.js';
-import { ClusterHost } from './cluster-host.js';
-import { ClusterMemory } from './cluster-memory.js';
-import type { ClusterStorage } from './cluster-storage.js';
+import { openClusterFolder, stepMs } from './hosts/cluster-folder.js';
+import { ClusterHost } from './hosts/cluster-host.js';
+import { ClusterMemory } from './hosts/cluster-memory.js';
+import type { ClusterStorage } from './hosts/cluster-storage.js';
 import type { Cluster } from './cluster.js';
-import type { NodeHost } from './node-host.js';
-import { DEFAULT_NODES, resolveOptions, type ClusterOptions, type ResolvedOptions } from './options.js';
+import type { NodeHost } from './hosts/node-host.js';
+import { DEFAULT_NODES, resolveOptions, type ClusterOptions, type ResolvedOptions } from './options/options.js';
 import { RunningCluster } from './running-cluster.js';
 
 /** Resolves once a leader has committed an entry of its own term, so that the cluster is ready for use. */

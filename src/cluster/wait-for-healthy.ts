@@ -3,7 +3,7 @@ import { whyBrokersLack } from '../broker-health.js';
 import { ClusterError, invalid } from '../errors.js';
 import { readFlag, type Wait } from '../store/options.js';
 import { callerDeadline, type Deadline } from '../store/waiting.js';
-import type { ClusterHost } from './cluster-host.js';
+import type { ClusterHost } from './hosts/cluster-host.js';
 import type { ClusterStatus } from './status.js';
 
 type Until = (look: () => Promise<ClusterStatus | null>, deadline: Deadline) => Promise<ClusterStatus>;

@@ -2,7 +2,7 @@
 import { AsyncLocalStorage } from 'node:async_hooks';
 import { inspect } from 'node:util';
 import type { Cluster } from '../cluster/cluster.js';
-import type { ClusterOptions } from '../cluster/options.js';
+import type { ClusterOptions } from '../cluster/options/options.js';
 import { startCluster } from '../cluster/start-cluster.js';
 import { ClusterError, invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';

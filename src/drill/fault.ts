@@ -1,7 +1,7 @@
 /** What each file in `faults` provides, and what it may use. Types only. */
 import type { CaughtRequest } from '../broker/host-messages.js';
 import type { Cluster } from '../cluster/cluster.js';
-import type { DisturbedRequests, RequestFault, RequestRecord } from '../cluster/disturbed-requests.js';
+import type { DisturbedRequests, RequestFault, RequestRecord } from '../cluster/faults/disturbed-requests.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { Site, Spot } from './sites.js';
 import type { Aftermath, Hit } from './traffic.js';

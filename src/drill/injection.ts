@@ -1,7 +1,7 @@
 /** One fault at work in one run: it sets the fault's traps at its place, and notes when they struck. */
 import type { CaughtRequest } from '../broker/host-messages.js';
 import type { Cluster } from '../cluster/cluster.js';
-import type { RequestFault, RequestRecord } from '../cluster/disturbed-requests.js';
+import type { RequestFault, RequestRecord } from '../cluster/faults/disturbed-requests.js';
 import { ClusterError } from '../errors.js';
 import { Date } from '../real-time.js';
 import type { MetadataStore } from '../store/metadata-store.js';

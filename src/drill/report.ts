@@ -1,7 +1,7 @@
 /** The options and the result of a drill. Types only. */
 import type { Finding } from '../broker/findings.js';
 import type { Cluster } from '../cluster/cluster.js';
-import type { ClusterOptions } from '../cluster/options.js';
+import type { ClusterOptions } from '../cluster/options/options.js';
 
 export interface DrillTerms {
   /** Only these clients are disturbed. `*` stands for any text. Default: all. */

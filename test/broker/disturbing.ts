@@ -2,8 +2,8 @@
 import { dispatch, type Respond } from '../../src/broker/connection/dispatch.js';
 import { DisturbedClients } from '../../src/broker/connection/disturbance.js';
 import type { Broker } from '../../src/broker/broker.js';
-import type { RequestFault } from '../../src/cluster/disturbed-requests.js';
-import { readFault } from '../../src/cluster/request-faults.js';
+import type { RequestFault } from '../../src/cluster/faults/disturbed-requests.js';
+import { readFault } from '../../src/cluster/faults/request-faults.js';
 import type { Request } from '../../src/kafka/protocol/frames.js';
 
 export function createDisturbing(broker: Broker) {

@@ -2,8 +2,8 @@
  * Clusters are started again and again, and one node is killed and restarted. The cluster must always be usable, and
  * nothing may be left behind.
  */
-import { manyStarts } from '../cluster/many-starts.js';
-import { restartCycles } from '../cluster/restart-cycles.js';
+import { manyStarts } from '../cluster/hosts/many-starts.js';
+import { restartCycles } from '../cluster/hosts/restart-cycles.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';
 
 export const gate: Gate = async (options) => {

@@ -2,8 +2,8 @@
  * Storage: every damage to a log's tail, a crash at every disk call, and a cluster whose nodes and whose process are
  * killed again and again.
  */
-import { killAllUnderLoad } from '../cluster/all-killed.js';
-import { killProcessUnderLoad } from '../cluster/process-killed.js';
+import { killAllUnderLoad } from '../cluster/hosts/all-killed.js';
+import { killProcessUnderLoad } from '../cluster/hosts/process-killed.js';
 import { crashAtEveryCall } from '../simulation/every-disk-call.js';
 import { flipTail, truncateTail, zeroSectors } from '../consensus/storage/log-tail.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';

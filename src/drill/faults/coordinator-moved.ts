@@ -1,5 +1,5 @@
 /** A commit gets NOT_COORDINATOR, and the next coordinator first loads the group. It exposes crashes at commits. */
-import type { RequestFault } from '../../cluster/disturbed-requests.js';
+import type { RequestFault } from '../../cluster/faults/disturbed-requests.js';
 import type { Fault, Scene } from '../fault.js';
 import { hasReadOn } from '../recovery.js';
 import { COMMITS } from '../sites.js';

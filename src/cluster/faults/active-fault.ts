@@ -1,0 +1,98 @@
+/** One fault of requests in the host's thread: it runs the test's callbacks, and knows which request was hit first. */
+import { endCounts, hitsOf, leftOf } from '../../broker/connection/fault-counts.js';
+import type { CaughtRequest, Disturbance, FaultNotice } from '../../broker/host-messages.js';
+import { ClusterError } from '../../errors.js';
+import { Date } from '../../real-time.js';
+import type { Wait } from '../../store/options.js';
+import { callerDeadline, type Deadline } from '../../store/waiting.js';
+import type { DisturbedRequests } from './disturbed-requests.js';
+import type { CheckedFault } from './request-faults.js';
+
+/** Resolves with the first value of `look` that is not null. Rejects when the cluster stops. */
+export type Until = <T>(look: () => T | null, deadline: Deadline) => Promise<T>;
+
+const WAIT_TIMEOUT_MS = 30_000;
+
+export class ActiveFault {
+  readonly broker: number | null;
+  readonly disturbance: Disturbance;
+  readonly #checked: CheckedFault;
+  #first: CaughtRequest | null = null;
+  #isAnswered = false;
+  /** The hits of which the brokers have told. They tell of all if the fault has a `hold`, otherwise of the first. */
+  #heard = 0;
+  /** The first exception of a callback. */
+  #failure: { readonly thrown: unknown } | null = null;
+
+  constructor(checked: CheckedFault, id: number) {
+    this.#checked = checked;
+    this.broker = checked.broker;
+    this.disturbance = { ...checked.disturbance, id };
+  }
+
+  get left(): number {
+    return leftOf(this.disturbance.counts, Date.now());
+  }
+
+  /** The brokers have nothing more to tell about it. */
+  get isOver(): boolean {
+    if (this.left > 0) return false;
+    const hits = hitsOf(this.disturbance.counts);
+    return hits === 0 || (this.#isAnswered && (!this.disturbance.holds || this.#heard === hits));
+  }
+
+  end(): void {
+    endCounts(this.disturbance.counts);
+  }
+
+  /** Resolves when the request may go on, with whether the fault wants it. */
+  async hear(notice: FaultNotice): Promise<boolean> {
+    if (notice.kind === 'answered') {
+      this.#isAnswered = true;
+      return true;
+    }
+    const { when, hold } = this.#checked;
+    try {
+      if (notice.kind === 'asked') return this.left > 0 && Boolean(await when?.(notice.request));
+      this.#heard += 1;
+      if (notice.kind === 'firedFirst') this.#first = notice.request;
+      await hold?.(notice.request);
+      return true;
+    } catch (thrown) {
+      this.#failure ??= { thrown };
+      return false;
+    }
+  }
+
+  /** The connections of this broker are closed. */
+  loseBroker(id: number): void {
+    if (this.#first?.broker === id) this.#isAnswered = true;
+  }
+
+  handle(until: Until): DisturbedRequests {
+    const { id, counts } = this.disturbance;
+    const wait = async (options: Wait | undefined, what: string, isDone: () => boolean): Promise<CaughtRequest> =>
+      until(() => this.#look(isDone()), callerDeadline(options, WAIT_TIMEOUT_MS, what));
+    return {
+      id,
+      get left() {
+        return leftOf(counts, Date.now());
+      },
+      get hits() {
+        return hitsOf(counts);
+      },
+      fired: (options) => wait(options, `request for fault ${id}`, () => true),
+      answered: (options) => wait(options, `answered request for fault ${id}`, () => this.#isAnswered),
+      end: () => this.end(),
+    };
+  }
+
+  #look(isDone: boolean): CaughtRequest | null {
+    if (this.#failure !== null) throw this.#failure.thrown;
+    const { id, counts } = this.disturbance;
+    if (this.left === 0 && hitsOf(counts) === 0) {
+      throw new ClusterError('Aborted', `fault ${id} has ended before any request reached it`);
+    }
+    return isDone ? this.#first : null;
+  }
+}

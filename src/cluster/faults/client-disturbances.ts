@@ -1,0 +1,104 @@
+/** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
+import type { ClientRequest, Disturbance, FaultNotice } from '../../broker/host-messages.js';
+import { ClusterError } from '../../errors.js';
+import { ActiveFault, type Until } from './active-fault.js';
+import type { DisturbedRequests, RequestFault, RequestRecord } from './disturbed-requests.js';
+import { readFault } from './request-faults.js';
+
+interface DisturbedBroker {
+  readonly id: number;
+  disturb(disturbances: readonly Disturbance[], isRecording: boolean): Promise<void>;
+  takeRecord(isLast: boolean): Promise<readonly ClientRequest[]>;
+}
+
+/** Beyond this, a record forgets its oldest requests. */
+const MAX_RECORDED = 100_000;
+
+export class ClientDisturbances {
+  readonly #brokers: () => readonly DisturbedBroker[];
+  /** Sorted by id. */
+  #faults: readonly ActiveFault[] = [];
+  #lastId = 0;
+  /** Counts the calls of `end`, which also apply to faults that are still being read. */
+  #ends = 0;
+  /** What each running record has collected. */
+  readonly #records = new Set<ClientRequest[]>();
+
+  constructor(brokers: () => readonly DisturbedBroker[]) {
+    this.#brokers = brokers;
+  }
+
+  async disturb(given: RequestFault, until: Until): Promise<DisturbedRequests> {
+    const ends = this.#ends;
+    const checked = await readFault(given);
+    if (checked.broker !== null && !this.#brokers().some(({ id }) => id === checked.broker)) {
+      throw new ClusterError('BrokerNotFound', `no broker ${checked.broker} runs here: see brokerIds`);
+    }
+    const fault = new ActiveFault(checked, (this.#lastId += 1));
+    if (ends !== this.#ends) fault.end();
+    this.#faults = [...this.#faults.filter(({ isOver }) => !isOver), fault];
+    await this.#applyAll();
+    return fault.handle(until);
+  }
+
+  /** See `ActiveFault.hear`. */
+  async hear(notice: FaultNotice): Promise<boolean> {
+    return (await this.#faults.find(({ disturbance }) => disturbance.id === notice.fault)?.hear(notice)) ?? false;
+  }
+
+  /** The thread of this broker has ended. */
+  loseBroker(id: number): void {
+    for (const fault of this.#faults) fault.loseBroker(id);
+  }
+
+  async record(): Promise<RequestRecord> {
+    const own: ClientRequest[] = [];
+    this.#records.add(own);
+    await this.#applyAll();
+    return {
+      requests: async (api) => {
+        if (api !== undefined) (await import('../../broker/connection/known-faults.js')).findApi(api);
+        await Promise.all(this.#brokers().map((broker) => this.collect(broker, false)));
+        const wanted = api === undefined ? own : own.filter((request) => request.api === api);
+        return [...wanted].sort((one, other) => one.at - other.at);
+      },
+      stop: async () => {
+        this.#records.delete(own);
+        await this.#applyAll();
+      },
+    };
+  }
+
+  /** Must run with `isLast` before a broker is ended, since its record ends with its thread. */
+  async collect(broker: DisturbedBroker, isLast: boolean): Promise<void> {
+    if (this.#records.size === 0) return;
+    const taken = await broker.takeRecord(isLast);
+    for (const record of this.#records) {
+      record.push(...taken);
+      record.splice(0, Math.max(0, record.length - MAX_RECORDED));
+    }
+  }
+
+  /** For a broker that has just started, and knows of nothing. */
+  async restore(broker: DisturbedBroker): Promise<void> {
+    if (this.#faults.length > 0 || this.#records.size > 0) await this.#apply(broker);
+  }
+
+  #apply(broker: DisturbedBroker): Promise<void> {
+    const own = this.#faults.filter((fault) => fault.left > 0 && (fault.broker ?? broker.id) === broker.id);
+    return broker.disturb(
+      own.map(({ disturbance }) => disturbance),
+      this.#records.size > 0,
+    );
+  }
+
+  /** Ends all faults. Records go on. */
+  end(): void {
+    this.#ends += 1;
+    for (const fault of this.#faults) fault.end();
+  }
+
+  async #applyAll(): Promise<void> {
+    await Promise.all(this.#brokers().map((broker) => this.#apply(broker)));
+  }
+}

@@ -1,0 +1,29 @@
+/** `cluster.expireTransaction()`: aborts an open transaction and fences its producer, as its timeout would. */
+import { invalid } from '../../errors.js';
+import { abortTransaction } from '../../kafka/client/transactions.js';
+import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
+import { deadlineIn } from '../../store/waiting.js';
+import { withClient, type ReachedCluster } from '../helpers/helper-client.js';
+
+export async function expireTransaction(
+  cluster: ReachedCluster,
+  store: MetadataStore,
+  transactionalId: unknown,
+): Promise<void> {
+  if (typeof transactionalId !== 'string' || transactionalId === '') throw invalid('a transactional id must be a text');
+  const read = async (): Promise<DescribedTransaction | undefined> =>
+    (await store.query({ type: 'get_transaction', transactionalId })).value as DescribedTransaction | undefined;
+  const open = await read();
+  if (open === undefined) throw invalid(`no producer has the transactional id ${transactionalId}`);
+  if (open.state !== 'Ongoing') throw invalid(`${transactionalId} has no open transaction`);
+  const deadline = deadlineIn(cluster.timeoutMs, null, `end of the transaction of ${transactionalId}`);
+  await withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
+    for (let now = await read(); now?.number === open.number; now = await read()) {
+      if (now.state === 'CompleteCommit') throw invalid(`the transaction of ${transactionalId} was committed first`);
+      if (now.state === 'CompleteAbort' || now.state === 'Empty') return;
+      const answer = now.state === 'Ongoing' ? await abortTransaction(client, now) : 'its markers are being written';
+      await client.pause(answer);
+    }
+  });
+}

@@ -1,0 +1,132 @@
+/** `cluster.evictMember()` and `cluster.rebalanceGroup()`, for groups of both protocols. */
+import { randomUUID } from 'node:crypto';
+import { clientOf } from '../../broker/apis/shared/member-ids.js';
+import { ClusterError } from '../../errors.js';
+import { writeSubscription } from '../../metadata/groups/consumer-data.js';
+import type { GroupDescription } from '../../metadata/groups/queries.js';
+import { subscriptionOf } from '../../metadata/groups/readers.js';
+import { GUEST_CLIENT_ID } from '../../metadata/groups/rebalance-causes.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
+import type { Wait } from '../../store/options.js';
+import { textOption } from '../../store/start-options.js';
+import { callerDeadline, checkDeadline, type Deadline } from '../../store/waiting.js';
+import { checkGroupId } from '../helpers/group-waits.js';
+import type { ReachedCluster } from '../helpers/helper-client.js';
+
+const REBALANCE_TIMEOUT_MS = 30_000;
+/** If the process ends in between, the guests expire after this time. */
+const GUEST_SESSION_MS = 60_000;
+const GUEST = { id: GUEST_CLIENT_ID, host: '' };
+const MAX_GUESTS = 100;
+const MAX_NAMED_MEMBERS = 5;
+
+export async function evictMember(store: MetadataStore, groupId: string, given: unknown): Promise<string> {
+  const name = textOption(given, 'member');
+  const { members } = await describeActive(store, groupId);
+  const member =
+    members.find(({ memberId }) => memberId === (name ?? memberId)) ??
+    members.find((each) => each.instanceId === name || clientOf(each).id === name);
+  if (member === undefined) {
+    const known = members.slice(0, MAX_NAMED_MEMBERS).map(({ memberId }) => memberId);
+    const more = members.length > known.length ? ' and others' : '';
+    throw new ClusterError('UnknownMember', `group ${groupId} has no member ${name}, but ${known.join(', ')}${more}`);
+  }
+  await store.groups.leave({ groupId, memberId: member.memberId });
+  return member.memberId;
+}
+
+interface Rebalance {
+  readonly cluster: ReachedCluster;
+  readonly store: MetadataStore;
+  readonly groupId: string;
+  readonly deadline: Deadline;
+}
+
+/** Guests join the group and leave it again, as other instances of a service would. */
+export async function rebalanceGroup(
+  cluster: ReachedCluster,
+  store: MetadataStore,
+  groupId: string,
+  options: Wait | undefined,
+): Promise<void> {
+  await describeActive(store, groupId);
+  const deadline = callerDeadline(options, REBALANCE_TIMEOUT_MS, `end of the rebalance of group ${groupId}`);
+  const rebalance = { cluster, store, groupId, deadline };
+  const group = await waitFor(rebalance, isStable);
+  if (group === null) return;
+  const guests: string[] = [];
+  try {
+    await (group.type === 'consumer' ? visitConsumerGroup : visitClassicGroup)(rebalance, group, guests);
+  } finally {
+    await store.propose({
+      type: 'remove_members',
+      data: { groupId, members: guests.map((memberId) => ({ memberId })) },
+    });
+  }
+  await waitFor(rebalance, isStable);
+}
+
+/** Under an eager assignor, one join makes all members give up everything. A cooperative one must also assign. */
+async function visitClassicGroup(rebalance: Rebalance, group: GroupDescription, guests: string[]): Promise<void> {
+  const { groupId, protocolType, protocol, members } = group;
+  const isCooperative = protocol.includes('cooperative');
+  const metadata = isCooperative ? writeSubscription([...subscriptionOf(group)]) : (members[0]?.metadata ?? '');
+  const memberId = addGuest(guests);
+  const data = {
+    ...{ groupId, memberId, isNew: true, client: GUEST, protocolType, protocols: [{ name: protocol, metadata }] },
+    ...{ sessionTimeoutMs: GUEST_SESSION_MS, rebalanceTimeoutMs: 1 },
+  };
+  await rebalance.store.propose({ type: 'join_group', data });
+  if (isCooperative) await waitFor(rebalance, (now) => isStable(now) || now.leader === memberId);
+}
+
+/**
+ * Members of the consumer protocol give up only what others shall get. The assignor `range` serves static members first,
+ * in the order of their instance ids. So enough static guests that vote for it get all partitions.
+ */
+async function visitConsumerGroup(rebalance: Rebalance, group: GroupDescription, guests: string[]): Promise<void> {
+  const { groupId, members, subscribed = [] } = group;
+  const topics = subscribed.map(({ name }) => name);
+  const needed = Math.max(members.length + 1, ...subscribed.map(({ partitions }) => partitions));
+  for (let count = 0; count < Math.min(needed, MAX_GUESTS); count += 1) {
+    const memberId = addGuest(guests);
+    const guest = { memberId, instanceId: `!${memberId}`, clientId: GUEST.id, sessionTimeoutMs: GUEST_SESSION_MS };
+    await rebalance.store.groups.consumerHeartbeat({ groupId, ...guest, topics, assignor: 'range' });
+  }
+  // A member reaches the generation once it has given up its partitions.
+  await waitFor(rebalance, ({ generation, members: present }) =>
+    present.every(({ memberId, consumer }) => guests.includes(memberId) || consumer?.memberEpoch === generation),
+  );
+}
+
+function addGuest(guests: string[]): string {
+  const memberId = `${GUEST.id}-${randomUUID()}`;
+  guests.push(memberId);
+  return memberId;
+}
+
+function isStable({ state }: GroupDescription): boolean {
+  return state === 'Stable';
+}
+
+/** Null: the group has lost all its members. */
+async function waitFor(
+  { cluster, store, groupId, deadline }: Rebalance,
+  isSo: (group: GroupDescription) => boolean,
+): Promise<GroupDescription | null> {
+  for (;;) {
+    const group = await store.groups.describe(groupId);
+    if (group === undefined || group.members.length === 0) return null;
+    if (isSo(group)) return group;
+    checkDeadline(deadline);
+    await cluster.rest(deadline);
+  }
+}
+
+async function describeActive(store: MetadataStore, groupId: string): Promise<GroupDescription> {
+  checkGroupId(groupId);
+  const group = await store.groups.describe(groupId);
+  if (group === undefined) throw new ClusterError('GroupNotFound', `there is no group ${groupId}`);
+  if (group.members.length === 0) throw new ClusterError('UnknownMember', `group ${groupId} has no members`);
+  return group;
+}

@@ -1,0 +1,30 @@
+/** `cluster.moveLeader()`: gives a partition to another in-sync replica, and waits until the running brokers know it. */
+import { ClusterError, invalid } from '../../errors.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
+import type { RunningBrokers } from '../hosts/running-brokers.js';
+
+export async function moveLeader(
+  brokers: Pick<RunningBrokers, 'servingIds' | 'reach'>,
+  store: MetadataStore,
+  place: unknown,
+  brokerId: number | undefined,
+): Promise<number> {
+  const { topic, partition } = (place ?? {}) as Readonly<Record<string, unknown>>;
+  if (typeof topic !== 'string' || typeof partition !== 'number') {
+    throw invalid("name a topic and a partition, such as { topic: 'orders', partition: 0 }");
+  }
+  const name = `partition ${partition} of topic ${topic}`;
+  const info = await store.getPartition(topic, partition);
+  if (info === undefined) throw new ClusterError('PartitionNotFound', `there is no ${name}`);
+  const inSync = brokers.servingIds.filter((id) => info.isr.includes(id));
+  const others = inSync.filter((id) => id !== info.leader);
+  const leader = brokerId ?? others.find((id) => id > info.leader) ?? others[0];
+  if (leader === undefined) {
+    throw new ClusterError('NotEnoughBrokers', `no other running broker has ${name} in sync`);
+  }
+  if (!inSync.includes(leader)) throw invalid(`broker ${leader} is not a running in-sync replica of ${name}`);
+  if (leader === info.leader) return leader;
+  const data = { topic, partition, leader, leaderEpoch: info.leaderEpoch + 1 };
+  await brokers.reach((await store.propose({ type: 'update_leader', data })).index);
+  return leader;
+}

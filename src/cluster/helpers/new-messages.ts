@@ -1,0 +1,131 @@
+/**
+ * Checks the messages that a caller wants to send, and copies their bytes. Whatever would not arrive as it was given is
+ * refused. Types are checked with `node:util`, since `instanceof` fails for objects from Jest's sandbox.
+ */
+import { types } from 'node:util';
+import { ClusterError, invalid } from '../../errors.js';
+import { writeJson } from '../../exact-json.js';
+import type { SentMessage } from '../../kafka/client/sending.js';
+import { unknownName } from '../../known-names.js';
+import { integer } from '../../store/start-options.js';
+import { isField, PARTITIONS, readTime, textOf, type NewMessage, type TopicMessage } from './topic-messages.js';
+
+type Raw = Pick<TopicMessage, 'rawKey' | 'rawValue' | 'rawHeaders'>;
+
+const MESSAGE: readonly (keyof NewMessage)[] = ['key', 'value', 'headers', 'partition', 'timestamp'];
+/** A message that was read has more, and may be sent again. */
+const DECODED = ['schema', 'undecodable', 'decodedKey', 'keySchema', 'undecodableKey'];
+const MEMBERS = [...MESSAGE, 'offset', 'rawKey', 'rawValue', 'rawHeaders', ...DECODED];
+
+/** The parts that get a schema. */
+type Encoded = Readonly<Record<'key' | 'value', object | null>>;
+
+export interface PlainMessage extends SentMessage {
+  /** Copies of the parts that are still to be encoded. */
+  readonly plain?: Readonly<Record<'key' | 'value', unknown>>;
+}
+
+/** `given`: one message, or a list. */
+export function readMessages(given: unknown, encoded: Encoded): PlainMessage[] {
+  if (!Array.isArray(given)) return [readMessage(given, encoded)];
+  return Array.from(given, (message: unknown, at) => {
+    try {
+      return readMessage(message, encoded);
+    } catch (error) {
+      if (!(error instanceof ClusterError) || given.length === 1) throw error;
+      throw invalid(`message ${at + 1} of ${given.length}: ${error.message}`);
+    }
+  });
+}
+
+function readMessage(given: unknown, encoded: Encoded): PlainMessage {
+  if (isField(given)) return readPlainMessage({ value: given }, encoded);
+  if (!isRecord(given)) throw invalid('a message must be a text, bytes, or an object with a value');
+  const unknown = Object.entries(given).find(([name, member]) => member !== undefined && !MEMBERS.includes(name));
+  if (unknown === undefined) return readPlainMessage(given as NewMessage, encoded);
+  const advice = 'value' in given ? '' : '; to send an object as JSON, write { value: … }';
+  throw invalid(`${unknownName(unknown[0], MESSAGE, 'member of a message')}${advice}`);
+}
+
+function readPlainMessage(
+  given: NewMessage & Pick<TopicMessage, 'schema' | 'decodedKey'>,
+  encoded: Encoded,
+): PlainMessage {
+  if (encoded.value === null && given.schema !== undefined) {
+    throw invalid("the value was decoded: give the option subject, or read the message with as: 'bytes'");
+  }
+  if (encoded.key === null && encoded.value === null) return readNewMessage(given);
+  if (given.value === undefined) throw invalid('a message must have a value, which may be null');
+  const rest = { ...given, ...(encoded.key && { key: null }), ...(encoded.value && { value: null }) };
+  const plain = { key: encoded.key && (given.decodedKey ?? given.key), value: encoded.value && given.value };
+  return { ...readNewMessage(rest), plain: copyOf(plain) };
+}
+
+function copyOf<Value>(value: Value): Value {
+  try {
+    return structuredClone(value);
+  } catch (error) {
+    throw invalid(`only plain data can be encoded: ${(error as Error).message}`);
+  }
+}
+
+function readNewMessage(given: NewMessage & Raw): SentMessage {
+  const { key = null, value, headers = {}, partition, timestamp, rawKey, rawValue, rawHeaders } = given;
+  if (key !== null && !isField(key)) throw invalid('key must be a text, bytes or null');
+  return {
+    key: bytesOf(unlessChanged(rawKey, key, 'rawKey'), 'the key'),
+    value: bytesOf(unlessChanged(rawValue, readValue(value), 'rawValue'), 'the value'),
+    headers: readHeaders(headers, rawHeaders),
+    partition: partition === undefined ? undefined : integer(partition, 'partition', 0, PARTITIONS),
+    ...(timestamp === undefined ? {} : { timestamp: readTime(timestamp, 'timestamp') }),
+  };
+}
+
+type Field = string | Uint8Array | null;
+
+function readValue(value: unknown): Field {
+  if (value === undefined) throw invalid('a message must have a value, which may be null');
+  if (value === null || isField(value)) return value;
+  if (types.isAnyArrayBuffer(value)) return new Uint8Array(value);
+  if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  return writeJson(value);
+}
+
+function readHeaders(headers: unknown, rawHeaders: unknown = {}): [string, Uint8Array | null][] {
+  if (!isRecord(headers)) throw invalid("headers must be a plain object, such as { trace: '1' }");
+  if (!isRecord(rawHeaders)) throw invalid('rawHeaders must be a plain object');
+  const raw = new Map<string, unknown>(Object.entries(rawHeaders));
+  return Object.entries(headers).flatMap(([name, values]: [string, unknown]) => {
+    const what = `header ${JSON.stringify(name)}`;
+    checkText(name, `the name of ${what}`);
+    const bytes = [raw.get(name)].flat();
+    return [values].flat().map((value, at): [string, Uint8Array | null] => {
+      if (value !== null && !isField(value)) throw invalid(`${what} must be a text or bytes`);
+      // A header without a value is read as an empty text.
+      if (bytes[at] === null) return [name, value === '' ? null : bytesOf(value, what)];
+      return [name, bytesOf(unlessChanged(bytes[at], value, 'rawHeaders'), what)];
+    });
+  });
+}
+
+/** Lists, maps, promises and the like have no members that could be read. */
+function isRecord(value: unknown): value is object {
+  return Object.prototype.toString.call(value) === '[object Object]';
+}
+
+/** The bytes that were read, unless the caller has replaced the text that was read with them. */
+function unlessChanged(bytes: unknown, value: Field, member: string): Field {
+  if (bytes === undefined) return value;
+  if (!types.isUint8Array(bytes)) throw invalid(`${member} must be bytes`);
+  return textOf(bytes) === value ? bytes : value;
+}
+
+/** Returns a copy, since the caller may fill its buffer again before the message is sent. */
+function bytesOf(field: Field, what: string): Uint8Array | null {
+  if (typeof field === 'string') checkText(field, what);
+  return field === null ? null : Buffer.from(field);
+}
+
+function checkText(text: string, what: string): void {
+  if (/\p{Surrogate}/u.test(text)) throw invalid(`${what} has half of a surrogate pair, which UTF-8 cannot express`);
+}

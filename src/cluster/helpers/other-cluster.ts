@@ -1,0 +1,122 @@
+/** A cluster outside this process as the test helpers reach it: with nothing but Kafka's protocol. */
+import { ClusterError, invalid } from '../../errors.js';
+import { KafkaError, type KafkaClient } from '../../kafka/client/client.js';
+import { ConnectionLost } from '../../kafka/client/connection.js';
+import { describeClassicGroup, describeConsumerGroup, readOffsets } from '../../kafka/client/group-offsets.js';
+import { Network, type NetworkTerms } from '../../kafka/client/network.js';
+import { bytesToText } from '../../metadata/groups/bytes-as-text.js';
+import { readAssignment, topicsInBytes } from '../../metadata/groups/consumer-data.js';
+import { partitionId } from '../../metadata/model.js';
+import { performance, setTimeout } from '../../real-time.js';
+import { endsBy, remainingMs, type Deadline } from '../../store/waiting.js';
+import type { GroupFacts, PositionWatch, ReachedCluster } from './helper-client.js';
+import { askOtherRegistry } from './other-registry.js';
+
+const BETWEEN_ATTEMPTS_MS = 50;
+/** The time that a consumer gets between its assignment and the lookup of its offsets, which no broker reports. */
+const POSITION_MS = 2_000;
+
+type Terms = Omit<NetworkTerms, 'signal'> & { readonly registryUrl: URL | null };
+
+export async function reachOtherCluster(
+  terms: Terms,
+  timeoutMs: number,
+  deadline: Deadline,
+): Promise<ReachedCluster & { close(): void }> {
+  const network = new Network({ ...terms, signal: new AbortController().signal });
+  await endsBy(network.check(), deadline).catch((error: unknown) => {
+    network.close();
+    throw explained(error, terms);
+  });
+  return {
+    timeoutMs,
+    exchange: (broker, request) => network.exchange(broker, request),
+    reachRegistry: (until) => askOtherRegistry(terms.registryUrl, until),
+    learn: (brokers) => network.learn(brokers),
+    async rest(until) {
+      if (network.isClosed) throw new ClusterError('Stopped', 'the connection to Kafka is closed');
+      await new Promise((resolve) => setTimeout(resolve, Math.min(BETWEEN_ATTEMPTS_MS, remainingMs(until))));
+    },
+    describeGroup: (client, groupId) => describeGroup(client, groupId, network.knowsConsumerGroups),
+    readOffsets,
+    watchPositions: (groupId) => Promise.resolve(watchAssignments(groupId)),
+    close: () => network.close(),
+  };
+}
+
+function explained(error: unknown, { tls, credentials }: Terms): unknown {
+  if (error instanceof KafkaError) {
+    const advice = credentials === null ? '; give them as the option sasl' : '';
+    return invalid(`${error.message}${advice}`, { kafka: error.code });
+  }
+  if (error instanceof ClusterError) return error;
+  if (!(error instanceof ConnectionLost)) {
+    return new ClusterError('BrokerNotFound', 'the server does not answer as a Kafka broker', {}, { cause: error });
+  }
+  if (error.fault === 'outdated') return new ClusterError('UnsupportedVersion', `${error.message}; Kafka 2.8 does`);
+  return new ClusterError('BrokerNotFound', `${error.message}${adviceFor(error, tls !== null)}`);
+}
+
+function adviceFor({ fault, message }: ConnectionLost, hasTls: boolean): string {
+  if (!hasTls) return fault === 'closed' || fault === 'foreign' ? '; if it expects TLS, give the option tls' : '';
+  if (/SELF_SIGNED|UNABLE_TO_(VERIFY|GET_ISSUER)/.test(message)) return '; give its authority as tls.ca';
+  const isCutOff = fault === 'closed' || /ECONNRESET|ERR_SSL/.test(message);
+  return isCutOff ? '; it may expect no TLS, or a certificate as tls.cert' : '';
+}
+
+interface Member {
+  readonly memberId: string;
+  readonly topics: readonly string[];
+  /** Ids. */
+  readonly partitions: readonly string[];
+}
+
+/** Each of the two protocols of groups has a request of its own. */
+async function describeGroup(client: KafkaClient, groupId: string, asksBoth: boolean): Promise<GroupFacts | null> {
+  const classic = await describeClassicGroup(client, groupId);
+  if (classic !== null) {
+    const members = classic.members.map(({ memberId, memberMetadata, memberAssignment }) => {
+      const assigned = readAssignment(bytesToText(memberAssignment), { ignoresUserData: true }) ?? {};
+      const partitions = Object.entries(assigned).flatMap(([topic, all]) =>
+        all.map((each) => partitionId(topic, each)),
+      );
+      return { memberId, topics: topicsInBytes(bytesToText(memberMetadata)) ?? [], partitions };
+    });
+    return factsOf(classic.groupState, members);
+  }
+  const group = asksBoth ? await describeConsumerGroup(client, groupId) : null;
+  if (group === null) return null;
+  const members = group.members.map(({ memberId, subscribedTopicNames, assignment: { topicPartitions } }) => ({
+    memberId,
+    // The topics of a pattern are known only from the assignment.
+    topics: [...subscribedTopicNames, ...topicPartitions.map(({ topicName }) => topicName)],
+    partitions: topicPartitions.flatMap(({ topicName, partitions }) =>
+      partitions.map((each) => partitionId(topicName, each)),
+    ),
+  }));
+  return factsOf(group.groupState, members);
+}
+
+function factsOf(state: string, members: readonly Member[]): GroupFacts {
+  return {
+    isStable: state === 'Stable',
+    members: members.map(({ memberId }) => memberId).sort(),
+    topics: new Set(members.flatMap(({ topics }) => topics)),
+    readers: new Map(members.flatMap(({ memberId, partitions }) => partitions.map((id) => [id, memberId] as const))),
+  };
+}
+
+/** A consumer begins at a committed offset whenever it looks. Without one, only time makes its position likely. */
+function watchAssignments(groupId: string): PositionWatch {
+  let seen = { readers: '', atMs: 0 };
+  return async (client, group, partitions) => {
+    const readers = JSON.stringify(partitions.map((id) => group.readers.get(id)));
+    if (readers !== seen.readers) seen = { readers, atMs: performance.now() };
+    const unassigned = partitions.find((id) => !group.readers.has(id));
+    if (unassigned !== undefined) return `partition ${unassigned} is not assigned to a member`;
+    if (performance.now() - seen.atMs >= POSITION_MS) return null;
+    const offsets = await readOffsets(client, groupId);
+    const committed = new Set(offsets.map(({ topic, partition }) => partitionId(topic, partition)));
+    return partitions.every((id) => committed.has(id)) ? null : 'its partitions have only just been assigned';
+  };
+}

@@ -1,0 +1,34 @@
+/** The cluster of this process as the test helpers reach it: without sockets, and with a view into its brokers. */
+import { ClusterError } from '../../errors.js';
+import { readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
+import type { GroupApi } from '../../store/group-calls.js';
+import type { ClusterHost } from '../hosts/cluster-host.js';
+import type { ReachedCluster } from './helper-client.js';
+
+/** `groups` is called only when needed, since a cluster with another state machine has none. */
+export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi): ReachedCluster {
+  const { brokers, changes, options } = host;
+  return {
+    timeoutMs: options.proposalTimeoutMs,
+    exchange: (broker, request) => brokers.exchange(broker, request),
+    reachRegistry: () => host.registry.reach(),
+    async rest(deadline) {
+      if (host.stopped) throw new ClusterError('Stopped', 'the cluster is stopped');
+      if (brokers.ids.length === 0) {
+        throw new ClusterError('BrokerNotFound', 'no broker runs here: start the cluster with the option brokers');
+      }
+      await changes.next(deadline);
+    },
+    async describeGroup(_, groupId) {
+      const group = await groups().describe(groupId);
+      if (group === undefined) return null;
+      const members = group.members.map(({ memberId }) => memberId).sort();
+      return { isStable: group.state === 'Stable', members, topics: subscriptionOf(group), readers: readersOf(group) };
+    },
+    readOffsets: (_, groupId) => groups().fetchOffsets(groupId),
+    async watchPositions(groupId) {
+      const { watchFetches } = await import('./consumer-positions.js');
+      return watchFetches(brokers, groups(), groupId);
+    },
+  };
+}

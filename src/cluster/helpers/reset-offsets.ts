@@ -1,0 +1,108 @@
+/** `cluster.resetOffsets()`: commits other offsets for a group without members, as `kafka-consumer-groups` does. */
+import { ClusterError, invalid } from '../../errors.js';
+import type { KafkaClient } from '../../kafka/client/client.js';
+import { findOffset } from '../../kafka/client/reading.js';
+import { partitionId } from '../../metadata/model.js';
+import type { GroupApi } from '../../store/group-calls.js';
+import { readFlag, readOptions } from '../../store/options.js';
+import { integer } from '../../store/start-options.js';
+import { callerDeadline, remainingMs } from '../../store/waiting.js';
+import type { MovedOffset, OffsetReset } from '../cluster.js';
+import { checkGroupId, readTopics } from './group-waits.js';
+import { withClient, type ReachedCluster } from './helper-client.js';
+import { findOffsets } from './topic-calls.js';
+import { PARTITIONS, readTime, type PartitionOffsets } from './topic-messages.js';
+
+const TARGETS = ['to', 'time', 'shiftBy'] as const;
+const OPTIONS = [...TARGETS, 'topics', 'partition', 'validateOnly'];
+const LARGEST = Number.MAX_SAFE_INTEGER;
+
+type Found = PartitionOffsets & Omit<MovedOffset, 'offset'>;
+type Target = (found: Found, client: KafkaClient) => number | Promise<number>;
+
+export async function resetOffsets(
+  cluster: ReachedCluster,
+  groups: GroupApi,
+  groupId: string,
+  options: OffsetReset,
+): Promise<MovedOffset[]> {
+  checkGroupId(groupId);
+  const given = readOptions(options, OPTIONS);
+  const target = readTarget(given);
+  const wanted = readTopics(given['topics']);
+  const only = given['partition'] === undefined ? null : integer(given['partition'], 'partition', 0, PARTITIONS);
+  const validateOnly = readFlag(given, 'validateOnly');
+  const deadline = callerDeadline(options, cluster.timeoutMs, `new offsets of group ${groupId}`, OPTIONS);
+  const wait = (): { timeoutMs: number } => ({ timeoutMs: Math.max(1, remainingMs(deadline)) });
+  return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
+    const [group, committed] = await Promise.all([
+      groups.describe(groupId, wait()),
+      groups.fetchOffsets(groupId, wait()),
+    ]);
+    if (group !== undefined && group.members.length > 0) {
+      throw new ClusterError('GroupNotEmpty', `group ${groupId} has members; stop its consumers first`);
+    }
+    const topics = new Set(wanted ?? committed.map(({ topic }) => topic));
+    if (topics.size === 0) throw withoutTopics(groupId, group !== undefined);
+    const before = new Map(committed.map(({ topic, partition, offset }) => [partitionId(topic, partition), offset]));
+    const moved: MovedOffset[] = [];
+    for (const topic of topics) {
+      for (const each of await findPartitions(client, topic, only)) {
+        const { partition } = each;
+        const place = { topic, partition, previous: before.get(partitionId(topic, partition)) ?? null };
+        moved.push({ ...place, offset: await target({ ...each, ...place }, client) });
+      }
+    }
+    if (validateOnly) return moved;
+    const offsets = moved.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
+    const [refused] = await groups.commitOffsets({ groupId, offsets }, wait());
+    if (refused !== undefined) throw new ClusterError('TopicNotFound', `topic ${refused.topic} was deleted meanwhile`);
+    return moved;
+  });
+}
+
+function withoutTopics(groupId: string, exists: boolean): ClusterError {
+  if (exists) return invalid(`group ${groupId} has no offsets yet; name the topics`);
+  return new ClusterError('GroupNotFound', `there is no group ${groupId}; to create it, name its topics`);
+}
+
+async function findPartitions(client: KafkaClient, topic: string, only: number | null): Promise<PartitionOffsets[]> {
+  const all = await findOffsets(client, topic);
+  if (only === null) return all;
+  if (only < all.length) return all.slice(only, only + 1);
+  throw new ClusterError('PartitionNotFound', `topic ${topic} has no partition ${only}, only ${all.length}`);
+}
+
+function readTarget(given: Readonly<Record<string, unknown>>): Target {
+  if (TARGETS.filter((name) => given[name] !== undefined).length !== 1) {
+    throw invalid("give exactly one of to, time and shiftBy, such as { to: 'earliest' }");
+  }
+  const { to, time, shiftBy } = given;
+  if (time !== undefined) return atTime(readTime(time, 'time'));
+  if (shiftBy !== undefined) return shifted(integer(shiftBy, 'shiftBy', 0, [-LARGEST, LARGEST]));
+  if (to === 'earliest') return ({ start }) => start;
+  if (to === 'latest') return ({ end }) => end;
+  if (typeof to !== 'number') throw invalid("to must be 'earliest', 'latest' or an offset");
+  return atOffset(integer(to, 'to', 0, [0, LARGEST]));
+}
+
+function atTime(time: number): Target {
+  return async (found, client) => {
+    const offset = await findOffset(client, found, time);
+    return offset === -1 ? found.end : offset;
+  };
+}
+
+function shifted(distance: number): Target {
+  return ({ topic, partition, previous, start, end }) => {
+    if (previous !== null) return Math.min(end, Math.max(start, previous + distance));
+    throw invalid(`the group has no offset in partition ${partition} of topic ${topic} that could be shifted`);
+  };
+}
+
+function atOffset(offset: number): Target {
+  return ({ topic, partition, start, end }) => {
+    if (offset >= start && offset <= end) return offset;
+    throw invalid(`partition ${partition} of topic ${topic} has the offsets ${start} to ${end}, not ${offset}`);
+  };
+}

@@ -1,0 +1,47 @@
+/** `cluster.reset()`: brings back links, nodes and brokers, in this order, and empties the cluster. */
+import { deadlineIn, remainingMs } from '../../store/waiting.js';
+import { ClusterError } from '../../errors.js';
+import type { ClusterHost } from '../hosts/cluster-host.js';
+import type { Cluster, NodeHandle } from '../cluster.js';
+import type { NodeHost } from '../hosts/node-host.js';
+
+/** No further attempt begins after this time. */
+const RETRY_TIMEOUT_MS = 60_000;
+
+/** Every step can be repeated. An attempt may fail because of an election, or a call that the last test left running. */
+export async function resetCluster(cluster: Cluster, host: ClusterHost): Promise<void> {
+  const deadline = deadlineIn(RETRY_TIMEOUT_MS, null, 'reset');
+  for (;;) {
+    try {
+      await cluster.heal();
+      await Promise.all(Array.from(host.nodes.values(), (node) => revive(node, cluster.node(node.id))));
+      // A damaged log is given up only once it is known that a majority can replace it.
+      host.checkMajority();
+      for (const { id, refusal } of host.nodes.values()) {
+        if (refusal?.code === 'CorruptLog') await cluster.node(id).restart({ wipe: true });
+      }
+      await host.brokers.reset();
+      await host.registry.reset();
+      await cluster.waitForHealthy();
+      return;
+    } catch (error) {
+      if (host.stopped || !mayPass(error) || remainingMs(deadline) === 0) throw error;
+      await host.changes.next(deadline);
+    }
+  }
+}
+
+async function revive(node: NodeHost, handle: NodeHandle): Promise<void> {
+  if (node.isEnding) await handle.kill();
+  if (node.paused) await handle.resume();
+  if (node.life !== null) return;
+  try {
+    await handle.restart();
+  } catch (error) {
+    if (node.refusal?.code !== 'CorruptLog') throw error;
+  }
+}
+
+function mayPass(error: unknown): boolean {
+  return error instanceof ClusterError && (error.retryable || ['OutcomeUnknown', 'Stopped'].includes(error.code));
+}

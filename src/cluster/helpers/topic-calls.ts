@@ -1,0 +1,117 @@
+/** Writes and reads the messages of a topic. Loaded by the first call, so that a start does not wait for it. */
+import { must } from '../../assert.js';
+import { ClusterError } from '../../errors.js';
+import type { KafkaClient } from '../../kafka/client/client.js';
+import { collectMessages, type Selection } from '../../kafka/client/collecting.js';
+import { findEnd, findStart } from '../../kafka/client/reading.js';
+import { choosePartitions, sendMessages, type Sending, type SentMessage } from '../../kafka/client/sending.js';
+import type { Encoding } from '../../registry/codec.js';
+import type { Deadline } from '../../store/waiting.js';
+import { withClient, type ReachedCluster } from './helper-client.js';
+import type { PlainMessage } from './new-messages.js';
+import type { RunningBrokers } from '../hosts/running-brokers.js';
+import type { SchemaMessages } from './schema-messages.js';
+import {
+  shownMessage,
+  textOf,
+  type PartitionOffsets,
+  type readSelection,
+  type TopicMessage,
+  type TracedMessage,
+} from './topic-messages.js';
+
+export interface TopicCall {
+  readonly cluster: ReachedCluster;
+  readonly topic: string;
+  readonly deadline: Deadline;
+}
+
+export interface PlainSending extends Sending {
+  readonly messages: readonly PlainMessage[];
+  readonly encodings: Readonly<Record<'key' | 'value', Encoding | null>>;
+}
+
+export async function send(call: TopicCall, plain: PlainSending): Promise<{ partition: number; offset: number }[]> {
+  const { cluster, topic, deadline } = call;
+  const sending = await encode(call, plain);
+  return withClient(cluster, deadline, 'OutcomeUnknown', async (client) =>
+    sendMessages(client, topic, await place(client, topic, sending)),
+  );
+}
+
+/** Writes one message, and tells how it reached its replicas. */
+export async function trace(
+  call: TopicCall,
+  plain: PlainSending,
+  brokers: Pick<RunningBrokers, 'recordCopies' | 'describeCopies'>,
+): Promise<TracedMessage> {
+  const { cluster, topic, deadline } = call;
+  const sending = await encode(call, plain);
+  return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
+    const placed = await place(client, topic, sending);
+    const { partition } = must(placed[0], 'a message');
+    await brokers.recordCopies({ topic, partition });
+    const { offset } = must((await sendMessages(client, topic, placed))[0], 'a place');
+    return { partition, offset, copies: await brokers.describeCopies({ topic, partition }, offset) };
+  });
+}
+
+async function encode(call: TopicCall, { messages, partitioner, encodings }: PlainSending): Promise<Sending> {
+  if (encodings.key === null && encodings.value === null) return { messages, partitioner };
+  return { messages: await (await loadSchemas(call)).encodeAll(messages, encodings), partitioner };
+}
+
+async function loadSchemas({ cluster, deadline }: TopicCall): Promise<SchemaMessages> {
+  return new (await import('./schema-messages.js')).SchemaMessages(cluster, deadline);
+}
+
+async function place(
+  client: KafkaClient,
+  topic: string,
+  sending: Sending,
+): Promise<(SentMessage & { readonly partition: number })[]> {
+  const count = await client.countPartitions(topic, true);
+  if (count === null) throw topicNotFound(topic, ', and auto.create.topics.enable is false; create it first');
+  return choosePartitions(topic, count, sending);
+}
+
+export async function read(
+  call: TopicCall,
+  { selection, as, contains }: ReturnType<typeof readSelection>,
+): Promise<TopicMessage<unknown>[]> {
+  const { cluster, topic, deadline } = call;
+  const schemas = as === 'schema' ? await loadSchemas(call) : null;
+  const wanted = contains === '' ? selection : { ...selection, isWanted: containing(contains.toLowerCase(), schemas) };
+  const found = await withClient(cluster, deadline, 'Timeout', (client) => collectMessages(client, topic, wanted));
+  if (found === null) throw topicNotFound(topic);
+  if (as === 'schema') return must(schemas, 'schemas').decodeAll(found);
+  return found.map((message) => shownMessage(message, as));
+}
+
+function containing(text: string, schemas: SchemaMessages | null): NonNullable<Selection['isWanted']> {
+  const has = (field: string | Uint8Array | null): boolean =>
+    field !== null && (typeof field === 'string' ? field : textOf(field)).toLowerCase().includes(text);
+  return async (message) => {
+    if (has(message.key) || has(message.value) || message.headers.flat().some(has)) return true;
+    return schemas !== null && (await schemas.decodeToJson(message)).some(has);
+  };
+}
+
+export function offsets({ cluster, topic, deadline }: TopicCall): Promise<PartitionOffsets[]> {
+  return withClient(cluster, deadline, 'Timeout', (client) => findOffsets(client, topic));
+}
+
+/** Rejects with `TopicNotFound`. */
+export async function findOffsets(client: KafkaClient, topic: string): Promise<PartitionOffsets[]> {
+  const count = await client.countPartitions(topic);
+  if (count === null) throw topicNotFound(topic);
+  const find = async (_: unknown, partition: number): Promise<PartitionOffsets> => {
+    const start = await findStart(client, { topic, partition });
+    return { partition, start, end: await findEnd(client, { topic, partition }) };
+  };
+  return Promise.all(Array.from({ length: count }, find));
+}
+
+export function topicNotFound(topic: string, more = ''): ClusterError {
+  return new ClusterError('TopicNotFound', `there is no topic ${topic}${more}`);
+}

@@ -1,0 +1,89 @@
+/**
+ * The object with which users write and read the messages of a topic. Arguments are read before anything is awaited,
+ * since the caller may change them afterwards.
+ */
+import { invalid } from '../../errors.js';
+import { readOptions, type Wait } from '../../store/options.js';
+import { integer, textOption } from '../../store/start-options.js';
+import { callerDeadline } from '../../store/waiting.js';
+import type { TopicHelpers, TopicHandle } from '../cluster.js';
+import type { ReachedCluster } from './helper-client.js';
+import { readMessages } from './new-messages.js';
+import type { RunningBrokers } from '../hosts/running-brokers.js';
+import type { PlainSending, TopicCall } from './topic-calls.js';
+import {
+  readSelection,
+  SELECTION,
+  type MessageOptions,
+  type SendOptions,
+  type TopicMessage,
+} from './topic-messages.js';
+
+const SENDING: readonly (keyof SendOptions)[] = ['partitioner', 'subject', 'version', 'messageType', 'keySubject'];
+
+/** `more`: what the caller has passed after the name. */
+export function createTopic(cluster: ReachedCluster, name: string, more: readonly unknown[]): TopicHelpers {
+  if (typeof name !== 'string' || name === '') throw invalid('the name of a topic must be a text');
+  if (typeof more[0] === 'object') throw invalid('topic() takes only a name; create a topic with settings first');
+  const call = (options: Wait | undefined, what: string, names?: readonly string[]): TopicCall => {
+    return { cluster, topic: name, deadline: callerDeadline(options, cluster.timeoutMs, what, names) };
+  };
+  return {
+    name,
+    async send(messages: unknown, options?: SendOptions) {
+      const terms = call(options, 'acknowledgement', SENDING);
+      const sending = readSending(messages, options);
+      return sending.messages.length === 0 ? [] : (await import('./topic-calls.js')).send(terms, sending);
+    },
+    async messages<Value>(options?: MessageOptions): Promise<TopicMessage<Value>[]> {
+      const reading = readSelection(options);
+      const { atLeast } = reading.selection;
+      const wanted = atLeast === 0 ? 'answer about' : `${atLeast} messages in`;
+      const terms = call(options, `${wanted} topic ${name}`, SELECTION);
+      return (await (await import('./topic-calls.js')).read(terms, reading)) as TopicMessage<Value>[];
+    },
+    async offsets(options) {
+      const terms = call(options, `answer about topic ${name}`);
+      return (await import('./topic-calls.js')).offsets(terms);
+    },
+  };
+}
+
+/** Adds what only brokers in this process can tell. */
+export function withTrace(topic: TopicHelpers, cluster: ReachedCluster, brokers: RunningBrokers): TopicHandle {
+  return {
+    ...topic,
+    async trace(message, options) {
+      const deadline = callerDeadline(options, cluster.timeoutMs, 'acknowledgement', SENDING);
+      const sending = readSending([message], options);
+      return (await import('./topic-calls.js')).trace({ cluster, topic: topic.name, deadline }, sending, brokers);
+    },
+    async empty(options) {
+      const deadline = callerDeadline(options, cluster.timeoutMs, `deletion of the messages of topic ${topic.name}`);
+      return (await import('./empty-topic.js')).emptyTopic({ cluster, topic: topic.name, deadline });
+    },
+  };
+}
+
+function readSending(sent: unknown, options: unknown): PlainSending {
+  const given = readOptions(options, SENDING);
+  const { partitioner = 'java' } = given;
+  const encodings = readEncodings(given);
+  const messages = readMessages(sent, encodings);
+  if (partitioner === 'java' || partitioner === 'librdkafka') return { messages, partitioner, encodings };
+  throw invalid("partitioner must be 'java' (murmur2, as in kafkajs too) or 'librdkafka' (CRC-32)");
+}
+
+function readEncodings(given: Readonly<Record<string, unknown>>): PlainSending['encodings'] {
+  const [subject, keySubject, messageType] = ['subject', 'keySubject', 'messageType'].map((name) =>
+    textOption(given[name], name),
+  );
+  if (subject === undefined && (given['version'] ?? messageType) !== undefined) {
+    throw invalid('version and messageType need the option subject');
+  }
+  const version = given['version'] === undefined ? 'latest' : integer(given['version'], 'version', 1, [1, 2 ** 31 - 1]);
+  return {
+    key: keySubject === undefined ? null : { subject: keySubject, version: 'latest', messageType: undefined },
+    value: subject === undefined ? null : { subject, version, messageType },
+  };
+}

@@ -1,0 +1,213 @@
+/** Messages as users write and read them, and the options that select some of a topic. */
+import { isUtf8 } from 'node:buffer';
+import { types } from 'node:util';
+import type { CopiedMessage } from '../../broker/host-messages.js';
+import { invalid } from '../../errors.js';
+import { parseJson } from '../../exact-json.js';
+import type { Selection } from '../../kafka/client/collecting.js';
+import type { ReadMessage } from '../../kafka/client/reading.js';
+import type { UsedSchema } from '../../registry/codec.js';
+import { readOptions, type Wait } from '../../store/options.js';
+import { integer } from '../../store/start-options.js';
+
+export interface NewMessage<Key = string | Uint8Array> {
+  /** Messages with the same key go to the same partition, as with Kafka's producers. */
+  key?: Key | null;
+  /** Texts and bytes are written as they are, everything else as JSON. Null deletes the key in a compacted topic. */
+  value: unknown;
+  headers?: Readonly<Record<string, string | Uint8Array | null | readonly (string | Uint8Array | null)[]>>;
+  partition?: number;
+  /** Milliseconds since 1970, or a date. Default: now. */
+  timestamp?: number | Date;
+}
+
+export interface SendOptions extends Wait {
+  /**
+   * Which clients' default chooses the partition of a key: 'java' (the default; also kafkajs, kafka-python, franz-go),
+   * or 'librdkafka' (also confluent-kafka, node-rdkafka, kcat).
+   */
+  partitioner?: 'java' | 'librdkafka';
+  /** Encodes the values with a schema of this subject in the registry, such as 'orders-value'. Null stays null. */
+  subject?: string;
+  /** The version of that subject. Default: the latest. */
+  version?: number;
+  /** The message type in a Protobuf schema of that subject. Default: the first. */
+  messageType?: string;
+  /** Encodes the keys with the latest schema of this subject. */
+  keySubject?: string;
+}
+
+export interface PartitionOffsets {
+  partition: number;
+  /** The offset of the oldest message that is kept. */
+  start: number;
+  /** The offset after the last message that consumers with `read_committed` can read. */
+  end: number;
+}
+
+export interface TopicMessage<Value = string | null> {
+  partition: number;
+  offset: number;
+  /** Milliseconds since 1970. */
+  timestamp: number;
+  key: string | null;
+  value: Value;
+  /** A header that occurs more than once has a list of values. */
+  headers: Record<string, string | string[]>;
+  /** The bytes of the key, if they are not text in UTF-8. */
+  rawKey?: Uint8Array;
+  /** The bytes of the value, if it was read as text and is not text in UTF-8, or with `as: 'schema'`. */
+  rawValue?: Uint8Array;
+  /** The bytes of those headers that are not text in UTF-8. Null: the header has no value, not even an empty one. */
+  rawHeaders?: Record<string, Uint8Array | null | (Uint8Array | null)[]>;
+  /** With `as: 'schema'`: the schema with which the value was decoded. */
+  schema?: UsedSchema;
+  /** With `as: 'schema'`: why the value was not decoded. It is then bytes. */
+  undecodable?: string;
+  /** These are only there for a key that names a schema. */
+  decodedKey?: unknown;
+  keySchema?: UsedSchema;
+  undecodableKey?: string;
+}
+
+export interface TracedMessage {
+  partition: number;
+  offset: number;
+  /** Null: the leader has changed meanwhile. */
+  copies: CopiedMessage | null;
+}
+
+export interface MessageOptions extends Wait {
+  /** Default: all partitions. */
+  partition?: number;
+  /** Only messages from this offset on. */
+  offset?: number;
+  /** Only messages from this time on: milliseconds since 1970, or a date. */
+  time?: number | Date;
+  /** Only messages with this key. */
+  key?: string | Uint8Array;
+  /** Only messages with this text in their key, value or headers, whatever its case. Decoded values count as JSON. */
+  contains?: string;
+  /** Only the oldest ones that match, at most this many. */
+  limit?: number;
+  /** Only the newest ones that match, at most this many. */
+  last?: number;
+  /** Waits until there are this many. Default: 0. */
+  atLeast?: number;
+  /**
+   * The form of the values: 'text' (the default), 'json' (parsed; a whole number that would be rounded is a `bigint`),
+   * 'bytes' (a `Uint8Array`), or 'schema' (decoded with the schema registry).
+   */
+  as?: 'text' | 'json' | 'bytes' | 'schema';
+}
+
+export interface GroupWait extends Wait {
+  /** Default: the topics to which its members subscribe, and those with a committed offset. */
+  topics?: readonly string[];
+}
+
+/** The names of the options besides those of `Wait`. */
+export const SELECTION: readonly (keyof MessageOptions)[] = [
+  'partition',
+  'offset',
+  'time',
+  'key',
+  'contains',
+  'limit',
+  'last',
+  'atLeast',
+  'as',
+];
+const ANY_NUMBER = [0, Number.MAX_SAFE_INTEGER] as const;
+export const PARTITIONS = [0, 2 ** 31 - 1] as const;
+
+export function readSelection(options: unknown): {
+  readonly selection: Selection;
+  readonly as: NonNullable<MessageOptions['as']>;
+  readonly contains: string;
+} {
+  const given: MessageOptions = readOptions(options, SELECTION);
+  const { key, time } = given;
+  if (key !== undefined && !isField(key)) throw invalid('key must be a text or bytes');
+  if (given.limit !== undefined && given.last !== undefined) throw invalid('use either limit or last');
+  const number = (name: 'partition' | 'offset' | 'limit' | 'last'): number | null =>
+    given[name] === undefined ? null : integer(given[name], name, 0, ANY_NUMBER);
+  const selection = {
+    partition: number('partition'),
+    offset: number('offset'),
+    time: time === undefined ? null : readTime(time, 'time'),
+    key: key === undefined ? null : Buffer.from(key),
+    limit: number('limit'),
+    last: number('last'),
+    atLeast: integer(given.atLeast, 'atLeast', 0, ANY_NUMBER),
+  };
+  const most = selection.limit ?? selection.last ?? Infinity;
+  if (selection.atLeast > most) throw invalid(`atLeast is ${selection.atLeast}, but limit or last allows only ${most}`);
+  return { selection, ...readForm(given) };
+}
+
+function readForm({ as = 'text', contains = '' }: MessageOptions): Required<Pick<MessageOptions, 'as' | 'contains'>> {
+  if (!['text', 'json', 'bytes', 'schema'].includes(as))
+    throw invalid("as must be 'text', 'json', 'bytes' or 'schema'");
+  if (typeof contains !== 'string') throw invalid('contains must be a text');
+  return { as, contains };
+}
+
+export function isField(value: unknown): value is string | Uint8Array {
+  return typeof value === 'string' || types.isUint8Array(value);
+}
+
+/** Returns milliseconds since 1970. They may also be given as digits, as kafkajs has them. */
+export function readTime(time: unknown, name: string): number {
+  const isDigits = typeof time === 'bigint' || (typeof time === 'string' && /^\d+$/.test(time));
+  const ms = types.isDate(time) || isDigits ? Number(time) : time;
+  if (typeof ms === 'number' && Number.isSafeInteger(ms) && ms >= 0) return ms;
+  throw invalid(`${name} must be a date, or a whole number of milliseconds since 1970`);
+}
+
+export function shownMessage<Value>(message: ReadMessage, as: 'text' | 'json' | 'bytes'): TopicMessage<Value> {
+  const { partition, offset, timestamp, key, value } = message;
+  const headers = new Map<string, (Uint8Array | null)[]>();
+  for (const [name, bytes] of message.headers) {
+    const values = headers.get(name) ?? [];
+    values.push(bytes);
+    headers.set(name, values);
+  }
+  const notText = [...headers].filter(([, values]) => !values.every((bytes) => bytes !== null && isUtf8(bytes)));
+  return {
+    ...{ partition, offset, timestamp, key: key === null ? null : textOf(key) },
+    value: decode(message, value, as) as Value,
+    headers: byName(headers, (bytes) => (bytes === null ? '' : textOf(bytes))),
+    ...(key === null || isUtf8(key) ? {} : { rawKey: Uint8Array.from(key) }),
+    ...(as !== 'text' || value === null || isUtf8(value) ? {} : { rawValue: Uint8Array.from(value) }),
+    ...(notText.length === 0 ? {} : { rawHeaders: byName(notText, (bytes) => bytes && Uint8Array.from(bytes)) }),
+  };
+}
+
+function byName<Shown>(
+  headers: Iterable<readonly [string, readonly (Uint8Array | null)[]]>,
+  show: (bytes: Uint8Array | null) => Shown,
+): Record<string, Shown | Shown[]> {
+  const shown = Array.from(headers, ([name, values]) => [name, values.map(show)] as const);
+  return Object.fromEntries(shown.map(([name, values]) => [name, values.length > 1 ? values : (values[0] as Shown)]));
+}
+
+function decode(
+  { topic, partition, offset }: ReadMessage,
+  value: Uint8Array | null,
+  as: MessageOptions['as'],
+): unknown {
+  if (value === null) return null;
+  if (as === 'bytes') return Uint8Array.from(value);
+  const text = textOf(value);
+  if (as === 'text') return text;
+  try {
+    return parseJson(text);
+  } catch {
+    throw invalid(`the message at offset ${offset} of partition ${partition} in topic ${topic} is not JSON`);
+  }
+}
+
+export function textOf(bytes: Uint8Array): string {
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString();
+}

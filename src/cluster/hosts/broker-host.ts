@@ -1,0 +1,476 @@
+/**
+ * One broker as the host sees it: its thread, and the memory in which its logs outlive that thread. The broker is
+ * registered with its address, and fenced once its thread has ended.
+ */
+import { randomUUID } from 'node:crypto';
+import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
+import { must } from '../../assert.js';
+import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../../broker/endpoints.js';
+import type { ClientInfo } from '../../broker/clients.js';
+import type { Finding } from '../../broker/findings.js';
+import type { GivenReason } from '../../broker/given-reasons.js';
+import type { Sighting } from '../../broker/sightings.js';
+import { wipeLogs } from '../../broker/log/checkpoints.js';
+import type {
+  BrokerConfig,
+  BrokerControl,
+  ClientRequest,
+  Disturbance,
+  ConsumerActivity,
+  CopiedMessage,
+  FaultNotice,
+  FaultReply,
+  Listener,
+  NamedPartition,
+} from '../../broker/host-messages.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
+import { MAX_DELAY_MS } from '../../store/start-options.js';
+import { ClusterError } from '../../errors.js';
+import { NO_RESOURCES } from '../../metadata/broker-operations.js';
+import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
+import { endError } from '../../runtime/end-error.js';
+import type { ActorEnd } from '../../runtime/task.js';
+import { createNodeDisk } from '../../consensus/storage/node-disk.js';
+import { createSharedDisk } from '../../consensus/storage/shared-disk.js';
+import type { BrokerLinkFaults } from './broker-links.js';
+import type { ClientDisturbances } from '../faults/client-disturbances.js';
+import type { BrokerMetrics } from '../metrics/metrics.js';
+import type { NodeHost } from './node-host.js';
+
+/** Longer than any request of the host waits at a broker. */
+const EXCHANGE_TIMEOUT_MS = 35_000;
+
+/** Each run gets its own incarnation. */
+type HostedBrokerConfig = Omit<BrokerConfig, 'options'> & {
+  readonly options: Omit<BrokerConfig['options'], 'incarnationId'>;
+};
+
+/** What a broker posts by itself. */
+type Told = Finding | Sighting | GivenReason | FaultNotice;
+
+export interface BrokerHostOptions {
+  readonly system: ActorSystem;
+  readonly nodes: ReadonlyMap<number, NodeHost>;
+  readonly store: MetadataStore;
+  readonly config: HostedBrokerConfig;
+  readonly rack: string;
+  readonly callTimeoutMs: number;
+  /** The brokers to which a new life must be connected. */
+  readonly others: () => Iterable<BrokerHost>;
+  /** Returns the broker's end of a new channel to the schema registry. Undefined: there is no registry. */
+  readonly connectRegistry: (id: number) => MessagePort | undefined;
+  readonly faultsTo: (id: number) => BrokerLinkFaults;
+  readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'hear' | 'loseBroker'>;
+  readonly found: (found: Finding | Sighting | GivenReason) => void;
+}
+
+export class BrokerHost {
+  readonly id: number;
+  readonly #options: BrokerHostOptions;
+  #actor: Actor<BrokerControl> | null = null;
+  /** Carries the ports of nodes, findings, and the messages about faults. It closes with the thread. */
+  #channel: MessagePort | null = null;
+  /** From the first life on, they have the ports that it has got. */
+  #listeners: readonly Listener[];
+  #endpoints: readonly Endpoint[] = [];
+  #incarnationId = '';
+  #logsId = '';
+  #state: BrokerMetrics['state'] = 'stopped';
+  /** It accepts connections, and can be linked to other brokers. */
+  #isReady = false;
+  #isRegistered = false;
+  /** 0: the registration of this life has not succeeded yet. */
+  #brokerEpoch = 0;
+  #isLaunching = false;
+  /** It knows the metadata, and responds to clients. */
+  #hasJoined = false;
+  /** What it last reported, or why it has ended. */
+  #problems: readonly string[] = [];
+  /** Each rejects a request of the host that has no response yet. */
+  readonly #exchanges = new Set<(error: ClusterError) => void>();
+  /** Another broker tried to connect while this one was paused. */
+  #hasMissedLinks = false;
+  /** What `disturb` got while the broker was paused. */
+  #missedFaults: Parameters<BrokerControl['disturb']> | null = null;
+  /** Settles once the cluster knows that the previous life has ended. */
+  #fenced: Promise<void> = Promise.resolve();
+
+  constructor(options: BrokerHostOptions) {
+    this.id = options.config.options.id;
+    this.#options = options;
+    this.#listeners = options.config.listeners;
+  }
+
+  get address(): string {
+    return advertisedText(
+      must(
+        this.#listeners.find(({ isMain }) => isMain),
+        'a main listener',
+      ),
+    );
+  }
+
+  get listeners(): BrokerListener[] {
+    return this.#listeners.map((listener) => {
+      const { name, protocol, bound } = listener;
+      return { name, protocol, address: advertisedText(listener), boundAddress: addressText(bound) };
+    });
+  }
+
+  get isRunning(): boolean {
+    return this.#actor !== null || this.#isLaunching;
+  }
+
+  get isServing(): boolean {
+    return this.#hasJoined && this.#state === 'running';
+  }
+
+  /** Starts and registers the broker. If that fails, the broker is down, so that it can be launched again. */
+  async launch(): Promise<void> {
+    this.#isLaunching = true;
+    try {
+      await this.start();
+      await this.register();
+    } catch (error) {
+      if (this.#actor !== null) {
+        await this.#actor.kill();
+        this.#state = 'failed';
+        this.#problems = [`it could not start: ${(error as Error).message}`];
+      }
+      throw error;
+    } finally {
+      this.#isLaunching = false;
+    }
+  }
+
+  /** Starts the thread, which then accepts connections. `register` makes it a broker of the cluster. */
+  async start(): Promise<void> {
+    const { system, nodes, config } = this.#options;
+    await this.#fenced; // otherwise the end of the previous life would fence this one
+    this.#incarnationId = randomUUID();
+    const options = { ...config.options, incarnationId: this.#incarnationId };
+    const channel = new MessageChannel();
+    const actor = system.spawn<BrokerControl>({
+      kind: 'broker',
+      life: nextLife(),
+      labels: { broker: this.id },
+      config: { ...config, options, listeners: this.#listeners } satisfies BrokerConfig,
+      ports: { host: channel.port2 },
+    });
+    this.#actor = actor;
+    this.#state = 'running';
+    this.#problems = [];
+    this.#brokerEpoch = 0;
+    this.#channel = channel.port1;
+    for (const node of nodes.values()) this.attachNode(node);
+    channel.port1.on('message', (message: Told) => this.#hear(channel.port1, message));
+    system.hold(channel.port1);
+    const silent = new Promise<void>((resolve) => {
+      channel.port1.once('close', resolve);
+    });
+    void actor.ended.then((end) => {
+      channel.port1.close();
+      this.#actor = null;
+      this.#state = end.kind === 'crashed' ? 'failed' : end.kind;
+      this.#problems = [describeEnd(end)];
+    });
+    this.#fenced = silent.then(() => this.#fence(actor.life));
+    const { endpoints, logsId } = await actor.call('hello', [], MAX_DELAY_MS).catch(async () => {
+      throw endError(`broker ${this.id}`, await actor.ended);
+    });
+    this.#endpoints = endpoints;
+    this.#listeners = this.#listeners.map((listener, place) => ({ ...listener, ...endpoints[place] }));
+    this.#logsId = logsId;
+    this.#isReady = this.#channel === channel.port1;
+    await this.#options.disturbances.restore(this);
+    this.#connectAll();
+  }
+
+  /** Gives the thread its own ports to the current life of this node. */
+  attachNode(node: NodeHost): void {
+    if (this.#actor === null || this.#channel === null) return;
+    const ports = node.attachBroker(this.#actor.life);
+    if (ports !== null) this.#channel.postMessage(ports, [ports.nodePort, ports.storePort]);
+  }
+
+  /**
+   * Only this process runs the broker, so this thread takes over its registration, whatever the metadata records of
+   * earlier ones.
+   */
+  async register(): Promise<void> {
+    const { store, rack } = this.#options;
+    const { id, address: addr } = this;
+    const [incarnationId, logsId] = [this.#incarnationId, this.#logsId];
+    const actor = this.#running();
+    const ended = async (): Promise<never> => {
+      throw endError(`broker ${id}`, await actor.ended);
+    };
+    if (!this.#isReady) await ended();
+    this.#isRegistered = true;
+    const { brokerEpoch } = await store.registerBroker({ id, addr, rack, incarnationId, logsId, takesOver: true });
+    this.#brokerEpoch = brokerEpoch;
+    // It first reads its messages, which can take minutes after a crash. The start has a deadline of its own.
+    await actor.call('register', [brokerEpoch], MAX_DELAY_MS).catch(ended);
+    this.#hasJoined = this.#isReady;
+    this.attachRegistry();
+  }
+
+  /** A paused broker takes the port when it resumes. */
+  attachRegistry(): void {
+    const port = this.#hasJoined ? this.#options.connectRegistry(this.id) : undefined;
+    if (port !== undefined) this.#actor?.call('attachRegistry', [port], MAX_DELAY_MS).catch(() => port.close());
+  }
+
+  /** Deletes the messages, so that the next life begins without any. */
+  wipe(): void {
+    const { memory, lock, options } = this.#options.config;
+    const disk = memory === null ? createNodeDisk({ lock: must(lock, 'a lock') }) : createSharedDisk(memory);
+    wipeLogs(disk, options.folder);
+  }
+
+  /** Undoes what was done to its record in the metadata. Returns false if the broker needs a new life for that. */
+  async restoreRegistration(): Promise<boolean> {
+    if (!this.isServing) return false;
+    const { store, rack } = this.#options;
+    try {
+      await Promise.all([
+        // After a pause its session may be about to end.
+        store.heartbeat({ brokerId: this.id, brokerEpoch: this.#brokerEpoch, resources: NO_RESOURCES }),
+        store.updateBroker(this.id, { addr: this.address, rack, status: 'alive', resources: NO_RESOURCES }),
+      ]);
+      return true;
+    } catch (error) {
+      if (error instanceof ClusterError && ['BrokerNotFound', 'StaleEpoch'].includes(error.code)) return false;
+      throw error;
+    }
+  }
+
+  async prepareReset(): Promise<void> {
+    const isDrained = await this.#running().call('prepareReset', [], this.#options.callTimeoutMs);
+    if (!isDrained) throw new ClusterError('Timeout', `broker ${this.id} does not reach the metadata`);
+  }
+
+  async completeReset(index: number): Promise<void> {
+    await this.#running().call('completeReset', [index], this.#options.callTimeoutMs);
+  }
+
+  /** Resolves once it knows the metadata up to this index, or does not serve any more. */
+  async reach(index: number): Promise<void> {
+    await this.#serving()
+      ?.call('reach', [index], this.#options.callTimeoutMs)
+      .catch((error: unknown) => this.#rethrowIfServing(error));
+  }
+
+  /** A broker that was ended or paused during a call learns what it has missed when it comes back. */
+  #rethrowIfServing(error: unknown): void {
+    if (this.isServing) throw error;
+  }
+
+  /** Lines for the status. A broker that does not respond keeps its last ones. */
+  async problems(timeoutMs: number): Promise<string[]> {
+    const reported = await this.#serving()
+      ?.call('problems', [], timeoutMs)
+      .catch(() => undefined);
+    if (reported !== undefined && this.isServing) this.#problems = reported;
+    return this.#problems.map((problem) => `broker ${this.id}: ${problem}`);
+  }
+
+  /** Takes the findings that are still on their way. A broker posts each before it responds to the client. */
+  takeFindings(): void {
+    while (this.#channel !== null) {
+      const received = receiveMessageOnPort(this.#channel);
+      if (received === undefined) return;
+      this.#hear(this.#channel, received.message as Told);
+    }
+  }
+
+  #hear(channel: MessagePort, message: Told): void {
+    if (!('fault' in message)) {
+      this.#options.found(message);
+      return;
+    }
+    void this.#options.disturbances.hear(message).then((isWanted) => {
+      const ticket = 'ticket' in message ? message.ticket : null;
+      if (ticket !== null) channel.postMessage({ ticket, isWanted } satisfies FaultReply);
+    });
+  }
+
+  async consumerActivity(timeoutMs: number): Promise<ConsumerActivity> {
+    const activity = await this.#serving()
+      ?.call('consumerActivity', [], timeoutMs)
+      .catch(() => null);
+    return activity ?? { syncs: [], fetches: [] };
+  }
+
+  async clients(timeoutMs: number): Promise<readonly ClientInfo[]> {
+    const clients = await this.#serving()
+      ?.call('clients', [], timeoutMs)
+      .catch(() => null);
+    return clients ?? [];
+  }
+
+  /** Like kill -9. */
+  async kill(): Promise<void> {
+    await this.#options.disturbances.collect(this, true);
+    await this.#actor?.kill();
+    await this.#fenced;
+  }
+
+  async stop(): Promise<void> {
+    const actor = this.#actor;
+    if (actor === null) return;
+    await this.#options.store.updateBroker(this.id, { status: 'draining' });
+    await this.#options.disturbances.collect(this, true);
+    await actor.stop(this.#options.callTimeoutMs);
+    await this.#fenced;
+  }
+
+  /**
+   * Fences the broker once its port has closed, for whatever reason. Other brokers take over only then, since the
+   * thread could acknowledge writes until then. It runs no code while it releases its memory, which takes longer. If
+   * the whole cluster ends, the call fails and is ignored.
+   */
+  async #fence(life: number): Promise<void> {
+    const { nodes, store } = this.#options;
+    this.#channel = null;
+    this.#isReady = false;
+    this.#hasJoined = false;
+    this.#options.disturbances.loseBroker(this.id);
+    // A heartbeat that is answered after the fence would end it.
+    for (const node of nodes.values()) node.detachBroker(life);
+    // A thread that never registered must not remove the broker from its ISRs.
+    if (!this.#isRegistered) return;
+    this.#isRegistered = false;
+    try {
+      await store.updateBroker(this.id, { status: 'unreachable' });
+      // If it was fenced before, the controller may be about to unfence it. This heartbeat waits for that step.
+      const { fenced } = await store.heartbeat({
+        brokerId: this.id,
+        brokerEpoch: this.#brokerEpoch,
+        shuttingDown: true,
+      });
+      if (!fenced) await store.updateBroker(this.id, { status: 'unreachable' });
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error;
+    }
+  }
+
+  async pause(): Promise<void> {
+    const actor = this.#running();
+    this.#state = 'paused';
+    // Another broker may be able to respond.
+    for (const reject of this.#exchanges) reject(new ClusterError('Timeout', `broker ${this.id} is paused`));
+    await actor.pause(this.#options.callTimeoutMs);
+  }
+
+  resume(): void {
+    if (this.#actor === null) return;
+    this.#state = 'running';
+    this.#actor.resume();
+    if (this.#hasMissedLinks) this.#connectAll();
+    if (this.#missedFaults !== null) this.disturb(...this.#missedFaults).catch(() => undefined);
+  }
+
+  async metrics(timeoutMs: number): Promise<BrokerMetrics> {
+    const counts = await this.#answering()
+      ?.call('metrics', [], timeoutMs)
+      .catch(() => null);
+    return { broker: this.id, address: this.address, state: this.#state, counts: counts ?? null };
+  }
+
+  /**
+   * The end of each partition's committed messages. Null for partitions that this broker does not lead, and if it does
+   * not answer.
+   */
+  async endOffsets(partitions: readonly NamedPartition[], timeoutMs: number): Promise<readonly (number | null)[]> {
+    const ends = await this.#answering()
+      ?.call('endOffsets', [partitions], timeoutMs)
+      .catch(() => null);
+    return ends ?? partitions.map(() => null);
+  }
+
+  /** Asks the broker as a Kafka client would, but inside the process. Rejects if the broker does not answer. */
+  async exchange(request: Uint8Array): Promise<Uint8Array> {
+    const actor = this.#serving();
+    if (actor === null) throw new ClusterError('Stopped', `broker ${this.id} does not serve clients now`);
+    return new Promise((resolve, reject) => {
+      this.#exchanges.add(reject);
+      void actor
+        .call('exchange', [request], EXCHANGE_TIMEOUT_MS)
+        .then(resolve, reject)
+        .finally(() => this.#exchanges.delete(reject));
+    });
+  }
+
+  async recordCopies(place: NamedPartition): Promise<void> {
+    await this.#answering()
+      ?.call('recordCopies', [place], this.#options.callTimeoutMs)
+      .catch(() => undefined);
+  }
+
+  async describeCopies(place: NamedPartition, offset: number): Promise<CopiedMessage | null> {
+    const told = await this.#answering()
+      ?.call('describeCopies', [place, offset], this.#options.callTimeoutMs)
+      .catch(() => null);
+    return told ?? null;
+  }
+
+  async disturb(disturbances: readonly Disturbance[], isRecording: boolean): Promise<void> {
+    this.#missedFaults = this.#state === 'paused' ? [disturbances, isRecording] : null;
+    await this.#answering()
+      ?.call('disturb', [disturbances, isRecording], this.#options.callTimeoutMs)
+      .catch((error: unknown) => this.#rethrowIfServing(error));
+  }
+
+  async takeRecord(isLast: boolean): Promise<readonly ClientRequest[]> {
+    return (
+      (await this.#answering()
+        ?.call('takeRecord', [isLast], this.#options.callTimeoutMs)
+        .catch(() => [])) ?? []
+    );
+  }
+
+  /** Null while the broker cannot answer calls. */
+  #answering(): Actor<BrokerControl> | null {
+    return this.#state === 'running' ? this.#actor : null;
+  }
+
+  #serving(): Actor<BrokerControl> | null {
+    return this.isServing ? this.#actor : null;
+  }
+
+  #running(): Actor<BrokerControl> {
+    if (this.#actor === null) throw new ClusterError('Stopped', `broker ${this.id} is stopped`);
+    return this.#actor;
+  }
+
+  #connectAll(): void {
+    this.#hasMissedLinks = false;
+    for (const other of this.#options.others()) if (other !== this) void this.connect(other);
+  }
+
+  /** Replaces the link to `other`, and applies its current faults. Does nothing until both brokers are ready. */
+  async connect(other: BrokerHost): Promise<void> {
+    if (!this.#isReady || !other.#isReady) return;
+    const { isCut, delayMs } = this.#options.faultsTo(other.id);
+    const { port1, port2 } = isCut ? { port1: null, port2: null } : new MessageChannel();
+    await Promise.all([this.#attach(other, port1, delayMs), other.#attach(this, port2, delayMs)]);
+  }
+
+  async #attach(other: BrokerHost, port: MessagePort | null, delayMs: number): Promise<void> {
+    const actor = this.#answering();
+    if (actor === null) this.#hasMissedLinks = true;
+    const attached = await actor
+      ?.call('attachBroker', [other.id, port, delayMs, other.#endpoints], this.#options.callTimeoutMs)
+      .then(
+        () => true,
+        () => false,
+      );
+    if (attached !== true) port?.close();
+  }
+}
+
+function describeEnd(end: ActorEnd): string {
+  if (end.kind === 'failed') return `it ended with ${end.error.code}: ${end.error.message}`;
+  return end.kind === 'crashed' ? `it crashed: ${end.message}` : `it was ${end.kind}`;
+}

@@ -1,0 +1,204 @@
+/**
+ * The host's access to a `dataDir`: its lock, `cluster.json`, and the folders of the nodes. Folders are created and
+ * removed in an order that stays readable after a crash at any point. The nodes themselves read and write their logs.
+ */
+import { randomUUID } from 'node:crypto';
+import { readdirSync, statSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Configuration, Member } from '../../consensus/raft/messages.js';
+import { corruptLog } from '../../consensus/storage/corrupt-log.js';
+import {
+  allowNewestRules,
+  makeNodeFolder,
+  newClusterFile,
+  nodeFolder,
+  readClusterFile,
+  readIdentity,
+  refuseOrphans,
+  removeNodeFolder,
+  takeNewFolders,
+  writeClusterFile,
+  type ClusterFile,
+} from '../../consensus/storage/data-folder.js';
+import type { Disk } from '../../consensus/storage/disk.js';
+import { lockFolder, type FolderLock } from '../../consensus/storage/folder-lock.js';
+import type { HeldLock } from '../../consensus/storage/lock-file.js';
+import { createLogFiles } from '../../consensus/storage/log-files.js';
+import { createNodeDisk } from '../../consensus/storage/node-disk.js';
+import type { NodeFiles } from '../../consensus/storage/storage.js';
+import { invalid, type ClusterError } from '../../errors.js';
+import { patienceMs } from '../../store/waiting.js';
+import type { ClusterStorage } from './cluster-storage.js';
+import { DEFAULT_NODES, type FileOptions } from '../options/options.js';
+
+/** What a start asks for. Null: use what is stored. */
+export interface WantedCluster {
+  readonly nodes: number | null;
+  /** The name of the user's own state machine. Null: the metadata state machine. */
+  readonly stateMachine: string | null;
+}
+
+const BLOCK_BYTES = 512;
+
+/** How long one step of a start from these files may take. Unreadable files are refused when they are opened. */
+export function stepMs(files: FileOptions | null): number {
+  return patienceMs(files === null ? 0 : writtenBytes(files.dataDir));
+}
+
+/** Counts blocks, since a log file has its full size from the beginning. */
+function writtenBytes(folder: string): number {
+  try {
+    const entries = readdirSync(folder, { recursive: true, encoding: 'utf8' });
+    const blocks = entries.map((path) => statSync(join(folder, path), { throwIfNoEntry: false })?.blocks ?? 0);
+    return blocks.reduce((sum, count) => sum + count, 0) * BLOCK_BYTES;
+  } catch {
+    return 0;
+  }
+}
+
+/**
+ * `checkWait` ends the wait for a lock by throwing. Rejects with `DataDirInUse`, with `InvalidArgument` if the options
+ * contradict what is stored, and with `UnsupportedVersion`, `CorruptLog` and `StorageFailed`.
+ */
+export async function openClusterFolder(
+  options: FileOptions,
+  wanted: WantedCluster,
+  checkWait: () => void,
+): Promise<ClusterFolder> {
+  const lock = await lockFolder(options.dataDir, checkWait);
+  const disk = createNodeDisk({ lock });
+  try {
+    let stored = readClusterFile(disk, options.dataDir);
+    if (stored === null) refuseOrphans(disk, options.dataDir);
+    else {
+      checkWanted(stored, wanted);
+      takeNewFolders(disk, options.dataDir, stored);
+      stored = allowNewestRules(disk, options.dataDir, stored);
+    }
+    const nodes = wanted.nodes ?? DEFAULT_NODES;
+    return new ClusterFolder(
+      { ...options, disk, lock },
+      stored ?? newClusterFile(nodes, wanted.stateMachine),
+      stored === null,
+    );
+  } catch (error) {
+    lock.release();
+    throw error;
+  }
+}
+
+function checkWanted(stored: ClusterFile, wanted: WantedCluster): void {
+  const differs = (what: string, here: unknown, given: unknown): ClusterError =>
+    invalid(`${what}: the data folder holds ${String(here)}, not ${String(given)}`);
+  if (wanted.nodes !== null && wanted.nodes !== stored.nodes.length) {
+    throw differs('nodes', stored.nodes.length, wanted.nodes);
+  }
+  if (wanted.stateMachine !== stored.stateMachine) {
+    throw differs('stateMachine', stored.stateMachine ?? 'the metadata one', wanted.stateMachine ?? 'the metadata one');
+  }
+}
+
+interface FolderParts extends FileOptions {
+  readonly disk: Disk;
+  readonly lock: FolderLock;
+}
+
+export class ClusterFolder implements ClusterStorage {
+  /** This start created the cluster. */
+  readonly isNew: boolean;
+  readonly #parts: FolderParts;
+  #file: ClusterFile;
+  /** The incarnation of each node's folder when it was last read or created. */
+  readonly #incarnations = new Map<number, string>();
+
+  constructor(parts: FolderParts, file: ClusterFile, isNew: boolean) {
+    this.#parts = parts;
+    this.#file = file;
+    this.isNew = isNew;
+    if (!isNew) return;
+    for (const member of file.bootstrap.voters) this.#makeFolder(member);
+    writeClusterFile(parts.disk, parts.dataDir, file);
+  }
+
+  /** Settles if another process has taken over the folder. */
+  get lost(): Promise<ClusterError> {
+    return this.#parts.lock.lost;
+  }
+
+  get lock(): HeldLock {
+    const { path, token } = this.#parts.lock;
+    return { path, token };
+  }
+
+  get clusterId(): string {
+    return this.#file.clusterId;
+  }
+
+  get bootstrap(): Configuration {
+    return this.#file.bootstrap;
+  }
+
+  get nodes(): readonly number[] {
+    return this.#file.nodes;
+  }
+
+  get lastNodeId(): number {
+    return this.#file.lastNodeId;
+  }
+
+  /** The identity in the node's files. A node without one was wiped, and gets a new folder. Throws `CorruptLog`. */
+  memberOf(id: number): Member {
+    const { disk, dataDir } = this.#parts;
+    const member = readIdentity(disk, dataDir, this.clusterId, id)?.member;
+    if (member === undefined) return this.makeBlank(id);
+    const known = this.#incarnations.get(id) ?? member.incarnation;
+    // The node may still be a voter, and nothing shows any more what it had acknowledged.
+    if (known !== member.incarnation) {
+      throw corruptLog(nodeFolder(dataDir, id), 0, 'the folder is an older copy, from before the node was wiped');
+    }
+    this.#incarnations.set(id, known);
+    return member;
+  }
+
+  /** Gives the node an empty folder and a new identity. */
+  makeBlank(id: number): Member {
+    const member = { id, incarnation: randomUUID() };
+    this.#makeFolder(member);
+    this.#incarnations.set(id, member.incarnation);
+    return member;
+  }
+
+  addNode(id: number): Member {
+    const member = this.makeBlank(id);
+    this.#write({ nodes: [...this.nodes, id], lastNodeId: Math.max(id, this.lastNodeId) });
+    return member;
+  }
+
+  removeNode(id: number): void {
+    this.#write({ nodes: this.nodes.filter((other) => other !== id) });
+    removeNodeFolder(this.#parts.disk, this.#parts.dataDir, id);
+  }
+
+  filesOf(member: Member): NodeFiles {
+    const { dataDir, durability } = this.#parts;
+    const identity = { clusterId: this.clusterId, member };
+    return { folder: nodeFolder(dataDir, member.id), lock: this.lock, identity, durability, memory: null };
+  }
+
+  close(): void {
+    this.#parts.lock.release();
+  }
+
+  #makeFolder(member: Member): void {
+    const { disk, dataDir, durability } = this.#parts;
+    const identity = { clusterId: this.clusterId, member };
+    makeNodeFolder(disk, dataDir, identity, (folder) => {
+      createLogFiles({ disk, folder, identity, durability });
+    });
+  }
+
+  #write(change: Partial<ClusterFile>): void {
+    this.#file = { ...this.#file, ...change };
+    writeClusterFile(this.#parts.disk, this.#parts.dataDir, this.#file);
+  }
+}

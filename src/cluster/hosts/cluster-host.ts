@@ -1,0 +1,330 @@
+/**
+ * Assembles a cluster on the host: its nodes, a link for every pair, the router for clients, and what the host knows of
+ * leaders and members. It connects the ports of actors, and never relays their messages.
+ */
+import { createMetadataStore } from '../../store/routed-store.js';
+import { MetadataCalls } from '../../store/metadata-calls.js';
+import { MAX_DELAY_MS } from '../../store/start-options.js';
+import { Router } from '../../store/router.js';
+import { ClusterError, toClusterError } from '../../errors.js';
+import type { RaftNodeControl } from '../../messages.js';
+import { defaultRaftLimits, type RaftLimits } from '../../consensus/raft/limits.js';
+import type { Configuration, Member } from '../../consensus/raft/messages.js';
+import { createRandom } from '../../random.js';
+import { createActorSystem, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
+import type { HostLogger } from '../../runtime/logger.js';
+import type { ClusterStorage } from './cluster-storage.js';
+import { EventFeed, eventLog } from '../events.js';
+import { gatherStatus, STATUS_TIMEOUT_MS, type StatusSources } from '../metrics/gather.js';
+import { HealthMonitor } from '../health-monitor.js';
+import { LinkTable } from './link-table.js';
+import { MembershipView, NO_MEMBERS } from './membership-view.js';
+import { NodeHost, type NodeLife } from './node-host.js';
+import type { ResolvedOptions } from '../options/options.js';
+import { RegistryHost } from './registry-host.js';
+import type { ClusterStatus } from '../status.js';
+import { keepDismissing, keepEnlisting } from './membership.js';
+import { RunningBrokers } from './running-brokers.js';
+import { Changes } from '../../store/waiting.js';
+
+export class ClusterHost {
+  readonly clusterId: string;
+  readonly options: ResolvedOptions;
+  readonly system: ActorSystem;
+  readonly router: Router;
+  readonly events: EventFeed = new EventFeed(() => {
+    this.#health.wake();
+  });
+  readonly changes = new Changes();
+  readonly nodes = new Map<number, NodeHost>();
+  readonly links: LinkTable;
+  readonly membership = new MembershipView(this.nodes);
+  readonly #limits: RaftLimits;
+  readonly #storage: ClusterStorage;
+  #leaderAnnounced: string | null = null;
+  #mayRest = true;
+  readonly #health = new HealthMonitor(this.events, () => this.status());
+  readonly sources: StatusSources;
+  readonly brokers: RunningBrokers;
+  readonly registry: RegistryHost;
+  #lastNodeId = 0;
+  /** Ids of nodes that are being removed. */
+  readonly leaving = new Set<number>();
+  #stopping: Promise<void> | null = null;
+
+  constructor(options: ResolvedOptions, logger: HostLogger | null, storage: ClusterStorage) {
+    this.options = options;
+    this.clusterId = storage.clusterId;
+    this.#storage = storage;
+    void storage.lost.then((error) => this.stop(() => toClusterError(error)));
+    this.#limits = { ...defaultRaftLimits, trailingEntries: options.trailingEntries };
+    this.system = createActorSystem(logger);
+    this.links = new LinkTable({
+      system: this.system,
+      nodes: this.nodes,
+      seed: options.seed,
+      callTimeoutMs: STATUS_TIMEOUT_MS,
+      attachTimeoutMs: options.startTimeoutMs ?? MAX_DELAY_MS,
+      onRestart: (ends) => {
+        this.events.emit('link', { ends, change: 'restarted' });
+      },
+    });
+    this.router = new Router({ proposalTimeoutMs: options.proposalTimeoutMs, random: createRandom(options.seed) });
+    const metadata = options.stateMachine === null ? new MetadataCalls(this.router, null) : null;
+    this.registry = new RegistryHost(this.system, options, () => this.brokers.attachRegistry());
+    this.brokers = new RunningBrokers({
+      system: this.system,
+      nodes: this.nodes,
+      clusterId: this.clusterId,
+      options,
+      store: createMetadataStore(this.router),
+      lock: storage.lock,
+      connectRegistry: (id) => this.registry.connect(id),
+      found: (finding) => this.events.emit('finding', { ...finding }),
+    });
+    this.events.onEvent = eventLog(logger, () => this.router.leader()?.term);
+    const { router, nodes, links, brokers, registry } = this;
+    this.sources = { router, nodes, links, brokers, registry, metadata };
+    this.router.news.on('leadership', () => {
+      this.#announceLeader();
+      this.#learnConfiguration();
+      this.#changed();
+    });
+    this.router.news.on('configuration', (id, { configuration }) => {
+      this.membership.tell(id, configuration);
+      this.#learnConfiguration();
+      this.changes.announce();
+    });
+    this.router.news.on('peer', (id, { peer, connected }) => {
+      this.#learnPeer(id, peer, connected);
+    });
+  }
+
+  get stopped(): boolean {
+    return this.#stopping !== null;
+  }
+
+  // ------------------------------------------------------------ composition
+
+  /**
+   * Starts every node of the cluster: those of a new one with the first configuration, those of an existing one from
+   * their files. Returns true if the cluster is new.
+   */
+  open(): boolean {
+    const { nodes, lastNodeId, bootstrap, isNew } = this.#storage;
+    this.#lastNodeId = lastNodeId;
+    // Creates all nodes first, since each is linked to those before it.
+    for (const node of nodes.map((id) => this.#createNode(id))) this.#startStored(node);
+    if (isNew) this.assume(bootstrap);
+    return isNew;
+  }
+
+  /** Creates a node with links to all others, and an id that was never used before. */
+  addNode(): NodeHost {
+    this.#lastNodeId += 1;
+    const node = this.#createNode(this.#lastNodeId);
+    node.become(this.#storage.addNode(node.id));
+    this.#start(node);
+    return node;
+  }
+
+  /**
+   * Restarts the node with its stored data. With `wipe` it is a new member, which replaces the old one in the
+   * background.
+   */
+  restartNode(node: NodeHost, wipe: boolean): void {
+    this.#identify(node, wipe);
+    this.enlistLater(node, this.#start(node));
+    this.#judgeMajority();
+  }
+
+  /** Ends a node and deletes its data. */
+  async discardNode(id: number): Promise<void> {
+    const node = this.nodes.get(id);
+    this.nodes.delete(id);
+    await Promise.all([this.links.discard(id), node?.kill('stopped')]);
+    for (const { life } of this.nodes.values()) {
+      // If the other node ends in the meantime, its link needs no detaching.
+      life?.raft.call('detachLink', [id], STATUS_TIMEOUT_MS).catch(() => undefined);
+    }
+    // The folder of a stopped cluster may already belong to another process. The next start removes what is left.
+    if (!this.stopped) this.#storage.removeNode(id);
+    this.#changed();
+  }
+
+  #createNode(id: number): NodeHost {
+    this.links.connect(id);
+    const node: NodeHost = new NodeHost({
+      id,
+      clusterId: this.clusterId,
+      system: this.system,
+      options: this.options,
+      limits: this.#limits,
+      onStart: (life, nodePort, storePort) => {
+        this.router.attachNode(id, life.hello.life, nodePort, storePort);
+        for (const port of [nodePort, storePort]) this.system.hold(port);
+        this.links.attach(id, life);
+        this.brokers.attachNode(node);
+        if (!this.#mayRest) this.#tellOfRest(life);
+        this.events.emit('node', { node: id, change: 'started' });
+      },
+      onEnd: (life, stopReason) => {
+        this.router.detachNode(id, life.hello.life);
+        this.membership.forget(id);
+        this.#noticeEnd(id, stopReason);
+      },
+    });
+    this.nodes.set(id, node);
+    return node;
+  }
+
+  #start(node: NodeHost): NodeLife {
+    const { bootstrap } = this.#storage;
+    const founder = bootstrap.voters.some((voter) => voter.incarnation === node.member.incarnation);
+    return node.start(founder ? bootstrap : NO_MEMBERS, this.#storage.filesOf(node.member));
+  }
+
+  /** A node that cannot start stays stopped. Whether the others are enough is checked later. */
+  #startStored(node: NodeHost): void {
+    try {
+      this.#identify(node, false);
+      this.#start(node);
+    } catch (error) {
+      if (node.refusal === null) throw error;
+    }
+  }
+
+  /** Throws `CorruptLog` and `StorageFailed`, and records them as the reason why the node is stopped. */
+  #identify(node: NodeHost, wipe: boolean): void {
+    try {
+      node.become(wipe ? this.#storage.makeBlank(node.id) : this.#storage.memberOf(node.id));
+    } catch (error) {
+      if (error instanceof ClusterError) {
+        node.refuse(error);
+        this.#noticeEnd(node.id, error.code);
+      }
+      throw error;
+    }
+  }
+
+  async stop(reason?: () => ClusterError): Promise<void> {
+    this.#stopping ??= this.#stopAll(reason);
+    await this.#stopping;
+  }
+
+  async #stopAll(reason?: () => ClusterError): Promise<void> {
+    this.#health.close();
+    this.router.stop(reason);
+    const nodes = [...this.nodes.values()].map((node) => node.kill('stopped'));
+    const links = this.links.all().map((link) => link.stop());
+    await Promise.all([...nodes, ...links]);
+    await this.system.close();
+    this.#storage.close();
+    this.events.close();
+    this.changes.announce();
+  }
+
+  // ------------------------------------------------------------ the host's knowledge
+
+  leader(): Actor<RaftNodeControl> | null {
+    const leader = this.router.leader();
+    return leader === null ? null : (this.nodes.get(leader.id)?.life?.raft ?? null);
+  }
+
+  /** Throws the error that keeps a majority of the voters from running. */
+  checkMajority(): void {
+    if (this.membership.majorityRuns()) return;
+    const refusals = [...this.nodes.values()].map((node) => node.refusal).filter((refusal) => refusal !== null);
+    const worst = refusals.find(({ code }) => code === 'CorruptLog') ?? refusals[0];
+    if (worst !== undefined) throw worst;
+    this.router.checkNotLost();
+  }
+
+  /** Without metadata the call is cheap, however much metadata there is. For callers that ask often. */
+  async status(withMetadata = true): Promise<ClusterStatus> {
+    if (!withMetadata) return gatherStatus({ ...this.sources, metadata: null });
+    const tell = this.#health.begin();
+    const status = await gatherStatus(this.sources);
+    tell(status);
+    return status;
+  }
+
+  #announceLeader(): void {
+    const leader = this.router.leader();
+    const announced = leader === null ? null : `${leader.id} in term ${leader.term}`;
+    if (announced === this.#leaderAnnounced) return;
+    this.#leaderAnnounced = announced;
+    this.events.emit('leader', { leader: leader?.id ?? null, term: leader?.term ?? null });
+  }
+
+  #learnConfiguration(): void {
+    if (!this.membership.follow(this.router.leader()?.id ?? null)) return;
+    this.events.emit('membership', { ...this.membership.configuration });
+    this.#judgeMajority();
+    this.#changed();
+  }
+
+  /** Sets the configuration in force until a leader reports another. Empty: only the first one is known. */
+  assume(configuration: Configuration): void {
+    this.membership.assume(configuration.voters.length === 0 ? this.#storage.bootstrap : configuration);
+    this.#judgeMajority();
+  }
+
+  #learnPeer(id: number, peer: Member, connected: boolean): void {
+    this.membership.connect(id, peer.id, connected);
+    const ends = id < peer.id ? [id, peer.id] : [peer.id, id];
+    this.events.emit('link', { ends, change: connected ? 'connected' : 'disconnected', seenBy: id });
+    this.#changed();
+  }
+
+  #judgeMajority(): void {
+    this.router.setPermanentlyLost(this.membership.lostForGood());
+  }
+
+  #noticeEnd(id: number, stopReason: string): void {
+    this.events.emit('node', { node: id, change: 'stopped', stopReason });
+    this.judgeRest();
+    this.#judgeMajority();
+    this.#changed();
+  }
+
+  #changed(): void {
+    this.#health.wake();
+    this.changes.announce();
+  }
+
+  noticePause(id: number, paused: boolean): void {
+    this.events.emit('node', { node: id, change: paused ? 'paused' : 'resumed' });
+    this.judgeRest();
+    this.#changed();
+  }
+
+  /**
+   * While a node is paused or a link disturbed, the nodes do not rest: only time-outs detect such faults, and they are
+   * longer at rest.
+   */
+  judgeRest(): void {
+    const nodes = [...this.nodes.values()];
+    const isAllowed = !nodes.some(({ paused }) => paused) && !this.links.all().some(({ isDisturbed }) => isDisturbed);
+    if (isAllowed === this.#mayRest) return;
+    this.#mayRest = isAllowed;
+    for (const { life } of nodes) if (life !== null) this.#tellOfRest(life);
+  }
+
+  #tellOfRest({ raft }: NodeLife): void {
+    void raft.call('allowRest', [this.#mayRest], STATUS_TIMEOUT_MS).catch(() => undefined);
+  }
+
+  // ------------------------------------------------------------ background
+
+  /** Removes a member whose node no longer exists. */
+  dismissLater(id: number): void {
+    void keepDismissing(this, id, () => !this.stopped);
+  }
+
+  /** Makes the node a voter, unless it is one already. */
+  enlistLater(node: NodeHost, life: NodeLife): void {
+    const wanted = (): boolean => node.life === life && !this.stopped && !this.leaving.has(node.id);
+    void keepEnlisting(this, life.hello.member, wanted);
+  }
+}

@@ -1,0 +1,56 @@
+/**
+ * Storage for the nodes of a cluster without a `dataDir`: log, term, vote and snapshots, in memory owned by the host. A
+ * killed node finds its data again, as on a disk. The data ends with the cluster.
+ */
+import { randomUUID } from 'node:crypto';
+import { must } from '../../assert.js';
+import type { Configuration, Member } from '../../consensus/raft/messages.js';
+import { createFilesInMemory, releaseFilesInMemory } from '../../consensus/storage/node-memory.js';
+import type { NodeFiles } from '../../consensus/storage/storage.js';
+import type { ClusterStorage } from './cluster-storage.js';
+
+export class ClusterMemory implements ClusterStorage {
+  readonly isNew = true;
+  readonly lock = null;
+  readonly lost = new Promise<never>(() => undefined);
+  readonly clusterId = randomUUID();
+  readonly bootstrap: Configuration;
+  readonly nodes: readonly number[];
+  readonly lastNodeId: number;
+  readonly #files = new Map<number, NodeFiles>();
+
+  constructor(nodes: number) {
+    this.nodes = Array.from({ length: nodes }, (_, position) => position + 1);
+    this.lastNodeId = nodes;
+    this.bootstrap = { voters: this.nodes.map((id) => this.makeBlank(id)), learners: [] };
+  }
+
+  memberOf(id: number): Member {
+    return this.#files.get(id)?.identity.member ?? this.makeBlank(id);
+  }
+
+  makeBlank(id: number): Member {
+    this.removeNode(id);
+    const member = { id, incarnation: randomUUID() };
+    this.#files.set(id, createFilesInMemory({ clusterId: this.clusterId, member }));
+    return member;
+  }
+
+  addNode(id: number): Member {
+    return this.makeBlank(id);
+  }
+
+  removeNode(id: number): void {
+    const files = this.#files.get(id);
+    this.#files.delete(id);
+    if (files !== undefined) releaseFilesInMemory(files);
+  }
+
+  filesOf({ id }: Member): NodeFiles {
+    return must(this.#files.get(id), 'the files of a new node');
+  }
+
+  close(): void {
+    for (const id of [...this.#files.keys()]) this.removeNode(id);
+  }
+}

@@ -1,0 +1,133 @@
+/**
+ * One link as the host sees it: its actor, and the faults set on it, which a crashed link gets again after its restart.
+ */
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import type { Hello, LinkFaultSettings, LinkReport } from '../../consensus/transport/messages.js';
+import type { TransportLinkControl } from '../../messages.js';
+import { clearTimeout, setTimeout } from '../../real-time.js';
+import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
+import type { LinkMetrics } from '../metrics/metrics.js';
+import type { LinkStatus } from '../status.js';
+
+/** The pause before restarting a link that crashes repeatedly. */
+const FIRST_RESTART_MS = 10;
+const LONGEST_RESTART_MS = 1_000;
+
+export interface LinkHostOptions {
+  readonly ends: readonly [number, number];
+  readonly system: ActorSystem;
+  readonly seed: number;
+  readonly callTimeoutMs: number;
+  /** The link has a new thread, so both nodes must be attached again. */
+  onRestart(): void;
+}
+
+export class LinkHost {
+  readonly ends: readonly [number, number];
+  readonly #options: LinkHostOptions;
+  #actor: Actor<TransportLinkControl>;
+  readonly #cuts = new Set<number>();
+  readonly #faults = new Map<number, LinkFaultSettings>();
+  #restartMs = FIRST_RESTART_MS;
+  #restartTimer: NodeJS.Timeout | null = null;
+  #lastReport: LinkReport = { state: 'connecting', delivered: 0, dropped: 0, reconnects: 0 };
+  #stopped = false;
+
+  constructor(options: LinkHostOptions) {
+    this.ends = options.ends;
+    this.#options = options;
+    this.#actor = this.#spawn();
+  }
+
+  /** It is cut, or has faults. */
+  get isDisturbed(): boolean {
+    return this.#cuts.size > 0 || [...this.#faults.values()].some((faults) => Object.keys(faults).length > 0);
+  }
+
+  /** Returns a port for a node's raft-node, which must identify itself as `expected`. */
+  attach(expected: Hello): MessagePort {
+    const { port1, port2 } = new MessageChannel();
+    this.#actor.call('attach', [expected, port1], this.#options.callTimeoutMs).catch(() => {
+      port2.close();
+    });
+    return port2;
+  }
+
+  async cut(from: number | null): Promise<void> {
+    for (const end of this.#directions(from)) this.#cuts.add(end);
+    await this.#call('cut', [from]);
+  }
+
+  async heal(): Promise<void> {
+    this.#cuts.clear();
+    this.#faults.clear();
+    await this.#call('heal', []);
+  }
+
+  async setFaults(faults: LinkFaultSettings, from: number | null): Promise<void> {
+    for (const end of this.#directions(from)) this.#faults.set(end, faults);
+    await this.#call('setFaults', [faults, from]);
+  }
+
+  async status(): Promise<LinkStatus> {
+    const report = await this.#actor.call('status', [], this.#options.callTimeoutMs).catch(() => ({
+      ...this.#lastReport,
+      state: 'connecting' as const,
+    }));
+    this.#lastReport = report;
+    return { ends: [this.ends[0], this.ends[1]], ...report };
+  }
+
+  /** Null: its thread does not answer. */
+  async metrics(): Promise<LinkMetrics | null> {
+    const told = await this.#actor.call('metrics', [], this.#options.callTimeoutMs).catch(() => null);
+    if (told === null) return null;
+    const { report, directions, thread } = told;
+    const { state, reconnects } = report;
+    return { ends: [this.ends[0], this.ends[1]], state, reconnects, directions, thread };
+  }
+
+  async stop(): Promise<void> {
+    this.#stopped = true;
+    if (this.#restartTimer !== null) clearTimeout(this.#restartTimer);
+    await this.#actor.kill();
+  }
+
+  #directions(from: number | null): readonly number[] {
+    return from === null ? this.ends : [from];
+  }
+
+  #call<Name extends 'cut' | 'heal' | 'setFaults'>(
+    method: Name,
+    parameters: Parameters<TransportLinkControl[Name]>,
+  ): Promise<void> {
+    return this.#actor.call(method, parameters as never, this.#options.callTimeoutMs);
+  }
+
+  #spawn(): Actor<TransportLinkControl> {
+    const { ends, system, seed } = this.#options;
+    const actor = system.spawn<TransportLinkControl>({
+      kind: 'transport-link',
+      life: nextLife(),
+      labels: { link: `${ends[0]}-${ends[1]}` },
+      config: { ends, seed },
+      ports: {},
+    });
+    void actor.ended.then((end) => {
+      if (this.#stopped || end.kind !== 'crashed') return;
+      this.#restartTimer = setTimeout(() => {
+        this.#restart();
+      }, this.#restartMs);
+      this.#restartMs = Math.min(this.#restartMs * 2, LONGEST_RESTART_MS);
+    });
+    return actor;
+  }
+
+  #restart(): void {
+    this.#actor = this.#spawn();
+    // If this call is refused, the new thread has ended too, and another one is started.
+    for (const end of this.#cuts) void this.#call('cut', [end]).catch(() => undefined);
+    for (const [end, faults] of this.#faults) void this.#call('setFaults', [faults, end]).catch(() => undefined);
+    this.#options.onRestart();
+  }
+}

@@ -1,0 +1,140 @@
+/**
+ * Changes the members of the cluster, one step at a time, from the host. It asks the leader for the next step towards
+ * the goal "this member, and only this one, votes under its id". A member that lost its log first becomes a learner.
+ * Only when it has caught up is the old voter removed, and only after that is committed is the new one promoted (thesis
+ * 4; KIP-853 for (id, incarnation)).
+ */
+import { includesMember, sameMember } from '../../consensus/raft/configuration.js';
+import { defaultRaftLimits } from '../../consensus/raft/limits.js';
+import type { Member, MembershipChange, RefusalReason } from '../../consensus/raft/messages.js';
+import type { RaftStatus } from '../../consensus/raft/status.js';
+import { ClusterError, invalid } from '../../errors.js';
+import type { RaftNodeControl } from '../../messages.js';
+import { performance } from '../../real-time.js';
+import type { Actor } from '../../runtime/actor-system.js';
+import { checkDeadline, deadlineIn, remainingMs, type Changes, type Deadline } from '../../store/waiting.js';
+
+/** What the steps need from the cluster. */
+export interface MembershipHost {
+  readonly changes: Changes;
+  /** The leader's raft-node. Null while there is no leader. */
+  leader(): Actor<RaftNodeControl> | null;
+}
+
+/**
+ * Continues until this member votes and no other has its id. `stillWanted` returns false if the member has ended in the
+ * meantime.
+ */
+export async function enlist(
+  host: MembershipHost,
+  member: Member,
+  deadline: Deadline,
+  stillWanted: () => boolean,
+): Promise<void> {
+  await repeat(host, deadline, stillWanted, (status) => {
+    const { voters, learners } = status.configuration;
+    if (!includesMember(voters, member) && !includesMember(learners, member)) return { kind: 'addLearner', member };
+    const stale = [...learners, ...voters].find((other) => other.id === member.id && !sameMember(other, member));
+    if (stale === undefined) return includesMember(voters, member) ? 'done' : { kind: 'promote', member };
+    if (includesMember(learners, stale)) return { kind: 'remove', member: stale };
+    return caughtUp(status, member) ? { kind: 'remove', member: stale } : 'wait';
+  });
+}
+
+/** Continues until no member has this id. */
+export async function dismiss(
+  host: MembershipHost,
+  id: number,
+  deadline: Deadline,
+  stillWanted: () => boolean,
+): Promise<void> {
+  await repeat(host, deadline, stillWanted, ({ configuration }) => {
+    const member = [...configuration.learners, ...configuration.voters].find((other) => other.id === id);
+    return member === undefined ? 'done' : { kind: 'remove', member };
+  });
+}
+
+type Step = MembershipChange | 'wait' | 'done';
+
+async function repeat(
+  host: MembershipHost,
+  deadline: Deadline,
+  stillWanted: () => boolean,
+  nextStep: (status: RaftStatus) => Step,
+): Promise<void> {
+  while (stillWanted()) {
+    const refused = await takeStep(host, deadline, nextStep);
+    if (refused === 'done') return;
+    if (refused === 'lastVoter') {
+      throw invalid('the last voter of a cluster cannot be removed');
+    }
+    if (performance.now() >= deadline.at && refused === 'changeInProgress') {
+      throw new ClusterError('ConfigurationInProgress', 'another membership change has not been committed yet');
+    }
+    checkDeadline(deadline);
+    if (refused !== null) await host.changes.next(deadline);
+  }
+}
+
+/** Null: a change was committed. 'wait': nothing can be done now. */
+async function takeStep(
+  host: MembershipHost,
+  deadline: Deadline,
+  nextStep: (status: RaftStatus) => Step,
+): Promise<RefusalReason | 'wait' | 'done' | null> {
+  const leader = host.leader();
+  if (leader === null) return 'wait';
+  try {
+    const status = await leader.call('status', [], remainingMs(deadline));
+    if (status.role !== 'leader' || !status.committedInTerm) return 'wait';
+    const step = nextStep(status);
+    if (step === 'wait' || step === 'done') return step;
+    return await leader.call('changeMembership', [step], remainingMs(deadline));
+  } catch (error) {
+    // The leader ended or is blocked. The next leader's configuration shows whether the step was taken.
+    if (error instanceof ClusterError) return 'wait';
+    throw error;
+  }
+}
+
+/** The old voter is removed only once the new one can be promoted. */
+function caughtUp(status: RaftStatus, member: Member): boolean {
+  const follower = status.followers.find((other) => sameMember(other.member, member));
+  return (
+    follower !== undefined &&
+    follower.connected &&
+    status.lastLogIndex - follower.matchIndex <= defaultRaftLimits.promotionLagEntries
+  );
+}
+
+/** The duration of one attempt. */
+const SPAN_MS = 60_000;
+
+/**
+ * Continues until this member votes. For members that lost their log, and for interrupted joins. Ends at once if it is
+ * a voter.
+ */
+export function keepEnlisting(host: MembershipHost, member: Member, wanted: () => boolean): Promise<void> {
+  return persevere(wanted, (deadline) => enlist(host, member, deadline, wanted));
+}
+
+/** Continues until no member has this id. For members whose node no longer exists. */
+export function keepDismissing(host: MembershipHost, id: number, wanted: () => boolean): Promise<void> {
+  return persevere(wanted, (deadline) => dismiss(host, id, deadline, wanted));
+}
+
+/**
+ * Repeats attempts in the background as long as they are wanted. No caller waits for it, and it keeps trying without a
+ * quorum.
+ */
+async function persevere(wanted: () => boolean, attempt: (deadline: Deadline) => Promise<void>): Promise<void> {
+  while (wanted()) {
+    try {
+      await attempt(deadlineIn(SPAN_MS, null, 'membership'));
+      return;
+    } catch (error) {
+      if (!(error instanceof ClusterError)) throw error;
+      if (!error.retryable) return;
+    }
+  }
+}

@@ -1,0 +1,103 @@
+/** The schema registry as the host sees it: a thread, if one was asked for, with its own port to each broker. */
+import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { addressText, cannotListen } from '../../broker/endpoints.js';
+import { ClusterError, invalid } from '../../errors.js';
+import type { AskRegistry } from '../../registry/codec.js';
+import type { RegistryConfig, RegistryControl } from '../../registry/host-messages.js';
+import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
+import { endError } from '../../runtime/end-error.js';
+import { MAX_DELAY_MS } from '../../store/start-options.js';
+import { isLoopback } from '../options/listener-options.js';
+import type { ResolvedOptions } from '../options/options.js';
+import type { SchemaRegistryOptions } from '../options/registry-options.js';
+
+/** The brokers may still elect a leader for its topic. */
+const OPEN_TIMEOUT_MS = 30_000;
+const NAME = 'the schema registry';
+const ALL_ADDRESSES = ['0.0.0.0', '::'];
+
+export class RegistryHost {
+  /** Undefined until it listens. */
+  url: string | undefined;
+  /** Lines for the status. */
+  problems: readonly string[] = [];
+  readonly #system: ActorSystem;
+  readonly #options: ResolvedOptions;
+  readonly #connectBrokers: () => void;
+  #actor: Actor<RegistryControl> | null = null;
+  /** Where it listens, for a start after a crash. */
+  #address: Required<SchemaRegistryOptions> | null = null;
+
+  /** `connectBrokers` calls `connect` for those that serve. */
+  constructor(system: ActorSystem, options: ResolvedOptions, connectBrokers: () => void) {
+    this.#system = system;
+    this.#options = options;
+    this.#connectBrokers = connectBrokers;
+  }
+
+  /** Starts the thread. Call the result once brokers serve: the registry then reads its topic, and listens. */
+  spawn({ host, port }: Required<SchemaRegistryOptions>): () => Promise<string> {
+    if (this.#actor !== null) throw invalid('a schema registry runs already');
+    const config: RegistryConfig = {
+      host,
+      port,
+      isLocal: isLoopback(host),
+      timeoutMs: this.#options.proposalTimeoutMs,
+    };
+    const terms = { life: nextLife(), labels: { schema: 'registry' }, config, ports: {} };
+    const actor = this.#system.spawn<RegistryControl>({ kind: 'schema-registry', ...terms });
+    this.#actor = actor;
+    this.problems = [];
+    void actor.ended.then((end) => {
+      this.#actor = null;
+      if (end.kind === 'crashed') this.problems = [`${endError(NAME, end).message}; a reset starts it again`];
+    });
+    this.#connectBrokers();
+    return () =>
+      this.#listen(actor, config).catch(async (error: unknown) => {
+        await actor.kill();
+        throw error;
+      });
+  }
+
+  async #listen(actor: Actor<RegistryControl>, config: RegistryConfig): Promise<string> {
+    await open(actor);
+    const { host, isLocal } = config;
+    const port = await actor.call('listen', [], MAX_DELAY_MS);
+    if (typeof port === 'string') throw cannotListen(NAME, config, port);
+    const risk = 'anyone who can reach it may read, change and delete its schemas';
+    if (!isLocal) this.#options.brokers.onWarning(`${NAME} listens on ${addressText({ host, port })}: ${risk}`);
+    this.#address = { host, port };
+    return (this.url = `http://${addressText({ host: ALL_ADDRESSES.includes(host) ? '127.0.0.1' : host, port })}`);
+  }
+
+  /** Returns the broker's end of a new channel. Undefined: there is no registry. */
+  connect(broker: number): MessagePort | undefined {
+    if (this.#actor === null) return undefined;
+    const { port1, port2 } = new MessageChannel();
+    this.#actor.call('attachBroker', [broker, port1], MAX_DELAY_MS).catch(() => port1.close());
+    return port2;
+  }
+
+  /** Its topic has been deleted with all others. */
+  async reset(): Promise<void> {
+    if (this.#address !== null) await (this.#actor === null ? this.spawn(this.#address)() : open(this.#actor));
+  }
+
+  /** Without sockets, so that a test's mock of `fetch` does not get in the way. */
+  reach(): AskRegistry {
+    const actor = this.#actor;
+    if (actor !== null) return (path) => actor.call('get', [path], MAX_DELAY_MS);
+    throw invalid(
+      this.problems[0] ?? 'no schema registry runs here: start the cluster with schemaRegistry, or --schema-registry',
+    );
+  }
+}
+
+async function open(actor: Actor<RegistryControl>): Promise<void> {
+  const problem = await actor.call('open', [OPEN_TIMEOUT_MS], MAX_DELAY_MS).catch(async () => {
+    await actor.kill();
+    throw endError(NAME, await actor.ended);
+  });
+  if (problem !== null) throw new ClusterError('Timeout', `${NAME} cannot open its topic. ${problem}`);
+}

@@ -1,0 +1,331 @@
+/** The brokers that run in this process: those from the cluster's start, and those added since. */
+import { join } from 'node:path';
+import { listClients, type ClientInfo } from '../../broker/clients.js';
+import { Findings, type Finding } from '../../broker/findings.js';
+import { GivenReasons } from '../../broker/given-reasons.js';
+import type { ConsumerActivity, CopiedMessage, NamedPartition } from '../../broker/host-messages.js';
+import type { HeldLock } from '../../consensus/storage/lock-file.js';
+import { createSharedMemory } from '../../consensus/storage/shared-disk.js';
+import { ClusterError, invalid } from '../../errors.js';
+import { MAX_BROKER_ID } from '../../metadata/limits.js';
+import type { ActorSystem } from '../../runtime/actor-system.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
+import { readFlag, readOptions, type Wait } from '../../store/options.js';
+import { integer, textOption } from '../../store/start-options.js';
+import { callerDeadline, endsBy } from '../../store/waiting.js';
+import { Advisor } from '../helpers/advisor.js';
+import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
+import { BrokerLinks } from './broker-links.js';
+import { MAX_RUNNING_BROKERS } from '../options/broker-options.js';
+import type { BrokerPlan } from '../options/broker-plans.js';
+import { stepMs } from './cluster-folder.js';
+import type { AddedBroker, BrokerHandle, BrokerLinkHandle } from '../cluster.js';
+import { ClientDisturbances } from '../faults/client-disturbances.js';
+import { MAX_PORT } from '../options/listener-options.js';
+import type { BrokerMetrics } from '../metrics/metrics.js';
+import type { NodeHost } from './node-host.js';
+import type { ResolvedOptions } from '../options/options.js';
+
+/** The limit for the messages that one broker keeps in memory. */
+const MAX_BYTES_IN_MEMORY = 1024 ** 3;
+/** The longest delay that a silent broker can cause. */
+const ANSWER_TIMEOUT_MS = 1_000;
+
+export interface RunningBrokersTerms extends Pick<BrokerHostOptions, 'connectRegistry'> {
+  readonly system: ActorSystem;
+  readonly nodes: ReadonlyMap<number, NodeHost>;
+  readonly clusterId: string;
+  readonly options: ResolvedOptions;
+  readonly store: MetadataStore;
+  readonly lock: HeldLock | null;
+  readonly found: (finding: Finding) => void;
+}
+
+export class RunningBrokers {
+  readonly #hosts = new Map<number, BrokerHost>();
+  /** By the id of each broker, its place among the plans. */
+  readonly #places = new Map<number, { readonly place: number; readonly plan: BrokerPlan }>();
+  readonly #links = new BrokerLinks();
+  readonly #findings = new Findings();
+  readonly #reasons = new GivenReasons();
+  readonly advisor = new Advisor(this.#findings);
+  readonly disturbances = new ClientDisturbances(() => [...this.#hosts.values()]);
+  /** The starts and stops in progress. */
+  readonly #transitions = new Set<Promise<unknown>>();
+  readonly #terms: RunningBrokersTerms;
+
+  constructor(terms: RunningBrokersTerms) {
+    this.#terms = terms;
+    this.#findings.onNew = terms.found;
+    for (const [place, plan] of terms.options.brokers.initial.entries()) this.#create(place, plan);
+  }
+
+  get ids(): readonly number[] {
+    return [...this.#hosts.keys()].sort((a, b) => a - b);
+  }
+
+  get servingIds(): readonly number[] {
+    return this.ids.filter((id) => this.#hostOf(id).isServing);
+  }
+
+  get addresses(): string[] {
+    return this.ids.flatMap((id) => this.#hosts.get(id)?.address ?? []);
+  }
+
+  /** Undefined unless a certificate was made for the brokers. */
+  get caCertificate(): string | undefined {
+    return this.#terms.options.brokers.plans.madeCa;
+  }
+
+  /** Starts their threads, while the nodes elect a leader. */
+  async start(): Promise<void> {
+    await Promise.all(this.#each((host) => host.start()));
+  }
+
+  async register(): Promise<void> {
+    await Promise.all(this.#each((host) => host.register()));
+  }
+
+  /** A new life of this node has started. */
+  attachNode(node: NodeHost): void {
+    for (const host of this.#hosts.values()) host.attachNode(node);
+  }
+
+  /** A schema registry has started. */
+  attachRegistry(): void {
+    for (const host of this.#hosts.values()) host.attachRegistry();
+  }
+
+  /** Lines for the status, sorted by broker. */
+  async problems(): Promise<string[]> {
+    return (await Promise.all(this.ids.map((id) => this.#hostOf(id).problems(ANSWER_TIMEOUT_MS)))).flat();
+  }
+
+  findings(): Finding[] {
+    for (const host of this.#hosts.values()) host.takeFindings();
+    this.advisor.conclude();
+    return this.#findings.list();
+  }
+
+  givenReasons(): GivenReasons {
+    for (const host of this.#hosts.values()) host.takeFindings();
+    return this.#reasons;
+  }
+
+  async consumerActivity(): Promise<ConsumerActivity> {
+    const all = await Promise.all(this.#each((host) => host.consumerActivity(ANSWER_TIMEOUT_MS)));
+    return { syncs: all.flatMap(({ syncs }) => syncs), fetches: all.flatMap(({ fetches }) => fetches) };
+  }
+
+  async clients(): Promise<ClientInfo[]> {
+    return listClients((await Promise.all(this.#each((host) => host.clients(ANSWER_TIMEOUT_MS)))).flat());
+  }
+
+  add(given?: AddedBroker): Promise<BrokerHandle> {
+    return this.#track(this.#add(given));
+  }
+
+  async #add(given?: AddedBroker): Promise<BrokerHandle> {
+    const options = readOptions(given, ['id', 'port', 'rack']);
+    const rack = textOption(options['rack'], 'rack');
+    const known = (await this.#terms.store.listBrokers()).map(({ id }) => id);
+    const { plans } = this.#terms.options.brokers;
+    const nextId = Math.max(plans.at(0).id - 1, ...known, ...this.#hosts.keys()) + 1;
+    const id = integer(options['id'], 'id', nextId, [1, MAX_BROKER_ID]);
+    const port = options['port'] === undefined ? undefined : integer(options['port'], 'port', 0, [0, MAX_PORT]);
+    if (this.#hosts.has(id)) throw new ClusterError('BrokerExists', `broker ${id} already runs here`);
+    if (this.#hosts.size >= MAX_RUNNING_BROKERS) {
+      throw invalid(`at most ${MAX_RUNNING_BROKERS} brokers run in one process`);
+    }
+    const others = [...this.#places.values()];
+    const place = plans.placeFor(
+      id,
+      others.map((other) => other.place),
+    );
+    const plan = plans.at(place, port);
+    plans.check([...others.map((other) => other.plan), plan]);
+    const host = this.#create(place, { ...plan, id, rack: rack ?? plan.rack });
+    try {
+      await host.launch();
+    } catch (error) {
+      this.#hosts.delete(id);
+      this.#places.delete(id);
+      await host.kill();
+      throw error;
+    }
+    return this.handle(id);
+  }
+
+  /** Resolves once all that serve know the metadata up to this index. */
+  async reach(index: number): Promise<void> {
+    await Promise.all(this.#each((host) => host.reach(index)));
+  }
+
+  /** Sorted by id. */
+  async metrics(): Promise<BrokerMetrics[]> {
+    const all = await Promise.all(this.#each((host) => host.metrics(ANSWER_TIMEOUT_MS)));
+    return all.sort((one, other) => one.broker - other.broker);
+  }
+
+  /** The end of each partition's committed messages. Null if no broker in this process leads the partition. */
+  async endOffsets(partitions: readonly NamedPartition[]): Promise<(number | null)[]> {
+    const all = await Promise.all(this.#each((host) => host.endOffsets(partitions, ANSWER_TIMEOUT_MS)));
+    return partitions.map((_, place) => {
+      // A broker that has not learned of the next leader yet may still report an older end.
+      const known = all.map((ends) => ends[place] ?? -1);
+      const end = Math.max(-1, ...known);
+      return end === -1 ? null : end;
+    });
+  }
+
+  /** The leader records when the replicas of the partition receive new messages. */
+  async recordCopies(place: NamedPartition): Promise<void> {
+    await Promise.all(this.#each((host) => host.recordCopies(place)));
+  }
+
+  /** Null: the leader has changed meanwhile. */
+  async describeCopies(place: NamedPartition, offset: number): Promise<CopiedMessage | null> {
+    const told = await Promise.all(this.#each((host) => host.describeCopies(place, offset)));
+    return told.find((copies) => copies !== null) ?? null;
+  }
+
+  /** Asks a broker as a Kafka client would. `id` null: any that serves clients. */
+  async exchange(id: number | null, request: Uint8Array): Promise<Uint8Array> {
+    const host = id === null ? this.#each((each) => each).find(({ isServing }) => isServing) : this.#hosts.get(id);
+    if (host === undefined) throw new ClusterError('BrokerNotFound', 'no broker runs here');
+    return host.exchange(request);
+  }
+
+  link(a: number, b: number): BrokerLinkHandle {
+    return this.#links.handle(this.#hostOf(a), this.#hostOf(b));
+  }
+
+  async healLinks(): Promise<void> {
+    await Promise.all(this.#links.faulty().map(([a, b]) => this.link(a, b).heal()));
+  }
+
+  handle(id: number): BrokerHandle {
+    const host = this.#hostOf(id);
+    const fault = <Result>(result: Result): Result => {
+      this.advisor.noteFault();
+      return result;
+    };
+    return {
+      id,
+      get address() {
+        return host.address;
+      },
+      get listeners() {
+        return host.listeners;
+      },
+      kill: () => fault(this.#track(host.kill())),
+      stop: () => fault(this.#track(host.stop())),
+      restart: (options) => this.#restart(host, options),
+      metrics: () => host.metrics(ANSWER_TIMEOUT_MS),
+      pause: () => fault(host.pause()),
+      resume() {
+        host.resume();
+        return Promise.resolve();
+      },
+    };
+  }
+
+  /** Brings every broker back, empties the metadata, and waits until all brokers know that. Needs a quorum. */
+  async reset(): Promise<void> {
+    this.disturbances.end();
+    for (const host of this.#hosts.values()) host.resume();
+    await Promise.allSettled(this.#transitions);
+    const hosts = [...this.#hosts.values()];
+    const restored = await Promise.all(hosts.map((host) => host.restoreRegistration()));
+    const broken = hosts.filter((_, place) => restored[place] !== true);
+    // Without topics a broker starts at once, whatever state its files were in.
+    if (broken.length > 0) await this.#resetMetadata();
+    const replace = async (host: BrokerHost): Promise<void> => {
+      await host.kill();
+      await this.#restart(host, { wipe: true });
+    };
+    await Promise.all(broken.map((host) => this.#track(replace(host))));
+    await Promise.all(hosts.map((host) => host.prepareReset()));
+    const { index } = await this.#resetMetadata();
+    await Promise.all(hosts.map((host) => host.completeReset(index)));
+    for (const host of hosts) host.takeFindings();
+    this.#findings.reset();
+    this.#reasons.reset();
+    this.advisor.reset();
+  }
+
+  /**
+   * A broker that is only a record would get replicas of the next topics, which no client could reach. Where no broker
+   * runs, the records are the members of the cluster, and stay.
+   */
+  #resetMetadata(): Promise<{ index: number }> {
+    const data = this.#hosts.size === 0 ? {} : { brokers: this.ids.map((brokerId) => ({ brokerId })) };
+    return this.#terms.store.propose({ type: 'reset_metadata', data });
+  }
+
+  #track<Result>(transition: Promise<Result>): Promise<Result> {
+    this.#transitions.add(transition);
+    return transition.finally(() => this.#transitions.delete(transition));
+  }
+
+  async #restart(host: BrokerHost, options?: Wait & { wipe?: boolean }): Promise<void> {
+    const { id } = host;
+    const deadline = callerDeadline(options, stepMs(this.#terms.options.files), `restart of broker ${id}`, ['wipe']);
+    const isWiped = readFlag(options, 'wipe');
+    if (host.isRunning) throw invalid(`broker ${id} is running; kill or stop it first`);
+    if (isWiped) host.wipe();
+    await endsBy(this.#track(host.launch()), deadline);
+  }
+
+  #hostOf(id: number): BrokerHost {
+    const host = this.#hosts.get(id);
+    if (host !== undefined) return host;
+    const advice = this.#hosts.size === 0 ? 'start the cluster with the option brokers, or add one' : 'see brokerIds';
+    throw new ClusterError('BrokerNotFound', `no broker ${String(id)} runs here: ${advice}`);
+  }
+
+  #each<Result>(act: (host: BrokerHost) => Result): Result[] {
+    return Array.from(this.#hosts.values(), act);
+  }
+
+  #create(place: number, plan: BrokerPlan): BrokerHost {
+    const { id, rack, listeners } = plan;
+    const { system, nodes, clusterId, options, store, lock } = this.#terms;
+    const { settings } = options.brokers;
+    const { files, brokerSessionTimeoutMs, proposalTimeoutMs } = options;
+    const host = new BrokerHost({
+      system,
+      nodes,
+      store,
+      rack,
+      callTimeoutMs: proposalTimeoutMs,
+      others: () => this.#hosts.values(),
+      disturbances: this.disturbances,
+      found: (found) => {
+        if (!('kind' in found)) this.#findings.add(found.rule, found.clientId, () => found.message);
+        else if (found.kind === 'reason') this.#reasons.add(found);
+        else this.advisor.see(found);
+      },
+      connectRegistry: this.#terms.connectRegistry,
+      faultsTo: (other) => this.#links.faultsBetween(id, other),
+      config: {
+        listeners,
+        lock,
+        proposalTimeoutMs,
+        seed: (options.seed + id) >>> 0,
+        memory: files === null ? createSharedMemory() : null,
+        options: {
+          clusterId,
+          ...settings,
+          id,
+          folder: files === null ? `broker-${id}` : join(files.dataDir, `broker-${id}`),
+          heartbeatEveryMs: brokerSessionTimeoutMs / 4,
+          maxLogBytes: files === null ? MAX_BYTES_IN_MEMORY : Number.POSITIVE_INFINITY,
+        },
+      },
+    });
+    this.#hosts.set(id, host);
+    this.#places.set(id, { place, plan });
+    return host;
+  }
+}

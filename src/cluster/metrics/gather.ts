@@ -1,0 +1,86 @@
+/**
+ * Asks all threads at the same time for the status or the metrics of a cluster. A silent thread delays the result by a
+ * limited time.
+ */
+import type { MetadataCalls } from '../../store/metadata-calls.js';
+import type { Router } from '../../store/router.js';
+import type { LinkTable } from '../hosts/link-table.js';
+import type { RunningBrokers } from '../hosts/running-brokers.js';
+import type { ClusterMetrics } from './metrics.js';
+import type { NodeHost } from '../hosts/node-host.js';
+import { processMetrics } from './process-metrics.js';
+import { judge, type ClusterStatus } from '../status.js';
+import type { MetadataHealth } from '../../metadata/health.js';
+
+/** How long the host waits for the answer of an actor. */
+export const STATUS_TIMEOUT_MS = 1_000;
+
+export interface StatusSources {
+  readonly router: Router;
+  readonly nodes: ReadonlyMap<number, NodeHost>;
+  readonly links: LinkTable;
+  readonly brokers: RunningBrokers;
+  readonly registry: { readonly problems: readonly string[] };
+  /** Null: the state machine is the user's own. */
+  readonly metadata: MetadataCalls | null;
+}
+
+export async function gatherStatus(sources: StatusSources): Promise<ClusterStatus> {
+  const { router, nodes: hosts, links } = sources;
+  const [nodes, linkStatuses, metadata, brokers, ofBrokers] = await Promise.all([
+    Promise.all([...hosts.values()].map((node) => node.status(STATUS_TIMEOUT_MS))),
+    Promise.all(links.all().map((link) => link.status())),
+    metadataHealth(sources),
+    brokersOf(sources),
+    // Callers that leave out the metadata only need to know whether the nodes are healthy.
+    sources.metadata === null ? [] : sources.brokers.problems(),
+  ]);
+  const brokerProblems = [...ofBrokers, ...sources.registry.problems];
+  const failures = new Map([...hosts.values()].map((node) => [node.id, node.crash ?? `it was ${node.stopReason}`]));
+  const status = judge({ leader: router.leader(), nodes, links: linkStatuses, failures, metadata });
+  return {
+    ...status,
+    ...(brokerProblems.length === 0 ? {} : { brokerProblems }),
+    ...(brokers.started.length === 0 ? {} : { brokers }),
+  };
+}
+
+/** A broker that has ended and was unregistered has left the cluster, so it is not missed. */
+async function brokersOf(sources: StatusSources): Promise<NonNullable<ClusterStatus['brokers']>> {
+  const { ids, servingIds: serving } = sources.brokers;
+  const records = serving.length === ids.length ? null : await askLeader<{ id: number }[]>(sources, 'list_brokers');
+  const isMember = (id: number): boolean => records?.some((record) => record.id === id) ?? true;
+  return { started: ids.filter((id) => serving.includes(id) || isMember(id)), serving };
+}
+
+function metadataHealth(sources: StatusSources): Promise<MetadataHealth | null> {
+  return askLeader(sources, 'health');
+}
+
+/** Asks the leader, unless it is known not to answer. If it ends in the meantime, any other node is asked. */
+async function askLeader<Value>(
+  { router, nodes, metadata }: StatusSources,
+  type: 'health' | 'list_brokers',
+): Promise<Value | null> {
+  const leader = router.leader();
+  if (metadata === null || leader === null || nodes.get(leader.id)?.paused === true) return null;
+  const options = { consistency: 'local', timeoutMs: STATUS_TIMEOUT_MS };
+  return metadata.read<Value>(type, () => ({}), options).catch(() => null);
+}
+
+export async function gatherMetrics(sources: StatusSources, withMetadata: boolean): Promise<ClusterMetrics> {
+  const [nodes, brokers, links, metadata] = await Promise.all([
+    Promise.all([...sources.nodes.values()].map((node) => node.metrics(STATUS_TIMEOUT_MS))),
+    sources.brokers.metrics(),
+    Promise.all(sources.links.all().map((link) => link.metrics())),
+    withMetadata ? metadataHealth(sources) : null,
+  ]);
+  return {
+    process: processMetrics(),
+    client: sources.router.metrics(),
+    nodes,
+    brokers,
+    links: links.filter((link) => link !== null),
+    metadata,
+  };
+}

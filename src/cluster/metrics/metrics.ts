@@ -1,0 +1,58 @@
+/** The metrics of a cluster as plain data. Types only. `gather.ts` collects them, and `prometheus.ts` prints them. */
+import type { BrokerCounts } from '../../broker/host-messages.js';
+import type { DirectionReport } from '../../consensus/transport/messages.js';
+import type { MetadataHealth } from '../../metadata/health.js';
+import type { MetadataStoreMetrics } from '../../metrics/metadata-store-meters.js';
+import type { RaftNodeMetrics } from '../../metrics/raft-node-meters.js';
+import type { ThreadUsage } from '../../metrics/thread-meter.js';
+import type { ClientMetrics } from '../../store/client-metrics.js';
+import type { LinkStatus } from '../status.js';
+
+export interface NodeMetrics {
+  readonly node: number;
+  /** Whether its threads run. */
+  readonly up: boolean;
+  readonly paused: boolean;
+  /** Null: it is dead, paused, or did not answer. Each life of the node resets the counts. */
+  readonly raft: RaftNodeMetrics | null;
+  readonly store: MetadataStoreMetrics | null;
+}
+
+/** A broker that runs in this process, or that ran here and can be restarted. */
+export interface BrokerMetrics {
+  readonly broker: number;
+  readonly address: string;
+  /** `failed`: its thread ended by itself. */
+  readonly state: 'running' | 'paused' | 'stopped' | 'killed' | 'failed';
+  /** Null if the broker is dead or paused, or did not answer. Each start of the broker resets the counts. */
+  readonly counts: BrokerCounts | null;
+}
+
+export interface LinkMetrics {
+  readonly ends: readonly [number, number];
+  readonly state: LinkStatus['state'];
+  readonly reconnects: number;
+  readonly directions: readonly DirectionReport[];
+  readonly thread: ThreadUsage;
+}
+
+export interface ProcessMetrics {
+  /** Unix time. */
+  readonly startSeconds: number;
+  readonly cpuSeconds: number;
+  readonly residentBytes: number;
+  /** The thread in which the cluster was started. */
+  readonly thread: ThreadUsage;
+}
+
+export interface ClusterMetrics {
+  readonly process: ProcessMetrics;
+  readonly client: ClientMetrics;
+  readonly nodes: readonly NodeMetrics[];
+  /** The brokers of this process. Brokers that exist only as metadata records are not included. */
+  readonly brokers: readonly BrokerMetrics[];
+  /** Links whose threads answered. */
+  readonly links: readonly LinkMetrics[];
+  /** As in `ClusterStatus`. Also null if it was not asked for. */
+  readonly metadata: MetadataHealth | null;
+}

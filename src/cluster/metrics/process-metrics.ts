@@ -1,0 +1,16 @@
+/** The resources that the host's process has used, for whatever purpose. */
+import { ThreadMeter } from '../../metrics/thread-meter.js';
+import { performance } from '../../real-time.js';
+import type { ProcessMetrics } from './metrics.js';
+
+const hostThread = new ThreadMeter();
+
+export function processMetrics(): ProcessMetrics {
+  const { user, system } = process.cpuUsage();
+  return {
+    startSeconds: performance.timeOrigin / 1_000,
+    cpuSeconds: (user + system) / 1_000_000,
+    residentBytes: process.memoryUsage.rss(),
+    thread: hostThread.read(),
+  };
+}

@@ -1,0 +1,277 @@
+/** The options for the brokers of a new cluster, with their defaults and checks. */
+import { existsSync } from 'node:fs';
+import { join } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
+import { must } from '../../assert.js';
+import type { BrokerOptions as RunningOptions } from '../../broker/shell.js';
+import { invalid } from '../../errors.js';
+import { refuseUnknown } from '../../known-names.js';
+import { integer, MAX_DELAY_MS } from '../../store/start-options.js';
+import { BrokerPlans, type BrokerPlan } from './broker-plans.js';
+import {
+  authorizationOption,
+  type BrokerAuthorizationOptions,
+  type BrokerSaslOptions,
+  type BrokerTlsOptions,
+} from './broker-security.js';
+import { MAX_PORT } from './listener-options.js';
+import { listIn, SettingReader, wrongSetting } from './setting-reader.js';
+import {
+  readAuthorization,
+  readLimits,
+  readTopicDefaults,
+  refuseFixed,
+  shownTexts,
+  STANDARD_AUTHORIZER,
+} from './shared-settings.js';
+
+/** Settings of a Kafka broker under their own names, as in `server.properties`. */
+type KafkaSettings = Readonly<Record<string, number | string | boolean | undefined>>;
+
+export interface BrokerOptions {
+  /** Up to 9. Default: 3, or the brokers to which `config` gives an id or listeners. */
+  count?: number;
+  /** One port for each broker, beginning with the first. 0 or missing: any free port. */
+  ports?: readonly number[];
+  /**
+   * Default: 127.0.0.1. Without `sasl`, anyone who can reach another address may do everything. With 0.0.0.0, a
+   * broker advertises to each client the address to which that client has connected.
+   */
+  host?: string;
+  /**
+   * Clients connect with TLS. `true`: with a certificate that is made for this cluster. Clients must then trust
+   * `cluster.caCertificate`. Default: false.
+   */
+  tls?: boolean | BrokerTlsOptions;
+  /** The users that may connect. Default: clients need no password. */
+  sasl?: BrokerSaslOptions;
+  /**
+   * Whether clients need permission from access control lists, which Kafka's tools change. `true`: only for what a list
+   * mentions. With `superUsers`: for everything, except for these users. Default: all clients may do everything.
+   */
+  authorization?: boolean | BrokerAuthorizationOptions;
+  /** One rack for each broker, beginning with the first. */
+  racks?: readonly string[];
+  /** Creates a topic when a client asks for it. Default: true. */
+  autoCreateTopics?: boolean;
+  /** The number of partitions of such a topic. Default: 1. */
+  defaultPartitions?: number;
+  /** The replication factor of such a topic. Default: 3, or the number of brokers if there are fewer. */
+  defaultReplicationFactor?: number;
+  /**
+   * How long the first members of a consumer group wait for others, so that the very first does not receive all
+   * partitions. Default: 50. Kafka's default is 3,000.
+   */
+  initialRebalanceDelayMs?: number;
+  /**
+   * Refuses what Apache Kafka refuses by default, with the same error. Default: false, and `cluster.findings()` lists
+   * what would have been refused.
+   */
+  strict?: boolean;
+  /**
+   * `cluster.findings()` also lists what Kafka allows, but what harms in production: one key in several partitions,
+   * mixed subscriptions in a group, a producer for each message, repeated rebalances, and weak acknowledgements.
+   * Default: false.
+   */
+  advice?: boolean;
+  /**
+   * Settings of Kafka's brokers under their own names, such as `{ 'log.retention.hours': 1 }`, or a list with those of
+   * each broker. Each takes effect, is named in a warning as not needed, or is refused. A limit that is given here is
+   * enforced even without `strict`.
+   */
+  config?: KafkaSettings | readonly KafkaSettings[];
+  /** Receives each warning about these options at the start. Default: `process.emitWarning`. */
+  onWarning?: (message: string) => void;
+}
+
+type GivenOptions = Record<keyof BrokerOptions, unknown>;
+type OwnToBroker = 'id' | 'clusterId' | 'folder' | 'incarnationId' | 'heartbeatEveryMs' | 'maxLogBytes';
+
+export interface ResolvedBrokerOptions {
+  /** The brokers with which the cluster starts. */
+  readonly initial: readonly BrokerPlan[];
+  readonly plans: BrokerPlans;
+  /** Every broker receives them unchanged. */
+  readonly settings: Omit<RunningOptions, OwnToBroker> & { readonly clusterId?: string };
+  /** The defaults that Kafka's settings give to these options of the cluster. */
+  readonly dataDir: string | undefined;
+  readonly sessionTimeoutMs: number | undefined;
+  /** Passes the warnings on. */
+  readonly warn: () => void;
+  readonly onWarning: (message: string) => void;
+}
+
+export const MAX_RUNNING_BROKERS = 9;
+const MAX_PARTITIONS = 10_000;
+const MAX_REBALANCE_DELAY_MS = 60_000;
+/** Settings with one of these describe a single broker. */
+const OWN_SETTINGS = /^(node\.id|broker\.id|(advertised\.)?(listeners|host\.name|port))$/;
+const NAMES = Object.keys({
+  count: true,
+  ports: true,
+  host: true,
+  tls: true,
+  sasl: true,
+  authorization: true,
+  racks: true,
+  autoCreateTopics: true,
+  defaultPartitions: true,
+  defaultReplicationFactor: true,
+  initialRebalanceDelayMs: true,
+  strict: true,
+  advice: true,
+  config: true,
+  onWarning: true,
+} satisfies Record<keyof BrokerOptions, true>);
+
+/** Without options, no broker runs until one is added. `dataDir`: the option of the cluster. */
+export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBrokerOptions {
+  const isObject = typeof given === 'object' && given !== null;
+  const options = (isObject ? { ...given } : { count: given }) as GivenOptions;
+  refuseUnknown(options, NAMES, 'option of brokers');
+  const { host, tls, sasl, onWarning = emitWarning } = options;
+  if (host !== undefined && (typeof host !== 'string' || host === '')) {
+    throw invalid('brokers: host must be a host name or an address');
+  }
+  if (typeof onWarning !== 'function') throw invalid('brokers: onWarning must be a function');
+  const configs = configsOf(options.config);
+  const first = must(configs[0], 'settings');
+  const plans = new BrokerPlans(configs, { host: host?.replace(/^\[(.*)\]$/, '$1'), tls, sasl });
+  const initial = initialBrokers(options, configs, plans);
+  const shared = configs.map((settings) => sharedOptions(options, settings));
+  const { settings, sessionTimeoutMs } = must(shared[0], 'settings');
+  if (!shared.every((each) => isDeepStrictEqual(each, shared[0]))) throw differenceOf(configs);
+  const givenTexts = { ...shownTexts(first), ...securityTexts(settings.authorization !== null, plans.at(0)) };
+  const folder = folderOf(first, dataDir);
+  const warnings = [...leftOver(configs), ...plans.warnings];
+  return {
+    initial,
+    plans,
+    settings: { ...settings, givenTexts, initialIds: initial.map(({ id }) => id) },
+    dataDir: folder,
+    sessionTimeoutMs,
+    onWarning: onWarning as (message: string) => void,
+    warn() {
+      for (const warning of warnings) (onWarning as (message: string) => void)(warning);
+    },
+  };
+}
+
+/** DescribeConfigs shows these also if they come from options. */
+function securityTexts(hasAuthorizer: boolean, { listeners }: BrokerPlan): Record<string, string> {
+  const mechanisms = new Set(listeners.flatMap(({ sasl }) => sasl?.mechanisms ?? []));
+  return {
+    ...(hasAuthorizer && { 'authorizer.class.name': STANDARD_AUTHORIZER }),
+    ...(mechanisms.size > 0 && { 'sasl.enabled.mechanisms': [...mechanisms].join() }),
+  };
+}
+
+function emitWarning(message: string): void {
+  process.emitWarning(message, 'ConclaveWarning');
+}
+
+function configsOf(given: unknown = {}): SettingReader[] {
+  const list: unknown[] = Array.isArray(given) ? given : [given];
+  if (list.length === 0 || list.length > MAX_RUNNING_BROKERS) {
+    throw invalid(`brokers: config must have the settings of 1 to ${MAX_RUNNING_BROKERS} brokers`);
+  }
+  return list.map((each) => new SettingReader(each));
+}
+
+function initialBrokers(options: GivenOptions, configs: readonly SettingReader[], plans: BrokerPlans): BrokerPlan[] {
+  const areDescribed =
+    Array.isArray(options.config) ||
+    configs.some(({ texts }) => [...texts.keys()].some((name) => OWN_SETTINGS.test(name)));
+  const count = integer(options.count, 'brokers: count', areDescribed ? configs.length : 3, [0, MAX_RUNNING_BROKERS]);
+  const ports = listOf('ports', options.ports, count).map((port) => integer(port, 'brokers: a port', 0, [0, MAX_PORT]));
+  const racks = listOf('racks', options.racks, count).map(String);
+  const initial = Array.from({ length: count }, (_, place) => {
+    const plan = plans.at(place, ports[place]);
+    return { ...plan, rack: racks[place] ?? plan.rack };
+  });
+  plans.check(initial);
+  return initial;
+}
+
+function sharedOptions(
+  options: GivenOptions,
+  given: SettingReader,
+): Pick<ResolvedBrokerOptions, 'settings' | 'sessionTimeoutMs'> {
+  const agreed = <Value>(option: keyof BrokerOptions, own: Value, name: string, set: Value | undefined): Value => {
+    if (options[option] === undefined || (set ?? own) === own) return set ?? own;
+    throw wrongSetting(name, `differs from the option ${option}: remove one of them`);
+  };
+  const number = (
+    option: keyof BrokerOptions,
+    name: string,
+    absent: number,
+    range: readonly [number, number],
+  ): number =>
+    agreed(option, integer(options[option], `brokers: ${option}`, absent, range), name, given.integer(name, range));
+  const flag = (name: keyof BrokerOptions, absent: boolean): boolean => {
+    const { [name]: value = absent } = options;
+    if (typeof value !== 'boolean') throw invalid(`brokers: ${name} must be true or false`);
+    return value;
+  };
+  const [creates, clusterId] = ['auto.create.topics.enable', given.text('cluster.id')];
+  if (clusterId !== undefined && !/^[!-~]{1,255}$/.test(clusterId))
+    throw wrongSetting('cluster.id', 'must be one word');
+  const settings = {
+    ...(clusterId !== undefined && { clusterId }),
+    config: readLimits(given),
+    topicDefaults: readTopicDefaults(given),
+    authorization: readAuthorization(given, authorizationOption(options.authorization)),
+    autoCreateTopics: agreed('autoCreateTopics', flag('autoCreateTopics', true), creates, given.flag(creates)),
+    keepsTopics: given.flag('delete.topic.enable') === false,
+    strict: flag('strict', false),
+    advice: flag('advice', false),
+    defaultPartitions: number('defaultPartitions', 'num.partitions', 1, [1, MAX_PARTITIONS]),
+    defaultReplicationFactor: number('defaultReplicationFactor', 'default.replication.factor', 3, [
+      1,
+      MAX_RUNNING_BROKERS,
+    ]),
+    initialRebalanceDelayMs: number('initialRebalanceDelayMs', 'group.initial.rebalance.delay.ms', 50, [
+      0,
+      MAX_REBALANCE_DELAY_MS,
+    ]),
+  };
+  const sessionTimeoutMs = given.integer('broker.session.timeout.ms', [50, MAX_DELAY_MS]);
+  refuseFixed(given);
+  return { settings, sessionTimeoutMs };
+}
+
+function differenceOf(configs: readonly SettingReader[]): Error {
+  const isOwn = (name: string): boolean =>
+    OWN_SETTINGS.test(name) || /^(broker\.rack$|listener\.|ssl\.|sasl\.)/.test(name);
+  const names = configs.flatMap(({ texts, left }) =>
+    [...texts.keys()].filter((name) => !isOwn(name) && !left.includes(name)),
+  );
+  const differing = names.find((name) => new Set(configs.map(({ texts }) => texts.get(name))).size > 1);
+  return wrongSetting(differing ?? 'config', 'must be the same for all brokers');
+}
+
+/** The first folder of `log.dirs` is the data folder of the whole cluster, unless the option `dataDir` names another. */
+function folderOf(settings: SettingReader, dataDir: unknown): string | undefined {
+  const name = settings.texts.has('log.dirs') ? 'log.dirs' : 'log.dir';
+  const [folder] = listIn(settings.texts.get(name));
+  if (folder === undefined || (dataDir ?? folder) !== folder) return undefined;
+  settings.text(name);
+  if (!existsSync(join(folder, 'meta.properties'))) return folder;
+  throw wrongSetting(
+    name,
+    `names ${folder}, which has the files of Apache Kafka; Conclave cannot read them, so name another folder`,
+  );
+}
+
+/** Call this once all settings that take effect have been read. */
+function leftOver(configs: readonly SettingReader[]): string[] {
+  const names = [...new Set(configs.flatMap(({ left }) => left))].sort();
+  return names.length === 0 ? [] : [`settings that are not needed here: ${names.join(', ')}`];
+}
+
+function listOf(name: string, given: unknown, count: number): readonly unknown[] {
+  if (given === undefined) return [];
+  if (!Array.isArray(given)) throw invalid(`brokers: ${name} must be a list with one for each broker`);
+  if (given.length > count) throw invalid(`brokers: ${name} names ${given.length}, and count is ${count}`);
+  return given;
+}

@@ -1,0 +1,190 @@
+/**
+ * Reads the certificate and the users of one listener from Kafka's settings. A setting that protects something and
+ * cannot take effect is refused. Errors never contain secrets.
+ */
+import { readFileSync } from 'node:fs';
+import { createSecureContext } from 'node:tls';
+import type { Endpoint } from '../../broker/endpoints.js';
+import type { BrokerTls, Listener } from '../../broker/host-messages.js';
+import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../broker/security/sasl-users.js';
+import { jaasOptions } from '../../kafka/client/jaas-config.js';
+import { strictPem } from '../../kafka/client/pem-text.js';
+import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
+
+/** From the options `tls` and `sasl`. They serve the listeners whose settings lack a certificate, and add users. */
+export type GivenSecurity = Pick<Listener, 'tls' | 'sasl'>;
+
+/** With each, the only value that it can have. */
+const FIXED_FOR_TLS = { 'ssl.cipher.suites': null, 'ssl.engine.factory.class': null };
+const FIXED_FOR_SASL = { 'connections.max.reauth.ms': '0', 'sasl.server.callback.handler.class': null };
+const FIXED_FOR_TOKENS = {
+  'sasl.oauthbearer.jwks.endpoint.url': null,
+  'sasl.oauthbearer.expected.audience': null,
+  'sasl.oauthbearer.expected.issuer': null,
+  'sasl.oauthbearer.jwt.validator.class': null,
+  'sasl.oauthbearer.sub.claim.name': 'sub',
+};
+const JKS_MAGIC = ['feedfeed', 'cececece'];
+
+export function readSecurity(settings: SettingReader, endpoint: Endpoint, given: GivenSecurity): GivenSecurity {
+  const own = new ListenerSettings(settings, endpoint);
+  return {
+    tls: endpoint.protocol.endsWith('SSL') ? readTls(own, given.tls) : null,
+    sasl: endpoint.protocol.startsWith('SASL') ? readSasl(own, given.sasl) : null,
+  };
+}
+
+/** A setting with the prefix of the listener counts before that for all listeners. */
+class ListenerSettings {
+  readonly all: SettingReader;
+  readonly endpoint: Endpoint;
+
+  constructor(all: SettingReader, endpoint: Endpoint) {
+    this.all = all;
+    this.endpoint = endpoint;
+  }
+
+  nameOf(name: string): string {
+    return this.all.nameFor(this.endpoint.name, name) ?? name;
+  }
+
+  text(name: string): string | undefined {
+    return this.all.text(this.nameOf(name));
+  }
+
+  refuseOthers(fixed: Readonly<Record<string, string | null>>): void {
+    for (const [name, only] of Object.entries(fixed)) {
+      if ((this.text(name) ?? only) === only) continue;
+      const weaker = `the listener ${this.endpoint.name} would be less protected than it says`;
+      throw wrongSetting(this.nameOf(name), `cannot take effect here, and ${weaker}: remove it`);
+    }
+  }
+}
+
+// ------------------------------------------------------------ TLS
+
+function readTls(own: ListenerSettings, given: BrokerTls | null): BrokerTls {
+  own.refuseOthers(FIXED_FOR_TLS);
+  if (own.all.texts.has('authorizer.class.name')) own.refuseOthers({ 'ssl.principal.mapping.rules': 'DEFAULT' });
+  const keystore = given ?? readKeystore(own);
+  const tls = { ...keystore, ...readClientAuth(own, keystore), ...readVersions(own) };
+  try {
+    createSecureContext({ ...tls, pfx: tls.pfx && Buffer.from(tls.pfx) });
+  } catch (error) {
+    const reason = error instanceof Error ? error.message : '';
+    throw wrongSetting(
+      'ssl.keystore.*',
+      `cannot be used for ${own.endpoint.name}; check the password and the key: ${reason}`,
+    );
+  }
+  return tls;
+}
+
+/** The format is recognized by the content, since files that are called JKS are often PKCS12. */
+function readKeystore(own: ListenerSettings): BrokerTls {
+  own.text('ssl.keystore.type');
+  const inline = ['ssl.keystore.key', 'ssl.keystore.certificate.chain'].flatMap((name) => own.text(name) ?? []);
+  const bytes = inline.length > 0 ? Buffer.from(inline.join('\n')) : readStore(own, 'ssl.keystore.location');
+  if (bytes === undefined) {
+    const { name, protocol } = own.endpoint;
+    throw wrongSetting(
+      'ssl.keystore.location',
+      `is missing, and the listener ${name} needs a certificate for ${protocol}`,
+    );
+  }
+  if (JKS_MAGIC.includes(bytes.toString('hex', 0, 4))) {
+    const command = 'keytool -importkeystore -srckeystore FILE -destkeystore kafka.p12 -deststoretype PKCS12';
+    throw wrongSetting(
+      own.nameOf('ssl.keystore.location'),
+      `must be PEM or PKCS12, and is JKS; convert it: ${command}`,
+    );
+  }
+  const pem = strictPem(bytes.toString());
+  const [ofKey, ofStore] = [own.text('ssl.key.password'), own.text('ssl.keystore.password')];
+  if (pem === null) return { pfx: bytes, passphrase: ofStore ?? ofKey ?? '', requestCert: false };
+  return { cert: pem, key: pem, passphrase: ofKey ?? '', requestCert: false };
+}
+
+function readClientAuth(own: ListenerSettings, keystore: BrokerTls): Partial<BrokerTls> {
+  const name = own.nameOf('ssl.client.auth');
+  // As in Kafka, the setting for all listeners does not concern those with SASL.
+  if (own.endpoint.protocol === 'SASL_SSL' && name === 'ssl.client.auth') return {};
+  const mode = own.all.text(name)?.toLowerCase() ?? 'none';
+  if (mode === 'none') return {};
+  if (mode !== 'required' && mode !== 'requested') throw wrongSetting(name, 'must be required, requested or none');
+  // Node would also trust the clients of every authority in the keystore.
+  if (keystore.pfx !== undefined) {
+    throw wrongSetting(name, 'needs a keystore in PEM; convert it: openssl pkcs12 -in FILE -nodes -out keystore.pem');
+  }
+  return {
+    ca: readAuthorities(own, name, keystore),
+    requestCert: true,
+    rejectUnauthorized: mode === 'required' || keystore.requestCert,
+  };
+}
+
+/** `neededBy`: the setting that asks for the certificates of clients. */
+function readAuthorities(own: ListenerSettings, neededBy: string, { ca = '' }: BrokerTls): string {
+  own.text('ssl.truststore.type');
+  const text = own.text('ssl.truststore.certificates') ?? readStore(own, 'ssl.truststore.location')?.toString();
+  const pem = strictPem(text ?? ca);
+  if (pem !== null) return pem;
+  const where = 'ssl.truststore.certificates or ssl.truststore.location';
+  throw wrongSetting(
+    neededBy,
+    `needs the authorities of the clients as PEM, in ${where}; keytool -list -rfc prints them`,
+  );
+}
+
+function readVersions(own: ListenerSettings): Partial<BrokerTls> {
+  const versions = listIn(own.text('ssl.enabled.protocols') ?? 'TLSv1.2,TLSv1.3');
+  const [hasOlder, hasNewer] = [versions.includes('TLSv1.2'), versions.includes('TLSv1.3')];
+  if (!hasOlder && !hasNewer) throw wrongSetting(own.nameOf('ssl.enabled.protocols'), 'must have TLSv1.2 or TLSv1.3');
+  return { ...(!hasOlder && { minVersion: 'TLSv1.3' }), ...(!hasNewer && { maxVersion: 'TLSv1.2' }) };
+}
+
+function readStore(own: ListenerSettings, name: string): Buffer | undefined {
+  const path = own.text(name);
+  try {
+    return path === undefined ? undefined : readFileSync(path);
+  } catch (error) {
+    throw wrongSetting(
+      own.nameOf(name),
+      `names ${path ?? ''}, which cannot be read: ${(error as NodeJS.ErrnoException).code ?? ''}`,
+    );
+  }
+}
+
+// ------------------------------------------------------------ SASL
+
+function readSasl(own: ListenerSettings, given: SaslConfig | null): SaslConfig {
+  const mechanisms = readMechanisms(own, given);
+  own.refuseOthers(FIXED_FOR_SASL);
+  if (mechanisms.includes('OAUTHBEARER')) own.refuseOthers(FIXED_FOR_TOKENS);
+  const passwords = new Map<string, string>();
+  for (const mechanism of mechanisms) {
+    own.refuseOthers({
+      [`${mechanism}.sasl.server.callback.handler.class`]: null,
+      [`${mechanism}.connections.max.reauth.ms`]: '0',
+    });
+    const name = own.all.nameFor(own.endpoint.name, `${mechanism}.sasl.jaas.config`) ?? own.nameOf('sasl.jaas.config');
+    for (const [option, value] of jaasOptions(own.all.text(name) ?? '')) {
+      if (option.startsWith('unsecuredValidator'))
+        throw wrongSetting(name, `has ${option}, which cannot take effect here`);
+      if (option.startsWith('user_') && value !== '') passwords.set(option.slice('user_'.length), value);
+    }
+  }
+  return { mechanisms, passwords: new Map([...passwords, ...(given?.passwords ?? [])]) };
+}
+
+function readMechanisms(own: ListenerSettings, given: SaslConfig | null): readonly SaslMechanism[] {
+  const name = own.nameOf('sasl.enabled.mechanisms');
+  const names = listIn(own.all.text(name)?.toUpperCase());
+  if (names.length === 0 && given !== null) return given.mechanisms;
+  const mechanisms = [...new Set(names)].map((each) => SASL_MECHANISMS.find((known) => known === each));
+  if (mechanisms.length > 0 && mechanisms.every((each) => each !== undefined)) return mechanisms;
+  throw wrongSetting(
+    name,
+    `must be some of ${SASL_MECHANISMS.join(', ')} for the listener ${own.endpoint.name}; there is no Kerberos`,
+  );
+}

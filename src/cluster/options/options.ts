@@ -1,0 +1,179 @@
+/** The public options of `startCluster`, with their defaults and checks. */
+import { resolve } from 'node:path';
+import type { FileDurability } from '../../consensus/storage/storage.js';
+import { invalid } from '../../errors.js';
+import { refuseUnknown } from '../../known-names.js';
+import type { HostLogger, LogLevel, LogSink } from '../../runtime/logger.js';
+import { integer, loggerOption, MAX_DELAY_MS, MAX_ENTRIES, signalOption, startLimit } from '../../store/start-options.js';
+import { brokerOptions, type BrokerOptions, type ResolvedBrokerOptions } from './broker-options.js';
+import { registryOptions, type SchemaRegistryOptions } from './registry-options.js';
+
+export interface ClusterOptions {
+  /** The number of voters, 1 to 9. Default: 3, or as stored in an existing `dataDir`. */
+  nodes?: number;
+  /**
+   * Node n uses `<dataDir>/node-<n>/`. Default: nothing is written to disk. An existing folder is recovered. Its
+   * `nodes` and `stateMachine` cannot change (`InvalidArgument`), but every other option can.
+   */
+  dataDir?: string;
+  /**
+   * Default: 'fsync' with a `dataDir`, otherwise 'memory'. 'os' survives the end of the process, but not of the
+   * machine. 'memory' with a `dataDir`, and the other two without one, are an `InvalidArgument`.
+   */
+  durability?: 'memory' | 'os' | 'fsync';
+  /** Default: 300. Each node draws its time-out from [t, 2t). */
+  electionTimeoutMs?: number;
+  /** Default: a third of `electionTimeoutMs`, at most 100. */
+  heartbeatIntervalMs?: number;
+  /** A hard limit. Default: the start fails after 10 s without progress, or later for large stored logs. */
+  startTimeoutMs?: number;
+  /** The default deadline of every call to stores and nodes: 5_000. */
+  proposalTimeoutMs?: number;
+  /** A broker that has sent heartbeats is fenced after this much silence. Default: 9_000. */
+  brokerSessionTimeoutMs?: number;
+  /** Brokers for Kafka clients, each in its own thread: their number, or an object with more options. Default: none. */
+  brokers?: number | BrokerOptions;
+  /** A schema registry with Confluent's REST API, in a thread of its own. It needs `brokers`. Default: false. */
+  schemaRegistry?: boolean | SchemaRegistryOptions;
+  /** Takes a snapshot after this many applied entries. Default: 10_000. */
+  snapshotEntries?: number;
+  /** Entries kept before a snapshot's index for slow followers. Default: 5_000. */
+  trailingEntries?: number;
+  /**
+   * A module whose default export (possibly async) creates a `StateMachine`. Default: the metadata state machine. Its
+   * export `name` identifies stored data, so a `dataDir` needs it.
+   */
+  stateMachine?: URL;
+  /** Seeds jitter, faults and placement. Identities and request ids never depend on it. */
+  seed?: number;
+  /** A pino logger, or a level for JSON lines on stdout or in a sink. Default: 'silent'. */
+  logger?: HostLogger | LogLevel | LogSink;
+  /** Aborts the start. Has no effect afterwards. */
+  signal?: AbortSignal;
+}
+
+export interface FileOptions {
+  /** An absolute path. */
+  readonly dataDir: string;
+  readonly durability: FileDurability;
+}
+
+export interface ResolvedOptions {
+  /** Null: as stored, or the default. */
+  readonly nodes: number | null;
+  /** Null: nothing is written to disk. */
+  readonly files: FileOptions | null;
+  readonly electionTimeoutMs: number;
+  readonly heartbeatIntervalMs: number;
+  /** Null: none. */
+  readonly startTimeoutMs: number | null;
+  readonly proposalTimeoutMs: number;
+  readonly brokerSessionTimeoutMs: number;
+  readonly snapshotEntries: number;
+  readonly trailingEntries: number;
+  readonly stateMachine: string | null;
+  readonly brokers: ResolvedBrokerOptions;
+  /** Null: none. */
+  readonly schemaRegistry: Required<SchemaRegistryOptions> | null;
+  readonly seed: number;
+  readonly logger: HostLogger | LogLevel | LogSink;
+  readonly signal: AbortSignal | null;
+}
+
+export const MAX_NODES = 9;
+export const DEFAULT_NODES = 3;
+/**
+ * The upper limit of the default. Longer intervals save work, since an idle cluster does little but send heartbeats.
+ */
+const MAX_USUAL_HEARTBEAT_MS = 100;
+const MAX_SEED = 0xffff_ffff;
+const NAMES = Object.keys({
+  nodes: true,
+  dataDir: true,
+  durability: true,
+  electionTimeoutMs: true,
+  heartbeatIntervalMs: true,
+  startTimeoutMs: true,
+  proposalTimeoutMs: true,
+  brokerSessionTimeoutMs: true,
+  brokers: true,
+  schemaRegistry: true,
+  snapshotEntries: true,
+  trailingEntries: true,
+  stateMachine: true,
+  seed: true,
+  logger: true,
+  signal: true,
+} satisfies Record<keyof ClusterOptions, true>);
+
+export function resolveOptions(given: unknown): ResolvedOptions {
+  if (given !== undefined && (typeof given !== 'object' || given === null)) throw invalid('options must be an object');
+  const options = readOptions(given ?? {});
+  refuseUnknown(options, NAMES, 'option');
+  const electionTimeoutMs = integer(options.electionTimeoutMs, 'electionTimeoutMs', 300, [10, MAX_DELAY_MS / 4]);
+  const usualHeartbeatMs = Math.min(MAX_USUAL_HEARTBEAT_MS, Math.floor(electionTimeoutMs / 3));
+  const heartbeatIntervalMs = integer(options.heartbeatIntervalMs, 'heartbeatIntervalMs', usualHeartbeatMs, [
+    1,
+    MAX_DELAY_MS / 4,
+  ]);
+  if (heartbeatIntervalMs * 2 > electionTimeoutMs) {
+    throw invalid(
+      `heartbeatIntervalMs (${heartbeatIntervalMs}) must be at most half of electionTimeoutMs (${electionTimeoutMs})`,
+    );
+  }
+  const brokers = brokerOptions(options.brokers, options.dataDir);
+  const { schemaRegistry = false } = options;
+  return {
+    nodes: options.nodes === undefined ? null : integer(options.nodes, 'nodes', DEFAULT_NODES, [1, MAX_NODES]),
+    files: fileOptions(options.dataDir === undefined ? brokers.dataDir : options.dataDir, options.durability),
+    electionTimeoutMs,
+    heartbeatIntervalMs,
+    startTimeoutMs: startLimit(options.startTimeoutMs),
+    proposalTimeoutMs: integer(options.proposalTimeoutMs, 'proposalTimeoutMs', 5_000, [1, MAX_DELAY_MS]),
+    brokerSessionTimeoutMs: integer(
+      options.brokerSessionTimeoutMs,
+      'brokerSessionTimeoutMs',
+      brokers.sessionTimeoutMs ?? 9_000,
+      [50, MAX_DELAY_MS],
+    ),
+    snapshotEntries: integer(options.snapshotEntries, 'snapshotEntries', 10_000, [1, MAX_ENTRIES]),
+    trailingEntries: integer(options.trailingEntries, 'trailingEntries', 5_000, [0, MAX_ENTRIES]),
+    stateMachine: moduleUrl(options.stateMachine),
+    brokers,
+    schemaRegistry: schemaRegistry === false ? null : registryOptions(schemaRegistry, brokers.initial.length),
+    seed: integer(options.seed, 'seed', Math.floor(Math.random() * MAX_SEED), [0, MAX_SEED]),
+    logger: loggerOption(options.logger),
+    signal: signalOption(options.signal) ?? null,
+  };
+}
+
+/** Reads each option once into a copy, so that a getter cannot return another value later. */
+function readOptions(given: object): Record<keyof ClusterOptions, unknown> {
+  try {
+    return { ...given } as Record<keyof ClusterOptions, unknown>;
+  } catch (error) {
+    throw invalid(`options cannot be read: ${String(error)}`);
+  }
+}
+
+function fileOptions(dataDir: unknown, durability: unknown): FileOptions | null {
+  if (dataDir === undefined) {
+    if (durability === undefined || durability === 'memory') return null;
+    throw invalid("durability: only 'memory' is possible without a dataDir");
+  }
+  if (typeof dataDir !== 'string' || dataDir === '' || dataDir.includes('\0')) {
+    throw invalid('dataDir must be the path of a folder');
+  }
+  if (durability !== undefined && durability !== 'os' && durability !== 'fsync') {
+    throw invalid("durability: with a dataDir 'fsync' or 'os'");
+  }
+  // Folders cannot be synced on Windows, so a new file could be lost in a crash.
+  if (process.platform === 'win32') throw invalid('dataDir needs Linux or macOS: on Windows run Conclave in WSL');
+  return { dataDir: resolve(dataDir), durability: durability ?? 'fsync' };
+}
+
+function moduleUrl(value: unknown): string | null {
+  if (value === undefined) return null;
+  if (!(value instanceof URL)) throw invalid('stateMachine must be the URL of a module');
+  return value.href;
+}

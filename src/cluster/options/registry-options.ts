@@ -1,0 +1,22 @@
+/** The options of a schema registry, with their defaults and checks. */
+import { invalid } from '../../errors.js';
+import { refuseUnknown } from '../../known-names.js';
+import { integer } from '../../store/start-options.js';
+import { MAX_PORT } from './listener-options.js';
+
+export interface SchemaRegistryOptions {
+  /** Default: 127.0.0.1. Anyone who can reach another address may read, change and delete all schemas. */
+  host?: string;
+  /** Default: any free port. */
+  port?: number;
+}
+
+export function registryOptions(given: unknown, brokerCount: number): Required<SchemaRegistryOptions> {
+  const options = given === true ? {} : given;
+  if (typeof options !== 'object' || options === null) throw invalid('schemaRegistry must be true, or { host, port }');
+  refuseUnknown(options, ['host', 'port'], 'option of schemaRegistry');
+  if (brokerCount === 0) throw invalid('the schema registry keeps its schemas in a topic, so it needs brokers');
+  const { host = '127.0.0.1', port } = options as Readonly<Record<string, unknown>>;
+  if (typeof host !== 'string' || host === '') throw invalid('schemaRegistry: host must be a host name or an address');
+  return { host: host.replace(/^\[(.*)\]$/, '$1'), port: integer(port, 'schemaRegistry: port', 0, [0, MAX_PORT]) };
+}

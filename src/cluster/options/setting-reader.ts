@@ -1,0 +1,65 @@
+/** Reads the settings of one of Kafka's brokers, and remembers which of them have taken effect. */
+import { invalid, type ClusterError } from '../../errors.js';
+import { unknownName } from '../../known-names.js';
+import { isBrokerSetting, SETTING_NAMES } from './setting-names.js';
+
+/** `details.setting` has the name. `problem` follows the name in the message, and must not contain a secret. */
+export function wrongSetting(name: string, problem: string): ClusterError {
+  return invalid(`brokers: ${name} ${problem}`, { setting: name });
+}
+
+export class SettingReader {
+  /** An empty value counts as absent. */
+  readonly texts = new Map<string, string>();
+  readonly #taken = new Set<string>();
+
+  constructor(given: unknown) {
+    if (typeof given !== 'object' || given === null) throw invalid('brokers: config must be an object with settings');
+    for (const [name, value] of Object.entries(given) as [string, unknown][]) {
+      if (value === undefined) continue;
+      if (!isBrokerSetting(name))
+        throw invalid(unknownName(name, SETTING_NAMES, 'setting of brokers'), { setting: name });
+      if (typeof value !== 'string' && typeof value !== 'number' && typeof value !== 'boolean') {
+        throw wrongSetting(name, 'must be a text, a number or a boolean');
+      }
+      if (String(value).trim() !== '') this.texts.set(name, String(value).trim());
+    }
+  }
+
+  /** The names of the settings that have had no effect so far. */
+  get left(): string[] {
+    return [...this.texts.keys()].filter((name) => !this.#taken.has(name));
+  }
+
+  text(name: string): string | undefined {
+    this.#taken.add(name);
+    return this.texts.get(name);
+  }
+
+  integer(name: string, [least, most]: readonly [number, number]): number | undefined {
+    const text = this.text(name);
+    if (text === undefined) return undefined;
+    if (/^[+-]?\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);
+    throw wrongSetting(name, `must be a whole number from ${least} to ${most}`);
+  }
+
+  flag(name: string): boolean | undefined {
+    const text = this.text(name)?.toLowerCase();
+    if (text !== undefined && text !== 'true' && text !== 'false') throw wrongSetting(name, 'must be true or false');
+    return text === undefined ? undefined : text === 'true';
+  }
+
+  /**
+   * The name under which a setting is given for this listener alone. `_` and `-` count as dots, since the names of
+   * environment variables often lose the difference.
+   */
+  nameFor(listener: string, name: string): string | undefined {
+    const dotted = (text: string): string => text.toLowerCase().replace(/[_-]/g, '.');
+    const wanted = dotted(`listener.name.${listener}.${name}`);
+    return [...this.texts.keys()].find((each) => dotted(each) === wanted);
+  }
+}
+
+export function listIn(text = '', separator = ','): string[] {
+  return text.split(separator).flatMap((element) => element.trim() || []);
+}

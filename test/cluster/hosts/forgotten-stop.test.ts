@@ -1,0 +1,34 @@
+/** A test process whose cluster is never stopped: it ends after `unref()`, but not before its calls have settled. */
+import { execFile } from 'node:child_process';
+import { promisify } from 'node:util';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+
+const index = new URL('../../../src/index.js', import.meta.url).href;
+/** Runs the file as `node --test` does. */
+const program = `
+  import { test } from 'node:test';
+  import { startCluster } from '${index}';
+  test('nobody stops the cluster', async () => {
+    const cluster = await startCluster({ nodes: 3, brokers: 1 });
+    cluster.unref();
+    const store = cluster.store();
+    await store.createTopic('orders', { partitions: 2, replicationFactor: 1 });
+    await cluster.broker(1).kill();
+    await cluster.broker(1).restart();
+    await cluster.node(1).kill();
+    await cluster.node(1).restart();
+    console.log((await store.listTopics()).length, 'topic');
+  });
+`;
+
+const test = suite('a forgotten stop');
+
+test('after unref() the process ends with its tests, and waits for open calls', async () => {
+  const words = ['--input-type=module', '--eval', program];
+  const { stdout } = await promisify(execFile)(process.execPath, words, { timeout: 60_000 });
+  assert.match(stdout, /^1 topic$/m);
+  assert.match(stdout, /pass 1$/m);
+});
+
+test.run();
