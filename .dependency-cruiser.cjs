@@ -221,7 +221,10 @@ const packages = [
     name: 'registry-is-loaded-late',
     comment: 'A static import would load the libraries of its formats with the public API.',
     from: { path: '^src/', pathNot: '^src/(registry/|cluster/helpers/schema-messages\\.ts$)' },
-    to: { path: '^src/(registry/|cluster/helpers/schema-messages\\.ts$)', dependencyTypesNot: ['dynamic-import', 'type-only'] },
+    to: {
+      path: '^src/(registry/|cluster/helpers/schema-messages\\.ts$)',
+      dependencyTypesNot: ['dynamic-import', 'type-only'],
+    },
   },
   {
     name: 'yaml-is-loaded-late',

@@ -90,7 +90,7 @@ export default defineConfig(
       'src/broker/apis/list.ts',
       'src/runtime/thread.ts',
       'src/page/vite.config.ts',
-      'bench/no-op-machine.ts',
+      'bench/load/no-op-machine.ts',
     ],
     rules: {
       'no-restricted-syntax': [

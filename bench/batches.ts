@@ -6,10 +6,10 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { Cluster, ClusterStatus } from '../src/index.js';
 import { must } from '../src/assert.js';
-import { runClosedLoop } from './closed-loop.js';
-import { median, quantile, type Figure } from './figure.js';
-import { countText } from './in-turns.js';
-import { opaqueEntry, startOpaqueCluster } from './opaque-entries.js';
+import { runClosedLoop } from './load/closed-loop.js';
+import { median, quantile, type Figure } from './report/figure.js';
+import { countText } from './load/in-turns.js';
+import { opaqueEntry, startOpaqueCluster } from './load/opaque-entries.js';
 
 const sampleEveryMs = 10;
 

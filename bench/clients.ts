@@ -2,8 +2,8 @@
  * How fast is replication, by the number of clients? Opaque entries of 128 bytes on a state machine that does nothing,
  * in memory, in turns with the floor under the same loop. The question `operations` measures what a state machine adds.
  */
-import { runClosedLoop } from './closed-loop.js';
-import type { Figure } from './figure.js';
+import { runClosedLoop } from './load/closed-loop.js';
+import type { Figure } from './report/figure.js';
 import { startFloor } from './floor.js';
 import {
   contender,
@@ -15,8 +15,8 @@ import {
   ratios,
   shareFigure,
   type Turns,
-} from './in-turns.js';
-import { opaqueEntry, startOpaqueCluster } from './opaque-entries.js';
+} from './load/in-turns.js';
+import { opaqueEntry, startOpaqueCluster } from './load/opaque-entries.js';
 
 /** Goals: the latency in multiples of the floor's, and the throughput in percent of it. */
 const goals = { latencyRatio: 1.6, throughputPercent: 40 };

@@ -4,11 +4,11 @@
  * on that disk, and the bytes that reach the disks for each byte of an operation.
  */
 import { startCluster, type Cluster } from '../src/index.js';
-import { runClosedLoop, type LoopResult } from './closed-loop.js';
-import { diskBytesWritten, measureSyncUs, withDataDir } from './data-dir.js';
-import { median, type Figure } from './figure.js';
-import { contender, countText, inTurns, medianFigure, rateFigure, shareFigure, type Turns } from './in-turns.js';
-import { leaderChanges, registerBrokers, type LeaderChanges } from './leader-changes.js';
+import { runClosedLoop, type LoopResult } from './load/closed-loop.js';
+import { diskBytesWritten, measureSyncUs, withDataDir } from './load/data-dir.js';
+import { median, type Figure } from './report/figure.js';
+import { contender, countText, inTurns, medianFigure, rateFigure, shareFigure, type Turns } from './load/in-turns.js';
+import { leaderChanges, registerBrokers, type LeaderChanges } from './load/leader-changes.js';
 
 type Mode = 'memory' | 'os' | 'fsync';
 type ModeResults = Record<Mode, LoopResult[]>;

@@ -6,8 +6,8 @@
 import { setTimeout } from 'node:timers/promises';
 import { startCluster } from '../src/index.js';
 import type { Cluster, MetadataStore } from '../src/index.js';
-import { median, quantile, quantity } from './figure.js';
-import type { Figure } from './figure.js';
+import { median, quantile, quantity } from './report/figure.js';
+import type { Figure } from './report/figure.js';
 import { firstKillFigures, timeFirstKill } from './first-kill.js';
 
 const defaultWriters = 16;

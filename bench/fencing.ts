@@ -5,8 +5,8 @@
  */
 import { balanceLeaders } from '../src/metadata/controller/elections.js';
 import { createMetadataMachine, type MetadataMachine } from '../src/metadata/metadata-state-machine.js';
-import { cpuTimeNs } from './cpu-time.js';
-import { median, type Figure } from './figure.js';
+import { cpuTimeNs } from './load/cpu-time.js';
+import { median, type Figure } from './report/figure.js';
 
 const FENCED = 1;
 const LEADERSHIPS = 10_000;

@@ -6,11 +6,11 @@
 import { once } from 'node:events';
 import { MessageChannel, Worker } from 'node:worker_threads';
 import type { MessagePort } from 'node:worker_threads';
-import { runClosedLoop } from './closed-loop.js';
-import type { Figure } from './figure.js';
+import { runClosedLoop } from './load/closed-loop.js';
+import type { Figure } from './report/figure.js';
 import { pack } from './floor-worker.js';
 import type { Answers, FloorRole, Proposal } from './floor-worker.js';
-import { countText, inTurns, rateFigure, type Contender } from './in-turns.js';
+import { countText, inTurns, rateFigure, type Contender } from './load/in-turns.js';
 
 const operation = Buffer.from(
   JSON.stringify({

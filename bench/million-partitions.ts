@@ -7,11 +7,11 @@
  */
 import { must } from '../src/assert.js';
 import { startCluster, type Cluster, type ClusterOptions } from '../src/index.js';
-import { runClosedLoop } from './closed-loop.js';
-import { withDataDir } from './data-dir.js';
-import type { Figure } from './figure.js';
-import { scatteredChanges, topicNames, topicShape } from './filled-machine.js';
-import { registerBrokers } from './leader-changes.js';
+import { runClosedLoop } from './load/closed-loop.js';
+import { withDataDir } from './load/data-dir.js';
+import type { Figure } from './report/figure.js';
+import { scatteredChanges, topicNames, topicShape } from './load/filled-machine.js';
+import { registerBrokers } from './load/leader-changes.js';
 
 const nodes = 3;
 const timeoutMs = 120_000;

@@ -2,10 +2,10 @@
  * What does each further node cost? Opaque entries in memory on clusters of one, three, five and seven nodes, measured
  * one after another, several times.
  */
-import { runClosedLoop, type LoopResult } from './closed-loop.js';
-import type { Figure } from './figure.js';
-import { countText, medianFigure, rateFigure } from './in-turns.js';
-import { opaqueEntry, startOpaqueCluster } from './opaque-entries.js';
+import { runClosedLoop, type LoopResult } from './load/closed-loop.js';
+import type { Figure } from './report/figure.js';
+import { countText, medianFigure, rateFigure } from './load/in-turns.js';
+import { opaqueEntry, startOpaqueCluster } from './load/opaque-entries.js';
 
 const sizes = [1, 3, 5, 7];
 const manyClients = 256;

@@ -3,11 +3,11 @@
  * memory; each latency counts from the intended arrival.
  */
 import { startCluster } from '../src/index.js';
-import { runArrivals } from './arrivals.js';
-import { runClosedLoop } from './closed-loop.js';
-import type { Figure } from './figure.js';
-import { latencyText, percentilesOf } from './latency.js';
-import { leaderChanges, registerBrokers } from './leader-changes.js';
+import { runArrivals } from './load/arrivals.js';
+import { runClosedLoop } from './load/closed-loop.js';
+import type { Figure } from './report/figure.js';
+import { latencyText, percentilesOf } from './load/latency.js';
+import { leaderChanges, registerBrokers } from './load/leader-changes.js';
 
 const size = { topics: 100, partitionsEach: 100 };
 

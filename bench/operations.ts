@@ -3,11 +3,11 @@
  * the floor under the same loop, turn by turn; then topics created, and reads, linearizable and local.
  */
 import { startCluster, type MetadataStore } from '../src/index.js';
-import { runClosedLoop } from './closed-loop.js';
-import type { Figure } from './figure.js';
+import { runClosedLoop } from './load/closed-loop.js';
+import type { Figure } from './report/figure.js';
 import { startFloor } from './floor.js';
-import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './in-turns.js';
-import { leaderChanges, registerBrokers } from './leader-changes.js';
+import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.js';
+import { leaderChanges, registerBrokers } from './load/leader-changes.js';
 
 const size = { topics: 100, partitionsEach: 100 };
 /** Goal: in percent of the floor's rate, for 256 clients. */

@@ -7,9 +7,9 @@ import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { startCluster } from '../src/index.js';
 import { startService } from '../src/service/service.js';
-import type { Figure } from './figure.js';
-import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './in-turns.js';
-import { leaderChanges, registerBrokers } from './leader-changes.js';
+import type { Figure } from './report/figure.js';
+import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.js';
+import { leaderChanges, registerBrokers } from './load/leader-changes.js';
 import type { FromViewer, ToViewer } from './page-viewer.js';
 
 const size = { topics: 100, partitionsEach: 100 };

@@ -4,7 +4,7 @@ import { measureClients } from './clients.js';
 import { measureDurability } from './durability.js';
 import { measureFailover } from './failover.js';
 import { measureFencing } from './fencing.js';
-import type { Figure } from './figure.js';
+import type { Figure } from './report/figure.js';
 import { measureFloor } from './floor.js';
 import { measureBrokerFailover } from './kafka/failover.js';
 import { measureFreshStart } from './kafka/fresh-start.js';

@@ -13,9 +13,9 @@ import { openFileSnapshots } from '../src/consensus/storage/file-snapshots.js';
 import { openLogFiles } from '../src/consensus/storage/log-files.js';
 import { nodeFolder, readIdentity, readClusterFile } from '../src/consensus/storage/data-folder.js';
 import { createNodeDisk } from '../src/consensus/storage/node-disk.js';
-import { withDataDir } from './data-dir.js';
-import { median, quantity, type Figure } from './figure.js';
-import { largeState, leaderChanges, registerBrokers } from './leader-changes.js';
+import { withDataDir } from './load/data-dir.js';
+import { median, quantity, type Figure } from './report/figure.js';
+import { largeState, leaderChanges, registerBrokers } from './load/leader-changes.js';
 
 const timeoutMs = 60_000;
 const repeats = 5;

@@ -9,14 +9,14 @@ import { join } from 'node:path';
 import { coloursFor, type Colours } from '../src/cli/output/screen.js';
 import { endWithReader } from '../src/closed-output.js';
 import { oneLine } from '../src/printable.js';
-import { drawCharts } from './charts.js';
-import { compareAnswers, type Answer } from './compare.js';
-import { isMet } from './figure.js';
-import { circumstancesText, describeCircumstances, type Circumstances } from './machine.js';
-import { createProgress } from './progress.js';
+import { drawCharts } from './report/charts.js';
+import { compareAnswers, type Answer } from './report/compare.js';
+import { isMet } from './report/figure.js';
+import { circumstancesText, describeCircumstances, type Circumstances } from './report/machine.js';
+import { createProgress } from './report/progress.js';
 import { questions, questionsFor, type Question } from './questions.js';
 import { ExitCode, parseSettings, type Settings } from './settings.js';
-import { changeTable, figureTable, goalTable } from './tables.js';
+import { changeTable, figureTable, goalTable } from './report/tables.js';
 
 interface Run extends Circumstances {
   /** How long each question took. */

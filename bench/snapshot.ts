@@ -3,10 +3,10 @@
  * after the other, and again without snapshots.
  */
 import { startCluster } from '../src/index.js';
-import { runClosedLoop, type LoopResult } from './closed-loop.js';
-import { withDataDir } from './data-dir.js';
-import { quantity, type Figure } from './figure.js';
-import { largeState, leaderChanges, registerBrokers } from './leader-changes.js';
+import { runClosedLoop, type LoopResult } from './load/closed-loop.js';
+import { withDataDir } from './load/data-dir.js';
+import { quantity, type Figure } from './report/figure.js';
+import { largeState, leaderChanges, registerBrokers } from './load/leader-changes.js';
 
 const clients = 16;
 const timeoutMs = 60_000;

@@ -7,8 +7,8 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import { must } from '../src/assert.js';
 import { startCluster } from '../src/index.js';
-import { median, quantity } from './figure.js';
-import type { Figure } from './figure.js';
+import { median, quantity } from './report/figure.js';
+import type { Figure } from './report/figure.js';
 import { startFloor } from './floor.js';
 
 const threads = 9;

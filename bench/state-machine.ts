@@ -8,9 +8,9 @@
 import { encodeOperation } from '../src/store/encode-operation.js';
 import { decodeOperation } from '../src/metadata/operation-codec.js';
 import { createRandom } from '../src/random.js';
-import { cpuTimeNs } from './cpu-time.js';
-import { median, quantity, type Figure } from './figure.js';
-import { fillMachine, type FilledMachine } from './filled-machine.js';
+import { cpuTimeNs } from './load/cpu-time.js';
+import { median, quantity, type Figure } from './report/figure.js';
+import { fillMachine, type FilledMachine } from './load/filled-machine.js';
 
 const BATCH = 256;
 const BATCHES_A_ROUND = 16;

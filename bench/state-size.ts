@@ -4,9 +4,9 @@
  * compared with that of 1,000 in the same run.
  */
 import { must } from '../src/assert.js';
-import { cpuTimeNs } from './cpu-time.js';
-import { median, quantity, type Figure } from './figure.js';
-import { fillMachine, type FilledMachine } from './filled-machine.js';
+import { cpuTimeNs } from './load/cpu-time.js';
+import { median, quantity, type Figure } from './report/figure.js';
+import { fillMachine, type FilledMachine } from './load/filled-machine.js';
 
 const BATCH = 256;
 const goals = { aloneUs: 30, inBatchUs: 10, timesSmall: 3 };

@@ -4,10 +4,10 @@
  */
 import { must } from '../src/assert.js';
 import { startCluster, type MetadataStore, type MetadataView } from '../src/index.js';
-import { cpuTimeNs } from './cpu-time.js';
-import { median, type Figure } from './figure.js';
-import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './in-turns.js';
-import { leaderChanges, registerBrokers } from './leader-changes.js';
+import { cpuTimeNs } from './load/cpu-time.js';
+import { median, type Figure } from './report/figure.js';
+import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.js';
+import { leaderChanges, registerBrokers } from './load/leader-changes.js';
 
 const size = { topics: 100, partitionsEach: 100 };
 const clients = 256;

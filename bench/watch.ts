@@ -3,9 +3,9 @@
  * none, in turns.
  */
 import { startCluster, type MetadataStore } from '../src/index.js';
-import type { Figure } from './figure.js';
-import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './in-turns.js';
-import { leaderChanges, registerBrokers } from './leader-changes.js';
+import type { Figure } from './report/figure.js';
+import { contender, countText, inTurns, rateFigure, shareFigure, type Contender, type Turns } from './load/in-turns.js';
+import { leaderChanges, registerBrokers } from './load/leader-changes.js';
 
 const size = { topics: 100, partitionsEach: 100 };
 const clients = 256;

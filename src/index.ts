@@ -46,7 +46,13 @@ export type { Rebalance } from './broker/given-reasons.js';
 export { isBrokerSetting } from './cluster/options/setting-names.js';
 export type { BrokerListener } from './broker/endpoints.js';
 export type { BrokerCounts, CaughtRequest, ClientRequest, CopiedMessage } from './broker/host-messages.js';
-export type { BrokerMetrics, ClusterMetrics, LinkMetrics, NodeMetrics, ProcessMetrics } from './cluster/metrics/metrics.js';
+export type {
+  BrokerMetrics,
+  ClusterMetrics,
+  LinkMetrics,
+  NodeMetrics,
+  ProcessMetrics,
+} from './cluster/metrics/metrics.js';
 export type { ClusterOptions } from './cluster/options/options.js';
 export { prometheusText } from './cluster/metrics/prometheus.js';
 export type { ClusterReason, ClusterStatus, LinkStatus, NodeStatus } from './cluster/status.js';
@@ -90,9 +96,14 @@ export {
 } from './metadata/formats/kcat-metadata.js';
 export type { RequestedTopic } from './metadata/formats/parse-kafka-topics.js';
 export { readReassignment, writeReassignment, type Reassignment } from './metadata/formats/reassignment.js';
-export type { BrowsedBroker, BrowsedPartition, BrowsedTopic, BrowsePage } from './metadata/browse.js';
-export type { HealthProblem, MetadataHealth, MetadataReason } from './metadata/health.js';
-export { allSettingsOf, changedSettingsOf, kafkaSettingsOf, topicConfigOf } from './metadata/kafka-settings.js';
+export type { BrowsedBroker, BrowsedPartition, BrowsedTopic, BrowsePage } from './metadata/queries/browse.js';
+export type { HealthProblem, MetadataHealth, MetadataReason } from './metadata/queries/health.js';
+export {
+  allSettingsOf,
+  changedSettingsOf,
+  kafkaSettingsOf,
+  topicConfigOf,
+} from './metadata/settings/kafka-settings.js';
 export {
   assignRange,
   assignUniform,

@@ -5,7 +5,7 @@ import { must } from '../../src/assert.js';
 import { startCluster, type ClusterOptions } from '../../src/index.js';
 import { createTopics, deleteTopics } from '../../src/kafka/protocol/schemas/administration.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
-import { withDataDir } from '../data-dir.js';
+import { withDataDir } from '../load/data-dir.js';
 import { findProgram } from '../peers/availability.js';
 import type { ServerProcesses } from '../peers/server-processes.js';
 import type { Settings } from '../settings.js';

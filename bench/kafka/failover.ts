@@ -8,7 +8,7 @@ import { startCluster, type Cluster } from '../../src/index.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
 import { produce } from '../../src/kafka/protocol/schemas/records.js';
 import { batchOf } from '../../src/kafka/protocol/records.js';
-import { median, type Figure } from '../figure.js';
+import { median, type Figure } from '../report/figure.js';
 import { firstKillFigures, timeFirstKill } from '../first-kill.js';
 import type { Settings } from '../settings.js';
 import { Connection, type Values } from './connection.js';

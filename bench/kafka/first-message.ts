@@ -1,7 +1,7 @@
 /** How long a new consumer group waits for its first message, with kafkajs. */
 import { EventEmitter, once } from 'node:events';
 import { startCluster } from '../../src/index.js';
-import { median, type Figure } from '../figure.js';
+import { median, type Figure } from '../report/figure.js';
 import { importInstalled, notInstalled } from '../peers/availability.js';
 
 const TOPIC = 'first';

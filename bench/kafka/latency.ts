@@ -2,8 +2,8 @@
 import { produce } from '../../src/kafka/protocol/schemas/records.js';
 import { metadata } from '../../src/kafka/protocol/schemas/cluster.js';
 import { batchOf } from '../../src/kafka/protocol/records.js';
-import type { Figure } from '../figure.js';
-import { contender, inTurns, medianFigure, medianOf, ratios, type Turns } from '../in-turns.js';
+import type { Figure } from '../report/figure.js';
+import { contender, inTurns, medianFigure, medianOf, ratios, type Turns } from '../load/in-turns.js';
 import { Connection } from './connection.js';
 import { createTopic, type Brokers, type ContenderName } from './contenders.js';
 

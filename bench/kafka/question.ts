@@ -2,7 +2,7 @@
  * Conclave's brokers beside those of an Apache Kafka that has just started, as in a test: three of each, in turns within
  * one run. Without the jars of Apache Kafka, Conclave is measured alone, and the goals that are ratios are left out.
  */
-import type { Figure } from '../figure.js';
+import type { Figure } from '../report/figure.js';
 import { findProgram, notInstalled } from '../peers/availability.js';
 import type { Settings } from '../settings.js';
 import { HOW_TO_GET_KAFKA, jarsOf, KAFKA_AND_CONCLAVE, withContenders } from './contenders.js';

@@ -4,8 +4,8 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import type { ChartName } from '../chart-list.js';
-import { median, type Figure } from '../figure.js';
+import type { ChartName } from '../report/chart-list.js';
+import { median, type Figure } from '../report/figure.js';
 import { findProgram, notInstalled } from '../peers/availability.js';
 import type { Settings } from '../settings.js';
 import {

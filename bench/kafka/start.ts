@@ -4,7 +4,7 @@
  */
 import { must } from '../../src/assert.js';
 import { startCluster } from '../../src/index.js';
-import { median, type Figure } from '../figure.js';
+import { median, type Figure } from '../report/figure.js';
 
 const goals = { timesNodesAlone: 1.8, timesFasterThanKafka: 10 };
 

@@ -4,7 +4,7 @@
  */
 import { rmSync } from 'node:fs';
 import { join } from 'node:path';
-import { median, quantity, type Figure } from '../figure.js';
+import { median, quantity, type Figure } from '../report/figure.js';
 import { createTopic, deleteTopic, type Brokers, type ContenderName } from './contenders.js';
 import { consume, produce, writeMessages, type Run } from './kcat.js';
 

@@ -1,6 +1,6 @@
 /** What the rounds of the warm loads show: whether a side is warm, its rates and ratios, and the goals. Pure. */
 import { must } from '../../src/assert.js';
-import { median, quantity, type Figure } from '../figure.js';
+import { median, quantity, type Figure } from '../report/figure.js';
 import type { ContenderName } from './contenders.js';
 import type { Method, Round } from './java-client.js';
 

@@ -4,11 +4,11 @@
  */
 import { must } from '../../src/assert.js';
 import { startCluster } from '../../src/index.js';
-import { withDataDir } from '../data-dir.js';
-import { median, type Figure } from '../figure.js';
-import { countText } from '../in-turns.js';
-import { leaderChanges, registerBrokers } from '../leader-changes.js';
-import { opaqueEntry, startOpaqueCluster } from '../opaque-entries.js';
+import { withDataDir } from '../load/data-dir.js';
+import { median, type Figure } from '../report/figure.js';
+import { countText } from '../load/in-turns.js';
+import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
+import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
 import { findProgram, importInstalled, notInstalled } from './availability.js';
 import { startEtcd, type InstalledEtcd } from './etcd-cluster.js';
 import { compareRates, loadsOf, ofLoad, runLoad, runLoads, type Load, type Run } from './side-by-side.js';

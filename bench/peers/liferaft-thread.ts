@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { parentPort, workerData } from 'node:worker_threads';
 import memdown from 'memdown';
 import { must } from '../../src/assert.js';
-import { opaqueEntry } from '../opaque-entries.js';
+import { opaqueEntry } from '../load/opaque-entries.js';
 import { runLoad, type Load } from './side-by-side.js';
 
 const names = ['one', 'two', 'three'];

@@ -6,9 +6,9 @@
 import { once } from 'node:events';
 import { Worker } from 'node:worker_threads';
 import { must } from '../../src/assert.js';
-import type { Figure } from '../figure.js';
-import { countText } from '../in-turns.js';
-import { opaqueEntry, startOpaqueCluster } from '../opaque-entries.js';
+import type { Figure } from '../report/figure.js';
+import { countText } from '../load/in-turns.js';
+import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
 import { importInstalled, notInstalled } from './availability.js';
 import { compareRates, loadsOf, ofLoad, runLoads, type Load, type Run } from './side-by-side.js';
 

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type * as jetstream from '@nats-io/jetstream';
 import type * as transport from '@nats-io/transport-node';
 import { must } from '../../src/assert.js';
-import { opaqueEntry } from '../opaque-entries.js';
+import { opaqueEntry } from '../load/opaque-entries.js';
 import { findFreePorts } from './free-ports.js';
 import { ServerProcesses, untilListening } from './server-processes.js';
 

@@ -2,10 +2,10 @@
  * Conclave beside NATS JetStream: the same bytes are a message there and an opaque entry here. They run in turns, each
  * alone on the machine. NATS acknowledges before it syncs, Conclave after.
  */
-import { withDataDir } from '../data-dir.js';
-import { median, type Figure } from '../figure.js';
-import { countText } from '../in-turns.js';
-import { opaqueEntry, startOpaqueCluster } from '../opaque-entries.js';
+import { withDataDir } from '../load/data-dir.js';
+import { median, type Figure } from '../report/figure.js';
+import { countText } from '../load/in-turns.js';
+import { opaqueEntry, startOpaqueCluster } from '../load/opaque-entries.js';
 import { findProgram, importInstalled, notInstalled } from './availability.js';
 import { startNats, type InstalledNats } from './nats-cluster.js';
 import { compareRates, loadsOf, ofLoad, runLoads, type Load, type Run } from './side-by-side.js';

@@ -3,10 +3,10 @@
  * run is warmed up first. CPU time counts all processes that take part, so it stays comparable on a machine with other
  * load.
  */
-import type { ChartPoint } from '../chart-list.js';
-import { runClosedLoop, type LoopResult } from '../closed-loop.js';
-import { median, quantity, type Figure } from '../figure.js';
-import { rateFigure, rateOf, ratios } from '../in-turns.js';
+import type { ChartPoint } from '../report/chart-list.js';
+import { runClosedLoop, type LoopResult } from '../load/closed-loop.js';
+import { median, quantity, type Figure } from '../report/figure.js';
+import { rateFigure, rateOf, ratios } from '../load/in-turns.js';
 import type { ServerProcesses } from './server-processes.js';
 
 /** `cpuUs` is the CPU time of this process: all of Conclave, or the peer's client. */

@@ -4,10 +4,10 @@
  * consists of.
  */
 import { connectStore } from '../../src/index.js';
-import { contender, countText, inTurns, medianFigure, medianOf, rateFigure, rateOf, ratios } from '../in-turns.js';
-import type { Figure } from '../figure.js';
-import { leaderChanges, registerBrokers } from '../leader-changes.js';
-import { opaqueEntry } from '../opaque-entries.js';
+import { contender, countText, inTurns, medianFigure, medianOf, rateFigure, rateOf, ratios } from '../load/in-turns.js';
+import type { Figure } from '../report/figure.js';
+import { leaderChanges, registerBrokers } from '../load/leader-changes.js';
+import { opaqueEntry } from '../load/opaque-entries.js';
 import { findProgram, importInstalled, notInstalled } from './availability.js';
 import { startEtcd, type EtcdCluster } from './etcd-cluster.js';
 

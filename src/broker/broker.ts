@@ -30,7 +30,7 @@ import { ReplicationThrottle } from './replication/replication-throttle.js';
 import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
 import type { BrokerOptions, BrokerShell } from './shell.js';
 import { Sightings } from './sightings.js';
-import { TopicDefaults } from './topic-defaults.js';
+import { TopicDefaults } from './settings/topic-defaults.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
 

@@ -4,7 +4,7 @@
  */
 import { settingsKey, type ResourceSettings } from '../metadata/model.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
-import type { READ_RATE, WRITE_RATE } from './changing-settings.js';
+import type { READ_RATE, WRITE_RATE } from './settings/changing-settings.js';
 import { Pace } from './pace.js';
 
 export const ENTITY_TYPES = ['user', 'client-id', 'ip'] as const;

@@ -3,7 +3,7 @@
  * clients where to send their requests. All brokers that know the same metadata make the same choice.
  */
 import { hashOf } from '../metadata/buckets.js';
-import { coordinatorResource, type CoordinatorKind } from '../metadata/resource-settings.js';
+import { coordinatorResource, type CoordinatorKind } from '../metadata/settings/resource-settings.js';
 import { settingsKey, type BrokerInfo } from '../metadata/model.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
 

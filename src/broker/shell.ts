@@ -1,8 +1,8 @@
 /** What a broker is given by the thread or the simulator that runs it. */
-import type { GivenBrokerSettings } from './broker-settings.js';
+import type { GivenBrokerSettings } from './settings/broker-settings.js';
 import type { GivenReason } from './given-reasons.js';
 import type { AuthorizationConfig } from './security/access-rules.js';
-import type { GivenTopicDefaults } from './topic-defaults.js';
+import type { GivenTopicDefaults } from './settings/topic-defaults.js';
 import type { PeerMessage } from './replication/peer-messages.js';
 import type { CallStore } from '../store/broker-calls.js';
 

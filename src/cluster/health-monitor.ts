@@ -5,7 +5,7 @@
  * judgement.
  */
 import type { EventFeed } from './events.js';
-import type { HealthProblem, MetadataHealth } from '../metadata/health.js';
+import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
 import { clearTimeout, performance, setTimeout } from '../real-time.js';
 
 /** The shortest time between two looks, so that a burst of changes causes a single one. */

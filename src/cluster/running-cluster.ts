@@ -174,7 +174,12 @@ export class RunningCluster implements Cluster {
   }
 
   async resetOffsets(groupId: string, options: OffsetReset): Promise<MovedOffset[]> {
-    return (await import('./helpers/reset-offsets.js')).resetOffsets(this.#reached, this.store().groups, groupId, options);
+    return (await import('./helpers/reset-offsets.js')).resetOffsets(
+      this.#reached,
+      this.store().groups,
+      groupId,
+      options,
+    );
   }
 
   findings(): Finding[] {
@@ -209,7 +214,11 @@ export class RunningCluster implements Cluster {
   }
 
   async expireTransaction(transactionalId: string): Promise<void> {
-    return (await import('./faults/expire-transaction.js')).expireTransaction(this.#reached, this.store(), transactionalId);
+    return (await import('./faults/expire-transaction.js')).expireTransaction(
+      this.#reached,
+      this.store(),
+      transactionalId,
+    );
   }
 
   async disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {

@@ -11,7 +11,7 @@ import { EventFeed, type ClusterEvent } from '../cluster/events.js';
 import { processMetrics } from '../cluster/metrics/process-metrics.js';
 import { HealthMonitor } from '../cluster/health-monitor.js';
 import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
-import type { MetadataHealth } from '../metadata/health.js';
+import type { MetadataHealth } from '../metadata/queries/health.js';
 import { openHostLogger } from '../runtime/logger.js';
 import { resolveConnectOptions, type ConnectOptions } from './connect-options.js';
 import { EtcdHost, ONLY_NODE } from './etcd-host.js';

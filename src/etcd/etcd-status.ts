@@ -1,5 +1,5 @@
 /** The status of a store in etcd, and the judgement whether it is healthy. Pure. */
-import type { HealthProblem, MetadataHealth } from '../metadata/health.js';
+import type { HealthProblem, MetadataHealth } from '../metadata/queries/health.js';
 import type { EtcdAnswers, EtcdLogReport } from './etcd-messages.js';
 
 /**

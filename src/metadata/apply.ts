@@ -5,7 +5,7 @@
  */
 import { assert } from '../assert.js';
 import type { ErrorValue } from '../errors.js';
-import { addPartitions } from './add-partitions.js';
+import { addPartitions } from './partitions/add-partitions.js';
 import { malformed, rejected, type OperationAnswer } from './answer.js';
 import {
   beginControlledShutdown,
@@ -16,12 +16,12 @@ import {
   unregisterBroker,
   updateBroker,
 } from './broker-operations.js';
-import { electLeaders } from './election-operations.js';
+import { electLeaders } from './partitions/election-operations.js';
 import { GROUP_HANDLERS } from './groups/group-handlers.js';
 import { copyOfDraft, draftOf } from './image-draft.js';
 import { emptyImage, type Image, type ImageDraft } from './image.js';
 import { InputReader } from './input-reader.js';
-import { alterIsr } from './isr-operations.js';
+import { alterIsr } from './partitions/isr-operations.js';
 import { MAX_PLACEMENT_SEED } from './limits.js';
 import { decodeOperation } from './operation-codec.js';
 import { sinceRules, type OperationContext, type OperationHandler } from './operation-handler.js';
@@ -33,14 +33,14 @@ import {
   updateLeader,
   updatePartition,
   updateReplicas,
-} from './partition-operations.js';
-import { alterReassignments } from './reassignment-operations.js';
+} from './partitions/partition-operations.js';
+import { alterReassignments } from './partitions/reassignment-operations.js';
 import { beginAfterRecovery, uniqueIndex } from './recovery.js';
-import { ReplicaIndex } from './replica-index.js';
-import { followReplicas } from './replication-factor.js';
+import { ReplicaIndex } from './partitions/replica-index.js';
+import { followReplicas } from './partitions/replication-factor.js';
 import { resetMetadata } from './reset.js';
-import { alterSettings, clearSettings } from './resource-settings.js';
-import { alterTopicConfigs, updateTopic } from './topic-config-operations.js';
+import { alterSettings, clearSettings } from './settings/resource-settings.js';
+import { alterTopicConfigs, updateTopic } from './settings/topic-config-operations.js';
 import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
 import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
 import { NEWEST_RULES } from '../rules.js';

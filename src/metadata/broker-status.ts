@@ -9,12 +9,12 @@ import { brokerStates, isActive, isFenced } from './broker-states.js';
 import type { ImageDraft } from './image.js';
 import { findBroker, findTopic } from './image.js';
 import { putBroker, removeBroker } from './image-draft.js';
-import { electionOf } from './elections.js';
+import { electionOf } from './partitions/elections.js';
 import type { BrokerInfo, PartitionInfo } from './model.js';
 import type { OperationContext } from './operation-handler.js';
-import type { ChangeContext, PartitionTarget, RenewedReplica } from './change-and-elect.js';
-import { changeAndElect } from './change-and-elect.js';
-import { writePartitions } from './partition-operations.js';
+import type { ChangeContext, PartitionTarget, RenewedReplica } from './partitions/change-and-elect.js';
+import { changeAndElect } from './partitions/change-and-elect.js';
+import { writePartitions } from './partitions/partition-operations.js';
 
 /** Adds the broker, or replaces its record. Only this function may change a broker's status. */
 export function placeBroker(draft: ImageDraft, broker: BrokerInfo, context: OperationContext): void {

@@ -1,5 +1,5 @@
 /** Tells requests for the leader's controller from those for the metadata. */
-import type { ControllerRequestType } from './queries.js';
+import type { ControllerRequestType } from './queries/queries.js';
 
 const TYPES: Readonly<Record<ControllerRequestType, true>> = {
   broker_heartbeat: true,

@@ -1,5 +1,5 @@
 /** The whole image as plain data: the answer to `metadata`, and the groups with their offsets. */
-import { toClusterMetadata } from './answer-query.js';
+import { toClusterMetadata } from './queries/answer-query.js';
 import { listGroups } from './groups/group-image.js';
 import { plainGroup, type PlainGroup } from './groups/group-record.js';
 import type { CommittedOffset } from './groups/offsets.js';

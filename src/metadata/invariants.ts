@@ -2,7 +2,7 @@
  * The conditions that must hold for every image, and between one image and the next. Tests check them after each
  * operation. Unchanged parts are not checked again.
  */
-import { checkReassignment } from './assignment.js';
+import { checkReassignment } from './partitions/assignment.js';
 import { brokerStates } from './broker-states.js';
 import { findGenerationFault, findRecordFault } from './groups/group-faults.js';
 import { findGroup } from './groups/group-image.js';
@@ -10,7 +10,7 @@ import type { Image, TopicRecord } from './image.js';
 import { findBroker, findTopic, listBrokers, listPartitionsOf, PARTITIONS_PER_CHUNK } from './image.js';
 import type { PartitionInfo } from './model.js';
 import { partitionId } from './model.js';
-import { ReplicaIndex } from './replica-index.js';
+import { ReplicaIndex } from './partitions/replica-index.js';
 
 export type MetadataRule =
   | 'leader in the ISR'

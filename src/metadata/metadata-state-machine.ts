@@ -16,8 +16,8 @@ import type {
 } from '../consensus/state-machine/state-machine.js';
 import type { OperationAnswer } from './answer.js';
 import { rejected } from './answer.js';
-import { answerInPieces } from './answer-pieces.js';
-import { answerQuery } from './answer-query.js';
+import { answerInPieces } from './queries/answer-pieces.js';
+import { answerQuery } from './queries/answer-query.js';
 import { applyCommand } from './apply.js';
 import { brokerKey } from './broker-key.js';
 import type { MetadataDump } from './dump.js';
@@ -32,8 +32,8 @@ import { draftOf, writeDraft } from './image-draft.js';
 import { digestImage } from './image-digest.js';
 import { MetadataChange } from './metadata-change.js';
 import { decodeJson } from './operation-codec.js';
-import { postAnswer } from './posted-answer.js';
-import { ReplicaIndex } from './replica-index.js';
+import { postAnswer } from './queries/posted-answer.js';
+import { ReplicaIndex } from './partitions/replica-index.js';
 import { readSnapshot, writeSnapshot } from './snapshot.js';
 
 /**

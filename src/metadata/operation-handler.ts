@@ -5,7 +5,7 @@
 import { rejected, type OperationAnswer } from './answer.js';
 import type { ImageDraft } from './image.js';
 import type { InputReader } from './input-reader.js';
-import type { ReplicaIndex } from './replica-index.js';
+import type { ReplicaIndex } from './partitions/replica-index.js';
 
 /** The context from the operation's log entry. */
 export interface OperationContext {

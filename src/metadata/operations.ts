@@ -8,7 +8,7 @@
  */
 import type { GroupOperationData } from './groups/operations.js';
 import type { ResetMetadata } from './reset.js';
-import type { AlterSettings } from './resource-settings.js';
+import type { AlterSettings } from './settings/resource-settings.js';
 import type { TransactionOperationData } from './transactions/operations.js';
 import type {
   BrokerChange,

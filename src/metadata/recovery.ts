@@ -9,7 +9,7 @@ import { eachTopicRecord, listPartitionsOf } from './image.js';
 import { putPartitions } from './image-draft.js';
 import type { InputReader } from './input-reader.js';
 import type { OperationContext } from './operation-handler.js';
-import { revisePartition } from './partition.js';
+import { revisePartition } from './partitions/partition.js';
 
 /** More than the number of lost entries. Producer ids are multiples of an index, and stay exact for 32 recoveries. */
 const LOST_INDEXES = 2 ** 28;

@@ -9,7 +9,7 @@ import { removeBroker, removeTopic } from './image-draft.js';
 import { eachTopicRecord, listBrokers, listPartitionsOf, type ImageDraft, type TopicRecord } from './image.js';
 import type { InputReader } from './input-reader.js';
 import { MAX_BROKER_ID, MAX_BROKERS_PER_OPERATION } from './limits.js';
-import { clearSettings } from './resource-settings.js';
+import { clearSettings } from './settings/resource-settings.js';
 import { eachTransaction } from './transactions/transaction-image.js';
 
 /** Answer: null. */

@@ -24,7 +24,7 @@ import { sorted, type LongWork } from './long-work.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.js';
 import { partitionId } from './model.js';
 import { type ResourceSettings } from './model.js';
-import { putStoredSettings } from './resource-settings.js';
+import { putStoredSettings } from './settings/resource-settings.js';
 import { readBroker, readPartition, readTopic } from './stored-records.js';
 import { putStoredTransactions } from './transactions/stored-transactions.js';
 import type { Transaction } from './transactions/transaction.js';

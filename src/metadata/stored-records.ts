@@ -3,13 +3,13 @@
  * that a restored state never breaks a later operation.
  */
 import { assert } from '../assert.js';
-import { checkLeader, checkReassignment, checkSubset } from './assignment.js';
+import { checkLeader, checkReassignment, checkSubset } from './partitions/assignment.js';
 import { readBrokerInfo } from './broker-operations.js';
 import { InputReader } from './input-reader.js';
 import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_REPLICATION_FACTOR, MAX_STORED_EPOCH } from './limits.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.js';
-import { readStoredConfig } from './topic-config.js';
-import { conflictIn } from './topic-config-rules.js';
+import { readStoredConfig } from './settings/topic-config.js';
+import { conflictIn } from './settings/topic-config-rules.js';
 import { isTopicId } from './topic-id.js';
 import { readTopicName } from './topic-operations.js';
 

@@ -4,9 +4,9 @@
  */
 import type { ErrorValue } from '../errors.js';
 import { malformed, rejected, type OperationAnswer } from './answer.js';
-import { checkCount } from './assignment.js';
+import { checkCount } from './partitions/assignment.js';
 import { beginOn } from './broker-states.js';
-import { beginAsGiven, readGivenPlace } from './given-partition.js';
+import { beginAsGiven, readGivenPlace } from './partitions/given-partition.js';
 import { removeOffsetsOfTopic } from './groups/retention.js';
 import { addTopic, removeTopic } from './image-draft.js';
 import { findCollision, findTopic, type ImageDraft, type ReadableImage } from './image.js';
@@ -21,10 +21,10 @@ import {
 } from './limits.js';
 import { CLUSTER_METADATA_TOPIC, type GivenPlace, type Strategy, type TopicInfo } from './model.js';
 import type { OperationContext } from './operation-handler.js';
-import { newPartition, type BeginningPartition } from './partition.js';
+import { newPartition, type BeginningPartition } from './partitions/partition.js';
 import { placeReplicas, type PlacementRequest } from './placement/place-replicas.js';
-import { conflictIn } from './topic-config-rules.js';
-import { initialConfig, mergeConfig } from './topic-config.js';
+import { conflictIn } from './settings/topic-config-rules.js';
+import { initialConfig, mergeConfig } from './settings/topic-config.js';
 import { makeTopicId } from './topic-id.js';
 
 /** The place of each partition, or who decides it. */

@@ -17,7 +17,7 @@ import { beginLeadership, checkCommand, noteHeard, type SessionWatch } from './c
 import { demand } from './checks/violation.js';
 import { askController } from './controlling.js';
 import { deliver } from './inputs.js';
-import { BROKERS } from './metadata-workload.js';
+import { BROKERS } from './workloads/metadata-workload.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { happened, tell, type ProposedCommand, type World } from './world.js';
 

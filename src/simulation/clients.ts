@@ -10,7 +10,7 @@ import { sealOpening } from '../consensus/state-machine/envelope.js';
 import { noteAction, repeat, type Action } from './actions.js';
 import { demand } from './checks/violation.js';
 import { digestBytes } from './digest.js';
-import { lastWrittenIndex } from './disk.js';
+import { lastWrittenIndex } from './disk/disk.js';
 import { countFault } from './faults.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { deliver } from './inputs.js';

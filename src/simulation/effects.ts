@@ -9,14 +9,14 @@ import { clearAlarm, jumpAhead, jumpBack, setAlarm, wake } from './alarms.js';
 import { followLeadership } from './controlling.js';
 import { checkMessage } from './checks/message-checks.js';
 import { checkWrite, configurationsOnDisk } from './checks/log-checks.js';
-import { sync, write } from './disk.js';
+import { sync, write } from './disk/disk.js';
 import { wholeTicks } from './event-queue.js';
 import { countFault, type FaultKind } from './faults.js';
 import { transmit } from './network.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { deliver, later } from './inputs.js';
 import { crashNode, useStorage } from './life.js';
-import { failStorage, storageOf } from './node-files.js';
+import { failStorage, storageOf } from './disk/node-files.js';
 import { applyRuns, readSnapshot, receiveSnapshot } from './store.js';
 import { happened, tell, type World } from './world.js';
 

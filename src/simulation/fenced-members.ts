@@ -1,6 +1,6 @@
 /** Checks that a consumer that was fenced or has left its group commits no offsets until it joins again. */
 import type { OperationAnswer } from '../metadata/answer.js';
-import { LEAVES } from '../metadata/groups/consumer-input.js';
+import { LEAVES } from '../metadata/groups/consumer/consumer-input.js';
 import type { GroupOperationData } from '../metadata/groups/operations.js';
 import { decodeOperation } from '../metadata/operation-codec.js';
 import { demand } from './checks/violation.js';

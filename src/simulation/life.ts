@@ -10,13 +10,20 @@ import { createRaft, type StoredState } from '../consensus/raft/state.js';
 import { forgetTerm } from './checks/history.js';
 import { configurationsOnDisk } from './checks/log-checks.js';
 import { demand } from './checks/violation.js';
-import { createDisk, settle } from './disk.js';
-import { DiskCrash } from './faulty-disk.js';
+import { createDisk, settle } from './disk/disk.js';
+import { DiskCrash } from './disk/faulty-disk.js';
 import { countFault, type FaultKind } from './faults.js';
 import { deliver, later } from './inputs.js';
 import { createDesk } from './controlling.js';
 import { createMachine, emptySnapshot } from './machine.js';
-import { closeFiles, createFiles, interfereAt, interruptWrite, openFiles, type FoundInFiles } from './node-files.js';
+import {
+  closeFiles,
+  createFiles,
+  interfereAt,
+  interruptWrite,
+  openFiles,
+  type FoundInFiles,
+} from './disk/node-files.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { requestMore } from './pulling.js';
 import { happened, machineOptions, tell, type World } from './world.js';

@@ -8,7 +8,7 @@ import { drawChance, drawInteger, type Random } from '../random.js';
 import { includesMember } from '../consensus/raft/configuration.js';
 import type { Member } from '../consensus/raft/messages.js';
 import { demand } from './checks/violation.js';
-import { lastSyncedIndex } from './disk.js';
+import { lastSyncedIndex } from './disk/disk.js';
 import { happenNext } from './event-queue.js';
 import { compareStates } from './machine.js';
 import { heal } from './nemesis.js';

@@ -13,10 +13,10 @@ import { toJson } from '../consensus/state-machine/plain-data.js';
 import type { HostedStateMachine } from '../consensus/state-machine/state-machine.js';
 import { demand } from './checks/violation.js';
 import { digestBytes, digestValue } from './digest.js';
-import type { SnapshotFile } from './disk.js';
+import type { SnapshotFile } from './disk/disk.js';
 import type { Plan } from './plan.js';
 import { readCommand } from './proposal.js';
-import type { Workload, WorkloadMachine } from './workload.js';
+import type { Workload, WorkloadMachine } from './workloads/workload.js';
 
 export interface Machine {
   readonly replicated: ReplicatedState;

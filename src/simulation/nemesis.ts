@@ -16,7 +16,7 @@ import { cutDirections, joinDirections, repeatOldMessages, type Direction } from
 import type { SimulatedNode } from './simulated-node.js';
 import { deliver } from './inputs.js';
 import { crashNode, replaceMember, startNode } from './life.js';
-import { flipAnyBit, hasOlderBackup, interfereAt, putBackupBack } from './node-files.js';
+import { flipAnyBit, hasOlderBackup, interfereAt, putBackupBack } from './disk/node-files.js';
 import { NEMESIS_ACTIONS, type NemesisAction } from './plan.js';
 import { takeSnapshot } from './store.js';
 import { happened, type World } from './world.js';

@@ -4,9 +4,9 @@
 import { drawFraction } from '../random.js';
 import { randomOf } from './actions.js';
 import { INVARIANTS, type CheckCounts } from './checks/violation.js';
-import { digestWorkload } from './digest-workload.js';
+import { digestWorkload } from './workloads/digest-workload.js';
 import { extendDigest } from './digest.js';
-import { metadataWorkload } from './metadata-workload.js';
+import { metadataWorkload } from './workloads/metadata-workload.js';
 import { simulateReplication } from './replication/replication.js';
 import { simulate, type SimulationOptions, type SimulationResult } from './simulation.js';
 

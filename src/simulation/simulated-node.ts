@@ -9,10 +9,10 @@ import type { RaftState } from '../consensus/raft/state.js';
 import type { TurnEffect } from '../consensus/raft/turn.js';
 import type { ReadDesk } from '../consensus/state-machine/read-desk.js';
 import { createAlarms, type Alarm } from './alarms.js';
-import { createDisk, type Disk } from './disk.js';
+import { createDisk, type Disk } from './disk/disk.js';
 import type { FaultKind } from './faults.js';
 import { emptySnapshot, type Machine } from './machine.js';
-import { createFiles, type NodeFiles } from './node-files.js';
+import { createFiles, type NodeFiles } from './disk/node-files.js';
 import type { Plan } from './plan.js';
 
 /** What the checks remember of a node's current life. */

@@ -30,7 +30,7 @@ import {
   type Clients,
 } from './clients.js';
 import { EMPTY_DIGEST, extendDigest } from './digest.js';
-import { digestWorkload } from './digest-workload.js';
+import { digestWorkload } from './workloads/digest-workload.js';
 import { createEventQueue, happenNext } from './event-queue.js';
 import type { FaultCounts } from './faults.js';
 import { deliver } from './inputs.js';
@@ -42,7 +42,7 @@ import { createNetwork } from './network.js';
 import { drawPlan, type NodeRange, type Plan } from './plan.js';
 import { createNode } from './simulated-node.js';
 import { advance, resume } from './turns.js';
-import type { Workload } from './workload.js';
+import type { Workload } from './workloads/workload.js';
 import type { World } from './world.js';
 
 export interface SimulationOptions {

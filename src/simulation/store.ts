@@ -9,13 +9,13 @@ import type { SnapshotDescription, SnapshotRead, SnapshotWrite } from '../consen
 import { committedAt } from './checks/history.js';
 import { checkSnapshotConfiguration } from './checks/log-checks.js';
 import { demand } from './checks/violation.js';
-import { lastSyncedIndex, type SnapshotFile } from './disk.js';
+import { lastSyncedIndex, type SnapshotFile } from './disk/disk.js';
 import { digestBytes } from './digest.js';
 import { countFault } from './faults.js';
 import { followApplied } from './controlling.js';
 import { applyRun, captureSnapshot, createMachine } from './machine.js';
 import { useStorage } from './life.js';
-import { readSnapshotPart, writeSnapshot } from './node-files.js';
+import { readSnapshotPart, writeSnapshot } from './disk/node-files.js';
 import { requestMore } from './pulling.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { deliver, later } from './inputs.js';

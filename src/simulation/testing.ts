@@ -10,7 +10,7 @@ import type { StateMachine } from '../consensus/state-machine/state-machine.js';
 import { formatNumbers, parseNumbers, shrink } from './shrink.js';
 import { simulate as simulateOne, type SimulationOptions } from './simulation.js';
 import { addResult, checksRun, createTotals } from './totals.js';
-import { hostUserWorkload, type Draw, type UserWorkload } from './user-workload.js';
+import { hostUserWorkload, type Draw, type UserWorkload } from './workloads/user-workload.js';
 
 export type { Draw, StateMachine };
 

@@ -9,10 +9,10 @@ import { performTurn } from '../consensus/raft/turn.js';
 import { takeDueTimer } from './alarms.js';
 import { checkConfiguration } from './checks/log-checks.js';
 import { checkState } from './checks/state-checks.js';
-import { compactDisk } from './disk.js';
+import { compactDisk } from './disk/disk.js';
 import { performEffect } from './effects.js';
 import { useStorage } from './life.js';
-import { storageOf } from './node-files.js';
+import { storageOf } from './disk/node-files.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { happened, tell, type World } from './world.js';
 

@@ -10,7 +10,7 @@ import type { MachineOptions } from './machine.js';
 import type { Network } from './network.js';
 import type { SimulatedNode } from './simulated-node.js';
 import type { Plan } from './plan.js';
-import type { Workload } from './workload.js';
+import type { Workload } from './workloads/workload.js';
 
 export interface ProposedCommand {
   readonly attempt: number;

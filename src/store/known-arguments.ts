@@ -6,7 +6,7 @@ import { invalid } from '../errors.js';
 import { unknownName } from '../known-names.js';
 import type { Claims, TopicPartitions } from '../metadata/groups/operations.js';
 import type { GroupDescription, GroupMemberDescription, JoinedGroup } from '../metadata/groups/queries.js';
-import { topicConfigOf } from '../metadata/kafka-settings.js';
+import { topicConfigOf } from '../metadata/settings/kafka-settings.js';
 import type {
   BrokerChange,
   BrokerInfo,
@@ -21,8 +21,8 @@ import type {
   TopicInfo,
 } from '../metadata/model.js';
 import type { CreateTopic, OperationData, OperationType } from '../metadata/operations.js';
-import type { ControllerRequestMembers, QueryMembers } from '../metadata/queries.js';
-import { TOPIC_SETTINGS, TYPED_FIELDS } from '../metadata/topic-settings.js';
+import type { ControllerRequestMembers, QueryMembers } from '../metadata/queries/queries.js';
+import { TOPIC_SETTINGS, TYPED_FIELDS } from '../metadata/settings/topic-settings.js';
 import type { ProducerEpoch } from '../metadata/transactions/transaction.js';
 
 /** Null: any value. A shape also applies to each object in a list. A function returns the value to send. */

@@ -14,7 +14,7 @@ import {
   type ReadBatch,
 } from '../consensus/engine.js';
 import { ClusterError, toClusterError } from '../errors.js';
-import { CollectedAnswer, type AnswerPiece } from '../metadata/answer-pieces.js';
+import { CollectedAnswer, type AnswerPiece } from '../metadata/queries/answer-pieces.js';
 import { clearTimeout, setImmediate, setTimeout } from '../real-time.js';
 import type { AbortWatch, AnswerForm, Call, CallTerms, Interruption } from './call.js';
 import { AnswerMeter } from './client-metrics.js';

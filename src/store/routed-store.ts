@@ -2,7 +2,7 @@
  * Implements `MetadataStore` over a router: which arguments each method uses, and which operation or query it sends.
  * `metadata-store.ts` documents the methods.
  */
-import type { MetadataHealth } from '../metadata/health.js';
+import type { MetadataHealth } from '../metadata/queries/health.js';
 import type {
   BrokerChange,
   BrokerHeartbeat,

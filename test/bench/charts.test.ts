@@ -1,8 +1,8 @@
 /** Charts: which figures they show, and where each element is drawn. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawCharts } from '../../bench/charts.js';
-import { drawLines } from '../../bench/svg-lines.js';
+import { drawCharts } from '../../bench/report/charts.js';
+import { drawLines } from '../../bench/report/svg-lines.js';
 import { must } from '../../src/assert.js';
 import { answer } from './samples.js';
 

@@ -1,7 +1,7 @@
 /** Two runs side by side: which figures are worse, which are better, and which only one run has. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { compareAnswers, type Answer, type Change } from '../../bench/compare.js';
+import { compareAnswers, type Answer, type Change } from '../../bench/report/compare.js';
 import { answer } from './samples.js';
 
 const test = suite('compare');

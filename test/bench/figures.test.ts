@@ -10,10 +10,10 @@ import {
   quantity,
   reachedText,
   verdictText,
-} from '../../bench/figure.js';
-import { ratios, rateFigure, rateOf, shareFigure } from '../../bench/in-turns.js';
-import { histogramOf, latencyText, percentilesOf } from '../../bench/latency.js';
-import type { LoopResult } from '../../bench/closed-loop.js';
+} from '../../bench/report/figure.js';
+import { ratios, rateFigure, rateOf, shareFigure } from '../../bench/load/in-turns.js';
+import { histogramOf, latencyText, percentilesOf } from '../../bench/load/latency.js';
+import type { LoopResult } from '../../bench/load/closed-loop.js';
 import { answer } from './samples.js';
 
 const figures = suite('figures');

@@ -1,9 +1,9 @@
 /** The open and the closed loop: what they count, and from which moment. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runArrivals } from '../../bench/arrivals.js';
-import { runClosedLoop } from '../../bench/closed-loop.js';
-import { percentilesOf } from '../../bench/latency.js';
+import { runArrivals } from '../../bench/load/arrivals.js';
+import { runClosedLoop } from '../../bench/load/closed-loop.js';
+import { percentilesOf } from '../../bench/load/latency.js';
 import { ClusterError } from '../../src/errors.js';
 
 const test = suite('loops');

@@ -1,10 +1,10 @@
 /** The flags of the benchmark, its bar, and its tables. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { barText, createProgress } from '../../bench/progress.js';
+import { barText, createProgress } from '../../bench/report/progress.js';
 import { parseSettings, type Settings } from '../../bench/settings.js';
-import { changeTable, figureTable, goalTable } from '../../bench/tables.js';
-import { compareAnswers } from '../../bench/compare.js';
+import { changeTable, figureTable, goalTable } from '../../bench/report/tables.js';
+import { compareAnswers } from '../../bench/report/compare.js';
 import { coloursFor } from '../../src/cli/output/screen.js';
 import { answer } from './samples.js';
 

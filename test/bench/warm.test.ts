@@ -1,8 +1,8 @@
 /** When the benchmark takes a cluster for warm, and what it makes of the rounds. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { drawCharts } from '../../bench/charts.js';
-import { isMet, type Figure } from '../../bench/figure.js';
+import { drawCharts } from '../../bench/report/charts.js';
+import { isMet, type Figure } from '../../bench/report/figure.js';
 import { figuresOfLoad, isWarm, warmingFigures, type Measured } from '../../bench/kafka/warm-figures.js';
 import { questionsFor } from '../../bench/questions.js';
 import { must } from '../../src/assert.js';

@@ -19,7 +19,7 @@ import type { AlterIsr } from '../../src/metadata/operations.js';
 import { stepsToImage } from '../../src/metadata/watching/image-steps.js';
 import { ViewDraft } from '../../src/metadata/watching/view-draft.js';
 import { ViewImage } from '../../src/metadata/watching/view-image.js';
-import { FaultyDisk } from '../../src/simulation/faulty-disk.js';
+import { FaultyDisk } from '../../src/simulation/disk/faulty-disk.js';
 import { contentOf } from './text-batch.js';
 import { createTester, type MetadataTester } from '../metadata/metadata-tester.js';
 

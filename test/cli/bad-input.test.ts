@@ -15,10 +15,10 @@ import { workOffline } from '../../src/cli/data/offline.js';
 import { up } from '../../src/cli/up/up.js';
 import { packageVersion } from '../../src/cli/version.js';
 import { workRemote } from '../../src/cli/remote/work-remote.js';
-import { allVerbs } from '../support/command-tree.js';
-import { cannedAnswers } from '../support/canned-cluster.js';
-import { runCommand } from '../support/command.js';
-import { fakeService } from '../support/fake-service.js';
+import { allVerbs } from '../support/cli/command-tree.js';
+import { cannedAnswers } from '../support/cli/canned-cluster.js';
+import { runCommand } from '../support/cli/command.js';
+import { fakeService } from '../support/cli/fake-service.js';
 
 const test = suite('bad input');
 

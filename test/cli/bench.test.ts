@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { CommandError } from '../../src/cli/errors.js';
 import { runProgram } from '../../src/cli/programs.js';
-import { runCommand } from '../support/command.js';
+import { runCommand } from '../support/cli/command.js';
 
 const test = suite('conclave bench');
 

@@ -6,10 +6,10 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { cannedAnswers } from '../support/canned-cluster.js';
-import { mainFile } from '../support/command.js';
+import { cannedAnswers } from '../support/cli/canned-cluster.js';
+import { mainFile } from '../support/cli/command.js';
 import { withDeadline } from '../support/deadline.js';
-import { fakeService, type Answering } from '../support/fake-service.js';
+import { fakeService, type Answering } from '../support/cli/fake-service.js';
 
 const test = suite('closed pipe');
 

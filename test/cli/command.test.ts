@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runCommand, startCommand } from '../support/command.js';
+import { runCommand, startCommand } from '../support/cli/command.js';
 import { MANY_TOPICS } from '../support/many-topics.js';
 import { assertFailure, summaryOf, writeTopics } from './command-runs.js';
 

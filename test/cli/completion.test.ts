@@ -3,8 +3,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseCommandLine } from '../../src/cli/command-line.js';
 import { CommandError } from '../../src/cli/errors.js';
-import { allVerbs } from '../support/command-tree.js';
-import { proposedBy, type Shell } from '../support/shell-completion.js';
+import { allVerbs } from '../support/cli/command-tree.js';
+import { proposedBy, type Shell } from '../support/cli/shell-completion.js';
 
 const test = suite('completion');
 

@@ -11,7 +11,7 @@ import { startKafka } from '../../bench/kafka/server.js';
 import { packageVersion } from '../../src/cli/version.js';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { withCluster } from '../support/clusters.js';
-import { runCommand, startCommand } from '../support/command.js';
+import { runCommand, startCommand } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
 import { findKafkaJars } from '../support/kafka-jars.js';
 import { withService } from '../support/service.js';

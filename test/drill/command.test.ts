@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { FAULTS } from '../../src/drill/faults/list.js';
 import type { DrillReport } from '../../src/index.js';
-import { mainFile, printed, runCommand, startCommand } from '../support/command.js';
+import { mainFile, printed, runCommand, startCommand } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
 
 const test = suite('conclave drill');

@@ -9,9 +9,9 @@ import { ClusterError, connectStore, type ConnectedStore, type ConnectOptions } 
 import { makeCertificates, opensslProgram, type Certificates } from '../support/certificates.js';
 import { codeOf } from '../support/clusters.js';
 import { eventually, withDeadline } from '../support/deadline.js';
-import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd-cluster.js';
-import { allowInEtcd, enableUsersInEtcd, refusedInEtcd } from '../support/etcd-gateway.js';
-import { optionsAt } from '../support/stores-in-etcd.js';
+import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd/etcd-cluster.js';
+import { allowInEtcd, enableUsersInEtcd, refusedInEtcd } from '../support/etcd/etcd-gateway.js';
+import { optionsAt } from '../support/etcd/stores-in-etcd.js';
 
 const test = suite('access to etcd');
 const etcdPath = etcdProgram('TLS and users of etcd');

@@ -9,8 +9,8 @@ import { must } from '../../src/assert.js';
 import { connectStore, type BrokerInfo, type ConnectedStore } from '../../src/index.js';
 import { codeOf } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import type { StoreProcess } from '../support/store-process.js';
-import { controllerOf, equalStores, onEtcd, optionsAt, withStores } from '../support/stores-in-etcd.js';
+import type { StoreProcess } from '../support/etcd/store-process.js';
+import { controllerOf, equalStores, onEtcd, optionsAt, withStores } from '../support/etcd/stores-in-etcd.js';
 
 const test = suite('the controller of several processes');
 const onCluster = onEtcd(test, 'the controller of several processes', { size: 1 });

@@ -5,7 +5,7 @@ import { connectStore } from '../../src/index.js';
 import { codeOf } from '../support/clusters.js';
 import { must } from '../../src/assert.js';
 import { withFakeTimers } from '../support/fake-timers.js';
-import { onEtcd, optionsAt } from '../support/stores-in-etcd.js';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 
 const test = suite('fake timers and etcd');
 const onCluster = onEtcd(test, 'fake timers', { size: 1 });

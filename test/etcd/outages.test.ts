@@ -10,9 +10,9 @@ import * as assert from 'uvu/assert';
 import { ClusterError, connectStore, type ConnectedStore, type ConnectOptions } from '../../src/index.js';
 import { codeOf } from '../support/clusters.js';
 import { eventually, withDeadline } from '../support/deadline.js';
-import type { EtcdCluster } from '../support/etcd-cluster.js';
-import { deleteInEtcd, freeSpaceInEtcd, putInEtcd } from '../support/etcd-gateway.js';
-import { onEtcd, optionsAt } from '../support/stores-in-etcd.js';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
+import { deleteInEtcd, freeSpaceInEtcd, putInEtcd } from '../support/etcd/etcd-gateway.js';
+import { onEtcd, optionsAt } from '../support/etcd/stores-in-etcd.js';
 
 const outages = suite('etcd without an answer');
 const onThree = onEtcd(outages, 'etcd that does not answer');

@@ -7,8 +7,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import { eventually } from '../support/deadline.js';
-import { compactEtcd } from '../support/etcd-gateway.js';
-import { StoreProcess } from '../support/store-process.js';
+import { compactEtcd } from '../support/etcd/etcd-gateway.js';
+import { StoreProcess } from '../support/etcd/store-process.js';
 import {
   checkWrites,
   clientsOf,
@@ -20,7 +20,7 @@ import {
   watchedUpTo,
   withStores,
   writeMark,
-} from '../support/stores-in-etcd.js';
+} from '../support/etcd/stores-in-etcd.js';
 
 const test = suite('a slow reader of the log in etcd');
 const onCluster = onEtcd(test, 'a slow reader of the log in etcd');

@@ -13,7 +13,7 @@ import {
   equalWatches,
   onEtcd,
   withStores,
-} from '../support/stores-in-etcd.js';
+} from '../support/etcd/stores-in-etcd.js';
 
 const test = suite('several processes on one etcd');
 const onCluster = onEtcd(test, 'several processes that write to one etcd');

@@ -8,7 +8,7 @@ import { includesMember } from '../../src/consensus/raft/configuration.js';
 import { payloadAt } from '../../src/consensus/raft/entries.js';
 import type { Configuration, Member } from '../../src/consensus/raft/messages.js';
 import { demand } from '../../src/simulation/checks/violation.js';
-import { lastSyncedIndex, writtenTermAt } from '../../src/simulation/disk.js';
+import { lastSyncedIndex, writtenTermAt } from '../../src/simulation/disk/disk.js';
 import type { LocalNode } from './local-node.js';
 import type { Names } from './names.js';
 import type { LogView, Note } from './one-turn.js';

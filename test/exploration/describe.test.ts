@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import type { EntryRun } from '../../src/consensus/raft/entries.js';
 import type { RaftMessage } from '../../src/consensus/raft/messages.js';
-import { createDisk, sync, write } from '../../src/simulation/disk.js';
+import { createDisk, sync, write } from '../../src/simulation/disk/disk.js';
 import { leaves, withOther, type Path } from '../consensus/raft/support/leaves.js';
 import {
   configurationOf,

@@ -5,7 +5,7 @@
 import { unreachable } from '../../src/assert.js';
 import { payloadAt, type EntryRun } from '../../src/consensus/raft/entries.js';
 import type { RaftMessage, SnapshotDescription } from '../../src/consensus/raft/messages.js';
-import { syncedTerm, syncedVote, type Disk } from '../../src/simulation/disk.js';
+import { syncedTerm, syncedVote, type Disk } from '../../src/simulation/disk/disk.js';
 import type { Names } from './names.js';
 
 export function describeMessage(message: RaftMessage, names: Names): string {

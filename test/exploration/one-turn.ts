@@ -20,7 +20,7 @@ import {
   write,
   writtenTermAt,
   type Disk,
-} from '../../src/simulation/disk.js';
+} from '../../src/simulation/disk/disk.js';
 import { copyDisk, copyOfState, crashed, type LocalNode, type ShellTask } from './local-node.js';
 import {
   checkApplied,

@@ -15,7 +15,7 @@ import {
   syncedVote,
   writtenTermAt,
   type Disk,
-} from '../../src/simulation/disk.js';
+} from '../../src/simulation/disk/disk.js';
 
 /**
  * `cluster`: single turns are not checked, so that a defect is found only by the harm that it does to the whole

@@ -5,7 +5,7 @@
 import { must } from '../../src/assert.js';
 import { createRandom, drawInteger, type Random } from '../../src/random.js';
 import { withDeadline } from '../support/deadline.js';
-import type { EtcdCluster, EtcdMember } from '../support/etcd-cluster.js';
+import type { EtcdCluster, EtcdMember } from '../support/etcd/etcd-cluster.js';
 import { Clients } from './clients.js';
 import { EtcdProcesses } from './etcd-processes.js';
 import { examine, type Examination } from './examine.js';

@@ -6,7 +6,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import { rethrowPrintable } from '../support/clusters.js';
-import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd-cluster.js';
+import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { recordEtcdRun } from './etcd-run.js';
 
 const OPERATIONS = 900;

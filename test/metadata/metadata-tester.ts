@@ -9,7 +9,7 @@ import type { MetadataMachine } from '../../src/metadata/metadata-state-machine.
 import type { OperationData, OperationType } from '../../src/metadata/operations.js';
 import { NotYet } from '../../src/consensus/state-machine/state-machine.js';
 import { createNewestMachine } from './newest-machine.js';
-import type { QueryMembers, QueryType, QueryValue } from '../../src/metadata/queries.js';
+import type { QueryMembers, QueryType, QueryValue } from '../../src/metadata/queries/queries.js';
 
 const encoder = new TextEncoder();
 

@@ -9,7 +9,12 @@ import { installNode, NODE_VERSIONS } from '../support/downloads.js';
 const CHOSEN = [
   ...['test/consensus/raft/turn', 'test/consensus/storage/', 'test/metadata/snapshot', 'test/simulation/parts'],
   ...['test/runtime/actor-system', 'test/cluster/user-state-machine', 'test/cluster/metrics/logs'],
-  ...['test/kafka/protocol/', 'test/cluster/brokers/brokers', 'test/cluster/options/broker-security', 'test/cluster/helpers/topic'],
+  ...[
+    'test/kafka/protocol/',
+    'test/cluster/brokers/brokers',
+    'test/cluster/options/broker-security',
+    'test/cluster/helpers/topic',
+  ],
   ...['test/cli/command-line', 'test/cli/remote/remote-verbs', 'test/project/installed-package'],
 ];
 

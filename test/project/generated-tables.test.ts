@@ -2,7 +2,7 @@
 import { readFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { TOPIC_SETTINGS } from '../../src/metadata/topic-settings.js';
+import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.js';
 import { COMPATIBILITY_PAGE, withCurrentTables } from './generated-tables.js';
 import { SETTING_EFFECTS } from './setting-effects.js';
 

@@ -5,8 +5,8 @@
 import { fileURLToPath } from 'node:url';
 import { format, resolveConfig } from 'prettier';
 import { APIS } from '../../src/broker/apis/handlers.js';
-import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/setting-values.js';
-import { TOPIC_SETTINGS } from '../../src/metadata/topic-settings.js';
+import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/settings/setting-values.js';
+import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.js';
 import { loadDepartures } from '../comparison/departure.js';
 import { repositoryRoot } from '../support/repository.js';
 import { SETTING_EFFECTS } from './setting-effects.js';

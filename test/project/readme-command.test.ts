@@ -7,7 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runCommand, startCommand, type RunningCommand } from '../support/command.js';
+import { runCommand, startCommand, type RunningCommand } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
 import { readCodeBlocks } from '../support/pages.js';
 import { readProjectFile } from '../support/repository.js';

@@ -3,7 +3,7 @@ import { execFile } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import type { DrillResult } from '../../src/index.js';
 import { drillService, SERVICES, type Service } from '../drill/services/services.js';
-import { mainFile } from '../support/command.js';
+import { mainFile } from '../support/cli/command.js';
 import type { Gate, GateOptions } from './gate.js';
 
 const REPLAYS = 20;

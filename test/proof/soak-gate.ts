@@ -3,7 +3,7 @@
  * threads, and G15, the soak (`CONCLAVE_SOAK_MINUTES`, 60 by default).
  */
 import { defaultElectionTimeoutMs, leaderKilled, loseLeaders, type LossReport } from '../../bench/failover.js';
-import { quantile } from '../../bench/figure.js';
+import { quantile } from '../../bench/report/figure.js';
 import { isolateNode } from '../soak/isolated-node.js';
 import { endureIsolation, STABILITY_CASES, type Stability } from '../soak/leader-stability.js';
 import { soak } from '../soak/soak.js';

@@ -4,13 +4,13 @@
  */
 import { killAllUnderLoad } from '../cluster/hosts/all-killed.js';
 import { killProcessUnderLoad } from '../cluster/hosts/process-killed.js';
-import { crashAtEveryCall } from '../simulation/every-disk-call.js';
+import { crashAtEveryCall } from '../simulation/disk/every-disk-call.js';
 import { flipTail, truncateTail, zeroSectors } from '../consensus/storage/log-tail.js';
 import type { Gate, GateOptions, GateRow } from './gate.js';
 import { inThread } from './in-thread.js';
 
 const LOG_TAIL = import.meta.resolve('../consensus/storage/log-tail.js');
-const EVERY_CALL = import.meta.resolve('../simulation/every-disk-call.js');
+const EVERY_CALL = import.meta.resolve('../simulation/disk/every-disk-call.js');
 
 export const gate: Gate = async (options) => {
   options.progress('a log damaged in every way, a crash at every disk call');

@@ -5,7 +5,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../src/index.js';
 import { codeOf, withCluster } from '../support/clusters.js';
-import { runCommand } from '../support/command.js';
+import { runCommand } from '../support/cli/command.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import { askRegistry, register } from '../support/registry.js';

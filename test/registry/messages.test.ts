@@ -5,7 +5,7 @@ import { packageVersion } from '../../src/cli/version.js';
 import { connectKafka, startCluster, type Cluster } from '../../src/index.js';
 import type { ServedMessage } from '../../src/service/served-messages.js';
 import { withCluster } from '../support/clusters.js';
-import { mainFile, printed, runCommand } from '../support/command.js';
+import { mainFile, printed, runCommand } from '../support/cli/command.js';
 import { runProgram } from '../support/installed-package.js';
 import { askRegistry, register } from '../support/registry.js';
 import { ask, codeIn, withService } from '../support/service.js';

@@ -11,10 +11,10 @@ import type { Picture } from '../../src/service/picture.js';
 import { findChromium, follow, openBrowser, press, withPage } from '../support/browser.js';
 import { registerBrokers } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import type { EtcdCluster } from '../support/etcd-cluster.js';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
 import { Events } from '../support/event-reader.js';
 import { ask, codeIn, withService } from '../support/service.js';
-import { onEtcd } from '../support/stores-in-etcd.js';
+import { onEtcd } from '../support/etcd/stores-in-etcd.js';
 
 const test = suite('service of a store in etcd');
 const withEtcd = onEtcd(test, 'the service of a store in etcd', { size: 1 });

@@ -12,7 +12,7 @@ import {
   settle,
   sync,
   write,
-} from '../../src/simulation/disk.js';
+} from '../../src/simulation/disk/disk.js';
 import { createEventQueue, happenNext, schedule } from '../../src/simulation/event-queue.js';
 import { emptySnapshot } from '../../src/simulation/machine.js';
 import { createNetwork, cutDirections, joinDirections, transmit } from '../../src/simulation/network.js';

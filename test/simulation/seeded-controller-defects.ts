@@ -7,7 +7,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 58,
     name: 'an ISR is taken from a leader of an earlier epoch',
-    file: 'metadata/isr-operations',
+    file: 'metadata/partitions/isr-operations',
     text: 'leaderEpoch !== partition.leaderEpoch || ',
     replacement: '',
     detector: 'metadata',
@@ -55,7 +55,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 72,
     name: 'a broker that is fenced leads on',
-    file: 'metadata/elections',
+    file: 'metadata/partitions/elections',
     text: 'if (isEligible(leader))',
     replacement: 'if (replicas.includes(leader))',
     detector: 'control plane',
@@ -71,7 +71,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 73,
     name: 'a partition changes within its epoch',
-    file: 'metadata/partition',
+    file: 'metadata/partitions/partition',
     text: 'partitionEpoch: current.partitionEpoch + 1,',
     replacement: 'partitionEpoch: current.partitionEpoch,',
     detector: 'control plane',
@@ -79,7 +79,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 73,
     name: 'a rebalance keeps the generation',
-    file: 'metadata/groups/rebalance',
+    file: 'metadata/groups/classic/rebalance',
     text: '(group.generation % MAX_GENERATION) + 1',
     replacement: 'Math.max(1, group.generation)',
     detector: 'control plane',
@@ -87,7 +87,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 90,
     name: 'a member gets a partition that another one still reads',
-    file: 'metadata/groups/reconciliation',
+    file: 'metadata/groups/consumer/reconciliation',
     text: 'hasAlready(topic, partition) || isFree(topic, partition)',
     replacement: 'true',
     detector: 'control plane',
@@ -111,7 +111,7 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 75,
     name: 'replicas that leave a list stay in the index of brokers',
-    file: 'metadata/replica-index',
+    file: 'metadata/partitions/replica-index',
     text: 'this.#count(before, -1);',
     replacement: '',
     detector: 'control plane',

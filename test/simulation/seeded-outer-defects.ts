@@ -85,7 +85,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 58,
     name: 'a leader epoch that is stale is taken',
-    file: 'metadata/change-as-asked',
+    file: 'metadata/partitions/change-as-asked',
     text: 'if (givenEpoch < lowestEpoch)',
     replacement: 'if (givenEpoch < 0)',
     detector: 'metadata',
@@ -93,7 +93,7 @@ export const OUTER_DEFECTS: readonly SeededDefect[] = [
   {
     row: 58,
     name: 'who is no replica is taken into the ISR',
-    file: 'metadata/change-as-asked',
+    file: 'metadata/partitions/change-as-asked',
     text: "checkSubset(isr, replicas, 'isr')",
     replacement: 'undefined',
     detector: 'metadata',

@@ -13,7 +13,7 @@ import type { ReplicatedState } from '../../src/consensus/state-machine/exactly-
 import { NotYet } from '../../src/consensus/state-machine/state-machine.js';
 import type { ErrorValue } from '../../src/errors.js';
 import type { HostToStore, NodeToHost, StoreToHost } from '../../src/messages.js';
-import type { AnswerPiece } from '../../src/metadata/answer-pieces.js';
+import type { AnswerPiece } from '../../src/metadata/queries/answer-pieces.js';
 import type { SubscriberToStore } from '../../src/metadata/watching/messages.js';
 import type { Router } from '../../src/store/router.js';
 import { Replica } from '../metadata/watching/replica.js';

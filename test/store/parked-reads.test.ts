@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import type { ParkedRead } from '../../src/consensus/engine.js';
-import { answerInPieces, type AnswerPiece } from '../../src/metadata/answer-pieces.js';
+import { answerInPieces, type AnswerPiece } from '../../src/metadata/queries/answer-pieces.js';
 import { createTester, type MetadataTester } from '../metadata/metadata-tester.js';
 import { eventually } from '../support/deadline.js';
 import { rejection, withBench } from './client-suite.js';

@@ -22,11 +22,11 @@ import { readStateInEtcd } from '../../src/etcd/migration/state-in-etcd.js';
 import { NEWEST_RULES } from '../../src/rules.js';
 import { canonicalJson } from '../../src/consensus/state-machine/canonical-json.js';
 import { codeOf, withCluster } from '../support/clusters.js';
-import { runCommand } from '../support/command.js';
+import { runCommand } from '../support/cli/command.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { withDeadline } from '../support/deadline.js';
-import type { EtcdCluster } from '../support/etcd-cluster.js';
-import { onEtcd } from '../support/stores-in-etcd.js';
+import type { EtcdCluster } from '../support/etcd/etcd-cluster.js';
+import { onEtcd } from '../support/etcd/stores-in-etcd.js';
 import { readEtcdFixture, readFolderFixture, restoreFiles } from './fixture.js';
 
 const test = suite('rules of a log in etcd');

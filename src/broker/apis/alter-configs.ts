@@ -1,6 +1,6 @@
 /** AlterConfigs: replaces all settings of a resource. Those that are not listed return to their defaults. */
 import { alterConfigs } from '../../kafka/protocol/schemas/administration.js';
-import { changedSettingsOf } from '../../metadata/kafka-settings.js';
+import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
 import { settingsKey } from '../../metadata/model.js';
 import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';

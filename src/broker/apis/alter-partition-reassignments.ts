@@ -2,9 +2,9 @@
 import { must } from '../../assert.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { alterPartitionReassignments } from '../../kafka/protocol/schemas/administration.js';
-import { checkRegistered } from '../../metadata/assignment.js';
+import { checkRegistered } from '../../metadata/partitions/assignment.js';
 import type { PartitionInfo } from '../../metadata/model.js';
-import { isReassigning } from '../../metadata/reassignment.js';
+import { isReassigning } from '../../metadata/partitions/reassignment.js';
 import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, errorForEachPartition } from './shared/handler.js';

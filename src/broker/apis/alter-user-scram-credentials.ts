@@ -10,7 +10,7 @@ import {
   SCRAM_MECHANISMS,
   type ScramMechanism,
 } from '../../kafka/protocol/scram-proof.js';
-import type { AlterSettings } from '../../metadata/resource-settings.js';
+import type { AlterSettings } from '../../metadata/settings/resource-settings.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import { Operation } from '../security/access-rules.js';
 import { encodeScramKeys, findScramKeys, scramSettingOf } from '../security/scram-credentials.js';

@@ -2,7 +2,7 @@
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { createPartitions } from '../../kafka/protocol/schemas/administration.js';
-import { replicationFactorOf } from '../../metadata/replication-factor.js';
+import { replicationFactorOf } from '../../metadata/partitions/replication-factor.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';

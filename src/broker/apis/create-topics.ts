@@ -7,7 +7,7 @@ import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { createTopics } from '../../kafka/protocol/schemas/administration.js';
 import { collisionKey } from '../../metadata/image.js';
 import { InputReader } from '../../metadata/input-reader.js';
-import { topicConfigOf } from '../../metadata/kafka-settings.js';
+import { topicConfigOf } from '../../metadata/settings/kafka-settings.js';
 import { CLUSTER_METADATA_TOPIC, type NewTopic, type TopicInfo } from '../../metadata/model.js';
 import { makeTopicId, topicIdOf } from '../../metadata/topic-id.js';
 import { collisionText, readTopicName } from '../../metadata/topic-operations.js';

@@ -2,7 +2,7 @@
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { electLeaders } from '../../kafka/protocol/schemas/administration.js';
-import { needsElection } from '../../metadata/elections.js';
+import { needsElection } from '../../metadata/partitions/elections.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';

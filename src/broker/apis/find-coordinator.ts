@@ -1,7 +1,7 @@
 /** FindCoordinator: the broker for a consumer group or a transactional id. */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { findCoordinator } from '../../kafka/protocol/schemas/groups.js';
-import { COORDINATOR_KINDS } from '../../metadata/resource-settings.js';
+import { COORDINATOR_KINDS } from '../../metadata/settings/resource-settings.js';
 import { Operation } from '../security/access-rules.js';
 import { addressOf } from './shared/brokers.js';
 import { defineHandler } from './shared/handler.js';

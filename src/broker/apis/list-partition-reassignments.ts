@@ -1,7 +1,7 @@
 /** ListPartitionReassignments: the partitions whose replicas are moving. */
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { listPartitionReassignments } from '../../kafka/protocol/schemas/administration.js';
-import { isReassigning } from '../../metadata/reassignment.js';
+import { isReassigning } from '../../metadata/partitions/reassignment.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
 import { allPartitions } from './shared/topics.js';

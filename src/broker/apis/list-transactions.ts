@@ -1,7 +1,7 @@
 /** ListTransactions: the transactions that this broker coordinates, as far as the client may describe them. */
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { listTransactions } from '../../kafka/protocol/schemas/transactions.js';
-import { isTopicPattern, topicPattern } from '../../metadata/groups/topic-pattern.js';
+import { isTopicPattern, topicPattern } from '../../metadata/groups/consumer/topic-pattern.js';
 import { isListedBy } from './shared/brokers.js';
 import { allowEveryone, defineHandler, topLevelError } from './shared/handler.js';
 import { readTransactions } from './shared/transactions.js';

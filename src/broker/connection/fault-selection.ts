@@ -2,7 +2,7 @@
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import { readHeader } from '../../kafka/protocol/record-batch.js';
-import { COORDINATOR_KINDS, type CoordinatorKind } from '../../metadata/resource-settings.js';
+import { COORDINATOR_KINDS, type CoordinatorKind } from '../../metadata/settings/resource-settings.js';
 import { findLed } from '../apis/shared/topics.js';
 import type { Broker } from '../broker.js';
 import type { CaughtPartition, Disturbance, NamedPartition } from '../host-messages.js';

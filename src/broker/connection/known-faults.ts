@@ -2,7 +2,7 @@
 import { invalid } from '../../errors.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { unknownName } from '../../known-names.js';
-import { COORDINATOR_KINDS } from '../../metadata/resource-settings.js';
+import { COORDINATOR_KINDS } from '../../metadata/settings/resource-settings.js';
 import { HANDLERS } from '../apis/handlers.js';
 import type { Disturbance } from '../host-messages.js';
 import { KEY_FIELDS, selectsPartitions } from './fault-selection.js';

@@ -3,7 +3,7 @@ import { CODECS } from '../../kafka/protocol/compression.js';
 import { MAX_LEADER_EPOCH } from '../../metadata/limits.js';
 import type { PartitionInfo, TopicInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
-import { TOPIC_SETTINGS } from '../../metadata/topic-settings.js';
+import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
 import type { FlushSettings } from './flushing.js';
 import type { RollingSettings } from './rolling.js';
 

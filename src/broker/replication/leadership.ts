@@ -15,7 +15,7 @@ import {
 } from '../../kafka/protocol/record-batch.js';
 import { mendMaxTimestamp } from '../../kafka/protocol/stored-records.js';
 import type { Deadlines } from '../deadlines.js';
-import { BROKER_SETTINGS } from '../broker-settings.js';
+import { BROKER_SETTINGS } from '../settings/broker-settings.js';
 import type { EpochEnd, PartitionLog } from '../log/partition-log.js';
 import type { PartitionState } from '../log/partition-state.js';
 

@@ -4,7 +4,7 @@
  */
 import type { TopicConfig } from '../../metadata/model.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
-import { FOLLOWER_RATE, LEADER_RATE, rateOf } from '../changing-settings.js';
+import { FOLLOWER_RATE, LEADER_RATE, rateOf } from '../settings/changing-settings.js';
 import { Pace } from '../pace.js';
 import type { PartitionState } from '../log/partition-state.js';
 

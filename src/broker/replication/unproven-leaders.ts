@@ -1,5 +1,5 @@
 /** The partitions that this broker should lead, while it compares their logs. `comparison.ts` makes the choice. */
-import { electionOf } from '../../metadata/elections.js';
+import { electionOf } from '../../metadata/partitions/elections.js';
 import type { AlterIsr } from '../../metadata/operations.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { LogFolder } from '../log-folder.js';

@@ -3,7 +3,7 @@
  * contain each rule as settings of its own, so that two changes never overwrite each other.
  */
 import type { ResourceSettings } from '../../metadata/model.js';
-import type { AlterSettings } from '../../metadata/resource-settings.js';
+import type { AlterSettings } from '../../metadata/settings/resource-settings.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { Entrance } from '../endpoints.js';
 import { includesAddress } from './address-ranges.js';

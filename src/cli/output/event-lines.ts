@@ -1,7 +1,7 @@
 /** The events of a cluster as text, one line each, as `conclave watch` prints them for people. */
 
 import type { ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem, TopicInfo } from '../../index.js';
-import { kafkaSettingsOf } from '../../metadata/kafka-settings.js';
+import { kafkaSettingsOf } from '../../metadata/settings/kafka-settings.js';
 import { printable } from '../../printable.js';
 import { processText } from './engine-text.js';
 

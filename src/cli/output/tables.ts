@@ -5,7 +5,7 @@
 
 import { printable } from '../../printable.js';
 import type { Colours } from './screen.js';
-import { changedSettingsOf } from '../../metadata/kafka-settings.js';
+import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
 import { textWidth } from './text-width.js';
 import type { Cluster, NodeStatus, TopicInfo } from '../../index.js';
 

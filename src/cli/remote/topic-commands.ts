@@ -3,7 +3,7 @@
 import { Option, type Command } from 'commander';
 import { ClusterError } from '../../errors.js';
 import type { ConfigChange, NewTopic, PartitionInfo, Strategy, TopicInfo } from '../../index.js';
-import { changedSettingsOf, topicConfigOf } from '../../metadata/kafka-settings.js';
+import { changedSettingsOf, topicConfigOf } from '../../metadata/settings/kafka-settings.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
 import { CommandError, usageError } from '../errors.js';
 import { messageVerbs } from './message-commands.js';

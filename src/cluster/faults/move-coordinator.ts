@@ -2,7 +2,11 @@
 import { isServing } from '../../broker/coordinators.js';
 import { ClusterError, invalid } from '../../errors.js';
 import type { KafkaClient } from '../../kafka/client/client.js';
-import { COORDINATOR_KINDS, coordinatorResource, type CoordinatorKind } from '../../metadata/resource-settings.js';
+import {
+  COORDINATOR_KINDS,
+  coordinatorResource,
+  type CoordinatorKind,
+} from '../../metadata/settings/resource-settings.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { readOptions } from '../../store/options.js';
 import { deadlineIn } from '../../store/waiting.js';

@@ -10,7 +10,7 @@ import type { ClusterMetrics } from './metrics.js';
 import type { NodeHost } from '../hosts/node-host.js';
 import { processMetrics } from './process-metrics.js';
 import { judge, type ClusterStatus } from '../status.js';
-import type { MetadataHealth } from '../../metadata/health.js';
+import type { MetadataHealth } from '../../metadata/queries/health.js';
 
 /** How long the host waits for the answer of an actor. */
 export const STATUS_TIMEOUT_MS = 1_000;

@@ -4,7 +4,7 @@
  */
 import type { BrokerCounts } from '../../broker/host-messages.js';
 import type { DirectionReport } from '../../consensus/transport/messages.js';
-import type { MetadataHealth, MetadataReason } from '../../metadata/health.js';
+import type { MetadataHealth, MetadataReason } from '../../metadata/queries/health.js';
 import type { HistogramCounts } from '../../metrics/histogram.js';
 import type { MetadataStoreMetrics } from '../../metrics/metadata-store-meters.js';
 import type { RaftNodeMetrics } from '../../metrics/raft-node-meters.js';

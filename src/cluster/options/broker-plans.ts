@@ -5,7 +5,7 @@
 import { networkInterfaces } from 'node:os';
 import { must } from '../../assert.js';
 import { addressText } from '../../broker/endpoints.js';
-import { FIXED_FOR_SEVERAL_BROKERS } from '../../broker/fixed-settings.js';
+import { FIXED_FOR_SEVERAL_BROKERS } from '../../broker/settings/fixed-settings.js';
 import type { Listener } from '../../broker/host-messages.js';
 import { MAX_BROKER_ID } from '../../metadata/limits.js';
 import { saslOption, tlsOption } from './broker-security.js';

@@ -4,7 +4,14 @@ import type { FileDurability } from '../../consensus/storage/storage.js';
 import { invalid } from '../../errors.js';
 import { refuseUnknown } from '../../known-names.js';
 import type { HostLogger, LogLevel, LogSink } from '../../runtime/logger.js';
-import { integer, loggerOption, MAX_DELAY_MS, MAX_ENTRIES, signalOption, startLimit } from '../../store/start-options.js';
+import {
+  integer,
+  loggerOption,
+  MAX_DELAY_MS,
+  MAX_ENTRIES,
+  signalOption,
+  startLimit,
+} from '../../store/start-options.js';
 import { brokerOptions, type BrokerOptions, type ResolvedBrokerOptions } from './broker-options.js';
 import { registryOptions, type SchemaRegistryOptions } from './registry-options.js';
 

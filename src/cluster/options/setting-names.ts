@@ -1,8 +1,8 @@
 /** The names of the settings of Kafka's brokers, from 2.x to 4.4, and of the vendors whose images people use. */
-import { BROKER_SETTINGS } from '../../broker/broker-settings.js';
-import { FIXED_SETTINGS } from '../../broker/fixed-settings.js';
-import { SHOWN_SETTINGS } from '../../broker/shown-settings.js';
-import { BROKER_NAMES } from '../../broker/topic-defaults.js';
+import { BROKER_SETTINGS } from '../../broker/settings/broker-settings.js';
+import { FIXED_SETTINGS } from '../../broker/settings/fixed-settings.js';
+import { SHOWN_SETTINGS } from '../../broker/settings/shown-settings.js';
+import { BROKER_NAMES } from '../../broker/settings/topic-defaults.js';
 
 /** Those that can take effect, and that a misspelt name is compared with. */
 export const SETTING_NAMES: readonly string[] = [

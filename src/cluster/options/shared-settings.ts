@@ -1,11 +1,11 @@
 /** Reads those of Kafka's settings that all brokers of a cluster have in common. */
-import { BROKER_SETTINGS, type GivenBrokerSettings } from '../../broker/broker-settings.js';
-import { FIXED_SETTINGS } from '../../broker/fixed-settings.js';
+import { BROKER_SETTINGS, type GivenBrokerSettings } from '../../broker/settings/broker-settings.js';
+import { FIXED_SETTINGS } from '../../broker/settings/fixed-settings.js';
 import type { AuthorizationConfig } from '../../broker/security/access-rules.js';
-import { SHOWN_SETTINGS } from '../../broker/shown-settings.js';
-import { BROKER_NAMES, BROKER_TIMES, type GivenTopicDefaults } from '../../broker/topic-defaults.js';
-import { allowedValues, canonicalText } from '../../metadata/setting-values.js';
-import { TOPIC_SETTINGS } from '../../metadata/topic-settings.js';
+import { SHOWN_SETTINGS } from '../../broker/settings/shown-settings.js';
+import { BROKER_NAMES, BROKER_TIMES, type GivenTopicDefaults } from '../../broker/settings/topic-defaults.js';
+import { allowedValues, canonicalText } from '../../metadata/settings/setting-values.js';
+import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
 
 export const STANDARD_AUTHORIZER = 'org.apache.kafka.metadata.authorizer.StandardAuthorizer';

@@ -6,7 +6,7 @@ import type { ControllerPart } from './controller-part.js';
 import { findPartition, findTopic, type Image } from '../image.js';
 import type { Operation, PartitionInfo } from '../model.js';
 import type { ElectionKind, OperationData } from '../operations.js';
-import { findElections } from '../elections.js';
+import { findElections } from '../partitions/elections.js';
 import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
 
 const INTERVAL_MS = 300_000;

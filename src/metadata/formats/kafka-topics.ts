@@ -4,7 +4,7 @@
  */
 import { refuseUnknown } from '../../known-names.js';
 import { compareCodeUnits } from '../code-units.js';
-import { changedSettingsOf } from '../kafka-settings.js';
+import { changedSettingsOf } from '../settings/kafka-settings.js';
 import type { TopicInfo } from '../model.js';
 import { digestOf } from '../../consensus/state-machine/digest.js';
 import type { RequestedTopic } from './parse-kafka-topics.js';

@@ -7,7 +7,7 @@ import { isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from 
 import type { Document, YAMLMap } from 'yaml';
 import { invalid, type ClusterError } from '../../errors.js';
 import { editDistance, unknownName } from '../../known-names.js';
-import { topicConfigOf } from '../kafka-settings.js';
+import { topicConfigOf } from '../settings/kafka-settings.js';
 import type { TopicConfig } from '../model.js';
 
 /** One topic as described in the text. */

@@ -6,8 +6,8 @@ import { compareCodeUnits } from '../code-units.js';
 import { findTopic, type Image } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { isBytes } from './bytes-as-text.js';
-import { assignmentOfClassicMember, joinedClassicMember, refuseClassicMember } from './classic-members.js';
-import { isConsumer } from './consumer-groups.js';
+import { assignmentOfClassicMember, joinedClassicMember, refuseClassicMember } from './consumer/classic-members.js';
+import { isConsumer } from './consumer/consumer-groups.js';
 import { findGroup, listGroups } from './group-image.js';
 import {
   illegalGeneration,

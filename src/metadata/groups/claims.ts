@@ -3,7 +3,7 @@
  * without `strict` reports the `rule` in the error's details as a finding, and repeats the call without the claims.
  */
 import { rejected } from '../answer.js';
-import type { Refusal } from '../assignment.js';
+import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';
 import { readInstanceId, readName } from './group-input.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';

@@ -4,13 +4,13 @@
  */
 import { NEWEST_RULES } from '../../rules.js';
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
-import type { Refusal } from '../assignment.js';
+import type { Refusal } from '../partitions/assignment.js';
 import { findPartition, findTopic, type ImageDraft, type ReadableImage } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_LEADER_EPOCH, MAX_OFFSET_METADATA_LENGTH, MAX_OFFSETS_PER_COMMIT } from '../limits.js';
 import { partitionId } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
-import { readPlace, type PartitionPlace } from '../partition-operations.js';
+import { readPlace, type PartitionPlace } from '../partitions/partition-operations.js';
 import { topicIdOf } from '../topic-id.js';
 import { topicNotFound } from '../topic-operations.js';
 import { dropPending } from '../transactions/pending-offsets.js';
@@ -32,8 +32,8 @@ import { emptyGroup, GroupRecord, isConsumerGroup, type Group } from './group-re
 import { findOffset, NO_OFFSETS, withOffsets, withoutOffsets, type CommittedOffset } from './offsets.js';
 import type { Claims, RefusedOffset } from './operations.js';
 import { lookUpIn } from './partition-sets.js';
-import { heldSince } from './reconciliation.js';
-import { subscribedTopics } from './server-assignment.js';
+import { heldSince } from './consumer/reconciliation.js';
+import { subscribedTopics } from './classic/server-assignment.js';
 
 interface Committer {
   readonly memberId: string;

@@ -8,7 +8,7 @@ import { partitionId } from '../model.js';
 import type { GroupMember } from './group-member.js';
 import { isConsumerGroup, type Group, type GroupRecord } from './group-record.js';
 import { listOffsets } from './offsets.js';
-import { hasArrived } from './reconciliation.js';
+import { hasArrived } from './consumer/reconciliation.js';
 
 /** Returns the first broken rule as a sentence. */
 export function findRecordFault(image: ReadableImage, { group, offsets }: GroupRecord): string | undefined {

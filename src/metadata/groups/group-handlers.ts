@@ -1,13 +1,13 @@
 /** The handler of each operation on groups. */
 import { sinceRules, type OperationHandler } from '../operation-handler.js';
 import { commitOffsets, deleteOffsets } from './commit.js';
-import { consumerGroupHeartbeat } from './consumer-heartbeat.js';
-import { fenceConsumers } from './fence-consumers.js';
-import { joinGroup, reserveMember } from './join.js';
+import { consumerGroupHeartbeat } from './consumer/consumer-heartbeat.js';
+import { fenceConsumers } from './consumer/fence-consumers.js';
+import { joinGroup, reserveMember } from './classic/join.js';
 import { completeRebalance, expireGroupMembers, leaveGroup, removeNamedMembers } from './leave.js';
 import type { GroupOperationData } from './operations.js';
 import { deleteGroup, expireOffsets } from './retention.js';
-import { syncGroup } from './sync.js';
+import { syncGroup } from './classic/sync.js';
 
 export const GROUP_HANDLERS: Readonly<Record<keyof GroupOperationData, OperationHandler>> = {
   join_group: joinGroup,

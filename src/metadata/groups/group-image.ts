@@ -8,7 +8,7 @@ import { compareCodeUnits } from '../code-units.js';
 import { isBytes } from './bytes-as-text.js';
 import { GroupRecord, isConsumerGroup, type Group } from './group-record.js';
 import { NO_OFFSETS } from './offsets.js';
-import { subscribedTopics } from './server-assignment.js';
+import { subscribedTopics } from './classic/server-assignment.js';
 
 export function findGroup(image: ReadableImage, groupId: string): GroupRecord | undefined {
   if (!isDraft(image)) return image.groups[groupBucket(groupId)]?.get(groupId);

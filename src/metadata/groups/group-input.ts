@@ -1,6 +1,6 @@
 /** Reads the ids in operations and queries on groups, and refuses unknown ones. */
 import { rejected } from '../answer.js';
-import type { Refusal } from '../assignment.js';
+import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_GENERATION, MAX_GROUP_NAME_LENGTH } from '../limits.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';

@@ -8,7 +8,7 @@ import type { ImageDraft } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_GROUP_MEMBERS } from '../limits.js';
 import type { OperationContext } from '../operation-handler.js';
-import { withoutConsumers } from './consumer-groups.js';
+import { withoutConsumers } from './consumer/consumer-groups.js';
 import { findGroup, putMembers } from './group-image.js';
 import {
   groupNotFound,
@@ -23,7 +23,7 @@ import type { GroupMember } from './group-member.js';
 import type { Group } from './group-record.js';
 import { isConsumerGroup, isReserved, withoutReserved } from './group-record.js';
 import type { Removal } from './operations.js';
-import { withoutLate, withoutMembers } from './rebalance.js';
+import { withoutLate, withoutMembers } from './classic/rebalance.js';
 
 export function leaveGroup(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
   const groupId = readGroupId(input);

@@ -12,8 +12,8 @@ import type { ConsumerMember, GroupMember, GroupProtocol } from './group-member.
 import type { Group, SubscribedTopic } from './group-record.js';
 import { MemberList } from './member-list.js';
 import { NO_PARTITIONS } from './partition-sets.js';
-import { selectProtocol } from './rebalance.js';
-import { subscribedTopicsOf } from './subscriptions.js';
+import { selectProtocol } from './classic/rebalance.js';
+import { subscribedTopicsOf } from './consumer/subscriptions.js';
 
 /** Only groups with this type of protocol consist of consumers. */
 export const CONSUMER_TYPE = 'consumer';

@@ -3,7 +3,7 @@ import { NEWEST_RULES } from '../../rules.js';
 import { partitionId } from '../model.js';
 import { readAssignment } from './consumer-data.js';
 import type { GroupDescription } from './queries.js';
-import { topicsIn } from './server-assignment.js';
+import { topicsIn } from './classic/server-assignment.js';
 
 export interface ReadPartition {
   readonly topic: string;

@@ -15,7 +15,7 @@ import { groupNotFound, readGroupId } from './group-input.js';
 import { GroupRecord } from './group-record.js';
 import type { CommittedOffset } from './offsets.js';
 import { offsetsOfTopic, withoutOffsets } from './offsets.js';
-import { subscribedTopics } from './server-assignment.js';
+import { subscribedTopics } from './classic/server-assignment.js';
 
 export function deleteGroup(draft: ImageDraft, input: InputReader): OperationAnswer {
   const groupId = readGroupId(input);

@@ -19,7 +19,7 @@ import { isTopicId } from '../topic-id.js';
 import { readTopicName } from '../topic-operations.js';
 import type { Assignment } from './assignors.js';
 import { readLeaderEpoch, readOffset } from './commit.js';
-import { LEAVES_FOR_A_MOMENT, readChanges } from './consumer-input.js';
+import { LEAVES_FOR_A_MOMENT, readChanges } from './consumer/consumer-input.js';
 import { findRecordFault } from './group-faults.js';
 import { findGroup, listGroups, putGroup } from './group-image.js';
 import { readClient, readGroupId, readInstanceId, readMemberId, readName } from './group-input.js';
@@ -27,7 +27,7 @@ import type { ConsumerMember, GroupMember } from './group-member.js';
 import type { Group, GroupState, SubscribedTopic } from './group-record.js';
 import { GroupRecord, plainGroup } from './group-record.js';
 import { MemberList } from './member-list.js';
-import { readProtocols } from './join.js';
+import { readProtocols } from './classic/join.js';
 import type { CommittedOffset } from './offsets.js';
 import { NO_OFFSETS, withOffsets } from './offsets.js';
 

@@ -4,7 +4,7 @@
  * and commits the offsets.
  */
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
-import type { Refusal } from '../assignment.js';
+import type { Refusal } from '../partitions/assignment.js';
 import { commitPending, readPendingCommit, refusePartition } from '../groups/commit.js';
 import { readGroupId } from '../groups/group-input.js';
 import type { ImageDraft } from '../image.js';

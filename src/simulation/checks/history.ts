@@ -7,7 +7,7 @@ import { must } from '../../assert.js';
 import { EntryKind, payloadAt, type EntryRun } from '../../consensus/raft/entries.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import { sameMember, unpackConfiguration } from '../../consensus/raft/configuration.js';
-import type { Disk } from '../disk.js';
+import type { Disk } from '../disk/disk.js';
 import { digestBytes } from '../digest.js';
 import { createOutcomes, type Outcomes } from '../machine.js';
 import { readProposal } from '../proposal.js';

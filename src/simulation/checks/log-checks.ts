@@ -3,7 +3,7 @@ import { must } from '../../assert.js';
 import { EntryKind, type EntryRun } from '../../consensus/raft/entries.js';
 import { sameMember, unpackConfiguration, type PlacedConfiguration } from '../../consensus/raft/configuration.js';
 import type { Configuration, Member, SnapshotDescription, Persist } from '../../consensus/raft/messages.js';
-import { lastWrittenIndex, writtenTermAt, type Disk } from '../disk.js';
+import { lastWrittenIndex, writtenTermAt, type Disk } from '../disk/disk.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { committedAt, recordEntry, type EntryRecord, type History } from './history.js';
 import { demand, holds, Violation } from './violation.js';

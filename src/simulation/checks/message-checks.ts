@@ -3,7 +3,7 @@
  */
 import { sameMember } from '../../consensus/raft/configuration.js';
 import type { AppendEntries, AppendResponse, RaftMessage } from '../../consensus/raft/messages.js';
-import { lastSyncedIndex, lastWrittenIndex, syncedTerm, syncedVote, writtenTermAt } from '../disk.js';
+import { lastSyncedIndex, lastWrittenIndex, syncedTerm, syncedVote, writtenTermAt } from '../disk/disk.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { checkSentRuns } from './log-checks.js';
 import { claimTerm, claimVote, findRecord, type History } from './history.js';

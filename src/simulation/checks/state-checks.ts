@@ -7,7 +7,7 @@ import { includesMember, latestConfiguration, sameMember } from '../../consensus
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import { lastLogIndex, termAt } from '../../consensus/raft/log.js';
 import type { RaftState } from '../../consensus/raft/state.js';
-import { lastSyncedIndex, lastWrittenIndex, syncedTerm, syncedVote, writtenTermAt, type Disk } from '../disk.js';
+import { lastSyncedIndex, lastWrittenIndex, syncedTerm, syncedVote, writtenTermAt, type Disk } from '../disk/disk.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import { claimTerm, commitRecord, committedAt, diskOf, findRecord, type History } from './history.js';
 import { demand, holds, Violation } from './violation.js';

@@ -1,7 +1,7 @@
 /** The complete state of one simulation of brokers. */
 import type { Broker } from '../../broker/broker.js';
 import type { PartitionKey } from '../../broker/log/partition-state.js';
-import type { FaultyDisk } from '../faulty-disk.js';
+import type { FaultyDisk } from '../disk/faulty-disk.js';
 import type { Stage } from '../world.js';
 import type { Ledger } from './ledger.js';
 import type { ReplicationPlan } from './plan.js';

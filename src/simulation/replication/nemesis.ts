@@ -4,7 +4,7 @@ import { drawChance, drawFraction, drawInteger, type Random } from '../../random
 import { noteAction, repeat } from '../actions.js';
 import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
-import { changesDisk, FaultyDisk } from '../faulty-disk.js';
+import { changesDisk, FaultyDisk } from '../disk/faulty-disk.js';
 import { happened } from '../world.js';
 import { isQuiet, type BrokerWorld, type Life, type Seat } from './broker-world.js';
 import { backUpFiles, damageFiles } from './damage.js';

@@ -16,7 +16,7 @@ import {
 } from '../checks/violation.js';
 import { EMPTY_DIGEST } from '../digest.js';
 import { createEventQueue, happenNext } from '../event-queue.js';
-import { FaultyDisk } from '../faulty-disk.js';
+import { FaultyDisk } from '../disk/faulty-disk.js';
 import { countFault, type FaultCounts } from '../faults.js';
 import type { BrokerWorld, Seat } from './broker-world.js';
 import { ask, connect } from './clients.js';

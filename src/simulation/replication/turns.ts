@@ -5,7 +5,7 @@
 import { drawChance } from '../../random.js';
 import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
-import { DiskCrash } from '../faulty-disk.js';
+import { DiskCrash } from '../disk/faulty-disk.js';
 import { happened, tell } from '../world.js';
 import type { BrokerWorld, Life, Seat } from './broker-world.js';
 import { drawDelayMs } from './plan.js';

@@ -3,7 +3,7 @@ import { chmodSync, mkdirSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { isMet, reachedText } from '../../../bench/figure.js';
+import { isMet, reachedText } from '../../../bench/report/figure.js';
 import { findProgram, importInstalled, notInstalled } from '../../../bench/peers/availability.js';
 import { measureEtcd } from '../../../bench/peers/etcd.js';
 import { withDataDir } from '../../support/data-dirs.js';

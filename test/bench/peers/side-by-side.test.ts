@@ -1,8 +1,8 @@
 /** The figures made of runs of Conclave and of a peer. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runClosedLoop } from '../../../bench/closed-loop.js';
-import { isMet } from '../../../bench/figure.js';
+import { runClosedLoop } from '../../../bench/load/closed-loop.js';
+import { isMet } from '../../../bench/report/figure.js';
 import { compareRates, loadsOf, ofLoad, type Run } from '../../../bench/peers/side-by-side.js';
 
 const test = suite('side by side');

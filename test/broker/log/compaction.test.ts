@@ -11,7 +11,7 @@ import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { markerBatch, placeBatch, readHeader } from '../../../src/kafka/protocol/record-batch.js';
 import { batchOf, readRecords, type BatchOptions, type KeyedMessage } from '../../../src/kafka/protocol/records.js';
 import { createRandom, drawChance, drawInteger } from '../../../src/random.js';
-import { DiskCrash, FaultyDisk } from '../../../src/simulation/faulty-disk.js';
+import { DiskCrash, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
 import type { Disk } from '../../../src/consensus/storage/disk.js';
 import { createSharedDisk, createSharedMemory } from '../../../src/consensus/storage/shared-disk.js';
 import { BrokerNetwork } from '../broker-network.js';

@@ -10,7 +10,7 @@ import { placeBatch, readHeader } from '../../../src/kafka/protocol/record-batch
 import { createSharedDisk, createSharedMemory } from '../../../src/consensus/storage/shared-disk.js';
 import type { Disk } from '../../../src/consensus/storage/disk.js';
 import { makeBatch } from '../../../src/kafka/protocol/records.js';
-import { FaultyDisk } from '../../../src/simulation/faulty-disk.js';
+import { FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
 import { batchesOf } from '../../../src/simulation/replication/batches.js';
 import { contentOf } from '../text-batch.js';
 

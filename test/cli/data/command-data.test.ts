@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runCommand, startCommand } from '../../support/command.js';
+import { runCommand, startCommand } from '../../support/cli/command.js';
 import { assertFailure, summaryOf, writeTopics, type Summary } from '../command-runs.js';
 
 const test = suite('command on data folders');

@@ -10,7 +10,7 @@ import * as assert from 'uvu/assert';
 import { readImportFile } from '../../../src/cli/input/import-file.js';
 import { readKafkaTopics, readKcatMetadata, readMetadata, startCluster } from '../../../src/index.js';
 import { registerBrokers } from '../../support/clusters.js';
-import { printed, runCommand, startCommand } from '../../support/command.js';
+import { printed, runCommand, startCommand } from '../../support/cli/command.js';
 import { KCAT, topic } from '../../support/import-files.js';
 import { MANY_TOPICS } from '../../support/many-topics.js';
 

@@ -8,7 +8,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packageVersion } from '../../../src/cli/version.js';
 import { readKcatMetadata, startCluster, type Cluster } from '../../../src/index.js';
-import { printed, runCommand } from '../../support/command.js';
+import { printed, runCommand } from '../../support/cli/command.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { KCAT, topic } from '../../support/import-files.js';
 import { withService } from '../../support/service.js';

@@ -14,7 +14,7 @@ import { startCluster, type Cluster } from '../../../src/index.js';
 import { FrameAssembler } from '../../../src/kafka/protocol/frame-assembler.js';
 import { readRequest, writeResponse } from '../../../src/kafka/protocol/frames.js';
 import { withCluster } from '../../support/clusters.js';
-import { runCommand, startCommand } from '../../support/command.js';
+import { runCommand, startCommand } from '../../support/cli/command.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
 

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { registerBrokers, withCluster } from '../../support/clusters.js';
-import { mainFile } from '../../support/command.js';
+import { mainFile } from '../../support/cli/command.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { KCAT } from '../../support/import-files.js';
 

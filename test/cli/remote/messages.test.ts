@@ -10,8 +10,8 @@ import { formatMessage, parseOutputFormat, type OutputFormat } from '../../../sr
 import { packageVersion } from '../../../src/cli/version.js';
 import { startCluster, type Cluster } from '../../../src/index.js';
 import { startService, type Service } from '../../../src/service/service.js';
-import { complaintOf } from '../../support/canned-remote.js';
-import { mainFile, startCommand } from '../../support/command.js';
+import { complaintOf } from '../../support/cli/canned-remote.js';
+import { mainFile, startCommand } from '../../support/cli/command.js';
 
 const test = suite('messages on the command line');
 

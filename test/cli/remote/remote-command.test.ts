@@ -7,10 +7,10 @@ import { once } from 'node:events';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { cannedAnswers, HEALTHY } from '../../support/canned-cluster.js';
-import { runCommand, startCommand } from '../../support/command.js';
+import { cannedAnswers, HEALTHY } from '../../support/cli/canned-cluster.js';
+import { runCommand, startCommand } from '../../support/cli/command.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
-import { fakeService, tellError, type Answering, type FakeService } from '../../support/fake-service.js';
+import { fakeService, tellError, type Answering, type FakeService } from '../../support/cli/fake-service.js';
 import { assertFailure } from '../command-runs.js';
 
 const test = suite('remote command');

@@ -2,8 +2,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
-import { cannedAnswers } from '../../support/canned-cluster.js';
-import { complaintOf, parseVerb, runVerb } from '../../support/canned-remote.js';
+import { cannedAnswers } from '../../support/cli/canned-cluster.js';
+import { complaintOf, parseVerb, runVerb } from '../../support/cli/canned-remote.js';
 
 const test = suite('remote requests');
 

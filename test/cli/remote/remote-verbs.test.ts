@@ -4,8 +4,8 @@ import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import { isUnderReplicated } from '../../../src/cli/output/partition-table.js';
 import type { PartitionInfo } from '../../../src/index.js';
-import { cannedAnswers } from '../../support/canned-cluster.js';
-import { runVerb } from '../../support/canned-remote.js';
+import { cannedAnswers } from '../../support/cli/canned-cluster.js';
+import { runVerb } from '../../support/cli/canned-remote.js';
 
 const test = suite('remote verbs');
 

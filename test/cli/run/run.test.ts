@@ -12,7 +12,7 @@ import { startChild } from '../../../src/cli/run/child.js';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
 import { describeError, exitCodeOf } from '../../../src/cli/errors.js';
 import type { RunRequest } from '../../../src/cli/run/run-command.js';
-import { mainFile, runCommand, startCommand } from '../../support/command.js';
+import { mainFile, runCommand, startCommand } from '../../support/cli/command.js';
 import { eventually } from '../../support/deadline.js';
 
 const test = suite('conclave run');

@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runCommand, type CommandResult } from '../../support/command.js';
+import { runCommand, type CommandResult } from '../../support/cli/command.js';
 import { eventually } from '../../support/deadline.js';
 
 const test = suite('up --detach and down');

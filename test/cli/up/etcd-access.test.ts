@@ -7,10 +7,10 @@ import { writeFileSync } from 'node:fs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { makeCertificates, opensslProgram, type Certificates } from '../../support/certificates.js';
-import { runCommand, startCommand } from '../../support/command.js';
+import { runCommand, startCommand } from '../../support/cli/command.js';
 import { withDataDir } from '../../support/data-dirs.js';
-import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd-cluster.js';
-import { enableUsersInEtcd, refusedInEtcd } from '../../support/etcd-gateway.js';
+import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd/etcd-cluster.js';
+import { enableUsersInEtcd, refusedInEtcd } from '../../support/etcd/etcd-gateway.js';
 
 const test = suite('access of conclave to etcd');
 const what = 'the command on an etcd with TLS and users';

@@ -8,13 +8,13 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import type { BrokerInfo, EtcdStatus, MigrateReport, TopicInfo } from '../../../src/index.js';
-import { runCommand, startCommand, type CommandResult, type RunningCommand } from '../../support/command.js';
+import { runCommand, startCommand, type CommandResult, type RunningCommand } from '../../support/cli/command.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
-import type { EtcdCluster } from '../../support/etcd-cluster.js';
+import type { EtcdCluster } from '../../support/etcd/etcd-cluster.js';
 import { MANY_TOPICS as TOPICS_FILE } from '../../support/many-topics.js';
 import { ask, type Answer } from '../../support/service.js';
-import { onEtcd } from '../../support/stores-in-etcd.js';
+import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 
 const test = suite('conclave on etcd');
 const withEtcd = onEtcd(test, 'the command on etcd', { size: 1 });

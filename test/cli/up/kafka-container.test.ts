@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseAddress } from '../../../src/broker/endpoints.js';
 import type { BrokerInfo, BrokerListener, TopicInfo } from '../../../src/index.js';
-import { runCommand, startCommand } from '../../support/command.js';
+import { runCommand, startCommand } from '../../support/cli/command.js';
 import { CONTAINER, openPort, roundTrip, type ClientOptions } from '../../support/listeners.js';
 
 const test = suite('in place of a Kafka container');

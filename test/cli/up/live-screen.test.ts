@@ -8,7 +8,7 @@ import { blockPainter, openFullScreen } from '../../../src/cli/output/painters.j
 import { coloursFor, type Screen } from '../../../src/cli/output/screen.js';
 import { textWidth } from '../../../src/cli/output/text-width.js';
 import { ClusterError } from '../../../src/index.js';
-import { cannedCounts } from '../../support/canned-cluster.js';
+import { cannedCounts } from '../../support/cli/canned-cluster.js';
 import type { ClusterEvent, ClusterStatus, NodeStatus, WatchedChange } from '../../../src/index.js';
 
 const test = suite('live screen');

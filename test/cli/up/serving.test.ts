@@ -7,7 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { withDataDir } from '../../support/data-dirs.js';
 import { withDeadline } from '../../support/deadline.js';
-import { runCommand, startCommand, type RunningCommand } from '../../support/command.js';
+import { runCommand, startCommand, type RunningCommand } from '../../support/cli/command.js';
 import { ask } from '../../support/service.js';
 
 const test = suite('up serving');

@@ -4,7 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
-import { startCommand } from '../../support/command.js';
+import { startCommand } from '../../support/cli/command.js';
 import * as kafka from '../../support/kafka-client.js';
 
 const test = suite('strict brokers and findings');

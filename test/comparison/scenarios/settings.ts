@@ -8,8 +8,8 @@ import {
   listConfigResources,
 } from '../../../src/kafka/protocol/schemas/administration.js';
 import { describeQuorum } from '../../../src/kafka/protocol/schemas/cluster.js';
-import { allowedValues, type ValueRule } from '../../../src/metadata/setting-values.js';
-import { TOPIC_SETTINGS } from '../../../src/metadata/topic-settings.js';
+import { allowedValues, type ValueRule } from '../../../src/metadata/settings/setting-values.js';
+import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';
 import { BROKER_IDS } from '../clients.js';
 import { defineScenario, mostly, operation, versionOf } from '../scenario.js';
 import { createTopic, TIMEOUT_MS } from './shared/topics.js';

@@ -4,7 +4,7 @@ import { MessageChannel } from 'node:worker_threads';
 import { must } from '../../../src/assert.js';
 import type { EtcdLogControl, EtcdLogConfigMessage } from '../../../src/etcd/etcd-messages.js';
 import { createActorSystem, nextLife, type Actor } from '../../../src/runtime/actor-system.js';
-import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd-cluster.js';
+import { etcdProgram, startEtcdCluster, type EtcdCluster } from '../../support/etcd/etcd-cluster.js';
 import { engineContract } from './contract.js';
 import { type Ground, type RunningEngine, TRAILING_ENTRIES } from './ground.js';
 

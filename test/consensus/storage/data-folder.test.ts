@@ -4,8 +4,8 @@ import * as assert from 'uvu/assert';
 import { ClusterError } from '../../../src/errors.js';
 import { createRandom } from '../../../src/random.js';
 import { NEWEST_RULES } from '../../../src/rules.js';
-import { DiskCrash, FaultyDisk } from '../../../src/simulation/faulty-disk.js';
-import { allSurvives, drawSurvival, nothingSurvives } from '../../../src/simulation/survival.js';
+import { DiskCrash, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
+import { allSurvives, drawSurvival, nothingSurvives } from '../../../src/simulation/disk/survival.js';
 import {
   allowNewestRules,
   makeNodeFolder,

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
-import { startCommand, type CommandResult } from '../../support/command.js';
+import { startCommand, type CommandResult } from '../../support/cli/command.js';
 import { readCodeBlocks } from '../../support/pages.js';
 import { readProjectFile, repositoryRoot } from '../../support/repository.js';
 

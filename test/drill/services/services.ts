@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import { SHORT_RUN } from '../../../bench/kafka/jars.js';
 import type { DrillReport } from '../../../src/index.js';
 import { installFromPypi } from '../../clients/clients.js';
-import { startCommand } from '../../support/command.js';
+import { startCommand } from '../../support/cli/command.js';
 import { download } from '../../support/downloads.js';
 import { findStreamsJars } from '../../support/kafka-jars.js';
 import { repositoryRoot } from '../../support/repository.js';

@@ -25,8 +25,8 @@ import { readStateInEtcd } from '../../../src/etcd/migration/state-in-etcd.js';
 import { codeOf, equalState, registerBrokers, withCluster } from '../../support/clusters.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
-import type { EtcdCluster } from '../../support/etcd-cluster.js';
-import { onEtcd } from '../../support/stores-in-etcd.js';
+import type { EtcdCluster } from '../../support/etcd/etcd-cluster.js';
+import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
 
 const test = suite('migrate');
 const withEtcd = onEtcd(test, 'moving a state to etcd and back', { size: 1 });

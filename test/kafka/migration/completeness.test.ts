@@ -6,9 +6,9 @@ import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { batchOf } from '../../../src/kafka/protocol/records.js';
 import { describeConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
 import { initProducerId, produce } from '../../../src/kafka/protocol/schemas/records.js';
-import { topicConfigOf } from '../../../src/metadata/kafka-settings.js';
+import { topicConfigOf } from '../../../src/metadata/settings/kafka-settings.js';
 import { withCluster } from '../../support/clusters.js';
-import { runCommand } from '../../support/command.js';
+import { runCommand } from '../../support/cli/command.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { ask } from '../../support/kafka-client.js';
 

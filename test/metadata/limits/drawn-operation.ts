@@ -8,7 +8,7 @@ import { dryRun } from '../../../src/metadata/apply.js';
 import { InputReader } from '../../../src/metadata/input-reader.js';
 import type { IntegerRange } from '../../../src/metadata/input-reader.js';
 import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { TOPIC_SETTINGS } from '../../../src/metadata/topic-settings.js';
+import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';
 import type { Random } from '../../../src/random.js';
 import { drawChance, drawInteger } from '../../../src/random.js';
 import type { KnownValues } from './known-values.js';

@@ -7,7 +7,7 @@ import { readReassignment, writeReassignment } from '../../../src/metadata/forma
 import { must } from '../../../src/assert.js';
 import type { MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
-import { changedSettingsOf, topicConfigOf } from '../../../src/metadata/kafka-settings.js';
+import { changedSettingsOf, topicConfigOf } from '../../../src/metadata/settings/kafka-settings.js';
 import type { ClusterMetadata, TopicInfo } from '../../../src/metadata/model.js';
 import { partitionId } from '../../../src/metadata/model.js';
 import { stepsToImage } from '../../../src/metadata/watching/image-steps.js';

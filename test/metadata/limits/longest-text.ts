@@ -1,7 +1,7 @@
 /** The longest texts that a rule accepts, with characters that are easily damaged by a conversion to bytes and back. */
 import * as limits from '../../../src/metadata/limits.js';
-import { MAX_LONG } from '../../../src/metadata/setting-values.js';
-import { TOPIC_SETTINGS } from '../../../src/metadata/topic-settings.js';
+import { MAX_LONG } from '../../../src/metadata/settings/setting-values.js';
+import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';
 import type { Random } from '../../../src/random.js';
 import { drawChance, drawFraction, drawInteger } from '../../../src/random.js';
 

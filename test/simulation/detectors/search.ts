@@ -4,7 +4,7 @@
  */
 import type { DetectorName } from '../seeded-defect.js';
 import type { SimulationFailure } from '../../../src/simulation/checks/violation.js';
-import type { Workload } from '../../../src/simulation/workload.js';
+import type { Workload } from '../../../src/simulation/workloads/workload.js';
 import type { FileDurability } from '../../../src/consensus/storage/storage.js';
 
 export interface Search {
@@ -96,7 +96,7 @@ function describe(error: unknown): { readonly check: string; readonly message: s
 
 /** The metadata, its controllers and brokers. */
 async function controlPlane(nodes: number | undefined): Promise<TrySeed> {
-  const { metadataWorkload } = await import('../../../src/simulation/metadata-workload.js');
+  const { metadataWorkload } = await import('../../../src/simulation/workloads/metadata-workload.js');
   return simulation({ nodes, workload: metadataWorkload });
 }
 
@@ -117,7 +117,7 @@ function throwFailure(failure: SimulationFailure | undefined): void {
 }
 
 async function crashEverywhere(durability: FileDurability = 'fsync', maximumCalls: number): Promise<Found | null> {
-  const { crashAtEveryCall } = await import('../every-disk-call.js');
+  const { crashAtEveryCall } = await import('../disk/every-disk-call.js');
   const { calls, failure } = crashAtEveryCall(1, durability);
   return failure === null || calls > maximumCalls ? null : { seeds: calls, check: 'recovery', message: failure };
 }

@@ -1,8 +1,8 @@
 /** Changes settings of brokers, clients, groups or users. `done` is called once every running broker knows them. */
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
-import type { AlterSettings } from '../../../metadata/resource-settings.js';
+import type { AlterSettings } from '../../../metadata/settings/resource-settings.js';
 import type { Broker } from '../../broker.js';
-import { CHANGING_SETTINGS, type ChangingKind, type Range } from '../../changing-settings.js';
+import { CHANGING_SETTINGS, type ChangingKind, type Range } from '../../settings/changing-settings.js';
 import { groupRanges, refuseGroupTimes } from './group-configs.js';
 import { outcomeOf, type Outcome } from './outcome.js';
 

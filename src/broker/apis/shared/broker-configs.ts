@@ -1,10 +1,15 @@
 /** The settings of a broker under Kafka's names: its options, and those that can change while it runs. */
 import { settingsKey } from '../../../metadata/model.js';
 import type { Broker } from '../../broker.js';
-import { BROKER_SETTINGS, brokerSetting, OWN_DEFAULTS, type BrokerSettingName } from '../../broker-settings.js';
-import { CHANGING_SETTINGS, CLEANER_BACKOFF } from '../../changing-settings.js';
+import {
+  BROKER_SETTINGS,
+  brokerSetting,
+  OWN_DEFAULTS,
+  type BrokerSettingName,
+} from '../../settings/broker-settings.js';
+import { CHANGING_SETTINGS, CLEANER_BACKOFF } from '../../settings/changing-settings.js';
 import { addressText, advertisedText, type Endpoint } from '../../endpoints.js';
-import { SettingType, SHOWN_SETTINGS } from '../../shown-settings.js';
+import { SettingType, SHOWN_SETTINGS } from '../../settings/shown-settings.js';
 import { defaultsForTopics, type DescribedSetting, type Synonym } from './topic-configs.js';
 
 /** Kafka's numbers for where a value comes from. */

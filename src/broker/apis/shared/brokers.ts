@@ -1,6 +1,6 @@
 /** The brokers that clients can reach, and which of them coordinates a group or a transaction. */
 import type { BrokerInfo } from '../../../metadata/model.js';
-import type { CoordinatorKind } from '../../../metadata/resource-settings.js';
+import type { CoordinatorKind } from '../../../metadata/settings/resource-settings.js';
 import type { Broker } from '../../broker.js';
 import { isServing } from '../../coordinators.js';
 import { advertisedText, parseAddress, type Address } from '../../endpoints.js';

@@ -1,10 +1,10 @@
 /** The settings of consumer groups under Kafka's names. Every group has them, even one that nobody has joined. */
 import { must } from '../../../assert.js';
 import { settingsKey } from '../../../metadata/model.js';
-import type { AlterSettings } from '../../../metadata/resource-settings.js';
+import type { AlterSettings } from '../../../metadata/settings/resource-settings.js';
 import type { Broker } from '../../broker.js';
-import { brokerSetting } from '../../broker-settings.js';
-import { HEARTBEAT_INTERVAL, SESSION_TIMEOUT, type Range } from '../../changing-settings.js';
+import { brokerSetting } from '../../settings/broker-settings.js';
+import { HEARTBEAT_INTERVAL, SESSION_TIMEOUT, type Range } from '../../settings/changing-settings.js';
 import { synonymsOf } from './broker-configs.js';
 import type { DescribedSetting, Synonym } from './topic-configs.js';
 

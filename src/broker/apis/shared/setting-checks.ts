@@ -2,9 +2,9 @@
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import { InputReader } from '../../../metadata/input-reader.js';
 import { defaultTopicConfig, type ConfigChange, type TopicConfig } from '../../../metadata/model.js';
-import { conflictIn } from '../../../metadata/topic-config-rules.js';
-import { alterConfig, settingText } from '../../../metadata/topic-config.js';
-import { TOPIC_SETTINGS } from '../../../metadata/topic-settings.js';
+import { conflictIn } from '../../../metadata/settings/topic-config-rules.js';
+import { alterConfig, settingText } from '../../../metadata/settings/topic-config.js';
+import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
 import { NEWEST_RULES } from '../../../rules.js';
 import { refusesLikeKafka } from '../../findings.js';
 import type { RequestContext } from './handler.js';

@@ -1,9 +1,9 @@
 /** All settings of a topic in the form that clients expect, with the source of each value. */
-import { changedSettingsOf } from '../../../metadata/kafka-settings.js';
+import { changedSettingsOf } from '../../../metadata/settings/kafka-settings.js';
 import type { TopicConfig } from '../../../metadata/model.js';
-import { TOPIC_SETTINGS, type TopicSetting } from '../../../metadata/topic-settings.js';
+import { TOPIC_SETTINGS, type TopicSetting } from '../../../metadata/settings/topic-settings.js';
 import type { BrokerOptions } from '../../shell.js';
-import { BROKER_NAMES, BROKER_TIMES } from '../../topic-defaults.js';
+import { BROKER_NAMES, BROKER_TIMES } from '../../settings/topic-defaults.js';
 
 const SET_FOR_TOPIC = 1;
 const SET_FOR_CLUSTER = 3;

@@ -3,7 +3,7 @@ import type { ResponseOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../kafka/protocol/fields.js';
 import type { metadata } from '../../../kafka/protocol/schemas/cluster.js';
-import { checkCount, checkRegistered } from '../../../metadata/assignment.js';
+import { checkCount, checkRegistered } from '../../../metadata/partitions/assignment.js';
 import type { TopicRecord } from '../../../metadata/image.js';
 import type { PartitionInfo } from '../../../metadata/model.js';
 import type { Broker } from '../../broker.js';

@@ -14,7 +14,7 @@ const test = suite('interaction');
 
 const folder = new URL('test/consensus/raft/interaction/', repositoryRoot);
 
-for (const name of readdirSync(folder).filter((each) => each.endsWith('.txt'))) {
+for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((each) => each.endsWith('.txt'))) {
   const url = new URL(name, folder);
   const trace = readFileSync(url, 'utf8');
   test(`${name}: ${titleOf(trace)}`, () => {

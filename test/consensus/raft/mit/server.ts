@@ -8,8 +8,8 @@ import { payloadAt, type EntryRun } from '../../../../src/consensus/raft/entries
 import type { Configuration, SnapshotDescription, TimerName } from '../../../../src/consensus/raft/messages.js';
 import type { Pace } from '../../../../src/consensus/raft/pace.js';
 import type { StoredState } from '../../../../src/consensus/raft/state.js';
-import { FaultyDisk } from '../../../../src/simulation/faulty-disk.js';
-import { drawSurvival } from '../../../../src/simulation/survival.js';
+import { FaultyDisk } from '../../../../src/simulation/disk/faulty-disk.js';
+import { drawSurvival } from '../../../../src/simulation/disk/survival.js';
 import { createLogFiles, openLogFiles, type LogFilesOptions } from '../../../../src/consensus/storage/log-files.js';
 import {
   createSnapshotWriter,

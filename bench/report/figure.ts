@@ -1,0 +1,85 @@
+/**
+ * A measured figure and its goal. Types and formatting only: every question of this folder answers with figures, and
+ * `run.ts` prints them as tables.
+ */
+import type { ChartBar, ChartLine, ChartPoint } from './chart-list.js';
+import { latencyText, type Latency } from '../load/latency.js';
+
+type Unit = 'ms' | 'µs' | 'ns' | 'ops/s' | 'MB/s' | 'x' | '%' | 'MB' | 'kB' | 'B' | 'entries';
+
+export interface Figure {
+  /**
+   * What was measured, with its conditions. It must be clear on its own in the table, and `--compare` finds the figure
+   * by it.
+   */
+  readonly name: string;
+  /** `NaN` where nothing could be measured; the note says why. */
+  readonly value: number;
+  readonly unit: Unit;
+  /** Absent where the figure only serves for comparison. */
+  readonly goal?: { readonly atMost: number } | { readonly atLeast: number };
+  /** The result of each repeat; `value` is their median. */
+  readonly repeats?: readonly number[];
+  /** Latency of single operations, over all repeats. */
+  readonly latency?: Latency;
+  readonly chart?: ChartPoint;
+  readonly line?: ChartLine;
+  readonly bar?: ChartBar;
+  /** Related numbers, such as counts and conditions. */
+  readonly note: string;
+}
+
+export function isMeasured({ value }: Figure): boolean {
+  return !Number.isNaN(value);
+}
+
+/** A figure that was not measured has not missed its goal. */
+export function isMet({ value, goal }: Figure): boolean {
+  if (goal === undefined || Number.isNaN(value)) return true;
+  return 'atMost' in goal ? value <= goal.atMost : value >= goal.atLeast;
+}
+
+export function goalText({ goal, unit }: Figure): string {
+  if (goal === undefined) return '';
+  return 'atMost' in goal ? `<= ${quantity(goal.atMost, unit)}` : `>= ${quantity(goal.atLeast, unit)}`;
+}
+
+/** A value that narrowly misses its goal gets more digits. Rounded, it would look like the goal. */
+export function reachedText(figure: Figure): string {
+  const { value, unit } = figure;
+  if (!isMeasured(figure)) return '-';
+  const rounded = quantity(value, unit);
+  return !isMet(figure) && goalText(figure).endsWith(` ${rounded}`)
+    ? `${Number(value.toPrecision(5))} ${unit}`
+    : rounded;
+}
+
+export function verdictText(figure: Figure): string {
+  if (!isMeasured(figure)) return 'not measured';
+  if (figure.goal === undefined) return '';
+  return isMet(figure) ? 'ok' : 'missed';
+}
+
+/** Spread, latency and note. */
+export function detailText({ repeats = [], latency, unit, note }: Figure): string {
+  const [least, most] = [Math.min(...repeats), Math.max(...repeats)];
+  const spread = `${quantity(least, unit)} to ${quantity(most, unit)} in ${repeats.length}`;
+  const parts = [repeats.length > 1 ? spread : '', latency === undefined ? '' : latencyText(latency), note];
+  return parts.filter((part) => part !== '').join('; ');
+}
+
+/** Three significant digits below a thousand; above, whole numbers with separators. */
+export function quantity(value: number, unit: Unit): string {
+  const digits = value >= 100 ? Math.round(value).toLocaleString('en-US') : String(Number(value.toPrecision(3)));
+  return `${digits} ${unit}`;
+}
+
+/** The value below which that share (0..1) of the sample lies. */
+export function quantile(sample: readonly number[], share: number): number {
+  const sorted = [...sample].sort((a, b) => a - b);
+  return sorted[Math.min(sorted.length - 1, Math.floor(sorted.length * share))] ?? Number.NaN;
+}
+
+export function median(sample: readonly number[]): number {
+  return quantile(sample, 0.5);
+}

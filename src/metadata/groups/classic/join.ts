@@ -1,0 +1,233 @@
+/**
+ * `join_group`, by the rules of Kafka's JoinGroup. The answer contains only the member's id. `await_join` returns the
+ * rest once the generation is complete.
+ */
+import type { OperationAnswer } from '../../answer.js';
+import { malformed, rejected } from '../../answer.js';
+import type { Refusal } from '../../partitions/assignment.js';
+import type { ImageDraft } from '../../image.js';
+import type { InputReader } from '../../input-reader.js';
+import {
+  MAX_GROUP_MEMBERS,
+  MAX_REBALANCE_TIMEOUT_MS,
+  MAX_SESSION_TIMEOUT_MS,
+  MIN_SESSION_TIMEOUT_MS,
+} from '../../limits.js';
+import type { OperationContext } from '../../operation-handler.js';
+import { readClaims, refuseInstance } from '../claims.js';
+import { supportsClassicProtocols, withClassicMember, type Joining } from '../consumer/classic-members.js';
+import { withoutConsumers } from '../consumer/consumer-groups.js';
+import { findGroup, putGroup, putMembers } from '../group-image.js';
+import {
+  limitOf,
+  readClient,
+  readGroupId,
+  readInstanceId,
+  readMemberId,
+  readName,
+  unknownMember,
+} from '../group-input.js';
+import { usesClassicProtocol, type GroupMember, type GroupProtocol } from '../group-member.js';
+import type { Group } from '../group-record.js';
+import { emptyGroup, GroupRecord, isConsumerGroup, isReserved, withoutReserved } from '../group-record.js';
+import { NO_OFFSETS } from '../offsets.js';
+import { sameProtocols, supportsProtocols, withJoined, withReplaced } from './rebalance.js';
+
+interface JoinRequest extends Omit<GroupMember, 'assignment' | 'ready'> {
+  readonly groupId: string;
+  readonly protocolType: string;
+  /** The member brings its own id, which the group may not know yet. */
+  readonly isNew: boolean;
+}
+
+export function joinGroup(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  const request = readJoin(input);
+  const claims = readClaims(input);
+  if (input.problem !== undefined) return malformed(input.problem);
+  const { groupId, protocolType } = request;
+  const group = groupToJoin(draft, findGroup(draft, groupId)?.group, request, context.timestamp);
+  const before = findKnown(group, request);
+  const refusal = refuseJoin(draft, group, request, before) ?? (before && refuseInstance(claims, before));
+  if (refusal !== undefined) return refusal;
+  const memberId = request.memberId === '' ? newMemberId(group, protocolType, context) : request.memberId;
+  if (before?.memberId === memberId && !bringsNews(draft, group, before, request)) return { value: { memberId } };
+  const member = joinedMember(memberId, request, before);
+  const joining = { before, member, protocolType, instanceId: request.instanceId };
+  const joined = withMember(draft, withoutReserved(group, [memberId]), joining, context.timestamp);
+  if ('error' in joined) return joined;
+  if (joined.value !== group) putMembers(draft, joined.value);
+  return { value: { memberId, ...formerLeaderOf(draft, group, joined.value) } };
+}
+
+/** A static member has replaced the leader, and the assignments stay. Or it has replaced the last consumer of KIP-848. */
+function formerLeaderOf({ rules }: ImageDraft, before: Group, after: Group): { formerLeader?: string } {
+  const isReplaced =
+    rules >= 11 && (after.state === 'Stable' || isConsumerGroup(before)) && after.leader !== before.leader;
+  return isReplaced ? { formerLeader: before.leader } : {};
+}
+
+/** `reserve_member`. A group of the consumer protocol accepts every id, so it records none. */
+export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+  if (!input.has('protocols')) return openGroup(draft, input, timestamp);
+  const request = { ...readJoin(input), isNew: true };
+  if (input.problem !== undefined) return malformed(input.problem);
+  const { groupId, memberId, sessionTimeoutMs } = request;
+  const record = findGroup(draft, groupId);
+  const group = groupToJoin(draft, record?.group, request, timestamp);
+  const refusal = refuseJoin(draft, group, request, undefined);
+  if (refusal !== undefined || isConsumerGroup(group)) return refusal ?? { value: null };
+  const others = (group.reserved ?? []).filter(({ until }) => until > timestamp).slice(1 - MAX_GROUP_MEMBERS);
+  const until = Math.min(timestamp + sessionTimeoutMs, Number.MAX_SAFE_INTEGER);
+  const reserved = Object.freeze([...others, Object.freeze({ memberId, until })]);
+  putGroup(draft, new GroupRecord(Object.freeze({ ...group, reserved }), record?.offsets ?? NO_OFFSETS));
+  return { value: null };
+}
+
+/** Kafka looks for the group before it refuses a join without protocols, and a new member creates it. */
+function openGroup(draft: ImageDraft, input: InputReader, timestamp: number): OperationAnswer {
+  const [groupId, memberId] = [readGroupId(input, { isJoined: true }), readMemberId(input)];
+  if (input.problem !== undefined) return malformed(input.problem);
+  const group = findGroup(draft, groupId)?.group;
+  if (group !== undefined && !(isConsumerGroup(group) && group.state === 'Empty')) return { value: null };
+  if (memberId !== '') return unknownMember(groupId, memberId);
+  putMembers(draft, emptyGroup(groupId, timestamp));
+  return { value: null };
+}
+
+/**
+ * A group of the consumer protocol becomes a classic one if it is empty. Before rules 11 it also did so here if this
+ * member replaced the last one of that protocol. Its offsets stay.
+ */
+function groupToJoin(draft: ImageDraft, known: Group | undefined, request: JoinRequest, timestamp: number): Group {
+  const { groupId } = request;
+  if (known === undefined) return emptyGroup(groupId, timestamp);
+  if (!isConsumerGroup(known)) return known;
+  if (draft.rules >= 11) return known.state === 'Empty' ? emptyGroup(groupId, timestamp) : known;
+  const before = findKnown(known, request);
+  const isLast = [...known.members].every((member) => (member === before) !== usesClassicProtocol(member));
+  const left =
+    draft.rules >= 9 && before !== undefined && isLast
+      ? withoutConsumers(draft, known, [before.memberId], timestamp)
+      : known;
+  return isConsumerGroup(left) && left.state === 'Empty' ? emptyGroup(groupId, timestamp) : left;
+}
+
+function findKnown(group: Group, request: JoinRequest): GroupMember | undefined {
+  return group.members.find(request.memberId) ?? findReplaced(group, request);
+}
+
+function withMember(image: ImageDraft, known: Group, joining: Joining, timestamp: number): OperationAnswer<Group> {
+  if (isConsumerGroup(known)) return withClassicMember(image, known, joining, timestamp);
+  const { before, member, protocolType } = joining;
+  const group = { ...known, protocolType };
+  const isReplaced = before !== undefined && before.memberId !== member.memberId;
+  return {
+    value: isReplaced ? withReplaced(group, before, member, timestamp) : withJoined(group, member, timestamp),
+  };
+}
+
+/** A restarted static member replaces its earlier self. */
+function findReplaced({ members }: Group, { memberId, isNew, instanceId }: JoinRequest): GroupMember | undefined {
+  if (instanceId === undefined || (memberId !== '' && !isNew)) return undefined;
+  return members.findInstance(instanceId);
+}
+
+function joinedMember(
+  memberId: string,
+  { sessionTimeoutMs, rebalanceTimeoutMs, protocols, ...request }: JoinRequest,
+  before: GroupMember | undefined,
+): Omit<GroupMember, 'ready'> {
+  const instanceId = before === undefined ? request.instanceId : before.instanceId;
+  const { client = before?.client } = request;
+  return {
+    ...{ memberId, sessionTimeoutMs, rebalanceTimeoutMs, protocols, assignment: before?.assignment ?? '' },
+    ...(instanceId === undefined ? {} : { instanceId }),
+    ...(client === undefined ? {} : { client }),
+  };
+}
+
+function readJoin(input: InputReader): JoinRequest {
+  const knowsStatic = input.rules >= 3;
+  const request = {
+    groupId: readGroupId(input, { isJoined: true }),
+    memberId: readMemberId(input),
+    sessionTimeoutMs: input.integer('sessionTimeoutMs', MIN_SESSION_TIMEOUT_MS, MAX_SESSION_TIMEOUT_MS),
+    rebalanceTimeoutMs: input.integer('rebalanceTimeoutMs', 1, MAX_REBALANCE_TIMEOUT_MS),
+    protocolType: readName(input, 'protocolType', 1),
+    protocols: readProtocols(input),
+    isNew: knowsStatic && input.flag('isNew'),
+    ...(knowsStatic ? readInstanceId(input) : {}),
+    ...readClient(input),
+  };
+  const names = new Set(request.protocols.map(({ name }) => name));
+  if (names.size === 0 || names.size < request.protocols.length) {
+    input.report('protocols', 'at least one protocol, of distinct names', input.value('protocols'));
+  }
+  return request;
+}
+
+export function readProtocols(input: InputReader): GroupProtocol[] {
+  const most = limitOf(input.rules, 'metadata');
+  return input.readers('protocols', limitOf(input.rules, 'protocols')).map((each) => ({
+    name: readName(each, 'name', input.rules < 11 ? 1 : 0),
+    metadata: each.text('metadata', 'a text', ({ length }) => length <= most),
+  }));
+}
+
+function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known: GroupMember | undefined): Refusal {
+  const { groupId, memberId, protocolType, protocols, isNew, instanceId } = request;
+  if (known === undefined && group.members.length >= MAX_GROUP_MEMBERS) {
+    return rejected('Overloaded', `group ${groupId} has ${MAX_GROUP_MEMBERS} members, which is the maximum`);
+  }
+  const isMixed = isConsumerGroup(group) && image.rules >= 9;
+  // As in Kafka, a member that was removed from a group of the consumer protocol may join again with its id.
+  const mayBeNew = memberId === '' || isNew || (instanceId === undefined && (isMixed || isReserved(group, memberId)));
+  if (!supports(image, group, { protocolType, protocols })) {
+    return rejected('InvalidArgument', `group ${groupId} has members that support none of these protocols`);
+  }
+  return known === undefined && !mayBeNew ? unknownMember(groupId, memberId) : undefined;
+}
+
+function supports(
+  { rules }: ImageDraft,
+  group: Group,
+  { protocolType, protocols }: Pick<JoinRequest, 'protocolType' | 'protocols'>,
+): boolean {
+  if (!isConsumerGroup(group)) return supportsProtocols(group, protocolType, protocols);
+  return rules >= 11 ? supportsClassicProtocols(group, protocolType, protocols) : rules >= 9;
+}
+
+/**
+ * A member that joins again without changes has missed an answer. If the leader joins again, the data for its
+ * assignment has changed. In a group of the consumer protocol, every join looks for changed topics.
+ */
+function bringsNews({ rules }: ImageDraft, group: Group, known: GroupMember, request: JoinRequest): boolean {
+  if (rules >= 11 && isConsumerGroup(group)) return true;
+  switch (group.state) {
+    case 'CompletingRebalance':
+      return !sameProtocols(known.protocols, request.protocols);
+    case 'Stable':
+      return known.memberId === group.leader || !sameProtocols(known.protocols, request.protocols);
+    case 'PreparingRebalance':
+      return !known.ready || !sameProtocols(known.protocols, request.protocols) || !sameTimes(known, request);
+    case 'Empty':
+    case 'Reconciling':
+      return true;
+  }
+}
+
+function sameTimes(one: JoinRequest | GroupMember, other: JoinRequest): boolean {
+  return one.sessionTimeoutMs === other.sessionTimeoutMs && one.rebalanceTimeoutMs === other.rebalanceTimeoutMs;
+}
+
+/**
+ * Made from the log index and the time, where Kafka uses a UUID: a repeated write must give the same id on every node,
+ * and no other write has this index.
+ */
+function newMemberId(group: Group, protocolType: string, { index, timestamp }: OperationContext): string {
+  const first = `${protocolType}-${timestamp}-${index}`;
+  let memberId = first;
+  // A state that was restored into another log may already contain the id.
+  for (let count = 2; group.members.find(memberId) !== undefined; count += 1) memberId = `${first}-${count}`;
+  return memberId;
+}

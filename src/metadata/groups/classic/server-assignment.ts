@@ -1,0 +1,65 @@
+/**
+ * Lets the server assign partitions in a classic group, as KIP-848 does in the new protocol. Members join with the
+ * protocol `range` or `uniform` and the metadata `{"topics":["orders"]}`, and the leader syncs without assignments.
+ * Each member then receives `{"partitions":{"orders":[0,1]}}`. Clients may use other metadata, but must then assign
+ * partitions themselves.
+ */
+import { canonicalJson } from '../../../consensus/state-machine/canonical-json.js';
+import { rejected, type OperationAnswer } from '../../answer.js';
+import { MAX_ASSIGNED_PARTITIONS } from '../../limits.js';
+import { assignRange, assignUniform, type PartitionCount, type Subscriber } from '../assignors.js';
+import { partitionsInJson, topicsInBytes, topicsInJson } from '../consumer-data.js';
+import { metadataOf } from '../group-member.js';
+import { isConsumerGroup, type Group } from '../group-record.js';
+
+const ASSIGNORS = new Map([
+  ['range', assignRange],
+  ['uniform', assignUniform],
+]);
+
+/** Returns the assignments by member. Empty for other protocols, under which Kafka assigns nothing either. */
+export function assignByServer(
+  group: Group,
+  partitionsOf: PartitionCount,
+): OperationAnswer<ReadonlyMap<string, string>> {
+  const assign = ASSIGNORS.get(group.protocol);
+  if (assign === undefined) return { value: new Map() };
+  const subscribers: Subscriber[] = [];
+  for (const member of group.members) {
+    const topics = topicsInJson(metadataOf(member, group.protocol));
+    if (topics === null) {
+      const wanted = `the metadata of ${member.memberId} for ${group.protocol} must be {"topics":[…]}`;
+      return rejected('InvalidArgument', `${wanted} if the leader sends no assignments`);
+    }
+    subscribers.push({ memberId: member.memberId, topics, owned: partitionsInJson(member.assignment) ?? {} });
+  }
+  const topics = new Set(subscribers.flatMap((subscriber) => subscriber.topics));
+  const total = [...topics].reduce((sum, topic) => sum + (partitionsOf(topic) ?? 0), 0);
+  if (total > MAX_ASSIGNED_PARTITIONS) {
+    return rejected('InvalidArgument', `more than ${MAX_ASSIGNED_PARTITIONS} partitions to assign at once`);
+  }
+  const assigned = [...assign(subscribers, partitionsOf)];
+  return { value: new Map(assigned.map(([memberId, partitions]) => [memberId, canonicalJson({ partitions })])) };
+}
+
+/**
+ * The topics that any member subscribes to. Null if the metadata cannot be read. Kafka's format can be read since
+ * version 5 of the rules.
+ */
+export function subscribedTopics(group: Group, rules: number): ReadonlySet<string> | null {
+  if (isConsumerGroup(group)) return new Set(group.subscribed.map(({ name }) => name));
+  const { protocol, members } = group;
+  const all = new Set<string>();
+  for (const member of members) {
+    const topics = topicsIn(metadataOf(member, protocol), protocol, rules);
+    if (topics === null) return null;
+    for (const topic of topics) all.add(topic);
+  }
+  return all;
+}
+
+/** The topics in a member's subscription. Null if it cannot be read. */
+export function topicsIn(metadata: string, protocol: string, rules: number): readonly string[] | null {
+  const ofServer = ASSIGNORS.has(protocol) ? topicsInJson(metadata) : null;
+  return ofServer ?? (rules >= 5 ? topicsInBytes(metadata) : null);
+}

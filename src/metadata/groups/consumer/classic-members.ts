@@ -1,0 +1,139 @@
+/**
+ * Members that still use the classic protocol in a group of the consumer protocol. They join and sync as before, but no
+ * member leads and no answer waits for others: the server assigns, and each member joins again for its next step
+ * towards its partitions.
+ */
+import type { OperationAnswer } from '../../answer.js';
+import { rejected } from '../../answer.js';
+import type { Refusal } from '../../partitions/assignment.js';
+import { findTopic, type ReadableImage } from '../../image.js';
+import { topicIdOf } from '../../topic-id.js';
+import { isConsumer, NEW_CONSUMER, withReconciled, withSubscription, type Consumer } from './consumer-groups.js';
+import type { Subscription } from '../consumer-data.js';
+import { illegalGeneration, rebalanceInProgress } from '../group-input.js';
+import { usesClassicProtocol, type ConsumerMember, type GroupMember, type GroupProtocol } from '../group-member.js';
+import type { Group } from '../group-record.js';
+import { assignmentFor, CONSUMER_TYPE, consumerOf, subscriptionOf, toClassicGroup, withIds } from '../migration.js';
+import { isEmptySet, lookUpIn, selectFrom } from '../partition-sets.js';
+import type { JoinedGroup } from '../queries.js';
+import { sameProtocols, withoutMembers } from '../classic/rebalance.js';
+import { freeFor, hasArrived } from './reconciliation.js';
+
+export interface Joining {
+  /** The member as it was, or the one that it replaces. */
+  readonly before: GroupMember | undefined;
+  readonly member: Omit<GroupMember, 'ready'>;
+  readonly protocolType: string;
+  /** As the request names it. */
+  readonly instanceId: string | undefined;
+}
+
+/** A member joins, or joins again to tell what it has stopped reading. */
+export function withClassicMember(
+  image: ReadableImage,
+  group: Group,
+  joining: Joining,
+  timestamp: number,
+): OperationAnswer<Group> {
+  const { before, member, protocolType } = joining;
+  const others = [...group.members].filter((each) => each !== before);
+  const subscription = subscriptionOf(member.protocols, image.rules);
+  if (subscription === null || !supportsClassicProtocols({ members: others }, protocolType, member.protocols)) {
+    return rejected('InvalidArgument', `group ${group.groupId} has members that support none of these protocols`);
+  }
+  const known = before !== undefined && isConsumer(before) ? before : undefined;
+  const joined = joinedMember(known, member, subscription, image.rules);
+  const change = { before: known, member: joined };
+  const subscribed = withSubscription(image, group, change, timestamp);
+  const hearing = { owned: withIds(image, subscription.owned), rules: image.rules };
+  const reconciled = withReconciled(subscribed, change, hearing, timestamp).group;
+  if (image.rules < 11 || !replacesConsumer(joining) || !others.every(usesClassicProtocol))
+    return { value: reconciled };
+  // It has replaced the last member of the consumer protocol. If the targets are out of date, it too must join again.
+  const isCurrent =
+    reconciled.state === 'Stable' && subscribed.generation === (group.assignmentEpoch ?? group.generation);
+  if (isCurrent) return { value: toClassicGroup(reconciled, reconciled.members, image.rules) };
+  const classic = toClassicGroup(group, group.members.with(joined, known?.memberId), image.rules);
+  return { value: withoutMembers(classic, [], timestamp) };
+}
+
+function replacesConsumer({ before, instanceId }: Joining): boolean {
+  return instanceId !== undefined && before !== undefined && !usesClassicProtocol(before);
+}
+
+/** The members that use the classic protocol need one of its protocols in common. */
+export function supportsClassicProtocols(
+  { members }: { readonly members: Iterable<GroupMember> },
+  protocolType: string,
+  protocols: readonly GroupProtocol[],
+): boolean {
+  const classic = [...members].filter(usesClassicProtocol);
+  const isCommon = ({ name }: GroupProtocol): boolean =>
+    classic.every((member) => member.protocols.some((each) => each.name === name));
+  return protocolType === CONSUMER_TYPE && protocols.some(isCommon);
+}
+
+/** Returns the same member if it brings no news. One that replaces another has its partitions, but no epoch yet. */
+function joinedMember(
+  known: Consumer | undefined,
+  member: Joining['member'],
+  subscription: Subscription,
+  rules: number,
+): Consumer {
+  const { memberEpoch, previousMemberEpoch, assigned, revoking, target, received } = known?.consumer ?? NEW_CONSUMER;
+  const isSame = known?.memberId === member.memberId && memberEpoch >= 0;
+  if (isSame && isSameJoin(known, member)) return known;
+  const epochs = isSame ? { memberEpoch, previousMemberEpoch } : { memberEpoch: 0, previousMemberEpoch: 0 };
+  const partitions = { assigned, revoking, target, ...(received === undefined ? {} : { received }) };
+  const kept = rules < 11 ? {} : choicesOf(known?.consumer ?? NEW_CONSUMER);
+  const consumer = { ...kept, ...consumerOf(subscription, rules), ...epochs, ...partitions };
+  return { ...member, ready: false, consumer };
+}
+
+/** As in Kafka, they remain until another is named. */
+function choicesOf({ assignor, rackId }: ConsumerMember): Pick<ConsumerMember, 'assignor' | 'rackId'> {
+  return { ...(assignor === undefined ? {} : { assignor }), ...(rackId === undefined ? {} : { rackId }) };
+}
+
+function isSameJoin(known: GroupMember, { protocols, ...member }: Joining['member']): boolean {
+  const hasSameTimes =
+    known.sessionTimeoutMs === member.sessionTimeoutMs && known.rebalanceTimeoutMs === member.rebalanceTimeoutMs;
+  return hasSameTimes && sameProtocols(known.protocols, protocols);
+}
+
+/**
+ * Refuses a request of another generation, and one of a member that must join again first. A member that has to give up
+ * partitions joins again by itself once it has its new assignment.
+ */
+export function refuseClassicMember(group: Group, { consumer }: Consumer, generation: number): Refusal {
+  const { memberEpoch, revoking } = consumer;
+  if (generation !== memberEpoch) return illegalGeneration({ ...group, generation: memberEpoch }, generation);
+  const isBehind = memberEpoch < (group.assignmentEpoch ?? group.generation) && isEmptySet(revoking);
+  return isBehind ? { error: { ...rebalanceInProgress(group).error, details: { type: 'consumer' } } } : undefined;
+}
+
+/** Whether the member can take a step towards its partitions by joining again. */
+export function shouldJoinAgain(group: Group, { memberId, consumer }: Consumer): boolean {
+  const { members, assignmentEpoch: generation = group.generation } = group;
+  const { memberEpoch, revoking, assigned, target } = consumer;
+  if (hasArrived(consumer, generation)) return false;
+  if (memberEpoch < generation || !isEmptySet(revoking)) return true;
+  const hasAlready = lookUpIn(assigned);
+  const isFree = freeFor(members, memberId);
+  return isEmptySet(
+    selectFrom(target, (topic, partition) => !hasAlready(topic, partition) && !isFree(topic, partition)),
+  );
+}
+
+export function joinedClassicMember({ memberId, protocols, consumer }: Consumer): JoinedGroup {
+  return { memberId, generation: consumer.memberEpoch, protocol: protocols[0]?.name ?? '', leader: '', members: [] };
+}
+
+/** A topic may have been deleted since the member joined. */
+export function assignmentOfClassicMember(image: ReadableImage, { subscribed = [] }: Group, member: Consumer): string {
+  const existing = subscribed.filter(({ name, topicId }) => {
+    const info = findTopic(image, name)?.info;
+    return info !== undefined && topicIdOf(info) === topicId;
+  });
+  return assignmentFor(existing, member, member.consumer.assigned);
+}

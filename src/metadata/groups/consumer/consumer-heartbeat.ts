@@ -1,0 +1,268 @@
+/**
+ * `consumer_group_heartbeat`, by the rules of Kafka's ConsumerGroupHeartbeat (KIP-848). A member joins, changes, tells
+ * what it reads and leaves by heartbeats. One that changes nothing is answered by the controller and does not enter the
+ * log.
+ */
+import type { OperationAnswer } from '../../answer.js';
+import { malformed, rejected } from '../../answer.js';
+import type { Refusal } from '../../partitions/assignment.js';
+import type { ImageDraft, ReadableImage } from '../../image.js';
+import type { InputReader } from '../../input-reader.js';
+import { MAX_GROUP_MEMBERS, MAX_REBALANCE_TIMEOUT_MS } from '../../limits.js';
+import type { OperationContext } from '../../operation-handler.js';
+import type { Assignment } from '../assignors.js';
+import { refuseSecond, refuseUpgrade } from '../claims.js';
+import {
+  emptyConsumerGroup,
+  isConsumer,
+  NEW_CONSUMER,
+  withConsumer,
+  withoutConsumers,
+  withReconciled,
+  withSubscription,
+  type Consumer,
+} from './consumer-groups.js';
+import { LEAVES, LEAVES_FOR_A_MOMENT, readConsumerHeartbeat, type HeartbeatRead } from './consumer-input.js';
+import { findGroup, putGroup } from '../group-image.js';
+import { groupNotFound, staleMemberEpoch, unknownMember } from '../group-input.js';
+import { usesClassicProtocol, type ConsumerMember } from '../group-member.js';
+import { GroupRecord, isConsumerGroup, type Group } from '../group-record.js';
+import { toConsumerGroup } from '../migration.js';
+import { NO_OFFSETS } from '../offsets.js';
+import type { ConsumerHeartbeatAnswer } from '../operations.js';
+import { areSameSets, isSubset, NO_PARTITIONS } from '../partition-sets.js';
+import { areSameNames } from './subscriptions.js';
+
+/** Kafka's group.consumer.session.timeout.ms. */
+const DEFAULT_SESSION_TIMEOUT_MS = 45_000;
+
+interface Heard {
+  readonly group: Group;
+  readonly answer: ConsumerHeartbeatAnswer;
+}
+
+export function consumerGroupHeartbeat(
+  draft: ImageDraft,
+  input: InputReader,
+  { timestamp }: OperationContext,
+): OperationAnswer<ConsumerHeartbeatAnswer> {
+  const beat = readConsumerHeartbeat(input);
+  if (input.problem !== undefined) return malformed(input.problem);
+  const record = findGroup(draft, beat.groupId);
+  const heard = hear(draft, record?.group, beat, timestamp);
+  if ('error' in heard) return heard;
+  const { group, answer } = heard.value;
+  if (group !== record?.group) putGroup(draft, new GroupRecord(group, record?.offsets ?? NO_OFFSETS));
+  return { value: answer };
+}
+
+/** The answer to a heartbeat that changes nothing. Null: it must be written. */
+export function answerUnwritten(
+  image: ReadableImage,
+  beat: HeartbeatRead,
+): OperationAnswer<ConsumerHeartbeatAnswer | null> {
+  const group = findGroup(image, beat.groupId)?.group;
+  const heard = hear(image, group, beat, 0);
+  if ('error' in heard) return heard;
+  return { value: heard.value.group === group ? heard.value.answer : null };
+}
+
+function hear(
+  image: ReadableImage,
+  known: Group | undefined,
+  beat: HeartbeatRead,
+  timestamp: number,
+): OperationAnswer<Heard> {
+  const group = beat.memberEpoch === 0 ? groupToJoin(image, known, beat.groupId, timestamp) : known;
+  // A reset deletes groups that have members. Clients join again after this error, but give up after GroupNotFound.
+  if (group === undefined && beat.memberEpoch > 0 && image.rules >= 10)
+    return unknownMember(beat.groupId, beat.memberId);
+  if (group === undefined || !isConsumerGroup(group)) return groupNotFound(beat.groupId);
+  const before = findMember(group, beat, image.rules);
+  const refusal =
+    refuseUpgrade(beat.claims, known) ??
+    refuseTakenId(image, group, beat, before) ??
+    refuseBeat(group, beat, before) ??
+    askForPermitted(beat, before);
+  if (refusal !== undefined) return refusal;
+  const hearing = { image, group, beat, before, timestamp };
+  return { value: beat.memberEpoch < 0 ? left(hearing) : stayed(hearing) };
+}
+
+/** The first consumer moves a group of the classic protocol to this one. Its offsets stay. */
+function groupToJoin(
+  image: ReadableImage,
+  known: Group | undefined,
+  groupId: string,
+  timestamp: number,
+): Group | undefined {
+  if (known !== undefined && isConsumerGroup(known)) return known;
+  if (known === undefined || known.state === 'Empty') return emptyConsumerGroup(groupId, timestamp);
+  return image.rules < 9 ? known : (toConsumerGroup(image, known) ?? known);
+}
+
+interface Hearing {
+  readonly image: ReadableImage;
+  readonly group: Group;
+  readonly beat: HeartbeatRead;
+  /** The member as it was. Undefined: it is new. */
+  readonly before: Consumer | undefined;
+  readonly timestamp: number;
+}
+
+function stayed(hearing: Hearing): Heard {
+  const { image, beat, before, timestamp } = hearing;
+  const change = { before, member: changed(beat, before, image.rules) };
+  const subscribed = withSubscription(image, hearing.group, change, timestamp);
+  const { group, member } = withReconciled(subscribed, change, { owned: beat.owned, rules: image.rules }, timestamp);
+  const { memberId, consumer } = member;
+  const isFull = beat.rebalanceTimeoutMs !== undefined && beat.owned !== null && subscribes(beat);
+  const isNews = !areSameSets(consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);
+  const assignment = beat.memberEpoch === 0 || isFull || isNews ? listed(consumer.assigned) : null;
+  return { group, answer: { memberId, memberEpoch: consumer.memberEpoch, assignment } };
+}
+
+function subscribes({ changes }: HeartbeatRead): boolean {
+  return changes.topics !== undefined || changes.pattern !== undefined;
+}
+
+function findMember({ members }: Group, beat: HeartbeatRead, rules: number): Consumer | undefined {
+  const { memberId, instanceId, memberEpoch } = beat;
+  const mayBecomeStatic = rules >= 11 && memberEpoch === 0;
+  const ofInstance = instanceId === undefined ? undefined : members.findInstance(instanceId);
+  const found = ofInstance ?? (instanceId === undefined || mayBecomeStatic ? members.find(memberId) : undefined);
+  return found !== undefined && isConsumer(found) ? found : undefined;
+}
+
+function refuseBeat(group: Group, beat: HeartbeatRead, member: Consumer | undefined): Refusal {
+  const { groupId, memberId, memberEpoch, instanceId } = beat;
+  if (memberEpoch === 0) {
+    if (member === undefined && group.members.length >= MAX_GROUP_MEMBERS) {
+      return rejected('Overloaded', `group ${groupId} has ${MAX_GROUP_MEMBERS} members, which is the maximum`);
+    }
+    if (member === undefined || member.instanceId !== instanceId || isReplaceable(member)) return undefined;
+    if (member.memberId === memberId) return refuseSecond(beat.claims, member);
+    return rejected(
+      'MemberExists',
+      `${member.memberId} is still the member of group ${groupId} for ${instanceId ?? ''}`,
+    );
+  }
+  if (member?.memberId !== memberId) return unknownMember(groupId, memberId);
+  return memberEpoch < 0 ? undefined : refuseEpoch(member, beat);
+}
+
+/** A member that replaced another by its instance id, and also kept its own place, would be in the group twice. */
+function refuseTakenId(
+  { rules }: ReadableImage,
+  { groupId, members }: Group,
+  beat: HeartbeatRead,
+  replaced: Consumer | undefined,
+): Refusal {
+  const own = members.find(beat.memberId);
+  if (rules < 11 || beat.memberEpoch !== 0 || replaced === undefined || (own ?? replaced) === replaced)
+    return undefined;
+  return rejected('MemberExists', `${beat.memberId} is in group ${groupId} already, with another instance id or none`);
+}
+
+/** Only the first heartbeat names the expression, and only a broker knows what ACLs allow. */
+function askForPermitted(
+  { lacksPermitted, memberEpoch, changes }: HeartbeatRead,
+  member: Consumer | undefined,
+): Refusal {
+  const { pattern = member?.consumer.pattern ?? '' } = changes;
+  if (!lacksPermitted || pattern === '' || memberEpoch < 0) return undefined;
+  return { error: { ...malformed('permitted must list the matching topics').error, details: { pattern } } };
+}
+
+/** Under the classic protocol, static members do not leave before their next life begins. */
+function isReplaceable(member: Consumer): boolean {
+  return member.consumer.memberEpoch === LEAVES_FOR_A_MOMENT || usesClassicProtocol(member);
+}
+
+/** The member may have missed the answer with its newest epoch. */
+function refuseEpoch({ memberId, consumer }: Consumer, { memberEpoch, owned }: HeartbeatRead): Refusal {
+  const isPrevious = memberEpoch < consumer.memberEpoch && memberEpoch === consumer.previousMemberEpoch;
+  if (memberEpoch === consumer.memberEpoch) return undefined;
+  if (isPrevious && owned !== null && isSubset(owned, consumer.assigned)) return undefined;
+  return staleMemberEpoch(memberId, consumer.memberEpoch, memberEpoch);
+}
+
+function left({ image, group, beat, before, timestamp }: Hearing): Heard {
+  const { memberId, memberEpoch } = beat;
+  const answer = { memberId, memberEpoch, assignment: null };
+  if (memberEpoch === LEAVES || before === undefined) {
+    return { group: withoutConsumers(image, group, [memberId], timestamp), answer };
+  }
+  const consumer = {
+    ...before.consumer,
+    memberEpoch,
+    revoking: NO_PARTITIONS,
+    ...(image.rules < 11 ? {} : { received: [] }),
+  };
+  return { group: withConsumer(group, { ...before, consumer }, timestamp), answer };
+}
+
+/** Returns the same member if the heartbeat brings no news. */
+function changed(beat: HeartbeatRead, before: Consumer | undefined, rules: number): Consumer {
+  const { memberId, instanceId, client, changes } = beat;
+  const known = knownConsumer(beat, before);
+  const isReplaced = known.memberId !== memberId || (rules >= 11 && known.consumer.memberEpoch === LEAVES_FOR_A_MOMENT);
+  if (!isReplaced && bringsNothing(beat, known)) return known;
+  const consumer = { ...known.consumer, ...changes, ...(isReplaced ? { memberEpoch: 0, previousMemberEpoch: 0 } : {}) };
+  return {
+    ...known,
+    memberId,
+    ...(instanceId === undefined ? {} : { instanceId }),
+    ...(client === undefined ? {} : { client }),
+    sessionTimeoutMs: beat.sessionTimeoutMs ?? known.sessionTimeoutMs,
+    rebalanceTimeoutMs: beat.rebalanceTimeoutMs ?? known.rebalanceTimeoutMs,
+    consumer: withoutEmptyPattern(consumer),
+  };
+}
+
+function bringsNothing(beat: HeartbeatRead, known: Consumer): boolean {
+  const { changes, instanceId = known.instanceId, client = known.client } = beat;
+  const { sessionTimeoutMs = known.sessionTimeoutMs, rebalanceTimeoutMs = known.rebalanceTimeoutMs } = beat;
+  const given = [instanceId, client?.id, client?.host, sessionTimeoutMs, rebalanceTimeoutMs];
+  const stored = [
+    known.instanceId,
+    known.client?.id,
+    known.client?.host,
+    known.sessionTimeoutMs,
+    known.rebalanceTimeoutMs,
+  ];
+  return (
+    given.every((value, place) => value === stored[place]) &&
+    Object.entries(changes).every(([name, value]) => isSameValue(known.consumer[name as keyof typeof changes], value))
+  );
+}
+
+/** An empty expression takes the subscription back. */
+function withoutEmptyPattern(member: ConsumerMember): ConsumerMember {
+  const { pattern = '', permitted: _, ...consumer } = member;
+  return pattern === '' ? consumer : member;
+}
+
+/** One that comes from the classic protocol keeps only its partitions. */
+function knownConsumer(beat: HeartbeatRead, before: Consumer | undefined): Consumer {
+  if (before !== undefined && !usesClassicProtocol(before)) return before;
+  const { memberId, instanceId, sessionTimeoutMs, rebalanceTimeoutMs } = beat;
+  return {
+    memberId: before?.memberId ?? memberId,
+    ...(instanceId === undefined ? {} : { instanceId }),
+    sessionTimeoutMs: sessionTimeoutMs ?? DEFAULT_SESSION_TIMEOUT_MS,
+    rebalanceTimeoutMs: rebalanceTimeoutMs ?? MAX_REBALANCE_TIMEOUT_MS,
+    protocols: [],
+    assignment: '',
+    ready: false,
+    consumer: before?.consumer ?? NEW_CONSUMER,
+  };
+}
+
+function isSameValue(known: string | readonly string[] | undefined, given: string | readonly string[]): boolean {
+  return typeof given === 'string' || typeof known === 'string' ? (known ?? '') === given : areSameNames(known, given);
+}
+
+function listed(partitions: Assignment): NonNullable<ConsumerHeartbeatAnswer['assignment']> {
+  return Object.entries(partitions).map(([topicId, numbers]) => ({ topicId, partitions: numbers }));
+}

@@ -1,0 +1,108 @@
+/** Reads heartbeats of the consumer protocol. */
+import type { InputReader } from '../../input-reader.js';
+import {
+  MAX_GENERATION,
+  MAX_PARTITIONS_PER_TOPIC,
+  MAX_PATTERN_LENGTH,
+  MAX_REBALANCE_TIMEOUT_MS,
+  MAX_SESSION_TIMEOUT_MS,
+  MIN_SESSION_TIMEOUT_MS,
+} from '../../limits.js';
+import { isTopicId } from '../../topic-id.js';
+import type { Assignment } from '../assignors.js';
+import { readClaims } from '../claims.js';
+import type { Claims } from '../operations.js';
+import { ASSIGNOR_NAMES } from './consumer-groups.js';
+import { limitOf, readClient, readGroupId, readInstanceId, readName } from '../group-input.js';
+import type { ConsumerMember, GroupMember } from '../group-member.js';
+import { isTopicPattern } from './topic-pattern.js';
+
+/** In the place of a member's epoch: it leaves the group. */
+export const LEAVES = -1;
+/** The static member leaves, and will soon come back under another id. */
+export const LEAVES_FOR_A_MOMENT = -2;
+
+/** What is absent has not changed since the heartbeat before. */
+export interface HeartbeatRead extends Pick<GroupMember, 'client'> {
+  readonly groupId: string;
+  readonly memberId: string;
+  readonly memberEpoch: number;
+  readonly instanceId?: string;
+  readonly sessionTimeoutMs?: number;
+  readonly rebalanceTimeoutMs?: number;
+  readonly changes: Partial<
+    Pick<ConsumerMember, 'clientId' | 'rackId' | 'assignor' | 'topics' | 'pattern' | 'permitted'>
+  >;
+  /** ACLs restrict the member, and the heartbeat does not say to which topics. */
+  readonly lacksPermitted: boolean;
+  readonly claims: Claims;
+  readonly owned: Assignment | null;
+}
+
+export function readConsumerHeartbeat(input: InputReader): HeartbeatRead {
+  const ids = {
+    groupId: readGroupId(input, { isJoined: true }),
+    memberId: readName(input, 'memberId', 1),
+    ...readInstanceId(input),
+  };
+  const memberEpoch = input.has('memberEpoch') ? input.integer('memberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION) : 0;
+  if (memberEpoch === LEAVES_FOR_A_MOMENT && !input.has('instanceId')) {
+    input.complain('only a static member can leave for a moment');
+  }
+  const times = {
+    ...readWhere(input, 'sessionTimeoutMs', (name) =>
+      input.integer(name, MIN_SESSION_TIMEOUT_MS, MAX_SESSION_TIMEOUT_MS),
+    ),
+    ...readWhere(input, 'rebalanceTimeoutMs', (name) => input.integer(name, 1, MAX_REBALANCE_TIMEOUT_MS)),
+  };
+  const owned = input.has('owned') ? readPartitions(input, 'owned') : null;
+  const lacksPermitted = input.rules >= 11 && input.value('permitted') === null;
+  const sender = { ...readClient(input), claims: readClaims(input), lacksPermitted };
+  return { ...ids, memberEpoch, ...times, ...sender, changes: readChanges(input), owned };
+}
+
+/** They are also read from snapshots. */
+export function readChanges(input: InputReader): HeartbeatRead['changes'] {
+  const isRestricted = input.rules >= 11 && (input.value('permitted') ?? null) !== null;
+  return {
+    ...readWhere(input, 'clientId', (name) => readName(input, name)),
+    ...readWhere(input, 'rackId', (name) => readName(input, name)),
+    ...readWhere(input, 'assignor', (name) => input.choice(name, ASSIGNOR_NAMES) ?? ''),
+    ...readWhere(input, 'topics', (name) => readTopics(input, name)),
+    ...(isRestricted ? { permitted: readTopics(input, 'permitted') } : {}),
+    ...readWhere(input, 'pattern', (name) =>
+      input.text(
+        name,
+        'a regular expression',
+        (text) => text.length <= MAX_PATTERN_LENGTH && isTopicPattern(text, input.rules),
+      ),
+    ),
+  };
+}
+
+function readWhere<Name extends string, Value>(
+  input: InputReader,
+  name: Name,
+  read: (name: Name) => Value,
+): { readonly [Each in Name]?: Value } {
+  return input.has(name) ? ({ [name]: read(name) } as { readonly [Each in Name]?: Value }) : {};
+}
+
+/** Distinct and sorted, so that another order is no change. */
+function readTopics(input: InputReader, member: string): readonly string[] {
+  const names = input.list(member, limitOf(input.rules, 'topics'));
+  for (const name of names) {
+    const isName = typeof name === 'string' && name.length <= limitOf(input.rules, 'topic');
+    if (!isName) input.report(member, 'a list of names', name);
+  }
+  return [...new Set(names as readonly string[])].sort();
+}
+
+function readPartitions(input: InputReader, name: string): Assignment {
+  const range = { from: 0, to: MAX_PARTITIONS_PER_TOPIC - 1 };
+  const topics = input.readers(name, Number.MAX_SAFE_INTEGER).map((each) => {
+    const topicId = each.text('topicId', 'the id of a topic', isTopicId);
+    return [topicId, each.integers('partitions', range, MAX_PARTITIONS_PER_TOPIC)] as const;
+  });
+  return Object.fromEntries(topics);
+}

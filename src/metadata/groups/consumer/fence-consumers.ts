@@ -1,0 +1,37 @@
+/**
+ * `fence_consumers`: removes members of the consumer protocol that the controller has waited for in vain. A member that
+ * has reached another epoch since the controller looked stays.
+ */
+import type { OperationAnswer } from '../../answer.js';
+import { malformed } from '../../answer.js';
+import type { ImageDraft } from '../../image.js';
+import type { InputReader } from '../../input-reader.js';
+import { MAX_GENERATION, MAX_GROUP_MEMBERS } from '../../limits.js';
+import type { OperationContext } from '../../operation-handler.js';
+import { withoutConsumers } from './consumer-groups.js';
+import { LEAVES_FOR_A_MOMENT } from './consumer-input.js';
+import { findGroup, putGroup } from '../group-image.js';
+import { groupNotFound, readGroupId, readMemberId } from '../group-input.js';
+import { GroupRecord } from '../group-record.js';
+
+export function fenceConsumers(
+  draft: ImageDraft,
+  input: InputReader,
+  { timestamp }: OperationContext,
+): OperationAnswer {
+  const groupId = readGroupId(input);
+  const fenced = input.readers('members', MAX_GROUP_MEMBERS).map((each) => ({
+    memberId: readMemberId(each),
+    memberEpoch: each.integer('memberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION),
+  }));
+  if (input.problem !== undefined) return malformed(input.problem);
+  const record = findGroup(draft, groupId);
+  if (record === undefined) return groupNotFound(groupId);
+  const { group, offsets } = record;
+  const isStill = ({ memberId, memberEpoch }: (typeof fenced)[number]): boolean =>
+    group.members.find(memberId)?.consumer?.memberEpoch === memberEpoch;
+  const removed = [...new Set(fenced.filter(isStill).map(({ memberId }) => memberId))];
+  if (removed.length === 0) return { value: [] };
+  putGroup(draft, new GroupRecord(withoutConsumers(draft, group, removed, timestamp), offsets));
+  return { value: removed };
+}

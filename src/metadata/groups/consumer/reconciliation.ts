@@ -1,0 +1,138 @@
+/**
+ * How a member of the consumer protocol gets from the partitions that it has to those that it should have, in the steps
+ * of KIP-848: first it gives up partitions, then it receives those that no other member has.
+ */
+import type { Assignment } from '../assignors.js';
+import type { ConsumerMember, GroupMember } from '../group-member.js';
+import type { MemberList } from '../member-list.js';
+import {
+  areSameSets,
+  haveCommon,
+  isEmptySet,
+  lookUpIn,
+  NO_PARTITIONS,
+  selectFrom,
+  type Holds,
+} from '../partition-sets.js';
+
+interface Circumstances {
+  /** The current generation of the group, to which the member's target belongs. */
+  readonly generation: number;
+  /** What the member says that it reads. Null: it has not said it. */
+  readonly owned: Assignment | null;
+  /** Whether no other member has the partition. */
+  readonly isFree: Holds;
+  /** The topics that the member subscribes to from now on. Null: its subscription has not changed. */
+  readonly newTopicIds: readonly string[] | null;
+  readonly rules: number;
+}
+
+type Step = Pick<ConsumerMember, 'memberEpoch' | 'assigned' | 'revoking'>;
+
+/** Returns the same object if the member cannot go on yet, or has arrived. */
+export function reconciled(member: ConsumerMember, circumstances: Circumstances): ConsumerMember {
+  const step = hasArrived(member, circumstances.generation) ? null : nextStep(member, circumstances);
+  if (step === null) return member;
+  const { memberEpoch, assigned, revoking } = step;
+  const isSameEpoch = memberEpoch === member.memberEpoch;
+  const previousMemberEpoch = isSameEpoch && circumstances.rules < 11 ? member.previousMemberEpoch : member.memberEpoch;
+  const isSame = areSameSets(assigned, member.assigned) && areSameSets(revoking, member.revoking);
+  if (isSame && isSameEpoch && previousMemberEpoch === member.previousMemberEpoch) return member;
+  const received = circumstances.rules < 11 ? {} : { received: receivedAfter(member, step) };
+  return { ...member, ...step, previousMemberEpoch, ...received };
+}
+
+/** Null: the member must first stop reading what it has lost. */
+function nextStep(member: ConsumerMember, circumstances: Circumstances): Step | null {
+  const { generation, owned, isFree, rules } = circumstances;
+  const { memberEpoch, assigned, revoking, target } = member;
+  const stillReads = (partitions: Assignment): boolean =>
+    !isEmptySet(partitions) && (owned === null || haveCommon(owned, partitions));
+  if (stillReads(revoking)) return withoutUnsubscribed(member, circumstances);
+  const isWanted = lookUpIn(target);
+  const lost = selectFrom(assigned, (topic, partition) => !isWanted(topic, partition));
+  if (stillReads(lost)) {
+    const epoch = rules < 11 && !isEmptySet(revoking) ? Math.min(memberEpoch + 1, generation) : memberEpoch;
+    return { memberEpoch: epoch, assigned: selectFrom(assigned, isWanted), revoking: lost };
+  }
+  const hasAlready = lookUpIn(assigned);
+  const available = selectFrom(target, (topic, partition) => hasAlready(topic, partition) || isFree(topic, partition));
+  return { memberEpoch: generation, assigned: available, revoking: NO_PARTITIONS };
+}
+
+/** A member loses the topics that it no longer subscribes to even while it gives up other partitions. */
+function withoutUnsubscribed(
+  { memberEpoch, assigned, revoking }: Step,
+  { newTopicIds, rules }: Circumstances,
+): Step | null {
+  if (rules < 11 || newTopicIds === null) return null;
+  const topicIds = new Set(newTopicIds);
+  const lost = Object.entries(assigned).filter(([topic]) => !topicIds.has(topic));
+  if (lost.length === 0) return null;
+  const more = lost.map(
+    ([topic, numbers]) => [topic, [...numbers, ...(revoking[topic] ?? [])].sort((a, b) => a - b)] as const,
+  );
+  const kept = selectFrom(assigned, (topic) => topicIds.has(topic));
+  return { memberEpoch, assigned: kept, revoking: { ...revoking, ...Object.fromEntries(more) } };
+}
+
+function receivedAfter(
+  { received = [], assigned: before }: ConsumerMember,
+  step: Step,
+): NonNullable<ConsumerMember['received']> {
+  const [had, has, isRevoking] = [lookUpIn(before), lookUpIn(step.assigned), lookUpIn(step.revoking)];
+  const stays: Holds = (topic, partition) =>
+    isRevoking(topic, partition) || (has(topic, partition) && had(topic, partition));
+  const gained = selectFrom(step.assigned, (topic, partition) => !had(topic, partition));
+  return [
+    ...received.map(({ memberEpoch, partitions }) => ({ memberEpoch, partitions: selectFrom(partitions, stays) })),
+    { memberEpoch: step.memberEpoch, partitions: gained },
+  ].filter(({ partitions }) => !isEmptySet(partitions));
+}
+
+/** Whether the member has had the partition since this epoch, or longer. */
+export function heldSince({ assigned, revoking, received = [] }: ConsumerMember, epoch: number): Holds {
+  const held = [assigned, revoking].map(lookUpIn);
+  const later = received.filter(({ memberEpoch }) => memberEpoch > epoch).map(({ partitions }) => lookUpIn(partitions));
+  return (topic, partition) =>
+    epoch >= 0 && held.some((holds) => holds(topic, partition)) && !later.some((holds) => holds(topic, partition));
+}
+
+/** Whether the member has exactly what it should have in this generation. */
+export function hasArrived({ memberEpoch, revoking, assigned, target }: ConsumerMember, generation: number): boolean {
+  return memberEpoch === generation && isEmptySet(revoking) && areSameSets(assigned, target);
+}
+
+type Owners = ReadonlyMap<string, ReadonlyMap<number, string>>;
+
+/** Each list of members never changes. */
+const known = new WeakMap<MemberList, Owners>();
+
+/** Whether no member but this one has the partition, or still has to give it up. */
+export function freeFor(members: MemberList, memberId: string): Holds {
+  let owners = known.get(members);
+  if (owners === undefined) {
+    owners = ownersOf(members);
+    known.set(members, owners);
+  }
+  const byTopic = owners;
+  return (topic, partition) => {
+    const owner = byTopic.get(topic)?.get(partition);
+    return owner === undefined || owner === memberId;
+  };
+}
+
+function ownersOf(members: Iterable<GroupMember>): Owners {
+  const owners = new Map<string, Map<number, string>>();
+  for (const { memberId, consumer } of members) {
+    if (consumer === undefined) continue;
+    for (const held of [consumer.assigned, consumer.revoking]) {
+      for (const [topic, partitions] of Object.entries(held)) {
+        const byPartition = owners.get(topic) ?? new Map<number, string>();
+        owners.set(topic, byPartition);
+        for (const partition of partitions) byPartition.set(partition, memberId);
+      }
+    }
+  }
+  return owners;
+}

@@ -1,0 +1,88 @@
+/** The topics that members of the consumer protocol subscribe to, by name or by a regular expression. */
+import { compareCodeUnits } from '../../code-units.js';
+import type { ReadableImage } from '../../image.js';
+import { eachTopicRecord, findTopic } from '../../image.js';
+import type { TopicInfo } from '../../model.js';
+import { topicIdOf } from '../../topic-id.js';
+import type { ConsumerMember } from '../group-member.js';
+import type { SubscribedTopic } from '../group-record.js';
+import type { MemberList } from '../member-list.js';
+import { topicPattern, type TopicPattern } from './topic-pattern.js';
+
+interface Wanted {
+  readonly names: ReadonlySet<string>;
+  readonly patterns: readonly TopicPattern[];
+  readonly rules: number;
+}
+
+/** Each list of members never changes. */
+const known = new WeakMap<MemberList, Wanted>();
+
+/** The existing topics among them, sorted by name. */
+export function subscribedTopicsOf(image: ReadableImage, members: MemberList): SubscribedTopic[] {
+  let wanted = known.get(members);
+  if (wanted?.rules !== image.rules) {
+    wanted = wantedBy(members, image.rules);
+    known.set(members, wanted);
+  }
+  const { names, patterns } = wanted;
+  const topics: SubscribedTopic[] = [];
+  for (const name of names) {
+    const record = findTopic(image, name);
+    if (record !== undefined) topics.push(subscribed(record.info));
+  }
+  if (patterns.length > 0) {
+    for (const { info } of eachTopicRecord(image)) {
+      if (!names.has(info.name) && patterns.some((pattern) => pattern.matches(info.name)))
+        topics.push(subscribed(info));
+    }
+  }
+  return topics.sort((a, b) => compareCodeUnits(a.name, b.name));
+}
+
+function wantedBy(members: MemberList, rules: number): Wanted {
+  const names = new Set<string>();
+  const patterns = new Set<string>();
+  for (const { consumer } of members) {
+    for (const name of [...(consumer?.topics ?? []), ...(consumer?.permitted ?? [])]) names.add(name);
+    if (consumer?.pattern !== undefined && consumer.permitted === undefined) patterns.add(consumer.pattern);
+  }
+  return { names, patterns: [...patterns].map((text) => topicPattern(text, rules)), rules };
+}
+
+function subscribed(info: Readonly<TopicInfo>): SubscribedTopic {
+  return { name: info.name, topicId: topicIdOf(info), partitions: info.numPartitions };
+}
+
+export function areSameTopics(one: readonly SubscribedTopic[], other: readonly SubscribedTopic[]): boolean {
+  return (
+    one.length === other.length &&
+    one.every(
+      ({ topicId, partitions }, place) => topicId === other[place]?.topicId && partitions === other[place].partitions,
+    )
+  );
+}
+
+/** The ids of the topics that one member subscribes to. */
+export function topicIdsFor(
+  { topics, pattern, permitted }: ConsumerMember,
+  subscribedTopics: readonly SubscribedTopic[],
+  rules: number,
+): string[] {
+  const names = new Set([...topics, ...(permitted ?? [])]);
+  const matching = pattern === undefined || permitted !== undefined ? undefined : topicPattern(pattern, rules);
+  const isWanted = ({ name }: SubscribedTopic): boolean => names.has(name) || matching?.matches(name) === true;
+  return subscribedTopics.filter(isWanted).map(({ topicId }) => topicId);
+}
+
+export function hasSameSubscription(one: ConsumerMember, other: ConsumerMember): boolean {
+  return (
+    one.pattern === other.pattern &&
+    areSameNames(one.topics, other.topics) &&
+    areSameNames(one.permitted, other.permitted)
+  );
+}
+
+export function areSameNames(one: readonly string[] | undefined, other: readonly string[] | undefined): boolean {
+  return one?.length === other?.length && (one ?? []).every((name, at) => name === other?.[at]);
+}

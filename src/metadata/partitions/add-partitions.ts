@@ -1,0 +1,72 @@
+/** Adds partitions to an existing topic. Kafka's admin API calls this createPartitions. */
+import type { OperationAnswer } from '../answer.js';
+import { malformed, rejected } from '../answer.js';
+import { checkAssignment, checkCount } from './assignment.js';
+import { beginOn } from '../broker-states.js';
+import type { ImageDraft, ReadableImage, TopicRecord } from '../image.js';
+import { findTopic, listPartitionsOf } from '../image.js';
+import { growTopic } from '../image-draft.js';
+import type { InputReader } from '../input-reader.js';
+import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC } from '../limits.js';
+import { newPartition } from './partition.js';
+import type { OperationContext } from '../operation-handler.js';
+import { writePartitions } from './partition-operations.js';
+import { placeReplicas, type PlacementRequest } from '../placement/place-replicas.js';
+import { replicationFactorOf } from './replication-factor.js';
+import { readFirstLeaderEpoch, readTopicName, topicNotFound } from '../topic-operations.js';
+
+export function addPartitions(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  const { timestamp, placementSeed } = context;
+  const topic = readTopicName(input, 'topic');
+  const total = input.integer('total', 1, MAX_PARTITIONS_PER_TOPIC);
+  const assignment = input.has('assignment')
+    ? input.integerLists('assignment', { from: 1, to: MAX_BROKER_ID }, MAX_PARTITIONS_PER_TOPIC)
+    : undefined;
+  const leaderEpoch = readFirstLeaderEpoch(input, draft);
+  if (input.problem !== undefined) return malformed(input.problem);
+  const record = findTopic(draft, topic);
+  if (record === undefined) return topicNotFound(topic);
+  const { info } = record;
+  const first = info.numPartitions;
+  if (total <= first) return malformed(`total must be above ${first}, the number of partitions of topic ${topic}`);
+  const replicationFactor = draft.rules >= 6 ? replicationFactorOf(record) : info.replicationFactor;
+  const added = total - first;
+  const lists =
+    assignment === undefined
+      ? placed(draft, record, { partitions: added, replicationFactor, seed: placementSeed })
+      : checked(draft, assignment, added, replicationFactor);
+  if ('error' in lists) return lists;
+  const partitions = lists.value.map((replicas, place) =>
+    newPartition({ topic, partition: first + place, replicas, ...beginOn(draft, replicas) }, timestamp, leaderEpoch),
+  );
+  growTopic(draft, record, { ...info, numPartitions: total, modifiedAt: Math.max(info.modifiedAt, timestamp) });
+  writePartitions(draft, partitions);
+  return { value: partitions };
+}
+
+/** Placed round-robin, continuing after the existing partitions. */
+function placed(
+  image: ReadableImage,
+  record: TopicRecord,
+  wanted: Pick<PlacementRequest, 'partitions' | 'replicationFactor' | 'seed'>,
+): OperationAnswer<number[][]> {
+  const { name: topic, config } = record.info;
+  const existing = listPartitionsOf(record).map(({ replicas }) => replicas);
+  return placeReplicas(image, { ...wanted, topic, strategy: 'striped', config, existing });
+}
+
+function checked(
+  image: ReadableImage,
+  lists: number[][],
+  added: number,
+  replicationFactor: number,
+): OperationAnswer<number[][]> {
+  if (lists.length !== added) {
+    return rejected('InvalidAssignment', `${lists.length} replica lists for ${added} more partitions`);
+  }
+  for (const replicas of lists) {
+    const refusal = checkCount(replicas, replicationFactor) ?? checkAssignment(image, replicas);
+    if (refusal !== undefined) return refusal;
+  }
+  return { value: lists };
+}

@@ -1,0 +1,45 @@
+/** A new partition with a given place: the brokers of its replicas, its leader, and the replicas in sync. */
+import { rejected, type OperationAnswer } from '../answer.js';
+import { checkAssignment, checkLeader, checkSubset } from './assignment.js';
+import { beginOn } from '../broker-states.js';
+import type { ReadableImage } from '../image.js';
+import type { InputReader } from '../input-reader.js';
+import { MAX_BROKER_ID, MAX_REPLICATION_FACTOR } from '../limits.js';
+import type { GivenPlace, NewPartition } from '../model.js';
+import type { BeginningPartition } from './partition.js';
+
+export function readGivenPlace(input: InputReader): GivenPlace {
+  return {
+    replicas: readReplicas(input, 'replicas'),
+    ...(input.has('isr') ? { isr: readReplicas(input, 'isr') } : {}),
+    ...(input.has('leader') ? { leader: readLeader(input) } : {}),
+  };
+}
+
+/** Reads a list of broker ids. */
+export function readReplicas(input: InputReader, member: string): number[] {
+  return input.integers(member, { from: 1, to: MAX_BROKER_ID }, MAX_REPLICATION_FACTOR);
+}
+
+export function readLeader(input: InputReader): number {
+  return input.integer('leader', 0, MAX_BROKER_ID);
+}
+
+/**
+ * Returns the initial partition for the current state of the brokers, or why it is impossible. The caller checks the
+ * number of replicas.
+ */
+export function beginAsGiven(image: ReadableImage, wanted: NewPartition): OperationAnswer<BeginningPartition> {
+  const refusal = checkAssignment(image, wanted.replicas);
+  if (refusal !== undefined) return refusal;
+  const { isr: active, offlineReplicas } = beginOn(image, wanted.replicas);
+  const { isr = active } = wanted;
+  const ineligible = isr.find((id) => wanted.replicas.includes(id) && !active.includes(id));
+  if (ineligible !== undefined) {
+    return rejected('IneligibleReplica', `broker ${ineligible} is fenced or draining, and so not in sync`);
+  }
+  return (
+    checkSubset(isr, wanted.replicas, 'isr') ??
+    checkLeader(wanted.leader ?? 0, isr) ?? { value: { ...wanted, isr, offlineReplicas } }
+  );
+}

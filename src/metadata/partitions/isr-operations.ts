@@ -1,0 +1,99 @@
+/**
+ * A leader's report of the replicas in sync: KRaft's AlterPartition, with its checks in the same order. All epochs must
+ * equal those of the metadata. A higher one is stale too: it was assigned to an earlier partition of this name, since
+ * the applied log is never older than any assigned epoch.
+ */
+import { malformed, rejected, type OperationAnswer } from '../answer.js';
+import { checkSubset, type Refusal } from './assignment.js';
+import { findRegistration } from '../broker-operations.js';
+import { brokerStates } from '../broker-states.js';
+import { changeAndElect } from './change-and-elect.js';
+import { electionOf } from './elections.js';
+import { readReplicas } from './given-partition.js';
+import { findBroker, type ImageDraft, type ReadableImage } from '../image.js';
+import type { InputReader } from '../input-reader.js';
+import { MAX_BROKER_ID, MAX_REPLICATION_FACTOR } from '../limits.js';
+import type { PartitionInfo } from '../model.js';
+import type { OperationContext } from '../operation-handler.js';
+import type { AlterIsr } from '../operations.js';
+import { findPlace, readPlace, writePartitions } from './partition-operations.js';
+import { withIsr } from './reassignment.js';
+
+export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
+  const isr = readReplicas(input, 'isr');
+  const report: AlterIsr = {
+    ...readPlace(input),
+    brokerId: input.integer('brokerId', 1, MAX_BROKER_ID),
+    brokerEpoch: input.integer('brokerEpoch', 0, Number.MAX_SAFE_INTEGER),
+    leaderEpoch: input.integer('leaderEpoch', 0, Number.MAX_SAFE_INTEGER),
+    partitionEpoch: input.integer('partitionEpoch', 0, Number.MAX_SAFE_INTEGER),
+    isr,
+    ...readIsrEpochs(draft, input, isr),
+    ...(draft.rules >= 10 && input.has('successor') ? { successor: input.integer('successor', 1, MAX_BROKER_ID) } : {}),
+  };
+  if (input.problem !== undefined) return malformed(input.problem);
+  const registration = findRegistration(draft, report);
+  if ('error' in registration) return registration;
+  const found = findPlace(draft, report);
+  if ('error' in found) return found;
+  const { record, partition } = found.value;
+  const refusal = checkReport(partition, report) ?? checkEligible(draft, report);
+  if (refusal !== undefined) return refusal;
+  const context = {
+    election: electionOf(record.info.config),
+    brokers: brokerStates(draft),
+    timestamp,
+    successor: report.successor,
+  };
+  const next = changeAndElect(partition, withIsr(partition, isr), context);
+  if (next === partition) return { value: partition };
+  writePartitions(draft, [next]);
+  return { value: next };
+}
+
+/** Earlier rules ignore these epochs. */
+function readIsrEpochs({ rules }: ImageDraft, input: InputReader, isr: readonly number[]): Pick<AlterIsr, 'isrEpochs'> {
+  if (rules < 4 || !input.has('isrEpochs')) return {};
+  const isrEpochs = input.integers('isrEpochs', { from: 0, to: Number.MAX_SAFE_INTEGER }, MAX_REPLICATION_FACTOR);
+  if (rules >= 7 && isrEpochs.length > isr.length) {
+    input.complain(`isrEpochs has ${isrEpochs.length} epochs, and isr only ${isr.length} members`);
+  }
+  return { isrEpochs };
+}
+
+function checkReport(
+  partition: PartitionInfo,
+  { brokerId, leaderEpoch, partitionEpoch, isr, successor = brokerId }: AlterIsr,
+): Refusal {
+  if (leaderEpoch !== partition.leaderEpoch || partitionEpoch > partition.partitionEpoch) {
+    return staleEpoch(partition);
+  }
+  if (brokerId !== partition.leader) {
+    return rejected('InvalidArgument', `broker ${brokerId} does not lead the partition, ${partition.leader} does`);
+  }
+  if (partitionEpoch !== partition.partitionEpoch) return staleEpoch(partition);
+  const stray = checkSubset(isr, partition.replicas, 'isr');
+  if (stray !== undefined) return rejected('InvalidArgument', stray.error.message);
+  return isr.includes(successor) ? undefined : rejected('InvalidArgument', `the leader ${successor} is not in its ISR`);
+}
+
+function staleEpoch({ leaderEpoch, partitionEpoch }: PartitionInfo): Refusal {
+  return rejected(
+    'StaleEpoch',
+    `the partition is at leader epoch ${leaderEpoch} and partition epoch ${partitionEpoch}`,
+  );
+}
+
+function checkEligible(image: ReadableImage, { isr, isrEpochs }: AlterIsr): Refusal {
+  const { isActive } = brokerStates(image);
+  const renewed = isr.find(
+    (id, place) => isrEpochs !== undefined && findBroker(image, id)?.brokerEpoch !== isrEpochs[place],
+  );
+  if (renewed !== undefined) {
+    return rejected('IneligibleReplica', `broker ${renewed} has registered again and must catch up first`);
+  }
+  const ineligible = isr.find((id) => !isActive(id));
+  if (ineligible === undefined) return undefined;
+  const status = findBroker(image, ineligible)?.status ?? 'not registered';
+  return rejected('IneligibleReplica', `broker ${ineligible} is ${status} and cannot be in sync`);
+}

@@ -1,0 +1,177 @@
+/**
+ * Creates partitions, one or many (all or none), and sets their members in four ways, all by the rules of
+ * `change-as-asked.ts`.
+ */
+import { must } from '../../assert.js';
+import type { ErrorValue } from '../../errors.js';
+import { malformed, rejected, type OperationAnswer } from '../answer.js';
+import { checkCount } from './assignment.js';
+import { beginAsGiven, readGivenPlace, readLeader, readReplicas } from './given-partition.js';
+import { putPartitions, replacePartition } from '../image-draft.js';
+import { findPartition, findTopic, type ImageDraft, type ReadableImage, type TopicRecord } from '../image.js';
+import type { InputReader } from '../input-reader.js';
+import { MAX_PARTITIONS_PER_TOPIC, MAX_REQUESTED_EPOCH } from '../limits.js';
+import { partitionId, type NewPartition, type PartitionInfo, type TopicInfo } from '../model.js';
+import type { OperationContext } from '../operation-handler.js';
+import { newPartition, type BeginningPartition } from './partition.js';
+import { changeAsAsked, type WantedChange } from './change-as-asked.js';
+import { readTopicName, topicNotFound } from '../topic-operations.js';
+
+export function createPartition(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  const wanted = readNewPartition(input);
+  if (input.problem !== undefined) return malformed(input.problem);
+  const created = createAll(draft, [wanted], context);
+  return 'error' in created ? created : { value: must(created.value[0], 'the partition created') };
+}
+
+export function createPartitions(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  const wanted = input.readers('partitions', MAX_PARTITIONS_PER_TOPIC).map(readNewPartition);
+  if (input.problem !== undefined) return malformed(input.problem);
+  return createAll(draft, wanted, context);
+}
+
+export function updatePartition(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  const change = input.nested('change');
+  const wanted: WantedChange = {};
+  if (change.has('leader')) wanted.leader = readLeader(change);
+  if (change.has('leaderEpoch')) wanted.leaderEpoch = readEpoch(change);
+  if (change.has('replicas')) wanted.replicas = readReplicas(change, 'replicas');
+  if (change.has('isr')) wanted.isr = readReplicas(change, 'isr');
+  if (change.has('offlineReplicas')) wanted.offlineReplicas = readReplicas(change, 'offlineReplicas');
+  return changeOne(draft, input, wanted, context);
+}
+
+export function updateLeader(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  const wanted = { leader: readLeader(input), leaderEpoch: readEpoch(input), epochMustGrow: true };
+  return changeOne(draft, input, wanted, context);
+}
+
+export function updateIsr(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  return changeOne(draft, input, { isr: readReplicas(input, 'isr') }, context);
+}
+
+export function updateReplicas(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  return changeOne(draft, input, { replicas: readReplicas(input, 'replicas') }, context);
+}
+
+function changeOne(
+  draft: ImageDraft,
+  input: InputReader,
+  wanted: WantedChange,
+  { timestamp }: OperationContext,
+): OperationAnswer {
+  const place = readPlace(input);
+  if (input.problem !== undefined) return malformed(input.problem);
+  const found = findPlace(draft, place);
+  if ('error' in found) return found;
+  const { record, partition: current } = found.value;
+  const next = changeAsAsked(draft, current, wanted, timestamp);
+  if ('error' in next) return next;
+  const partition = next.value;
+  if (partition === current) return { value: current };
+  replacePartition(draft, record, partition);
+  return { value: partition };
+}
+
+/** Checks all of them before creating any. */
+function createAll(
+  draft: ImageDraft,
+  wanted: readonly NewPartition[],
+  { timestamp }: OperationContext,
+): OperationAnswer<PartitionInfo[]> {
+  const seen = new Set<string>();
+  const created: PartitionInfo[] = [];
+  for (const one of wanted) {
+    const id = partitionId(one.topic, one.partition);
+    const beginning = seen.has(id) ? partitionExists(id) : beginningOf(draft, one);
+    if ('error' in beginning) return beginning;
+    seen.add(id);
+    created.push(newPartition(beginning.value, timestamp, Math.max(1, draft.resetEpoch)));
+  }
+  writePartitions(draft, created);
+  return { value: created };
+}
+
+/** Returns the initial partition, or why it cannot be created. */
+function beginningOf(image: ReadableImage, wanted: NewPartition): OperationAnswer<BeginningPartition> {
+  const record = findTopic(image, wanted.topic);
+  if (record === undefined) return topicNotFound(wanted.topic);
+  const { numPartitions, replicationFactor } = record.info;
+  if (wanted.partition >= numPartitions) return beyondCount(record.info, wanted.partition);
+  if (findPartition(record, wanted.partition) !== undefined) {
+    return partitionExists(partitionId(wanted.topic, wanted.partition));
+  }
+  return checkCount(wanted.replicas, replicationFactor) ?? beginAsGiven(image, wanted);
+}
+
+function partitionExists(id: string): { readonly error: ErrorValue } {
+  return rejected('PartitionExists', `partition ${id} already exists`);
+}
+
+function readNewPartition(input: InputReader): NewPartition {
+  return { ...readPlace(input), ...readGivenPlace(input) };
+}
+
+function readEpoch(input: InputReader): number {
+  return input.integer('leaderEpoch', 0, MAX_REQUESTED_EPOCH);
+}
+
+/**
+ * Adds or replaces partitions of existing topics. They are written together, so that shared data is copied only once.
+ */
+export function writePartitions(draft: ImageDraft, partitions: readonly PartitionInfo[]): void {
+  const byTopic = new Map<string, PartitionInfo[]>();
+  for (const partition of partitions) {
+    const siblings = byTopic.get(partition.topic);
+    if (siblings === undefined) byTopic.set(partition.topic, [partition]);
+    else siblings.push(partition);
+  }
+  for (const [topic, siblings] of byTopic) putPartitions(draft, topic, siblings);
+}
+
+/** The partitions named by an operation: read from its data, and looked up in the image. */
+export type PartitionPlace = Pick<PartitionInfo, 'topic' | 'partition'>;
+
+export interface FoundPartition {
+  readonly record: TopicRecord;
+  readonly partition: PartitionInfo;
+}
+
+export function readPlace(input: InputReader): PartitionPlace {
+  return {
+    topic: readTopicName(input, 'topic'),
+    partition: input.integer('partition', 0, MAX_PARTITIONS_PER_TOPIC - 1),
+  };
+}
+
+/** TopicNotFound, PartitionNotFound. */
+export function findPlace(image: ReadableImage, place: PartitionPlace): OperationAnswer<FoundPartition> {
+  const record = findTopic(image, place.topic);
+  if (record === undefined) return topicNotFound(place.topic);
+  const isBeyond = image.rules < 6 && place.partition >= record.info.numPartitions;
+  if (isBeyond) return beyondCount(record.info, place.partition);
+  const partition = findPartition(record, place.partition);
+  if (partition === undefined) {
+    return rejected('PartitionNotFound', `partition ${partitionId(place.topic, place.partition)} does not exist`);
+  }
+  return { value: { record, partition } };
+}
+
+/** Each may occur only once. The order stays. A missing one refuses the whole list. */
+export function findPlaces(image: ReadableImage, places: readonly PartitionPlace[]): OperationAnswer<FoundPartition[]> {
+  const all: FoundPartition[] = [];
+  const seen = new Set<PartitionInfo>();
+  for (const place of places) {
+    const found = findPlace(image, place);
+    if ('error' in found) return found;
+    const { partition } = found.value;
+    if (seen.has(partition)) return malformed(`partition ${partitionId(place.topic, place.partition)} is named twice`);
+    seen.add(partition);
+    all.push(found.value);
+  }
+  return { value: all };
+}
+
+function beyondCount({ name, numPartitions }: TopicInfo, number: number): { readonly error: ErrorValue } {
+  return malformed(`partition ${number} of topic ${name}, which has ${numPartitions}`);
+}

@@ -1,0 +1,88 @@
+/**
+ * The partitions that have a replica on each broker. With this reverse index, work for a broker costs only as much as
+ * it has partitions (KRaft's `BrokersToIsrs`). It is not part of the image. It follows the changes of each applied
+ * operation, and is rebuilt after a restore.
+ */
+import { must } from '../../assert.js';
+import { compareCodeUnits } from '../code-units.js';
+import type { ReadableImage, RecordChange } from '../image.js';
+import { eachTopicRecord, findTopic, listPartitionsOf, PARTITIONS_PER_CHUNK } from '../image.js';
+import type { PartitionInfo } from '../model.js';
+
+/** For one topic: how many partitions in each chunk have a replica on the broker. The last count is never 0. */
+type CountsByChunk = number[];
+
+export class ReplicaIndex {
+  /** Keyed by broker id, and then by topic name. */
+  readonly #counts = new Map<number, Map<string, CountsByChunk>>();
+
+  static of(image: ReadableImage): ReplicaIndex {
+    const index = new ReplicaIndex();
+    for (const record of eachTopicRecord(image)) index.#countAll(listPartitionsOf(record), 1);
+    return index;
+  }
+
+  follow(changes: readonly RecordChange[]): void {
+    for (const change of changes) {
+      if (change.kind === 'partition') {
+        const { before, after } = change;
+        if (before?.replicas === after?.replicas) continue;
+        if (before !== undefined) this.#count(before, -1);
+        if (after !== undefined) this.#count(after, 1);
+      } else if (change.kind === 'topicAndPartitions') {
+        const { before, after } = change;
+        if (before !== undefined) this.#countAll(listPartitionsOf(before), -1);
+        if (after !== undefined) this.#countAll(listPartitionsOf(after), 1);
+      }
+    }
+  }
+
+  /** The number of replica lists that contain the broker. */
+  replicaCount(brokerId: number): number {
+    let sum = 0;
+    for (const counts of this.#topicsOf(brokerId).values()) for (const count of counts) sum += count;
+    return sum;
+  }
+
+  /** Sorted by topic and number. `image`: the one whose changes this index has followed. */
+  *partitionsOf(brokerId: number, image: ReadableImage): Generator<Readonly<PartitionInfo>, void, void> {
+    for (const [name, counts] of this.#topicsOf(brokerId)) {
+      const { chunks } = must(findTopic(image, name), 'a topic with replicas');
+      for (const [position, count] of counts.entries()) {
+        if (count === 0) continue;
+        for (const partition of must(chunks[position], 'a chunk with replicas')) {
+          if (partition?.replicas.includes(brokerId) === true) yield partition;
+        }
+      }
+    }
+  }
+
+  /** A form that is equal for two indexes with equal content, whatever changes they have followed. */
+  toJSON(): unknown {
+    return [...this.#counts.keys()].sort((a, b) => a - b).map((id) => [id, [...this.#topicsOf(id)]]);
+  }
+
+  /** In order. */
+  #topicsOf(brokerId: number): Map<string, CountsByChunk> {
+    return new Map([...(this.#counts.get(brokerId) ?? [])].sort(([a], [b]) => compareCodeUnits(a, b)));
+  }
+
+  #countAll(partitions: readonly PartitionInfo[], by: 1 | -1): void {
+    for (const partition of partitions) this.#count(partition, by);
+  }
+
+  #count({ topic, partition, replicas }: Readonly<PartitionInfo>, by: 1 | -1): void {
+    const position = Math.floor(partition / PARTITIONS_PER_CHUNK);
+    for (const brokerId of replicas) {
+      let topics = this.#counts.get(brokerId);
+      if (topics === undefined) this.#counts.set(brokerId, (topics = new Map<string, CountsByChunk>()));
+      let counts = topics.get(topic);
+      if (counts === undefined) topics.set(topic, (counts = []));
+      while (counts.length <= position) counts.push(0);
+      counts[position] = must(counts[position], 'a count') + by;
+      while (counts.at(-1) === 0) counts.pop();
+      if (counts.length === 0) topics.delete(topic);
+      if (topics.size === 0) this.#counts.delete(brokerId);
+    }
+  }
+}

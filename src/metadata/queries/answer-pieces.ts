@@ -1,0 +1,148 @@
+/**
+ * Sends answers that grow with the metadata from a metadata-store's thread to the host in small pieces, so that writes
+ * continue in between on both threads. All pieces come from the same image, and so from one moment.
+ */
+import type { OperationAnswer } from '../answer.js';
+import { browse } from './browse.js';
+import { healthOf } from './health.js';
+import type { Image, TopicRecord } from '../image.js';
+import { findTopic, listBrokers, listPartitionsOf, nameOfTopic } from '../image.js';
+import { InputReader } from '../input-reader.js';
+import { sorted, type LongWork } from '../long-work.js';
+import type { ClusterMetadata } from '../model.js';
+import { partitionId } from '../model.js';
+import { balanceOf } from '../placement/balance.js';
+import { isReassigning } from '../partitions/reassignment.js';
+import type { ImageStep } from '../watching/image-steps.js';
+import { RecordPacker, type PackedRecords } from '../watching/packed-records.js';
+import { packSteps, readSteps } from '../watching/posted-image.js';
+
+export interface AnswerPiece extends Pick<Image, 'version' | 'lastModified'> {
+  readonly isMetadata: boolean;
+  readonly steps: PackedRecords;
+  /** In the last piece, where the answer is not made of the records that have come. */
+  readonly answer?: OperationAnswer;
+}
+
+/** Work that leads to records for the host, or to an answer. */
+type Steps = Generator<ImageStep | null, OperationAnswer | undefined, void>;
+
+/**
+ * Yields the pieces, at least one, and returns the last. Null: this request is answered as a whole. `request` is
+ * untrusted.
+ */
+export function answerInPieces(image: Image, request: unknown): Generator<AnswerPiece, AnswerPiece, void> | null {
+  const { type, topic } = (request ?? {}) as { readonly type?: unknown; readonly topic?: unknown };
+  const steps = type === 'list_partitions' && typeof topic !== 'string' ? null : stepsOf(image, type, request);
+  return steps === null ? null : piecesOf(image, type === 'metadata', steps);
+}
+
+function stepsOf(image: Image, type: unknown, request: unknown): Steps | null {
+  switch (type) {
+    case 'metadata':
+      return withoutAnswer(stepsToAll(image));
+    case 'list_topics':
+      return withoutAnswer(stepsToTopics(image));
+    case 'list_partitions':
+      return withoutAnswer(stepsToPartitions(findTopic(image, (request as { readonly topic: string }).topic)));
+    case 'list_reassignments':
+      return withoutAnswer(stepsToReassignments(image));
+    case 'health':
+      return answered(healthOf(image));
+    case 'balance':
+      return answered(balanceOf(image));
+    case 'browse':
+      return browse(image, new InputReader(request, 'query.'));
+    default:
+      return null;
+  }
+}
+
+function* piecesOf(
+  { version, lastModified }: Image,
+  isMetadata: boolean,
+  steps: Steps,
+): Generator<AnswerPiece, AnswerPiece, void> {
+  let answer: OperationAnswer | undefined;
+  const taken = (function* (): Generator<ImageStep | null, void, void> {
+    answer = yield* steps;
+  })();
+  const slices = packSteps(new RecordPacker(), taken);
+  for (;;) {
+    const slice = slices.next();
+    const piece = { isMetadata, version, lastModified, steps: slice.value };
+    if (slice.done === true) return answer === undefined ? piece : { ...piece, answer };
+    yield piece;
+  }
+}
+
+/** Its answer is the records. */
+function* withoutAnswer(steps: Generator<ImageStep | null, unknown, void>): Steps {
+  yield* steps;
+  return undefined;
+}
+
+function* answered(work: LongWork<unknown>): Steps {
+  return { value: yield* work };
+}
+
+function* stepsToAll(image: Image): Generator<ImageStep | null, void, void> {
+  for (const info of listBrokers(image)) yield { kind: 'broker', info };
+  for (const record of yield* stepsToTopics(image)) yield* stepsToPartitions(record);
+}
+
+function* stepsToTopics(image: Image): Generator<ImageStep | null, TopicRecord[], void> {
+  const records: TopicRecord[] = [];
+  for (const record of yield* sorted(image.topics, nameOfTopic)) {
+    yield { kind: 'topic', info: record.info };
+    records.push(record);
+  }
+  return records;
+}
+
+function* stepsToPartitions(record: TopicRecord | undefined): Generator<ImageStep, void, void> {
+  if (record !== undefined) for (const info of listPartitionsOf(record)) yield { kind: 'partition', info };
+}
+
+function* stepsToReassignments(image: Image): Generator<ImageStep | null, void, void> {
+  for (const { chunks } of yield* sorted(image.topics, nameOfTopic)) {
+    for (const chunk of chunks) {
+      for (const info of chunk) if (info !== null && isReassigning(info)) yield { kind: 'partition', info };
+      yield null;
+    }
+  }
+}
+
+/** The host's side. The result is the same as that of `answer-query.ts`, and belongs to the caller. */
+export class CollectedAnswer {
+  readonly #records: Pick<ClusterMetadata, 'brokers' | 'topics' | 'partitions'> = {
+    brokers: {},
+    topics: {},
+    partitions: {},
+  };
+  readonly #list: unknown[] = [];
+
+  take({ isMetadata, steps }: AnswerPiece): void {
+    for (const step of readSteps(steps, 'own')) {
+      if (!('info' in step)) continue;
+      if (isMetadata) this.#put(step);
+      else this.#list.push(step.info);
+    }
+  }
+
+  /** `last`: the last piece taken. */
+  finish({ isMetadata, version, lastModified, answer }: AnswerPiece): OperationAnswer {
+    if (answer !== undefined) return answer;
+    return { value: isMetadata ? { ...this.#records, version, lastModified } : this.#list };
+  }
+
+  #put(step: Extract<ImageStep, { readonly info: unknown }>): void {
+    const { brokers, topics, partitions } = this.#records;
+    if (step.kind === 'partition') partitions[partitionId(step.info.topic, step.info.partition)] = step.info;
+    else if (step.kind === 'broker') brokers[step.info.id] = step.info;
+    // A topic may be called '__proto__', which must be an ordinary key.
+    else Object.defineProperty(topics, step.info.name, { value: step.info, ...OWN_MEMBER });
+  }
+}
+
+const OWN_MEMBER = { configurable: true, enumerable: true, writable: true };

@@ -1,0 +1,163 @@
+/**
+ * Answers every query of `queries.ts` from one image. The result is frozen or belongs to the caller, and is never a
+ * draft.
+ */
+import { unreachable } from '../../assert.js';
+import type { NotYet } from '../../consensus/state-machine/state-machine.js';
+import type { OperationAnswer } from '../answer.js';
+import { malformed, rejected } from '../answer.js';
+import { browse } from './browse.js';
+import { dryRun } from '../apply.js';
+import { answerGroupQuery, GROUP_QUERY_TYPES } from '../groups/answer-group-query.js';
+import type { GroupQueryType } from '../groups/queries.js';
+import type { RebalanceHistory } from '../groups/rebalance-history.js';
+import { healthOf } from './health.js';
+import type { Image } from '../image.js';
+import { findBroker, findPartition, findTopic, listBrokers, listPartitionsOf, listTopicRecords } from '../image.js';
+import { InputReader } from '../input-reader.js';
+import { atOnce } from '../long-work.js';
+import { MAX_BROKER_ID, MAX_PLACEMENT_SEED } from '../limits.js';
+import type { ClusterMetadata, PartitionInfo } from '../model.js';
+import { defaultTopicConfig, partitionId } from '../model.js';
+import { newPartition } from '../partitions/partition.js';
+import { balanceOf } from '../placement/balance.js';
+import { placeReplicas } from '../placement/place-replicas.js';
+import { beginOn } from '../broker-states.js';
+import type { QueryType } from './queries.js';
+import { isReassigning } from '../partitions/reassignment.js';
+import type { ReplicaIndex } from '../partitions/replica-index.js';
+import { readTopicName, readTopicShape } from '../topic-operations.js';
+import { answerTransactionQuery, TRANSACTION_QUERY_TYPES, type TransactionQueryType } from '../transactions/queries.js';
+
+type RecordQueryType = Exclude<QueryType, GroupQueryType | TransactionQueryType>;
+
+const QUERY_TYPES: readonly RecordQueryType[] = [
+  'get_broker',
+  'list_brokers',
+  'get_topic',
+  'list_topics',
+  'get_partition',
+  'list_partitions',
+  'list_reassignments',
+  'metadata',
+  'health',
+  'allocate_partitions',
+  'balance',
+  'browse',
+  'validate',
+];
+
+const MAX_SHOWN_TYPE = 40;
+
+/** The data to answer from. */
+interface State {
+  readonly image: Image;
+  /** Belongs to the image. */
+  readonly replicas: ReplicaIndex;
+  readonly rebalances: RebalanceHistory;
+}
+
+/** `query` is untrusted. */
+export function answerQuery(state: State, query: unknown): OperationAnswer | NotYet {
+  const input = new InputReader(query, 'query.');
+  const wanted = input.text('type', 'a text', () => true);
+  const answer = answerWanted(state, wanted, input);
+  return input.problem === undefined ? answer : malformed(input.problem);
+}
+
+function answerWanted(state: State, wanted: string, input: InputReader): OperationAnswer | NotYet {
+  const type = QUERY_TYPES.find((known) => known === wanted);
+  if (type !== undefined) return answerKnown(state, type, input);
+  const groupType = GROUP_QUERY_TYPES.find((known) => known === wanted);
+  if (groupType !== undefined) return answerGroupQuery(state, groupType, input);
+  const transactionType = TRANSACTION_QUERY_TYPES.find((known) => known === wanted);
+  if (transactionType === undefined) return unknownQuery(wanted);
+  return answerTransactionQuery(state.image, transactionType, input);
+}
+
+function unknownQuery(type: string): OperationAnswer {
+  return rejected('UnknownOperation', `unknown query ${type.slice(0, MAX_SHOWN_TYPE)}`);
+}
+
+function answerKnown({ image, replicas }: State, type: RecordQueryType, input: InputReader): OperationAnswer {
+  switch (type) {
+    case 'get_broker':
+      return { value: findBroker(image, input.integer('id', 1, MAX_BROKER_ID)) };
+    case 'list_brokers':
+      return { value: listBrokers(image) };
+    case 'get_topic':
+      return {
+        value: findTopic(
+          image,
+          input.text('name', 'a text', () => true),
+        )?.info,
+      };
+    case 'list_topics':
+      return { value: listTopicRecords(image).map((record) => record.info) };
+    case 'get_partition':
+      return { value: getPartition(image, input) };
+    case 'list_partitions': {
+      const record = findTopic(
+        image,
+        input.text('topic', 'a text', () => true),
+      );
+      return { value: record === undefined ? [] : listPartitionsOf(record) };
+    }
+    case 'list_reassignments':
+      return { value: listTopicRecords(image).flatMap((record) => listPartitionsOf(record).filter(isReassigning)) };
+    case 'metadata':
+      return { value: toClusterMetadata(image) };
+    case 'health':
+      return { value: atOnce(healthOf(image)) };
+    case 'allocate_partitions':
+      return allocatePartitions(image, input);
+    case 'balance':
+      return { value: atOnce(balanceOf(image)) };
+    case 'browse':
+      return atOnce(browse(image, input));
+    case 'validate':
+      return dryRun(image, replicas, input.value('operation'));
+    default:
+      return unreachable(type);
+  }
+}
+
+/** Builds records entry by entry, so that '__proto__' is an ordinary key. */
+export function toClusterMetadata(image: Image): ClusterMetadata {
+  const topics = listTopicRecords(image);
+  return {
+    brokers: Object.fromEntries(listBrokers(image).map((broker) => [broker.id, broker])),
+    topics: Object.fromEntries(topics.map((record) => [record.info.name, record.info])),
+    partitions: Object.fromEntries(
+      topics.flatMap((record) =>
+        listPartitionsOf(record).map((partition) => [partitionId(partition.topic, partition.partition), partition]),
+      ),
+    ),
+    version: image.version,
+    lastModified: image.lastModified,
+  };
+}
+
+function getPartition(image: Image, input: InputReader): PartitionInfo | undefined {
+  const record = findTopic(
+    image,
+    input.text('topic', 'a text', () => true),
+  );
+  const number = input.integer('partition', 0, Number.MAX_SAFE_INTEGER);
+  return record === undefined ? undefined : findPartition(record, number);
+}
+
+function allocatePartitions(image: Image, input: InputReader): OperationAnswer {
+  const topic = readTopicName(input, 'topic');
+  const shape = readTopicShape(input);
+  const seed = input.has('placementSeed') ? input.integer('placementSeed', 0, MAX_PLACEMENT_SEED) : 0;
+  if (input.problem !== undefined) return malformed(input.problem);
+  const config = findTopic(image, topic)?.info.config ?? defaultTopicConfig();
+  const placed = placeReplicas(image, { ...shape, topic, seed, config, existing: [] });
+  if ('error' in placed) return placed;
+  return {
+    value: placed.value.map((replicas, partition) =>
+      newPartition({ topic, partition, replicas, ...beginOn(image, replicas) }, 0),
+    ),
+  };
+}

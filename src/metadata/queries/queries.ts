@@ -1,0 +1,88 @@
+/**
+ * All queries that the metadata answers, with the types of their members and answers. `answer-query.ts` answers them
+ * from an image.
+ */
+import type { BrowseMembers, BrowsePage } from './browse.js';
+import type { ConsumerHeartbeat } from '../groups/operations.js';
+import type { GroupHeartbeat, GroupQueryMembers, GroupQueryValue } from '../groups/queries.js';
+import type { MetadataHealth } from './health.js';
+import type {
+  BrokerHeartbeat,
+  BrokerInfo,
+  ClusterMetadata,
+  Operation,
+  PartitionInfo,
+  Strategy,
+  TopicInfo,
+} from '../model.js';
+import type { BalanceReport } from '../placement/balance.js';
+import type { TransactionQueryMembers, TransactionQueryValue } from '../transactions/queries.js';
+
+export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers {
+  get_broker: { id: number };
+  list_brokers: object;
+  get_topic: { name: string };
+  list_topics: object;
+  get_partition: { topic: string; partition: number };
+  list_partitions: { topic: string };
+  list_reassignments: object;
+  metadata: object;
+  health: object;
+  /**
+   * Where partitions `0..partitions-1` of such a topic would be placed now by an operation with this seed (default: 0).
+   * Writes nothing. The topic need not exist, but its settings count if it does.
+   */
+  allocate_partitions: {
+    topic: string;
+    partitions: number;
+    replicationFactor: number;
+    strategy?: Strategy;
+    placementSeed?: number;
+  };
+  /** How evenly replicas, leaders and disks are spread over brokers and racks. */
+  balance: object;
+  /** One page of the matching brokers, topics or partitions. */
+  browse: BrowseMembers;
+  /** The result that the operation would have now, including errors. Writes nothing. */
+  validate: { operation: Operation };
+}
+
+export type QueryType = keyof QueryMembers;
+
+/** Requests to the leader's controller, sent like linearizable queries. The metadata itself does not answer them. */
+export interface ControllerRequestMembers {
+  /** Answer: a HeartbeatAnswer. */
+  broker_heartbeat: BrokerHeartbeat;
+  /** Answer: null. UnknownMember, IllegalGeneration. RebalanceInProgress: the member must join again. */
+  group_heartbeat: GroupHeartbeat;
+  /** Answer: a ConsumerHeartbeatAnswer. Null: the heartbeat changes the group, so it must be written. */
+  consumer_heartbeat: ConsumerHeartbeat;
+}
+
+export type ControllerRequestType = keyof ControllerRequestMembers;
+
+export interface QueryValue extends GroupQueryValue, TransactionQueryValue {
+  get_broker: BrokerInfo | undefined;
+  /** Sorted by id. */
+  list_brokers: BrokerInfo[];
+  get_topic: TopicInfo | undefined;
+  /** Sorted by name, in code-unit order. */
+  list_topics: TopicInfo[];
+  get_partition: PartitionInfo | undefined;
+  /** Sorted by number. Empty for an unknown topic. */
+  list_partitions: PartitionInfo[];
+  /** Reassignments in progress, sorted by topic and number. */
+  list_reassignments: PartitionInfo[];
+  /**
+   * The records have only own members, under any name (even '__proto__'), which structured clone keeps. But the clones
+   * inherit from Object.prototype. To look up names, copy them into objects without a prototype.
+   */
+  metadata: ClusterMetadata;
+  health: MetadataHealth;
+  /** As `create_topic` would create them, but with times of 0. */
+  allocate_partitions: PartitionInfo[];
+  balance: BalanceReport;
+  browse: BrowsePage;
+  /** The operation's answer. */
+  validate: unknown;
+}

@@ -1,0 +1,51 @@
+/**
+ * Converts topic settings between Kafka's names, as its tools and files use them, and our `TopicConfig`. For users of
+ * the library, who get an error instead of an answer.
+ */
+import { invalid } from '../../errors.js';
+import { InputReader } from '../input-reader.js';
+import { defaultTopicConfig, type TopicConfig } from '../model.js';
+import { isWholeConfig, setByName, settingText } from './topic-config.js';
+import { TOPIC_SETTINGS, TYPED_FIELDS } from './topic-settings.js';
+
+/**
+ * Converts settings to a config for `createTopic`. Six of them become typed fields, and all others go to `extra` in
+ * their canonical text. Whole numbers that a double cannot hold exactly are in `exactValues` too. Throws
+ * InvalidArgument for a name that is no topic setting of Kafka 3.9 to 4.4, and suggests the nearest one. Also throws it
+ * for values that the setting does not allow.
+ */
+export function topicConfigOf(settings: Iterable<readonly [name: string, value: string]>): Partial<TopicConfig> {
+  const given = new Map(settings);
+  const input = new InputReader(Object.fromEntries(given));
+  const { extra, setToDefault, exactValues, ...typed } = setByName(defaultTopicConfig(), input);
+  if (input.problem !== undefined) throw invalid(input.problem);
+  const config: Partial<TopicConfig> = {};
+  for (const [name, field] of TYPED_FIELDS) if (given.has(name)) Object.assign(config, { [field]: typed[field] });
+  if (Object.keys(extra).length > 0) config.extra = extra;
+  if (exactValues !== undefined) config.exactValues = exactValues;
+  if (setToDefault !== undefined && isWholeConfig((member) => member in config)) config.setToDefault = setToDefault;
+  return config;
+}
+
+/** Under Kafka's names: the six typed fields, followed by all other settings that were set. */
+export function kafkaSettingsOf(config: Readonly<TopicConfig>): Record<string, string> {
+  const typed = Array.from(TYPED_FIELDS.keys(), (name) => [name, settingText(config, name)] as const);
+  return { ...Object.fromEntries(typed), ...config.extra };
+}
+
+/** Only settings that were explicitly set, even to their default. */
+export function changedSettingsOf(config: Readonly<TopicConfig>): Record<string, string> {
+  const usual = defaultTopicConfig();
+  const wasSet = (name: string): boolean => {
+    const field = TYPED_FIELDS.get(name);
+    if (field === undefined || config.setToDefault?.includes(field) === true) return true;
+    return settingText(config, name) !== settingText(usual, name);
+  };
+  return Object.fromEntries(Object.entries(kafkaSettingsOf(config)).filter(([name]) => wasSet(name)));
+}
+
+/** Every setting with its value or its default. Those that Kafka 4 no longer has are listed only if they were set. */
+export function allSettingsOf(config: Readonly<TopicConfig>): Record<string, string> {
+  const present = [...TOPIC_SETTINGS].filter(([name, { isFormer }]) => isFormer !== true || name in config.extra);
+  return Object.fromEntries(present.map(([name]) => [name, settingText(config, name)]));
+}

@@ -1,0 +1,102 @@
+/**
+ * Settings of brokers, clients, groups and users that change while the cluster runs. Topics keep theirs in their own
+ * record. The metadata stores any setting: those who read it know which ones have an effect.
+ */
+import { assert } from '../../assert.js';
+import { malformed, type OperationAnswer } from '../answer.js';
+import type { ImageDraft, ReadableImage } from '../image.js';
+import { InputReader } from '../input-reader.js';
+import { MAX_SETTING_LENGTH, MAX_SETTINGS_PER_RESOURCE } from '../limits.js';
+import { settingsKey, type ResourceKind, type ResourceSettings } from '../model.js';
+
+/** Answer: the ResourceSettings. */
+export interface AlterSettings {
+  kind: ResourceKind;
+  name: string;
+  /** Null removes the setting. */
+  changes: readonly { setting: string; value: string | null }[];
+}
+
+/** In the order of the key types of FindCoordinator. */
+export const COORDINATOR_KINDS = ['group', 'transactionalId'] as const;
+export type CoordinatorKind = (typeof COORDINATOR_KINDS)[number];
+
+/** Its setting `broker` is the id of the broker that an operator has chosen as coordinator. */
+export function coordinatorResource(kind: CoordinatorKind, key: string): Pick<ResourceSettings, 'kind' | 'name'> {
+  return { kind: 'coordinator', name: `${kind}:${key}` };
+}
+
+const KINDS: readonly ResourceKind[] = ['acl', 'broker', 'client', 'coordinator', 'group', 'quota', 'user'];
+const SETTING = /^[a-z][a-z0-9._-]{0,127}$/;
+
+function findSettings(image: ReadableImage, key: string): ResourceSettings | undefined {
+  if (!('base' in image)) return image.settings.get(key);
+  const changed = image.changedSettings.get(key);
+  return changed === undefined ? image.base.settings.get(key) : (changed ?? undefined);
+}
+
+export function alterSettings(draft: ImageDraft, input: InputReader): OperationAnswer {
+  const resource = readResource(input);
+  const changes = input.readers('changes', MAX_SETTINGS_PER_RESOURCE).map((change) => ({
+    setting: readSetting(change),
+    value: change.value('value') === null ? null : readValue(change, 'value'),
+  }));
+  if (draft.rules < 11 && resource.kind === 'coordinator') input.complain('coordinators cannot be moved yet');
+  if (draft.rules < 11 && resource.kind === 'quota') input.complain('only client ids can have quotas yet');
+  if (input.problem !== undefined) return malformed(input.problem);
+  const before = findSettings(draft, settingsKey(resource));
+  const values = new Map(Object.entries(before?.values ?? {}));
+  for (const { setting, value } of changes) {
+    if (value === null) values.delete(setting);
+    else values.set(setting, value);
+  }
+  if (values.size > MAX_SETTINGS_PER_RESOURCE) return malformed(`more than ${MAX_SETTINGS_PER_RESOURCE} settings`);
+  const after = { ...resource, values: Object.fromEntries(values) };
+  replaceSettings(draft, before, values.size === 0 ? undefined : after);
+  return { value: after };
+}
+
+/** Removes all of them. Answer: null. */
+export function clearSettings(draft: ImageDraft): OperationAnswer {
+  const keys = new Set([...draft.base.settings.keys(), ...draft.changedSettings.keys()]);
+  for (const key of keys) replaceSettings(draft, findSettings(draft, key), undefined);
+  return { value: null };
+}
+
+function replaceSettings(
+  draft: ImageDraft,
+  before: ResourceSettings | undefined,
+  after: ResourceSettings | undefined,
+): void {
+  const either = after ?? before;
+  if (either === undefined) return;
+  if (after !== undefined) Object.freeze(after.values);
+  draft.changedSettings.set(settingsKey(either), after === undefined ? null : Object.freeze(after));
+  draft.changes.push({ kind: 'settings', before, after });
+}
+
+/** From a snapshot. Throws for records that no operation could have created. */
+export function putStoredSettings(draft: ImageDraft, records: readonly unknown[]): void {
+  for (const record of records) {
+    const input = new InputReader(record);
+    const resource = readResource(input);
+    const stored = input.nested('values');
+    const values = Object.fromEntries(stored.names().map((name) => [name, readValue(stored, name)]));
+    assert(input.problem === undefined, `settings of the snapshot are none: ${input.problem ?? ''}`);
+    assert(findSettings(draft, settingsKey(resource)) === undefined, 'a resource has one record of settings');
+    replaceSettings(draft, undefined, { ...resource, values });
+  }
+}
+
+function readResource(input: InputReader): Pick<ResourceSettings, 'kind' | 'name'> {
+  return { kind: input.choice('kind', KINDS) ?? 'broker', name: readValue(input, 'name') };
+}
+
+function readSetting(input: InputReader): string {
+  return input.text('setting', 'the name of a setting', (text) => SETTING.test(text));
+}
+
+function readValue(input: InputReader, member: string): string {
+  const wanted = `a text of at most ${MAX_SETTING_LENGTH} characters`;
+  return input.text(member, wanted, ({ length }) => length <= MAX_SETTING_LENGTH);
+}

@@ -1,0 +1,270 @@
+/**
+ * The settings of one topic: reads our own form (typed fields, and all others as texts in `extra`), applies changes by
+ * Kafka's names, and compares settings. `topic-settings.ts` defines the allowed values. Each entry of `extra` has a
+ * setting's name and a canonical text. Names of typed fields are refused there, in our spelling and in Kafka's.
+ */
+import { NEWEST_RULES } from '../../rules.js';
+import type { InputReader } from '../input-reader.js';
+import type { ConfigChange, TopicConfig, TypedField } from '../model.js';
+import { defaultTopicConfig } from '../model.js';
+import { allowedValues, canonicalText, elementsOf, isList, type ValueRule } from './setting-values.js';
+import {
+  findSetting,
+  RULES_OF_KAFKA_4_4,
+  STORED_COMPRESSION_TYPES,
+  TOPIC_SETTINGS,
+  TYPED_FIELDS,
+  unknownSetting,
+} from './topic-settings.js';
+
+const CHANGE_KINDS: readonly ConfigChange['op'][] = ['set', 'delete', 'append', 'subtract'];
+
+const RULES_WITH_EXACT_VALUES = 11;
+
+const TYPED_NAMES: ReadonlySet<string> = new Set([...TYPED_FIELDS.keys(), ...TYPED_FIELDS.values()]);
+const FIELDS: readonly TypedField[] = [...TYPED_FIELDS.values()];
+const LISTS = [...TOPIC_SETTINGS].filter(([, { rule }]) => isList(rule));
+const EXACT_NAMES = [...FIELDS, ...LISTS.map(([name]) => name)];
+
+/** For a topic without any settings, by this version of the metadata's rules. */
+export function initialConfig(rules: number): TopicConfig {
+  const config = defaultTopicConfig();
+  return rules >= RULES_OF_KAFKA_4_4 ? config : { ...config, compressionType: 'none' };
+}
+
+/** Returns `base` with the values from `input`. Invalid if the input has a problem. `extra` is merged name by name. */
+export function mergeConfig(base: Readonly<TopicConfig>, input: InputReader, rules: number): TopicConfig {
+  const config = copyOf(base);
+  putFields(config, input, rules);
+  if (input.has('extra')) putExtra(config, input.nested('extra'), rules);
+  if (rules >= RULES_WITH_EXACT_VALUES) putExactValues(config, input);
+  if (rules < RULES_OF_KAFKA_4_4) return config;
+  const listed = readSetToDefault(input);
+  const isWhole = isWholeConfig((member) => input.has(member));
+  const isGiven = (field: TypedField): boolean => input.has(field) && input.value(field) !== 'none';
+  const wasSet = (field: TypedField): boolean => !input.has(field) && base.setToDefault?.includes(field) === true;
+  return withSetFields(config, (field) => listed.includes(field) || (!isWhole && (isGiven(field) || wasSet(field))));
+}
+
+/** A whole record, as a query returns it, lists in `setToDefault` which of its fields were set. */
+export function isWholeConfig(has: (member: keyof TopicConfig) => boolean): boolean {
+  return has('extra') && FIELDS.every(has);
+}
+
+/** As stored in a snapshot, whatever rules were in force when it was written. */
+export function readStoredConfig(input: InputReader): TopicConfig {
+  const config = defaultTopicConfig();
+  putFields(config, input, RULES_OF_KAFKA_4_4);
+  if (input.has('extra')) putExtra(config, input.nested('extra'), NEWEST_RULES);
+  putExactValues(config, input);
+  if (input.has('setToDefault')) config.setToDefault = readSetToDefault(input);
+  return config;
+}
+
+function putFields(config: TopicConfig, input: InputReader, rules: number): void {
+  for (const [name, field] of TYPED_FIELDS) {
+    if (!input.has(field)) continue;
+    if (field === 'compressionType') {
+      config.compressionType = input.choice(field, STORED_COMPRESSION_TYPES) ?? config.compressionType;
+    } else {
+      const rule = findSetting(name, rules)?.rule;
+      if (rule?.type === 'int' || rule?.type === 'long') {
+        config[field] = input.integer(field, exactNumber(rule.from), exactNumber(rule.to));
+      }
+    }
+  }
+}
+
+/** A text counts only for a field that is given with it, and that holds its limit, or for a list with its elements. */
+function putExactValues(config: TopicConfig, input: InputReader): void {
+  const texts = input.has('exactValues') ? input.nested('exactValues') : null;
+  for (const [name, field] of TYPED_FIELDS) {
+    if (!input.has(field)) continue;
+    const [rule, text] = [TOPIC_SETTINGS.get(name)?.rule, texts?.value(field)];
+    const canonical = rule !== undefined && typeof text === 'string' ? canonicalText(rule, text) : undefined;
+    keepExact(config, field, canonical);
+  }
+  if (texts !== null) putWrittenLists(config, texts);
+}
+
+function putWrittenLists(config: TopicConfig, texts: InputReader): void {
+  for (const [name, { rule }] of LISTS) {
+    const text = texts.value(name);
+    if (typeof text !== 'string' || config.extra[name] === undefined) continue;
+    if (canonicalText(rule, text, keepsRepeats(rule, NEWEST_RULES)) === config.extra[name])
+      keepExact(config, name, text);
+  }
+}
+
+/** Keeps `text` if the field is only the nearest number to it, or the list only its canonical form. */
+function keepExact(config: TopicConfig, name: string, text?: string): void {
+  const field = FIELDS.find((each) => each === name);
+  const held = field === undefined ? config.extra[name] : config[field];
+  const isNeeded = text !== undefined && text !== String(held) && (field === undefined || exactNumber(text) === held);
+  const texts = { ...config.exactValues, [name]: isNeeded ? text : undefined };
+  const kept = EXACT_NAMES.flatMap((each) => (texts[each] === undefined ? [] : [[each, texts[each]] as const]));
+  delete config.exactValues;
+  if (kept.length > 0) config.exactValues = Object.fromEntries(kept);
+}
+
+function putExtra(config: TopicConfig, extra: InputReader, rules: number): void {
+  for (const name of extra.names()) {
+    if (TYPED_NAMES.has(name)) extra.complain(`${name} belongs in the config itself, not in extra`);
+    putGiven(config, name, extra, rules);
+    if (extra.problem !== undefined) break;
+  }
+}
+
+function readSetToDefault(input: InputReader): TypedField[] {
+  if (!input.has('setToDefault')) return [];
+  const names = input.list('setToDefault', FIELDS.length);
+  if (!names.every((name) => FIELDS.some((field) => field === name))) {
+    input.complain(`setToDefault must be a list of ${FIELDS.join(', ')}`);
+  }
+  return FIELDS.filter((field) => names.includes(field));
+}
+
+/** A field that differs from its default was certainly set. */
+function withSetFields(config: TopicConfig, isSet: (field: TypedField) => boolean): TopicConfig {
+  const usual = defaultTopicConfig();
+  const { setToDefault: _, exactValues, ...rest } = config;
+  if (rest.compressionType === 'none') rest.compressionType = usual.compressionType;
+  const setToDefault = FIELDS.filter((field) => rest[field] === usual[field] && isSet(field));
+  // The order of the members is that of a snapshot, so that equal configs have equal digests.
+  return { ...rest, ...(exactValues && { exactValues }), ...(setToDefault.length > 0 && { setToDefault }) };
+}
+
+/** Returns `base` with the values in `input`, by Kafka's names. Invalid if the input has a problem. */
+export function setByName(base: Readonly<TopicConfig>, input: InputReader): TopicConfig {
+  const config = copyOf(base);
+  for (const name of input.names()) {
+    putGiven(config, name, input, NEWEST_RULES);
+    if (input.problem !== undefined) break;
+  }
+  const fields = new Set(input.names().map((name) => TYPED_FIELDS.get(name)));
+  return withSetFields(config, (field) => fields.has(field));
+}
+
+/** Returns `base` after the incremental `changes` in `input` (KIP-339). Invalid if the input has a problem. */
+export function alterConfig(base: Readonly<TopicConfig>, input: InputReader, rules: number): TopicConfig {
+  const config = copyOf(base);
+  const changed = new Map<string, boolean>();
+  for (const change of input.readers('changes', TOPIC_SETTINGS.size)) {
+    const key = change.text('key', 'a text', () => true);
+    if (changed.has(key)) change.complain(`${key} is changed more than once`);
+    changed.set(key, change.value('op') !== 'delete');
+    alterSetting(config, key, change, rules);
+    if (input.problem !== undefined) break;
+  }
+  if (rules < RULES_OF_KAFKA_4_4) return config;
+  const isSet = new Map([...TYPED_FIELDS].map(([name, field]) => [field, changed.get(name)]));
+  return withSetFields(config, (field) => isSet.get(field) ?? base.setToDefault?.includes(field) === true);
+}
+
+/** The effective value: the one that was set, or the default. `name`: the name of a setting. */
+export function settingText(config: Readonly<TopicConfig>, name: string): string {
+  const field = TYPED_FIELDS.get(name);
+  if (field === 'compressionType' && config.compressionType === 'none') return defaultTopicConfig().compressionType;
+  if (field !== undefined) return config.exactValues?.[field] ?? String(config[field]);
+  return config.extra[name] ?? TOPIC_SETTINGS.get(name)?.default ?? '';
+}
+
+export function equalConfigs(a: Readonly<TopicConfig>, b: Readonly<TopicConfig>): boolean {
+  const extraNames = Object.keys(a.extra);
+  return (
+    FIELDS.every((field) => a[field] === b[field]) &&
+    EXACT_NAMES.every((name) => a.exactValues?.[name] === b.exactValues?.[name]) &&
+    String(a.setToDefault) === String(b.setToDefault) &&
+    extraNames.length === Object.keys(b.extra).length &&
+    extraNames.every((name) => Object.hasOwn(b.extra, name) && a.extra[name] === b.extra[name])
+  );
+}
+
+function copyOf(config: Readonly<TopicConfig>): TopicConfig {
+  return { ...config, extra: { ...config.extra } };
+}
+
+function putGiven(config: TopicConfig, name: string, input: InputReader, rules: number): void {
+  const setting = findSetting(name, rules);
+  if (setting === undefined) {
+    input.complain(unknownSetting(name));
+    return;
+  }
+  const { rule } = setting;
+  const wanted = typeof input.value(name) === 'string' ? allowedValues(rule) : 'a text';
+  const text = input.text(name, wanted, (given) => canonicalText(rule, given) !== undefined);
+  put(config, name, canonicalText(rule, text, keepsRepeats(rule, rules)) ?? setting.default, rules);
+}
+
+function alterSetting(config: TopicConfig, key: string, change: InputReader, rules: number): void {
+  const setting = findSetting(key, rules);
+  if (setting === undefined) {
+    change.complain(unknownSetting(key));
+    return;
+  }
+  const op = change.choice('op', CHANGE_KINDS);
+  if (op === 'delete') {
+    reset(config, key, rules);
+    return;
+  }
+  if (op !== 'set' && !isList(setting.rule)) change.complain(`${key} is not a list: it can only be set or deleted`);
+  const value = change.text('value', `a text, since ${key} is to change`, () => true);
+  const mayRepeat = keepsRepeats(setting.rule, rules);
+  const asWritten = rules >= RULES_WITH_EXACT_VALUES && isList(setting.rule) && change.value('asWritten') === true;
+  const [current, elements] = asWritten
+    ? writtenElements(config, key, value)
+    : [elementsOf(settingText(config, key), mayRepeat), elementsOf(value, mayRepeat)];
+  const text = op === 'set' ? value : withElements(current, op === 'append', elements);
+  const canonical = canonicalText(setting.rule, text, mayRepeat);
+  if (canonical === undefined) change.report(key, allowedValues(setting.rule), text);
+  else put(config, key, canonical, rules);
+  if (asWritten) keepExact(config, key, text);
+}
+
+/** Those of the list and those of `value`, as Kafka splits them: with their spaces, and without empty ones at the end. */
+function writtenElements(config: Readonly<TopicConfig>, key: string, value: string): [string[], string[]] {
+  const current = (config.exactValues?.[key] ?? settingText(config, key))
+    .split(',')
+    .filter((element) => element !== '');
+  const elements = value.split(',');
+  // Brokers refuse an empty policy. Here that would depend on the topic, and changes are also checked without it.
+  return [
+    current,
+    value === '' && key !== 'cleanup.policy'
+      ? elements
+      : elements.slice(0, elements.findLastIndex((each) => each !== '') + 1),
+  ];
+}
+
+/** Kafka removes repeated elements from its other lists. */
+function keepsRepeats({ type }: ValueRule, rules: number): boolean {
+  return type === 'replicas' && rules >= 11;
+}
+
+/** As in Kafka, only a missing element is appended, and only its first occurrence is subtracted. */
+function withElements(current: readonly string[], isAppended: boolean, elements: readonly string[]): string {
+  const [next, known] = [[...current], new Set(current)];
+  if (isAppended) return [...next, ...new Set(elements.filter((element) => !known.has(element)))].join(',');
+  for (const element of elements) if (next.includes(element)) next.splice(next.indexOf(element), 1);
+  return next.join(',');
+}
+
+function put(config: TopicConfig, name: string, canonical: string, rules: number): void {
+  const field = TYPED_FIELDS.get(name);
+  if (field === undefined) config.extra[name] = canonical;
+  else if (field === 'compressionType') config.compressionType = canonical as TopicConfig['compressionType'];
+  else config[field] = exactNumber(canonical);
+  if (rules >= RULES_WITH_EXACT_VALUES) keepExact(config, field ?? name, canonical);
+}
+
+/** Unlimited values in Kafka end here where a double is no longer exact: 285,000 years, or eight petabytes. */
+function exactNumber(value: string | bigint): number {
+  return Math.max(-Number.MAX_SAFE_INTEGER, Math.min(Number(value), Number.MAX_SAFE_INTEGER));
+}
+
+function reset(config: TopicConfig, name: string, rules: number): void {
+  const field = TYPED_FIELDS.get(name);
+  if (field === undefined) Reflect.deleteProperty(config.extra, name);
+  else Object.assign(config, { [field]: initialConfig(rules)[field] });
+  keepExact(config, field ?? name);
+}

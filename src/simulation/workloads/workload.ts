@@ -1,0 +1,31 @@
+/**
+ * What a simulated cluster replicates: a state machine, the operations that clients send to it, and the conditions that
+ * must hold. Types only.
+ */
+import type { Random } from '../../random.js';
+import type { Image } from '../../metadata/image.js';
+import type { HostedController } from '../../consensus/state-machine/hosted-controller.js';
+import type { HostedStateMachine } from '../../consensus/state-machine/state-machine.js';
+import type { Plan } from '../plan.js';
+
+export interface Workload {
+  /** Creates an empty one for one life of a node. */
+  createMachine(plan: Plan): WorkloadMachine;
+  /** Draws the next operation of a client. */
+  operation(random: Random): Uint8Array;
+}
+
+export interface WorkloadMachine {
+  readonly hosted: HostedStateMachine;
+  /** Called after operations were applied. Throws a `Violation`. */
+  check(): void;
+  /** Called after a snapshot was restored, before any check of later operations. */
+  restored(): void;
+  /** Absent: the state machine has no controller. */
+  readonly controlled?: ControlledMetadata;
+}
+
+export interface ControlledMetadata {
+  readonly controller: HostedController;
+  image(): Image;
+}
