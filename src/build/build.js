@@ -69,7 +69,7 @@ const tests = {
 /** The compiler writes only what has changed since its own notes, which are of use while its output is complete. */
 async function compile({ name, written }, isIntact) {
   if (!isIntact) fs.rmSync(`dist/${name}.tsbuildinfo`, { force: true });
-  await run('node_modules/typescript/bin/tsc', '-p', `src/build/tsconfig.${name}.json`);
+  await run('node_modules/typescript-native/bin/tsc', '-p', `src/build/tsconfig.${name}.json`);
   for (const path of written()) {
     const source = path.replace(/^dist\//, '').replace(/(\.d\.ts|\.js|\.js\.map)$/, '.ts');
     if (!fs.existsSync(source)) fs.rmSync(path);
@@ -161,12 +161,12 @@ process.chdir(join(import.meta.dirname, '../..'));
 const parts = [program, threads, library, page, ...(process.argv.includes('--tests') ? [tests] : [])];
 const changed = parts.filter((part) => !isBuilt(part)).map(({ name }) => name);
 if (changed.length > 0) {
-  if (!fs.existsSync('node_modules/typescript')) {
+  if (!fs.existsSync('node_modules/typescript-native')) {
     process.stderr.write('The build needs the development packages: run npm ci first.\n');
     process.exit(1);
   }
   const isFirst = !fs.existsSync('dist');
-  process.stderr.write(`Building what has changed (${changed.join(', ')}): this can take a minute or two.\n`);
+  process.stderr.write(`Building what has changed (${changed.join(', ')}): this can take a minute.\n`);
   if (isFirst) process.stderr.write('To read meanwhile: README.md on what a cluster can do, src/README.md on how.\n');
   for (const problem of await buildAll(parts)) {
     process.stderr.write(`${problem}\n`);

@@ -44,7 +44,7 @@ dependencies('every version is exact, since npm ignores the lock file of an inst
   const { '': root } = lock;
   const versions = Object.values({ ...root?.dependencies, ...root?.devDependencies });
   assert.equal(
-    versions.filter((version) => !/^\d+\.\d+\.\d+$/.test(version)),
+    versions.filter((version) => !/^(npm:\w+@)?\d+\.\d+\.\d+$/.test(version)),
     [],
   );
 });
