@@ -12,7 +12,7 @@ import { dirname, join, relative } from 'node:path';
 import { bundleLibrary, bundleThreads } from './bundles.js';
 
 /** A change of these changes every part. */
-const COMMON_SOURCES = ['src/build/build.js', 'src/build/bundles.js', 'tsconfig.json', 'package-lock.json'];
+const commonSources = () => [...filesBelow('src/build'), 'tsconfig.json', 'package.json', 'package-lock.json'];
 
 const isPage = (path) => /^(dist\/)?src\/page\//.test(path);
 
@@ -51,7 +51,8 @@ const library = {
 };
 const page = {
   name: 'page',
-  sources: () => filesBelow('src/page'),
+  // It may import the small files at the top of `src`.
+  sources: () => filesBelow('src').filter((path) => isPage(path) || dirname(path) === 'src'),
   written: () => filesBelow('dist/page'),
   async make() {
     const { build } = await import('vite');
@@ -119,7 +120,7 @@ function readRecord(part) {
 
 function digestOf(sources) {
   const hash = createHash('sha256');
-  for (const path of [...COMMON_SOURCES, ...sources].sort()) {
+  for (const path of [...commonSources(), ...sources].sort()) {
     hash.update(`\n${path}\n`).update(fs.existsSync(path) ? fs.readFileSync(path) : '');
   }
   return hash.digest('hex');
@@ -140,7 +141,8 @@ async function build(part) {
   fs.mkdirSync('dist', { recursive: true });
   fs.rmSync(recordOf(part), { force: true });
   try {
-    sources = await part.make(isIntact);
+    // An absolute path would still name the original in a copy of the checkout.
+    sources = (await part.make(isIntact))?.map((path) => relative('.', path));
     if (sources !== undefined) digest = digestOf(sources);
   } catch (error) {
     digest = 'failed';

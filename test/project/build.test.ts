@@ -25,8 +25,8 @@ function write(path: string, text: string): void {
 }
 
 /** Returns the build's stderr. Rejects with it where the build fails. Nothing may be on stdout. */
-async function build(): Promise<string> {
-  const { stdout, stderr } = await runProgram(folder, process.execPath, ['src/build/build.js', '--tests']);
+async function build(checkout = folder): Promise<string> {
+  const { stdout, stderr } = await runProgram(checkout, process.execPath, ['src/build/build.js', '--tests']);
   assert.is(stdout, '');
   return stderr;
 }
@@ -85,6 +85,27 @@ test('a change reaches the threads, and the output of a deleted source is delete
   assert.match(read('dist/threads/thread.cjs'), 'two = 3');
   assert.not(isThere('dist/src/runtime/two.js'));
   assert.not(isThere('dist/src/runtime/two.d.ts'));
+});
+
+test('a change reaches the bundles of a copied checkout', async () => {
+  const copy = `${folder}-copy`;
+  cpSync(folder, copy, { recursive: true, verbatimSymlinks: true });
+  try {
+    assert.is(await build(copy), '');
+    writeFileSync(join(copy, 'actors/broker.ts'), 'export const five = 5;\n');
+    writeFileSync(join(copy, 'src/index.ts'), 'export const six = 6;\n');
+    await build(copy);
+    assert.match(readFileSync(join(copy, 'dist/threads/broker.cjs'), 'utf8'), 'five = 5');
+    assert.match(readFileSync(join(copy, 'dist/commonjs/index.cjs'), 'utf8'), 'six = 6');
+  } finally {
+    rmSync(copy, { recursive: true });
+  }
+});
+
+test("a change of the compiler's options is a change of the program", async () => {
+  const path = 'src/build/tsconfig.program.json';
+  write(path, read(path).replace('"composite": true', '"composite": true, "removeComments": true'));
+  assert.match(await build(), /\(program, /);
 });
 
 test('a failed build names the file and the part until the error is fixed', async () => {
