@@ -132,7 +132,7 @@ class BrokerActor implements BrokerControl {
       sendToBroker: (id, message) => {
         this.#sendToBroker(id, message);
       },
-      tellReason: (reason) => host.postMessage(reason),
+      sendReason: (reason) => host.postMessage(reason),
       wantImage: (index) => this.#store.wantImage(index),
       callStore: (method, parameters, done) => {
         this.#callStore({ method, parameters }, done as (answer: StoreAnswer) => void);
@@ -149,7 +149,7 @@ class BrokerActor implements BrokerControl {
     this.#broker.sightings.onNew = (sighting) => host.postMessage(sighting);
     this.#clients = new DisturbedClients(this.#broker, (notice) => host.postMessage(notice));
     host.on('message', (message: NodePorts | FaultReply) => {
-      if ('ticket' in message) this.#input(() => this.#clients.hearHost(message));
+      if ('ticket' in message) this.#input(() => this.#clients.onHostReply(message));
       else this.#store.attachNode(message.id, message.life, message.nodePort, message.storePort);
     });
   }
@@ -283,7 +283,7 @@ class BrokerActor implements BrokerControl {
     if (port === null) return;
     this.#brokers.set(id, { port, delayMs });
     port.on('message', (message: PeerMessage) => {
-      this.#guard.run(null, () => this.#broker.hearBroker(id, message));
+      this.#guard.run(null, () => this.#broker.onPeerMessage(id, message));
       freeMemory(recordsIn(message));
       // The other broker waits. But before any timer is handled, the other ports must be read.
       if (performance.now() < this.#nextFlushAt) this.#flush();
@@ -301,12 +301,12 @@ class BrokerActor implements BrokerControl {
     return partitions.map((partition) => findLogEnd(this.#broker, partition));
   }
 
-  recordCopies(place: NamedPartition): void {
-    this.#copies.begin(place, performance.now());
+  recordCopies(partition: NamedPartition): void {
+    this.#copies.begin(partition, performance.now());
   }
 
-  describeCopies(place: NamedPartition, offset: number): CopiedMessage | null {
-    return this.#copies.describe(place, offset, performance.now());
+  describeCopies(partition: NamedPartition, offset: number): CopiedMessage | null {
+    return this.#copies.describe(partition, offset, performance.now());
   }
 
   stop(): void {
@@ -503,7 +503,7 @@ class BrokerActor implements BrokerControl {
       try {
         this.#renewLock();
         this.#nextFlushAt = this.#broker.flush();
-        this.#copies.look(performance.now());
+        this.#copies.sample(performance.now());
       } finally {
         this.#deadlines.start('flush', this.#nextFlushAt - performance.now());
       }

@@ -35,7 +35,7 @@ import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
 
 /** How often ISRs are checked, and idle followers learn how far the log is committed. */
-const LOOK_EVERY_MS = 500;
+const TICK_MS = 500;
 const PRODUCER_IDS_PER_EPOCH = 2 ** 20;
 /** Then the broker that ends the transaction has asked again. */
 const MAX_COMMIT_WAIT_MS = 10_000;
@@ -97,7 +97,7 @@ export class Broker {
   /** Topic names by id. Newer clients identify topics only by id. */
   readonly #topicNames = new Map<string, string>();
   #imageIndex = -1;
-  #nextLookAt = 0;
+  #nextTickAt = 0;
   #producerIds = 0;
   /** For each question, the brokers that have not answered yet. */
   readonly #questions = new Map<number, Set<number>>();
@@ -174,7 +174,7 @@ export class Broker {
       if (image.brokers !== before.brokers && this.#takesOver(before)) this.transactionEnds.resumeAll();
       if (image.brokers !== before.brokers) for (const key of this.#unproven.keys) this.#move(key);
     }
-    this.#lookAgain();
+    this.#pollImageWaits();
   }
 
   /** A broker has ended, and this one has the lowest id of those that are left. */
@@ -214,7 +214,7 @@ export class Broker {
     peer.following.beginAnew();
   }
 
-  hearBroker(id: number, message: PeerMessage): void {
+  onPeerMessage(id: number, message: PeerMessage): void {
     switch (message.kind) {
       case 'fetch':
         this.#peer(id).session.ask(message, this.shell.now());
@@ -232,13 +232,13 @@ export class Broker {
       }
       case 'reached':
         this.#questions.get(message.question)?.delete(id);
-        this.#lookAgain();
+        this.#pollImageWaits();
         return;
       case 'endTransaction':
         this.#endTransaction(id, message);
         return;
       case 'ended':
-        this.transactionEnds.hear(message);
+        this.transactionEnds.onEnded(message);
     }
   }
 
@@ -249,9 +249,9 @@ export class Broker {
 
   /** `from`: the broker that asks. It asks again about partitions that this one does not lead. */
   #endTransaction(from: number, { question, partitions, commits, number, writer }: PeerEndTransaction): void {
-    for (const place of partitions) {
-      const record = this.#image.findTopic(place.topic);
-      const replica = record === undefined ? undefined : this.replicaOf(record.info, place.partition);
+    for (const named of partitions) {
+      const record = this.#image.findTopic(named.topic);
+      const replica = record === undefined ? undefined : this.replicaOf(record.info, named.partition);
       const leadership = replica?.leadership ?? null;
       if (replica === undefined || leadership === null) continue;
       this.logs.attempt(replica, () => leadership.endTransaction({ commits, number }, writer, this.shell.unixMs()));
@@ -260,15 +260,15 @@ export class Broker {
       const deadline = this.shell.now() + MAX_COMMIT_WAIT_MS;
       leadership.whenCommitted(replica.log.endOffset - 1, this.deadlines, deadline, (error) => {
         if (error !== ErrorCode.NONE) return;
-        const ended = { kind: 'ended', question, partitions: [place] } as const;
-        if (from === this.options.id) this.transactionEnds.hear(ended);
+        const ended = { kind: 'ended', question, partitions: [named] } as const;
+        if (from === this.options.id) this.transactionEnds.onEnded(ended);
         else this.shell.sendToBroker(from, ended);
       });
     }
   }
 
   /** The condition that they wait for may hold now. */
-  #lookAgain(): void {
+  #pollImageWaits(): void {
     for (const waiting of this.#imageWaits) if (waiting()) this.#imageWaits.delete(waiting);
   }
 
@@ -382,16 +382,16 @@ export class Broker {
   flush(): number {
     const now = this.shell.now();
     this.deadlines.endDue(now);
-    const isLook = now >= this.#nextLookAt;
-    if (isLook) this.#lookAtLogs(now);
-    this.#tellOfMoved(now);
+    const isTick = now >= this.#nextTickAt;
+    if (isTick) this.#tick(now);
+    this.#wakeForMoved(now);
     if (this.#brokerEpoch > 0 && now >= this.#nextBeatAt) {
       this.#nextBeatAt = now + this.options.heartbeatEveryMs;
       const beat = { brokerId: this.options.id, brokerEpoch: this.#brokerEpoch };
       this.shell.callStore('heartbeat', [beat], () => undefined);
     }
     for (const [id, { session }] of this.#peers) {
-      if (isLook) session.tellHighWatermarks();
+      if (isTick) session.sendHighWatermarks();
       const answer = session.takeAnswer(now);
       if (answer !== null) this.shell.sendToBroker(id, answer);
     }
@@ -402,7 +402,7 @@ export class Broker {
       const question = this.#brokerEpoch === 0 ? null : following.takeQuestion(this.#brokerEpoch);
       if (question !== null) this.shell.sendToBroker(id, question);
     }
-    return Math.min(this.deadlines.earliest, this.#nextLookAt, this.#cleaner.work(now));
+    return Math.min(this.deadlines.earliest, this.#nextTickAt, this.#cleaner.work(now));
   }
 
   close(): void {
@@ -411,8 +411,8 @@ export class Broker {
     for (const { log } of this.#replicas.values()) log.close();
   }
 
-  #lookAtLogs(now: number): void {
-    this.#nextLookAt = now + LOOK_EVERY_MS;
+  #tick(now: number): void {
+    this.#nextTickAt = now + TICK_MS;
     for (const key of this.logs.broken) {
       const replica = this.#replicas.get(key);
       if (replica === undefined) continue;
@@ -430,7 +430,7 @@ export class Broker {
   }
 
   /** A request that waits for many partitions is woken once, since it then reads all of them. */
-  #tellOfMoved(now: number): void {
+  #wakeForMoved(now: number): void {
     const isComparing = !this.#unproven.isEmpty;
     const woken = new Set<Waiting>();
     for (const key of this.#moved) {
@@ -439,20 +439,20 @@ export class Broker {
       const replica = this.#replicas.get(key);
       if (replica === undefined) continue;
       this.#unproven.compare(key, now);
-      if (replica.leadership !== null) for (const { session } of this.#peers.values()) session.look(key, now);
+      if (replica.leadership !== null) for (const { session } of this.#peers.values()) session.poll(key, now);
       this.#reportIsr(replica, now);
       this.logs.note(replica);
     }
     for (const waiting of woken) this.deadlines.guard(waiting)();
-    if (isComparing) this.#lookAgain();
+    if (isComparing) this.#pollImageWaits();
   }
 
   // ------------------------------------------------------------ partitions
 
   /** `before`: the previous image. */
   #learnTopics(before: ViewImage, origin: Origin): void {
-    for (const [place, bucket] of this.#image.topics.entries()) {
-      const known = before.topics[place];
+    for (const [index, bucket] of this.#image.topics.entries()) {
+      const known = before.topics[index];
       if (bucket === known) continue;
       for (const [name, record] of known ?? []) {
         const next = bucket.get(name);
@@ -529,8 +529,8 @@ export class Broker {
       return;
     }
     this.#unopened.delete(key);
-    const terms = { brokerId: this.options.id, moved, isNew: origin === 'new', ...opened };
-    this.#begin(new Replica(terms, state, this.shell.now()), origin === 'again');
+    const options = { brokerId: this.options.id, moved, isNew: origin === 'new', ...opened };
+    this.#begin(new Replica(options, state, this.shell.now()), origin === 'again');
   }
 
   #reportIsr({ state, leadership }: Replica, now: number): void {

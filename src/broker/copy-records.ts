@@ -19,7 +19,7 @@ interface Step {
 }
 
 interface CopyRecord {
-  readonly place: NamedPartition;
+  readonly partition: NamedPartition;
   endsAt: number;
   steps: Step[];
 }
@@ -32,18 +32,18 @@ export class CopyRecords {
     this.#broker = broker;
   }
 
-  begin(place: NamedPartition, now: number): void {
-    const name = nameOf(place);
-    const record = this.#records.get(name) ?? { place, endsAt: 0, steps: [] };
+  begin(partition: NamedPartition, now: number): void {
+    const name = nameOf(partition);
+    const record = this.#records.get(name) ?? { partition, endsAt: 0, steps: [] };
     record.endsAt = now + RECORD_MS;
     this.#records.set(name, record);
-    this.look(now);
+    this.sample(now);
   }
 
   /** Must be called at the end of each turn. */
-  look(now: number): void {
+  sample(now: number): void {
     for (const [name, record] of this.#records) {
-      const step = stepOf(this.#findReplica(record.place), now);
+      const step = stepOf(this.#findReplica(record.partition), now);
       if (now > record.endsAt) this.#records.delete(name);
       else if (step === null) record.steps = [];
       else if (!isSame(step, record.steps.at(-1))) record.steps.push(step);
@@ -52,11 +52,11 @@ export class CopyRecords {
   }
 
   /** Null: this broker does not lead the partition, or has no record of the time when it received the message. */
-  describe(place: NamedPartition, offset: number, now: number): CopiedMessage | null {
-    this.look(now);
-    const steps = this.#records.get(nameOf(place))?.steps ?? [];
+  describe(partition: NamedPartition, offset: number, now: number): CopiedMessage | null {
+    this.sample(now);
+    const steps = this.#records.get(nameOf(partition))?.steps ?? [];
     const written = steps.findIndex(({ endOffset }) => endOffset > offset);
-    const state = this.#findReplica(place)?.state;
+    const state = this.#findReplica(partition)?.state;
     if (written < 1 || state === undefined) return null;
     const writtenAt = steps[written]?.at ?? now;
     const after = (isDone: (step: Step) => boolean): number | null => {

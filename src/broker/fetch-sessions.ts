@@ -33,7 +33,7 @@ export interface WantedPartition {
 
 export interface SessionPartition extends WantedPartition {
   readonly session: FetchSession;
-  /** Its place in the order of reading. */
+  /** Its position in the order of reading. */
   turn: number;
   /** What the consumer has last been told. */
   highWatermark: number;
@@ -199,7 +199,7 @@ export function isIncremental({ sessionEpoch }: Pick<Request, 'sessionEpoch'>): 
   return sessionEpoch !== OPENING_EPOCH && sessionEpoch !== CLOSING_EPOCH;
 }
 
-/** As in Kafka, a repeated partition has the place of its first entry and the values of its last. */
+/** As in Kafka, a repeated partition has the position of its first entry and the values of its last. */
 export function wantedIn({ topics }: Pick<Request, 'topics'>): WantedPartition[] {
   const wanted = new Map<string, WantedPartition>();
   const numbers = new Map<string, number>();

@@ -33,7 +33,7 @@ export function abortHanging(broker: Host, newLeaders: Set<Replica>): void {
       for (const { replica } of open) newLeaders.add(replica);
       return;
     }
-    const running = new Set((answer.value.value as DescribedTransaction[]).flatMap(runningPlaces));
+    const running = new Set((answer.value.value as DescribedTransaction[]).flatMap(runningPartitions));
     for (const { replica, leadership, start, writer } of open) {
       const { state, log } = replica;
       if (replica.leadership !== leadership || log.transactions.startOf(writer.producerId) !== start) continue;
@@ -45,7 +45,7 @@ export function abortHanging(broker: Host, newLeaders: Set<Replica>): void {
   });
 }
 
-function runningPlaces(transaction: DescribedTransaction): string[] {
+function runningPartitions(transaction: DescribedTransaction): string[] {
   const { producerId } = transaction.ending?.writer ?? transaction;
   return transaction.partitions.map(({ topic, partition }) => `${producerId} ${topic} ${partition}`);
 }

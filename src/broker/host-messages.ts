@@ -102,7 +102,7 @@ export interface Disturbance {
   readonly counts: BigInt64Array;
 }
 
-/** What a broker tells the host about a fault. A request with a `ticket` waits for a `FaultReply`. */
+/** What a broker sends to the host about a fault. A request with a `ticket` waits for a `FaultReply`. */
 export type FaultNotice =
   | {
       readonly kind: 'asked' | 'firedFirst' | 'fired';
@@ -229,9 +229,9 @@ export interface BrokerControl {
   /** One end of each partition's log. Null for partitions that it does not lead. */
   endOffsets(partitions: readonly LogEnd[]): (number | null)[];
   /** Begins to record when the replicas of a partition receive new messages. */
-  recordCopies(place: NamedPartition): void;
+  recordCopies(partition: NamedPartition): void;
   /** Null: this broker does not lead the partition, or the record began too late. */
-  describeCopies(place: NamedPartition, offset: number): CopiedMessage | null;
+  describeCopies(partition: NamedPartition, offset: number): CopiedMessage | null;
   /** Answers a request as it would answer a client. Neither has its length before it. */
   exchange(request: Uint8Array): Promise<Uint8Array>;
   /** Answers the requests on this port in the same way. */

@@ -1,6 +1,6 @@
 /** Chooses which log of a broker is compacted next, and does it step by step. */
 import { cleanLog } from './log/cleaning.js';
-import { compactionEnd, type CompactionTerms } from './log/compaction.js';
+import { compactionEnd, type CompactionOptions } from './log/compaction.js';
 import type { LogFolder } from './log-folder.js';
 import type { Replica } from './replication/replica.js';
 
@@ -32,10 +32,10 @@ export class LogCleaner {
       const { log, state, stableEnd, isWhole } = replica;
       if (state.compaction === null || !isWhole) continue;
       if (unixMs < (this.#failedAt.get(replica) ?? -Infinity) + RETRY_AFTER_MS) continue;
-      const terms: CompactionTerms = { ...state.compaction, unixMs, stableEnd, cleanedTo: log.compactedTo };
-      const end = compactionEnd(log.closedSegments, terms);
+      const options: CompactionOptions = { ...state.compaction, unixMs, stableEnd, cleanedTo: log.compactedTo };
+      const end = compactionEnd(log.closedSegments, options);
       if (end === null) continue;
-      this.#current = { replica, unixMs, steps: cleanLog(log, terms, { end, segmentBytes: state.segmentBytes }) };
+      this.#current = { replica, unixMs, steps: cleanLog(log, options, { end, segmentBytes: state.segmentBytes }) };
       return;
     }
   }

@@ -204,11 +204,11 @@ export class LogFolder {
     this.#bytes = 0;
     for (const replica of replicas) {
       const { log, state, highWatermark, isWhole } = replica;
-      const look = (): void => {
-        log.look(unixMs, state);
+      const tick = (): void => {
+        log.tick(unixMs, state);
         if (isWhole) expire(log, state, { unixMs, highWatermark, isFull, isStrict: this.#options.strict });
       };
-      if (log.bytes > 0) this.attempt(replica, look);
+      if (log.bytes > 0) this.attempt(replica, tick);
       this.#bytes += log.bytes;
     }
     if (this.#bytes < before || this.#failure === null) this.#isFull = false;

@@ -49,7 +49,7 @@ export interface BrokerShell {
   /** Asks for an image of this index, where images come only when they have changed. */
   wantImage?(index: number): void;
   /** Passes on why a member of a group joins or leaves. */
-  tellReason?(reason: GivenReason): void;
+  sendReason?(reason: GivenReason): void;
   /** Calls the metadata store. */
   readonly callStore: CallStore;
 }

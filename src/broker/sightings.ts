@@ -92,8 +92,8 @@ export class Sightings {
     if (partitions === 1 || wanted <= 0) return;
     writer.read.set(topicId, read + header.count);
     const keys = keysIn(written.batch, wanted);
-    const place = { topic, topicId, partition, partitions };
-    if (keys.length > 0) this.#post({ kind: 'keys', clientId, unixMs, ...place, keys }, keys.length);
+    const named = { topic, topicId, partition, partitions };
+    if (keys.length > 0) this.#post({ kind: 'keys', clientId, unixMs, ...named, keys }, keys.length);
   }
 
   /** Whether a member with this generation may bring news. */

@@ -45,7 +45,7 @@ export class TransactionEnds {
   readonly #host: TransactionEndsHost;
   /** By transactional id. */
   readonly #endings = new Map<string, Ending>();
-  /** By transactional id: when this broker looks at it again. */
+  /** By transactional id: when this broker checks it again. */
   readonly #watched = new Map<string, number>();
   #lastQuestion = 0;
 
@@ -82,7 +82,7 @@ export class TransactionEnds {
     this.#ask(next, ending);
   }
 
-  hear({ question, partitions }: PeerEnded): void {
+  onEnded({ question, partitions }: PeerEnded): void {
     for (const ending of this.#endings.values()) {
       if (ending.question !== question) continue;
       for (const { topic, partition } of partitions) ending.open.delete(partitionId(topic, partition));
@@ -90,7 +90,7 @@ export class TransactionEnds {
     }
   }
 
-  /** Looks after this time whether the transaction is still open, and aborts it if it has taken too long. */
+  /** Checks after this time whether the transaction is still open, and aborts it if it has taken too long. */
   watch(transactionalId: string, timeoutMs: number): void {
     const dueAt = this.#host.shell.now() + timeoutMs;
     if (dueAt >= (this.#watched.get(transactionalId) ?? Number.POSITIVE_INFINITY)) return;
@@ -102,7 +102,7 @@ export class TransactionEnds {
     });
   }
 
-  /** The same where the time limit is not known, unless this broker will look at it anyway. */
+  /** The same where the time limit is not known, unless this broker will check it anyway. */
   watchOnce(transactionalId: string): void {
     if (!this.#watched.has(transactionalId)) this.take(transactionalId);
   }
@@ -152,11 +152,11 @@ export class TransactionEnds {
 
   #ask(ending: Ending, { commits, number, writer }: EndingTransaction): void {
     const byLeader = new Map<number, TransactionPartition[]>();
-    for (const place of ending.open.values()) {
+    for (const named of ending.open.values()) {
       // This broker may not know the partition yet.
-      const leader = this.#host.image.findPartition(place.topic, place.partition)?.leader ?? 0;
+      const leader = this.#host.image.findPartition(named.topic, named.partition)?.leader ?? 0;
       if (!byLeader.has(leader)) byLeader.set(leader, []);
-      byLeader.get(leader)?.push(place);
+      byLeader.get(leader)?.push(named);
     }
     byLeader.delete(0);
     const { question } = ending;

@@ -23,7 +23,7 @@ import { FaultyDisk } from '../../src/simulation/disk/faulty-disk.js';
 import { contentOf } from './text-batch.js';
 import { createTester, type MetadataTester } from '../metadata/metadata-tester.js';
 
-const LOOK_MS = 500;
+const TICK_MS = 500;
 const MAX_STEPS = 100_000;
 
 interface Life {
@@ -180,7 +180,7 @@ export class BrokerNetwork {
   }
 
   /**
-   * Calls `done` with the error code and the offset once all in-sync replicas have the records. `refused`: the places
+   * Calls `done` with the error code and the offset once all in-sync replicas have the records. `refused`: the indexes
    * of the messages that make the batch invalid.
    */
   produce(
@@ -236,12 +236,12 @@ export class BrokerNetwork {
 
   /** Delivers messages and lets time pass until nothing is on its way and nothing new follows. */
   settle(): void {
-    for (let looks = 0, steps = 0; looks < 8; looks += 1) {
+    for (let ticks = 0, steps = 0; ticks < 8; ticks += 1) {
       while ([...this.lives.keys()].some((id) => this.step(id))) {
         steps += 1;
         if (steps > MAX_STEPS) throw new Error('the brokers never come to rest');
       }
-      this.now += LOOK_MS;
+      this.now += TICK_MS;
       for (const { broker } of this.lives.values()) broker.flush();
     }
   }
@@ -272,7 +272,7 @@ export class BrokerNetwork {
     if (receiver === undefined) return;
     this.#deliver(to, () => {
       // A connection between two lives ends with either of them.
-      if (this.lives.get(from)?.broker === sender) receiver.hearBroker(from, message);
+      if (this.lives.get(from)?.broker === sender) receiver.onPeerMessage(from, message);
     });
   }
 

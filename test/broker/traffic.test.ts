@@ -22,17 +22,17 @@ test('only the leader counts written messages, once, and knows where the committ
   network.createTopic('t', 2);
   network.settle();
   const leader = network.leaderOf('t');
-  const told = (id: number): unknown[] => {
+  const reported = (id: number): unknown[] => {
     const { broker } = must(network.lives.get(id), 'a broker');
     const { messagesIn, bytesIn, messagesOut } = broker.traffic.report(network.now);
     return [broker.partitionsLed, messagesIn, bytesIn, messagesOut, findLogEnd(broker, { topic: 't', partition: 0 })];
   };
   const batch = makeBatch('one', { count: 3, producerId: 7, producerEpoch: 0, baseSequence: 0 });
   for (const given of [batch, Buffer.from(batch)]) network.produce(leader, 't', given, () => undefined);
-  assert.is(told(leader)[4], 0, 'the follower does not have them yet');
+  assert.is(reported(leader)[4], 0, 'the follower does not have them yet');
   network.settle();
-  assert.equal(told(leader), [1, 3, batch.length, 0, 3]);
-  assert.equal(told(3 - leader), [0, 0, 0, 0, null]);
+  assert.equal(reported(leader), [1, 3, batch.length, 0, 3]);
+  assert.equal(reported(3 - leader), [0, 0, 0, 0, null]);
 });
 
 test.run();

@@ -23,7 +23,7 @@ export const addPartitionsToTxnHandler = defineHandler({
       return isForbidden ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
     };
     if (partitions.some(({ topic, partition }) => errorOf(topic, partition))) {
-      respond(responseWith({ topics }, (...place) => errorOf(...place) || ErrorCode.OPERATION_NOT_ATTEMPTED));
+      respond(responseWith({ topics }, (...partition) => errorOf(...partition) || ErrorCode.OPERATION_NOT_ATTEMPTED));
       return;
     }
     const finish = (error: ErrorNumber): void => respond(responseWith(request, () => error));

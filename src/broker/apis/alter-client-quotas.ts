@@ -31,8 +31,12 @@ export const alterClientQuotasHandler = defineHandler({
   errorResponse: ({ entries }, errorCode) => ({ entries: entries.map(({ entity }) => ({ entity, errorCode })) }),
   handle(exchange) {
     const { broker, request, respond } = exchange;
-    const refuses = (fault: string): boolean =>
-      refusesLikeKafka(exchange, 'invalid-quota', () => `changed quotas although ${fault}; Apache Kafka refuses that`);
+    const refuses = (problem: string): boolean =>
+      refusesLikeKafka(
+        exchange,
+        'invalid-quota',
+        () => `changed quotas although ${problem}; Apache Kafka refuses that`,
+      );
     const entries = request.entries.map((each) => ({
       ...each,
       entity: onceEach(each.entity, (part) => part.entityType),
@@ -53,11 +57,11 @@ export const alterClientQuotasHandler = defineHandler({
       const entity = Object.fromEntries(entry.entity.map(({ entityType, entityName }) => [entityType, entityName]));
       const quotas = 'ip' in entity ? OF_ADDRESSES : OF_CLIENTS;
       const doubt = doubtAbout(entry);
-      const fault =
-        faultOfEntity(entity) ?? faultOfValues(entry, quotas) ?? (doubt !== null && refuses(doubt) ? doubt : null);
+      const problem =
+        problemOfEntity(entity) ?? problemOfValues(entry, quotas) ?? (doubt !== null && refuses(doubt) ? doubt : null);
       const known = entry.ops.filter(({ key }) => quotas.has(key));
       const changes = known.map(({ key, value, remove }) => ({ setting: key, value: remove ? null : String(value) }));
-      if (fault !== null) finish(invalidRequest(fault));
+      if (problem !== null) finish(invalidRequest(problem));
       else if (request.validateOnly) finish({ errorCode: ErrorCode.NONE });
       else storeSettings(broker, { ...resourceOf(entity), changes }, finish);
     };
@@ -65,7 +69,7 @@ export const alterClientQuotasHandler = defineHandler({
   },
 });
 
-function faultOfEntity(entity: QuotaEntity): string | null {
+function problemOfEntity(entity: QuotaEntity): string | null {
   const types = Object.keys(entity);
   if (types.length === 0 || !types.every((type) => ENTITY_TYPES.some((known) => known === type))) {
     return `the types of an entity are ${ENTITY_TYPES.join(', ')}`;
@@ -73,7 +77,7 @@ function faultOfEntity(entity: QuotaEntity): string | null {
   return types.includes('ip') && types.length > 1 ? 'an address cannot be combined with a user or a client id' : null;
 }
 
-function faultOfValues({ ops }: Entry, quotas: Quotas): string | null {
+function problemOfValues({ ops }: Entry, quotas: Quotas): string | null {
   for (const { key, value } of ops.filter(({ remove }) => !remove)) {
     const most = quotas.get(key);
     if (most === undefined) return `there is no quota ${key}; this entity can have ${[...quotas.keys()].join(', ')}`;

@@ -27,8 +27,8 @@ export const alterPartitionReassignmentsHandler = defineHandler({
         done({ errorCode, errorMessage: null });
         return;
       }
-      const { replicas, ...place } = reassignment;
-      const change = { ...place, replicas: replicas === null ? null : [...replicas] };
+      const { replicas, ...partition } = reassignment;
+      const change = { ...partition, replicas: replicas === null ? null : [...replicas] };
       broker.shell.callStore('alterReassignments', [[change], { timeoutMs: Math.max(1, timeoutMs) }], (reply) => {
         if ('error' in reply) {
           done({ errorCode: errorNumberOf(reply.error), errorMessage: reply.error.message });

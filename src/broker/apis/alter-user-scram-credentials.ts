@@ -21,9 +21,9 @@ import { groupBy } from './shared/repeated-entries.js';
 
 type Upsertion = RequestOf<typeof alterUserScramCredentials>['upsertions'][number];
 type Altered = ResponseOf<typeof alterUserScramCredentials>['results'][number];
-type Fault = readonly [error: ErrorNumber, message: string];
+type Problem = readonly [error: ErrorNumber, message: string];
 
-const TWICE: Fault = [ErrorCode.DUPLICATE_RESOURCE, 'one request can change only one password of a user'];
+const TWICE: Problem = [ErrorCode.DUPLICATE_RESOURCE, 'one request can change only one password of a user'];
 
 export const alterUserScramCredentialsHandler = defineHandler({
   api: alterUserScramCredentials,
@@ -43,8 +43,8 @@ export const alterUserScramCredentialsHandler = defineHandler({
     ];
     const alter = ([change, ...others]: readonly [Change, ...Change[]], done: (altered: Altered) => void): void => {
       const { user } = change;
-      const fault = faultOf(broker.image, change) ?? (others.length === 0 ? null : TWICE);
-      if (fault !== null) done({ user, errorCode: fault[0], errorMessage: fault[1] });
+      const problem = problemOf(broker.image, change) ?? (others.length === 0 ? null : TWICE);
+      if (problem !== null) done({ user, errorCode: problem[0], errorMessage: problem[1] });
       else storeSettings(broker, settingsOf(change), (outcome) => done({ user, ...outcome }));
     };
     mapConcurrently([...groupBy(changes, ({ user }) => user).values()], alter, (results) => respond({ results }));
@@ -69,7 +69,7 @@ function settingsOf({ user, mechanism, given }: Change): AlterSettings {
   return { kind: 'user', name: user, changes: [{ setting: scramSettingOf(known), value }] };
 }
 
-function faultOf(image: ViewImage, { user, mechanism, given }: Change): Fault | null {
+function problemOf(image: ViewImage, { user, mechanism, given }: Change): Problem | null {
   if (user === '') return [ErrorCode.UNACCEPTABLE_CREDENTIAL, 'the name of a user must not be empty'];
   if (mechanism === undefined) return [ErrorCode.UNSUPPORTED_SASL_MECHANISM, 'unknown SCRAM mechanism'];
   if (given === null) {

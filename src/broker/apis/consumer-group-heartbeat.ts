@@ -18,7 +18,7 @@ import { defineHandler, topLevelError, type Exchange, type RequestContext } from
 import { makeMemberId, senderOf } from './shared/member-ids.js';
 
 type Request = RequestOf<typeof consumerGroupHeartbeat>;
-type Fault = readonly [error: ErrorNumber, message: string];
+type Problem = readonly [error: ErrorNumber, message: string];
 
 /** From this version on, members make up their own ids. */
 const KNOWS_OWN_IDS = 1;
@@ -30,9 +30,9 @@ export const consumerGroupHeartbeatHandler = defineHandler({
   errorResponse: topLevelError,
   handle(exchange) {
     const { broker, request, respond, header } = exchange;
-    const fault = faultOf(request, header.version) ?? faultOfPlace(exchange) ?? faultOfPattern(exchange);
-    if (fault !== undefined) {
-      respond({ errorCode: fault[0], errorMessage: fault[1] });
+    const problem = problemOf(request, header.version) ?? problemOfCoordinator(exchange) ?? problemOfPattern(exchange);
+    if (problem !== undefined) {
+      respond({ errorCode: problem[0], errorMessage: problem[1] });
       return;
     }
     const memberId = request.memberId === '' ? makeMemberId(broker, header.clientId) : request.memberId;
@@ -80,7 +80,7 @@ function send(exchange: RequestContext, call: ConsumerHeartbeat, done: Callback<
 }
 
 /** Checks in Kafka's order. */
-function faultOf(request: Request, version: number): Fault | undefined {
+function problemOf(request: Request, version: number): Problem | undefined {
   const { memberId, memberEpoch, groupId, instanceId, rackId } = request;
   const mustHaveId = version >= KNOWS_OWN_IDS || memberEpoch > 0 || memberEpoch === -1;
   const strings = { MemberId: mustHaveId ? memberId : null, GroupId: groupId, InstanceId: instanceId, RackId: rackId };
@@ -88,10 +88,10 @@ function faultOf(request: Request, version: number): Fault | undefined {
   if (empty !== undefined) return [ErrorCode.INVALID_REQUEST, `${empty[0]} can't be empty.`];
   if (memberEpoch < -2) return [ErrorCode.INVALID_REQUEST, 'MemberEpoch is invalid.'];
   if (memberEpoch === -2 && instanceId === null) return [ErrorCode.INVALID_REQUEST, "InstanceId can't be null."];
-  return (memberEpoch === 0 ? faultOfFirst(request) : undefined) ?? faultOfChoice(request);
+  return (memberEpoch === 0 ? problemOfFirst(request) : undefined) ?? problemOfChoice(request);
 }
 
-function faultOfFirst(request: Request): Fault | undefined {
+function problemOfFirst(request: Request): Problem | undefined {
   const { rebalanceTimeoutMs, topicPartitions, subscribedTopicNames, subscribedTopicRegex } = request;
   if (rebalanceTimeoutMs === -1) {
     return [ErrorCode.INVALID_REQUEST, 'RebalanceTimeoutMs must be provided in first request.'];
@@ -103,7 +103,7 @@ function faultOfFirst(request: Request): Fault | undefined {
   return [ErrorCode.INVALID_REQUEST, 'SubscribedTopicNames or SubscribedTopicRegex must be set in first request.'];
 }
 
-function faultOfChoice({ serverAssignor }: Request): Fault | undefined {
+function problemOfChoice({ serverAssignor }: Request): Problem | undefined {
   const names: readonly string[] = ASSIGNOR_NAMES;
   if (serverAssignor !== null && !names.includes(serverAssignor)) {
     const known = `Supported assignors: ${names.join(', ')}.`;
@@ -112,12 +112,12 @@ function faultOfChoice({ serverAssignor }: Request): Fault | undefined {
   return undefined;
 }
 
-function faultOfPlace(exchange: Exchange<typeof consumerGroupHeartbeat>): Fault | undefined {
+function problemOfCoordinator(exchange: Exchange<typeof consumerGroupHeartbeat>): Problem | undefined {
   const isWrong = isWrongCoordinator(exchange, 'group', exchange.request.groupId);
   return isWrong ? [ErrorCode.NOT_COORDINATOR, 'another broker coordinates this group'] : undefined;
 }
 
-function faultOfPattern(exchange: Exchange<typeof consumerGroupHeartbeat>): Fault | undefined {
+function problemOfPattern(exchange: Exchange<typeof consumerGroupHeartbeat>): Problem | undefined {
   const { subscribedTopicRegex: pattern } = exchange.request;
   if (pattern === null) return undefined;
   const describe = (): string =>

@@ -25,12 +25,12 @@ export const createAclsHandler = defineHandler({
   errorResponse: ({ creations }, errorCode) => ({ results: creations.map(() => ({ errorCode })) }),
   handle(exchange) {
     const { broker, request, respond } = exchange;
-    const refuses = (fault: string): boolean =>
-      refusesLikeKafka(exchange, 'invalid-acl', () => `created ACLs although ${fault}; Apache Kafka refuses that`);
+    const refuses = (problem: string): boolean =>
+      refusesLikeKafka(exchange, 'invalid-acl', () => `created ACLs although ${problem}; Apache Kafka refuses that`);
     const wildcard = 'a rule has ANY or MATCH, which only filters may have';
     const failsAll = broker.options.authorization !== null && request.creations.some(isFilter) && refuses(wildcard);
     const create = (creation: Creation, done: (outcome: Outcome) => void): void => {
-      const fault = broker.options.authorization === null ? ACLS_DISABLED : faultOf(creation);
+      const problem = broker.options.authorization === null ? ACLS_DISABLED : problemOf(creation);
       const rule = { ...creation, patternType: creation.resourcePatternType };
       const { host } = creation;
       const [isHost, wrongHost] = [
@@ -38,7 +38,7 @@ export const createAclsHandler = defineHandler({
         'a host is empty, or not a valid range',
       ];
       if (failsAll) done({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: wildcard });
-      else if (fault !== null) done(fault);
+      else if (problem !== null) done(problem);
       else if (!isHost && refuses(wrongHost)) done(invalidRequest(wrongHost));
       else storeSettings(broker, changeOfRule(rule, true), (outcome) => done({ errorMessage: '', ...outcome }));
     };
@@ -55,7 +55,7 @@ function isAmong(known: Readonly<Record<string, number>>, value: number): boolea
   return Object.values(known).includes(value) && value !== known['Any'] && value !== known['Match'];
 }
 
-function faultOf(creation: Creation): Outcome | null {
+function problemOf(creation: Creation): Outcome | null {
   const { resourceType, resourceName, resourcePatternType, operation, permissionType, principal } = creation;
   if (resourceType === ResourceType.Cluster && resourceName !== CLUSTER_NAME) {
     return invalidRequest(`the only name of a cluster is ${CLUSTER_NAME}`);

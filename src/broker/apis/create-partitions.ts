@@ -37,7 +37,7 @@ export const createPartitionsHandler = defineHandler({
       }
     };
     mapConcurrently<RequestedGrowth, Grown>(topics, grow, (results) => {
-      const grown = topics.filter((_, place) => !validateOnly && results[place]?.errorCode === ErrorCode.NONE);
+      const grown = topics.filter((_, index) => !validateOnly && results[index]?.errorCode === ErrorCode.NONE);
       const isGrown = ({ name, count }: RequestedGrowth): boolean =>
         (broker.image.findTopic(name)?.info.numPartitions ?? count) >= count;
       broker.whenAllKnow(

@@ -15,7 +15,7 @@ import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
-import { usualReplicationFactor } from './shared/brokers.js';
+import { defaultReplicationFactor } from './shared/brokers.js';
 import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
 import { invalidRequest, outcomeOf, type Outcome } from './shared/outcome.js';
 import { MAX_REQUEST_PARTITIONS, PartitionReservation, TOO_MANY_IN_REQUEST } from './shared/partition-limits.js';
@@ -57,9 +57,9 @@ export const createTopicsHandler = defineHandler({
     for (const topic of candidates) {
       const { name } = topic;
       const isNew = broker.image.findTopic(name) === undefined;
-      const fault = refusalOf(exchange, topic) ?? (isNew ? reservation.take(partitionsOf(topic, broker)) : null);
-      // A fault of the name comes first. By itself it is left to the store, whose metadata may be newer.
-      const refusal = fault && (nameRefusal(broker, name) ?? fault);
+      const problem = refusalOf(exchange, topic) ?? (isNew ? reservation.take(partitionsOf(topic, broker)) : null);
+      // A problem with the name comes first. By itself it is left to the store, whose metadata may be newer.
+      const refusal = problem && (nameRefusal(broker, name) ?? problem);
       if (refusal === null) wanted.push({ ...newTopicOf(topic, broker), ...AS_IN_KAFKA });
       else results.set(name, refused(name, refusal));
     }
@@ -136,7 +136,7 @@ function refusalOf(context: RequestContext, topic: RequestedTopic): Outcome | nu
 
 function refuseGaps(context: RequestContext, { name, assignments }: RequestedTopic): Outcome | null {
   const indexes = new Set(assignments.map(({ partitionIndex }) => partitionIndex));
-  if (assignments.every((_, place) => indexes.has(place))) return null;
+  if (assignments.every((_, index) => indexes.has(index))) return null;
   const errorMessage = `the partitions of topic ${name} must be numbered from 0, without gaps`;
   const describe = (): string =>
     `created topic ${name} with gaps in its partitions; Apache Kafka responds with INVALID_REPLICA_ASSIGNMENT`;
@@ -145,7 +145,7 @@ function refuseGaps(context: RequestContext, { name, assignments }: RequestedTop
     : null;
 }
 
-/** Everything but the name has been checked, so an invalid argument is a fault of the name. */
+/** Everything but the name has been checked, so an invalid argument is a problem with the name. */
 function outcomeOfTopic(broker: Broker, name: string, error: ErrorValue): Outcome {
   if (error.code !== 'InvalidArgument') return outcomeOf({ error });
   return nameRefusal(broker, name) ?? { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: error.message };
@@ -167,7 +167,7 @@ function newTopicOf(topic: RequestedTopic, broker: Broker): { name: string } & N
       name,
       config,
       partitions: partitionsOf(topic, broker),
-      replicationFactor: replicationFactor === AS_CONFIGURED ? usualReplicationFactor(broker) : replicationFactor,
+      replicationFactor: replicationFactor === AS_CONFIGURED ? defaultReplicationFactor(broker) : replicationFactor,
     };
   }
   const inOrder = [...assignments].sort((a, b) => a.partitionIndex - b.partitionIndex);

@@ -29,15 +29,15 @@ export const deleteAclsHandler = defineHandler({
     let reported = 0;
     // As in Kafka, each filter reports all rules that it matches, also those of an earlier filter.
     const found = request.filters.map((filter) => {
-      const fault = broker.options.authorization === null ? ACLS_DISABLED : faultOfFilter(filter);
-      const isOver = fault !== null || reported > rules.length + MAX_REPEATED;
+      const problem = broker.options.authorization === null ? ACLS_DISABLED : problemOfFilter(filter);
+      const isOver = problem !== null || reported > rules.length + MAX_REPEATED;
       const matching = isOver ? [] : rules.filter((rule) => passesFilter(rule, filter));
       reported += matching.length;
-      return { fault, matching };
+      return { problem, matching };
     });
     if (reported > rules.length + MAX_REPEATED) {
-      const fault = invalidRequest(`the filters match the same rules more than ${MAX_REPEATED} times`);
-      respond({ filterResults: found.map(() => ({ ...fault, matchingAcls: [] })) });
+      const problem = invalidRequest(`the filters match the same rules more than ${MAX_REPEATED} times`);
+      respond({ filterResults: found.map(() => ({ ...problem, matchingAcls: [] })) });
       return;
     }
     const removed = [...new Set(found.flatMap(({ matching }) => matching))];
@@ -45,16 +45,16 @@ export const deleteAclsHandler = defineHandler({
       storeSettings(broker, changeOfRule(rule, false), (outcome) => done([rule, outcome]));
     mapConcurrently(removed, remove, (results) => {
       const outcomes = new Map(results);
-      const filterResults = found.map(({ fault, matching }) => {
+      const filterResults = found.map(({ problem, matching }) => {
         const matchingAcls = matching.map((rule) => ({ ...rule, errorCode: ErrorCode.NONE, ...outcomes.get(rule) }));
-        return { errorCode: ErrorCode.NONE, ...fault, matchingAcls };
+        return { errorCode: ErrorCode.NONE, ...problem, matchingAcls };
       });
       respond({ filterResults });
     });
   },
 });
 
-function faultOfFilter(filter: AccessFilter): Outcome | null {
+function problemOfFilter(filter: AccessFilter): Outcome | null {
   const isKnown = (known: object, code: number): boolean => Object.values(known).includes(code);
   const isValid =
     isKnown(ResourceType, filter.resourceTypeFilter) &&

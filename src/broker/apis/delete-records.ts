@@ -85,16 +85,16 @@ function awaitFollowers(
   const [keys, { startOffset }] = [[replica.state.key], replica.log];
   const isRunning = (id: number): boolean =>
     broker.runningIds.has(id) && broker.image.brokers.get(id)?.status === 'alive';
-  const look = (isDue = false): boolean => {
+  const poll = (isDue = false): boolean => {
     const lowWatermark = leadership.lowWatermark(isRunning);
     if (replica.leadership !== leadership) done({ errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER, lowWatermark: -1 });
     else if (lowWatermark >= startOffset) done({ errorCode: ErrorCode.NONE, lowWatermark });
     else if (isDue) done({ errorCode: ErrorCode.REQUEST_TIMED_OUT, lowWatermark });
     else return false;
-    broker.stopAwaiting(keys, look);
+    broker.stopAwaiting(keys, poll);
     stopClock();
     return true;
   };
-  const stopClock = broker.deadlines.add(deadline, () => look(true));
-  if (!look()) broker.awaitMessages(keys, look);
+  const stopClock = broker.deadlines.add(deadline, () => poll(true));
+  if (!poll()) broker.awaitMessages(keys, poll);
 }

@@ -81,7 +81,7 @@ export const deleteTopicsHandler = defineHandler({
     mapConcurrently(once, deleteOne, (results) => {
       const deleted = results.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
       const areGone = (): boolean => deleted.every(({ topicId }) => broker.findTopicById(topicId) === undefined);
-      const positions = new Map(listed.map(({ name, topicId }, place) => [name ?? topicId, place]));
+      const positions = new Map(listed.map(({ name, topicId }, index) => [name ?? topicId, index]));
       const positionOf = ({ name, topicId }: Deleted): number =>
         positions.get(name ?? '') ?? positions.get(topicId) ?? 0;
       const responses = [...results, ...refusals].sort((a, b) => positionOf(a) - positionOf(b));

@@ -20,10 +20,10 @@ export const describeClientQuotasHandler = defineHandler({
   handle(exchange) {
     const { broker, request, respond } = exchange;
     const { components, strict } = request;
-    const fault = faultOf(components);
-    const describe = (): string => `sent a filter for quotas that Apache Kafka refuses: ${fault?.errorMessage ?? ''}`;
-    if (fault !== null && refusesLikeKafka(exchange, 'invalid-quota-filter', describe)) {
-      respond({ ...fault, entries: null });
+    const problem = problemOf(components);
+    const describe = (): string => `sent a filter for quotas that Apache Kafka refuses: ${problem?.errorMessage ?? ''}`;
+    if (problem !== null && refusesLikeKafka(exchange, 'invalid-quota-filter', describe)) {
+      respond({ ...problem, entries: null });
       return;
     }
     const entries = [...broker.image.settings.values()].flatMap((settings) => {
@@ -44,7 +44,7 @@ function matches({ entityType, matchType, match }: Component, entity: QuotaEntit
   return matchType !== DEFAULT || entity[entityType] === null;
 }
 
-function faultOf(components: readonly Component[]): Outcome | null {
+function problemOf(components: readonly Component[]): Outcome | null {
   const types = new Set<string>();
   for (const { entityType, matchType, match } of components) {
     if (entityType === '' || types.has(entityType)) return invalidRequest('each part needs a type of its own');

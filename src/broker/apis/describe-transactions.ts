@@ -50,7 +50,7 @@ export const describeTransactionsHandler = defineHandler({
 /** Kafka lists a group as the partition that has its offsets, which follows from Java's hash of its id. */
 function partitionOfGroup(groupId: string): number {
   let hash = 0;
-  for (let place = 0; place < groupId.length; place += 1) hash = (Math.imul(hash, 31) + groupId.charCodeAt(place)) | 0;
+  for (let index = 0; index < groupId.length; index += 1) hash = (Math.imul(hash, 31) + groupId.charCodeAt(index)) | 0;
   return Math.abs(hash) % OFFSETS_PARTITIONS;
 }
 

@@ -22,9 +22,9 @@ export const describeUserScramCredentialsHandler = defineHandler({
         const errorMessage = `user ${user} is listed twice`;
         return { user, errorCode: ErrorCode.DUPLICATE_RESOURCE, errorMessage, credentialInfos: [] };
       }
-      const credentialInfos = SCRAM_MECHANISMS.flatMap((mechanism, place) => {
+      const credentialInfos = SCRAM_MECHANISMS.flatMap((mechanism, index) => {
         const keys = findScramKeys(image, user, mechanism);
-        return keys === null ? [] : [{ mechanism: place + 1, iterations: keys.iterations }];
+        return keys === null ? [] : [{ mechanism: index + 1, iterations: keys.iterations }];
       });
       if (credentialInfos.length > 0) return { user, errorCode: ErrorCode.NONE, errorMessage: '', credentialInfos };
       const errorMessage = `there is no user ${user} with a password that was set by a tool`;

@@ -47,8 +47,8 @@ export const electLeadersHandler = defineHandler({
     const known = wanted.flatMap(({ topic, partitions }) =>
       partitions.flatMap((partition) => broker.image.findPartition(topic, partition) ?? []),
     );
-    const places = [...new Set(known)].map(({ topic, partition }) => ({ topic, partition }));
-    broker.shell.callStore('electLeaders', [kind, places, { timeoutMs: Math.max(1, timeoutMs) }], (reply) => {
+    const partitions = [...new Set(known)].map(({ topic, partition }) => ({ topic, partition }));
+    broker.shell.callStore('electLeaders', [kind, partitions, { timeoutMs: Math.max(1, timeoutMs) }], (reply) => {
       const elected = 'error' in reply ? [] : reply.value;
       const [findKnown, findElected] = [indexByPartition(known), indexByPartition(elected)];
       const errorOf = (topic: string, partition: number): ErrorNumber => {

@@ -76,8 +76,8 @@ function fetchAll(exchange: FetchExchange): void {
           )
         : null;
       const partitions = [...(session?.partitions.values() ?? [])];
-      for (const [place, result] of results.entries()) {
-        const partition = partitions[place];
+      for (const [index, result] of results.entries()) {
+        const partition = partitions[index];
         if (partition !== undefined) note(broker, partition, result);
       }
       send(exchange, session?.id ?? NO_SESSION, results);
@@ -132,16 +132,16 @@ function whenDue<Wanted extends WantedPartition>(
   const keys = first.flatMap(({ replica }) => replica?.state.key ?? []);
   const onWake = (key: PartitionKey): void => {
     keys.push(key);
-    broker.awaitMessages([key], look);
+    broker.awaitMessages([key], poll);
   };
   let isOpen = true;
   const stop = (): void => {
     isOpen = false;
     stopClock();
-    broker.stopAwaiting(keys, look);
+    broker.stopAwaiting(keys, poll);
     if (session?.onWake === onWake) session.onWake = null;
   };
-  const look = (): boolean => {
+  const poll = (): boolean => {
     if (!isOpen) return true;
     const reads = plan(exchange, wanted());
     // Kafka notices a negative limit only when it reads.
@@ -156,7 +156,7 @@ function whenDue<Wanted extends WantedPartition>(
     stop();
     done(plan(exchange, wanted()));
   });
-  broker.awaitMessages(keys, look);
+  broker.awaitMessages(keys, poll);
   if (session !== null) session.onWake = onWake;
 }
 

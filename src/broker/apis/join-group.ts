@@ -35,10 +35,10 @@ export const joinGroupHandler = defineHandler({
     const { broker, header, request, respond } = exchange;
     const isFirst = request.memberId === '';
     const memberId = isFirst ? makeMemberId(broker, header.clientId) : request.memberId;
-    const fault = faultOf(exchange);
-    if (fault !== undefined || memberId === null) {
-      const named = fault === ErrorCode.NOT_COORDINATOR ? '' : request.memberId;
-      refuse(exchange, fault ?? ErrorCode.COORDINATOR_NOT_AVAILABLE, named);
+    const problem = problemOf(exchange);
+    if (problem !== undefined || memberId === null) {
+      const named = problem === ErrorCode.NOT_COORDINATOR ? '' : request.memberId;
+      refuse(exchange, problem ?? ErrorCode.COORDINATOR_NOT_AVAILABLE, named);
       return;
     }
     const call = callOf(exchange, memberId);
@@ -101,7 +101,7 @@ function noProtocol(version: number): string | null {
 }
 
 /** Checks in Kafka's order. */
-function faultOf(exchange: Exchange<typeof joinGroup>): ErrorNumber | undefined {
+function problemOf(exchange: Exchange<typeof joinGroup>): ErrorNumber | undefined {
   const { groupId } = exchange.request;
   if (groupId !== '' && refusesSession(exchange)) return ErrorCode.INVALID_SESSION_TIMEOUT;
   return refuseGroup(exchange, groupId);

@@ -36,7 +36,7 @@ export const leaveGroupHandler = defineHandler({
         return;
       }
       const errors = (result.value.value as Removal[]).map((removal) => ERRORS[removal]);
-      const members = leaving.map((each, place) => ({ ...each, errorCode: errors[place] ?? ErrorCode.NONE }));
+      const members = leaving.map((each, index) => ({ ...each, errorCode: errors[index] ?? ErrorCode.NONE }));
       respond({ errorCode: hasList ? ErrorCode.NONE : (errors[0] ?? ErrorCode.NONE), members });
     });
   },

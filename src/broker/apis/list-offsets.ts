@@ -52,8 +52,8 @@ export const listOffsetsHandler = defineHandler({
       if (!isKnown) return { partitionIndex, errorCode: ErrorCode.UNSUPPORTED_VERSION };
       const replica = findListed(exchange, name, partitionIndex, currentLeaderEpoch);
       if (typeof replica === 'number') return { partitionIndex, errorCode: replica };
-      const place = broker.logs.attempt(replica, () => placeOf(exchange, replica, timestamp));
-      return { partitionIndex, ...(place ?? { errorCode: broker.logs.errorOf(replica) }) };
+      const position = broker.logs.attempt(replica, () => positionOf(exchange, replica, timestamp));
+      return { partitionIndex, ...(position ?? { errorCode: broker.logs.errorOf(replica) }) };
     };
     const topics = new Map<string, Map<number, ListedPartition>>();
     for (const { name, partitions } of request.topics) {
@@ -62,8 +62,8 @@ export const listOffsetsHandler = defineHandler({
       for (const partition of partitions) {
         const { partitionIndex } = partition;
         const isTwice = listed.has(partitionIndex);
-        const place = isTwice ? { partitionIndex, errorCode: ErrorCode.INVALID_REQUEST } : list(name, partition);
-        listed.set(partitionIndex, place);
+        const position = isTwice ? { partitionIndex, errorCode: ErrorCode.INVALID_REQUEST } : list(name, partition);
+        listed.set(partitionIndex, position);
       }
     }
     respond({ topics: Array.from(topics, ([name, partitions]) => ({ name, partitions: [...partitions.values()] })) });
@@ -83,11 +83,11 @@ function findListed(
   return (mayFollow && info !== undefined ? broker.replicaOf(info, partition) : undefined) ?? led;
 }
 
-type Place = Omit<ListedPartition, 'partitionIndex'>;
+type Position = Omit<ListedPartition, 'partitionIndex'>;
 
-function placeOf(exchange: ListExchange, replica: Replica, timestamp: number): Place {
+function positionOf(exchange: ListExchange, replica: Replica, timestamp: number): Position {
   const { log, state } = replica;
-  const at = (offset: number, time = -1): Place => ({
+  const at = (offset: number, time = -1): Position => ({
     errorCode: ErrorCode.NONE,
     timestamp: time,
     offset,
@@ -117,7 +117,7 @@ function visibleEnd({ replicaId, isolationLevel }: ListExchange['request'], repl
   return isolationLevel === READ_COMMITTED ? replica.stableEnd : replica.highWatermark;
 }
 
-function errorOfUnknownEnd({ request, header }: ListExchange, { leadership }: Replica): Place | null {
+function errorOfUnknownEnd({ request, header }: ListExchange, { leadership }: Replica): Position | null {
   if (request.replicaId !== CONSUMER || leadership?.knowsItsEnd === true) return null;
   return {
     errorCode:

@@ -12,7 +12,7 @@ import { topicIdOf } from '../../metadata/topic-id.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
-import { addressOf, runningBrokers, usualReplicationFactor } from './shared/brokers.js';
+import { addressOf, runningBrokers, defaultReplicationFactor } from './shared/brokers.js';
 import { defineHandler, type Exchange, type RequestContext } from './shared/handler.js';
 import { PartitionReservation } from './shared/partition-limits.js';
 import { onceEach } from './shared/repeated-entries.js';
@@ -113,7 +113,7 @@ function isCreatable(broker: Broker, name: string): boolean {
 /** Responds only once this broker knows the topics and their leaders, so that the client need not ask again. */
 function createTopics(broker: Broker, names: readonly string[], respond: () => void): void {
   const { defaultPartitions: partitions } = broker.options;
-  const replicationFactor = usualReplicationFactor(broker);
+  const replicationFactor = defaultReplicationFactor(broker);
   const reservation = new PartitionReservation(broker);
   // The others are reported as unknown, so the client asks for them again.
   const admitted = names.slice(0, MAX_AUTO_CREATED_TOPICS).filter(() => reservation.take(partitions) === null);

@@ -35,9 +35,11 @@ export const offsetDeleteHandler = defineHandler({
       callGroups(broker, 'deleteOffsets', [{ groupId, offsets, byGeneration: broker.options.strict }], removed);
     };
     const finish = (errors: readonly ErrorNumber[]): void => {
-      const topics = request.topics.map(({ name, partitions }, place) => {
+      const topics = request.topics.map(({ name, partitions }, topicIndex) => {
         const error =
-          errors[place] === ErrorCode.NON_EMPTY_GROUP ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC : (errors[place] ?? 0);
+          errors[topicIndex] === ErrorCode.NON_EMPTY_GROUP
+            ? ErrorCode.GROUP_SUBSCRIBED_TO_TOPIC
+            : (errors[topicIndex] ?? 0);
         const resultOf = ({
           partitionIndex,
         }: Topic['partitions'][number]): { partitionIndex: number; errorCode: number } => {

@@ -77,11 +77,11 @@ export const produceHandler = defineHandler({
       respond({ responses, throttleTimeMs: throttleTimeOf(exchange), ...endpoints });
     };
     respondIfDone();
-    for (const [place, { topic, writes }] of topics.entries()) {
+    for (const [topicIndex, { topic, writes }] of topics.entries()) {
       for (const { index, batch, errorCode } of writes) {
         const done = (outcome: Outcome): void => {
           const refused = errorCode === null ? outcome : { errorCode };
-          responses[place]?.partitionResponses.push(responseOf(exchange, topic, index, refused));
+          responses[topicIndex]?.partitionResponses.push(responseOf(exchange, topic, index, refused));
           open -= 1;
           respondIfDone();
         };

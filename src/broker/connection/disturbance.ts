@@ -51,7 +51,7 @@ interface Catch {
 
 export class DisturbedClients {
   readonly #broker: Broker;
-  readonly #tellHost: (notice: FaultNotice) => void;
+  readonly #sendToHost: (notice: FaultNotice) => void;
   /** Sorted by id. */
   #faults: readonly Disturbance[] = [];
   /** Null: nobody wants a record. */
@@ -60,9 +60,9 @@ export class DisturbedClients {
   readonly #waiting = new Map<number, (isWanted: boolean) => void>();
   #lastTicket = 0;
 
-  constructor(broker: Broker, tellHost: (notice: FaultNotice) => void) {
+  constructor(broker: Broker, sendToHost: (notice: FaultNotice) => void) {
     this.#broker = broker;
-    this.#tellHost = tellHost;
+    this.#sendToHost = sendToHost;
   }
 
   disturb(faults: readonly Disturbance[], isRecording: boolean): void {
@@ -80,7 +80,7 @@ export class DisturbedClients {
     return this.#log?.take(isLast) ?? [];
   }
 
-  hearHost({ ticket, isWanted }: FaultReply): void {
+  onHostReply({ ticket, isWanted }: FaultReply): void {
     this.#waiting.get(ticket)?.(isWanted);
   }
 
@@ -188,7 +188,7 @@ export class DisturbedClients {
     return changeEntries(this.#broker, message, path, ({ id, fields }) => (ids.has(id) === isSelected ? fields : null));
   }
 
-  /** `request`: the part of the call that takes effect. */
+  /** Passes `request` to its handler. It lacks the partitions of the call that a fault has refused. */
   #run(call: DisturbedCall, request: ReceivedRequest, done: Respond): void {
     call.handle(request, (response) => {
       call.outcome = response;
@@ -223,7 +223,7 @@ export class DisturbedClients {
       return;
     }
     const ticket = this.#wait((isWanted) => (isWanted ? disturb() : pass()));
-    this.#tell('asked', caught, ticket);
+    this.#report('asked', caught, ticket);
   }
 
   /** Counts the hit, and calls `disturb` after the fault's hold and delay. Calls `pass` if the fault has ended. */
@@ -238,12 +238,17 @@ export class DisturbedClients {
     if (hit === 1) call.firstOf.push(fault.id);
     const goOn = (): void => this.#delay(fault.delayMs, disturb);
     const ticket = fault.holds ? this.#wait(goOn) : null;
-    if (hit === 1 || ticket !== null) this.#tell(hit === 1 ? 'firedFirst' : 'fired', caught, ticket);
+    if (hit === 1 || ticket !== null) this.#report(hit === 1 ? 'firedFirst' : 'fired', caught, ticket);
     if (ticket === null) goOn();
   }
 
-  #tell(kind: 'asked' | 'firedFirst' | 'fired', { call, fault, partitions }: Catch, ticket: number | null): void {
-    this.#tellHost({ kind, fault: fault.id, ticket, request: { ...describeArrival(this.#broker, call), partitions } });
+  #report(kind: 'asked' | 'firedFirst' | 'fired', { call, fault, partitions }: Catch, ticket: number | null): void {
+    this.#sendToHost({
+      kind,
+      fault: fault.id,
+      ticket,
+      request: { ...describeArrival(this.#broker, call), partitions },
+    });
   }
 
   /** Returns the ticket that continues the request. */
@@ -275,16 +280,16 @@ export class DisturbedClients {
   #respond(call: DisturbedCall, response: object): void {
     this.#log?.end(call, response, call.connection.isClosed);
     call.send(response);
-    this.#tellAnswered(call);
+    this.#reportAnswered(call);
   }
 
   #disconnect(call: DisturbedCall): void {
     this.#log?.end(call, call.outcome, true);
     call.connection.close('a fault has closed it');
-    this.#tellAnswered(call);
+    this.#reportAnswered(call);
   }
 
-  #tellAnswered({ firstOf }: DisturbedCall): void {
-    for (const fault of firstOf) this.#tellHost({ kind: 'answered', fault });
+  #reportAnswered({ firstOf }: DisturbedCall): void {
+    for (const fault of firstOf) this.#sendToHost({ kind: 'answered', fault });
   }
 }

@@ -38,14 +38,14 @@ export function selectsPartitions({ topic, partition, offset }: Omit<Disturbance
   return topic !== null || partition !== null || offset !== null;
 }
 
-export function selectsPlace(fault: Disturbance, { topic, partition }: NamedPartition): boolean {
+export function selectsPartition(fault: Disturbance, { topic, partition }: NamedPartition): boolean {
   return (fault.topic ?? topic) === topic && (fault.partition ?? partition) === partition;
 }
 
 /** Null: the fault is meant for other partitions than those of this request. */
 export function selectPartitions(broker: Broker, fault: Disturbance, request: Request): CaughtPartition[] | null {
   const selected = entriesIn(broker, request.message ?? {}, requestPath(request))
-    .filter((entry) => selectsPlace(fault, entry))
+    .filter((entry) => selectsPartition(fault, entry))
     .map((entry) => describePartition(broker, request, entry))
     .filter((partition) => fault.offset === null || lastReached(request, partition) >= fault.offset);
   return selected.length === 0 && selectsPartitions(fault) ? null : selected;

@@ -5,7 +5,7 @@ import { batchesIn, readHeader, setLastOffset } from '../../kafka/protocol/recor
 import { keepRecords, openValidRecords } from '../../kafka/protocol/stored-records.js';
 import type { Broker } from '../broker.js';
 import type { CaughtPartition, Disturbance } from '../host-messages.js';
-import { selectsPlace } from './fault-selection.js';
+import { selectsPartition } from './fault-selection.js';
 import { changeEntries, entriesIn, fetchOffsetsOf, responsePath, type PartitionEntry } from './partition-entries.js';
 
 export interface EndedFetch {
@@ -24,7 +24,7 @@ export function endFetch(broker: Broker, fault: Disturbance, request: Request, r
   const ended = changeEntries(broker, response, responsePath(request), (entry) => {
     const { id, topic, partition, fields } = entry;
     const offset = offsets.get(id) ?? Number.POSITIVE_INFINITY;
-    if (!selectsPlace(fault, entry) || offset > end || offset < (fault.offset ?? 0)) return fields;
+    if (!selectsPartition(fault, entry) || offset > end || offset < (fault.offset ?? 0)) return fields;
     const batches = [...batchesIn(recordsOf(entry))];
     if (batches.every((batch) => must(readHeader(batch), 'a batch').lastOffset < end)) return fields;
     partitions.push({ topic, partition, offset, count: 0 });

@@ -67,7 +67,7 @@ export class RequestLog {
     const { request } = call;
     const answer = wantsResponse(request) ? response : null;
     const received = closed ? null : answer;
-    const [told, done] = [this.#byPartition(request, received), this.#byPartition(request, call.outcome)];
+    const [answered, done] = [this.#byPartition(request, received), this.#byPartition(request, call.outcome)];
     const commits = request.api.name.endsWith('OffsetCommit')
       ? entriesIn(broker, request.message ?? {}, requestPath(request))
       : [];
@@ -80,11 +80,11 @@ export class RequestLog {
       error: findErrorIn(received),
       batches: batches.map(({ id, ...batch }) => {
         const offset = (done.get(id)?.['baseOffset'] ?? -1) as number;
-        return { ...batch, offset: offset < 0 ? null : offset, error: findErrorIn(told.get(id)) };
+        return { ...batch, offset: offset < 0 ? null : offset, error: findErrorIn(answered.get(id)) };
       }),
       delivered: request.api.name === 'Fetch' && received !== null ? findDelivered(broker, request, received) : [],
       commits: commits.map(({ id, topic, partition, fields }) => {
-        return { topic, partition, offset: fields['committedOffset'] as number, error: findErrorIn(told.get(id)) };
+        return { topic, partition, offset: fields['committedOffset'] as number, error: findErrorIn(answered.get(id)) };
       }),
     });
     if (this.#requests.length > MAX_REQUESTS) this.#requests.shift();

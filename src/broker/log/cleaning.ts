@@ -4,7 +4,7 @@
  */
 import { must } from '../../assert.js';
 import { batchesIn, countRecords, emptyBatch, endOfBatches, readHeader } from '../../kafka/protocol/record-batch.js';
-import { Compaction, type CompactionTerms } from './compaction.js';
+import { Compaction, type CompactionOptions } from './compaction.js';
 import type { PartitionLog } from './partition-log.js';
 import type { Segment } from './segment.js';
 
@@ -27,12 +27,12 @@ export interface CleaningRange {
  */
 export function* cleanLog(
   log: PartitionLog,
-  terms: CompactionTerms,
+  options: CompactionOptions,
   { end, segmentBytes }: CleaningRange,
 ): Generator<void, number | null, void> {
   const { removals } = log;
-  const compaction = new Compaction(log, terms);
-  for (const batches of readDirty(log, terms.cleanedTo, end)) {
+  const compaction = new Compaction(log, options);
+  for (const batches of readDirty(log, options.cleanedTo, end)) {
     if (![...batchesIn(batches)].every((batch) => compaction.compare(batch))) break;
     yield;
     if (log.removals !== removals) return null;

@@ -25,7 +25,7 @@ const PRODUCER_EXPIRES_MS = 86_400_000;
 /** In the year 37,000. Timestamps are stored relative to the horizon, and clients may add them up as doubles. */
 const LATEST_HORIZON_MS = 2 ** 50;
 
-export interface CompactionTerms extends CompactionSettings {
+export interface CompactionOptions extends CompactionSettings {
   readonly unixMs: number;
   /** The end of the messages whose outcome is final. */
   readonly stableEnd: number;
@@ -34,8 +34,8 @@ export interface CompactionTerms extends CompactionSettings {
 }
 
 /** Returns the end of the segments that a compaction includes. Null: it is not due yet. */
-export function compactionEnd(closed: readonly Segment[], terms: CompactionTerms): number | null {
-  const { unixMs, stableEnd, cleanedTo, minLagMs, maxLagMs, minDirtyRatio } = terms;
+export function compactionEnd(closed: readonly Segment[], options: CompactionOptions): number | null {
+  const { unixMs, stableEnd, cleanedTo, minLagMs, maxLagMs, minDirtyRatio } = options;
   let [cleanBytes, dirtyBytes, end, isLate] = [0, 0, cleanedTo, false];
   for (const segment of closed) {
     const isDirty = segment.endOffset > cleanedTo;
@@ -54,7 +54,7 @@ export function compactionEnd(closed: readonly Segment[], terms: CompactionTerms
 /** One compaction of one log. First it reads all new batches, and then it goes through the log from its beginning. */
 export class Compaction {
   readonly #log: PartitionLog;
-  readonly #terms: CompactionTerms;
+  readonly #options: CompactionOptions;
   /** By key: the offset of the last message. */
   readonly #latest = new Map<string, number>();
   #keyBytes = 0;
@@ -65,16 +65,16 @@ export class Compaction {
   /** The offsets of the markers that were removed. */
   readonly removedMarkers = new Set<number>();
 
-  constructor(log: PartitionLog, terms: CompactionTerms) {
+  constructor(log: PartitionLog, options: CompactionOptions) {
     this.#log = log;
-    this.#terms = terms;
+    this.#options = options;
   }
 
   /** Returns false once the memory for keys is full. The remaining messages then stay as they are. */
   compare(batch: Uint8Array): boolean {
     const header = must(readHeader(batch), 'a batch');
     if (header.isControl || this.#log.transactions.isAborted(header)) return true;
-    for (const { key, offset } of openValidRecords(batch)?.((at) => at >= this.#terms.cleanedTo) ?? []) {
+    for (const { key, offset } of openValidRecords(batch)?.((at) => at >= this.#options.cleanedTo) ?? []) {
       if (this.#keyBytes > MAX_KEY_BYTES) {
         // The producer wrote the offsets of the records, so they may lie outside their batch.
         this.#comparedTo = Math.max(header.baseOffset, Math.min(offset, header.lastOffset));
@@ -92,7 +92,7 @@ export class Compaction {
   clean(batch: Uint8Array): Uint8Array | null {
     const header = must(readHeader(batch), 'a batch');
     const kept = header.isControl ? this.#cleanMarker(batch, header) : this.#cleanMessages(batch, header);
-    return kept ?? (this.#isPlaceNeeded(header) ? emptyBatch(batch) : null);
+    return kept ?? (this.#isHeaderNeeded(header) ? emptyBatch(batch) : null);
   }
 
   #cleanMessages(batch: Uint8Array, header: BatchHeader): Uint8Array | null {
@@ -119,7 +119,7 @@ export class Compaction {
   #isKept({ key, offset, value }: StoredRecord, { deleteHorizonMs }: BatchHeader): boolean {
     if (offset >= this.#comparedTo) return true;
     if (key === null || offset < (this.#latest.get(nameOf(key)) ?? 0)) return false;
-    return value !== null || deleteHorizonMs === null || this.#terms.unixMs < deleteHorizonMs;
+    return value !== null || deleteHorizonMs === null || this.#options.unixMs < deleteHorizonMs;
   }
 
   /** A marker stays as long as a message of its transaction, so that the transaction does not seem open. */
@@ -131,23 +131,23 @@ export class Compaction {
       return rewriteBatch(batch, batch.subarray(HEADER_BYTES), marker);
     }
     const isLast = !this.#log.transactions.hasEnded(producerId, readMarker(batch).number + 1);
-    if (this.#terms.unixMs < deleteHorizonMs || (isLast && this.#isActive(header))) return batch;
+    if (this.#options.unixMs < deleteHorizonMs || (isLast && this.#isActive(header))) return batch;
     this.removedMarkers.add(baseOffset);
     return null;
   }
 
   /** An empty batch shows after a restart where a leader epoch ended, and which sequence number a producer has used. */
-  #isPlaceNeeded(header: BatchHeader): boolean {
+  #isHeaderNeeded(header: BatchHeader): boolean {
     const endsEpoch = this.#log.endOf(header.leaderEpoch).endOffset === header.lastOffset + 1;
-    return endsEpoch || (this.#log.producers.isRemembered(header, this.#terms.stableEnd) && this.#isActive(header));
+    return endsEpoch || (this.#log.producers.isRemembered(header, this.#options.stableEnd) && this.#isActive(header));
   }
 
   #isActive({ maxTimestamp }: BatchHeader): boolean {
-    return this.#terms.unixMs - maxTimestamp < PRODUCER_EXPIRES_MS;
+    return this.#options.unixMs - maxTimestamp < PRODUCER_EXPIRES_MS;
   }
 
   get #newHorizon(): number {
-    return Math.min(this.#terms.unixMs + this.#terms.deleteRetentionMs, LATEST_HORIZON_MS);
+    return Math.min(this.#options.unixMs + this.#options.deleteRetentionMs, LATEST_HORIZON_MS);
   }
 
   /** The end of what was compacted, for the next time. */

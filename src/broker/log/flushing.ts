@@ -32,7 +32,7 @@ export class Flushing {
     if (this.#log.endOffset - this.#unsyncedFrom >= flushMessages) this.#sync(this.#unsyncedFrom);
   }
 
-  look(unixMs: number, { flushMs = Infinity }: FlushSettings): void {
+  tick(unixMs: number, { flushMs = Infinity }: FlushSettings): void {
     if (this.#unsyncedFrom === null) return;
     this.#unsyncedSinceMs ??= unixMs;
     if (unixMs - this.#unsyncedSinceMs >= flushMs) this.#sync(this.#unsyncedFrom);

@@ -24,7 +24,7 @@ const SMALL_BATCH_BYTES = 1_024;
 const NO_TIMESTAMP = -1;
 const NEEDS_KEY = 'A compacted topic takes no messages without a key.';
 
-export interface IntakeTerms {
+export interface IntakeOptions {
   readonly unixMs: number;
   readonly isStrict: boolean;
   /** See `refusesLikeKafka`. */
@@ -39,27 +39,27 @@ export interface Refusal {
 }
 
 /** Returns the batch to append, which may be the given one with a corrected header. It must be a complete batch. */
-export function takeIn(batch: Uint8Array, state: PartitionState, terms: IntakeTerms): Uint8Array | Refusal {
-  return new Intake(batch, state, terms).run();
+export function takeIn(batch: Uint8Array, state: PartitionState, options: IntakeOptions): Uint8Array | Refusal {
+  return new Intake(batch, state, options).run();
 }
 
 class Intake {
   readonly #batch: Uint8Array;
   readonly #header: BatchHeader;
   readonly #state: PartitionState;
-  readonly #terms: IntakeTerms;
+  readonly #options: IntakeOptions;
 
-  constructor(batch: Uint8Array, state: PartitionState, terms: IntakeTerms) {
+  constructor(batch: Uint8Array, state: PartitionState, options: IntakeOptions) {
     this.#batch = batch;
     this.#header = must(readHeader(batch), 'a batch');
     this.#state = state;
-    this.#terms = terms;
+    this.#options = options;
   }
 
   run(): Uint8Array | Refusal {
     const refusal = this.#checkHeader();
     if (refusal !== null) return refusal;
-    return this.#terms.isStrict ? this.#takeLikeKafka() : this.#takeUnread();
+    return this.#options.isStrict ? this.#takeLikeKafka() : this.#takeUnread();
   }
 
   #checkHeader(): Refusal | null {
@@ -73,9 +73,9 @@ class Intake {
       if (refusal !== null) return refusal;
     }
     if (bytes > this.#state.maxMessageBytes) return { errorCode: ErrorCode.MESSAGE_TOO_LARGE };
-    const fault = faultOf(this.#batch);
-    if (fault !== null)
-      return { errorCode: fault === 'invalid' ? ErrorCode.INVALID_RECORD : ErrorCode.CORRUPT_MESSAGE };
+    const problem = faultOf(this.#batch);
+    if (problem !== null)
+      return { errorCode: problem === 'invalid' ? ErrorCode.INVALID_RECORD : ErrorCode.CORRUPT_MESSAGE };
     if (producerId < 0 || baseSequence >= 0) return null;
     return this.#refuse('negative-sequence', 'INVALID_RECORD', 'has a producer id, but no sequence number');
   }
@@ -84,7 +84,7 @@ class Intake {
   #refuse(rule: string, error: keyof typeof ErrorCode, flaw: string): Refusal | null {
     const { topic } = this.#state;
     const describe = (): string => `sent a batch to topic ${topic} that ${flaw}; Apache Kafka responds with ${error}`;
-    return this.#terms.refuses(rule, describe)
+    return this.#options.refuses(rule, describe)
       ? { errorCode: ErrorCode[error], errorMessage: `The batch ${flaw}.` }
       : null;
   }
@@ -111,7 +111,7 @@ class Intake {
     if (stampsOnAppend || timestamp === NO_TIMESTAMP) {
       return this.#header.hasAppendTime ? 'is marked as LogAppendTime, which only a broker may do' : null;
     }
-    const aheadMs = timestamp - this.#terms.unixMs;
+    const aheadMs = timestamp - this.#options.unixMs;
     if (aheadMs <= intake.afterMaxMs && -aheadMs <= intake.beforeMaxMs) return null;
     const [side, limitMs] = aheadMs > 0 ? ['after', intake.afterMaxMs] : ['before', intake.beforeMaxMs];
     return `has the timestamp ${timestamp}, more than ${limitMs} ms ${side} now (message.timestamp.${side}.max.ms)`;

@@ -65,7 +65,7 @@ export function findDamage(
 ): Damage | null {
   const wanted = expected ?? { startOffset, endOffset: 0 };
   const lostStart = Math.max(0, startOffset - wanted.startOffset);
-  const flawed = lostStart > 0 ? 0 : segments.findIndex((_, place) => !isWhole(segments, place, expected));
+  const flawed = lostStart > 0 ? 0 : segments.findIndex((_, index) => !isWhole(segments, index, expected));
   const last = segments.at(-1);
   if (flawed === -1 && (last?.endOffset ?? startOffset) >= wanted.endOffset) {
     if (last !== undefined && !isComplete(last)) last.truncate(last.bytes);
@@ -79,14 +79,14 @@ function isComplete(segment: Segment): boolean {
   return segment.bytes === segment.fileBytes();
 }
 
-function isWhole(segments: readonly Segment[], place: number, expected: LogBounds | null): boolean {
-  const [segment, next] = segments.slice(place, place + 2) as [Segment, Segment?];
+function isWhole(segments: readonly Segment[], index: number, expected: LogBounds | null): boolean {
+  const [segment, next] = segments.slice(index, index + 2) as [Segment, Segment?];
   if (next !== undefined) {
     const [first] = next.batchesFrom(0);
     const isJoined = segment.endOffset === next.baseOffset && (first === undefined || mayFollow(first, segment));
     return isJoined && isComplete(segment) && !hasOtherEpoch(segment, expected);
   }
-  if (!isComplete(segment) && readableIn(segments, place, null).some(({ position }) => position >= segment.bytes))
+  if (!isComplete(segment) && readableIn(segments, index, null).some(({ position }) => position >= segment.bytes))
     return false;
   if (expected === null || expected.endOffset <= segment.baseOffset) return true;
   const [last] = segment.batchesFrom(expected.endOffset - 1);
@@ -107,10 +107,10 @@ function countReadable(
   expected: LogBounds | null,
 ): Omit<Damage, 'wholeSegments'> {
   const left = { endOffset: startOffset, lastEpoch: -1, holes: 0 };
-  for (const [place, segment] of segments.entries()) {
-    const readable = isWhole(segments, place, expected)
+  for (const [index, segment] of segments.entries()) {
+    const readable = isWhole(segments, index, expected)
       ? segment.batchesFrom(0)
-      : readableIn(segments, place, expected);
+      : readableIn(segments, index, expected);
     // Between batches that touch each other, only compaction leaves out offsets.
     let touchesAt = segment.baseOffset <= left.endOffset ? 0 : -1;
     for (const { baseOffset, lastOffset, leaderEpoch, position, bytes } of readable) {
@@ -134,8 +134,8 @@ function boundsBefore(segment: Segment): typeof UNBOUNDED {
 }
 
 /** The batches of a damaged file that have the right checksum and fit between their neighbours. */
-function readableIn(segments: readonly Segment[], place: number, expected: LogBounds | null): StoredBatch[] {
-  const [segment, next] = segments.slice(place, place + 2) as [Segment, Segment?];
+function readableIn(segments: readonly Segment[], index: number, expected: LogBounds | null): StoredBatch[] {
+  const [segment, next] = segments.slice(index, index + 2) as [Segment, Segment?];
   const start = { endOffset: segment.baseOffset, lastEpoch: 0 };
   const { endOffset, lastEpoch } = next === undefined ? (expected ?? UNBOUNDED) : boundsBefore(next);
   const found = [...searchBatches(segment.read(0, segment.fileBytes()))].filter((batch) => {
@@ -173,12 +173,12 @@ export function rescueSegments(
   expected: LogBounds | null,
 ): void {
   let end = segments[0]?.baseOffset ?? 0;
-  for (const [place, segment] of segments.entries()) {
+  for (const [index, segment] of segments.entries()) {
     const { path, baseOffset } = segment;
     let kept = segment;
-    if (!isWhole(segments, place, expected)) {
+    if (!isWhole(segments, index, expected)) {
       kept = Segment.create(disk, folder, baseOffset, COPY);
-      for (const batch of readableIn(segments, place, expected))
+      for (const batch of readableIn(segments, index, expected))
         kept.append(segment.read(batch.position, batch.bytes), batch);
       kept.sync();
       kept.close();

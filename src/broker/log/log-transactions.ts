@@ -61,8 +61,8 @@ export class LogTransactions {
     this.#open.delete(producerId);
     this.#ended.push({ producerId, firstOffset, lastOffset: baseOffset });
     if (marker.commits) return;
-    for (let place = this.#aborted.length - 1; place >= 0; place -= 1) {
-      const earlier = must(this.#aborted[place], 'an aborted transaction');
+    for (let index = this.#aborted.length - 1; index >= 0; index -= 1) {
+      const earlier = must(this.#aborted[index], 'an aborted transaction');
       if (earlier.lowestOffset <= firstOffset) break;
       earlier.lowestOffset = firstOffset;
     }
@@ -73,8 +73,8 @@ export class LogTransactions {
   stableEnd(highWatermark: number): number {
     let end = highWatermark;
     for (const firstOffset of this.#open.values()) end = Math.min(end, firstOffset);
-    for (let place = this.#ended.length - 1; place >= 0; place -= 1) {
-      const ended = must(this.#ended[place], 'an ended transaction');
+    for (let index = this.#ended.length - 1; index >= 0; index -= 1) {
+      const ended = must(this.#ended[index], 'an ended transaction');
       if (ended.lastOffset < highWatermark) break;
       end = Math.min(end, ended.firstOffset);
     }
@@ -102,7 +102,7 @@ export class LogTransactions {
   forgetMarkers(offsets: ReadonlySet<number>, from: number, to: number): void {
     const [start, end] = [endedBefore(this.#aborted, from), endedBefore(this.#aborted, to)];
     const kept = this.#aborted.slice(start, end).filter(({ lastOffset }) => !offsets.has(lastOffset));
-    for (const [place, aborted] of kept.entries()) this.#aborted[start + place] = aborted;
+    for (const [index, aborted] of kept.entries()) this.#aborted[start + index] = aborted;
     this.#aborted.splice(start + kept.length, end - start - kept.length);
   }
 

@@ -208,9 +208,9 @@ export class PartitionLog {
   }
 
   /** Must be called regularly, for the settings that depend on the clock. */
-  look(unixMs: number, settings: WriteSettings): void {
-    this.#rolling?.look(unixMs);
-    this.#flushing.look(unixMs, settings);
+  tick(unixMs: number, settings: WriteSettings): void {
+    this.#rolling?.tick(unixMs);
+    this.#flushing.tick(unixMs, settings);
   }
 
   /**
@@ -224,11 +224,11 @@ export class PartitionLog {
 
   /** Finds what `read` would return. Null: nothing. */
   find(offset: number, maxBytes: number, limit: number): LogExtent | null {
-    for (let place = this.#placeOf(offset); place < this.#segments.length; place += 1) {
-      const segment = must(this.#segments[place], 'a segment');
+    for (let index = this.#indexOf(offset); index < this.#segments.length; index += 1) {
+      const segment = must(this.#segments[index], 'a segment');
       const found = segment.find(offset, maxBytes, limit);
       if (found !== null) {
-        const isBehind = segment.endOffset <= limit && place < this.#segments.length - 1;
+        const isBehind = segment.endOffset <= limit && index < this.#segments.length - 1;
         return {
           position: found.position,
           length: found.length,
@@ -379,7 +379,7 @@ export class PartitionLog {
       first?.close();
       for (const segment of merged) this.#remove(segment);
     });
-    this.#segments.splice(this.#placeOf(baseOffset), segments.length, copy);
+    this.#segments.splice(this.#indexOf(baseOffset), segments.length, copy);
     this.#bytes += copy.bytes - segments.reduce((sum, { bytes }) => sum + bytes, 0);
     copy.heldSinceMs = segments.at(-1)?.heldSinceMs ?? null;
   }
@@ -422,7 +422,7 @@ export class PartitionLog {
     this.#bytes += batch.bytes;
   }
 
-  #placeOf(offset: number): number {
+  #indexOf(offset: number): number {
     return Math.max(0, countBefore(this.#segments, ({ baseOffset }) => baseOffset <= offset) - 1);
   }
 

@@ -51,8 +51,8 @@ export class Producers {
     if (producerEpoch > producer.epoch) return baseSequence === 0 ? NEW : { kind: 'outOfOrder' };
     const lastSequence = lastSequenceOf(header);
     const repeated = producer.batches.find(
-      (batch, place, { length }) =>
-        place >= length - REMEMBERED_BATCHES &&
+      (batch, index, { length }) =>
+        index >= length - REMEMBERED_BATCHES &&
         batch.firstSequence === baseSequence &&
         batch.lastSequence === lastSequence,
     );

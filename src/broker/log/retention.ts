@@ -22,12 +22,12 @@ const NEWEST_STAYS_MS = 2_000;
 export function expire(log: PartitionLog, retention: Retention, check: RetentionCheck): void {
   const { segments } = log;
   log.transactions.forget(log.startOffset, check.highWatermark);
-  for (let place = segments.length - 1; segments[place]?.heldSinceMs === null; place -= 1) {
-    (segments[place] as Segment).heldSinceMs = check.unixMs;
+  for (let index = segments.length - 1; segments[index]?.heldSinceMs === null; index -= 1) {
+    (segments[index] as Segment).heldSinceMs = check.unixMs;
   }
   let start = 0;
-  for (let [place, excess] = [0, excessOf(log, retention)]; place < segments.length; place += 1) {
-    const [segment, next] = [segments[place] as Segment, segments[place + 1]];
+  for (let [index, excess] = [0, excessOf(log, retention)]; index < segments.length; index += 1) {
+    const [segment, next] = [segments[index] as Segment, segments[index + 1]];
     const isExcess = segment.bytes <= excess && (next !== undefined || mayDeleteNewest(segment, check));
     const isDue = isExcess || hasExpired(segment, next, retention, check);
     if (!isDue || segment.endOffset > check.highWatermark) break;

@@ -29,7 +29,7 @@ export class Rolling {
   #freeTimeEntries: number;
   #unindexedBytes = 0;
   #indexedTimestamp = -1;
-  #firstLookAt: number | null = null;
+  #firstTickAt: number | null = null;
   #ageMs = 0;
   #isFull = false;
 
@@ -70,8 +70,8 @@ export class Rolling {
   }
 
   /** A segment whose first batch has no timestamp ages by the clock. */
-  look(unixMs: number): void {
-    this.#firstLookAt ??= unixMs;
-    this.#ageMs = unixMs - this.#firstLookAt;
+  tick(unixMs: number): void {
+    this.#firstTickAt ??= unixMs;
+    this.#ageMs = unixMs - this.#firstTickAt;
   }
 }

@@ -20,7 +20,7 @@ const NAME = /^(\d{20})\.log$/;
 interface IndexEntry {
   readonly offset: number;
   readonly position: number;
-  /** The latest timestamp of all batches before this place. */
+  /** The latest timestamp of all batches before this position. */
   readonly maxTimestamp: number;
 }
 
@@ -59,7 +59,7 @@ export function isIntact(batch: Uint8Array): boolean {
 
 export class Segment {
   readonly baseOffset: number;
-  /** Since when this run has held it unchanged, in Unix ms. Null: retention has not looked at it since. */
+  /** Since when this run has held it unchanged, in Unix ms. Null: retention has not checked it since. */
   heldSinceMs: number | null = null;
   #file: DiskFile;
   #isVerified = true;

@@ -12,7 +12,7 @@ const MAX_BYTES = 8 * 1024 * 1024;
 const NOTHING = new Uint8Array(0);
 
 /** What a session needs from its broker. */
-export interface SessionTerms {
+export interface SessionOptions {
   readonly replicaOf: (key: PartitionKey) => Replica | undefined;
   readonly throttle: ReplicationThrottle;
   readonly logs: LogFolder;
@@ -29,7 +29,7 @@ export class FollowerSession {
   #brokerEpoch = 0;
   #isWaiting = false;
 
-  constructor(brokerId: number, { replicaOf, throttle, logs }: SessionTerms) {
+  constructor(brokerId: number, { replicaOf, throttle, logs }: SessionOptions) {
     this.#logs = logs;
     this.#throttle = throttle;
     this.#brokerId = brokerId;
@@ -41,7 +41,7 @@ export class FollowerSession {
     for (const key of left) this.#asked.delete(key);
     for (const partition of followed) {
       this.#asked.set(partition.key, partition);
-      this.look(partition.key, now);
+      this.poll(partition.key, now);
     }
     this.#isWaiting = true;
   }
@@ -56,22 +56,22 @@ export class FollowerSession {
    * The log has grown, or this broker has become leader. If the follower asked under another epoch, one of the two has
    * not learned of the change yet. Its question then waits until both agree, or until it asks again.
    */
-  look(key: PartitionKey, now: number): void {
+  poll(key: PartitionKey, now: number): void {
     const asked = this.#asked.get(key);
     const replica = this.#replicaOf(key);
     if (asked === undefined || replica?.leadership?.epoch !== asked.leaderEpoch) return;
     const { log, leadership } = replica;
-    leadership.hearStart(this.#brokerId, asked.startOffset);
-    if (asked.condition === 'damaged') leadership.hearDamage(this.#brokerId);
+    leadership.onFollowerStart(this.#brokerId, asked.startOffset);
+    if (asked.condition === 'damaged') leadership.onFollowerDamage(this.#brokerId);
     else if (divergence(replica, asked) === null && asked.offset >= log.startOffset) {
-      leadership.hear({ id: this.#brokerId, epoch: this.#brokerEpoch }, asked.offset, now);
+      leadership.onFollowerFetch({ id: this.#brokerId, epoch: this.#brokerEpoch }, asked.offset, now);
       if (asked.offset >= log.endOffset && asked.startOffset >= log.startOffset && asked.condition === 'whole') return;
     }
     this.#news.add(key);
   }
 
   /** Followers learn the committed offset with their next records. If there are none, this sends it separately. */
-  tellHighWatermarks(): void {
+  sendHighWatermarks(): void {
     for (const [key, { highWatermark }] of this.#asked) {
       const replica = this.#replicaOf(key);
       if (replica?.leadership && replica.highWatermark > highWatermark) this.#news.add(key);
@@ -121,8 +121,8 @@ function answerTo(replica: Replica, asked: FollowedPartition): FetchedPartition 
   const diverging = divergence(replica, asked);
   const continues = diverging === null && offset >= log.startOffset;
   const records = continues ? log.read(offset, MAX_PARTITION_BYTES, Infinity) : NOTHING;
-  const usual = { key, leaderEpoch, offset, highWatermark, logStartOffset: log.startOffset, records };
-  const answer = asked.condition === 'whole' ? usual : { ...usual, wholeAt: log.endOffset };
+  const fetched = { key, leaderEpoch, offset, highWatermark, logStartOffset: log.startOffset, records };
+  const answer = asked.condition === 'whole' ? fetched : { ...fetched, wholeAt: log.endOffset };
   return diverging === null ? answer : { ...answer, diverging };
 }
 

@@ -72,7 +72,7 @@ const UNHEARD: Readonly<Follower> = {
   isSilent: false,
 };
 
-export interface AppendTerms {
+export interface AppendOptions {
   readonly unixMs: number;
   readonly transaction: number | null;
 }
@@ -90,7 +90,7 @@ interface CommitWait {
   readonly done: (error: ErrorNumber) => void;
 }
 
-export interface LeadershipTerms {
+export interface LeadershipOptions {
   readonly brokerId: number;
   readonly log: PartitionLog;
   /** As known before this broker became leader. */
@@ -112,7 +112,7 @@ export class Leadership {
   #report: IsrReport | null = null;
   #highWatermark: number;
 
-  constructor({ brokerId, log, highWatermark, moved }: LeadershipTerms, state: PartitionState, now: number) {
+  constructor({ brokerId, log, highWatermark, moved }: LeadershipOptions, state: PartitionState, now: number) {
     this.epoch = state.leaderEpoch;
     this.startOffset = log.endOffset;
     this.#brokerId = brokerId;
@@ -176,7 +176,7 @@ export class Leadership {
    * `transaction`: the number of the producer's open transaction, if the metadata confirmed that it has this partition.
    * Returns 'unconfirmed' for the first batch of a transaction without that.
    */
-  append(batch: Uint8Array, { unixMs, transaction }: AppendTerms): Appended | ErrorNumber | 'unconfirmed' {
+  append(batch: Uint8Array, { unixMs, transaction }: AppendOptions): Appended | ErrorNumber | 'unconfirmed' {
     const { stampsOnAppend } = this.#state;
     const header = must(readHeader(batch), 'a batch');
     const verdict = this.#log.producers.judge(header);
@@ -238,7 +238,7 @@ export class Leadership {
   }
 
   /** The follower has everything before this offset. */
-  hear({ id, epoch }: Registration, endOffset: number, now: number): void {
+  onFollowerFetch({ id, epoch }: Registration, endOffset: number, now: number): void {
     const follower = this.#followers.get(id);
     if (follower === undefined) return;
     const isNews = follower.brokerEpoch !== epoch || follower.endOffset !== endOffset;
@@ -266,7 +266,7 @@ export class Leadership {
     follower.goalOffset = this.#log.endOffset;
   }
 
-  hearStart(id: number, startOffset: number): void {
+  onFollowerStart(id: number, startOffset: number): void {
     const follower = this.#followers.get(id);
     if (follower === undefined || follower.startOffset === startOffset) return;
     follower.startOffset = startOffset;
@@ -274,7 +274,7 @@ export class Leadership {
   }
 
   /** The follower has lost messages, and leaves the ISR until it has copied them again. */
-  hearDamage(id: number): void {
+  onFollowerDamage(id: number): void {
     const follower = this.#followers.get(id);
     if (follower === undefined) return;
     if (follower.caughtUpAt > -Infinity) this.#moved();

@@ -48,7 +48,7 @@ export interface FetchedPartition {
   /** Complete batches that follow the requested offset. */
   readonly records: Uint8Array;
   /**
-   * The follower's log has diverged. It must truncate its log to this place, or an earlier one, before it continues.
+   * The follower's log has diverged. It must truncate its log to this point, or an earlier one, before it continues.
    */
   readonly diverging?: { readonly epoch: number; readonly endOffset: number };
 }

@@ -5,12 +5,12 @@
 import { must } from '../../assert.js';
 import { readHeader } from '../../kafka/protocol/record-batch.js';
 import type { Checkpoint } from '../log/checkpoints.js';
-import { Leadership, type LeadershipTerms } from './leadership.js';
+import { Leadership, type LeadershipOptions } from './leadership.js';
 import type { PartitionLog } from '../log/partition-log.js';
 import type { PartitionState } from '../log/partition-state.js';
 import type { FetchedPartition, FollowedPartition, LogPosition } from './peer-messages.js';
 
-export interface ReplicaTerms extends Omit<LeadershipTerms, 'highWatermark'> {
+export interface ReplicaOptions extends Omit<LeadershipOptions, 'highWatermark'> {
   readonly checkpoint: Checkpoint;
   /** The partition has come to this broker while it ran, so its log cannot have lost anything. */
   readonly isNew: boolean;
@@ -28,7 +28,7 @@ export class Replica {
   #highWatermark: number;
   #condition: LogPosition['condition'];
 
-  constructor({ brokerId, log, moved, checkpoint, isNew }: ReplicaTerms, state: PartitionState, now: number) {
+  constructor({ brokerId, log, moved, checkpoint, isNew }: ReplicaOptions, state: PartitionState, now: number) {
     this.#brokerId = brokerId;
     this.log = log;
     this.#moved = moved;
@@ -150,12 +150,12 @@ export class Replica {
 
   #begin(now: number): void {
     if (this.#state.leader !== this.#brokerId || !this.isWhole) return;
-    const terms = {
+    const options = {
       brokerId: this.#brokerId,
       log: this.log,
       highWatermark: this.#highWatermark,
       moved: this.#moved,
     };
-    this.#leadership = new Leadership(terms, this.#state, now);
+    this.#leadership = new Leadership(options, this.#state, now);
   }
 }

@@ -91,13 +91,13 @@ const INVALID_TOKEN = '{"status":"invalid_token"}';
 
 /** An invalid token is answered with a challenge. The exchange fails once the client has confirmed that. */
 function bearer(users: SaslUsers): SaslExchange {
-  let fault: string | null = null;
+  let problem: string | null = null;
   return (message) => {
-    if (fault !== null && message === SEPARATOR) throw new WrongCredentials(`wrong token: ${fault}`, INVALID_TOKEN);
+    if (problem !== null && message === SEPARATOR) throw new WrongCredentials(`wrong token: ${problem}`, INVALID_TOKEN);
     const { actingFor, token } = readBearerMessage(message);
     const owner = readUnsignedToken(token, users.unixMs());
     if (typeof owner === 'string') {
-      fault = owner;
+      problem = owner;
       return { token: Buffer.from(INVALID_TOKEN), user: null };
     }
     checkActing(owner.user, actingFor);

@@ -51,9 +51,9 @@ export class SaslUsers {
     if (changed !== null) return changed;
     const password = this.#passwords.get(user);
     if (password === undefined) return null;
-    const place = `${mechanism} ${user}`;
-    const keys = this.#keys.get(place) ?? scramKeys(password, mechanism, this.randomBytes());
-    this.#keys.set(place, keys);
+    const id = `${mechanism} ${user}`;
+    const keys = this.#keys.get(id) ?? scramKeys(password, mechanism, this.randomBytes());
+    this.#keys.set(id, keys);
     return keys;
   }
 }

@@ -138,7 +138,7 @@ export class RunningBrokers {
       throw invalid(`at most ${MAX_RUNNING_BROKERS} brokers run in one process`);
     }
     const others = [...this.#places.values()];
-    const place = plans.placeFor(
+    const place = plans.indexFor(
       id,
       others.map((other) => other.place),
     );

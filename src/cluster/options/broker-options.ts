@@ -185,9 +185,9 @@ function initialBrokers(options: GivenOptions, configs: readonly SettingReader[]
   const count = integer(options.count, 'brokers: count', areDescribed ? configs.length : 3, [0, MAX_RUNNING_BROKERS]);
   const ports = listOf('ports', options.ports, count).map((port) => integer(port, 'brokers: a port', 0, [0, MAX_PORT]));
   const racks = listOf('racks', options.racks, count).map(String);
-  const initial = Array.from({ length: count }, (_, place) => {
-    const plan = plans.at(place, ports[place]);
-    return { ...plan, rack: racks[place] ?? plan.rack };
+  const initial = Array.from({ length: count }, (_, index) => {
+    const plan = plans.at(index, ports[index]);
+    return { ...plan, rack: racks[index] ?? plan.rack };
   });
   plans.check(initial);
   return initial;

@@ -50,10 +50,10 @@ export class BrokerPlans {
     const given = { tls: 'cert' in tls ? tls : null, sasl };
     const ids = this.#readIds();
     this.madeCa = madeCa ?? undefined;
-    this.#described = configs.map((settings, place) => ({
-      id: must(ids[place], 'an id'),
+    this.#described = configs.map((settings, index) => ({
+      id: must(ids[index], 'an id'),
       rack: settings.text('broker.rack') ?? '',
-      listeners: must(endpoints[place], 'listeners').map((each) => ({
+      listeners: must(endpoints[index], 'listeners').map((each) => ({
         ...each,
         ...readSecurity(settings, each, given),
       })),
@@ -72,11 +72,11 @@ export class BrokerPlans {
     this.warnings.push(...new Set(all.flatMap(warningsOf)));
   }
 
-  /** `place`: counts the brokers from 0. `port`: replaces that of the main listener. */
-  at(place: number, port?: number): BrokerPlan {
-    if (place > 0) for (const settings of this.#configs) refuseForSeveral(settings);
-    const offset = Math.max(0, place - this.#described.length + 1);
-    const { id, rack, listeners } = must(this.#described[place - offset], 'a broker');
+  /** `index`: counts the brokers from 0. `port`: replaces that of the main listener. */
+  at(index: number, port?: number): BrokerPlan {
+    if (index > 0) for (const settings of this.#configs) refuseForSeveral(settings);
+    const offset = Math.max(0, index - this.#described.length + 1);
+    const { id, rack, listeners } = must(this.#described[index - offset], 'a broker');
     return {
       id: offset === 0 ? id : Math.max(...this.#described.map((each) => each.id)) + offset,
       rack,
@@ -84,13 +84,13 @@ export class BrokerPlans {
     };
   }
 
-  /** The place for a broker that is added: that of the settings with its id, or else the first that is free. */
-  placeFor(id: number | undefined, taken: readonly number[]): number {
+  /** The index for a broker that is added: that of the settings with its id, or else the first that is free. */
+  indexFor(id: number | undefined, taken: readonly number[]): number {
     const named = this.#described.findIndex((plan) => plan.id === id);
     if (named !== -1 && !taken.includes(named)) return named;
-    let place = 0;
-    while (taken.includes(place)) place += 1;
-    return place;
+    let index = 0;
+    while (taken.includes(index)) index += 1;
+    return index;
   }
 
   /** Throws if the settings give two of these brokers' listeners the same port. */
@@ -103,10 +103,10 @@ export class BrokerPlans {
   }
 
   #readIds(): number[] {
-    const given = this.#configs.map((settings, place) => {
+    const given = this.#configs.map((settings, index) => {
       // With ZooKeeper, -1 asks for any id.
       const ids = ['node.id', 'broker.id'].flatMap((name) => settings.integer(name, [-1, MAX_BROKER_ID - 1]) ?? []);
-      return ids.find((id) => id !== -1) ?? place + 1;
+      return ids.find((id) => id !== -1) ?? index + 1;
     });
     if (new Set(given).size < given.length) throw wrongSetting('node.id', 'must differ from broker to broker');
     if (!given.includes(0)) return given;

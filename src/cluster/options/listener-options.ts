@@ -10,13 +10,13 @@ import {
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
 
 export const MAX_PORT = 65_535;
-const USUAL_PORT = 9_092;
+const DEFAULT_PORT = 9_092;
 const MAX_LISTENERS = 16;
 const LISTENER = /^([\w.-]+):\/\/(?:\[([\da-f:.]+)\]|([\da-f:]*:[\da-f:]*|\w[\w.-]{0,252}|)):(\d{1,5})$/i;
 const PROTOCOL_MAP = 'listener.security.protocol.map';
 
 /** What the options of the library say about a broker without `listeners`. */
-interface UsualListener {
+interface DefaultListener {
   readonly host: string | undefined;
   readonly protocol: SecurityProtocol;
 }
@@ -25,11 +25,11 @@ interface UsualListener {
 export type PlannedEndpoint = Endpoint & { readonly followsPort: boolean };
 
 /** The listeners for clients. Those of controllers are left out. */
-export function readEndpoints(settings: SettingReader, usual: UsualListener): PlannedEndpoint[] {
-  const listed = readAddresses(settings, 'listeners') ?? formerListeners(settings, usual);
-  const advertised = readAddresses(settings, 'advertised.listeners') ?? formerAdvertised(settings, listed, usual);
-  const bound = listed ?? boundFor(advertised, usual);
-  if (listed !== null && usual.host !== undefined)
+export function readEndpoints(settings: SettingReader, defaults: DefaultListener): PlannedEndpoint[] {
+  const listed = readAddresses(settings, 'listeners') ?? formerListeners(settings, defaults);
+  const advertised = readAddresses(settings, 'advertised.listeners') ?? formerAdvertised(settings, listed, defaults);
+  const bound = listed ?? boundFor(advertised, defaults);
+  if (listed !== null && defaults.host !== undefined)
     throw wrongSetting('listeners', 'has the hosts: remove the option host');
   for (const [name, { host }] of advertised) {
     if (!bound.has(name)) throw wrongSetting('advertised.listeners', `has ${name}, which is not in listeners`);
@@ -85,23 +85,23 @@ function parseListener(setting: string, text: string): [name: string, Address] {
 }
 
 /** Before Kafka 3.0, a single listener could be given by `host.name` and `port`. */
-function formerListeners(settings: SettingReader, { protocol }: UsualListener): Map<string, Address> | null {
+function formerListeners(settings: SettingReader, { protocol }: DefaultListener): Map<string, Address> | null {
   const [host, port] = [formerHost(settings, 'host.name'), settings.integer('port', [0, MAX_PORT])];
   if (host === undefined && port === undefined) return null;
-  return new Map([[protocol, { host: host ?? '127.0.0.1', port: port ?? USUAL_PORT }]]);
+  return new Map([[protocol, { host: host ?? '127.0.0.1', port: port ?? DEFAULT_PORT }]]);
 }
 
 function formerAdvertised(
   settings: SettingReader,
   listed: ReadonlyMap<string, Address> | null,
-  { protocol }: UsualListener,
+  { protocol }: DefaultListener,
 ): Map<string, Address> {
   const [host, port] = [
     formerHost(settings, 'advertised.host.name'),
     settings.integer('advertised.port', [0, MAX_PORT]),
   ];
   if (host === undefined && port === undefined) return new Map();
-  const own = listed?.get(protocol) ?? { host: '127.0.0.1', port: USUAL_PORT };
+  const own = listed?.get(protocol) ?? { host: '127.0.0.1', port: DEFAULT_PORT };
   return new Map([[protocol, { host: host ?? own.host, port: port ?? own.port }]]);
 }
 
@@ -112,9 +112,10 @@ function formerHost(settings: SettingReader, setting: string): string | undefine
 }
 
 /** Only `listeners` or the option `host` opens a broker to other machines. */
-function boundFor(advertised: ReadonlyMap<string, Address>, usual: UsualListener): Map<string, Address> {
-  if (advertised.size === 0) return new Map([[usual.protocol, { host: usual.host ?? '127.0.0.1', port: 0 }]]);
-  const hostFor = (host: string): string => usual.host ?? (isIP(host) !== 0 && isLoopback(host) ? host : '127.0.0.1');
+function boundFor(advertised: ReadonlyMap<string, Address>, defaults: DefaultListener): Map<string, Address> {
+  if (advertised.size === 0) return new Map([[defaults.protocol, { host: defaults.host ?? '127.0.0.1', port: 0 }]]);
+  const hostFor = (host: string): string =>
+    defaults.host ?? (isIP(host) !== 0 && isLoopback(host) ? host : '127.0.0.1');
   return new Map(Array.from(advertised, ([name, { host, port }]) => [name, { host: hostFor(host), port }]));
 }
 
@@ -159,16 +160,16 @@ export function withPorts<Given extends PlannedEndpoint>(endpoint: Given, offset
     throw wrongSetting('listeners', `leaves no port for ${endpoint.name} of the next broker`);
   }
   if (port === undefined || !endpoint.isMain) return { ...endpoint, bound, advertised };
-  const told = endpoint.followsPort ? { ...advertised, port } : advertised;
-  return { ...endpoint, bound: { ...bound, port }, advertised: told };
+  const shown = endpoint.followsPort ? { ...advertised, port } : advertised;
+  return { ...endpoint, bound: { ...bound, port }, advertised: shown };
 }
 
 /** Throws if two of these listeners would need the same port. */
 export function checkPorts(endpoints: readonly Endpoint[]): void {
-  for (const [place, { name, bound }] of endpoints.entries()) {
+  for (const [index, { name, bound }] of endpoints.entries()) {
     const sharesHost = (host: string): boolean => host === bound.host || isWildcard(host) || isWildcard(bound.host);
     const other = endpoints
-      .slice(0, place)
+      .slice(0, index)
       .find((each) => each.bound.port === bound.port && sharesHost(each.bound.host));
     if (other === undefined || bound.port === 0) continue;
     const advice = 'all brokers run on one machine, and each further one takes the next port of every listener';

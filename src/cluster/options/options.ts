@@ -92,7 +92,7 @@ export const DEFAULT_NODES = 3;
 /**
  * The upper limit of the default. Longer intervals save work, since an idle cluster does little but send heartbeats.
  */
-const MAX_USUAL_HEARTBEAT_MS = 100;
+const MAX_DEFAULT_HEARTBEAT_MS = 100;
 const MAX_SEED = 0xffff_ffff;
 const NAMES = Object.keys({
   nodes: true,
@@ -118,8 +118,8 @@ export function resolveOptions(given: unknown): ResolvedOptions {
   const options = readOptions(given ?? {});
   refuseUnknown(options, NAMES, 'option');
   const electionTimeoutMs = integer(options.electionTimeoutMs, 'electionTimeoutMs', 300, [10, MAX_DELAY_MS / 4]);
-  const usualHeartbeatMs = Math.min(MAX_USUAL_HEARTBEAT_MS, Math.floor(electionTimeoutMs / 3));
-  const heartbeatIntervalMs = integer(options.heartbeatIntervalMs, 'heartbeatIntervalMs', usualHeartbeatMs, [
+  const defaultHeartbeatMs = Math.min(MAX_DEFAULT_HEARTBEAT_MS, Math.floor(electionTimeoutMs / 3));
+  const heartbeatIntervalMs = integer(options.heartbeatIntervalMs, 'heartbeatIntervalMs', defaultHeartbeatMs, [
     1,
     MAX_DELAY_MS / 4,
   ]);

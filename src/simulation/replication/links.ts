@@ -37,7 +37,7 @@ export function sendToBroker(world: BrokerWorld, from: Life, id: number, message
   arriveInOrder(world, link, to, () => {
     if (to.links.get(from.seat.id) !== link) return;
     happened(world, message.kind, id, from.seat.id);
-    to.broker.hearBroker(from.seat.id, message);
+    to.broker.onPeerMessage(from.seat.id, message);
   });
 }
 

@@ -91,7 +91,7 @@ test('sessions are bounded, and only one that was unused for two minutes makes r
   assert.is(sessions.open(wanted, false, 120_000), null);
   assert.ok(sessions.open(wanted, false, 120_001));
   assert.equal(
-    opened.flatMap(({ id }, place) => (sessions.find(id) === undefined ? [place] : [])),
+    opened.flatMap(({ id }, index) => (sessions.find(id) === undefined ? [index] : [])),
     [0],
   );
 });

@@ -22,7 +22,7 @@ import { BrokerNetwork } from '../broker-network.js';
 const test = suite('requests that ask for much');
 
 test('only some questions are open at a time, and immediate answers do not grow the stack', () => {
-  const questions = Array.from({ length: 50_000 }, (_, place) => place);
+  const questions = Array.from({ length: 50_000 }, (_, index) => index);
   const open: (() => void)[] = [];
   const results: (readonly number[])[] = [];
   mapConcurrently<number, number>(
@@ -55,7 +55,7 @@ const TERMS = { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 };
 
 test('too many partitions are refused, and repeated names are answered once', () =>
   withCluster('limits', TERMS, async ({ bootstrapServers: [address] }) => {
-    const terms = { timeoutMs: 60_000, validateOnly: false };
+    const options = { timeoutMs: 60_000, validateOnly: false };
     const topics = [2, 9_999, 1].map((numPartitions, at) => ({
       name: `t${at}`,
       numPartitions,
@@ -63,12 +63,12 @@ test('too many partitions are refused, and repeated names are answered once', ()
       assignments: [],
       configs: [],
     }));
-    const created = await ask(address, createTopics, { ...terms, topics });
+    const created = await ask(address, createTopics, { ...options, topics });
     assert.equal(
       created.topics.map(({ errorCode }) => errorCode),
       [0, ErrorCode.INVALID_PARTITIONS, 0],
     );
-    const grown = await ask(address, createPartitions, { ...terms, topics: [{ name: 't0', count: 10_003 }] });
+    const grown = await ask(address, createPartitions, { ...options, topics: [{ name: 't0', count: 10_003 }] });
     assert.match(grown.results[0]?.errorMessage ?? '', /at most 10000 partitions/);
     const resource = { resourceType: 2, resourceName: 't0' };
     assert.is((await ask(address, describeConfigs, { resources: [resource, resource] })).results.length, 1);

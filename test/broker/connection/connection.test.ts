@@ -52,7 +52,7 @@ function createScene() {
     begun,
     sent,
     refused,
-    answer: (place = 0) => must(answers.splice(place, 1)[0], 'a request')(),
+    answer: (index = 0) => must(answers.splice(index, 1)[0], 'a request')(),
     take: () => must(takings.shift(), 'an answer')(),
     isReading: () => isReading,
   };

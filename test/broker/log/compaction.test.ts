@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import { cleanLog } from '../../../src/broker/log/cleaning.js';
-import { compactionEnd, type CompactionTerms } from '../../../src/broker/log/compaction.js';
+import { compactionEnd, type CompactionOptions } from '../../../src/broker/log/compaction.js';
 import { LogCleaner } from '../../../src/broker/log-cleaner.js';
 import { PartitionLog } from '../../../src/broker/log/partition-log.js';
 import type { Replica } from '../../../src/broker/replication/replica.js';
@@ -20,7 +20,7 @@ const test = suite('compaction');
 const FOLDER = 'logs/t-0';
 const ROLLING = { segmentBytes: 400, segmentMs: 1e9 };
 const DAY_MS = 86_400_000;
-const TERMS: CompactionTerms = {
+const TERMS: CompactionOptions = {
   minDirtyRatio: 0.5,
   minLagMs: 0,
   maxLagMs: Infinity,
@@ -56,11 +56,11 @@ function closeSegment(log: PartitionLog): void {
   append(log, batch, Math.max(1, log.lastEpoch));
 }
 
-function compact(log: PartitionLog, changes: Partial<CompactionTerms> = {}): number | null {
-  const terms = { ...TERMS, ...changes };
-  const end = compactionEnd(log.closedSegments, terms);
+function compact(log: PartitionLog, changes: Partial<CompactionOptions> = {}): number | null {
+  const options = { ...TERMS, ...changes };
+  const end = compactionEnd(log.closedSegments, options);
   if (end === null) return null;
-  const steps = cleanLog(log, terms, { end, segmentBytes: 2_000 });
+  const steps = cleanLog(log, options, { end, segmentBytes: 2_000 });
   for (let step = steps.next(); ; step = steps.next()) if (step.done === true) return step.value;
 }
 
@@ -149,8 +149,8 @@ test('what was compacted is not compacted again after a restart, unless messages
 
 test('compaction is due by the part that is new, or by age, and leaves out what is young or not final', () => {
   const log = new PartitionLog(newDisk(), FOLDER);
-  for (let place = 0; place < 12; place += 1) write(log, [`a=${'x'.repeat(250)}`], { timestamp: 1_000 * place });
-  const due = (changes: Partial<CompactionTerms>): number | null =>
+  for (let index = 0; index < 12; index += 1) write(log, [`a=${'x'.repeat(250)}`], { timestamp: 1_000 * index });
+  const due = (changes: Partial<CompactionOptions>): number | null =>
     compactionEnd(log.closedSegments, { ...TERMS, unixMs: 12_000, ...changes });
   assert.is(due({}), 11, 'all but the newest segment');
   assert.is(due({ stableEnd: 5 }), 5);
@@ -277,8 +277,8 @@ test('whenever the machine crashes, the log has the last value of each key', () 
   for (let round = 0; round < 300; round += 1) {
     const disk = new FaultyDisk();
     const log = new PartitionLog(disk, FOLDER);
-    for (let place = 0; place < 40; place += 1) {
-      write(log, [`k${drawInteger(random, 0, 6)}${drawChance(random, 0.2) ? '' : `=${place}`}`]);
+    for (let index = 0; index < 40; index += 1) {
+      write(log, [`k${drawInteger(random, 0, 6)}${drawChance(random, 0.2) ? '' : `=${index}`}`]);
     }
     closeSegment(log);
     for (const name of disk.list(FOLDER)) {

@@ -66,8 +66,8 @@ test('reads return whole batches from the offset on, below the limit, and at lea
 test('a read returns as many long and short batches as fit, with the help of the index', () => {
   const random = createRandom(1);
   const log = new PartitionLog(newDisk(), FOLDER);
-  const batches = Array.from({ length: 60 }, (_, place) => {
-    const batch = makeBatch(String(place).padEnd(drawInteger(random, 2, place % 3 === 0 ? 9_000 : 500)), { count: 2 });
+  const batches = Array.from({ length: 60 }, (_, index) => {
+    const batch = makeBatch(String(index).padEnd(drawInteger(random, 2, index % 3 === 0 ? 9_000 : 500)), { count: 2 });
     placeBatch(batch, log.endOffset, 1);
     log.append(batch, { ...ROLLING, segmentBytes: 10_000_000 });
     return batch;
@@ -77,8 +77,8 @@ test('a read returns as many long and short batches as fit, with the help of the
     const maxBytes = drawInteger(random, 1, 40_000);
     const limit = drawInteger(random, 0, 2 * batches.length);
     const fitting: Buffer[] = [];
-    for (let place = offset >> 1; 2 * place + 2 <= limit; place += 1) {
-      const next = [...fitting, must(batches[place], 'a batch')];
+    for (let index = offset >> 1; 2 * index + 2 <= limit; index += 1) {
+      const next = [...fitting, must(batches[index], 'a batch')];
       if (fitting.length > 0 && Buffer.concat(next).length > maxBytes) break;
       fitting.push(must(next.at(-1), 'a batch'));
     }
@@ -159,7 +159,7 @@ test('truncating inside a batch removes the whole batch, and the state of produc
 test('old segments are deleted by age and by size, but neither a last one that is new here nor uncommitted messages', () => {
   const fill = (): PartitionLog => {
     const log = new PartitionLog(newDisk(), FOLDER);
-    for (let place = 0; place < 9; place += 1) write(log, { content: String(place), timestamp: 1_000 * place });
+    for (let index = 0; index < 9; index += 1) write(log, { content: String(index), timestamp: 1_000 * index });
     return log;
   };
   const forever = { retentionMs: -1, retentionBytes: -1 };
@@ -323,7 +323,7 @@ function append(log: PartitionLog, settings: WriteSettings, timestamps: readonly
 
 test('a segment is full when an index of Kafka would be', () => {
   const basesOf = (bytes: number, intervalBytes: number, step: number): number[] => {
-    const timestamps = Array.from({ length: 12 }, (_, place) => 1 + step * place);
+    const timestamps = Array.from({ length: 12 }, (_, index) => 1 + step * index);
     return append(new PartitionLog(newDisk(), FOLDER), { ...LARGE, index: { bytes, intervalBytes } }, timestamps);
   };
   assert.equal(basesOf(36, 0, 0), [0, 5, 10], 'four offsets');
@@ -332,16 +332,16 @@ test('a segment is full when an index of Kafka would be', () => {
 });
 
 test('jitter closes segments at different ages, but never late', () => {
-  const timestamps = Array.from({ length: 1_000 }, (_, place) => place);
+  const timestamps = Array.from({ length: 1_000 }, (_, index) => index);
   const bases = append(new PartitionLog(newDisk(), FOLDER), { ...LARGE, segmentJitterMs: 50 }, timestamps);
-  const lengths = bases.slice(1).map((base, place) => base - (bases[place] ?? 0));
+  const lengths = bases.slice(1).map((base, index) => base - (bases[index] ?? 0));
   assert.ok(new Set(lengths).size > 3 && lengths.every((length) => length > 50 && length <= 101), lengths.join());
 });
 
 test('a segment whose first batch has no timestamp ages by the clock', () => {
   const log = new PartitionLog(newDisk(), FOLDER);
   assert.equal(append(log, LARGE, [-1, 5_000]), [0]);
-  for (const unixMs of [1_000, 1_101]) log.look(unixMs, LARGE);
+  for (const unixMs of [1_000, 1_101]) log.tick(unixMs, LARGE);
   assert.equal(append(log, LARGE, [-1]), [0, 2]);
 });
 
@@ -354,9 +354,9 @@ test('flush.messages and flush.ms sync the files and the names of new ones', () 
       if (operation === 'sync') syncs.push(`${path.endsWith('.log') ? 'file' : 'folder'} ${log.endOffset}`);
       return null;
     };
-    for (let place = 0; place < 5; place += 1) {
+    for (let index = 0; index < 5; index += 1) {
       append(log, { ...LARGE, ...settings }, [1]);
-      log.look(100 * place, { ...LARGE, ...settings });
+      log.tick(100 * index, { ...LARGE, ...settings });
     }
     return [...new Set(syncs)];
   };

@@ -47,7 +47,7 @@ const registrations = (isAlive: boolean, epoch = 7) => ({ isAlive: () => isAlive
 function propose() {
   const log = new PartitionLog(createSharedDisk(createSharedMemory()), 'logs/t-0');
   const leadership = new Leadership({ brokerId: 1, log, highWatermark: 0, moved: () => undefined }, state, 0);
-  leadership.hear(follower, 0, 0);
+  leadership.onFollowerFetch(follower, 0, 0);
   const report = must(leadership.takeIsrReport(0, registrations(true)), 'a report');
   assert.equal(report.isr, [1, 2]);
   leadership.append(makeBatch('a'), { unixMs: 0, transaction: null });
@@ -61,7 +61,7 @@ test('a proposed member counts until the metadata shows the result', () => {
   assert.is(leadership.highWatermark, 0, 'something else holds: maybe this');
   leadership.update({ ...state, partitionEpoch: 4, isr: [1, 2] }, 1_000);
   assert.is(leadership.highWatermark, 0);
-  leadership.hear(follower, 1, 1_000);
+  leadership.onFollowerFetch(follower, 1, 1_000);
   assert.is(leadership.highWatermark, 1);
 });
 
@@ -80,7 +80,7 @@ test('a report of unknown outcome is sent again, and a refused one no longer cou
 test('a repeated report names the registrations of the first one, whose logs may be lost since', () => {
   const { leadership, report } = propose();
   leadership.reportFailed(report, 'OutcomeUnknown');
-  leadership.hear({ ...follower, epoch: 8 }, 0, 1_000);
+  leadership.onFollowerFetch({ ...follower, epoch: 8 }, 0, 1_000);
   const again = must(leadership.takeIsrReport(1_000, registrations(true, 8)), 'the same report');
   assert.equal(again.isrEpochs, [7, 7]);
 });
@@ -90,11 +90,11 @@ test('a follower that has caught up is checked at once, and again until it is in
   let moves = 0;
   const moved = (): void => void (moves += 1);
   const leadership = new Leadership({ brokerId: 1, log, highWatermark: 0, moved }, state, 0);
-  leadership.hear(follower, 0, 0);
-  leadership.hear(follower, 0, 0);
+  leadership.onFollowerFetch(follower, 0, 0);
+  leadership.onFollowerFetch(follower, 0, 0);
   assert.is(moves, 1, 'the same again is no news');
   leadership.update({ ...state, partitionEpoch: 4, isr: [1, 2] }, 0);
-  leadership.hear({ ...follower, epoch: 8 }, 0, 0);
+  leadership.onFollowerFetch({ ...follower, epoch: 8 }, 0, 0);
   assert.is(moves, 1);
 });
 
@@ -108,7 +108,7 @@ function followSteadily(isr: number[]) {
   );
   const writeAt = (second: number, heard: number) => {
     leadership.append(makeBatch('a'), { unixMs: 0, transaction: null });
-    leadership.hear(follower, heard, 1_000 * second);
+    leadership.onFollowerFetch(follower, heard, 1_000 * second);
     return leadership.takeIsrReport(1_000 * second, registrations(true))?.isr ?? [];
   };
   return { leadership, writeAt, reported: Array.from({ length: 60 }, (_, second) => writeAt(second, second)).flat() };
@@ -121,7 +121,7 @@ test('a follower that is always one fetch behind stays in the ISR, or enters it'
 
 test('after a long silence, a follower has 30 seconds for the next message', () => {
   const { leadership, writeAt } = followSteadily([1, 2]);
-  leadership.hear(follower, 60, 60_000);
+  leadership.onFollowerFetch(follower, 60, 60_000);
   assert.equal(
     [1_000, 1_030, 1_031].map((second) => writeAt(second, 60)),
     [[], [], [1]],
@@ -132,13 +132,13 @@ test('a silent follower stays out of the ISR, although the commit cannot pass it
   const log = new PartitionLog(createSharedDisk(createSharedMemory()), 'logs/t-0');
   const full = { ...state, isr: [1, 2], minInsyncReplicas: 2 };
   const leadership = new Leadership({ brokerId: 1, log, highWatermark: 0, moved: () => undefined }, full, 0);
-  leadership.hear(follower, 0, 0);
+  leadership.onFollowerFetch(follower, 0, 0);
   leadership.append(makeBatch('a'), { unixMs: 0, transaction: null });
   assert.is(leadership.takeIsrReport(0, registrations(true)), null);
   assert.equal(leadership.takeIsrReport(31_000, registrations(true))?.isr, [1]);
   leadership.update({ ...full, partitionEpoch: 4, isr: [1] }, 31_000);
   assert.is(leadership.takeIsrReport(32_000, registrations(true)), null);
-  leadership.hear(follower, 1, 90_000);
+  leadership.onFollowerFetch(follower, 1, 90_000);
   assert.equal(leadership.takeIsrReport(90_000, registrations(true))?.isr, [1, 2]);
 });
 

@@ -34,7 +34,7 @@ export function isListedBy(
 }
 
 /** The configured factor, limited by the number of running brokers. */
-export function usualReplicationFactor(broker: Broker): number {
+export function defaultReplicationFactor(broker: Broker): number {
   return Math.min(broker.options.defaultReplicationFactor, runningBrokers(broker).length);
 }
 

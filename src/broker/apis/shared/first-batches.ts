@@ -25,7 +25,7 @@ const LEADER_ADDS = 12;
 type Confirmed = { readonly number: number } | ErrorNumber;
 
 interface Question {
-  readonly place: TransactionPartition;
+  readonly partition: TransactionPartition;
   readonly done: (result: Confirmed) => void;
 }
 
@@ -68,8 +68,8 @@ export function confirmBatch(exchange: RequestContext, first: FirstBatch, done: 
     return;
   }
   const isEarly = skipsBatch(log, batch, noteAttempt(exchange, log, batch));
-  const place = { topic: state.topic, partition: state.partition };
-  confirmPartition(exchange, { transactionalId, producerId, producerEpoch }, place, (confirmed) => {
+  const partition = { topic: state.topic, partition: state.partition };
+  confirmPartition(exchange, { transactionalId, producerId, producerEpoch }, partition, (confirmed) => {
     const isRefused = typeof confirmed !== 'number' && isEarly && refusesEarly(exchange, replica);
     done(isRefused ? ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER : confirmed);
   });
@@ -122,26 +122,26 @@ function noteAttempt({ header }: RequestContext, log: PartitionLog, batch: Batch
 function confirmPartition(
   exchange: RequestContext,
   producer: Producer,
-  place: TransactionPartition,
+  partition: TransactionPartition,
   done: (result: Confirmed) => void,
 ): void {
   const { broker, header } = exchange;
   const known = gathered.get(header);
   if (producer.transactionalId === '') done(ErrorCode.INVALID_REQUEST);
   else if (known === undefined) {
-    const questions = [{ place, done }];
+    const questions = [{ partition, done }];
     gathered.set(header, { producer, questions });
     broker.deadlines.add(broker.shell.now(), () => {
       gathered.delete(header);
       (header.version >= LEADER_ADDS ? addAll : verifyAll)(exchange, producer, questions);
     });
-  } else if (isSameProducer(producer, known.producer)) known.questions.push({ place, done });
+  } else if (isSameProducer(producer, known.producer)) known.questions.push({ partition, done });
   else done(ErrorCode.INVALID_PRODUCER_ID_MAPPING);
 }
 
 function addAll(exchange: RequestContext, producer: Producer, questions: readonly Question[]): void {
   const partitions = onceEach(
-    questions.map(({ place }) => place),
+    questions.map(({ partition }) => partition),
     idOf,
   );
   addToTransaction(exchange, producer, { partitions }, (error, begun) => {
@@ -164,6 +164,6 @@ function verifyAll({ broker, header }: RequestContext, producer: Producer, quest
       if (findPartition(topic, partition) !== undefined) return { number: found.number };
       return header.version >= KNOWS_ABORTABLE ? ErrorCode.TRANSACTION_ABORTABLE : ErrorCode.INVALID_TXN_STATE;
     };
-    for (const { place, done } of questions) done(judge(place));
+    for (const { partition, done } of questions) done(judge(partition));
   });
 }

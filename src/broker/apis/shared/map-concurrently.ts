@@ -16,10 +16,10 @@ export function mapConcurrently<Entry, Result>(
     if (isCalling) return;
     isCalling = true;
     while (begun < entries.length && begun - finished < MAX_OPEN_CALLS) {
-      const place = begun;
+      const index = begun;
       begun += 1;
-      call(entries[place] as Entry, (result) => {
-        results[place] = result;
+      call(entries[index] as Entry, (result) => {
+        results[index] = result;
         finished += 1;
         callMore();
       });

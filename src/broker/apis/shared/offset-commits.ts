@@ -32,8 +32,8 @@ export function readCommit(
   topics: readonly (NamedTopic & { readonly partitions: readonly Committing[] })[],
 ): Commit {
   const known = topics.map((topic) => findTopic(broker, topic)?.info);
-  const offsets = topics.flatMap(({ partitions }, place) => {
-    const info = known[place];
+  const offsets = topics.flatMap(({ partitions }, topicIndex) => {
+    const info = known[topicIndex];
     if (info === undefined) return [];
     const good = partitions.filter((partition) => exists(partition, info) && refuseOffset(partition) === undefined);
     return good.map(({ partitionIndex, committedOffset, committedMetadata, committedLeaderEpoch }) => ({
@@ -52,17 +52,19 @@ export function readCommit(
       if (isGone || !exists(partition, info)) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
       return errorCode || (refuseOffset(partition) ?? ErrorCode.NONE);
     };
-    const results = topics.map(({ name, topicId, partitions }, place) => ({
+    const results = topics.map(({ name, topicId, partitions }, topicIndex) => ({
       name,
       topicId,
       partitions: partitions.map((partition) => ({
         partitionIndex: partition.partitionIndex,
-        errorCode: errorOf(partition, topicId, known[place]),
+        errorCode: errorOf(partition, topicId, known[topicIndex]),
       })),
     }));
-    return results.filter(({ partitions }, place) => partitions.length > 0 || known[place] === undefined);
+    return results.filter(({ partitions }, topicIndex) => partitions.length > 0 || known[topicIndex] === undefined);
   };
-  const reachesGroup = topics.some(({ partitions }, place) => partitions.some((each) => exists(each, known[place])));
+  const reachesGroup = topics.some(({ partitions }, topicIndex) =>
+    partitions.some((each) => exists(each, known[topicIndex])),
+  );
   return {
     reachesGroup,
     offsets: onceEach(offsets, ({ topic, partition }) => partitionId(topic, partition)),

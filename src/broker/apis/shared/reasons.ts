@@ -10,7 +10,7 @@ export function noteReason(
   request: GivenReason['request'],
   { groupId, memberId, groupInstanceId, reason }: NamedMember & { readonly reason: string | null },
 ): void {
-  shell.tellReason?.({
+  shell.sendReason?.({
     ...{ kind: 'reason', request, groupId: keptText(groupId), member: keptText(groupInstanceId ?? memberId) },
     ...{ text: reason ? keptText(reason) : null, unixMs: shell.unixMs() },
   });
