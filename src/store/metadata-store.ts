@@ -31,7 +31,7 @@ import type { CallOptions, ReadOptions, ValidateOptions, Wait, WatchOptions } fr
 export interface MetadataStore extends AsyncDisposable {
   /** BrokerExists. */
   registerBroker(broker: NewBroker, o?: CallOptions): Promise<BrokerInfo>;
-  /** BrokerNotFound; InvalidAssignment while it is in a replica list. */
+  /** BrokerNotFound. The replicas of the broker stay, offline. */
   unregisterBroker(id: number, o?: CallOptions): Promise<void>;
   /** BrokerNotFound. */
   updateBroker(id: number, change: BrokerChange, o?: CallOptions): Promise<BrokerInfo>;
