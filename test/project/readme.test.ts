@@ -1,7 +1,8 @@
 /**
  * The code on every page of the documentation works. Each `js` block runs as a separate program, in a folder where
  * `conclave` is installed. A block whose first line is `// name.js` is kept under that name for the later blocks of its
- * page. Each `conclave` command of a `sh` block is parsed by the program's own parser, and each npm script exists.
+ * page. A comment after `console.log` must be what that call prints. Each `conclave` command of a `sh` block is parsed
+ * by the program's own parser, and each npm script exists.
  * @long It runs every program and command of the pages.
  */
 import { execFile } from 'node:child_process';
@@ -16,6 +17,7 @@ import { must } from '../../src/assert.js';
 import { parseCommandLine } from '../../src/cli/command-line.js';
 import { readCodeBlocks, readPages } from '../support/pages.js';
 import { readProjectFile, repositoryRoot } from '../support/repository.js';
+import { withMarkedResults, wrongResults } from '../support/stated-results.js';
 
 const run = promisify(execFile);
 const deadline = { timeout: 60_000, killSignal: 'SIGKILL' } as const;
@@ -33,6 +35,14 @@ function conclaveCommands(script: string): string[][] {
       if (start === undefined) return [];
       return [[...(start === 'conclave' ? [] : ['up']), ...words.split(' ').filter((word) => word !== '')]];
     });
+}
+
+/** Runs a program, and returns the results in its comments that are wrong. */
+async function runExample(cwd: string, name: string, code: string): Promise<string[]> {
+  mkdirSync(cwd, { recursive: true });
+  writeFileSync(join(cwd, name), withMarkedResults(code));
+  const { stdout } = await run(process.execPath, [name], { ...deadline, cwd });
+  return wrongResults(code, stdout);
 }
 
 const examples = suite('pages');
@@ -62,6 +72,22 @@ examples('commands are found in a script, without what the shell does with them'
   ]);
 });
 
+examples('a result in a comment that is wrong, incomplete or never printed is reported', async () => {
+  const code = [
+    "console.log([{ id: 7, name: 'a' }], 2); // [{ id: …, name: 'a' }] 2",
+    'console.log(1 + 1); // 3',
+    'console.log(12); // 1',
+    'for (const n of [1, 2]) console.log(n); // 1',
+    'if (false) console.log(4); // 4',
+  ].join('\n');
+  assert.equal(await runExample(folder, 'wrong.js', code), [
+    'line 2 states 3, but prints 2',
+    'line 3 states 1, but prints 12',
+    'line 4 states 1, but prints 2',
+    'line 5 states 4, but never runs',
+  ]);
+});
+
 const { scripts } = JSON.parse(must(readProjectFile('package.json'), 'the package has one')) as {
   scripts: Record<string, string>;
 };
@@ -69,13 +95,13 @@ const { scripts } = JSON.parse(must(readProjectFile('package.json'), 'the packag
 for (const { path, blocks } of pages) {
   const programs = blocks.filter(({ language }) => language === 'js');
   for (const [at, { code, line }] of programs.entries()) {
-    examples(`${path}: the program at line ${line} runs to its end`, async () => {
-      const cwd = join(folder, path.replaceAll('/', '-'));
-      mkdirSync(cwd, { recursive: true });
-      const name = /^\/\/ ([\w-]+\.js)\n/.exec(code)?.[1] ?? `block-${at}.js`;
-      writeFileSync(join(cwd, name), code);
-      await run(process.execPath, [name], { ...deadline, cwd });
-    });
+    examples(
+      `${path}: the program at line ${line} runs to its end, and prints the results that it states`,
+      async () => {
+        const name = /^\/\/ ([\w-]+\.js)\n/.exec(code)?.[1] ?? `block-${at}.js`;
+        assert.equal(await runExample(join(folder, path.replaceAll('/', '-')), name, code), []);
+      },
+    );
   }
 
   const shell = blocks.filter(({ language }) => ['sh', 'console'].includes(language)).map(({ code }) => code);
