@@ -10,17 +10,15 @@
  * `@proof` more than CI has: such a file runs only by its whole name.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { availableParallelism } from 'node:os';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
+import { runSideBySide } from './support/side-by-side.js';
 import { killTestProcesses, runTestFile, summarizeFailure } from './support/test-process.js';
 import type { TestReport } from './support/test-process.js';
 
 const compiledTests = new URL('./', import.meta.url);
 const sources = new URL('../../test/', import.meta.url);
 
-/** More files at once would only slow each other down, and miss their deadlines. */
-const filesAtOnce = availableParallelism();
 /** Ends a file that hangs. On an idle machine, every file should take less than a tenth of this. */
 const timeoutMs = 900_000;
 const isCi = !['', '0', 'false'].includes(process.env['CI'] ?? '');
@@ -51,19 +49,10 @@ const reports = new Map<string, TestReport>();
 async function runFile({ path }: TestFile): Promise<void> {
   const report = await runTestFile(new URL(path.replace(/\.ts$/, '.js'), compiledTests).pathname, timeoutMs);
   reports.set(path, report);
-  const summary = `test/${path}  ${report.passed} passed, ${report.elapsedMs} ms`;
+  const summary = `test/${path}  ${report.passed} passed, ${report.elapsedMs} ms, CPU ${report.cpuMs} ms`;
   const problem = report.problem === undefined ? '' : `: ${report.problem}`;
   if (report.failed === 0) console.log(`ok    ${summary}`);
   else console.log(`FAIL  ${summary}, ${report.failed} failed${problem}\n${report.output.trimEnd()}`);
-}
-
-/** The long files begin first, so that the short ones keep all cores busy until the end. */
-async function runAll(files: readonly TestFile[]): Promise<void> {
-  const queue = files.toSorted((one, other) => Number(other.isLong) - Number(one.isLong));
-  const work = async (): Promise<void> => {
-    for (let file = queue.shift(); file !== undefined; file = queue.shift()) await runFile(file);
-  };
-  await Promise.all(Array.from({ length: filesAtOnce }, work));
 }
 
 /** The reasons may follow uvu's dots on the same line. */
@@ -87,7 +76,9 @@ const isUsual = ({ isLong, isProof }: TestFile): boolean => !isProof && (values.
 const files = allFiles.filter((file) =>
   filters.length === 0 ? isUsual(file) : filters.some((filter) => matches(file, filter)),
 );
-await runAll(files);
+// The long files begin first, so that the short ones keep all cores busy until the end.
+const queue = files.toSorted((one, other) => Number(other.isLong) - Number(one.isLong));
+await runSideBySide(queue.map((file) => () => runFile(file)));
 
 for (const [path, report] of reports) {
   if (report.failed > 0) console.log(`\nFAIL  test/${path}\n${summarizeFailure(report)}`);
@@ -98,10 +89,11 @@ const longFiles = allFiles.filter(({ isLong }) => isLong).length;
 if (filters.length === 0 && !values.all) console.log(`left out: ${longFiles} long files, which npm test -- --all runs`);
 const skipped = new Set([...reports].flatMap(([path, report]) => listSkipped(path, report)));
 for (const line of skipped) console.log(isCi ? `FAIL  nothing may be left out in CI, but it ${line}` : line);
-const sum = (member: 'passed' | 'failed' | 'skipped'): number =>
+const sum = (member: 'passed' | 'failed' | 'skipped' | 'cpuMs'): number =>
   [...reports.values()].reduce((total, report) => total + report[member], 0);
 const failed = sum('failed') + (isCi ? skipped.size : 0) + unmatched.length;
 const elapsedSeconds = ((performance.now() - startedAt) / 1000).toFixed(1);
-console.log(`\nNode ${process.version}, files: ${reports.size}, seconds: ${elapsedSeconds}`);
+const cpuSeconds = (sum('cpuMs') / 1000).toFixed(1);
+console.log(`\nNode ${process.version}, files: ${reports.size}, seconds: ${elapsedSeconds}, of CPU: ${cpuSeconds}`);
 console.log(`${sum('passed')} passed, ${failed} failed`);
 process.exitCode = failed > 0 || sum('passed') + sum('skipped') === 0 ? 1 : 0;

@@ -18,6 +18,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { eventually } from '../support/deadline.js';
 import { runProgram } from '../support/installed-package.js';
+import { runSideBySide } from '../support/side-by-side.js';
 import { runTestFile, summarizeFailure } from '../support/test-process.js';
 import type { TestReport } from '../support/test-process.js';
 
@@ -73,6 +74,42 @@ runner('the summary of a failure names each failing test with its error, and not
   assert.match(summary, /FAIL {2}sample {2}"a"\n +no a[^]*FAIL {2}sample {2}"b"\n +no b/);
   assert.not.match(summary, 'chatter');
   assert.match(summarizeFailure(await runSample(`sample('a', () => {});`)), 'run()');
+});
+
+runner('the stack trace of a failure names the line of the TypeScript', async () => {
+  const { output } = await runSample(
+    `import { must } from '${import.meta.resolve('../../src/assert.js')}';
+     sample('a', () => must(undefined, 'nothing')); sample.run();`,
+  );
+  const [, path = '', line] = /(\/\S+\/src\/assert\.ts):(\d+):\d+/.exec(output) ?? [];
+  assert.match(readFileSync(path, 'utf8').split('\n')[Number(line) - 1] ?? '', 'throw new');
+});
+
+runner('the CPU time of a file includes that of its child processes', async () => {
+  const { cpuMs } = await runSample(
+    `import { execFileSync } from 'node:child_process';
+     sample('a', () => execFileSync(process.execPath, ['-e', 'while (process.cpuUsage().user < 400_000);']));
+     sample.run();`,
+  );
+  assert.ok(cpuMs >= (process.platform === 'linux' ? 400 : 1), `${cpuMs} ms`);
+});
+
+runner('files that wait get company, up to three for each core, but not on a busy machine', async () => {
+  for (const [busy, expected] of [
+    [1, 1],
+    [0, 3],
+  ] as const) {
+    let [started, samples] = [0, 0];
+    let release = (): void => undefined;
+    const released = new Promise<void>((resolve) => (release = resolve));
+    const job = (): Promise<void> => (started++, released);
+    const all = runSideBySide([job, job, job, job], { cores: 1, busyCores: () => (samples++, busy) });
+    await eventually(() => samples > 6, 'three samples');
+    assert.is(started, expected);
+    release();
+    await all;
+    assert.is(started, 4);
+  }
 });
 
 runner('a file that runs nothing is a failure', async () => {

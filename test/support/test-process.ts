@@ -3,6 +3,9 @@
  * never from the exit code alone: uvu exits 0 when a file forgets `run()`, and when a `before` hook throws.
  */
 import { spawn } from 'node:child_process';
+import { existsSync, readFileSync } from 'node:fs';
+import { SourceMap, type SourceMapPayload } from 'node:module';
+import { resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export interface TestReport {
@@ -10,6 +13,8 @@ export interface TestReport {
   failed: number;
   skipped: number;
   elapsedMs: number;
+  /** Of the file's threads and child processes. 0 if the file was killed. */
+  cpuMs: number;
   output: string;
   /** The reason why the file failed as a whole, if no single test shows it. */
   problem?: string;
@@ -22,7 +27,7 @@ export function summarizeFailure(report: TestReport): string {
   return [report.problem ?? [], ...openings].flat().join('\n');
 }
 
-type Totals = Pick<TestReport, 'passed' | 'failed' | 'skipped'>;
+type Totals = Pick<TestReport, 'passed' | 'failed' | 'skipped' | 'cpuMs'>;
 
 interface Ending {
   exitCode: number | null;
@@ -51,16 +56,28 @@ export async function runTestFile(
   const { output, ending } = await execute(file, watchdog);
   const totals = readTotals(output);
   const problem = findProblem(totals, ending, timeoutMs);
-  const report = { ...totals, output, elapsedMs: Math.round(performance.now() - startedAt) };
+  const report = { ...totals, output: inTypeScript(output), elapsedMs: Math.round(performance.now() - startedAt) };
   if (problem === undefined) return report;
   return { ...report, failed: Math.max(totals.failed, 1), problem };
+}
+
+/** Replaces each position in a compiled file, as stack traces have them, with that in its source. */
+function inTypeScript(output: string): string {
+  const positions = /(?:file:\/\/)?(\/[^\s():]+\.[cm]?js):(\d+):(\d+)/g;
+  return output.replace(positions, (position, path: string, line: string, column: string) => {
+    if (!existsSync(`${path}.map`)) return position;
+    const map = new SourceMap(JSON.parse(readFileSync(`${path}.map`, 'utf8')) as SourceMapPayload);
+    const entry = map.findEntry(Number(line) - 1, Number(column) - 1);
+    if (!('originalSource' in entry)) return position;
+    return `${resolve(path, '..', entry.originalSource)}:${entry.originalLine + 1}:${entry.originalColumn + 1}`;
+  });
 }
 
 function execute(file: string, watchdog: AbortSignal): Promise<{ output: string; ending: Ending }> {
   // Node reads additional certificates at each start, which takes it three times as long. `runProgram` returns them.
   const { FORCE_COLOR: _, NODE_EXTRA_CA_CERTS: certificates, ...environment } = process.env;
   if (certificates !== undefined) environment[CERTIFICATES] = certificates;
-  return new Promise((resolve, reject) => {
+  return new Promise((settle, reject) => {
     // The file has its own process group, so that everything it starts ends with it.
     const child = spawn(process.execPath, [launcher, file], {
       detached: true,
@@ -80,7 +97,7 @@ function execute(file: string, watchdog: AbortSignal): Promise<{ output: string;
       liveGroups.delete(group);
     });
     child.on('close', (exitCode, signal) => {
-      resolve({ output: Buffer.concat(chunks).toString(), ending: { exitCode, signal, timedOut: watchdog.aborted } });
+      settle({ output: Buffer.concat(chunks).toString(), ending: { exitCode, signal, timedOut: watchdog.aborted } });
     });
   });
 }
@@ -100,7 +117,7 @@ function readTotals(output: string): Totals {
     return [...lines].reduce((total, line) => total + Number(line[1]), 0);
   };
   const passed = sum('Passed');
-  return { passed, failed: sum('Total') - passed, skipped: sum('Skipped') };
+  return { passed, failed: sum('Total') - passed, skipped: sum('Skipped'), cpuMs: sum('CPU ms') };
 }
 
 /**
