@@ -172,6 +172,11 @@ export default defineConfig(
       'no-restricted-syntax': [
         'error',
         { selector: 'CallExpression[callee.property.name="only"]', message: 'It switches off all other tests.' },
+        {
+          selector:
+            'CallExpression[callee.property.name="throws"] > :matches(Literal[value=type(string)], TemplateLiteral):nth-child(2)',
+          message: 'uvu takes a text as a label, and accepts any error: give a regular expression.',
+        },
       ],
     },
   },

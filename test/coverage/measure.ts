@@ -54,7 +54,9 @@ export function measureCoverage({ core }: { readonly core: boolean }): CoverageR
     spawnSync(process.execPath, [reporter, 'report', ...options, ...filters], { cwd: root, env: plain });
     const summary = readFileSync(join(folder, 'coverage-summary.json'), 'utf8');
     const tests = stdout.trim().split('\n').slice(-1).join('\n');
-    return { testsPassed: status === 0, tests, folders: sumByFolder(summary) };
+    const folders = sumByFolder(summary);
+    if (!folders.some((each) => each.folder === CORE)) throw new Error(`nothing of ${CORE} was measured: ${tests}`);
+    return { testsPassed: status === 0, tests, folders };
   } finally {
     rmSync(folder, { recursive: true, force: true });
   }

@@ -25,7 +25,7 @@ function coverageRow({ long, progress, tell }: GateOptions): GateRow {
     goal: `core: 100 % of lines, 98 % of branches${long ? '; elsewhere 90 % of lines' : ''}`,
     reached: reachedText(folders),
     anchor: 'openraft: 92 % of lines',
-    passed: testsPassed && folders.length > 0 && folders.every(({ passed }) => passed),
+    passed: testsPassed && folders.every(({ passed }) => passed),
   };
 }
 

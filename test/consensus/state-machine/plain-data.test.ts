@@ -86,8 +86,8 @@ test('data nested too deeply for any stack are refused, both when written and wh
   const nested = (depth: number): unknown => JSON.parse(`${'['.repeat(depth)}${']'.repeat(depth)}`);
   assert.equal(copyPlain(nested(500)), nested(500));
   for (const depth of [502, 5_000]) {
-    assert.throws(() => toJson(nested(depth)), 'nested');
-    assert.throws(() => fromJson(nested(depth)), 'nested');
+    assert.throws(() => toJson(nested(depth)), /nested at most 500 levels/);
+    assert.throws(() => fromJson(nested(depth)), /nested at most 500 levels/);
   }
 });
 
