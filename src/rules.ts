@@ -1,10 +1,10 @@
 /**
  * The versions of the rules by which operations change the metadata, like Kafka's `metadata.version`. The log is
  * replayed at each start, and on etcd by several processes. So an entry must always be applied under the rules that
- * were in force when it was first applied. To change a rule, add a sentence to this list and check for the new version
- * where the rule is applied:
+ * were in force when it was first applied. To change a rule, add a version with a sentence, name the rule, and ask
+ * for it where it is applied:
  *
- *     if (draft.rules >= 2) …
+ *     if (has(draft.rules, 'topicIds')) …
  *
  * The same holds for new operations and new members of operations: under earlier versions, such operations are answered
  * with `UnknownOperation`, and such members are ignored. The wording of errors is not a rule, and may change at any
@@ -27,6 +27,66 @@ const VERSIONS = [
   'A leader can name its successor, offsets may be negative, and a reset is one operation, after which members rejoin.',
   'Topics, settings, groups and transactions follow Kafka 4.4 in the cases that the comparison with it has found.',
 ] as const;
+
+/** The version that introduced each rule. Those that begin with `kafka` replace an earlier rule with Kafka 4.4's. */
+export const RULES = {
+  takeOverInShutdown: 1,
+  topicIds: 2,
+  staticMembers: 3,
+  brokerLogs: 4,
+  isrEpochs: 4,
+  recoveryOperation: 5,
+  offsetDeletion: 5,
+  offsetLeaderEpochs: 5,
+  shortLeaderEpochs: 5,
+  kafkaTopicSettings: 6,
+  kafkaReplicationFactors: 6,
+  unregisterWithReplicas: 6,
+  partialCommits: 6,
+  missingPartitionErrors: 6,
+  placementOnLogs: 6,
+  reservedTopicName: 6,
+  exactIsrEpochs: 7,
+  givenPartitions: 7,
+  transactions: 8,
+  consumerProtocol: 8,
+  resourceSettings: 9,
+  mixedGroups: 9,
+  resetOperation: 10,
+  negativeOffsets: 10,
+  leaderSuccessors: 10,
+  memberClaims: 11,
+  kafkaProtocolChanges: 11,
+  kafkaGroupLimits: 11,
+  commitCreatesGroup: 11,
+  kafkaPendingOffsets: 11,
+  offsetDeletionByGeneration: 11,
+  lateCommits: 11,
+  staticMembersFirst: 11,
+  kafkaReconciliation: 11,
+  kafkaStaticConsumers: 11,
+  permittedTopics: 11,
+  kafkaTopicPatterns: 11,
+  dropAbandonedAssignments: 11,
+  memberHosts: 11,
+  keepLateStaticMembers: 11,
+  resetKeepsEpochs: 11,
+  coordinatorMoves: 11,
+  userQuotas: 11,
+  kafkaSettingValues: 11,
+  firstLeaderEpoch: 11,
+  kafkaProducerEpochs: 11,
+  transactionGroups: 11,
+  kafkaTransactionEnds: 11,
+  kafkaTransactionLimits: 11,
+  memberOperations: 11,
+} as const;
+
+export type RuleName = keyof typeof RULES;
+
+export function has(version: number, rule: RuleName): boolean {
+  return version >= RULES[rule];
+}
 
 export const NEWEST_RULES = VERSIONS.length - 1;
 

@@ -24,7 +24,7 @@ import { InputReader } from './input-reader.js';
 import { alterIsr } from './partitions/isr-operations.js';
 import { MAX_PLACEMENT_SEED } from './limits.js';
 import { decodeOperation } from './operation-codec.js';
-import { sinceRules, type OperationContext, type OperationHandler } from './operation-handler.js';
+import { sinceRule, type OperationContext, type OperationHandler } from './operation-handler.js';
 import type { OperationType } from './operations.js';
 import {
   createPartition,
@@ -43,7 +43,7 @@ import { alterSettings, clearSettings } from './settings/resource-settings.js';
 import { alterTopicConfigs, updateTopic } from './settings/topic-config-operations.js';
 import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
 import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
-import { NEWEST_RULES } from '../rules.js';
+import { has, NEWEST_RULES } from '../rules.js';
 
 const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   register_broker: registerBroker,
@@ -68,10 +68,10 @@ const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   alter_isr: alterIsr,
   elect_leaders: electLeaders,
   alter_reassignments: alterReassignments,
-  begin_after_recovery: sinceRules(5, beginAfterRecovery),
-  alter_settings: sinceRules(9, alterSettings),
-  clear_settings: sinceRules(9, clearSettings),
-  reset_metadata: sinceRules(10, resetMetadata),
+  begin_after_recovery: sinceRule('recoveryOperation', beginAfterRecovery),
+  alter_settings: sinceRule('resourceSettings', alterSettings),
+  clear_settings: sinceRule('resourceSettings', clearSettings),
+  reset_metadata: sinceRule('resetOperation', resetMetadata),
   ...GROUP_HANDLERS,
   ...TRANSACTION_HANDLERS,
 };
@@ -106,7 +106,7 @@ function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry): Ope
   const answer = handler(draft, input, context);
   if (draft.changes.length > 0) {
     assert('value' in answer, `a refused ${type} changes nothing`);
-    if (draft.rules >= 6) followReplicas(draft, timestamp);
+    if (has(draft.rules, 'kafkaReplicationFactors')) followReplicas(draft, timestamp);
     draft.version += 1;
     draft.lastModified = Math.max(draft.lastModified, timestamp);
   }

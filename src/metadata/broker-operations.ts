@@ -2,6 +2,7 @@
  * Operations on brokers: register, unregister and update, followed by those that the leader's controller proposes.
  * `broker-status.ts` applies a status to the partitions.
  */
+import { has } from '../rules.js';
 import { malformed, rejected, type OperationAnswer } from './answer.js';
 import { isActive, isFenced } from './broker-states.js';
 import { placeBroker, withdrawBroker } from './broker-status.js';
@@ -49,7 +50,7 @@ export function registerBroker(draft: ImageDraft, input: InputReader, context: O
     ...readIncarnation(input),
     brokerEpoch: index,
   };
-  const knowsLogs = draft.rules >= 4;
+  const knowsLogs = has(draft.rules, 'brokerLogs');
   if (knowsLogs && input.has('logsId')) info.logs = { id: readName(input, 'logsId'), since: index };
   const takesOver = knowsLogs && input.flag('takesOver');
   if (input.problem !== undefined) return malformed(input.problem);
@@ -78,7 +79,7 @@ function registeredAgain(
   if (incarnationId === known.incarnationId) {
     return { value: { ...known, addr, rack, resources: { ...known.resources, ...resources } } };
   }
-  const mayTakeOver = takesOver || (rules >= 1 ? !isActive(known) : isFenced(known));
+  const mayTakeOver = takesOver || (has(rules, 'takeOverInShutdown') ? !isActive(known) : isFenced(known));
   if (!mayTakeOver) {
     const advice = 'stop that process, or wait until it is fenced';
     return rejected('BrokerExists', `another incarnation of broker ${id} is still running; ${advice}`);
@@ -122,7 +123,7 @@ export function unregisterBroker(draft: ImageDraft, input: InputReader, context:
   if (input.problem !== undefined) return malformed(input.problem);
   const broker = findBroker(draft, id);
   if (broker === undefined) return rejected('BrokerNotFound', `broker ${id} is not registered`);
-  const count = draft.rules >= 6 ? 0 : context.replicas.replicaCount(id);
+  const count = has(draft.rules, 'unregisterWithReplicas') ? 0 : context.replicas.replicaCount(id);
   if (count > 0) return rejected('InvalidAssignment', `broker ${id} still holds ${count} replicas`);
   withdrawBroker(draft, broker, context);
   return { value: null };

@@ -1,7 +1,5 @@
-/**
- * What the handler of an operation receives, the rules that it must follow, and the version of the rules that
- * introduced it.
- */
+/** What the handler of an operation receives, what it must promise, and the rule that introduced it. */
+import { has, type RuleName } from '../rules.js';
 import { rejected, type OperationAnswer } from './answer.js';
 import type { ImageDraft } from './image.js';
 import type { InputReader } from './input-reader.js';
@@ -29,7 +27,7 @@ export interface OperationContext {
 export type OperationHandler = (draft: ImageDraft, input: InputReader, context: OperationContext) => OperationAnswer;
 
 /** Under older rules the operation does not exist, and gets the same answer as before. */
-export function sinceRules(version: number, handler: OperationHandler): OperationHandler {
+export function sinceRule(rule: RuleName, handler: OperationHandler): OperationHandler {
   return (draft, input, context) =>
-    draft.rules < version ? rejected('UnknownOperation', 'unknown operation') : handler(draft, input, context);
+    has(draft.rules, rule) ? handler(draft, input, context) : rejected('UnknownOperation', 'unknown operation');
 }

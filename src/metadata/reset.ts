@@ -2,6 +2,7 @@
  * `reset_metadata`: removes all topics, groups, transactions and settings. It is one operation, so that no client can
  * join or commit in the middle. Members and producers from before are unknown afterwards, which fences them.
  */
+import { has } from '../rules.js';
 import { malformed, type OperationAnswer } from './answer.js';
 import { compareCodeUnits } from './code-units.js';
 import { listGroups, removeGroup } from './groups/group-image.js';
@@ -27,7 +28,7 @@ export function resetMetadata(draft: ImageDraft, input: InputReader): OperationA
   // Watchers must see the same order on every node.
   const topics = [...eachTopicRecord(draft)].sort((one, other) => compareCodeUnits(one.info.name, other.info.name));
   for (const topic of topics) {
-    if (draft.rules >= 11) keepEpochs(draft, topic);
+    if (has(draft.rules, 'resetKeepsEpochs')) keepEpochs(draft, topic);
     removeTopic(draft, topic);
   }
   for (const broker of listBrokers(draft)) if (kept?.has(broker.id) === false) removeBroker(draft, broker);

@@ -3,6 +3,7 @@
  * topics with all their partitions.
  */
 import type { ErrorValue } from '../errors.js';
+import { has } from '../rules.js';
 import { malformed, rejected, type OperationAnswer } from './answer.js';
 import { checkCount } from './partitions/assignment.js';
 import { beginOn } from './broker-states.js';
@@ -44,7 +45,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   const leaderEpoch = readFirstLeaderEpoch(input, draft);
   const initial = initialConfig(draft.rules);
   const config = input.has('config') ? mergeConfig(initial, input.nested('config'), draft.rules) : initial;
-  const isReserved = draft.rules >= 6 && name === CLUSTER_METADATA_TOPIC;
+  const isReserved = has(draft.rules, 'reservedTopicName') && name === CLUSTER_METADATA_TOPIC;
   if (isReserved) input.complain(`topic ${name} belongs to Kafka and cannot be created`);
   const problem = input.problem ?? conflictIn(config);
   if (problem !== undefined) return malformed(problem);
@@ -58,7 +59,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   const info: TopicInfo = {
     name,
     // An operation that is only tried out has no place in the log, and so no id.
-    ...(draft.rules >= 2 && index > 0 ? { id: makeTopicId(name, index) } : {}),
+    ...(has(draft.rules, 'topicIds') && index > 0 ? { id: makeTopicId(name, index) } : {}),
     numPartitions: shape.partitions,
     replicationFactor: shape.replicationFactor,
     config,
@@ -85,7 +86,8 @@ export function deleteTopic(draft: ImageDraft, input: InputReader): OperationAns
 }
 
 export function readFirstLeaderEpoch(input: InputReader, { rules, resetEpoch }: ImageDraft): number {
-  const wanted = rules >= 11 && input.has('firstLeaderEpoch') ? input.integer('firstLeaderEpoch', 0, 1) : 1;
+  const wanted =
+    has(rules, 'firstLeaderEpoch') && input.has('firstLeaderEpoch') ? input.integer('firstLeaderEpoch', 0, 1) : 1;
   return Math.max(wanted, resetEpoch);
 }
 
@@ -97,7 +99,7 @@ function readAssignment(input: InputReader, rules: number): WantedAssignment {
     input.report('assignment', "'auto', 'none' or a list with an element for each partition", assignment);
     return 'none';
   }
-  if (rules >= 7 && isObject(assignment[0])) {
+  if (has(rules, 'givenPartitions') && isObject(assignment[0])) {
     const places = input.readers('assignment', MAX_PARTITIONS_PER_TOPIC).map(readGivenPlace);
     return { places, isDescribed: true };
   }

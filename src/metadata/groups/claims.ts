@@ -2,6 +2,7 @@
  * What a Kafka client says about itself besides its member id. Kafka refuses a request with a wrong claim. A broker
  * without `strict` reports the `rule` in the error's details as a finding, and repeats the call without the claims.
  */
+import { has } from '../../rules.js';
 import { rejected } from '../answer.js';
 import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';
@@ -11,7 +12,7 @@ import { isConsumerGroup, type Group } from './group-record.js';
 import type { Claims } from './operations.js';
 
 export function readClaims(given: InputReader): Claims {
-  if (given.rules < 11 || !given.has('claims')) return {};
+  if (!has(given.rules, 'memberClaims') || !given.has('claims')) return {};
   const input = given.nested('claims');
   return {
     ...readInstanceId(input),

@@ -2,7 +2,7 @@
  * `commit_offsets` and `delete_offsets` by the rules of Kafka's OffsetCommit and OffsetDelete. A member commits at its
  * generation. Anyone else can commit only while the group has no members.
  */
-import { NEWEST_RULES } from '../../rules.js';
+import { has, NEWEST_RULES } from '../../rules.js';
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import type { Refusal } from '../partitions/assignment.js';
 import { findPartition, findTopic, type ImageDraft, type ReadableImage } from '../image.js';
@@ -55,7 +55,7 @@ export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp
   if (refusal !== undefined) return refusal;
   const { known, refused } = sortOut(draft, offsets);
   const [first] = refused;
-  if (first !== undefined && (draft.rules < 6 || known.length === 0)) return { error: first.error };
+  if (first !== undefined && (!has(draft.rules, 'partialCommits') || known.length === 0)) return { error: first.error };
   putOffsets(draft, group, known, isNew);
   const { memberId, generation } = committer;
   if (generation !== NO_GENERATION) draft.committers.push({ groupId, memberId, generation });
@@ -63,7 +63,7 @@ export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp
 }
 
 function createsGroup(input: InputReader, known: GroupRecord | undefined): boolean {
-  return input.rules >= 11 && input.flag('createsGroup') && known === undefined;
+  return has(input.rules, 'commitCreatesGroup') && input.flag('createsGroup') && known === undefined;
 }
 
 /** The offsets that a group gets if a transaction is committed, or why it does not. */
@@ -95,10 +95,10 @@ function refusePendingCommitter(groupId: string, committer: Committer, offsets: 
   const group = findGroup(image, groupId)?.group;
   if (memberId === '' && generation === NO_GENERATION) return refuseNameless(group, claims);
   if (group === undefined)
-    return image.rules >= 11 && generation === NO_GENERATION ? undefined : groupNotFound(groupId);
+    return has(image.rules, 'kafkaPendingOffsets') && generation === NO_GENERATION ? undefined : groupNotFound(groupId);
   const refusal = refuseCommitter(group, committer, offsets);
   // A producer cannot wait for the end of a rebalance. The next reader waits for its transaction instead.
-  return image.rules >= 11 && refusal?.error.code === 'RebalanceInProgress' ? undefined : refusal;
+  return has(image.rules, 'kafkaPendingOffsets') && refusal?.error.code === 'RebalanceInProgress' ? undefined : refusal;
 }
 
 function refuseNameless(group: Group | undefined, claims: Claims): Refusal {
@@ -131,7 +131,14 @@ function putOffsets(draft: ImageDraft, group: Group, committed: readonly Committ
 function readOffsets(input: InputReader, rules: number, committedAt: number): CommittedOffset[] {
   return input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map((each) => {
     const { topic, partition, offset, metadata } = readOffset(each, rules);
-    return { topic, partition, offset, metadata, ...(rules >= 5 ? readLeaderEpoch(each) : {}), committedAt };
+    return {
+      topic,
+      partition,
+      offset,
+      metadata,
+      ...(has(rules, 'offsetLeaderEpochs') ? readLeaderEpoch(each) : {}),
+      committedAt,
+    };
   });
 }
 
@@ -154,7 +161,11 @@ export function readOffset(
   return {
     topic,
     partition,
-    offset: input.integer('offset', rules >= 10 ? Number.MIN_SAFE_INTEGER : 0, Number.MAX_SAFE_INTEGER),
+    offset: input.integer(
+      'offset',
+      has(rules, 'negativeOffsets') ? Number.MIN_SAFE_INTEGER : 0,
+      Number.MAX_SAFE_INTEGER,
+    ),
     metadata: input.has('metadata')
       ? input.text('metadata', wanted, (text) => text.length <= MAX_OFFSET_METADATA_LENGTH)
       : '',
@@ -171,7 +182,7 @@ export function readLeaderEpoch(input: InputReader): Pick<CommittedOffset, 'lead
 export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationAnswer {
   const groupId = readGroupId(input);
   const removed = input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map(readPlace);
-  const byGeneration = draft.rules >= 11 && input.flag('byGeneration');
+  const byGeneration = has(draft.rules, 'offsetDeletionByGeneration') && input.flag('byGeneration');
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   if (record === undefined) return groupNotFound(groupId);
@@ -213,11 +224,13 @@ function refuseConsumer(
   if (consumer === undefined || consumer.memberEpoch === epoch) return undefined;
   const subscribed = new Map((group.subscribed ?? []).map(({ name, topicId }) => [name, topicId]));
   const idOf = (name: string): string => {
-    const record = rules < 11 ? undefined : findTopic(image, name);
+    const record = has(rules, 'lateCommits') ? findTopic(image, name) : undefined;
     return record === undefined ? (subscribed.get(name) ?? '') : topicIdOf(record.info);
   };
-  const reads = rules < 11 ? lookUpIn(consumer.assigned) : heldSince(consumer, epoch);
-  const isLate = rules < 11 ? epoch === consumer.previousMemberEpoch && epoch > 0 : epoch < consumer.memberEpoch;
+  const reads = has(rules, 'lateCommits') ? heldSince(consumer, epoch) : lookUpIn(consumer.assigned);
+  const isLate = !has(rules, 'lateCommits')
+    ? epoch === consumer.previousMemberEpoch && epoch > 0
+    : epoch < consumer.memberEpoch;
   if (isLate && offsets.every(({ topic, partition }) => reads(idOf(topic), partition))) return undefined;
   return usesClassicProtocol(member)
     ? illegalGeneration({ ...group, generation: consumer.memberEpoch }, epoch)

@@ -1,5 +1,5 @@
 /** The handler of each operation on groups. */
-import { sinceRules, type OperationHandler } from '../operation-handler.js';
+import { sinceRule, type OperationHandler } from '../operation-handler.js';
 import { commitOffsets, deleteOffsets } from './commit.js';
 import { consumerGroupHeartbeat } from './consumer/consumer-heartbeat.js';
 import { fenceConsumers } from './consumer/fence-consumers.js';
@@ -13,14 +13,14 @@ export const GROUP_HANDLERS: Readonly<Record<keyof GroupOperationData, Operation
   join_group: joinGroup,
   sync_group: syncGroup,
   leave_group: leaveGroup,
-  reserve_member: sinceRules(11, reserveMember),
-  remove_members: sinceRules(11, removeNamedMembers),
+  reserve_member: sinceRule('memberOperations', reserveMember),
+  remove_members: sinceRule('memberOperations', removeNamedMembers),
   commit_offsets: commitOffsets,
-  delete_offsets: sinceRules(5, deleteOffsets),
+  delete_offsets: sinceRule('offsetDeletion', deleteOffsets),
   delete_group: deleteGroup,
   expire_group_members: expireGroupMembers,
   complete_rebalance: completeRebalance,
   expire_offsets: expireOffsets,
-  consumer_group_heartbeat: sinceRules(8, consumerGroupHeartbeat),
-  fence_consumers: sinceRules(8, fenceConsumers),
+  consumer_group_heartbeat: sinceRule('consumerProtocol', consumerGroupHeartbeat),
+  fence_consumers: sinceRule('consumerProtocol', fenceConsumers),
 };

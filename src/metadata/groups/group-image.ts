@@ -2,6 +2,7 @@
  * Reads and changes the groups of an image, or of a batch on top of one. Functions that change a group also record the
  * change.
  */
+import { has } from '../../rules.js';
 import type { ImageDraft, ReadableImage } from '../image.js';
 import { groupBucket, isDraft } from '../image.js';
 import { compareCodeUnits } from '../code-units.js';
@@ -31,7 +32,7 @@ export function putMembers(draft: ImageDraft, group: Group): void {
   const isAbandoned =
     before?.state === 'CompletingRebalance' && !isConsumerGroup(group) && group.members !== before.members;
   const members =
-    draft.rules >= 11 && isAbandoned
+    has(draft.rules, 'dropAbandonedAssignments') && isAbandoned
       ? group.members.map((member) => (isBytes(member.assignment) ? { ...member, assignment: '' } : member))
       : group.members;
   const next = members === group.members ? group : Object.freeze({ ...group, members });

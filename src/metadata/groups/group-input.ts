@@ -1,4 +1,5 @@
 /** Reads the ids in operations and queries on groups, and refuses unknown ones. */
+import { has } from '../../rules.js';
 import { rejected } from '../answer.js';
 import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';
@@ -10,7 +11,7 @@ import { isConsumerGroup, type Group } from './group-record.js';
 const EARLIER_GROUP_LIMITS = { name: 255, protocols: 16, metadata: 65_536, topics: 10_000, topic: 249 } as const;
 
 export function limitOf(rules: number, what: keyof typeof EARLIER_GROUP_LIMITS): number {
-  if (rules < 11) return EARLIER_GROUP_LIMITS[what];
+  if (!has(rules, 'kafkaGroupLimits')) return EARLIER_GROUP_LIMITS[what];
   return what === 'name' || what === 'topic' ? MAX_GROUP_NAME_LENGTH : Number.MAX_SAFE_INTEGER;
 }
 
@@ -28,7 +29,8 @@ const EARLIER_GROUP_ID = new RegExp(`^[^\\p{Cc}]{1,${EARLIER_GROUP_LIMITS.name}}
 
 /** As in Kafka, a group with an empty id can have offsets, but no members. The character U+0000 separates keys. */
 export function readGroupId(input: InputReader, { isJoined = false } = {}): string {
-  if (input.rules < 11) return input.text('groupId', 'a short name', (text) => EARLIER_GROUP_ID.test(text));
+  if (!has(input.rules, 'kafkaGroupLimits'))
+    return input.text('groupId', 'a short name', (text) => EARLIER_GROUP_ID.test(text));
   const groupId = readName(input, 'groupId', isJoined ? 1 : 0);
   if (groupId.includes('\u0000')) input.report('groupId', 'a text without the character U+0000', groupId);
   return groupId;
@@ -49,12 +51,14 @@ export function readMemberId(input: InputReader, member = 'memberId'): string {
 
 /** Most members have none. */
 export function readInstanceId(input: InputReader): Pick<GroupMember, 'instanceId'> {
-  return input.has('instanceId') ? { instanceId: readName(input, 'instanceId', input.rules < 11 ? 1 : 0) } : {};
+  return input.has('instanceId')
+    ? { instanceId: readName(input, 'instanceId', has(input.rules, 'kafkaGroupLimits') ? 0 : 1) }
+    : {};
 }
 
 /** Only members that a broker serves have one. */
 export function readClient(input: InputReader): Pick<GroupMember, 'client'> {
-  if (input.rules < 11 || !input.has('client')) return {};
+  if (!has(input.rules, 'memberHosts') || !input.has('client')) return {};
   const client = input.nested('client');
   return { client: Object.freeze({ id: readName(client, 'id'), host: readName(client, 'host') }) };
 }

@@ -2,6 +2,7 @@
  * Removes members: on request (`leave_group`, `remove_members`), after a whole session of silence (`expire_group_members`), or because
  * they delayed a rebalance for too long (`complete_rebalance`). The controller proposes the last two.
  */
+import { has } from '../../rules.js';
 import type { OperationAnswer } from '../answer.js';
 import { malformed } from '../answer.js';
 import type { ImageDraft } from '../image.js';
@@ -83,7 +84,7 @@ export function expireGroupMembers(draft: ImageDraft, input: InputReader, contex
  */
 export function completeRebalance(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const phase = input.choice('phase', ['join', 'sync']);
-  const keepsStatic = phase === 'join' && draft.rules >= 11;
+  const keepsStatic = phase === 'join' && has(draft.rules, 'keepLateStaticMembers');
   return removeMembers(draft, input, context, {
     goes: ({ state }, { ready, instanceId }) =>
       !ready && (state === 'PreparingRebalance') === (phase === 'join') && !(keepsStatic && instanceId !== undefined),

@@ -3,6 +3,7 @@
  * `group.consumer.migration.policy=bidirectional`. In between, members of both protocols share one group of the
  * consumer protocol. A member that still uses the classic one is known by its `protocols`.
  */
+import { has } from '../../rules.js';
 import { findTopic, type ReadableImage } from '../image.js';
 import { topicIdOf } from '../topic-id.js';
 import type { Assignment } from './assignors.js';
@@ -37,12 +38,14 @@ export function toConsumerGroup(image: ReadableImage, { reserved: _, ...group }:
     }
     const epochs = { memberEpoch: generation, previousMemberEpoch: generation };
     const partitions = { assigned, revoking: NO_PARTITIONS, target: assigned };
-    const received = image.rules < 11 ? {} : { received: [{ memberEpoch: generation, partitions: assigned }] };
+    const received = has(image.rules, 'lateCommits')
+      ? { received: [{ memberEpoch: generation, partitions: assigned }] }
+      : {};
     const consumer = { ...consumerOf(subscription, image.rules), ...epochs, ...partitions, ...received };
     members.push({ ...member, assignment: '', ready: true, consumer });
   }
   const list = MemberList.of(members);
-  const subscribed = image.rules < 11 ? [] : subscribedTopicsOf(image, list);
+  const subscribed = has(image.rules, 'kafkaProtocolChanges') ? subscribedTopicsOf(image, list) : [];
   return Object.freeze({ ...group, state: 'Stable', protocol: '', leader: '', subscribed, members: list });
 }
 
@@ -54,8 +57,9 @@ export function toClassicGroup(group: Group, members: MemberList, rules: number)
     return { ...member, ready: true, assignment: assignmentFor(subscribed, member, partitions) };
   });
   const [first] = classic;
-  const chosen =
-    rules < 11 ? { protocol: '', leader: '' } : { protocol: selectProtocol(classic), leader: first?.memberId ?? '' };
+  const chosen = !has(rules, 'kafkaProtocolChanges')
+    ? { protocol: '', leader: '' }
+    : { protocol: selectProtocol(classic), leader: first?.memberId ?? '' };
   const settled = { groupId, stateSince, generation, protocolType: CONSUMER_TYPE, ...chosen };
   return Object.freeze({ ...settled, state: 'Stable', members: classic });
 }
@@ -76,7 +80,7 @@ export function consumerOf(
   rules: number,
 ): Pick<ConsumerMember, 'clientId' | 'rackId' | 'topics'> {
   const names = [...new Set(topics)].sort();
-  const hasRack = rackId !== undefined && (rackId !== '' || rules < 11);
+  const hasRack = rackId !== undefined && (rackId !== '' || !has(rules, 'kafkaProtocolChanges'));
   return { clientId: '', topics: names, ...(hasRack ? { rackId } : {}) };
 }
 

@@ -1,4 +1,5 @@
 /** Adds partitions to an existing topic. Kafka's admin API calls this createPartitions. */
+import { has } from '../../rules.js';
 import type { OperationAnswer } from '../answer.js';
 import { malformed, rejected } from '../answer.js';
 import { checkAssignment, checkCount } from './assignment.js';
@@ -29,7 +30,9 @@ export function addPartitions(draft: ImageDraft, input: InputReader, context: Op
   const { info } = record;
   const first = info.numPartitions;
   if (total <= first) return malformed(`total must be above ${first}, the number of partitions of topic ${topic}`);
-  const replicationFactor = draft.rules >= 6 ? replicationFactorOf(record) : info.replicationFactor;
+  const replicationFactor = has(draft.rules, 'kafkaReplicationFactors')
+    ? replicationFactorOf(record)
+    : info.replicationFactor;
   const added = total - first;
   const lists =
     assignment === undefined

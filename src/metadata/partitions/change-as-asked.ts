@@ -4,6 +4,7 @@
  * Brokers must be active only for new replicas and where a leader must be found. `change-and-elect.ts` contains the
  * changes that follow from rules.
  */
+import { has } from '../../rules.js';
 import type { OperationAnswer } from '../answer.js';
 import { rejected } from '../answer.js';
 import type { Refusal } from './assignment.js';
@@ -104,7 +105,9 @@ function changedLeadership(
     return rejected('StaleEpoch', `leader epoch ${givenEpoch} is too low; it must be at least ${lowestEpoch}`);
   }
   // Later elections continue from this epoch, and Kafka's clients allow only 32 bits.
-  const leaderEpoch = image.rules >= 5 ? Math.max(lowestEpoch, Math.min(givenEpoch, MAX_GIVEN_EPOCH)) : givenEpoch;
+  const leaderEpoch = has(image.rules, 'shortLeaderEpochs')
+    ? Math.max(lowestEpoch, Math.min(givenEpoch, MAX_GIVEN_EPOCH))
+    : givenEpoch;
   return checkLeader(leader, isr) ?? { value: { leader, leaderEpoch } };
 }
 

@@ -3,6 +3,7 @@
  * equal those of the metadata. A higher one is stale too: it was assigned to an earlier partition of this name, since
  * the applied log is never older than any assigned epoch.
  */
+import { has } from '../../rules.js';
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import { checkSubset, type Refusal } from './assignment.js';
 import { findRegistration } from '../broker-operations.js';
@@ -29,7 +30,9 @@ export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: O
     partitionEpoch: input.integer('partitionEpoch', 0, Number.MAX_SAFE_INTEGER),
     isr,
     ...readIsrEpochs(draft, input, isr),
-    ...(draft.rules >= 10 && input.has('successor') ? { successor: input.integer('successor', 1, MAX_BROKER_ID) } : {}),
+    ...(has(draft.rules, 'leaderSuccessors') && input.has('successor')
+      ? { successor: input.integer('successor', 1, MAX_BROKER_ID) }
+      : {}),
   };
   if (input.problem !== undefined) return malformed(input.problem);
   const registration = findRegistration(draft, report);
@@ -53,9 +56,9 @@ export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: O
 
 /** Earlier rules ignore these epochs. */
 function readIsrEpochs({ rules }: ImageDraft, input: InputReader, isr: readonly number[]): Pick<AlterIsr, 'isrEpochs'> {
-  if (rules < 4 || !input.has('isrEpochs')) return {};
+  if (!has(rules, 'isrEpochs') || !input.has('isrEpochs')) return {};
   const isrEpochs = input.integers('isrEpochs', { from: 0, to: Number.MAX_SAFE_INTEGER }, MAX_REPLICATION_FACTOR);
-  if (rules >= 7 && isrEpochs.length > isr.length) {
+  if (has(rules, 'exactIsrEpochs') && isrEpochs.length > isr.length) {
     input.complain(`isrEpochs has ${isrEpochs.length} epochs, and isr only ${isr.length} members`);
   }
   return { isrEpochs };

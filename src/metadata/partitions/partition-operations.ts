@@ -4,6 +4,7 @@
  */
 import { must } from '../../assert.js';
 import type { ErrorValue } from '../../errors.js';
+import { has } from '../../rules.js';
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import { checkCount } from './assignment.js';
 import { beginAsGiven, readGivenPlace, readLeader, readReplicas } from './given-partition.js';
@@ -148,7 +149,7 @@ export function readPlace(input: InputReader): PartitionPlace {
 export function findPlace(image: ReadableImage, place: PartitionPlace): OperationAnswer<FoundPartition> {
   const record = findTopic(image, place.topic);
   if (record === undefined) return topicNotFound(place.topic);
-  const isBeyond = image.rules < 6 && place.partition >= record.info.numPartitions;
+  const isBeyond = !has(image.rules, 'missingPartitionErrors') && place.partition >= record.info.numPartitions;
   if (isBeyond) return beyondCount(record.info, place.partition);
   const partition = findPartition(record, place.partition);
   if (partition === undefined) {

@@ -2,6 +2,7 @@
  * The brokers that may get replicas, by KRaft's rule: all registered ones that are not in controlled shutdown. A fenced
  * one is used only if its rack has no other left, and never leads.
  */
+import { has } from '../../rules.js';
 import type { ReadableImage } from '../image.js';
 import { compareCodeUnits } from '../code-units.js';
 import { listBrokers } from '../image.js';
@@ -15,7 +16,7 @@ export function isUsable({ status }: Readonly<BrokerInfo>): boolean {
 /** Sorted by id. If there are brokers that store messages, others are only records, and get no replicas. */
 export function listUsableBrokers(image: ReadableImage): Readonly<BrokerInfo>[] {
   const usable = listBrokers(image).filter(isUsable);
-  const storing = image.rules >= 6 ? usable.filter(({ logs }) => logs !== undefined) : [];
+  const storing = has(image.rules, 'placementOnLogs') ? usable.filter(({ logs }) => logs !== undefined) : [];
   return storing.some(isActive) ? storing : usable;
 }
 

@@ -3,6 +3,7 @@
  * record. The metadata stores any setting: those who read it know which ones have an effect.
  */
 import { assert } from '../../assert.js';
+import { has } from '../../rules.js';
 import { malformed, type OperationAnswer } from '../answer.js';
 import type { ImageDraft, ReadableImage } from '../image.js';
 import { InputReader } from '../input-reader.js';
@@ -41,8 +42,10 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationA
     setting: readSetting(change),
     value: change.value('value') === null ? null : readValue(change, 'value'),
   }));
-  if (draft.rules < 11 && resource.kind === 'coordinator') input.complain('coordinators cannot be moved yet');
-  if (draft.rules < 11 && resource.kind === 'quota') input.complain('only client ids can have quotas yet');
+  if (!has(draft.rules, 'coordinatorMoves') && resource.kind === 'coordinator')
+    input.complain('coordinators cannot be moved yet');
+  if (!has(draft.rules, 'userQuotas') && resource.kind === 'quota')
+    input.complain('only client ids can have quotas yet');
   if (input.problem !== undefined) return malformed(input.problem);
   const before = findSettings(draft, settingsKey(resource));
   const values = new Map(Object.entries(before?.values ?? {}));

@@ -3,14 +3,13 @@
  * Kafka's names, and compares settings. `topic-settings.ts` defines the allowed values. Each entry of `extra` has a
  * setting's name and a canonical text. Names of typed fields are refused there, in our spelling and in Kafka's.
  */
-import { NEWEST_RULES } from '../../rules.js';
+import { has, NEWEST_RULES } from '../../rules.js';
 import type { InputReader } from '../input-reader.js';
 import type { ConfigChange, TopicConfig, TypedField } from '../model.js';
 import { defaultTopicConfig } from '../model.js';
 import { allowedValues, canonicalText, elementsOf, isList, type ValueRule } from './setting-values.js';
 import {
   findSetting,
-  RULES_OF_KAFKA_4_4,
   STORED_COMPRESSION_TYPES,
   TOPIC_SETTINGS,
   TYPED_FIELDS,
@@ -29,7 +28,7 @@ const EXACT_NAMES = [...FIELDS, ...LISTS.map(([name]) => name)];
 /** For a topic without any settings, by this version of the metadata's rules. */
 export function initialConfig(rules: number): TopicConfig {
   const config = defaultTopicConfig();
-  return rules >= RULES_OF_KAFKA_4_4 ? config : { ...config, compressionType: 'none' };
+  return has(rules, 'kafkaTopicSettings') ? config : { ...config, compressionType: 'none' };
 }
 
 /** Returns `base` with the values from `input`. Invalid if the input has a problem. `extra` is merged name by name. */
@@ -38,7 +37,7 @@ export function mergeConfig(base: Readonly<TopicConfig>, input: InputReader, rul
   putFields(config, input, rules);
   if (input.has('extra')) putExtra(config, input.nested('extra'), rules);
   if (rules >= RULES_WITH_EXACT_VALUES) putExactValues(config, input);
-  if (rules < RULES_OF_KAFKA_4_4) return config;
+  if (!has(rules, 'kafkaTopicSettings')) return config;
   const listed = readSetToDefault(input);
   const isWhole = isWholeConfig((member) => input.has(member));
   const isGiven = (field: TypedField): boolean => input.has(field) && input.value(field) !== 'none';
@@ -54,7 +53,7 @@ export function isWholeConfig(has: (member: keyof TopicConfig) => boolean): bool
 /** As stored in a snapshot, whatever rules were in force when it was written. */
 export function readStoredConfig(input: InputReader): TopicConfig {
   const config = defaultTopicConfig();
-  putFields(config, input, RULES_OF_KAFKA_4_4);
+  putFields(config, input, RULES.kafkaTopicSettings);
   if (input.has('extra')) putExtra(config, input.nested('extra'), NEWEST_RULES);
   putExactValues(config, input);
   if (input.has('setToDefault')) config.setToDefault = readSetToDefault(input);
@@ -156,7 +155,7 @@ export function alterConfig(base: Readonly<TopicConfig>, input: InputReader, rul
     alterSetting(config, key, change, rules);
     if (input.problem !== undefined) break;
   }
-  if (rules < RULES_OF_KAFKA_4_4) return config;
+  if (!has(rules, 'kafkaTopicSettings')) return config;
   const isSet = new Map([...TYPED_FIELDS].map(([name, field]) => [field, changed.get(name)]));
   return withSetFields(config, (field) => isSet.get(field) ?? base.setToDefault?.includes(field) === true);
 }
@@ -238,7 +237,7 @@ function writtenElements(config: Readonly<TopicConfig>, key: string, value: stri
 
 /** Kafka removes repeated elements from its other lists. */
 function keepsRepeats({ type }: ValueRule, rules: number): boolean {
-  return type === 'replicas' && rules >= 11;
+  return type === 'replicas' && has(rules, 'kafkaSettingValues');
 }
 
 /** As in Kafka, only a missing element is appended, and only its first occurrence is subtracted. */

@@ -3,6 +3,7 @@
  * releases differ, the wider range and the newest default apply, so that anything valid in one of them is accepted. Six
  * settings are typed fields of our `TopicConfig`. `topic-config-rules.ts` contains the rules between settings.
  */
+import { has } from '../../rules.js';
 import { MAX_REPLICATION_FACTOR } from '../limits.js';
 import { nearestName } from '../../known-names.js';
 import type { CompressionType, TypedField } from '../model.js';
@@ -16,12 +17,6 @@ export interface TopicSetting {
   /** Kafka 4 no longer has the setting, so it is shown only for topics on which it was set. */
   readonly isFormer?: true;
 }
-
-/**
- * Since this version of the metadata's rules, the settings of Kafka 4.1 to 4.4 are known, and so is which settings were
- * set.
- */
-export const RULES_OF_KAFKA_4_4 = 6;
 
 /** Keyed by Kafka's name. */
 export const TYPED_FIELDS: ReadonlyMap<string, TypedField> = new Map<string, TypedField>([
@@ -123,9 +118,11 @@ const EARLIER_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map([
 /** Finds a setting by Kafka's name under this version of the metadata's rules. */
 export function findSetting(name: string, rules: number): TopicSetting | undefined {
   const newest = TOPIC_SETTINGS.get(name);
-  if (rules < 11 && newest?.rule.type === 'replicas') return { ...newest, rule: { type: 'replicas' } };
-  if (rules < 11 && newest?.rule.type === 'double') return { ...newest, rule: { type: 'double', from: 0, to: 1 } };
-  if (rules >= RULES_OF_KAFKA_4_4) return newest;
+  if (!has(rules, 'kafkaSettingValues') && newest?.rule.type === 'replicas')
+    return { ...newest, rule: { type: 'replicas' } };
+  if (!has(rules, 'kafkaSettingValues') && newest?.rule.type === 'double')
+    return { ...newest, rule: { type: 'double', from: 0, to: 1 } };
+  if (has(rules, 'kafkaTopicSettings')) return newest;
   return SINCE_KAFKA_4_1.has(name) ? undefined : (EARLIER_SETTINGS.get(name) ?? newest);
 }
 

@@ -2,6 +2,7 @@
  * The offsets of open transactions. Kafka writes them into the group's log at once, so their place among other commits
  * and deletions is that of TxnOffsetCommit, not that of the transaction's end. Rules before 11 do not follow this.
  */
+import { has } from '../../rules.js';
 import { findGroup, putGroup } from '../groups/group-image.js';
 import { emptyGroup, GroupRecord } from '../groups/group-record.js';
 import { findOffset, NO_OFFSETS, withOffsets, type CommittedOffset } from '../groups/offsets.js';
@@ -39,7 +40,7 @@ export function commitNewest(draft: ImageDraft, { groupId, offsets }: PendingOff
 
 /** A group or some of its offsets are deleted. `places` null: all of them. */
 export function dropPending(draft: ImageDraft, groupId: string, places: readonly TransactionPartition[] | null): void {
-  if (draft.rules < 11) return;
+  if (!has(draft.rules, 'kafkaPendingOffsets')) return;
   const ids = new Set(places?.map(idOf));
   const stays = (offset: CommittedOffset): boolean => places !== null && !ids.has(idOf(offset));
   const isAffected = (each: PendingOffsets): boolean => each.groupId === groupId && !each.offsets.every(stays);

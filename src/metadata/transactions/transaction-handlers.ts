@@ -3,6 +3,7 @@
  * offsets of an open transaction with the group, and commits them by a marker. Here one operation decides the outcome
  * and commits the offsets.
  */
+import { has } from '../../rules.js';
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import type { Refusal } from '../partitions/assignment.js';
 import { commitPending, readPendingCommit, refusePartition } from '../groups/commit.js';
@@ -15,7 +16,7 @@ import {
   MAX_TRANSACTIONS,
   TRANSACTION_RETENTION_MS,
 } from '../limits.js';
-import { sinceRules, type OperationContext, type OperationHandler } from '../operation-handler.js';
+import { sinceRule, type OperationContext, type OperationHandler } from '../operation-handler.js';
 import { endingOf } from './ending.js';
 import type { TransactionOperationData } from './operations.js';
 import { beginPending, commitNewest, idOf, withPending } from './pending-offsets.js';
@@ -30,15 +31,13 @@ import {
   type TransactionState,
 } from './transaction.js';
 
-const VERSION = 8;
-
 export const TRANSACTION_HANDLERS: Readonly<Record<keyof TransactionOperationData, OperationHandler>> = {
-  init_producer: sinceRules(VERSION, initProducer),
-  add_to_transaction: sinceRules(VERSION, addToTransaction),
-  add_offsets_to_transaction: sinceRules(VERSION, addOffsetsToTransaction),
-  end_transaction: sinceRules(VERSION, endTransaction),
-  abort_late_transaction: sinceRules(VERSION, abortLateTransaction),
-  complete_transaction: sinceRules(VERSION, completeTransaction),
+  init_producer: sinceRule('transactions', initProducer),
+  add_to_transaction: sinceRule('transactions', addToTransaction),
+  add_offsets_to_transaction: sinceRule('transactions', addOffsetsToTransaction),
+  end_transaction: sinceRule('transactions', endTransaction),
+  abort_late_transaction: sinceRule('transactions', abortLateTransaction),
+  complete_transaction: sinceRule('transactions', completeTransaction),
 };
 
 function initProducer(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
@@ -46,7 +45,7 @@ function initProducer(draft: ImageDraft, input: InputReader, { timestamp }: Oper
   const timeoutMs = readTimeout(input, draft.rules);
   const unusedProducerId = input.integer('unusedProducerId', 0, Number.MAX_SAFE_INTEGER);
   const current = input.has('current') ? readClaim(input.nested('current'), draft.rules) : null;
-  const abortsAny = draft.rules >= 11 && input.flag('abortsAny');
+  const abortsAny = has(draft.rules, 'kafkaProducerEpochs') && input.flag('abortsAny');
   if (input.problem !== undefined) return malformed(input.problem);
   const known = findTransaction(draft, transactionalId);
   if (known !== undefined) return renew(draft, known, { current, abortsAny, timeoutMs, unusedProducerId, timestamp });
@@ -67,7 +66,7 @@ interface Renewal {
 
 function renew(draft: ImageDraft, known: Transaction, renewal: Renewal): OperationAnswer {
   const { current, timeoutMs, unusedProducerId, timestamp } = renewal;
-  if (draft.rules >= 11 && known.state === 'Ongoing') return abortToRenew(draft, known, renewal);
+  if (has(draft.rules, 'kafkaProducerEpochs') && known.state === 'Ongoing') return abortToRenew(draft, known, renewal);
   const isRepeated = current !== null && isSameProducer(current, known.previous);
   if (current !== null && !isRepeated && !isSameProducer(current, known)) return producerFenced(known);
   // A producer that goes on after an error repeats its request, still under its old epoch.
@@ -120,7 +119,7 @@ function makeRoom(draft: ImageDraft, timestamp: number): boolean {
 function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
   const producer = readProducer(input, draft.rules);
   const added = readPartitions(input);
-  const groupId = draft.rules >= 11 && input.has('groupId') ? readGroupId(input) : null;
+  const groupId = has(draft.rules, 'transactionGroups') && input.has('groupId') ? readGroupId(input) : null;
   if (input.problem !== undefined) return malformed(input.problem);
   const found = openFor(draft, producer, timestamp);
   if ('error' in found) return found;
@@ -151,7 +150,7 @@ function addOffsetsToTransaction(
 ): OperationAnswer {
   const producer = readProducer(input, draft.rules);
   const commit = readPendingCommit(draft, input, timestamp);
-  const needsGroup = draft.rules >= 11 && input.flag('needsGroup');
+  const needsGroup = has(draft.rules, 'transactionGroups') && input.flag('needsGroup');
   if (input.problem !== undefined) return malformed(input.problem);
   const found = openFor(draft, producer, timestamp);
   if ('error' in found) return found;
@@ -163,7 +162,7 @@ function addOffsetsToTransaction(
     );
   }
   if ('error' in commit) return commit;
-  const added = draft.rules >= 11 ? beginPending(draft, commit, timestamp) : commit;
+  const added = has(draft.rules, 'kafkaPendingOffsets') ? beginPending(draft, commit, timestamp) : commit;
   putTransaction(draft, { ...transaction, offsets: withPending(transaction.offsets, added) });
   return { value: commit.refused.length === 0 ? null : commit.refused };
 }
@@ -195,19 +194,19 @@ function hasOutcome(known: Transaction, state: TransactionState): boolean {
 
 /** An abort without an open transaction counts as a transaction of its own. */
 function startOf({ rules }: ImageDraft, known: Transaction, timestamp: number): number {
-  return rules >= 11 && known.state !== 'Ongoing' ? timestamp : known.startedAt;
+  return has(rules, 'kafkaTransactionEnds') && known.state !== 'Ongoing' ? timestamp : known.startedAt;
 }
 
 /** Whether the end of this producer's last transaction may have raised the epoch. Kafka only compares the numbers. */
 function isEpochBefore({ rules }: ImageDraft, known: Transaction, given: ProducerEpoch): boolean {
   if (isSameProducer(given, known.previous)) return true;
   const next = { ...given, producerEpoch: given.producerEpoch + 1 };
-  return rules >= 11 && next.producerEpoch < MAX_PRODUCER_EPOCH && isSameProducer(next, known);
+  return has(rules, 'kafkaProducerEpochs') && next.producerEpoch < MAX_PRODUCER_EPOCH && isSameProducer(next, known);
 }
 
 /** A producer that asks for the other outcome of its last transaction has not been fenced. */
 function refuseEnder({ rules }: ImageDraft, known: Transaction, given: ProducerEpoch, hasEnded: boolean): Refusal {
-  if (rules < 11 || !hasEnded || known.state === 'Empty' || known.state === 'Ongoing')
+  if (!has(rules, 'kafkaTransactionEnds') || !hasEnded || known.state === 'Empty' || known.state === 'Ongoing')
     return refuseProducer(known, given);
   return rejected('InvalidTransaction', `the last transaction of ${known.transactionalId} has the other outcome`);
 }
@@ -215,7 +214,7 @@ function refuseEnder({ rules }: ImageDraft, known: Transaction, given: ProducerE
 function commitOffsets(draft: ImageDraft, transaction: Transaction, timestamp: number): void {
   for (const { groupId, offsets } of transaction.offsets) {
     const known = offsets.filter((each) => refusePartition(draft, each) === undefined);
-    if (draft.rules >= 11) commitNewest(draft, { groupId, offsets: known }, timestamp);
+    if (has(draft.rules, 'kafkaPendingOffsets')) commitNewest(draft, { groupId, offsets: known }, timestamp);
     else commitPending(draft, groupId, known, timestamp);
   }
 }
@@ -286,7 +285,8 @@ function openFor(
   }
   const times = { startedAt: timestamp, modifiedAt: timestamp };
   // Markers go to the previous id as long as it is remembered.
-  const previous = draft.rules >= 11 && known.previous?.producerId !== known.producerId ? null : known.previous;
+  const previous =
+    has(draft.rules, 'kafkaProducerEpochs') && known.previous?.producerId !== known.producerId ? null : known.previous;
   return { transaction: { ...known, previous, state: 'Ongoing', number: known.number + 1, ...times }, isNew: true };
 }
 
@@ -311,7 +311,8 @@ function unknownProducer(transactionalId: string): NonNullable<Refusal> {
  */
 function fenced({ rules }: ImageDraft, transaction: Transaction, timestamp: number): Transaction {
   const producerEpoch = transaction.producerEpoch + 1;
-  const previous = rules >= 11 && producerEpoch < MAX_PRODUCER_EPOCH ? identityOf(transaction) : null;
+  const previous =
+    has(rules, 'kafkaProducerEpochs') && producerEpoch < MAX_PRODUCER_EPOCH ? identityOf(transaction) : null;
   return { ...transaction, producerEpoch, previous, state: 'PrepareAbort', offsets: [], modifiedAt: timestamp };
 }
 

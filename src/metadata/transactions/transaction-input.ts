@@ -1,5 +1,5 @@
 /** Reads the members that operations, queries and stored records of transactions have in common. */
-import { NEWEST_RULES } from '../../rules.js';
+import { has, NEWEST_RULES } from '../../rules.js';
 import type { InputReader } from '../input-reader.js';
 import {
   MAX_PARTITIONS_PER_TOPIC,
@@ -17,7 +17,7 @@ const MAX_STRING_LENGTH = 2 ** 15 - 1;
 const MAX_INT32 = 2 ** 31 - 1;
 
 export function readTransactionalId(input: InputReader, rules = NEWEST_RULES): string {
-  if (rules >= 11) {
+  if (has(rules, 'kafkaTransactionLimits')) {
     const isAllowed = ({ length }: string): boolean => length > 0 && length <= MAX_STRING_LENGTH;
     return input.text('transactionalId', `1 to ${MAX_STRING_LENGTH} characters`, isAllowed);
   }
@@ -34,7 +34,7 @@ export function readProducerEpoch(input: InputReader): ProducerEpoch {
 
 /** The identity that a client names. Since rules 11, one that no producer can have is refused like any other wrong one. */
 export function readClaim(input: InputReader, rules: number): ProducerEpoch {
-  if (rules < 11) return readProducerEpoch(input);
+  if (!has(rules, 'kafkaTransactionLimits')) return readProducerEpoch(input);
   return {
     producerId: input.integer('producerId', Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
     producerEpoch: input.integer('producerEpoch', -MAX_PRODUCER_EPOCH - 1, MAX_PRODUCER_EPOCH),
@@ -42,7 +42,7 @@ export function readClaim(input: InputReader, rules: number): ProducerEpoch {
 }
 
 export function readTimeout(input: InputReader, rules = NEWEST_RULES): number {
-  return input.integer('timeoutMs', 1, rules >= 11 ? MAX_INT32 : MAX_TRANSACTION_TIMEOUT_MS);
+  return input.integer('timeoutMs', 1, has(rules, 'kafkaTransactionLimits') ? MAX_INT32 : MAX_TRANSACTION_TIMEOUT_MS);
 }
 
 export function readPartitions(input: InputReader): TransactionPartition[] {

@@ -2,6 +2,7 @@
  * `join_group`, by the rules of Kafka's JoinGroup. The answer contains only the member's id. `await_join` returns the
  * rest once the generation is complete.
  */
+import { has } from '../../../rules.js';
 import type { OperationAnswer } from '../../answer.js';
 import { malformed, rejected } from '../../answer.js';
 import type { Refusal } from '../../partitions/assignment.js';
@@ -62,7 +63,9 @@ export function joinGroup(draft: ImageDraft, input: InputReader, context: Operat
 /** A static member has replaced the leader, and the assignments stay. Or it has replaced the last consumer of KIP-848. */
 function formerLeaderOf({ rules }: ImageDraft, before: Group, after: Group): { formerLeader?: string } {
   const isReplaced =
-    rules >= 11 && (after.state === 'Stable' || isConsumerGroup(before)) && after.leader !== before.leader;
+    has(rules, 'kafkaProtocolChanges') &&
+    (after.state === 'Stable' || isConsumerGroup(before)) &&
+    after.leader !== before.leader;
   return isReplaced ? { formerLeader: before.leader } : {};
 }
 
@@ -102,11 +105,11 @@ function groupToJoin(draft: ImageDraft, known: Group | undefined, request: JoinR
   const { groupId } = request;
   if (known === undefined) return emptyGroup(groupId, timestamp);
   if (!isConsumerGroup(known)) return known;
-  if (draft.rules >= 11) return known.state === 'Empty' ? emptyGroup(groupId, timestamp) : known;
+  if (has(draft.rules, 'kafkaProtocolChanges')) return known.state === 'Empty' ? emptyGroup(groupId, timestamp) : known;
   const before = findKnown(known, request);
   const isLast = [...known.members].every((member) => (member === before) !== usesClassicProtocol(member));
   const left =
-    draft.rules >= 9 && before !== undefined && isLast
+    has(draft.rules, 'mixedGroups') && before !== undefined && isLast
       ? withoutConsumers(draft, known, [before.memberId], timestamp)
       : known;
   return isConsumerGroup(left) && left.state === 'Empty' ? emptyGroup(groupId, timestamp) : left;
@@ -147,7 +150,7 @@ function joinedMember(
 }
 
 function readJoin(input: InputReader): JoinRequest {
-  const knowsStatic = input.rules >= 3;
+  const knowsStatic = has(input.rules, 'staticMembers');
   const request = {
     groupId: readGroupId(input, { isJoined: true }),
     memberId: readMemberId(input),
@@ -169,7 +172,7 @@ function readJoin(input: InputReader): JoinRequest {
 export function readProtocols(input: InputReader): GroupProtocol[] {
   const most = limitOf(input.rules, 'metadata');
   return input.readers('protocols', limitOf(input.rules, 'protocols')).map((each) => ({
-    name: readName(each, 'name', input.rules < 11 ? 1 : 0),
+    name: readName(each, 'name', has(input.rules, 'kafkaGroupLimits') ? 0 : 1),
     metadata: each.text('metadata', 'a text', ({ length }) => length <= most),
   }));
 }
@@ -179,7 +182,7 @@ function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known
   if (known === undefined && group.members.length >= MAX_GROUP_MEMBERS) {
     return rejected('Overloaded', `group ${groupId} has ${MAX_GROUP_MEMBERS} members, which is the maximum`);
   }
-  const isMixed = isConsumerGroup(group) && image.rules >= 9;
+  const isMixed = isConsumerGroup(group) && has(image.rules, 'mixedGroups');
   // As in Kafka, a member that was removed from a group of the consumer protocol may join again with its id.
   const mayBeNew = memberId === '' || isNew || (instanceId === undefined && (isMixed || isReserved(group, memberId)));
   if (!supports(image, group, { protocolType, protocols })) {
@@ -194,7 +197,9 @@ function supports(
   { protocolType, protocols }: Pick<JoinRequest, 'protocolType' | 'protocols'>,
 ): boolean {
   if (!isConsumerGroup(group)) return supportsProtocols(group, protocolType, protocols);
-  return rules >= 11 ? supportsClassicProtocols(group, protocolType, protocols) : rules >= 9;
+  return has(rules, 'kafkaProtocolChanges')
+    ? supportsClassicProtocols(group, protocolType, protocols)
+    : has(rules, 'mixedGroups');
 }
 
 /**
@@ -202,7 +207,7 @@ function supports(
  * assignment has changed. In a group of the consumer protocol, every join looks for changed topics.
  */
 function bringsNews({ rules }: ImageDraft, group: Group, known: GroupMember, request: JoinRequest): boolean {
-  if (rules >= 11 && isConsumerGroup(group)) return true;
+  if (has(rules, 'kafkaProtocolChanges') && isConsumerGroup(group)) return true;
   switch (group.state) {
     case 'CompletingRebalance':
       return !sameProtocols(known.protocols, request.protocols);

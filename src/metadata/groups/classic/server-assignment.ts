@@ -5,6 +5,7 @@
  * partitions themselves.
  */
 import { canonicalJson } from '../../../consensus/state-machine/canonical-json.js';
+import { has } from '../../../rules.js';
 import { rejected, type OperationAnswer } from '../../answer.js';
 import { MAX_ASSIGNED_PARTITIONS } from '../../limits.js';
 import { assignRange, assignUniform, type PartitionCount, type Subscriber } from '../assignors.js';
@@ -61,5 +62,5 @@ export function subscribedTopics(group: Group, rules: number): ReadonlySet<strin
 /** The topics in a member's subscription. Null if it cannot be read. */
 export function topicsIn(metadata: string, protocol: string, rules: number): readonly string[] | null {
   const ofServer = ASSIGNORS.has(protocol) ? topicsInJson(metadata) : null;
-  return ofServer ?? (rules >= 5 ? topicsInBytes(metadata) : null);
+  return ofServer ?? (has(rules, 'offsetDeletion') ? topicsInBytes(metadata) : null);
 }

@@ -3,6 +3,7 @@
  * member leads and no answer waits for others: the server assigns, and each member joins again for its next step
  * towards its partitions.
  */
+import { has } from '../../../rules.js';
 import type { OperationAnswer } from '../../answer.js';
 import { rejected } from '../../answer.js';
 import type { Refusal } from '../../partitions/assignment.js';
@@ -47,7 +48,7 @@ export function withClassicMember(
   const subscribed = withSubscription(image, group, change, timestamp);
   const hearing = { owned: withIds(image, subscription.owned), rules: image.rules };
   const reconciled = withReconciled(subscribed, change, hearing, timestamp).group;
-  if (image.rules < 11 || !replacesConsumer(joining) || !others.every(usesClassicProtocol))
+  if (!has(image.rules, 'kafkaProtocolChanges') || !replacesConsumer(joining) || !others.every(usesClassicProtocol))
     return { value: reconciled };
   // It has replaced the last member of the consumer protocol. If the targets are out of date, it too must join again.
   const isCurrent =
@@ -85,7 +86,7 @@ function joinedMember(
   if (isSame && isSameJoin(known, member)) return known;
   const epochs = isSame ? { memberEpoch, previousMemberEpoch } : { memberEpoch: 0, previousMemberEpoch: 0 };
   const partitions = { assigned, revoking, target, ...(received === undefined ? {} : { received }) };
-  const kept = rules < 11 ? {} : choicesOf(known?.consumer ?? NEW_CONSUMER);
+  const kept = has(rules, 'kafkaProtocolChanges') ? choicesOf(known?.consumer ?? NEW_CONSUMER) : {};
   const consumer = { ...kept, ...consumerOf(subscription, rules), ...epochs, ...partitions };
   return { ...member, ready: false, consumer };
 }

@@ -3,6 +3,7 @@
  * of its members, their subscriptions or their topics begins a generation, Kafka's group epoch, with a new target for
  * each member. `reconciliation.ts` then leads each member to its target.
  */
+import { has } from '../../../rules.js';
 import type { ReadableImage } from '../../image.js';
 import { MAX_GENERATION } from '../../limits.js';
 import { assignRange, assignUniform, type Assignment } from '../assignors.js';
@@ -56,7 +57,7 @@ function withTargets(
   const counts = new Map(subscribed.map(({ topicId, partitions }) => [topicId, partitions]));
   // Kafka's ranges begin with the static members, so that a restart under another id moves no partitions.
   const keyOf = ({ memberId, instanceId }: Consumer): string => {
-    if (rules < 11 || assignor !== 'range') return memberId;
+    if (!has(rules, 'staticMembersFirst') || assignor !== 'range') return memberId;
     return instanceId === undefined ? `1${memberId}` : `0${instanceId}`;
   };
   const subscribers = consumers.map((member) => {
@@ -90,7 +91,8 @@ export function withoutConsumers(
   const isClassic = members.length > 0 && [...members].every(usesClassicProtocol);
   if (isClassic) return withoutMembers(toClassicGroup(group, members, image.rules), [], timestamp);
   const next = { ...group, generation: nextEpoch(group), subscribed: subscribedTopicsOf(image, members) };
-  if (image.rules < 11 || members.length === 0) return withTargets(next, members, image.rules, timestamp);
+  if (!has(image.rules, 'kafkaReconciliation') || members.length === 0)
+    return withTargets(next, members, image.rules, timestamp);
   const waiting = {
     ...next,
     protocol: assignorOf(members),
@@ -130,7 +132,7 @@ export function withSubscription(
 function isNews({ rules }: ReadableImage, { members, protocol }: Group, { before, member }: ChangedConsumer): boolean {
   const known = before?.consumer ?? NEW_CONSUMER;
   if (!hasSameSubscription(known, member.consumer)) return true;
-  if (rules < 11) return before === undefined;
+  if (!has(rules, 'kafkaReconciliation')) return before === undefined;
   return known.assignor !== member.consumer.assignor && assignorOf(members) !== (protocol || ASSIGNOR_NAMES[0]);
 }
 

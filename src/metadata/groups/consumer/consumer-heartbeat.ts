@@ -3,6 +3,7 @@
  * what it reads and leaves by heartbeats. One that changes nothing is answered by the controller and does not enter the
  * log.
  */
+import { has } from '../../../rules.js';
 import type { OperationAnswer } from '../../answer.js';
 import { malformed, rejected } from '../../answer.js';
 import type { Refusal } from '../../partitions/assignment.js';
@@ -75,7 +76,7 @@ function hear(
 ): OperationAnswer<Heard> {
   const group = beat.memberEpoch === 0 ? groupToJoin(image, known, beat.groupId, timestamp) : known;
   // A reset deletes groups that have members. Clients join again after this error, but give up after GroupNotFound.
-  if (group === undefined && beat.memberEpoch > 0 && image.rules >= 10)
+  if (group === undefined && beat.memberEpoch > 0 && has(image.rules, 'resetOperation'))
     return unknownMember(beat.groupId, beat.memberId);
   if (group === undefined || !isConsumerGroup(group)) return groupNotFound(beat.groupId);
   const before = findMember(group, beat, image.rules);
@@ -98,7 +99,7 @@ function groupToJoin(
 ): Group | undefined {
   if (known !== undefined && isConsumerGroup(known)) return known;
   if (known === undefined || known.state === 'Empty') return emptyConsumerGroup(groupId, timestamp);
-  return image.rules < 9 ? known : (toConsumerGroup(image, known) ?? known);
+  return has(image.rules, 'mixedGroups') ? (toConsumerGroup(image, known) ?? known) : known;
 }
 
 interface Hearing {
@@ -128,7 +129,7 @@ function subscribes({ changes }: HeartbeatRead): boolean {
 
 function findMember({ members }: Group, beat: HeartbeatRead, rules: number): Consumer | undefined {
   const { memberId, instanceId, memberEpoch } = beat;
-  const mayBecomeStatic = rules >= 11 && memberEpoch === 0;
+  const mayBecomeStatic = has(rules, 'kafkaStaticConsumers') && memberEpoch === 0;
   const ofInstance = instanceId === undefined ? undefined : members.findInstance(instanceId);
   const found = ofInstance ?? (instanceId === undefined || mayBecomeStatic ? members.find(memberId) : undefined);
   return found !== undefined && isConsumer(found) ? found : undefined;
@@ -159,7 +160,12 @@ function refuseTakenId(
   replaced: Consumer | undefined,
 ): Refusal {
   const own = members.find(beat.memberId);
-  if (rules < 11 || beat.memberEpoch !== 0 || replaced === undefined || (own ?? replaced) === replaced)
+  if (
+    !has(rules, 'kafkaStaticConsumers') ||
+    beat.memberEpoch !== 0 ||
+    replaced === undefined ||
+    (own ?? replaced) === replaced
+  )
     return undefined;
   return rejected('MemberExists', `${beat.memberId} is in group ${groupId} already, with another instance id or none`);
 }
@@ -197,7 +203,7 @@ function left({ image, group, beat, before, timestamp }: Hearing): Heard {
     ...before.consumer,
     memberEpoch,
     revoking: NO_PARTITIONS,
-    ...(image.rules < 11 ? {} : { received: [] }),
+    ...(has(image.rules, 'lateCommits') ? { received: [] } : {}),
   };
   return { group: withConsumer(group, { ...before, consumer }, timestamp), answer };
 }
@@ -206,7 +212,9 @@ function left({ image, group, beat, before, timestamp }: Hearing): Heard {
 function changed(beat: HeartbeatRead, before: Consumer | undefined, rules: number): Consumer {
   const { memberId, instanceId, client, changes } = beat;
   const known = knownConsumer(beat, before);
-  const isReplaced = known.memberId !== memberId || (rules >= 11 && known.consumer.memberEpoch === LEAVES_FOR_A_MOMENT);
+  const isReplaced =
+    known.memberId !== memberId ||
+    (has(rules, 'kafkaStaticConsumers') && known.consumer.memberEpoch === LEAVES_FOR_A_MOMENT);
   if (!isReplaced && bringsNothing(beat, known)) return known;
   const consumer = { ...known.consumer, ...changes, ...(isReplaced ? { memberEpoch: 0, previousMemberEpoch: 0 } : {}) };
   return {

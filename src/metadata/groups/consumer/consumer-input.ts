@@ -1,4 +1,5 @@
 /** Reads heartbeats of the consumer protocol. */
+import { has } from '../../../rules.js';
 import type { InputReader } from '../../input-reader.js';
 import {
   MAX_GENERATION,
@@ -56,14 +57,14 @@ export function readConsumerHeartbeat(input: InputReader): HeartbeatRead {
     ...readWhere(input, 'rebalanceTimeoutMs', (name) => input.integer(name, 1, MAX_REBALANCE_TIMEOUT_MS)),
   };
   const owned = input.has('owned') ? readPartitions(input, 'owned') : null;
-  const lacksPermitted = input.rules >= 11 && input.value('permitted') === null;
+  const lacksPermitted = has(input.rules, 'permittedTopics') && input.value('permitted') === null;
   const sender = { ...readClient(input), claims: readClaims(input), lacksPermitted };
   return { ...ids, memberEpoch, ...times, ...sender, changes: readChanges(input), owned };
 }
 
 /** They are also read from snapshots. */
 export function readChanges(input: InputReader): HeartbeatRead['changes'] {
-  const isRestricted = input.rules >= 11 && (input.value('permitted') ?? null) !== null;
+  const isRestricted = has(input.rules, 'permittedTopics') && (input.value('permitted') ?? null) !== null;
   return {
     ...readWhere(input, 'clientId', (name) => readName(input, name)),
     ...readWhere(input, 'rackId', (name) => readName(input, name)),

@@ -2,6 +2,7 @@
  * How a member of the consumer protocol gets from the partitions that it has to those that it should have, in the steps
  * of KIP-848: first it gives up partitions, then it receives those that no other member has.
  */
+import { has } from '../../../rules.js';
 import type { Assignment } from '../assignors.js';
 import type { ConsumerMember, GroupMember } from '../group-member.js';
 import type { MemberList } from '../member-list.js';
@@ -35,10 +36,11 @@ export function reconciled(member: ConsumerMember, circumstances: Circumstances)
   if (step === null) return member;
   const { memberEpoch, assigned, revoking } = step;
   const isSameEpoch = memberEpoch === member.memberEpoch;
-  const previousMemberEpoch = isSameEpoch && circumstances.rules < 11 ? member.previousMemberEpoch : member.memberEpoch;
+  const previousMemberEpoch =
+    isSameEpoch && !has(circumstances.rules, 'kafkaReconciliation') ? member.previousMemberEpoch : member.memberEpoch;
   const isSame = areSameSets(assigned, member.assigned) && areSameSets(revoking, member.revoking);
   if (isSame && isSameEpoch && previousMemberEpoch === member.previousMemberEpoch) return member;
-  const received = circumstances.rules < 11 ? {} : { received: receivedAfter(member, step) };
+  const received = has(circumstances.rules, 'lateCommits') ? { received: receivedAfter(member, step) } : {};
   return { ...member, ...step, previousMemberEpoch, ...received };
 }
 
@@ -52,7 +54,8 @@ function nextStep(member: ConsumerMember, circumstances: Circumstances): Step | 
   const isWanted = lookUpIn(target);
   const lost = selectFrom(assigned, (topic, partition) => !isWanted(topic, partition));
   if (stillReads(lost)) {
-    const epoch = rules < 11 && !isEmptySet(revoking) ? Math.min(memberEpoch + 1, generation) : memberEpoch;
+    const epoch =
+      !has(rules, 'kafkaReconciliation') && !isEmptySet(revoking) ? Math.min(memberEpoch + 1, generation) : memberEpoch;
     return { memberEpoch: epoch, assigned: selectFrom(assigned, isWanted), revoking: lost };
   }
   const hasAlready = lookUpIn(assigned);
@@ -65,7 +68,7 @@ function withoutUnsubscribed(
   { memberEpoch, assigned, revoking }: Step,
   { newTopicIds, rules }: Circumstances,
 ): Step | null {
-  if (rules < 11 || newTopicIds === null) return null;
+  if (!has(rules, 'kafkaReconciliation') || newTopicIds === null) return null;
   const topicIds = new Set(newTopicIds);
   const lost = Object.entries(assigned).filter(([topic]) => !topicIds.has(topic));
   if (lost.length === 0) return null;
@@ -80,9 +83,9 @@ function receivedAfter(
   { received = [], assigned: before }: ConsumerMember,
   step: Step,
 ): NonNullable<ConsumerMember['received']> {
-  const [had, has, isRevoking] = [lookUpIn(before), lookUpIn(step.assigned), lookUpIn(step.revoking)];
+  const [had, holds, isRevoking] = [lookUpIn(before), lookUpIn(step.assigned), lookUpIn(step.revoking)];
   const stays: Holds = (topic, partition) =>
-    isRevoking(topic, partition) || (has(topic, partition) && had(topic, partition));
+    isRevoking(topic, partition) || (holds(topic, partition) && had(topic, partition));
   const gained = selectFrom(step.assigned, (topic, partition) => !had(topic, partition));
   return [
     ...received.map(({ memberEpoch, partitions }) => ({ memberEpoch, partitions: selectFrom(partitions, stays) })),

@@ -4,7 +4,7 @@
  * the time for a name grows only with its length: expressions become automata, as in RE2.
  */
 import { must } from '../../../assert.js';
-import { NEWEST_RULES } from '../../../rules.js';
+import { has, NEWEST_RULES } from '../../../rules.js';
 import { parsePattern, type Assertion, type Expression } from './topic-pattern-syntax.js';
 
 export interface TopicPattern {
@@ -42,7 +42,7 @@ export function topicPattern(text: string, rules = NEWEST_RULES): TopicPattern {
   let pattern = known.get(key);
   if (pattern === undefined) {
     if (known.size >= MAX_KNOWN_PATTERNS) known.clear();
-    pattern = compile(text, rules >= 11);
+    pattern = compile(text, has(rules, 'kafkaTopicPatterns'));
     known.set(key, pattern);
   }
   return pattern;
