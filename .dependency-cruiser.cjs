@@ -80,7 +80,7 @@ function rulesOf([part, { may = [], types = [] }], place) {
 const withCluster = [
   '^src/cli/up/(up|up-config|up-etcd|up-filling|live-status|live-events|check|heartbeats|message-check)\\.ts$',
   '^src/cli/(up/provision|up/run-brokers|run/run|run/drill|input/import-file)\\.ts$',
-  '^src/cli/data/(export|import|import-place|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
+  '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
 ];
 
 /** Forbids every import of a project file, from the files that match `from`, that `may` does not allow. */

@@ -61,8 +61,11 @@ class EtcdLogShell implements EtcdLogControl {
   }
 
   async askEtcd(): Promise<EtcdAnswers> {
-    const told = (failure: unknown): KvFailure => failure as KvFailure;
-    const [member, alarms] = await Promise.all([this.#client.status().catch(told), this.#client.alarms().catch(told)]);
+    const asFailure = (failure: unknown): KvFailure => failure as KvFailure;
+    const [member, alarms] = await Promise.all([
+      this.#client.status().catch(asFailure),
+      this.#client.alarms().catch(asFailure),
+    ]);
     return { member, alarms, compaction: this.#compaction };
   }
 

@@ -236,7 +236,7 @@ class StateStore implements StateStoreControl {
   /** `desk` undefined: the broker has ended, and its last heartbeat must not unfence it. */
   #read(desk: ReadDesk | undefined, { index, batch }: { readonly index: number; readonly batch: ReadBatch }): void {
     if (desk === undefined) return;
-    this.#seat?.hear(batch.requests, this.#moment());
+    this.#seat?.onRequests(batch.requests, this.#moment());
     desk.wait(index, batch);
     this.#control();
   }

@@ -224,8 +224,8 @@ class RaftNode implements RaftNodeControl {
   }
 
   #reportSessions(broker: AttachedBroker, payloads: PackedPayloads): void {
-    for (let place = 0; place < payloads.count; place += 1) {
-      const { session } = must(openEnvelope(payloadAt(payloads, place)), 'an envelope');
+    for (let position = 0; position < payloads.count; position += 1) {
+      const { session } = must(openEnvelope(payloadAt(payloads, position)), 'an envelope');
       if (session !== broker.session) this.#postStore({ kind: 'brokerSession', broker: broker.life, session });
       broker.session = session;
     }
@@ -285,7 +285,7 @@ class RaftNode implements RaftNodeControl {
   // ------------------------------------------------------------ effects
 
   #perform(inputs: readonly Input[]): void {
-    for (const command of this.#pace.hear(inputs)) this.#performTimer(command);
+    for (const command of this.#pace.onInputs(inputs)) this.#performTimer(command);
     for (const effect of performTurn(this.#raft, inputs)) this.#performEffect(effect);
   }
 

@@ -6,7 +6,7 @@ import { setTimeout } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
 import { RegistryError } from '../src/registry/errors.js';
 import type { RegistryConfig, RegistryControl } from '../src/registry/host-messages.js';
-import { serveRequest, type HttpTerms } from '../src/registry/http.js';
+import { serveRequest, type HttpOptions } from '../src/registry/http.js';
 import type { Members } from '../src/registry/records.js';
 import { Registry } from '../src/registry/registry.js';
 import { ExchangePorts } from '../src/runtime/exchange-ports.js';
@@ -34,12 +34,12 @@ class RegistryActor implements RegistryControl {
       now: () => performance.now(),
       sleep: (ms) => setTimeout(ms),
     });
-    const terms: HttpTerms = {
+    const options: HttpOptions = {
       ...config,
       respond: (request) => this.#registry.respond(request),
       report: (error) => log('error', 'unexpected exception', { error: error instanceof Error ? error.stack : error }),
     };
-    this.#server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, (...pair) => void serveRequest(terms, ...pair));
+    this.#server = createServer({ keepAliveTimeout: KEEP_ALIVE_MS }, (...pair) => void serveRequest(options, ...pair));
     this.#server.on('error', ({ message }) => {
       if (this.#server.listening) log('warn', 'connection not accepted', { reason: message });
     });

@@ -24,7 +24,7 @@ export interface ParsedEtcdOptions {
 
 /** Checked, but the password is not read yet. */
 export interface EtcdTarget {
-  place: EtcdPlace;
+  location: EtcdPlace;
   passwordFile: string | null;
 }
 
@@ -82,7 +82,7 @@ export function etcdTarget(options: ParsedEtcdOptions): EtcdTarget {
   const { user, passwordFile = null, cacert, cert, key } = options;
   checkTogether(options, endpoints);
   return {
-    place: {
+    location: {
       endpoints,
       prefix,
       ...(user === undefined ? {} : { username: user }),
@@ -105,14 +105,14 @@ function checkTogether(options: ParsedEtcdOptions, endpoints: readonly string[])
 }
 
 /** Reads the password, if one is needed, from the first line of its file. Rejects with a usage `CommandError`. */
-export async function readPlace({ place, passwordFile }: EtcdTarget): Promise<EtcdPlace> {
-  if (passwordFile === null) return place;
+export async function readLocation({ location, passwordFile }: EtcdTarget): Promise<EtcdPlace> {
+  if (passwordFile === null) return location;
   const bytes = await readFile(passwordFile).catch((error: unknown) => {
     throw usageError(`cannot read ${passwordFile}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`);
   });
   const password = secretIn(decodeText(bytes));
   if (password === '') throw usageError(`${passwordFile}: the first line must contain the password, but it is empty`);
-  return { ...place, password };
+  return { ...location, password };
 }
 
 /** Accepts the format of etcdctl: separated by commas, and http by default. */

@@ -126,7 +126,7 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * Makes another in-sync replica the leader of a partition, and resolves with its id once all running brokers know
    * that. Default: the next running one. Rejects with `NotEnoughBrokers` if there is none.
    */
-  moveLeader(place: { topic: string; partition: number }, brokerId?: number): Promise<number>;
+  moveLeader(topicPartition: { topic: string; partition: number }, brokerId?: number): Promise<number>;
   /**
    * Removes a member from its group, as the end of its session would, and resolves with its member id. `member`: a
    * member id, an instance id or a client id. Default: the first member. Rejects with `GroupNotFound` or `UnknownMember`.

@@ -14,7 +14,7 @@ import { checkDirection, checkFaults, type LinkFaults } from './faults/link-faul
 import type { LinkHost } from './hosts/link-host.js';
 import type { NodeHost } from './hosts/node-host.js';
 
-const USUAL_ENTRIES = 20;
+const DEFAULT_ENTRIES = 20;
 const MAX_ENTRIES = 1_000;
 
 export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle {
@@ -59,12 +59,12 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
     async entries(given) {
       const deadline = wait(given, `log entries of node ${node.id}`, ['from', 'limit']);
       const { from: wantedFrom, limit: wantedLimit } = given ?? {};
-      const limit = integer(wantedLimit, 'limit', USUAL_ENTRIES, [1, MAX_ENTRIES]);
+      const limit = integer(wantedLimit, 'limit', DEFAULT_ENTRIES, [1, MAX_ENTRIES]);
       if (node.paused) throw new ClusterError('Timeout', `node ${node.id} is paused`);
       const { raft } = node.running();
       const { lastLogIndex } = await endsBy(raft.call('status', [], remainingMs(deadline)), deadline);
-      const usualFrom = Math.max(1, lastLogIndex - limit + 1);
-      const from = integer(wantedFrom, 'from', usualFrom, [1, Number.MAX_SAFE_INTEGER]);
+      const defaultFrom = Math.max(1, lastLogIndex - limit + 1);
+      const from = integer(wantedFrom, 'from', defaultFrom, [1, Number.MAX_SAFE_INTEGER]);
       const answer = raft.call('entries', [from, from + limit - 1], remainingMs(deadline));
       const { commitIndex, entries } = await endsBy(answer, deadline);
       return entries.map(({ index, term, payload }) => describeEntry({ index, term }, payload, commitIndex));
@@ -81,15 +81,15 @@ export function createNodeHandle(host: ClusterHost, node: NodeHost): NodeHandle 
 }
 
 function describeEntry(
-  place: { readonly index: number; readonly term: number },
+  position: { readonly index: number; readonly term: number },
   payload: Uint8Array,
   commitIndex: number,
 ): LogEntry {
   const { kind, operation } = contentOf(payload);
   const type = (operation as { readonly type?: unknown } | undefined)?.type;
   return {
-    ...place,
-    committed: place.index <= commitIndex,
+    ...position,
+    committed: position.index <= commitIndex,
     kind,
     ...(typeof type === 'string' ? { operation: type } : {}),
   };

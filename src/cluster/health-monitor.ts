@@ -23,18 +23,18 @@ interface Judged {
 export class HealthMonitor {
   readonly #events: EventFeed;
   /** Gathers and judges a status, and reports it through `begin`. */
-  readonly #look: () => Promise<unknown>;
+  readonly #check: () => Promise<unknown>;
   #timer: NodeJS.Timeout | undefined;
-  #lookedAt = Number.NEGATIVE_INFINITY;
-  #looking = false;
+  #checkedAt = Number.NEGATIVE_INFINITY;
+  #isChecking = false;
   #changedAt = Number.NEGATIVE_INFINITY;
   #closed = false;
   #begun = 0;
-  #told = 0;
+  #lastJudged = 0;
 
-  constructor(events: EventFeed, look: () => Promise<unknown>) {
+  constructor(events: EventFeed, check: () => Promise<unknown>) {
     this.#events = events;
-    this.#look = look;
+    this.#check = check;
   }
 
   /**
@@ -45,16 +45,16 @@ export class HealthMonitor {
     this.#begun += 1;
     const number = this.#begun;
     return (status) => {
-      if (number < this.#told) return;
-      this.#told = number;
-      this.#tell(status);
+      if (number < this.#lastJudged) return;
+      this.#lastJudged = number;
+      this.#publish(status);
     };
   }
 
   /** Something has changed, or there is a new listener. */
   wake(): void {
     this.#changedAt = performance.now();
-    if (!this.#looking) this.#arm(this.#lookedAt + MIN_INTERVAL_MS - performance.now());
+    if (!this.#isChecking) this.#arm(this.#checkedAt + MIN_INTERVAL_MS - performance.now());
   }
 
   close(): void {
@@ -65,21 +65,21 @@ export class HealthMonitor {
   #arm(delayMs: number): void {
     clearTimeout(this.#timer);
     if (this.#closed || !this.#events.listened) return;
-    this.#timer = setTimeout(() => void this.#lookNow(), Math.max(0, delayMs)).unref();
+    this.#timer = setTimeout(() => void this.#checkNow(), Math.max(0, delayMs)).unref();
   }
 
-  async #lookNow(): Promise<void> {
-    this.#looking = true;
-    this.#lookedAt = performance.now();
+  async #checkNow(): Promise<void> {
+    this.#isChecking = true;
+    this.#checkedAt = performance.now();
     try {
-      await this.#look();
+      await this.#check();
     } finally {
-      this.#looking = false;
-      this.#arm(this.#changedAt > this.#lookedAt ? MIN_INTERVAL_MS : INTERVAL_MS);
+      this.#isChecking = false;
+      this.#arm(this.#changedAt > this.#checkedAt ? MIN_INTERVAL_MS : INTERVAL_MS);
     }
   }
 
-  #tell({ healthy, reasons, metadata }: Judged): void {
+  #publish({ healthy, reasons, metadata }: Judged): void {
     const all = [...reasons, ...(metadata?.problems ?? [])];
     const kinds = all.map(({ reason }) => reason);
     this.#events.emitState('health', kinds.join(), { healthy, reasons: all });

@@ -145,7 +145,7 @@ export class RunningCluster implements Cluster {
   }
 
   waitForHealthy(options?: Wait & { brokers?: boolean }): Promise<ClusterStatus> {
-    return waitForHealthy(this.#host, (look, deadline) => this.#until(look, deadline), options);
+    return waitForHealthy(this.#host, (poll, deadline) => this.#until(poll, deadline), options);
   }
 
   status(): Promise<ClusterStatus> {
@@ -162,7 +162,7 @@ export class RunningCluster implements Cluster {
 
   async countMessages(topics: readonly string[]): Promise<(number | null)[]> {
     const { countMessages } = await import('./helpers/count-messages.js');
-    return countMessages(this.store(), (places) => this.#host.brokers.endOffsets(places), topics);
+    return countMessages(this.store(), (partitions) => this.#host.brokers.endOffsets(partitions), topics);
   }
 
   async waitForGroup(groupId: string, options?: GroupWait): Promise<void> {
@@ -198,9 +198,14 @@ export class RunningCluster implements Cluster {
     return moveCoordinator(this.#reached, this.store(), { target, brokerId, brokerIds: this.brokerIds });
   }
 
-  async moveLeader(place: unknown, brokerId?: number): Promise<number> {
+  async moveLeader(topicPartition: unknown, brokerId?: number): Promise<number> {
     if (brokerId !== undefined) this.broker(brokerId);
-    return (await import('./faults/move-leader.js')).moveLeader(this.#host.brokers, this.store(), place, brokerId);
+    return (await import('./faults/move-leader.js')).moveLeader(
+      this.#host.brokers,
+      this.store(),
+      topicPartition,
+      brokerId,
+    );
   }
 
   async evictMember(groupId: string, member?: string): Promise<string> {
@@ -224,7 +229,7 @@ export class RunningCluster implements Cluster {
   async disturbRequests(fault: RequestFault): Promise<DisturbedRequests> {
     this.#checkRuns();
     const { disturbances, advisor } = this.#host.brokers;
-    const disturbed = await disturbances.disturb(fault, (look, deadline) => this.#until(look, deadline));
+    const disturbed = await disturbances.disturb(fault, (poll, deadline) => this.#until(poll, deadline));
     advisor.noteFault(disturbed);
     return disturbed;
   }
@@ -320,11 +325,11 @@ export class RunningCluster implements Cluster {
     if (this.#host.stopped) throw new ClusterError('Stopped', 'the cluster is stopped');
   }
 
-  #until<T>(look: () => T | null | Promise<T | null>, deadline: Deadline): Promise<T> {
+  #until<T>(poll: () => T | null | Promise<T | null>, deadline: Deadline): Promise<T> {
     return this.#host.changes.until(() => {
       this.#checkRuns();
       this.#host.router.checkNotLost();
-      return look();
+      return poll();
     }, deadline);
   }
 

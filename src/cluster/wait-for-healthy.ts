@@ -6,7 +6,7 @@ import { callerDeadline, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import type { ClusterStatus } from './status.js';
 
-type Until = (look: () => Promise<ClusterStatus | null>, deadline: Deadline) => Promise<ClusterStatus>;
+type Until = (poll: () => Promise<ClusterStatus | null>, deadline: Deadline) => Promise<ClusterStatus>;
 
 export async function waitForHealthy(
   host: ClusterHost,
@@ -19,13 +19,13 @@ export async function waitForHealthy(
     throw invalid('brokers: this cluster runs your own state machine, and has no brokers');
   }
   let lacking: string[] = [];
-  const look = async (): Promise<ClusterStatus | null> => {
+  const poll = async (): Promise<ClusterStatus | null> => {
     let status = await host.status(false);
     if (status.healthy) status = await host.status();
     lacking = status.healthy && withBrokers ? whyBrokersLack(status).map(({ detail }) => detail) : status.problems;
     return lacking.length === 0 ? status : null;
   };
-  return until(look, deadline).catch((error: unknown) => {
+  return until(poll, deadline).catch((error: unknown) => {
     if (!(error instanceof ClusterError) || error.code !== 'Timeout') throw error;
     throw new ClusterError('Timeout', `${error.message}: ${lacking.join('; ')}`);
   });

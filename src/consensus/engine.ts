@@ -90,7 +90,7 @@ export interface ReadAnswers {
   /** One for each request. Undefined if it failed or has no answer yet. */
   readonly values: readonly unknown[];
   /** `place`: the position of the request in its batch. */
-  readonly errors: readonly { readonly place: number; readonly error: ErrorValue }[];
+  readonly errors: readonly { readonly position: number; readonly error: ErrorValue }[];
   /** The positions of requests whose answers will follow. */
   readonly parked: readonly number[];
 }
@@ -105,7 +105,7 @@ export interface ParkedAnswers {
 /** A read that had no answer yet when its batch was answered, identified by its position there. */
 export interface ParkedRead {
   readonly batch: number;
-  readonly place: number;
+  readonly position: number;
 }
 
 export type ParkedAnswer = ParkedRead & ({ readonly value: unknown } | { readonly error: ErrorValue });
@@ -129,6 +129,6 @@ export interface EngineControl<Status> {
 }
 
 /** The name that host and metadata-store use for a parked read, as a key for maps. */
-export function nameOfParked({ batch, place }: ParkedRead): string {
-  return `${batch}:${place}`;
+export function nameOfParked({ batch, position }: ParkedRead): string {
+  return `${batch}:${position}`;
 }

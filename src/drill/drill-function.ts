@@ -19,7 +19,7 @@ export async function drillFunction(test: DrilledTest, given: unknown = {}): Pro
   if (typeof test !== 'function') throw invalid('drill takes a test first, such as async (cluster) => { … }');
   if (typeof given !== 'object' || given === null) throw invalid('options must be an object');
   refuseUnknown(given, OPTIONS, 'option');
-  const { cluster: own = {}, ...terms } = given as DrillOptions;
+  const { cluster: own = {}, ...callOptions } = given as DrillOptions;
   const { options, isDefault } = clusterOptionsOf(own);
   const crashes = new Crashes();
   const venue = {
@@ -35,7 +35,7 @@ export async function drillFunction(test: DrilledTest, given: unknown = {}): Pro
     onePartition: isDefault ? 'the option cluster: { brokers: { defaultPartitions: 1 } }' : null,
   };
   try {
-    const report = await runDrill(venue, terms);
+    const report = await runDrill(venue, callOptions);
     return { ...report, text: reportText(report) };
   } catch (error) {
     const output = error instanceof ClusterError ? error.details['output'] : undefined;

@@ -32,7 +32,7 @@ export interface Limits {
   readonly patienceMs: number;
 }
 
-const LOOK_AGAIN_MS = 500;
+const POLL_INTERVAL_MS = 500;
 const LAST_COMMIT = { looks: 10, everyMs: 50 };
 const MAX_KEYS = 1_000;
 
@@ -177,7 +177,7 @@ async function untilOverdue(
   let activeAt = Date.now();
   const deadline = activeAt + timeoutMs;
   for (;;) {
-    await sleep(Math.max(0, Math.min(LOOK_AGAIN_MS, deadline - Date.now())), signal);
+    await sleep(Math.max(0, Math.min(POLL_INTERVAL_MS, deadline - Date.now())), signal);
     if (Date.now() >= deadline) return;
     // A broker keeps only its latest requests, so they are collected all the time.
     const requests = await record.requests().catch(() => []);

@@ -3,7 +3,7 @@ import type { Finding } from '../broker/findings.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { ClusterOptions } from '../cluster/options/options.js';
 
-export interface DrillTerms {
+export interface CommonDrillOptions {
   /** Only these clients are disturbed. `*` stands for any text. Default: all. */
   client?: string | readonly string[];
   /** Names of faults, or ids of results, such as `ack-lost:billing:bills`. Default: all faults but `write-denied`. */
@@ -21,7 +21,7 @@ export interface DrillTerms {
 /** It passes unless it throws. The signal is aborted when the drill stops waiting for it. */
 export type DrilledTest = (cluster: Cluster, context: { readonly signal: AbortSignal }) => unknown;
 
-export interface DrillOptions extends DrillTerms {
+export interface DrillOptions extends CommonDrillOptions {
   /** As for `startCluster`. Default: three brokers, which create topics with three partitions. */
   cluster?: Omit<ClusterOptions, 'dataDir' | 'durability' | 'stateMachine' | 'signal'>;
 }

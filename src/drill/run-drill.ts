@@ -6,7 +6,7 @@ import { FAULTS } from './faults/list.js';
 import { idOf, readChoice } from './places.js';
 import { planDrill, type Selection, type Step } from './plan.js';
 import { Rehearsals, type Limits, type Rig } from './rehearsals.js';
-import type { DrillProgress, DrillReport, DrillResult, DrillTerms } from './report.js';
+import type { DrillProgress, DrillReport, DrillResult, CommonDrillOptions } from './report.js';
 import { isBroken, judge, resultOfGap, withRun, type Background, type Trial } from './verdict.js';
 import { seconds } from './words.js';
 
@@ -18,7 +18,7 @@ export interface Venue {
   readonly onePartition: string | null;
 }
 
-interface Terms {
+interface Options {
   readonly selection: Selection;
   readonly timeoutMs: number | null;
   readonly outageMs: number;
@@ -39,27 +39,30 @@ const BUDGET = { runs: 30, ms: 45_000 };
 const REPLAYS = 5;
 
 /** Rejects with `InvalidArgument` if the test cannot be drilled. After a quiet run that failed, `details` has its `output`. */
-export async function runDrill(venue: Venue, given: DrillTerms): Promise<DrillReport> {
-  const terms = readTerms(given);
+export async function runDrill(venue: Venue, given: CommonDrillOptions): Promise<DrillReport> {
+  const options = readOptions(given);
   const beganAt = performance.now();
-  const rehearsals = new Rehearsals(() => venue.start(), terms.signal);
+  const rehearsals = new Rehearsals(() => venue.start(), options.signal);
   try {
-    const [first, second] = [await quietRun(rehearsals, 1, terms, venue), await quietRun(rehearsals, 2, terms, venue)];
+    const [first, second] = [
+      await quietRun(rehearsals, 1, options, venue),
+      await quietRun(rehearsals, 2, options, venue),
+    ];
     const { namings, steps, gaps } = planDrill(
       FAULTS,
       [first.traffic, second.traffic],
-      terms.selection,
+      options.selection,
       rehearsals.brokers,
     );
-    const { outageMs } = terms;
+    const { outageMs } = options;
     const durations = [first, second].map(({ traffic }) => traffic.endedAt - traffic.startedAt);
-    const limits = limitsOf(terms, Math.max(...durations));
+    const limits = limitsOf(options, Math.max(...durations));
     const background: Background = { quiet: second.traffic, namings, outageMs, replayOf: (id) => venue.replayOf(id) };
     const attempt = async (step: Step): Promise<DrillResult> =>
       judge(step, await rehearsals.run(limits, { step, namings, outageMs }), background);
-    const tried = await tryAll(steps, attempt, terms);
+    const tried = await tryAll(steps, attempt, options);
     const endAt = beganAt + Math.max(BUDGET.ms, BUDGET.runs * Math.min(...durations));
-    await repeatFailures(tried, attempt, terms, endAt);
+    await repeatFailures(tried, attempt, options, endAt);
     const results = [...tried.map(({ result }) => result), ...gaps.map(resultOfGap)];
     const durationMs = Math.round(performance.now() - beganAt);
     return { ok: !results.some(isBroken), results, findings: second.findings, durationMs };
@@ -68,7 +71,7 @@ export async function runDrill(venue: Venue, given: DrillTerms): Promise<DrillRe
   }
 }
 
-function readTerms({ client, only, skip, timeoutMs, outageMs, signal, onProgress }: DrillTerms): Terms {
+function readOptions({ client, only, skip, timeoutMs, outageMs, signal, onProgress }: CommonDrillOptions): Options {
   const names = FAULTS.map(({ name }) => name);
   const choices = (given: unknown, option: string): Selection['only'] =>
     textsIn(given, option).flatMap((text) => text.split(',').map((each) => readChoice(each, names)));
@@ -91,11 +94,11 @@ function textsIn(given: unknown = [], option: string): string[] {
 async function quietRun(
   rehearsals: Rehearsals,
   step: number,
-  terms: Terms,
+  options: Options,
   venue: Venue,
 ): ReturnType<Rehearsals['run']> {
-  terms.onProgress({ stage: 'quiet', step, steps: 2, id: null, result: null });
-  const trial = await rehearsals.run({ timeoutMs: terms.timeoutMs ?? QUIET_TIMEOUT_MS, patienceMs: Infinity }, null);
+  options.onProgress({ stage: 'quiet', step, steps: 2, id: null, result: null });
+  const trial = await rehearsals.run({ timeoutMs: options.timeoutMs ?? QUIET_TIMEOUT_MS, patienceMs: Infinity }, null);
   const problem = problemOf(trial, step, venue);
   if (problem === null) return trial;
   throw new ClusterError('InvalidArgument', problem, { output: trial.output });
@@ -124,7 +127,7 @@ function problemOf({ end, traffic }: Trial, step: number, { onePartition }: Venu
   return [broke, ...causes].join('; ');
 }
 
-function limitsOf({ timeoutMs, outageMs }: Terms, quietMs: number): Limits {
+function limitsOf({ timeoutMs, outageMs }: Options, quietMs: number): Limits {
   if (timeoutMs !== null) return { timeoutMs, patienceMs: Infinity };
   return { timeoutMs: TIMEOUT_MS + outageMs + 3 * quietMs, patienceMs: PATIENCE_MS + quietMs };
 }
@@ -136,7 +139,7 @@ interface Tried {
   result: DrillResult;
 }
 
-async function tryAll(steps: readonly Step[], attempt: Attempt, { onProgress }: Terms): Promise<Tried[]> {
+async function tryAll(steps: readonly Step[], attempt: Attempt, { onProgress }: Options): Promise<Tried[]> {
   const tried: Tried[] = [];
   for (let step of steps) {
     const progress = { stage: 'fault', step: tried.length + 1, steps: steps.length } as const;
@@ -154,13 +157,13 @@ async function tryAll(steps: readonly Step[], attempt: Attempt, { onProgress }: 
   return tried;
 }
 
-async function repeatFailures(all: readonly Tried[], attempt: Attempt, terms: Terms, endAt: number): Promise<void> {
+async function repeatFailures(all: readonly Tried[], attempt: Attempt, options: Options, endAt: number): Promise<void> {
   const failures = all.filter(({ step, result }) => isBroken(result) && !step.isReplay);
   const repeats = Array.from({ length: REPEATS }, () => failures).flat();
   for (const [at, tried] of repeats.entries()) {
     const { id, durationMs } = tried.result;
     if (performance.now() + durationMs > endAt) continue;
-    terms.onProgress({ stage: 'repeat', step: at + 1, steps: repeats.length, id, result: null });
+    options.onProgress({ stage: 'repeat', step: at + 1, steps: repeats.length, id, result: null });
     tried.result = withRun(tried.result, await attempt(tried.step));
   }
 }

@@ -102,8 +102,8 @@ export function resolveConnectOptions(given: unknown): ResolvedConnectOptions {
 }
 
 /** Reads only the address and the credentials of etcd. Throws `InvalidArgument`. */
-export function resolveAccess(place: object): EtcdAccess {
-  const options: Record<string, unknown> = { ...place };
+export function resolveAccess(location: object): EtcdAccess {
+  const options: Record<string, unknown> = { ...location };
   refuseUnknown(options, ACCESS_NAMES, 'option');
   return accessOf(options);
 }

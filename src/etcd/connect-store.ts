@@ -64,7 +64,7 @@ class StoreInEtcd extends RoutedStore implements ConnectedStore {
   });
   readonly #monitor: HealthMonitor;
   /** The end of the log at the last event about the controller. */
-  #toldIndex = 0;
+  #publishedIndex = 0;
 
   constructor(host: EtcdHost) {
     super(host.router, null);
@@ -80,11 +80,11 @@ class StoreInEtcd extends RoutedStore implements ConnectedStore {
   }
 
   async status(): Promise<EtcdStatus> {
-    const tell = this.#monitor.begin();
+    const publish = this.#monitor.begin();
     const [report, metadata] = await Promise.all([this.#host.report(), this.#metadataHealth()]);
     const status = judgeStore(report, metadata);
-    this.#tellController(status);
-    tell(status);
+    this.#publishController(status);
+    publish(status);
     return status;
   }
 
@@ -123,11 +123,11 @@ class StoreInEtcd extends RoutedStore implements ConnectedStore {
     return this.health({ consistency: 'local', timeoutMs: HEALTH_TIMEOUT_MS }).catch(() => null);
   }
 
-  #tellController({ controller, writer, head }: EtcdStatus): void {
+  #publishController({ controller, writer, head }: EtcdStatus): void {
     const { index, term } = head;
     // A newer event has overtaken this one.
-    if (index < this.#toldIndex) return;
-    this.#toldIndex = index;
+    if (index < this.#publishedIndex) return;
+    this.#publishedIndex = index;
     const details = { writer: controller, here: controller === writer, term };
     this.#events.emitState('controller', `${term} ${controller ?? ''}`, details);
   }

@@ -36,7 +36,7 @@ export class EtcdClient {
   readonly #access: EtcdAccess;
   readonly #tls: GrpcTls | null;
   /** The position in `endpoints`. */
-  #place = 0;
+  #index = 0;
   #connection: GrpcConnection;
   /** Identifies this user in each request. Null: it must be requested first. */
   #identity: Promise<GrpcMetadata> | null = null;
@@ -55,7 +55,7 @@ export class EtcdClient {
 
   get endpoint(): string {
     const { endpoints } = this.#access;
-    return must(endpoints[this.#place % endpoints.length], 'an endpoint');
+    return must(endpoints[this.#index % endpoints.length], 'an endpoint');
   }
 
   /** Rejects with a `KvFailure`, like all requests here. */
@@ -175,7 +175,7 @@ export class EtcdClient {
   /** Does nothing if the next endpoint is already in use. */
   #moveFrom(connection: GrpcConnection): void {
     if (connection !== this.#connection) return;
-    this.#place += 1;
+    this.#index += 1;
     this.#connection = this.#connect();
     connection.close();
   }

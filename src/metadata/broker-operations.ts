@@ -235,7 +235,7 @@ export function recordHeartbeats(
   }));
   if (input.problem !== undefined) return malformed(input.problem);
   if (new Set(beats.map(({ brokerId }) => brokerId)).size < beats.length) return malformed('a broker is named twice');
-  const heard: BrokerInfo[] = [];
+  const updated: BrokerInfo[] = [];
   for (const beat of beats) {
     const found = findRegistration(draft, beat);
     if ('error' in found) continue;
@@ -247,9 +247,9 @@ export function recordHeartbeats(
       supervised: true,
     };
     if (!equalBrokers(next, known)) putBroker(draft, next);
-    heard.push(next);
+    updated.push(next);
   }
-  return { value: heard };
+  return { value: updated };
 }
 
 interface Registration {

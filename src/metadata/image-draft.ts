@@ -112,10 +112,10 @@ export function removeTopic(draft: ImageDraft, record: TopicRecord): void {
 /** Replaces the record of a partition. This is the fast way for the most frequent changes. */
 export function replacePartition(draft: ImageDraft, record: TopicRecord, partition: PartitionInfo): void {
   const position = Math.floor(partition.partition / PARTITIONS_PER_CHUNK);
-  const place = partition.partition % PARTITIONS_PER_CHUNK;
+  const index = partition.partition % PARTITIONS_PER_CHUNK;
   const chunk = [...must(record.chunks[position], 'a chunk for every partition of the topic')];
-  const before = must(chunk[place], 'a partition to replace');
-  chunk[place] = frozenPartition(partition, before);
+  const before = must(chunk[index], 'a partition to replace');
+  chunk[index] = frozenPartition(partition, before);
   const chunks = [...record.chunks];
   chunks[position] = chunk;
   draft.changedTopics.set(collisionKey(record.info.name), new TopicRecord(record.info, chunks));
@@ -142,8 +142,8 @@ function withPartitions(record: TopicRecord, partitions: readonly PartitionInfo[
       copied.set(position, chunk);
       chunks[position] = chunk;
     }
-    const place = partition.partition % PARTITIONS_PER_CHUNK;
-    chunk[place] = frozenPartition(partition, chunk[place] ?? undefined);
+    const index = partition.partition % PARTITIONS_PER_CHUNK;
+    chunk[index] = frozenPartition(partition, chunk[index] ?? undefined);
   }
   return new TopicRecord(record.info, chunks);
 }

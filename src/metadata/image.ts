@@ -205,7 +205,7 @@ export function changedPartitionsOf(record: TopicRecord, before: TopicRecord | u
   for (const [position, chunk] of record.chunks.entries()) {
     const known = before.chunks[position];
     if (chunk === known) continue;
-    for (const [place, info] of chunk.entries()) if (info !== null && info !== known?.[place]) changed.push(info);
+    for (const [index, info] of chunk.entries()) if (info !== null && info !== known?.[index]) changed.push(info);
   }
   return changed;
 }

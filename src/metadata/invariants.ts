@@ -4,7 +4,7 @@
  */
 import { checkReassignment } from './partitions/assignment.js';
 import { brokerStates } from './broker-states.js';
-import { findGenerationFault, findRecordFault } from './groups/group-faults.js';
+import { findGenerationProblem, findRecordProblem } from './groups/group-invariants.js';
 import { findGroup } from './groups/group-image.js';
 import type { Image, TopicRecord } from './image.js';
 import { findBroker, findTopic, listBrokers, listPartitionsOf, PARTITIONS_PER_CHUNK } from './image.js';
@@ -90,9 +90,9 @@ function judgeGroups(image: Image, before: Image | null, judge: Judge): void {
     for (const [groupId, record] of bucket) {
       const known = before?.groups[at]?.get(groupId);
       if (known === record && image.topics === before?.topics) continue;
-      const fault = findGroup(image, groupId) === record ? findRecordFault(image, record) : 'it is found by its id';
-      judge(fault === undefined, 'groups are sound', () => `group ${groupId}: ${fault ?? ''}`);
-      const leap = known === undefined ? undefined : findGenerationFault(known.group, record.group);
+      const problem = findGroup(image, groupId) === record ? findRecordProblem(image, record) : 'it is found by its id';
+      judge(problem === undefined, 'groups are sound', () => `group ${groupId}: ${problem ?? ''}`);
+      const leap = known === undefined ? undefined : findGenerationProblem(known.group, record.group);
       judge(leap === undefined, 'generation only grows', () => `group ${groupId}: ${leap ?? ''}`);
     }
   });
@@ -112,10 +112,10 @@ function judgeTopic(image: Image, record: TopicRecord, judge: Judge): void {
     () => `topic ${name} has a place for each of its ${numPartitions} partitions, not ${places}`,
   );
   record.chunks.forEach((chunk, position) => {
-    chunk.forEach((partition, place) => {
+    chunk.forEach((partition, index) => {
       if (partition === null) return;
       judge(
-        partition.topic === name && partition.partition === position * PARTITIONS_PER_CHUNK + place,
+        partition.topic === name && partition.partition === position * PARTITIONS_PER_CHUNK + index,
         'topic and partitions agree',
         () => `partition ${partitionId(partition.topic, partition.partition)} stands in its place`,
       );
@@ -125,7 +125,7 @@ function judgeTopic(image: Image, record: TopicRecord, judge: Judge): void {
 
 function judgePartition(image: Image, partition: PartitionInfo, judge: Judge): void {
   const { topic, leader, leaderEpoch, replicas, isr, offlineReplicas } = partition;
-  const tell = (rule: string) => (): string => `${partitionId(topic, partition.partition)}: ${rule}`;
+  const describe = (rule: string) => (): string => `${partitionId(topic, partition.partition)}: ${rule}`;
   const areReplicas = (ids: readonly number[]): boolean =>
     isDistinct(ids) && ids.every((broker) => replicas.includes(broker));
   judge(
@@ -133,35 +133,35 @@ function judgePartition(image: Image, partition: PartitionInfo, judge: Judge): v
       isDistinct(replicas) &&
       replicas.every((id) => findBroker(image, id) !== undefined || offlineReplicas.includes(id)),
     'replicas are registered brokers',
-    tell('its replicas are distinct, and registered or offline'),
+    describe('its replicas are distinct, and registered or offline'),
   );
-  judge(areReplicas(isr), 'ISR of the replicas', tell('its ISR is of its replicas'));
+  judge(areReplicas(isr), 'ISR of the replicas', describe('its ISR is of its replicas'));
   judge(
     areReplicas(offlineReplicas),
     'offline replicas of the replicas',
-    tell('its offline replicas are of its replicas'),
+    describe('its offline replicas are of its replicas'),
   );
   const { isFenced } = brokerStates(image);
   judge(
     replicas.every((id) => offlineReplicas.includes(id) || !isFenced(id)),
     'replicas on fenced brokers are offline',
-    tell('its replicas on fenced brokers are offline'),
+    describe('its replicas on fenced brokers are offline'),
   );
   judge(
     checkReassignment(partition) === undefined,
     'reassigned replicas of the replicas',
-    tell('a reassignment adds or removes some of its replicas'),
+    describe('a reassignment adds or removes some of its replicas'),
   );
-  judge(leader === 0 || isr.includes(leader), 'leader in the ISR', tell('its leader is in its ISR'));
+  judge(leader === 0 || isr.includes(leader), 'leader in the ISR', describe('its leader is in its ISR'));
   judge(
     Number.isSafeInteger(leaderEpoch) && leaderEpoch >= 0,
     'leader epoch only grows',
-    tell('its epoch is not negative'),
+    describe('its epoch is not negative'),
   );
   judge(
     partition.modifiedAt >= partition.createdAt,
     'topic and partitions agree',
-    tell('it is modified after it was created'),
+    describe('it is modified after it was created'),
   );
 }
 
@@ -169,8 +169,8 @@ function judgePartition(image: Image, partition: PartitionInfo, judge: Judge): v
 function judgeEpochs(before: TopicRecord, after: TopicRecord, judge: Judge): void {
   if (before.info.createdAt !== after.info.createdAt) return;
   after.chunks.forEach((chunk, position) => {
-    chunk.forEach((partition, place) => {
-      const known = before.chunks[position]?.[place];
+    chunk.forEach((partition, index) => {
+      const known = before.chunks[position]?.[index];
       if (partition === null || partition === known || known === undefined || known === null) return;
       const epoch = partition.leaderEpoch;
       const grows = partition.leader === known.leader ? epoch >= known.leaderEpoch : epoch > known.leaderEpoch;
@@ -191,5 +191,5 @@ function judgeEpochs(before: TopicRecord, after: TopicRecord, judge: Judge): voi
 }
 
 function isDistinct(ids: readonly number[]): boolean {
-  return ids.every((id, place) => ids.indexOf(id) === place);
+  return ids.every((id, index) => ids.indexOf(id) === index);
 }

@@ -79,6 +79,6 @@ function operationOf(list: readonly unknown[]): unknown {
   const members = MEMBERS_OF.get(type);
   if (list.length !== (members?.length ?? 0) + MEMBERS_BESIDE_DATA || members === undefined) return list;
   const data: Record<string, unknown> = {};
-  for (let place = 0; place < members.length; place += 1) data[members[place] as string] = list[place + 1];
+  for (let index = 0; index < members.length; index += 1) data[members[index] as string] = list[index + 1];
   return { type, data, timestamp: list.at(-1) };
 }

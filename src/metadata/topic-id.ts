@@ -32,6 +32,6 @@ export function isTopicId(text: string): boolean {
 /** FNV-1a over code units. */
 function hash(text: string, seed: number): number {
   let value: number = seed;
-  for (let place = 0; place < text.length; place += 1) value = Math.imul(value ^ text.charCodeAt(place), PRIME);
+  for (let index = 0; index < text.length; index += 1) value = Math.imul(value ^ text.charCodeAt(index), PRIME);
   return value >>> 0;
 }

@@ -66,9 +66,9 @@ function isLogFolder(path: string): boolean {
 
 function* linesOf(node: number, log: SurvivingLog): Generator<LogLine, void, void> {
   for (const stretch of log.stretches) {
-    for (const { place, run } of entriesOf(stretch)) {
-      const payload = payloadAt(run, place.index - run.firstIndex);
-      yield { node, ...place, ...contentOf(payload) };
+    for (const { position, run } of entriesOf(stretch)) {
+      const payload = payloadAt(run, position.index - run.firstIndex);
+      yield { node, ...position, ...contentOf(payload) };
     }
   }
   for (const { file, offset, reason } of log.damages) yield { node, kind: 'damage', file, offset, reason };

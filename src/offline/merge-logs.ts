@@ -5,7 +5,7 @@
  */
 import { must } from '../assert.js';
 import { sliceRun, type EntryRun } from '../consensus/raft/entries.js';
-import type { LogPlace } from '../consensus/raft/log.js';
+import type { LogPosition } from '../consensus/raft/log.js';
 import { endOf, entriesOf, type Stretch, type SurvivingLog } from './surviving-log.js';
 
 /** Indexes of consecutive entries that no node has intact. */
@@ -16,38 +16,38 @@ export interface Gap {
 
 export interface MergedLog {
   /** The place before the first entry. Everything up to there is in a snapshot. */
-  readonly base: LogPlace;
+  readonly base: LogPosition;
   /** Consecutive, up to the end or the first gap. */
   readonly entries: readonly EntryRun[];
   /** The last of those entries. */
-  readonly last: LogPlace;
+  readonly last: LogPosition;
   /** The end of the best log. */
-  readonly end: LogPlace;
+  readonly end: LogPosition;
   /** In ascending order. */
   readonly gaps: readonly Gap[];
 }
 
 interface KnownEntry {
-  readonly place: LogPlace;
-  readonly before: LogPlace;
+  readonly position: LogPosition;
+  readonly before: LogPosition;
   readonly run: EntryRun;
 }
 
 /** `base`: the end of the newest intact snapshot, or index 0 if there is none. */
-export function mergeLogs(logs: readonly SurvivingLog[], base: LogPlace): MergedLog {
+export function mergeLogs(logs: readonly SurvivingLog[], base: LogPosition): MergedLog {
   const best = endOf(logs);
   const end = best.index > base.index ? best : base;
   const { path, missing } = walkBack(logs, end, base);
   const gaps = gapsOf(missing.reverse());
-  const whole = path.reverse().filter(({ place }) => place.index < (gaps[0]?.from ?? Infinity));
-  return { base, entries: runsOf(whole), last: whole.at(-1)?.place ?? base, end, gaps };
+  const whole = path.reverse().filter(({ position }) => position.index < (gaps[0]?.from ?? Infinity));
+  return { base, entries: runsOf(whole), last: whole.at(-1)?.position ?? base, end, gaps };
 }
 
 /** Walks from the end to the base, and collects the intact entries and the indexes of the missing ones. */
 function walkBack(
   logs: readonly SurvivingLog[],
-  end: LogPlace,
-  base: LogPlace,
+  end: LogPosition,
+  base: LogPosition,
 ): { path: KnownEntry[]; missing: number[] } {
   const known = new Map(logs.flatMap(({ stretches }) => stretches.flatMap(keyedEntries)));
   const others = logs.map(termsOf);
@@ -55,19 +55,19 @@ function walkBack(
   const same = new Set<Terms>();
   const path: KnownEntry[] = [];
   const missing: number[] = [];
-  for (let place = end; place.index > base.index;) {
-    for (const terms of others) if (terms.get(place.index) === place.term) same.add(terms);
-    const entry = known.get(keyOf(place));
-    const before = entry?.before ?? nearestBelow(place, [...same], base);
+  for (let position = end; position.index > base.index;) {
+    for (const terms of others) if (terms.get(position.index) === position.term) same.add(terms);
+    const entry = known.get(keyOf(position));
+    const before = entry?.before ?? nearestBelow(position, [...same], base);
     if (entry !== undefined) path.push(entry);
-    else for (let index = place.index; index > before.index; index -= 1) missing.push(index);
-    place = before;
+    else for (let index = position.index; index > before.index; index -= 1) missing.push(index);
+    position = before;
   }
   return { path, missing };
 }
 
 function keyedEntries(stretch: Stretch): [string, KnownEntry][] {
-  return Array.from(entriesOf(stretch), (entry) => [keyOf(entry.place), entry]);
+  return Array.from(entriesOf(stretch), (entry) => [keyOf(entry.position), entry]);
 }
 
 /** The terms of all entries that a log has or once had, by index. */
@@ -77,14 +77,14 @@ function termsOf({ stretches, end }: SurvivingLog): Terms {
   const terms = new Map<number, number>();
   for (const stretch of stretches) {
     terms.set(stretch.after.index, stretch.after.term);
-    for (const { place } of entriesOf(stretch)) terms.set(place.index, place.term);
+    for (const { position } of entriesOf(stretch)) terms.set(position.index, position.term);
   }
   if (end !== null) terms.set(end.index, end.term);
   return terms;
 }
 
-function nearestBelow(place: LogPlace, same: readonly Terms[], base: LogPlace): LogPlace {
-  for (let index = place.index - 1; index > base.index; index -= 1) {
+function nearestBelow(position: LogPosition, same: readonly Terms[], base: LogPosition): LogPosition {
+  for (let index = position.index - 1; index > base.index; index -= 1) {
     const term = same.map((terms) => terms.get(index)).find((found) => found !== undefined);
     if (term !== undefined) return { index, term };
   }
@@ -105,14 +105,14 @@ function gapsOf(missing: readonly number[]): Gap[] {
 function runsOf(entries: readonly KnownEntry[]): EntryRun[] {
   const runs: EntryRun[] = [];
   let first = 0;
-  entries.forEach(({ run, place }, position) => {
-    if (entries[position + 1]?.run === run) return;
-    runs.push(sliceRun(run, must(entries[first], 'first of the run').place.index, place.index));
-    first = position + 1;
+  entries.forEach(({ run, position }, index) => {
+    if (entries[index + 1]?.run === run) return;
+    runs.push(sliceRun(run, must(entries[first], 'first of the run').position.index, position.index));
+    first = index + 1;
   });
   return runs;
 }
 
-function keyOf({ index, term }: LogPlace): string {
+function keyOf({ index, term }: LogPosition): string {
   return `${index}:${term}`;
 }

@@ -6,7 +6,7 @@
 import { randomUUID } from 'node:crypto';
 import { packConfiguration } from '../consensus/raft/configuration.js';
 import { packPayloads, type EntryRun } from '../consensus/raft/entries.js';
-import type { LogPlace } from '../consensus/raft/log.js';
+import type { LogPosition } from '../consensus/raft/log.js';
 import type { Configuration, Member } from '../consensus/raft/messages.js';
 import { sealRules, sealUnaddressed } from '../consensus/state-machine/envelope.js';
 import { makeNewFolder, takeNewFolders, writeClusterFile } from '../consensus/storage/data-folder.js';
@@ -96,8 +96,8 @@ function recoverFrom(cluster: StoredCluster, fromNode: unknown): RecoverReport {
 }
 
 interface KeptLog {
-  readonly content: { term: number; vote: null; base: LogPlace; entries: EntryRun[] };
-  readonly last: LogPlace;
+  readonly content: { term: number; vote: null; base: LogPosition; entries: EntryRun[] };
+  readonly last: LogPosition;
 }
 
 /**

@@ -5,7 +5,7 @@
  * remaining entry.
  */
 import { configurationsIn } from '../consensus/raft/configuration.js';
-import type { LogPlace } from '../consensus/raft/log.js';
+import type { LogPosition } from '../consensus/raft/log.js';
 import type { Configuration } from '../consensus/raft/messages.js';
 import { ClusterError } from '../errors.js';
 import { makeNewFolder, nodeFolder, takeNewFolders } from '../consensus/storage/data-folder.js';
@@ -172,7 +172,7 @@ interface Restored {
 
 function rebuild(cluster: StoredCluster, identity: StorageIdentity, { merged, snapshot, term }: Restored): void {
   const { disk, dataDir } = cluster;
-  const base: LogPlace = { index: merged.base.index, term: merged.base.term };
+  const base: LogPosition = { index: merged.base.index, term: merged.base.term };
   makeNewFolder(disk, dataDir, identity, (folder) => {
     if (snapshot !== null) copySnapshot(disk, snapshot.path, folder, { identity, description: snapshot.description });
     const { entries } = merged;

@@ -4,7 +4,7 @@
  */
 import { existsSync } from 'node:fs';
 import type { EntryRun } from '../consensus/raft/entries.js';
-import type { LogPlace } from '../consensus/raft/log.js';
+import type { LogPosition } from '../consensus/raft/log.js';
 import {
   presentFolder,
   readClusterFile,
@@ -82,9 +82,9 @@ export function readStoredNode({ disk, dataDir, file }: StoredCluster, id: numbe
 
 /** What the node continues from: the place of its snapshot, the entries after it, and the last entry of both. */
 export interface StoredContent {
-  readonly base: LogPlace;
+  readonly base: LogPosition;
   readonly entries: EntryRun[];
-  readonly last: LogPlace;
+  readonly last: LogPosition;
 }
 
 export function contentOf({ snapshot, log }: StoredNode): StoredContent {

@@ -3,7 +3,7 @@
  * separated by gaps. It judges nothing. That is done in `merge-logs.ts`.
  */
 import { lastIndexOf, sliceRun, truncateRuns, type EntryRun } from '../consensus/raft/entries.js';
-import type { LogPlace } from '../consensus/raft/log.js';
+import type { LogPosition } from '../consensus/raft/log.js';
 import { identitySeed } from '../consensus/storage/checksum.js';
 import type { Disk } from '../consensus/storage/disk.js';
 import type { LogRecord } from '../consensus/storage/log-record.js';
@@ -14,7 +14,7 @@ import { readMarkBeside, readSyncedMark } from '../consensus/storage/synced-mark
 
 /** Consecutive entries, and the place of the entry before them. */
 export interface Stretch {
-  readonly after: LogPlace;
+  readonly after: LogPosition;
   readonly runs: readonly EntryRun[];
 }
 
@@ -26,17 +26,17 @@ export interface SurvivingLog {
   /** In ascending order. */
   readonly stretches: readonly Stretch[];
   /** The last entry when the log was last synced. Null if unknown. */
-  readonly end: LogPlace | null;
+  readonly end: LogPosition | null;
   /** Damaged places that were once safe. */
   readonly damages: readonly ScannedDamage[];
 }
 
-function lastOf({ after, runs }: Stretch): LogPlace {
+function lastOf({ after, runs }: Stretch): LogPosition {
   const last = runs.at(-1);
   return last === undefined ? after : { index: lastIndexOf(last), term: last.term };
 }
 
-function lastOfAll(stretches: readonly Stretch[]): LogPlace | null {
+function lastOfAll(stretches: readonly Stretch[]): LogPosition | null {
   const last = stretches.at(-1);
   return last === undefined ? null : lastOf(last);
 }
@@ -65,7 +65,12 @@ export function readSurvivingLog(disk: Disk, folder: string): SurvivingLog {
 }
 
 /** The end of the log according to its marks, if that lies after what can be read. Otherwise null. */
-function endByMark(disk: Disk, folder: string, identity: StorageIdentity | null, endPosition: number): LogPlace | null {
+function endByMark(
+  disk: Disk,
+  folder: string,
+  identity: StorageIdentity | null,
+  endPosition: number,
+): LogPosition | null {
   if (identity === null) return null;
   const seed = identitySeed(identity);
   const marks = [readSyncedMark(disk, folder, seed), readMarkBeside(disk, folder, seed)];
@@ -79,7 +84,7 @@ function begun({ base: after, term, vote }: SegmentHeader): LogRecord {
 }
 
 interface GrowingStretch {
-  readonly after: LogPlace;
+  readonly after: LogPosition;
   readonly runs: EntryRun[];
 }
 
@@ -102,13 +107,13 @@ function follow(stretches: GrowingStretch[], { after, reset, entries }: LogRecor
 }
 
 /** Each entry of a stretch with its own place and that of the entry before it. */
-export function* entriesOf(stretch: Stretch): Generator<{ place: LogPlace; before: LogPlace; run: EntryRun }> {
+export function* entriesOf(stretch: Stretch): Generator<{ position: LogPosition; before: LogPosition; run: EntryRun }> {
   let before = stretch.after;
   for (const run of stretch.runs) {
     for (let index = run.firstIndex; index <= lastIndexOf(run); index += 1) {
-      const place = { index, term: run.term };
-      yield { place, before, run };
-      before = place;
+      const position = { index, term: run.term };
+      yield { position, before, run };
+      before = position;
     }
   }
 }
@@ -121,11 +126,12 @@ export function entriesFrom(runs: readonly EntryRun[], firstIndex: number): Entr
 }
 
 /** The last entry of the best log, as far as known (paper 5.4.1). */
-export function endOf(logs: readonly SurvivingLog[]): LogPlace {
-  let highest: LogPlace = { index: 0, term: 0 };
+export function endOf(logs: readonly SurvivingLog[]): LogPosition {
+  let highest: LogPosition = { index: 0, term: 0 };
   for (const { stretches, end } of logs) {
-    for (const place of [...stretches.slice(-1).map(lastOf), ...(end === null ? [] : [end])]) {
-      if (place.term > highest.term || (place.term === highest.term && place.index > highest.index)) highest = place;
+    for (const position of [...stretches.slice(-1).map(lastOf), ...(end === null ? [] : [end])]) {
+      if (position.term > highest.term || (position.term === highest.term && position.index > highest.index))
+        highest = position;
     }
   }
   return highest;

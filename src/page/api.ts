@@ -62,6 +62,6 @@ function withBody(method: string, body: object): RequestInit {
 export async function ask(path: string, init: RequestInit): Promise<Response> {
   const answer = await fetch(path, { ...init, cache: 'no-store' });
   if (answer.ok) return answer;
-  const told = (await answer.json().catch(() => null)) as { error?: { code?: string; message?: string } } | null;
-  throw new ApiFailure(told?.error?.code ?? `HTTP ${answer.status}`, told?.error?.message ?? answer.statusText);
+  const reported = (await answer.json().catch(() => null)) as { error?: { code?: string; message?: string } } | null;
+  throw new ApiFailure(reported?.error?.code ?? `HTTP ${answer.status}`, reported?.error?.message ?? answer.statusText);
 }

@@ -16,13 +16,13 @@ const FIRST_WAIT_MS = 250;
 const LONGEST_WAIT_MS = 2_000;
 
 export class Feed {
-  readonly #tell: (news: News) => void;
+  readonly #onNews: (news: News) => void;
   #attempt: AbortController | null = null;
   #timer: number | undefined;
   #waitMs = FIRST_WAIT_MS;
 
-  constructor(tell: (news: News) => void) {
-    this.#tell = tell;
+  constructor(onNews: (news: News) => void) {
+    this.#onNews = onNews;
     document.addEventListener('visibilitychange', () => {
       if (document.visibilityState === 'hidden') this.#stop();
       else if (this.#attempt === null) this.start();
@@ -50,7 +50,7 @@ export class Feed {
     } catch (error) {
       if (signal.aborted) return;
       if (error instanceof ApiFailure && error.code === 'Unauthorized') {
-        this.#tell({ kind: 'connection', connection: { kind: 'tokenNeeded', refused: readToken() !== null } });
+        this.#onNews({ kind: 'connection', connection: { kind: 'tokenNeeded', refused: readToken() !== null } });
       } else {
         this.#again(error instanceof ApiFailure ? `${error.code}: ${error.message}` : 'the service does not answer');
       }
@@ -81,15 +81,15 @@ export class Feed {
   #take(event: string, data: string): void {
     if (event === 'picture') {
       this.#waitMs = FIRST_WAIT_MS;
-      this.#tell({ kind: 'connection', connection: { kind: 'live' } });
-      this.#tell({ kind: 'picture', picture: JSON.parse(data) as Picture });
+      this.#onNews({ kind: 'connection', connection: { kind: 'live' } });
+      this.#onNews({ kind: 'picture', picture: JSON.parse(data) as Picture });
     } else if (event === 'cluster') {
-      this.#tell({ kind: 'event', event: JSON.parse(data) as ClusterEvent });
+      this.#onNews({ kind: 'event', event: JSON.parse(data) as ClusterEvent });
     }
   }
 
   #again(why: string): void {
-    this.#tell({ kind: 'connection', connection: { kind: 'lost', why } });
+    this.#onNews({ kind: 'connection', connection: { kind: 'lost', why } });
     this.#timer = window.setTimeout(() => {
       this.start();
     }, this.#waitMs);
@@ -99,16 +99,16 @@ export class Feed {
 
 /** Reports when nothing has arrived for too long. */
 class Silence {
-  readonly #tell: () => void;
+  readonly #onNews: () => void;
   #timer: number | undefined;
 
-  constructor(tell: () => void) {
-    this.#tell = tell;
+  constructor(onNews: () => void) {
+    this.#onNews = onNews;
   }
 
   broken(): void {
     clearTimeout(this.#timer);
-    this.#timer = window.setTimeout(this.#tell, SILENCE_MS);
+    this.#timer = window.setTimeout(this.#onNews, SILENCE_MS);
   }
 
   end(): void {

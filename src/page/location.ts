@@ -5,10 +5,10 @@ import { hashOf, readRoute, type Query, type Route } from './state/route.js';
 export function useRoute(): Route {
   const [, setHash] = useState(location.hash);
   useEffect(() => {
-    const look = (): void => setHash(location.hash);
-    addEventListener('hashchange', look);
-    look();
-    return () => removeEventListener('hashchange', look);
+    const refresh = (): void => setHash(location.hash);
+    addEventListener('hashchange', refresh);
+    refresh();
+    return () => removeEventListener('hashchange', refresh);
   }, []);
   return readRoute(location.hash);
 }
@@ -22,12 +22,12 @@ export function go(route: Route): void {
 }
 
 /** The present route with other terms. An empty text removes a term. */
-export function withTerms(terms: Query): Route {
+export function withQuery(query: Query): Route {
   const route = readRoute(location.hash);
-  return { ...route, query: { ...route.query, ...terms } };
+  return { ...route, query: { ...route.query, ...query } };
 }
 
 /** Changes terms without a new entry in the history, so that going back does not undo a search letter by letter. */
-export function changeTerms(terms: Query): void {
-  location.replace(hashOf(withTerms(terms)));
+export function changeQuery(query: Query): void {
+  location.replace(hashOf(withQuery(query)));
 }

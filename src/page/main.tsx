@@ -1,16 +1,16 @@
 /** Entry point of the live page: shows it, and begins to listen. */
 import { render } from 'preact';
 import { Feed } from './feed.js';
-import { tell } from './store.js';
+import { publish } from './store.js';
 import { keepToken } from './token.js';
 import { App } from './views/app.js';
 import { makeAllTextVisible } from './visible-text.js';
 
-const feed = new Feed(tell);
+const feed = new Feed(publish);
 
 function takeToken(token: string | null): void {
   keepToken(token);
-  tell({ kind: 'connection', connection: { kind: 'connecting' } });
+  publish({ kind: 'connection', connection: { kind: 'connecting' } });
   feed.start();
 }
 

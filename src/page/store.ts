@@ -8,7 +8,7 @@ const listeners = new Set<() => void>();
 /** Called for each new state, even between frames. */
 const watchers = new Set<(state: PageState) => void>();
 
-export function tell(news: News): void {
+export function publish(news: News): void {
   const next = withNews(state, news);
   if (next === state) return;
   state = next;
@@ -30,13 +30,13 @@ export function watch(watcher: (state: PageState) => void): () => void {
 export function usePageState(): PageState {
   const [seen, setSeen] = useState(state);
   useEffect(() => {
-    const look = (): void => {
+    const refresh = (): void => {
       setSeen(state);
     };
-    listeners.add(look);
-    look();
+    listeners.add(refresh);
+    refresh();
     return () => {
-      listeners.delete(look);
+      listeners.delete(refresh);
     };
   }, []);
   return seen;

@@ -15,14 +15,14 @@ export interface Listening {
   readonly isLocal: boolean;
 }
 
-export interface HttpTerms extends Listening {
+export interface HttpOptions extends Listening {
   respond(request: RegistryRequest): Promise<string>;
   /** Gets each error that is a bug. */
   report(error: unknown): void;
 }
 
 export async function serveRequest(
-  terms: HttpTerms,
+  options: HttpOptions,
   request: IncomingMessage,
   response: ServerResponse,
 ): Promise<void> {
@@ -32,11 +32,11 @@ export async function serveRequest(
     response.writeHead(status, { 'Content-Type': type, 'X-Content-Type-Options': 'nosniff' }).end(json);
   };
   try {
-    checkCaller(headers, terms);
+    checkCaller(headers, options);
     const body = method === 'POST' || method === 'PUT' ? await readBody(request) : {};
-    send(200, await terms.respond({ method, url, body }));
+    send(200, await options.respond({ method, url, body }));
   } catch (error) {
-    if (!(error instanceof RegistryError) && request.errored === null) terms.report(error);
+    if (!(error instanceof RegistryError) && request.errored === null) options.report(error);
     const known = error instanceof RegistryError ? error : new RegistryError('INTERNAL', String(error));
     send(known.status, JSON.stringify({ error_code: known.code, message: known.message }));
   }

@@ -46,7 +46,7 @@ export function listReferrers(call: Call): Outcome {
 export function findByMetadata(call: Call): Outcome {
   const [keys, values] = [call.query.getAll('key'), call.query.getAll('value')];
   const found = versionsOf(call, isSet(call, 'deleted')).findLast(({ metadata }) =>
-    keys.every((key, place) => (metadata?.['properties'] as Members | undefined)?.[key] === values[place]),
+    keys.every((key, index) => (metadata?.['properties'] as Members | undefined)?.[key] === values[index]),
   );
   if (found === undefined) throw new RegistryError('SCHEMA_NOT_FOUND', 'Schema not found');
   return respond(showVersion(call, found));

@@ -221,15 +221,15 @@ function unlessEnded(ended: Promise<ActorEnd>): UnlessEnded {
   let known: ActorEnd | null = null;
   void ended.then((end) => {
     known = end;
-    for (const tell of waiting) tell(end);
+    for (const notify of waiting) notify(end);
   });
   return <T>(start: () => Promise<T>, what: string, timeoutMs: number) =>
     new Promise<T>((resolve, reject) => {
       const settled = (): void => {
         clearTimeout(timeout);
-        waiting.delete(tell);
+        waiting.delete(notify);
       };
-      const tell = (end: ActorEnd): void => {
+      const notify = (end: ActorEnd): void => {
         settled();
         reject(new ClusterError('Stopped', `${what}: the actor has ended (${end.kind})`));
       };
@@ -240,10 +240,10 @@ function unlessEnded(ended: Promise<ActorEnd>): UnlessEnded {
       // A response that arrived while this thread was blocked must win, so the ports are polled first.
       const timeout = setTimeout(() => setImmediate(expire), timeoutMs);
       if (known !== null) {
-        tell(known);
+        notify(known);
         return;
       }
-      waiting.add(tell);
+      waiting.add(notify);
       start().then(
         (value) => {
           settled();

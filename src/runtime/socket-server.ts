@@ -94,7 +94,7 @@ function write(socket: Socket, chunks: readonly Uint8Array[]): void {
     if (!error) freeMemory(chunks);
   };
   socket.cork();
-  for (const [place, chunk] of chunks.entries()) socket.write(chunk, place === chunks.length - 1 ? written : undefined);
+  for (const [index, chunk] of chunks.entries()) socket.write(chunk, index === chunks.length - 1 ? written : undefined);
   socket.uncork();
 }
 

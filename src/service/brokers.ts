@@ -1,7 +1,7 @@
 /** The brokers that run in this process: whether there are any, and what they add to the record of a broker. */
 import { ClusterError, type BrokerCounts, type BrokerInfo, type BrokerMetrics, type Cluster } from '../index.js';
 
-export interface ToldBroker extends BrokerInfo {
+export interface DescribedBroker extends BrokerInfo {
   /** `record`: the broker exists only in the metadata, so no Kafka client can connect to it. */
   state: BrokerMetrics['state'] | 'record';
   /** Null: the broker is only a record, or does not answer. */
@@ -9,7 +9,7 @@ export interface ToldBroker extends BrokerInfo {
 }
 
 /** `cluster` null: no brokers run in this process. */
-export async function tellBroker(cluster: Cluster | null, info: BrokerInfo): Promise<ToldBroker> {
+export async function describeBroker(cluster: Cluster | null, info: BrokerInfo): Promise<DescribedBroker> {
   const runs = cluster?.brokerIds.includes(info.id) === true;
   const { state, counts } = runs ? await cluster.broker(info.id).metrics() : RECORD;
   return { ...info, state, counts };

@@ -25,7 +25,7 @@ interface Wanted {
 
 const LOCAL = { consistency: 'local', timeoutMs: 5_000 } as const;
 /** The same as in the pages that the store makes. */
-export const USUAL_ROWS = 50;
+export const DEFAULT_ROWS = 50;
 export const MAX_ROWS = 200;
 
 export function addBrowseRoutes(app: App, parts: Parts): void {
@@ -40,12 +40,12 @@ export function addBrowseRoutes(app: App, parts: Parts): void {
 
 async function withMessages({ served: { cluster } }: Parts, rows: readonly BrowsedTopic[]): Promise<TopicRow[]> {
   const counts = await cluster?.countMessages(rows.map(({ name }) => name));
-  return rows.map((row, place) => ({ ...row, messages: counts?.[place] ?? null }));
+  return rows.map((row, index) => ({ ...row, messages: counts?.[index] ?? null }));
 }
 
 /** Only the groups on the page are described, and only their lag is computed. */
 async function browseGroups({ served, store }: Parts, wanted: Wanted): Promise<ServedPage<GroupRow>> {
-  const { find = '', topic, onlyProblems = false, offset = 0, limit = USUAL_ROWS } = wanted;
+  const { find = '', topic, onlyProblems = false, offset = 0, limit = DEFAULT_ROWS } = wanted;
   if (limit < 1 || limit > MAX_ROWS) throw invalid(`limit must be from 1 to ${MAX_ROWS}`);
   const { index, value } = await store.query({ type: 'list_groups', ...(topic === undefined ? {} : { topic }) }, LOCAL);
   const found = (value as GroupListing[]).filter(

@@ -36,9 +36,9 @@ export class EventStreams {
   readonly #streams = new Map<EventStream, ReadonlySet<Topic>>();
   readonly #work = new Set<Promise<void>>();
   /** Null: no stream needs the status. */
-  #tellsStatus: Promise<void> | null = null;
+  #statusLoop: Promise<void> | null = null;
   /** Null: no stream needs the picture. */
-  #tellsPicture: Promise<void> | null = null;
+  #pictureLoop: Promise<void> | null = null;
   readonly #closing = new AbortController();
   /** The text of each change, shared by all streams that send it. */
   readonly #texts = new WeakMap<WatchedChange, string>();
@@ -60,10 +60,10 @@ export class EventStreams {
     // Only now, since the last texts may still be waiting in the socket.
     response.on('close', () => this.#streams.delete(stream));
     this.#streams.set(stream, request.topics);
-    this.#tellsStatus ??= this.#track(this.#tellStatus());
-    if (request.topics.has('picture')) this.#tellsPicture ??= this.#track(this.#tellPicture());
-    if (request.topics.has('cluster')) void this.#track(this.#tellCluster(stream));
-    if (request.topics.has('metadata')) void this.#track(this.#tellMetadata(stream, request.fromIndex));
+    this.#statusLoop ??= this.#track(this.#sendStatus());
+    if (request.topics.has('picture')) this.#pictureLoop ??= this.#track(this.#sendPicture());
+    if (request.topics.has('cluster')) void this.#track(this.#sendCluster(stream));
+    if (request.topics.has('metadata')) void this.#track(this.#sendMetadata(stream, request.fromIndex));
   }
 
   /** Ends every stream, and resolves once all work for them has ended. */
@@ -79,29 +79,29 @@ export class EventStreams {
     return work;
   }
 
-  async #tellStatus(): Promise<void> {
+  async #sendStatus(): Promise<void> {
     const { signal } = this.#closing;
     while (this.#streams.size > 0 && !signal.aborted) {
       const nextAtMs = performance.now() + this.#limits.statusMs;
-      const wanted = [...this.#streams.values()].some((told) => told.has('status'));
+      const wanted = [...this.#streams.values()].some((reported) => reported.has('status'));
       // A cluster that has ended has no status.
       const status = wanted ? await this.#served.status().catch(() => null) : null;
       const text = eventText('status', status);
-      for (const [stream, told] of this.#streams) {
-        if (status !== null && told.has('status')) stream.offer(text);
+      for (const [stream, reported] of this.#streams) {
+        if (status !== null && reported.has('status')) stream.offer(text);
         stream.tend(performance.now(), this.#limits);
       }
       await delay(Math.max(0, nextAtMs - performance.now()), undefined, { signal }).catch(() => undefined);
     }
-    this.#tellsStatus = null;
+    this.#statusLoop = null;
   }
 
   /** Computes one picture an interval for all streams, and none if nobody is watching. */
-  async #tellPicture(): Promise<void> {
+  async #sendPicture(): Promise<void> {
     const { signal } = this.#closing;
     const { pictureMs, pictureTimes, pictureMostMs } = this.#limits;
     const viewers = (): EventStream[] =>
-      [...this.#streams].flatMap(([stream, told]) => (told.has('picture') ? [stream] : []));
+      [...this.#streams].flatMap(([stream, reported]) => (reported.has('picture') ? [stream] : []));
     while (viewers().length > 0 && !signal.aborted) {
       const beganAtMs = performance.now();
       const picture = await this.#pictures.make().catch(() => null);
@@ -110,10 +110,10 @@ export class EventStreams {
       const pauseMs = Math.min(pictureMostMs, Math.max(pictureMs, tookMs * pictureTimes)) - tookMs;
       await delay(Math.max(0, pauseMs), undefined, { signal }).catch(() => undefined);
     }
-    this.#tellsPicture = null;
+    this.#pictureLoop = null;
   }
 
-  async #tellCluster(stream: EventStream): Promise<void> {
+  async #sendCluster(stream: EventStream): Promise<void> {
     try {
       for await (const event of this.#served.events({ signal: stream.signal })) {
         await stream.send(eventText('cluster', event));
@@ -123,7 +123,7 @@ export class EventStreams {
     }
   }
 
-  async #tellMetadata(stream: EventStream, fromIndex: number | null): Promise<void> {
+  async #sendMetadata(stream: EventStream, fromIndex: number | null): Promise<void> {
     try {
       const index = fromIndex ?? (await this.#currentIndex());
       // An id without data is not an event. It is where a client continues if it loses the stream at once.
@@ -160,7 +160,7 @@ function eventText(name: string, data: unknown): string {
  * ends the stream, and its client reconnects. A client that is too far behind must not ask for the same index again.
  */
 async function fail(stream: EventStream, error: unknown): Promise<void> {
-  const { error: told } = errorBody(error);
-  await stream.send(`${told.code === 'Compacted' ? 'id:\n' : ''}${eventText('failure', { error: told })}`);
-  if (told.code !== 'NoLeader') stream.end();
+  const { error: reported } = errorBody(error);
+  await stream.send(`${reported.code === 'Compacted' ? 'id:\n' : ''}${eventText('failure', { error: reported })}`);
+  if (reported.code !== 'NoLeader') stream.end();
 }

@@ -9,7 +9,7 @@ import { readBase64, readPosted } from './posted-messages.js';
 import { serveMessages, withJson } from './served-messages.js';
 import type { App, Context } from './web.js';
 
-const USUAL_COUNT = 50;
+const DEFAULT_COUNT = 50;
 
 export function addMessageRoutes(app: App, { served: { cluster }, limits }: Parts): void {
   const topicOf = (context: Context): TopicHandle => withBrokers(cluster).topic(context.req.param('name') ?? '');
@@ -64,5 +64,5 @@ function withCount(selection: MessageOptions, { messages: most }: ServiceLimits)
     throw invalid(`limit, last and atLeast are at most ${most}`);
   if (limit !== undefined || last !== undefined) return selection;
   if (atLeast !== undefined) return { ...selection, limit: most };
-  return { ...selection, [offset === undefined && time === undefined ? 'last' : 'limit']: USUAL_COUNT };
+  return { ...selection, [offset === undefined && time === undefined ? 'last' : 'limit']: DEFAULT_COUNT };
 }

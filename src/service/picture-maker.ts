@@ -163,12 +163,12 @@ function brokerPicture({ broker: id, state, counts }: BrokerMetrics): BrokerPict
 function linkPicture(judged: ClusterStatus['links'][number], { links }: ClusterMetrics): LinkPicture {
   const { ends, state, reconnects, lastError } = judged;
   const [a, b] = ends;
-  const told = links.find((link) => link.ends[0] === a && link.ends[1] === b);
+  const reported = links.find((link) => link.ends[0] === a && link.ends[1] === b);
   return {
     ends,
-    state: told?.state ?? state,
-    reconnects: told?.reconnects ?? reconnects,
+    state: reported?.state ?? state,
+    reconnects: reported?.reconnects ?? reconnects,
     ...(lastError === undefined ? {} : { lastError }),
-    directions: told?.directions ?? [],
+    directions: reported?.directions ?? [],
   };
 }

@@ -25,7 +25,7 @@ import {
   type Wait,
 } from '../index.js';
 import { readFlag, readWhole, waitOf } from './body.js';
-import { tellBroker } from './brokers.js';
+import { describeBroker } from './brokers.js';
 import { addBrowseRoutes, summaryOf } from './browse-routes.js';
 import { invalid, Refusal } from './error-response.js';
 import { addHealthRoutes } from './health-routes.js';
@@ -168,7 +168,7 @@ async function listOf(store: MetadataStore, topic: string, wait: Wait): Promise<
 /** Sorted by topic, and then by number. */
 async function listAll(store: MetadataStore, wait: Wait): Promise<PartitionInfo[]> {
   const { topics, partitions } = await store.metadata(wait);
-  const places = new Map(Object.keys(topics).map((name, place) => [name, place]));
+  const places = new Map(Object.keys(topics).map((name, index) => [name, index]));
   const placeOf = (topic: string): number => places.get(topic) ?? 0;
   return Object.values(partitions).sort(
     (one, other) => placeOf(one.topic) - placeOf(other.topic) || one.partition - other.partition,
@@ -182,7 +182,7 @@ const BROKER_ID = 'the id of a broker';
 function addBrokerRoutes(app: App, { served: { cluster }, store }: Parts): void {
   app.get('/v1/brokers', async (context) => {
     const brokers = await store.listBrokers(waitOf(context));
-    return context.json(await Promise.all(brokers.map((broker) => tellBroker(cluster, broker))));
+    return context.json(await Promise.all(brokers.map((broker) => describeBroker(cluster, broker))));
   });
   app.post('/v1/brokers', async (context) => {
     const broker = context.var.body;
@@ -190,7 +190,7 @@ function addBrokerRoutes(app: App, { served: { cluster }, store }: Parts): void 
   });
   app.get('/v1/brokers/:id', async (context) => {
     const id = readWhole(context.req.param('id'), BROKER_ID);
-    return context.json(await tellBroker(cluster, await knownBroker(store, id)));
+    return context.json(await describeBroker(cluster, await knownBroker(store, id)));
   });
   app.patch('/v1/brokers/:id', async (context) => {
     const id = readWhole(context.req.param('id'), BROKER_ID);
@@ -297,11 +297,11 @@ function addNodeRoutes(app: App, cluster: Cluster, limits: ServiceLimits): void 
   }
 }
 
-const USUAL_ENTRIES = 20;
+const DEFAULT_ENTRIES = 20;
 
 function readLimit(context: Context): number {
   const text = context.req.query('limit');
-  return text === undefined ? USUAL_ENTRIES : readWhole(text, 'limit');
+  return text === undefined ? DEFAULT_ENTRIES : readWhole(text, 'limit');
 }
 
 /** The same part of the log on every node. Null: the node does not answer. */
@@ -333,7 +333,7 @@ function addRunningBrokerRoutes(app: App, { served: { cluster }, store }: Parts)
       const id = readWhole(context.req.param('id'), BROKER_ID);
       if (cluster === null) throw new ClusterError('BrokerNotFound', 'brokers do not run with the engine etcd');
       await deed(cluster.broker(id), context.var.body);
-      return context.json(await tellBroker(cluster, await knownBroker(store, id)));
+      return context.json(await describeBroker(cluster, await knownBroker(store, id)));
     });
   }
 }

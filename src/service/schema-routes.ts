@@ -1,7 +1,7 @@
 /** The subjects of the schema registry, for the page: a browser cannot ask the registry itself. */
 import { ClusterError, type UsedSchema } from '../index.js';
 import { readWhole } from './body.js';
-import { MAX_ROWS, USUAL_ROWS } from './browse-routes.js';
+import { MAX_ROWS, DEFAULT_ROWS } from './browse-routes.js';
 import { Refusal } from './error-response.js';
 import type { Parts } from './parts.js';
 import type { App } from './web.js';
@@ -45,7 +45,7 @@ export function addSchemaRoutes(app: App, { served: { cluster } }: Parts): void 
     return body as Answer;
   };
   app.get('/v1/schemas', async (context) => {
-    const { find = '', offset = '0', limit = String(USUAL_ROWS) } = context.req.query();
+    const { find = '', offset = '0', limit = String(DEFAULT_ROWS) } = context.req.query();
     const [first, count] = [readWhole(offset, 'offset'), Math.min(MAX_ROWS, readWhole(limit, 'limit'))];
     const found = (await ask<string[]>('/subjects')).filter((name) => name.toLowerCase().includes(find.toLowerCase()));
     const rows: SubjectRow[] = [];

@@ -83,8 +83,8 @@ function createHttpServer(app: App, version: string, limits: ServiceLimits): Ser
     overrideGlobalObjects: false,
     errorHandler: (error) => {
       const isMalformed = error instanceof RequestError;
-      const told = isMalformed ? invalid('the request is malformed') : error;
-      return Response.json(errorBody(told), { status: isMalformed ? 400 : 500 });
+      const reported = isMalformed ? invalid('the request is malformed') : error;
+      return Response.json(errorBody(reported), { status: isMalformed ? 400 : 500 });
     },
   });
   const timeouts = {

@@ -15,8 +15,8 @@ const BROKER_ACTORS = ['brokers', 'brokerNemesis', 'producers', 'consumers', 'tr
 const FIRST_OF_BROKERS = 2 ** 30;
 type Actor = (typeof ACTORS | typeof BROKER_ACTORS)[number];
 const FIRST_NUMBERS = new Map<Actor, number>([
-  ...ACTORS.map((actor, place) => [actor, place] as const),
-  ...BROKER_ACTORS.map((actor, place) => [actor, FIRST_OF_BROKERS + place] as const),
+  ...ACTORS.map((actor, position) => [actor, position] as const),
+  ...BROKER_ACTORS.map((actor, position) => [actor, FIRST_OF_BROKERS + position] as const),
 ]);
 
 export interface Action {

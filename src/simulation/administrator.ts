@@ -10,10 +10,10 @@ import { demand } from './checks/violation.js';
 import { countFault } from './faults.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { deliver } from './inputs.js';
-import { happened, tell, type World } from './world.js';
+import { happened, log, type World } from './world.js';
 
 interface Request {
-  readonly place: number;
+  readonly position: number;
   readonly life: number;
   /** Null for a transfer. */
   readonly change: MembershipChange | null;
@@ -46,20 +46,20 @@ function act(world: World, administrator: Administrator, action: Action): void {
   const leaders = world.nodes.filter((node) => node.leadership?.role === 'leader');
   const leader = leaders[drawInteger(random, 0, Math.max(1, leaders.length))];
   const transfers = drawChance(random, world.plan.transferRate);
-  const place = drawInteger(random, 0, world.nodes.length);
-  const target = world.nodes[place];
+  const position = drawInteger(random, 0, world.nodes.length);
+  const target = world.nodes[position];
   if (leader === undefined || target === undefined) return;
   const change = transfers ? null : chooseChange(leader, target, world);
   if (!transfers && change === null) return;
   administrator.requests += 1;
   const id = administrator.requests;
-  administrator.open.set(id, { place: leader.place, life: leader.life, change });
-  happened(world, change?.kind ?? 'transferLeadership', leader.place, place);
+  administrator.open.set(id, { position: leader.position, life: leader.life, change });
+  happened(world, change?.kind ?? 'transferLeadership', leader.position, position);
   countFault(world.faults, change === null ? 'leadershipTransfer' : 'membershipChange');
   const asked = (): string =>
     `${change?.kind ?? 'transfer to'} ${target.member.id} is asked of node ${leader.member.id}`;
   noteAction(world, action, asked);
-  tell(world, asked);
+  log(world, asked);
   if (change === null) deliver(world, leader, { kind: 'transferLeadership', id, to: target.member.id });
   else deliver(world, leader, { kind: 'changeMembership', id, change });
 }
@@ -89,12 +89,12 @@ export function noteRequestAnswer(
 ): void {
   const request = administrator.open.get(answer.id);
   demand(
-    request?.place === node.place && request.life === node.life,
+    request?.position === node.position && request.life === node.life,
     'honest answer',
     () => `node ${node.member.id} answers request ${answer.id}, which waits for no answer there`,
   );
   administrator.open.delete(answer.id);
-  tell(world, () => `node ${node.member.id} answers request ${answer.id}: ${answer.refused ?? 'done'}`);
+  log(world, () => `node ${node.member.id} answers request ${answer.id}: ${answer.refused ?? 'done'}`);
   if (answer.refused !== null) return;
   const { change } = request;
   if (change === null) {

@@ -13,13 +13,13 @@ import type { BrokerHeartbeat, HeartbeatAnswer } from '../metadata/model.js';
 import type { FenceBroker } from '../metadata/operations.js';
 import type { ReadAnswer } from '../consensus/raft/messages.js';
 import { noteAction, repeat, type Action } from './actions.js';
-import { beginLeadership, checkCommand, noteHeard, type SessionWatch } from './checks/session-checks.js';
+import { beginLeadership, checkCommand, noteHeartbeat, type SessionWatch } from './checks/session-checks.js';
 import { demand } from './checks/violation.js';
 import { askController } from './controlling.js';
 import { deliver } from './inputs.js';
 import { BROKERS } from './workloads/metadata-workload.js';
 import type { SimulatedNode } from './simulated-node.js';
-import { happened, tell, type ProposedCommand, type World } from './world.js';
+import { happened, log, type ProposedCommand, type World } from './world.js';
 
 interface SentBeat {
   readonly beat: BrokerHeartbeat;
@@ -29,7 +29,7 @@ interface SentBeat {
 }
 
 interface Heard {
-  readonly place: number;
+  readonly position: number;
   readonly life: number;
   readonly admission: number | null;
 }
@@ -71,9 +71,9 @@ export function createBrokers(): Brokers {
     leaving: new Set(),
     watch: {
       leaderships: new Map(),
-      shutdownRequests: ({ place, life }, { brokerId, brokerEpoch }) =>
+      shutdownRequests: ({ position, life }, { brokerId, brokerEpoch }) =>
         [...sent.values()].flatMap(({ beat, heard }) => {
-          const isThere = heard?.place === place && heard.life === life && beat.shuttingDown === true;
+          const isThere = heard?.position === position && heard.life === life && beat.shuttingDown === true;
           return isThere && beat.brokerId === brokerId && beat.brokerEpoch === brokerEpoch ? [heard] : [];
         }),
     },
@@ -109,7 +109,7 @@ function act(world: World, brokers: Brokers, action: Action): void {
   brokers.reads += 1;
   const id = brokers.reads;
   brokers.sent.set(id, { beat, sentMs: nowMs, heard: null });
-  happened(world, 'beat', node.place, id);
+  happened(world, 'beat', node.position, id);
   noteAction(world, action, () => `broker ${brokerId} sends a heartbeat to node ${node.member.id}`);
   deliver(world, node, { kind: 'read', id });
 }
@@ -145,8 +145,8 @@ export function noteBeatConfirmed(world: World, brokers: Brokers, node: Simulate
   if (sent === undefined) return false;
   if (answer.index === null) brokers.sent.delete(answer.id);
   else {
-    sent.heard = { place: node.place, life: node.life, admission: node.leadership?.admission ?? null };
-    noteHeard(world, brokers.watch, node, sent.beat);
+    sent.heard = { position: node.position, life: node.life, admission: node.leadership?.admission ?? null };
+    noteHeartbeat(world, brokers.watch, node, sent.beat);
     const batch = { id: answer.id, requests: [{ type: 'broker_heartbeat', ...sent.beat }] };
     askController(world, node, batch, answer.index);
   }
@@ -155,13 +155,13 @@ export function noteBeatConfirmed(world: World, brokers: Brokers, node: Simulate
 
 export function noteControllerAnswer(brokers: Brokers, message: StoreToHost): void {
   if (message.kind === 'readAnswers' && message.parked.length === 0) {
-    noteTold(brokers, message.batch, message.values[0]);
+    noteReported(brokers, message.batch, message.values[0]);
   } else if (message.kind === 'parkedAnswers') {
-    for (const answer of message.answers) if ('value' in answer) noteTold(brokers, answer.batch, answer.value);
+    for (const answer of message.answers) if ('value' in answer) noteReported(brokers, answer.batch, answer.value);
   }
 }
 
-function noteTold({ sent, accepted }: Brokers, id: number, value: unknown): void {
+function noteReported({ sent, accepted }: Brokers, id: number, value: unknown): void {
   const known = must(sent.get(id), 'an answer to a heartbeat');
   sent.delete(id);
   const answer = value as OperationAnswer<HeartbeatAnswer>;
@@ -188,7 +188,7 @@ export function checkFence(world: World, brokers: Brokers, attempt: number): voi
   if (last?.beat.brokerEpoch !== fence.brokerEpoch) return;
   const { brokerSessionTimeoutMs, clockSkew } = world.plan;
   const silentMs = world.queue.nowMs - last.sentMs;
-  tell(world, () => `broker ${fence.brokerId} is fenced`);
+  log(world, () => `broker ${fence.brokerId} is fenced`);
   demand(
     silentMs >= brokerSessionTimeoutMs * (1 - clockSkew) - CLOCK_TICK_MS,
     'sessions of brokers',

@@ -15,7 +15,7 @@ import { countFault } from './faults.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { deliver } from './inputs.js';
 import { writeProposal } from './proposal.js';
-import { happened, tell, type World } from './world.js';
+import { happened, log, type World } from './world.js';
 
 /** The session as a client of the cluster keeps it: see `Envelope`. */
 interface SimulatedSession {
@@ -42,9 +42,9 @@ export interface Clients {
   /** The latest writes, which may be repeated. */
   readonly recent: Write[];
   /** By proposal: the place and life of the node that accepted it. */
-  readonly unanswered: Map<number, { readonly place: number; readonly life: number }>;
+  readonly unanswered: Map<number, { readonly position: number; readonly life: number }>;
   /** By read: the node's life, and the commit index when it was issued. */
-  readonly reading: Map<number, { readonly place: number; readonly life: number; readonly committed: number }>;
+  readonly reading: Map<number, { readonly position: number; readonly life: number; readonly committed: number }>;
   readonly acknowledged: Set<number>;
   readsConfirmed: number;
   stopped: boolean;
@@ -65,8 +65,8 @@ const RECENT_WRITES = 4;
 const REQUEST_ID_RATE = 0.02;
 
 export function createClients(): Clients {
-  const sessions = Array.from({ length: SESSIONS }, (_, place) => ({
-    id: String.fromCharCode(place + 1).repeat(16),
+  const sessions = Array.from({ length: SESSIONS }, (_, position) => ({
+    id: String.fromCharCode(position + 1).repeat(16),
     sequence: 0,
     sinceOpened: OPENED_EVERY,
   }));
@@ -128,12 +128,12 @@ function propose(world: World, clients: Clients, action: Action): void {
     const write = again && known !== undefined ? repeated(clients, known, random) : newWrite(world, clients, random);
     clients.proposals += 1;
     if (stale) history.forbiddenProposals.add(clients.proposals);
-    else clients.unanswered.set(clients.proposals, { place: node.place, life: node.life });
+    else clients.unanswered.set(clients.proposals, { position: node.position, life: node.life });
     payloads.push(...attempt(world, write, clients.proposals));
   }
-  happened(world, 'propose', node.place, clients.proposals);
+  happened(world, 'propose', node.position, clients.proposals);
   noteAction(world, action, () => `${payloads.length} entries are proposed to node ${node.member.id}`);
-  tell(world, () => `client proposes up to ${clients.proposals} to node ${node.member.id} under ${admission}`);
+  log(world, () => `client proposes up to ${clients.proposals} to node ${node.member.id} under ${admission}`);
   deliver(world, node, { kind: 'propose', admission, payloads: packPayloads(payloads) });
 }
 
@@ -182,16 +182,16 @@ function read(world: World, clients: Clients, action: Action): void {
   if (node === undefined) return;
   clients.reads += 1;
   const id = clients.reads;
-  clients.reading.set(id, { place: node.place, life: node.life, committed: world.history.committed.length });
-  happened(world, 'read', node.place, id);
+  clients.reading.set(id, { position: node.position, life: node.life, committed: world.history.committed.length });
+  happened(world, 'read', node.position, id);
   noteAction(world, action, () => `node ${node.member.id} is read`);
-  tell(world, () => `client reads ${id} at node ${node.member.id}, committed is ${world.history.committed.length}`);
+  log(world, () => `client reads ${id} at node ${node.member.id}, committed is ${world.history.committed.length}`);
   deliver(world, node, { kind: 'read', id });
 }
 
 export function noteApplied(clients: Clients, node: SimulatedNode, proposal: number): void {
   const waiting = clients.unanswered.get(proposal);
-  if (waiting?.place !== node.place || waiting.life !== node.life) return;
+  if (waiting?.position !== node.position || waiting.life !== node.life) return;
   clients.unanswered.delete(proposal);
   clients.acknowledged.add(proposal);
 }
@@ -199,13 +199,13 @@ export function noteApplied(clients: Clients, node: SimulatedNode, proposal: num
 export function noteReadAnswer(world: World, clients: Clients, node: SimulatedNode, answer: ReadAnswer): void {
   const asked = clients.reading.get(answer.id);
   demand(
-    asked?.place === node.place && asked.life === node.life,
+    asked?.position === node.position && asked.life === node.life,
     'honest answer',
     () => `node ${node.member.id} answers read ${answer.id}, which waits for no answer there`,
   );
   clients.reading.delete(answer.id);
   const { index } = answer;
-  tell(world, () => `node ${node.member.id} answers read ${answer.id} with ${index ?? 'no'}`);
+  log(world, () => `node ${node.member.id} answers read ${answer.id} with ${index ?? 'no'}`);
   if (index === null) return;
   clients.readsConfirmed += 1;
   demand(

@@ -12,10 +12,10 @@ import type { ReadBatch } from '../consensus/engine.js';
 import { ReadDesk } from '../consensus/state-machine/read-desk.js';
 import { must } from '../assert.js';
 import { deliver, later } from './inputs.js';
-import { lookAwakeMs, ownClockMs } from './own-time.js';
+import { readAwakeMs, ownClockMs } from './own-time.js';
 import { writeUnaddressed } from './proposal.js';
 import type { SimulatedNode } from './simulated-node.js';
-import { happened, tell, type World } from './world.js';
+import { happened, log, type World } from './world.js';
 
 /** The minimum of `setTimeout`. */
 const SHORTEST_TIMER_MS = 1;
@@ -54,13 +54,13 @@ export function followApplied(world: World, node: SimulatedNode): void {
 
 /** For a request whose read index was confirmed. */
 export function askController(world: World, node: SimulatedNode, batch: ReadBatch, index: number): void {
-  node.machine.seat?.hear(batch.requests, momentOf(world, node));
+  node.machine.seat?.onRequests(batch.requests, momentOf(world, node));
   node.desk?.wait(index, batch);
   control(world, node);
 }
 
 function momentOf(world: World, node: SimulatedNode): Moment {
-  lookAwakeMs(world, node);
+  readAwakeMs(world, node);
   const { appliedIndex } = node.machine;
   return { now: ownClockMs(world, node), unixMs: Math.floor(world.queue.nowMs), appliedIndex };
 }
@@ -94,8 +94,8 @@ function propose(world: World, node: SimulatedNode, { admission, payloads }: Con
     world.client.commandProposed(node, { attempt: numbers.attempt, bytes });
     sealed.push(writeUnaddressed({ ...numbers, bytes }));
   }
-  happened(world, 'control', node.place, payloads.count);
-  tell(world, () => `the controller of node ${node.member.id} proposes ${payloads.count} commands under ${admission}`);
+  happened(world, 'control', node.position, payloads.count);
+  log(world, () => `the controller of node ${node.member.id} proposes ${payloads.count} commands under ${admission}`);
   later(world, node, drawFraction(world.random), () => {
     deliver(world, node, { kind: 'propose', admission, payloads: packPayloads(sealed) });
   });

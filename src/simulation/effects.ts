@@ -18,7 +18,7 @@ import { deliver, later } from './inputs.js';
 import { crashNode, useStorage } from './life.js';
 import { failStorage, storageOf } from './disk/node-files.js';
 import { applyRuns, readSnapshot, receiveSnapshot } from './store.js';
-import { happened, tell, type World } from './world.js';
+import { happened, log, type World } from './world.js';
 
 const CALM_SYNC = 1 / 20;
 
@@ -77,23 +77,23 @@ function send(world: World, node: SimulatedNode, message: RaftMessage): void {
   checkMessage(world.history, world.nodes, node, message);
   const to = world.nodes[message.to.id - 1];
   if (to === undefined) return;
-  if (world.log !== null) tellMessage(world, node, 'sends', message);
+  if (world.log !== null) logMessage(world, node, 'sends', message);
   const { life, member } = node;
   const lifeThere = to.life;
-  transmit(world.network, { from: node.place, to: to.place }, () => {
+  transmit(world.network, { from: node.position, to: to.position }, () => {
     if (to.state === null) return;
     if (node.life !== life || to.life !== lifeThere) {
       const gone = node.member !== member || !sameMember(to.member, message.to);
       countFault(world.faults, gone ? 'messageOfOldIncarnation' : 'messageOfOldLife');
     }
-    happened(world, message.kind, to.place, message.term * 8 + node.place);
-    if (world.log !== null) tellMessage(world, to, 'receives', message);
+    happened(world, message.kind, to.position, message.term * 8 + node.position);
+    if (world.log !== null) logMessage(world, to, 'receives', message);
     deliver(world, to, { kind: 'message', message });
   });
 }
 
-function tellMessage(world: World, { member }: SimulatedNode, does: string, message: RaftMessage): void {
-  tell(world, () => `node ${member.id} ${does} ${describeMessage(message)}`);
+function logMessage(world: World, { member }: SimulatedNode, does: string, message: RaftMessage): void {
+  log(world, () => `node ${member.id} ${does} ${describeMessage(message)}`);
 }
 
 function describeMessage(message: RaftMessage): string {
@@ -135,7 +135,7 @@ function resumeAfterSync(world: World, node: SimulatedNode): void {
 
 function finishSync(world: World, node: SimulatedNode): 'done' | 'waits' {
   const { persist: request } = must(node.disk.unsynced, 'a write');
-  happened(world, 'synced', node.place, node.disk.entries.length);
+  happened(world, 'synced', node.position, node.disk.entries.length);
   if (node.crashAt === 'crashBeforeSync') {
     crashNode(world, node, node.crashAt);
     return 'waits';

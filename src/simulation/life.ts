@@ -26,7 +26,7 @@ import {
 } from './disk/node-files.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { requestMore } from './pulling.js';
-import { happened, machineOptions, tell, type World } from './world.js';
+import { happened, machineOptions, log, type World } from './world.js';
 
 const NEWS_DELAY_MS = 1;
 /** How often a crash interrupts the recovery itself, and the latest change at which it does. */
@@ -55,8 +55,8 @@ export function startNode(world: World, node: SimulatedNode): void {
     checked: {},
     matches: new Map(),
   };
-  happened(world, 'start', node.place, node.disk.term);
-  tell(world, () => `node ${node.member.id} starts in term ${node.disk.term}`);
+  happened(world, 'start', node.position, node.disk.term);
+  log(world, () => `node ${node.member.id} starts in term ${node.disk.term}`);
   requestMore(world, node, world.plan.pullBytes);
   for (const other of world.nodes) {
     if (other === node || other.state === null) continue;
@@ -85,7 +85,7 @@ function recoverNode(world: World, node: SimulatedNode): StoredState {
     } else {
       demand(rotten && isError(error, 'CorruptLog'), 'recovery', () => `node ${node.member.id}: ${String(error)}`);
       countFault(world.faults, 'refusedLog');
-      tell(world, () => `node ${node.member.id} is refused: ${String(error)}`);
+      log(world, () => `node ${node.member.id} is refused: ${String(error)}`);
       replaceMember(world, node);
       found = openFiles(node.files, node.disk);
     }
@@ -132,8 +132,8 @@ export function crashNode(world: World, node: SimulatedNode, kind: FaultKind): v
   if (node.state === null) return;
   countFault(world.faults, kind);
   endStorage(world, node, kind);
-  happened(world, kind, node.place, node.disk.term);
-  tell(world, () => `node ${node.member.id} crashes: ${kind}`);
+  happened(world, kind, node.position, node.disk.term);
+  log(world, () => `node ${node.member.id} crashes: ${kind}`);
   node.state = null;
   node.turn = null;
   node.inbox = [];

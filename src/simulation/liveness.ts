@@ -14,7 +14,7 @@ import { compareStates } from './machine.js';
 import { heal } from './nemesis.js';
 import { healDirection, healNetwork } from './network.js';
 import type { SimulatedNode } from './simulated-node.js';
-import { happened, tell, type World } from './world.js';
+import { happened, log, type World } from './world.js';
 
 /**
  * The limit for a healed majority's commit, in election time-outs. Time-outs during which a member is still catching up
@@ -37,10 +37,10 @@ export function runMajority(world: World, random: Random): MajorityReport | null
   if (majority === null) return null;
   world.phase = 'majority';
   for (const from of majority) {
-    for (const to of majority) healDirection(world.network, { from: from.place, to: to.place });
+    for (const to of majority) healDirection(world.network, { from: from.position, to: to.position });
   }
   happened(world, 'majority', majority.length, 0);
-  tell(world, () => `healed: ${majority.map(({ member }) => member.id).join(', ')}`);
+  log(world, () => `healed: ${majority.map(({ member }) => member.id).join(', ')}`);
   for (const node of majority) heal(world, node);
   const startMs = world.queue.nowMs;
   const { history, plan, queue } = world;

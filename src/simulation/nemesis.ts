@@ -40,7 +40,7 @@ export function startNemesis(world: World): void {
     if (world.phase !== 'faults') return false;
     const kind = drawAction(world, action.random);
     const node = drawTarget(world, action.random);
-    happened(world, kind, node.place, 0);
+    happened(world, kind, node.position, 0);
     noteAction(world, action, () => `${kind} at node ${node.member.id}`);
     strike(world, kind, node, action.random);
     return true;
@@ -159,9 +159,9 @@ function cut(world: World, action: 'partition' | 'isolate' | 'oneWay', node: Sim
   const directions: Direction[] = [];
   for (const from of nodes) {
     for (const to of nodes) {
-      if (inside[from.place] === inside[to.place]) continue;
-      if (action !== 'oneWay' || inside[from.place] === outward) {
-        directions.push({ from: from.place, to: to.place });
+      if (inside[from.position] === inside[to.position]) continue;
+      if (action !== 'oneWay' || inside[from.position] === outward) {
+        directions.push({ from: from.position, to: to.position });
       }
     }
   }

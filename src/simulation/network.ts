@@ -62,8 +62,8 @@ export function joinDirections(network: Network, directions: readonly Direction[
   for (const { from, to } of directions) addCuts(network, from * STRIDE + to, -1);
 }
 
-function addCuts({ cuts }: Network, place: number, change: number): void {
-  cuts[place] = must(cuts[place], 'a direction') + change;
+function addCuts({ cuts }: Network, position: number, change: number): void {
+  cuts[position] = must(cuts[position], 'a direction') + change;
 }
 
 export function healNetwork(network: Network): void {
@@ -94,23 +94,23 @@ export function repeatOldMessages({ old, queue }: Network, random: Random, withi
 /** Schedules no, one or two arrivals of a message. */
 export function transmit(network: Network, direction: Direction, arrive: () => void): void {
   const { plan, random, faults } = network;
-  const place = direction.from * STRIDE + direction.to;
-  const calm = network.calm || network.calmDirections[place] === true;
+  const position = direction.from * STRIDE + direction.to;
+  const calm = network.calm || network.calmDirections[position] === true;
   remember(network, arrive);
-  if (must(network.cuts[place], 'a direction') > 0) {
+  if (must(network.cuts[position], 'a direction') > 0) {
     countFault(faults, 'messageCut');
     return;
   }
   if (calm) {
     const lateMs = Math.min(drawDelayMs(network), plan.electionTimeoutMs * CALM_DELAY);
-    arriveInOrder(network, place, lateMs, arrive);
+    arriveInOrder(network, position, lateMs, arrive);
     return;
   }
   if (drawChance(random, plan.dropRate)) {
     countFault(faults, 'messageDropped');
     return;
   }
-  transmitOnce(network, place, arrive);
+  transmitOnce(network, position, arrive);
   if (drawChance(random, plan.duplicateRate)) {
     countFault(faults, 'messageDuplicated');
     const lateMs = drawInteger(random, 0, Math.ceil(plan.electionTimeoutMs * 2));
@@ -118,22 +118,22 @@ export function transmit(network: Network, direction: Direction, arrive: () => v
   }
 }
 
-function transmitOnce(network: Network, place: number, arrive: () => void): void {
+function transmitOnce(network: Network, position: number, arrive: () => void): void {
   const { plan, random, queue, lastArrivalMs } = network;
   const delayMs = drawDelayMs(network);
   if (!drawChance(random, plan.reorderRate)) {
-    arriveInOrder(network, place, delayMs, arrive);
+    arriveInOrder(network, position, delayMs, arrive);
     return;
   }
   const arrivalMs = queue.nowMs + wholeTicks(delayMs) + wholeTicks(drawFraction(random) * plan.reorderDelayMs);
-  if (arrivalMs < must(lastArrivalMs[place], 'a direction')) countFault(network.faults, 'messageReordered');
+  if (arrivalMs < must(lastArrivalMs[position], 'a direction')) countFault(network.faults, 'messageReordered');
   else if (plan.reorderDelayMs > 0) countFault(network.faults, 'messageDelayed');
   schedule(queue, arrivalMs - queue.nowMs, arrive);
 }
 
-function arriveInOrder({ queue, lastArrivalMs }: Network, place: number, delayMs: number, arrive: () => void): void {
-  const arrivalMs = Math.max(queue.nowMs + wholeTicks(delayMs), must(lastArrivalMs[place], 'a direction'));
-  lastArrivalMs[place] = arrivalMs;
+function arriveInOrder({ queue, lastArrivalMs }: Network, position: number, delayMs: number, arrive: () => void): void {
+  const arrivalMs = Math.max(queue.nowMs + wholeTicks(delayMs), must(lastArrivalMs[position], 'a direction'));
+  lastArrivalMs[position] = arrivalMs;
   schedule(queue, arrivalMs - queue.nowMs, arrive);
 }
 

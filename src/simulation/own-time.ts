@@ -13,11 +13,11 @@ export function ownClockMs({ queue }: World, { clockRate }: SimulatedNode): numb
   return queue.nowMs / clockRate;
 }
 
-export function lookAwakeMs(world: World, node: SimulatedNode): number {
+export function readAwakeMs(world: World, node: SimulatedNode): number {
   const { ownTime } = node;
   const nowMs = ownClockMs(world, node);
   const longestMs = LONGEST_STEP_SESSIONS * world.plan.brokerSessionTimeoutMs;
-  ownTime.awakeMs += Math.min(nowMs - ownTime.lookedAtMs, longestMs);
-  ownTime.lookedAtMs = nowMs;
+  ownTime.awakeMs += Math.min(nowMs - ownTime.tickedAtMs, longestMs);
+  ownTime.tickedAtMs = nowMs;
   return ownTime.awakeMs;
 }

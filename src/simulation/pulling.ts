@@ -14,7 +14,7 @@ export function requestMore(world: World, node: SimulatedNode, bytes: number): v
       requestMore(world, node, bytes);
       return;
     }
-    happened(world, 'pull', node.place, node.machine.appliedIndex);
+    happened(world, 'pull', node.position, node.machine.appliedIndex);
     deliver(world, node, { kind: 'pull', bytes, appliedIndex: node.machine.appliedIndex });
   });
 }

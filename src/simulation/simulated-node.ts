@@ -34,12 +34,12 @@ export interface Watch {
 
 /** See `own-time.ts`. */
 interface OwnTime {
-  lookedAtMs: number;
+  tickedAtMs: number;
   awakeMs: number;
 }
 
 export interface SimulatedNode {
-  readonly place: number;
+  readonly position: number;
   member: Member;
   /** What its files must contain. */
   disk: Disk;
@@ -76,7 +76,7 @@ export interface SimulatedNode {
 }
 
 export interface NewNode {
-  readonly place: number;
+  readonly position: number;
   readonly configuration: Configuration;
   readonly clockRate: number;
   /** An empty one. */
@@ -84,11 +84,11 @@ export interface NewNode {
   readonly plan: Plan;
 }
 
-export function createNode({ place, configuration, clockRate, machine, plan }: NewNode): SimulatedNode {
+export function createNode({ position, configuration, clockRate, machine, plan }: NewNode): SimulatedNode {
   const file = emptySnapshot(configuration);
-  const member = { id: place + 1, incarnation: 'a' };
+  const member = { id: position + 1, incarnation: 'a' };
   return {
-    place,
+    position,
     member,
     disk: createDisk(file),
     files: createFiles(member, plan),
@@ -100,7 +100,7 @@ export function createNode({ place, configuration, clockRate, machine, plan }: N
     paused: false,
     alarms: createAlarms(),
     clockRate,
-    ownTime: { lookedAtMs: 0, awakeMs: 0 },
+    ownTime: { tickedAtMs: 0, awakeMs: 0 },
     leadership: null,
     desk: null,
     wakeUps: 0,

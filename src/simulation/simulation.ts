@@ -205,11 +205,11 @@ function addNodes({ nodes, history, random, workload }: World, plan: Plan): void
   for (let id = 1; id <= plan.voters; id += 1) voters.push({ id, incarnation: 'a' });
   const bootstrap: Configuration = { voters, learners: [] };
   const blank: Configuration = { voters: [], learners: [] };
-  for (let place = 0; place < plan.nodes; place += 1) {
+  for (let position = 0; position < plan.nodes; position += 1) {
     const clockRate = 1 + (drawFraction(random) * 2 - 1) * plan.clockSkew;
-    const configuration = place < plan.voters ? bootstrap : blank;
+    const configuration = position < plan.voters ? bootstrap : blank;
     const machine = createMachine({ workload, plan, outcomes: history.outcomes }, emptySnapshot(configuration));
-    const node = createNode({ place, configuration, clockRate, machine, plan });
+    const node = createNode({ position, configuration, clockRate, machine, plan });
     nodes.push(node);
     history.disks.push({ member: node.member, disk: node.disk });
   }

@@ -19,7 +19,7 @@ import { readSnapshotPart, writeSnapshot } from './disk/node-files.js';
 import { requestMore } from './pulling.js';
 import type { SimulatedNode } from './simulated-node.js';
 import { deliver, later } from './inputs.js';
-import { happened, machineOptions, tell, type World } from './world.js';
+import { happened, machineOptions, log, type World } from './world.js';
 
 export function applyRuns(world: World, node: SimulatedNode, runs: readonly EntryRun[]): void {
   let bytes = 0;
@@ -32,7 +32,7 @@ export function applyRuns(world: World, node: SimulatedNode, runs: readonly Entr
       if (proposal !== 0) world.client.applied(node, proposal, index);
     }
   }
-  tell(world, () => `node ${node.member.id} has applied ${node.machine.appliedIndex}`);
+  log(world, () => `node ${node.member.id} has applied ${node.machine.appliedIndex}`);
   followApplied(world, node);
   requestMore(world, node, bytes);
   if (node.machine.appliedIndex - node.disk.snapshot.description.index >= world.plan.snapshotEntries) {
@@ -73,8 +73,8 @@ export function takeSnapshot(world: World, node: SimulatedNode): void {
     const { index } = file.description;
     if (index <= node.disk.snapshot.description.index) return;
     if (!keepSnapshot(world, node, file)) return;
-    happened(world, 'snapshotDurable', node.place, index);
-    tell(world, () => `node ${node.member.id} has a snapshot at ${index}`);
+    happened(world, 'snapshotDurable', node.position, index);
+    log(world, () => `node ${node.member.id} has a snapshot at ${index}`);
     deliver(world, node, { kind: 'snapshotDurable', index });
   });
 }
@@ -85,7 +85,7 @@ export function readSnapshot(world: World, node: SimulatedNode, read: SnapshotRe
     const { description, bytes } = snapshot;
     const { index } = description;
     const offset = index === read.index ? read.offset : 0;
-    happened(world, 'snapshotChunk', node.place, offset);
+    happened(world, 'snapshotChunk', node.position, offset);
     deliver(world, node, {
       kind: 'snapshotChunk',
       to: read.to,
@@ -109,8 +109,8 @@ export function receiveSnapshot(world: World, node: SimulatedNode, chunk: Snapsh
   if (failsOnPurpose) countFault(world.faults, 'failedRestore');
   later(world, node, drawFraction(world.random) + world.plan.syncMs, () => {
     if (!failsOnPurpose && !install(world, node, file)) return;
-    happened(world, 'snapshotRestored', node.place, index);
-    tell(world, () => `node ${node.member.id} restores a snapshot at ${index}: ${failsOnPurpose ? 'fails' : 'works'}`);
+    happened(world, 'snapshotRestored', node.position, index);
+    log(world, () => `node ${node.member.id} restores a snapshot at ${index}: ${failsOnPurpose ? 'fails' : 'works'}`);
     deliver(world, node, { kind: 'snapshotRestored', index, ok: !failsOnPurpose });
   });
 }

@@ -14,7 +14,7 @@ import { performEffect } from './effects.js';
 import { useStorage } from './life.js';
 import { storageOf } from './disk/node-files.js';
 import type { SimulatedNode } from './simulated-node.js';
-import { happened, tell, type World } from './world.js';
+import { happened, log, type World } from './world.js';
 
 /**
  * Runs turns as long as there are inputs and nothing blocks the node. Timers come after everything that was waiting
@@ -40,8 +40,8 @@ function takeInputs(world: World, node: SimulatedNode): Input[] | null {
   }
   const timer = takeDueTimer(node.alarms);
   if (timer === null) return null;
-  happened(world, timer, node.place, 0);
-  tell(world, () => `node ${node.member.id} timer ${timer}`);
+  happened(world, timer, node.position, 0);
+  log(world, () => `node ${node.member.id} timer ${timer}`);
   return [{ kind: 'timer', timer }];
 }
 

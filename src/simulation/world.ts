@@ -93,6 +93,6 @@ export function happened(stage: Stage, what: string, node: number, detail: numbe
 }
 
 /** For people who read a replay. Costs nothing otherwise. */
-export function tell(stage: Stage, line: () => string): void {
+export function log(stage: Stage, line: () => string): void {
   if (stage.log !== null) stage.log(`${stage.queue.nowMs.toFixed(2).padStart(10)}  ${line()}`);
 }

@@ -128,7 +128,7 @@ export class NodeNews {
     this.#listeners[kind].push(listener);
   }
 
-  tell(id: number, news: News): void {
+  publish(id: number, news: News): void {
     for (const listener of this.#listeners[news.kind]) listener(id, news as never);
   }
 }

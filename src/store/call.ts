@@ -16,13 +16,13 @@ export type Interruption = 'Timeout' | 'Aborted' | 'Stopped';
 export type AnswerForm<Asked extends Call = Call> = (index: number, result: unknown, call: Asked) => unknown;
 
 /** Options of one call, validated. */
-export interface CallTerms {
+export interface CallLimits {
   /** On the clock of `performance.now()`. */
   readonly deadline: number;
   readonly signal: AbortSignal | undefined;
 }
 
-export interface Call extends CallTerms {
+export interface Call extends CallLimits {
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: ClusterError) => void;
   /** Does nothing once the call is settled. */

@@ -47,11 +47,11 @@ export interface GroupOptions extends ReadOptions {
  * the end of the committed messages.
  */
 export type FindEnds = (
-  places: readonly (Place & { readonly side?: 'start' })[],
+  partitions: readonly (TopicPartition & { readonly side?: 'start' })[],
 ) => Promise<readonly (number | null)[]>;
 
 type Offset = Omit<CommittedOffset, 'committedAt'>;
-type Place = Pick<Offset, 'topic' | 'partition'>;
+type TopicPartition = Pick<Offset, 'topic' | 'partition'>;
 
 /** Each group takes three reads, and the number of waiting reads is limited. */
 const GROUPS_AT_ONCE = 1_000;
@@ -80,7 +80,7 @@ interface FoundGroup {
   readonly group: GroupDescription;
   readonly committed: readonly Offset[];
   /** The other partitions of its topics. */
-  readonly uncommitted: readonly Place[];
+  readonly uncommitted: readonly TopicPartition[];
 }
 
 /** Empty for an unknown group. */
@@ -92,13 +92,15 @@ async function findGroup(groups: ReadableGroups, id: string, options: ReadOption
   ]);
   if (group === undefined) return [];
   const known = new Set(committed.map(idOf));
-  const places = topics.flatMap(({ name, partitions }) =>
+  const topicPartitions = topics.flatMap(({ name, partitions }) =>
     Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition })),
   );
-  return [{ group, committed, uncommitted: places.filter((place) => !known.has(idOf(place))) }];
+  return [
+    { group, committed, uncommitted: topicPartitions.filter((topicPartition) => !known.has(idOf(topicPartition))) },
+  ];
 }
 
-function idOf({ topic, partition }: Place): string {
+function idOf({ topic, partition }: TopicPartition): string {
   return partitionId(topic, partition);
 }
 
@@ -113,10 +115,16 @@ interface Ends {
 }
 
 async function endsFor(found: readonly FoundGroup[], findEnds: FindEnds): Promise<Ends> {
-  const unread = new Map(found.flatMap(({ uncommitted }) => uncommitted.map((place) => [idOf(place), place] as const)));
-  const read = found.flatMap(({ committed }) => committed.map((place) => [idOf(place), place] as const));
+  const unread = new Map(
+    found.flatMap(({ uncommitted }) =>
+      uncommitted.map((topicPartition) => [idOf(topicPartition), topicPartition] as const),
+    ),
+  );
+  const read = found.flatMap(({ committed }) =>
+    committed.map((topicPartition) => [idOf(topicPartition), topicPartition] as const),
+  );
   const all = new Map([...read, ...unread]);
-  const starts = Array.from(unread.values(), (place) => ({ ...place, side: 'start' }) as const);
+  const starts = Array.from(unread.values(), (topicPartition) => ({ ...topicPartition, side: 'start' }) as const);
   const answers = await findEnds([...all.values(), ...starts]);
   const byId = (ids: Iterable<string>, from: number): Ends['ends'] =>
     new Map(Array.from(ids, (id, at) => [id, answers[from + at] ?? null]));
@@ -125,14 +133,22 @@ async function endsFor(found: readonly FoundGroup[], findEnds: FindEnds): Promis
 
 function withLag({ group, committed, uncommitted }: FoundGroup, { ends, starts }: Ends): ConsumerGroup {
   const readers = readersOf(group);
-  const compare = (place: Place, from: number | null): Pick<GroupOffset, 'endOffset' | 'lag' | 'member'> => {
-    const [endOffset, member] = [ends.get(idOf(place)) ?? null, readers.get(idOf(place))];
+  const compare = (
+    topicPartition: TopicPartition,
+    from: number | null,
+  ): Pick<GroupOffset, 'endOffset' | 'lag' | 'member'> => {
+    const [endOffset, member] = [ends.get(idOf(topicPartition)) ?? null, readers.get(idOf(topicPartition))];
     const lag = endOffset === null || from === null || from < 0 ? null : Math.max(0, endOffset - from);
     return { endOffset, lag, ...(member === undefined ? {} : { member }) };
   };
   const offsets = committed.map((each) => ({ ...each, ...compare(each, each.offset) }));
-  const others = uncommitted.map((place) => {
-    return { ...place, offset: null, metadata: '', ...compare(place, starts.get(idOf(place)) ?? null) };
+  const others = uncommitted.map((topicPartition) => {
+    return {
+      ...topicPartition,
+      offset: null,
+      metadata: '',
+      ...compare(topicPartition, starts.get(idOf(topicPartition)) ?? null),
+    };
   });
   const partitions = [...offsets, ...others]
     .map(({ lag: unread, ...each }): GroupPartition => ({ ...each, unread }))

@@ -4,7 +4,7 @@
  */
 import { ClusterError } from '../errors.js';
 import type { BrokerInfo, PartitionInfo, TopicInfo } from '../metadata/model.js';
-import type { CallTerms, Interruption } from './call.js';
+import type { CallLimits, Interruption } from './call.js';
 import { readCallArguments, readLogIndex, unreadable } from './options.js';
 import type { Wait } from './options.js';
 import type { Router } from './router.js';
@@ -36,7 +36,7 @@ export interface MetadataView extends Disposable {
   close(): void;
 }
 
-export interface OpenViewTerms {
+export interface OpenViewOptions {
   readonly router: Router;
   readonly nodeId: number | null;
   /** The view no longer reads this feed. */
@@ -44,13 +44,13 @@ export interface OpenViewTerms {
 }
 
 export class OpenView implements MetadataView {
-  readonly #terms: OpenViewTerms;
+  readonly #options: OpenViewOptions;
   /** Null: the view is closed. */
   #feed: ViewFeed | null;
 
-  constructor(terms: OpenViewTerms) {
-    this.#terms = terms;
-    this.#feed = terms.router.views.join(this, terms.nodeId);
+  constructor(options: OpenViewOptions) {
+    this.#options = options;
+    this.#feed = options.router.views.join(this, options.nodeId);
   }
 
   /** Throws `Stopped` if the view is closed. */
@@ -92,19 +92,19 @@ export class OpenView implements MetadataView {
   }
 
   async waitForIndex(index: number, o?: Wait): Promise<void> {
-    const { router } = this.#terms;
-    let terms: CallTerms;
+    const { router } = this.#options;
+    let options: CallLimits;
     try {
       readLogIndex(index, 'index');
-      terms = readCallArguments(o, router.options.proposalTimeoutMs);
+      options = readCallArguments(o, router.options.proposalTimeoutMs);
     } catch (thrown) {
       throw unreadable(thrown);
     }
-    await this.reach(index, terms);
+    await this.reach(index, options);
   }
 
-  reach(index: number, { deadline, signal }: CallTerms): Promise<void> {
-    const errorOf = (cause: Interruption): ClusterError => this.#terms.router.neverSent(cause);
+  reach(index: number, { deadline, signal }: CallLimits): Promise<void> {
+    const errorOf = (cause: Interruption): ClusterError => this.#options.router.neverSent(cause);
     return this.feed.reach({ index, waiter: this, deadline, signal, errorOf });
   }
 
@@ -113,8 +113,8 @@ export class OpenView implements MetadataView {
     if (feed === null) return;
     this.#feed = null;
     feed.endWaits(this, 'Stopped');
-    this.#terms.router.views.leave(this);
-    this.#terms.closed(feed);
+    this.#options.router.views.leave(this);
+    this.#options.closed(feed);
   }
 
   [Symbol.dispose](): void {

@@ -2,7 +2,7 @@
 import { ClusterError, invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
 import { performance } from '../real-time.js';
-import type { CallTerms } from './call.js';
+import type { CallLimits } from './call.js';
 import { clientLimits } from './limits.js';
 
 export interface Wait {
@@ -37,7 +37,7 @@ export interface WatchOptions {
   signal?: AbortSignal;
 }
 
-export interface CallArguments extends CallTerms {
+export interface CallArguments extends CallLimits {
   /** On the clock of `performance.now()`. */
   readonly calledAtMs: number;
   readonly requestId: string | undefined;

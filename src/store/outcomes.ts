@@ -5,7 +5,7 @@ import type { Write } from './write.js';
 
 /** The write was sent, and may take effect now or later. Only a repetition under its request id tells. */
 export function outcomeUnknown(write: Write, cause: Interruption): ClusterError {
-  const requestId = write.terms.requestId ?? write.session.requestId(write.sequence);
+  const requestId = write.options.requestId ?? write.session.requestId(write.sequence);
   return new ClusterError(
     'OutcomeUnknown',
     `the write left and no answer came (${cause}); repeat it with its request id`,
@@ -16,7 +16,7 @@ export function outcomeUnknown(write: Write, cause: Interruption): ClusterError 
   );
 }
 
-export function otherOperation({ terms: { requestId } }: Write): ClusterError {
+export function otherOperation({ options: { requestId } }: Write): ClusterError {
   return invalid('the request id is that of another operation', { requestId });
 }
 

@@ -21,12 +21,12 @@ import {
   StoreSession,
   WriteList,
   nobody,
-  openingTerms,
+  openingOptions,
   Write,
   type EncodedCommand,
   type Settlement,
   type Writer,
-  type WriteTerms,
+  type PendingWriteOptions,
 } from './write.js';
 
 export interface ProposalsHost {
@@ -70,7 +70,12 @@ export class Proposals {
     return this.#list.operations;
   }
 
-  submit(writer: Writer, command: EncodedCommand, terms: WriteTerms, form: AnswerForm<Write>): Promise<unknown> {
+  submit(
+    writer: Writer,
+    command: EncodedCommand,
+    options: PendingWriteOptions,
+    form: AnswerForm<Write>,
+  ): Promise<unknown> {
     return new Promise((resolve, reject) => {
       const bytes = this.#list.bytes + command.bytes.length;
       if (this.#list.operations >= clientLimits.maxPendingOperations || bytes > clientLimits.maxPendingBytes) {
@@ -78,8 +83,8 @@ export class Proposals {
       } else if (writer.nodeId !== null && writer.nodeId !== this.#target?.nodeId) {
         reject(this.failures.counted(notLeader(writer.nodeId, this.#host.leaderId())));
       } else {
-        const write = this.#append(writer, command, terms, { form, resolve, reject });
-        if (terms.signal !== undefined) this.#host.aborts.add(terms.signal, write);
+        const write = this.#append(writer, command, options, { form, resolve, reject });
+        if (options.signal !== undefined) this.#host.aborts.add(options.signal, write);
         this.#host.scheduleFlush();
       }
     });
@@ -128,8 +133,8 @@ export class Proposals {
 
   /** Undoes this send. Writes that were never sent before fail, and the others are sent again. */
   refused(payloads: PackedPayloads, error: ClusterError): void {
-    for (let place = 0; place < payloads.count; place += 1) {
-      const { session, sequence } = must(openEnvelope(payloadAt(payloads, place)), 'sealed here');
+    for (let position = 0; position < payloads.count; position += 1) {
+      const { session, sequence } = must(openEnvelope(payloadAt(payloads, position)), 'sealed here');
       const write = this.#sessions.get(session)?.pending.get(sequence);
       if (write === undefined || write.settled) continue;
       write.timesSent -= 1;
@@ -162,7 +167,7 @@ export class Proposals {
     });
   }
 
-  #append(writer: Writer, command: EncodedCommand, terms: WriteTerms, settlement: Settlement): Write {
+  #append(writer: Writer, command: EncodedCommand, options: PendingWriteOptions, settlement: Settlement): Write {
     const session = this.#openSession(writer);
     const lowestUnanswered = session.lowestUnanswered();
     const sequence = session.takeSequence();
@@ -172,11 +177,11 @@ export class Proposals {
         sequence,
         lowestUnanswered,
         fingerprint: command.fingerprint,
-        ...(terms.requestId === undefined ? {} : { requestId: terms.requestId }),
+        ...(options.requestId === undefined ? {} : { requestId: options.requestId }),
       },
       command.bytes,
     );
-    return this.#link(new Write(this, { writer, session, sequence, payload }, terms, settlement));
+    return this.#link(new Write(this, { writer, session, sequence, payload }, options, settlement));
   }
 
   /**
@@ -189,8 +194,8 @@ export class Proposals {
     const session = new StoreSession<Write>();
     writer.session = session;
     const payload = sealOpening(session.id, this.#knownIndex);
-    const place = { writer, session, sequence: session.takeSequence(), payload };
-    this.#link(new Write(this, place, openingTerms, nobody));
+    const position = { writer, session, sequence: session.takeSequence(), payload };
+    this.#link(new Write(this, position, openingOptions, nobody));
     return session;
   }
 
@@ -228,10 +233,10 @@ export class Proposals {
     const pending = this.#sessions.get(session)?.pending;
     if (pending === undefined || results.length === 0) return;
     const sampled = pending.get(firstSequence + this.answers.answer(results.length));
-    if (sampled?.settled === false && !sampled.opensSession) this.answers.sample(sampled.terms.calledAtMs);
-    for (let place = 0; place < results.length; place += 1) {
-      const write = pending.get(firstSequence + place);
-      if (write !== undefined) this.#take(write, firstIndex + place, results[place], refusal);
+    if (sampled?.settled === false && !sampled.opensSession) this.answers.sample(sampled.options.calledAtMs);
+    for (let position = 0; position < results.length; position += 1) {
+      const write = pending.get(firstSequence + position);
+      if (write !== undefined) this.#take(write, firstIndex + position, results[position], refusal);
     }
   }
 
@@ -273,7 +278,7 @@ export class Proposals {
     if (write.timesSent > 0) this.#expired.add(write);
     else this.#forget(write);
     const { command, fingerprint } = must(openEnvelope(write.payload), 'sealed here');
-    const moved = this.#append(write.writer, { bytes: command, fingerprint }, write.terms, write);
+    const moved = this.#append(write.writer, { bytes: command, fingerprint }, write.options, write);
     moved.moved = true;
     if (moved.signal !== undefined) this.#host.aborts.add(moved.signal, moved);
   }

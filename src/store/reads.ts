@@ -16,7 +16,7 @@ import {
 import { ClusterError, toClusterError } from '../errors.js';
 import { CollectedAnswer, type AnswerPiece } from '../metadata/queries/answer-pieces.js';
 import { clearTimeout, setImmediate, setTimeout } from '../real-time.js';
-import type { AbortWatch, AnswerForm, Call, CallTerms, Interruption } from './call.js';
+import type { AbortWatch, AnswerForm, Call, CallLimits, Interruption } from './call.js';
 import { AnswerMeter } from './client-metrics.js';
 import { clientLimits } from './limits.js';
 import { notLeader, overloaded } from './outcomes.js';
@@ -52,7 +52,7 @@ export interface ReadLane {
   readonly waiting: Set<Read>;
 }
 
-export interface ReadTerms extends CallTerms {
+export interface PendingReadOptions extends CallLimits {
   readonly calledAtMs: number;
   readonly form: AnswerForm<Read>;
 }
@@ -97,13 +97,13 @@ export class Reads {
     return lane;
   }
 
-  submit(lane: ReadLane, request: unknown, terms: ReadTerms): Promise<unknown> {
+  submit(lane: ReadLane, request: unknown, options: PendingReadOptions): Promise<unknown> {
     return new Promise((resolve, reject) => {
       if (this.#pending.size >= clientLimits.maxPendingReads) {
         reject(overloaded('reads'));
         return;
       }
-      const { calledAtMs, deadline, signal, form } = terms;
+      const { calledAtMs, deadline, signal, form } = options;
       const interrupt = (cause: Interruption): void => {
         this.#fail(read, this.#host.neverSent(cause));
       };
@@ -157,15 +157,15 @@ export class Reads {
     const reads = takeBatch(link, batch);
     const sampled = reads.length === 0 ? undefined : reads[this.answers.answer(reads.length)];
     if (sampled !== undefined && this.#pending.has(sampled)) this.answers.sample(sampled.calledAtMs);
-    for (const { place, error } of errors) this.#fail(must(reads[place], 'a read'), toClusterError(error));
+    for (const { position, error } of errors) this.#fail(must(reads[position], 'a read'), toClusterError(error));
     const parkedReads = new Set<Read>();
-    for (const place of parked) {
-      const read = must(reads[place], 'a read');
+    for (const position of parked) {
+      const read = must(reads[position], 'a read');
       parkedReads.add(read);
-      this.#park(link, read, { batch, place });
+      this.#park(link, read, { batch, position });
     }
-    reads.forEach((read, place) => {
-      if (!parkedReads.has(read)) this.#resolve(link, read, index, values[place]);
+    reads.forEach((read, position) => {
+      if (!parkedReads.has(read)) this.#resolve(link, read, index, values[position]);
     });
     this.#host.scheduleFlush();
   }
@@ -191,12 +191,12 @@ export class Reads {
     });
   }
 
-  #takePiece(link: ReadLink, { batch, place, index, piece, last }: PostedPiece): void {
-    const name = nameOfParked({ batch, place });
+  #takePiece(link: ReadLink, { batch, position, index, piece, last }: PostedPiece): void {
+    const name = nameOfParked({ batch, position });
     const read = link.parked.get(name);
     if (read === undefined) return;
     // Requested first, so that the next piece is made while this one is read.
-    if (!last) link.askForMore({ batch, place });
+    if (!last) link.askForMore({ batch, position });
     read.collected ??= new CollectedAnswer();
     read.collected.take(piece as AnswerPiece);
     if (!last) return;

@@ -9,7 +9,7 @@ import { isControllerRequest } from '../metadata/controller-requests.js';
 import type { NodeToHost, StoreToHost } from '../messages.js';
 import type { Random } from '../random.js';
 import { nextTick, performance, setImmediate } from '../real-time.js';
-import { AbortWatch, type AnswerForm, type CallTerms, type Interruption, DeadlineWatch } from './call.js';
+import { AbortWatch, type AnswerForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
 import { leaderLostForGood, neverSent, stopped } from './outcomes.js';
 import { AttachedNode, type Target, NodeNews } from './attached-node.js';
@@ -161,15 +161,15 @@ export class Router {
     const refusal = this.#refusal(call, call.local);
     if (refusal !== null) return Promise.reject(refusal);
     const { calledAtMs, deadline, signal, local } = call;
-    const terms = { calledAtMs, deadline, signal, form };
+    const options = { calledAtMs, deadline, signal, form };
     const lane = { nodeId, local, toController: isControllerRequest(request) };
-    const outcome = this.#reads.submit(this.#reads.laneOf(lane), request, terms);
+    const outcome = this.#reads.submit(this.#reads.laneOf(lane), request, options);
     this.#deadlines.add(deadline);
     return outcome;
   }
 
   /** An index up to which a linearizable read has seen everything. */
-  currentIndex(nodeId: number | null, call: CallTerms): Promise<number> {
+  currentIndex(nodeId: number | null, call: CallLimits): Promise<number> {
     const read = { ...call, calledAtMs: performance.now(), requestId: undefined, local: false };
     return this.read(nodeId, ANY_QUERY, read, (index) => index) as Promise<number>;
   }
@@ -242,12 +242,12 @@ export class Router {
       case 'leadership':
         link.learn(message.leadership);
         this.#followLeader();
-        this.news.tell(link.id, message);
+        this.news.publish(link.id, message);
         return;
       case 'configuration':
       case 'peer':
       case 'status':
-        this.news.tell(link.id, message);
+        this.news.publish(link.id, message);
         return;
       case 'readsRefused':
         this.#reads.refused(link, message.batches);

@@ -5,7 +5,7 @@ import type { StoreToSubscriber } from '../metadata/watching/messages.js';
 import { readSteps } from '../metadata/watching/posted-image.js';
 import { ViewDraft } from '../metadata/watching/view-draft.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
-import type { AbortWatch, CallTerms, Interruption } from './call.js';
+import type { AbortWatch, CallLimits, Interruption } from './call.js';
 import type { Subscription, SubscriptionOwner, Subscriptions } from './subscriptions.js';
 
 export interface ViewFeedHost {
@@ -15,7 +15,7 @@ export interface ViewFeedHost {
 }
 
 /** A caller that waits for an index. */
-interface IndexWait extends CallTerms {
+interface IndexWait extends CallLimits {
   readonly index: number;
   readonly waiter: object;
   readonly resolve: () => void;
@@ -23,7 +23,7 @@ interface IndexWait extends CallTerms {
   interrupt(cause: Interruption): void;
 }
 
-export interface IndexTerms extends CallTerms {
+export interface IndexOptions extends CallLimits {
   readonly index: number;
   /** The object by which `endWaits` finds its waits. */
   readonly waiter: object;
@@ -105,7 +105,7 @@ export class ViewFeed implements SubscriptionOwner {
   }
 
   /** Resolves once the image has reached this index. */
-  reach({ index, waiter, deadline, signal, errorOf }: IndexTerms): Promise<void> {
+  reach({ index, waiter, deadline, signal, errorOf }: IndexOptions): Promise<void> {
     if (index <= this.#index) return Promise.resolve();
     return new Promise((resolve, reject) => {
       const interrupt = (cause: Interruption): void => {

@@ -7,7 +7,7 @@ import { MAX_DELAY_MS } from './start-options.js';
 import { ClusterError } from '../errors.js';
 import { clearTimeout, performance, setImmediate, setTimeout } from '../real-time.js';
 
-const LOOK_AGAIN_MS = 10;
+const POLL_INTERVAL_MS = 10;
 
 export interface Deadline {
   readonly at: number;
@@ -132,16 +132,16 @@ export class Changes {
         deadline.signal?.removeEventListener('abort', wake);
         resolve();
       };
-      const timeout = setTimeout(wake, Math.min(LOOK_AGAIN_MS, remainingMs(deadline)));
+      const timeout = setTimeout(wake, Math.min(POLL_INTERVAL_MS, remainingMs(deadline)));
       this.#waiters.add(wake);
       deadline.signal?.addEventListener('abort', wake, { once: true });
     });
   }
 
   /** Resolves with the first value of `look` that is not null. */
-  async until<T>(look: () => T | null | Promise<T | null>, deadline: Deadline): Promise<T> {
+  async until<T>(poll: () => T | null | Promise<T | null>, deadline: Deadline): Promise<T> {
     for (;;) {
-      const value = await look();
+      const value = await poll();
       if (value !== null) return value;
       checkDeadline(deadline);
       await this.next(deadline);

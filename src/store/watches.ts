@@ -19,7 +19,7 @@ export interface WatchesHost {
   now(signal: AbortSignal | undefined): Promise<number>;
 }
 
-export interface WatchTerms {
+export interface OpenWatchOptions {
   /** The watch ends with its store. */
   readonly store: object;
   /** Null: the current leader. */
@@ -42,7 +42,7 @@ export class Watches implements WatchOwner {
   }
 
   /** Throws `Stopped`, and `NoLeader` if a majority is lost for good. */
-  open({ store, nodeId, fromIndex, signal }: WatchTerms): Watch {
+  open({ store, nodeId, fromIndex, signal }: OpenWatchOptions): Watch {
     if (this.#stopped) throw stopped();
     this.#host.checkNotLost();
     const watch = new Watch(this, { store, nodeId, signal });

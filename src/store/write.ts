@@ -4,7 +4,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import { assert } from '../assert.js';
-import type { AnswerForm, Call, CallTerms, Interruption } from './call.js';
+import type { AnswerForm, Call, CallLimits, Interruption } from './call.js';
 import { clientLimits } from './limits.js';
 import { ClusterError } from '../errors.js';
 import { generatedRequestId, sessionOfUuid } from '../consensus/state-machine/request-id.js';
@@ -16,7 +16,7 @@ export interface EncodedCommand {
   readonly fingerprint: number;
 }
 
-export interface WriteTerms extends CallTerms {
+export interface PendingWriteOptions extends CallLimits {
   readonly calledAtMs: number;
   readonly requestId: string | undefined;
 }
@@ -36,7 +36,7 @@ export interface Settlement {
 }
 
 /** For the opening of a session, for which no caller waits. */
-export const openingTerms: WriteTerms = {
+export const openingOptions: PendingWriteOptions = {
   calledAtMs: 0,
   deadline: Number.POSITIVE_INFINITY,
   signal: undefined,
@@ -58,28 +58,28 @@ export class Write implements Call {
   readonly session: StoreSession<Write>;
   readonly sequence: number;
   readonly payload: Uint8Array;
-  readonly terms: WriteTerms;
+  readonly options: PendingWriteOptions;
   readonly form: AnswerForm<Write>;
   readonly deadline: number;
   readonly resolve: (value: unknown) => void;
   readonly reject: (error: ClusterError) => void;
   readonly #owner: { interrupt(write: Write, cause: Interruption): void };
 
-  constructor(owner: WriteOwner, place: WritePlace, terms: WriteTerms, settlement: Settlement) {
+  constructor(owner: WriteOwner, position: WritePosition, options: PendingWriteOptions, settlement: Settlement) {
     this.#owner = owner;
-    this.writer = place.writer;
-    this.session = place.session;
-    this.sequence = place.sequence;
-    this.payload = place.payload;
-    this.terms = terms;
-    this.deadline = terms.deadline;
+    this.writer = position.writer;
+    this.session = position.session;
+    this.sequence = position.sequence;
+    this.payload = position.payload;
+    this.options = options;
+    this.deadline = options.deadline;
     this.form = settlement.form;
     this.resolve = settlement.resolve;
     this.reject = settlement.reject;
   }
 
   get signal(): AbortSignal | undefined {
-    return this.terms.signal;
+    return this.options.signal;
   }
 
   get opensSession(): boolean {
@@ -101,7 +101,7 @@ interface WriteOwner {
   interrupt(write: Write, cause: Interruption): void;
 }
 
-interface WritePlace {
+interface WritePosition {
   readonly writer: Writer;
   readonly session: StoreSession<Write>;
   readonly sequence: number;

@@ -135,13 +135,13 @@ const onEtcd = (words: string): unknown => {
 
 test('the endpoints and the user of etcd', () => {
   const alone = { endpoints: ['http://127.0.0.1:2379'], prefix: '/conclave' };
-  assert.equal(onEtcd(''), { place: alone, passwordFile: null });
+  assert.equal(onEtcd(''), { location: alone, passwordFile: null });
   const all = '--endpoints https://a:1,https://b:2 --prefix /x --user u --password-file p --cacert c --cert d --key k';
   const files = { caFile: 'c', certFile: 'd', keyFile: 'k' };
   const place = { endpoints: ['https://a:1', 'https://b:2'], prefix: '/x', username: 'u', ...files };
-  assert.equal(onEtcd(all), { place, passwordFile: 'p' });
+  assert.equal(onEtcd(all), { location: place, passwordFile: 'p' });
   assert.equal(onEtcd('--endpoints 1,[::1]:2'), {
-    place: { ...alone, endpoints: ['http://127.0.0.1:1', 'http://[::1]:2'] },
+    location: { ...alone, endpoints: ['http://127.0.0.1:1', 'http://[::1]:2'] },
     passwordFile: null,
   });
   for (const endpoints of [
@@ -270,18 +270,21 @@ test('the commands for the folder of a stopped cluster, and for files of other t
     ['repair d', { command: 'repair', data: 'd' }],
     [
       'import d f',
-      { command: 'import', place: { data: 'd' }, file: 'f', brokerOffset: 0, dryRun: false, ...importDefaults },
+      { command: 'import', location: { data: 'd' }, file: 'f', brokerOffset: 0, dryRun: false, ...importDefaults },
     ],
-    ['import f', { command: 'import', place: running, file: 'f', brokerOffset: 0, dryRun: false, ...importDefaults }],
+    [
+      'import f',
+      { command: 'import', location: running, file: 'f', brokerOffset: 0, dryRun: false, ...importDefaults },
+    ],
     [
       'import f --url other:1 --token t',
-      { command: 'import', place: elsewhere, file: 'f', brokerOffset: 0, dryRun: false, ...importDefaults },
+      { command: 'import', location: elsewhere, file: 'f', brokerOffset: 0, dryRun: false, ...importDefaults },
     ],
     [
       'import d f --dry-run --broker-offset=-1 -o json --timeout 5',
       {
         command: 'import',
-        place: { data: 'd' },
+        location: { data: 'd' },
         file: 'f',
         brokerOffset: -1,
         dryRun: true,
@@ -291,17 +294,17 @@ test('the commands for the folder of a stopped cluster, and for files of other t
     ],
     [
       'export d --format kcat --broker-offset -2',
-      { command: 'export', place: { data: 'd' }, format: 'kcat', brokerOffset: -2, resources: { apiVersion: 'v1' } },
+      { command: 'export', location: { data: 'd' }, format: 'kcat', brokerOffset: -2, resources: { apiVersion: 'v1' } },
     ],
     [
       'export --format kcat',
-      { command: 'export', place: running, format: 'kcat', brokerOffset: 0, resources: { apiVersion: 'v1' } },
+      { command: 'export', location: running, format: 'kcat', brokerOffset: 0, resources: { apiVersion: 'v1' } },
     ],
     [
       'export d --format strimzi --strimzi-cluster main --api-version v1beta2',
       {
         command: 'export',
-        place: { data: 'd' },
+        location: { data: 'd' },
         format: 'strimzi',
         brokerOffset: 0,
         resources: { apiVersion: 'v1beta2', cluster: 'main' },

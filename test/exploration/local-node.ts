@@ -10,7 +10,7 @@ import type {
   TimerName,
   SnapshotRead,
 } from '../../src/consensus/raft/messages.js';
-import { canonicalState, copyState } from '../../src/consensus/raft/state-copy.js';
+import { canonicalState, copyState } from '../consensus/raft/support/state-copy.js';
 import type { RaftState } from '../../src/consensus/raft/state.js';
 import { configurationAt } from '../../src/consensus/raft/configuration.js';
 import { termAt } from '../../src/consensus/raft/log.js';

@@ -5,7 +5,7 @@
 import { EntryKind } from '../../src/consensus/raft/entries.js';
 import { unpackConfiguration } from '../../src/consensus/raft/configuration.js';
 import type { Configuration, Member } from '../../src/consensus/raft/messages.js';
-import type { CanonicalNames } from '../../src/consensus/raft/state-copy.js';
+import type { CanonicalNames } from '../consensus/raft/support/state-copy.js';
 
 export interface Names extends CanonicalNames {
   configuration(configuration: Configuration): string;

@@ -6,7 +6,7 @@ import { EntryKind, packPayloads, payloadAt, type EntryRun } from '../../src/con
 import type { AppendEntries, Input, Member } from '../../src/consensus/raft/messages.js';
 import { createRaft, type RaftState } from '../../src/consensus/raft/state.js';
 import { defaultRaftLimits } from '../../src/consensus/raft/limits.js';
-import { canonicalState, copyState } from '../../src/consensus/raft/state-copy.js';
+import { canonicalState, copyState } from '../consensus/raft/support/state-copy.js';
 import { performTurn, type TurnEffect } from '../../src/consensus/raft/turn.js';
 import { drawChance, drawInteger, type Random } from '../../src/random.js';
 import {

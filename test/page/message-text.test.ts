@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { nextBatch, NOTHING_SENT } from '../../src/page/state/load.js';
-import { hexOf, preview, readHeaders, showValue, usualForm, visible } from '../../src/page/state/message-text.js';
+import { hexOf, preview, readHeaders, showValue, defaultForm, visible } from '../../src/page/state/message-text.js';
 
 const test = suite('messages as text');
 
@@ -58,9 +58,9 @@ test('the beginning of some bytes is shown on one line', () => {
 });
 
 test('the usual form depends on the value', () => {
-  const forms = ['{"a":1}', ' [1]', '17', '{"a"', '<b>'].map((value) => usualForm({ value }));
+  const forms = ['{"a":1}', ' [1]', '17', '{"a"', '<b>'].map((value) => defaultForm({ value }));
   assert.equal(forms, ['json', 'json', 'text', 'text', 'text']);
-  assert.is(usualForm({ value: '\ufffd', base64: '/w==' }), 'hex');
+  assert.is(defaultForm({ value: '\ufffd', base64: '/w==' }), 'hex');
 });
 
 test('headers are read from lines', () => {

@@ -122,15 +122,15 @@ export class FakeNode {
   /** Fails the first read of each open batch. */
   failReads(error: ErrorValue): void {
     for (const { id: batch } of this.openReads.splice(0)) {
-      this.#postReads({ batch, index: 1, values: [undefined], errors: [{ place: 0, error }], parked: [] });
+      this.#postReads({ batch, index: 1, values: [undefined], errors: [{ position: 0, error }], parked: [] });
     }
   }
 
   /** Parks the open reads that fit, and answers the others. */
   park(index: number, fits: (request: unknown) => boolean): void {
     for (const { id, requests } of this.openReads.splice(0)) {
-      const parked = requests.flatMap((request, place) => (fits(request) ? [place] : []));
-      this.parkedReads.push(...parked.map((place) => ({ batch: id, place, request: requests[place] })));
+      const parked = requests.flatMap((request, position) => (fits(request) ? [position] : []));
+      this.parkedReads.push(...parked.map((position) => ({ batch: id, position, request: requests[position] })));
       this.#postReads({ batch: id, index, values: requests, errors: [], parked });
     }
   }
@@ -141,8 +141,8 @@ export class FakeNode {
   }
 
   /** Posts a piece of the answer to a parked read. */
-  postPiece(index: number, { batch, place }: ParkedRead, piece: AnswerPiece, last: boolean): void {
-    this.#storePort.postMessage({ kind: 'answerPiece', batch, place, index, piece, last } satisfies StoreToHost);
+  postPiece(index: number, { batch, position }: ParkedRead, piece: AnswerPiece, last: boolean): void {
+    this.#storePort.postMessage({ kind: 'answerPiece', batch, position, index, piece, last } satisfies StoreToHost);
   }
 
   /** Refuses all open reads. */
@@ -219,7 +219,7 @@ export class FakeNode {
     if (state === null) return;
     this.openReads.length = 0;
     const values = batch.requests.map((request) => state.query(request));
-    const parked = values.flatMap((value, place) => (value instanceof NotYet ? [place] : []));
+    const parked = values.flatMap((value, position) => (value instanceof NotYet ? [position] : []));
     this.#postReads({ batch: batch.id, index: state.appliedIndex, values, errors: [], parked });
   }
 

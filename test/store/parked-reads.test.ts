@@ -18,11 +18,11 @@ const isLate = (request: unknown): boolean => textOf(request).startsWith('late')
 function answer(node: FakeNode, index: number, ...reads: FakeNode['parkedReads']): void {
   node.answerParked(
     index,
-    reads.map(({ batch, place, request }) => ({ batch, place, value: textOf(request) })),
+    reads.map(({ batch, position, request }) => ({ batch, position, value: textOf(request) })),
   );
 }
 
-const namesOf = (reads: readonly ParkedRead[]): string[] => reads.map(({ batch, place }) => `${batch}:${place}`);
+const namesOf = (reads: readonly ParkedRead[]): string[] => reads.map(({ batch, position }) => `${batch}:${position}`);
 
 test(
   'a parked read waits for its answer while others of its batch, and of later ones, are answered',
@@ -55,7 +55,7 @@ test(
     const error = { code: 'UnknownMember', message: 'gone' } as const;
     node.answerParked(
       6,
-      node.parkedReads.map(({ batch, place }) => ({ batch, place, error })),
+      node.parkedReads.map(({ batch, position }) => ({ batch, position, error })),
     );
     assert.is((await rejection(late, 'UnknownMember')).message, 'gone');
   }),

@@ -8,7 +8,7 @@ import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { HEADER_BYTES, readHeader } from '../../kafka/protocol/record-batch.js';
 import { checkRecords } from '../../kafka/protocol/record-checks.js';
 import { listOffsets } from '../../kafka/protocol/schemas/records.js';
-import type { PlaceInTime } from '../../kafka/protocol/stored-records.js';
+import type { TimedOffset } from '../../kafka/protocol/stored-records.js';
 import type { Broker } from '../broker.js';
 import type { LogEnd } from '../host-messages.js';
 import type { Replica } from '../replication/replica.js';
@@ -107,7 +107,7 @@ function positionOf(exchange: ListExchange, replica: Replica, timestamp: number)
 }
 
 /** As in Kafka, the largest timestamp may be that of a deleted message, as long as its segment exists. */
-function findTime(log: Replica['log'], timestamp: number): PlaceInTime | null {
+function findTime(log: Replica['log'], timestamp: number): TimedOffset | null {
   if (timestamp !== LARGEST_TIMESTAMP) return log.findTime(timestamp);
   return log.maxTimestamp < 0 ? null : log.findTime(log.maxTimestamp, 0);
 }
@@ -129,7 +129,7 @@ function errorOfUnknownEnd({ request, header }: ListExchange, { leadership }: Re
  * Kafka reads a compressed batch up to the record that it finds. It then checks the lengths of the records, which it has
  * not done on their arrival, and applies the present `max.decompressed.message.bytes`.
  */
-function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: PlaceInTime): boolean {
+function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: TimedOffset): boolean {
   if (!broker.options.strict) return false;
   const batch = log.read(found.offset, 1, Infinity);
   const header = readHeader(batch);

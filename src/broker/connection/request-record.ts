@@ -1,7 +1,7 @@
 /** One broker's record of requests: what each wrote, delivered and committed, and what became of its response. */
 import { crc32 } from 'node:zlib';
 import type { Request } from '../../kafka/protocol/frames.js';
-import { batchesIn, faultOf, readHeader } from '../../kafka/protocol/record-batch.js';
+import { batchesIn, problemOf, readHeader } from '../../kafka/protocol/record-batch.js';
 import { openValidRecords, type StoredRecord } from '../../kafka/protocol/stored-records.js';
 import { xxhash32 } from '../../kafka/protocol/xxhash32.js';
 import { wantsResponse } from '../apis/produce.js';
@@ -105,7 +105,7 @@ export class RequestLog {
     const { id, topic, partition } = entry;
     const records = recordsOf(entry);
     const { producerId = -1, producerEpoch = -1, baseSequence = -1, count = 0 } = readHeader(records) ?? {};
-    const scan = count <= this.#digestsLeft && faultOf(records) === null ? openValidRecords(records) : null;
+    const scan = count <= this.#digestsLeft && problemOf(records) === null ? openValidRecords(records) : null;
     const digests = Array.from(scan?.() ?? [], digestOf);
     this.#digestsLeft -= digests.length;
     return { id, topic, partition, producerId, producerEpoch, sequence: baseSequence, count, digests };

@@ -8,7 +8,7 @@ import { CODECS, compressGzip, decompress, GZIP, UNCOMPRESSED } from '../../kafk
 import { TooMuchContent } from '../../kafka/protocol/decompressed-bytes.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import {
-  faultOf,
+  problemOf,
   HEADER_BYTES,
   readHeader,
   rewriteBatch,
@@ -73,7 +73,7 @@ class Intake {
       if (refusal !== null) return refusal;
     }
     if (bytes > this.#state.maxMessageBytes) return { errorCode: ErrorCode.MESSAGE_TOO_LARGE };
-    const problem = faultOf(this.#batch);
+    const problem = problemOf(this.#batch);
     if (problem !== null)
       return { errorCode: problem === 'invalid' ? ErrorCode.INVALID_RECORD : ErrorCode.CORRUPT_MESSAGE };
     if (producerId < 0 || baseSequence >= 0) return null;

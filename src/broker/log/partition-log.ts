@@ -4,7 +4,7 @@
  */
 import { must } from '../../assert.js';
 import { readHeader, readMarker, type BatchHeader } from '../../kafka/protocol/record-batch.js';
-import { findTimeIn, type PlaceInTime } from '../../kafka/protocol/stored-records.js';
+import { findTimeIn, type TimedOffset } from '../../kafka/protocol/stored-records.js';
 import { closingOnFailure, type Disk } from '../../consensus/storage/disk.js';
 import { countBefore } from './binary-search.js';
 import { Flushing, type FlushSettings } from './flushing.js';
@@ -256,7 +256,7 @@ export class PartitionLog {
   }
 
   /** Finds the first record with this timestamp or a later one. */
-  findTime(timestamp: number, from = this.#startOffset): PlaceInTime | null {
+  findTime(timestamp: number, from = this.#startOffset): TimedOffset | null {
     for (const segment of this.#segments) {
       if (segment.maxTimestamp < timestamp) continue;
       for (const { position, bytes, lastOffset } of segment.batchesSince(timestamp)) {

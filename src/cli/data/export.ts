@@ -4,12 +4,12 @@ import { writeKafkaTopics, writeKcatMetadata, writeReassignment } from '../../in
 import type { ClusterMetadata } from '../../index.js';
 import { usageError } from '../errors.js';
 import type { ExportRequest } from './folder-commands.js';
-import { placeOf } from './import-place.js';
+import { locationOf } from './location.js';
 
 /** Returns the text without a final line break. */
 export async function exportText(request: ExportRequest, interrupt: AbortSignal): Promise<string> {
-  const { place, format, brokerOffset, resources } = request;
-  const state = await placeOf(place, null, interrupt).metadata();
+  const { location, format, brokerOffset, resources } = request;
+  const state = await locationOf(location, null, interrupt).metadata();
   switch (format) {
     case 'kcat':
       return writeKcatMetadata(shifted(state, brokerOffset));

@@ -6,7 +6,7 @@
 import { Command, Option } from 'commander';
 import { must } from '../../assert.js';
 import { usageError } from '../errors.js';
-import type { PlaceRequest } from './import-place.js';
+import type { LocationRequest } from './location.js';
 import type { MigrateRequest } from './migrate-command.js';
 import type { MigrateToKafkaRequest } from './migrate-to-kafka-command.js';
 import type { UpgradeRequest } from './upgrade-command.js';
@@ -19,7 +19,7 @@ import {
   timeoutOption,
   type OutputFormat,
 } from '../options.js';
-import { placeFor, type ParsedPlace } from './place-options.js';
+import { locationFor, type ParsedLocation } from './location-options.js';
 import { tokenOption, urlOption } from '../remote/verbs.js';
 import type { FileFormat, KafkaTopicOptions } from '../../index.js';
 
@@ -39,7 +39,7 @@ export type OfflineRequest =
 
 export interface ImportRequest {
   command: 'import';
-  place: PlaceRequest;
+  location: LocationRequest;
   file: string;
   /** Added to every broker id of the file. */
   brokerOffset: number;
@@ -50,7 +50,7 @@ export interface ImportRequest {
 
 export interface ExportRequest {
   command: 'export';
-  place: PlaceRequest;
+  location: LocationRequest;
   format: FileFormat;
   /** Added to every broker id. */
   brokerOffset: number;
@@ -153,9 +153,9 @@ export function fileCommands(ask: (request: OfflineRequest) => void): Command[] 
       const { dryRun = false, timeout: timeoutMs, brokerOffset, output } = options;
       if (words.length > 2)
         throw usageError('too many arguments: import takes a file, and optionally a folder before it');
-      const place = placeFor(words.length === 2 ? words[0] : undefined, options, command);
+      const location = locationFor(words.length === 2 ? words[0] : undefined, options, command);
       const file = must(words.at(-1), 'a file');
-      ask({ command: 'import', place, file, dryRun, timeoutMs, brokerOffset, output });
+      ask({ command: 'import', location, file, dryRun, timeoutMs, brokerOffset, output });
     });
 
   const exporting = new Command('export')
@@ -176,21 +176,21 @@ export function fileCommands(ask: (request: OfflineRequest) => void): Command[] 
         .default('v1'),
     )
     .action((data: string | undefined, options: ParsedExportOptions, command: Command) => {
-      const place = placeFor(data, options, command);
+      const location = locationFor(data, options, command);
       const { format, brokerOffset, strimziCluster: cluster, apiVersion } = options;
       const resources = { apiVersion, ...(cluster === undefined ? {} : { cluster }) };
-      ask({ command: 'export', place, format, brokerOffset, resources });
+      ask({ command: 'export', location, format, brokerOffset, resources });
     });
   return [importing, exporting];
 }
 
 /** As commander returns them. */
-interface ParsedImportOptions extends ParsedPlace, Pick<ImportRequest, 'brokerOffset' | 'output'> {
+interface ParsedImportOptions extends ParsedLocation, Pick<ImportRequest, 'brokerOffset' | 'output'> {
   dryRun?: true;
   timeout: number;
 }
 
-interface ParsedExportOptions extends ParsedPlace, Pick<ExportRequest, 'format' | 'brokerOffset'> {
+interface ParsedExportOptions extends ParsedLocation, Pick<ExportRequest, 'format' | 'brokerOffset'> {
   strimziCluster?: string;
   apiVersion: 'v1' | 'v1beta2';
 }

@@ -15,7 +15,7 @@ import { printableJson } from '../../printable.js';
 import { CommandError, ExitCode, isTimeout, remark } from '../errors.js';
 import type { ImportRequest } from './folder-commands.js';
 import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.js';
-import { placeOf, type ImportedStore } from './import-place.js';
+import { locationOf, type ImportedStore } from './location.js';
 import { createProgress } from '../output/progress.js';
 import { differencesFrom, fill, missingFrom, refusalText, rehearse, type Refusal } from '../up/provision.js';
 import { coloursFor } from '../output/screen.js';
@@ -60,17 +60,17 @@ export async function importFile(request: ImportRequest, terminal: Terminal): Pr
   const progress = createProgress(stderr, coloursFor(stderr, environment));
   const deadline = AbortSignal.timeout(request.timeoutMs);
   const wait = { timeoutMs: request.timeoutMs, signal: AbortSignal.any([deadline, interrupt]) };
-  const place = placeOf(request.place, request.timeoutMs, interrupt);
+  const location = locationOf(request.location, request.timeoutMs, interrupt);
   try {
-    progress.begin(`Reading ${request.file} and ${place.name}`);
+    progress.begin(`Reading ${request.file} and ${location.name}`);
     const file = await readImportFile(request.file, request.brokerOffset);
-    const found = await place.metadata();
+    const found = await location.metadata();
     progress.begin('Comparing the file with the cluster');
     const plan = await planOf(file, found, request.dryRun, wait);
     progress.stop();
     for (const line of plan.remarks) remark(stderr, line);
     refuse(plan.refusals, terminal);
-    if (!request.dryRun) await place.change(wait, progress, (store) => plan.apply(store, wait));
+    if (!request.dryRun) await location.change(wait, progress, (store) => plan.apply(store, wait));
     stdout.write(`${request.output === 'json' ? printableJson(plan.report) : reportText(plan.report)}\n`);
     return ExitCode.ok;
   } catch (error) {

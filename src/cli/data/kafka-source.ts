@@ -5,7 +5,7 @@ import { startCluster } from '../../index.js';
 import type { BrokerMetrics } from '../../index.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { WITHOUT_HEARTBEATS } from '../up/heartbeats.js';
-import type { PlaceRequest } from './import-place.js';
+import type { LocationRequest } from './location.js';
 import { connect } from '../remote/remote.js';
 import { brokersToRun, runBrokers } from '../up/run-brokers.js';
 import type { Terminal } from '../output/terminal.js';
@@ -20,19 +20,19 @@ export interface KafkaSource {
   stop(): Promise<void>;
 }
 
-export async function openSource(place: PlaceRequest, terminal: Terminal): Promise<KafkaSource> {
-  const source = 'data' in place ? await startFrom(place.data, terminal) : await findRunning(place, terminal);
+export async function openSource(location: LocationRequest, terminal: Terminal): Promise<KafkaSource> {
+  const source = 'data' in location ? await startFrom(location.data, terminal) : await findRunning(location, terminal);
   if (source.servers.length > 0) return source;
   await source.stop();
-  const name = 'data' in place ? place.data : place.url;
+  const name = 'data' in location ? location.data : location.url;
   throw new CommandError(`${name} has no brokers that store messages, so there is nothing to copy`, ExitCode.failure);
 }
 
 async function findRunning(
-  place: Exclude<PlaceRequest, { data: string }>,
+  location: Exclude<LocationRequest, { data: string }>,
   { interrupt }: Terminal,
 ): Promise<KafkaSource> {
-  const remote = connect({ ...place, version: packageVersion(), timeoutMs: null, interrupt });
+  const remote = connect({ ...location, version: packageVersion(), timeoutMs: null, interrupt });
   const { brokers = [] } = (await remote.get('/status')) as { readonly brokers?: readonly BrokerMetrics[] };
   const running = brokers.filter(({ state }) => state === 'running');
   return { servers: running.map(({ address }) => address), stop: () => Promise.resolve() };

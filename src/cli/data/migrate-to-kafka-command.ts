@@ -1,14 +1,14 @@
 /** The options of `conclave migrate --to kafka`. `migrate-to-kafka.ts` performs it. */
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import { usageError } from '../errors.js';
-import type { PlaceRequest } from './import-place.js';
+import type { LocationRequest } from './location.js';
 import { NUMBER_AS_HOST, withHost, type OutputFormat } from '../options.js';
-import { placeFor, type ParsedPlace } from './place-options.js';
+import { locationFor, type ParsedLocation } from './location-options.js';
 import { repeatable, tokenOption, urlOption } from '../remote/verbs.js';
 
 export interface MigrateToKafkaRequest {
   command: 'migrate to kafka';
-  source: PlaceRequest;
+  source: LocationRequest;
   /** Each is `host:port`. */
   bootstrap: string[];
   /** Files with the properties of a client of the target and of the source. */
@@ -21,7 +21,7 @@ export interface MigrateToKafkaRequest {
 }
 
 /** As commander returns them. */
-export interface ParsedKafkaOptions extends ParsedPlace {
+export interface ParsedKafkaOptions extends ParsedLocation {
   bootstrap?: string[];
   commandConfig?: string;
   sourceConfig?: string;
@@ -68,7 +68,7 @@ export function kafkaRequest(
   const { bootstrap, commandConfig = null, sourceConfig = null, topic: topics = null, dryRun = false } = options;
   if (bootstrap === undefined) throw usageError('--to kafka requires --bootstrap HOST:PORT, a broker of that cluster');
   if (data !== undefined && sourceConfig !== null) throw usageError('--source-config is for a running cluster');
-  const source = placeFor(data, options, command);
+  const source = locationFor(data, options, command);
   return { command: 'migrate to kafka', source, bootstrap, commandConfig, sourceConfig, topics, dryRun, output };
 }
 

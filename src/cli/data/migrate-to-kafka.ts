@@ -1,6 +1,6 @@
 /** `conclave migrate --to kafka`: connects both clusters, and prints the progress and the result of the migration. */
 import { KafkaClient, KafkaError } from '../../kafka/client/client.js';
-import { ConnectionLost, type ConnectionFault } from '../../kafka/client/connection.js';
+import { ConnectionLost, type ConnectionFailure } from '../../kafka/client/connection.js';
 import { Network, type Security } from '../../kafka/client/network.js';
 import { migrate, type Counts } from '../../kafka/migration/migration.js';
 import { planMigration, type Plan, type PlannedTopic } from '../../kafka/migration/plan.js';
@@ -186,7 +186,7 @@ function print(report: Report, { output }: MigrateToKafkaRequest, { stdout, envi
   }
 }
 
-const ADVICE: Readonly<Record<ConnectionFault, (address: string, config: string) => string>> = {
+const ADVICE: Readonly<Record<ConnectionFailure, (address: string, config: string) => string>> = {
   unreachable: (address, config) => `check ${address}, and TLS in ${config}`,
   silent: (address) => `check ${address}`,
   foreign: (address) => `check the port in ${address}`,

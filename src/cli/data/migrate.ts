@@ -4,7 +4,7 @@ import { migrateFromEtcd, migrateToEtcd } from '../../index.js';
 import type { EtcdPlace, MigratedState, MigrateReport } from '../../index.js';
 import { printable, printableJson } from '../../printable.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
-import { readPlace, withAdvice } from '../etcd-options.js';
+import { readLocation, withAdvice } from '../etcd-options.js';
 import type { MigrateRequest } from './migrate-command.js';
 import { createProgress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
@@ -14,16 +14,16 @@ import type { Terminal } from '../output/terminal.js';
 /** Returns the exit code. */
 export async function migrate(request: MigrateRequest, { stdout, stderr, environment }: Terminal): Promise<number> {
   const { data, output, direction } = request;
-  const place = await readPlace(request.etcd);
-  const etcd = `etcd ${place.prefix}`;
+  const location = await readLocation(request.etcd);
+  const etcd = `etcd ${location.prefix}`;
   const [source, target] = direction === 'to etcd' ? [data, etcd] : [etcd, data];
   const progress = createProgress(stderr, coloursFor(stderr, environment));
   progress.begin(`Copying the state of ${source} to ${target}`);
   let report: MigrateReport;
   try {
-    report = await move(request, place);
+    report = await move(request, location);
   } catch (error) {
-    throw withAdvice(error, place);
+    throw withAdvice(error, location);
   } finally {
     progress.stop();
   }
@@ -37,9 +37,9 @@ export async function migrate(request: MigrateRequest, { stdout, stderr, environ
   throw new CommandError(`the state in ${target} differs from that in ${source}`, ExitCode.failure);
 }
 
-function move({ direction, data, nodes }: MigrateRequest, place: EtcdPlace): Promise<MigrateReport> {
-  if (direction === 'to etcd') return migrateToEtcd(data, place);
-  return migrateFromEtcd(place, data, nodes === null ? {} : { nodes });
+function move({ direction, data, nodes }: MigrateRequest, location: EtcdPlace): Promise<MigrateReport> {
+  if (direction === 'to etcd') return migrateToEtcd(data, location);
+  return migrateFromEtcd(location, data, nodes === null ? {} : { nodes });
 }
 
 type Colours = Parameters<typeof table>[2];

@@ -3,17 +3,17 @@
 import { upgradeRules, type UpgradeReport } from '../../index.js';
 import { printableJson } from '../../printable.js';
 import { ExitCode } from '../errors.js';
-import { readPlace, withAdvice } from '../etcd-options.js';
+import { readLocation, withAdvice } from '../etcd-options.js';
 import type { Terminal } from '../output/terminal.js';
 import type { UpgradeRequest } from './upgrade-command.js';
 
 /** Returns the exit code. */
 export async function upgrade(request: UpgradeRequest, { stdout }: Terminal): Promise<number> {
-  const place = await readPlace(request.etcd);
-  const report = await upgradeRules(place).catch((error: unknown) => {
-    throw withAdvice(error, place);
+  const location = await readLocation(request.etcd);
+  const report = await upgradeRules(location).catch((error: unknown) => {
+    throw withAdvice(error, location);
   });
-  stdout.write(`${request.output === 'json' ? printableJson(report) : reportText(report, place.prefix)}\n`);
+  stdout.write(`${request.output === 'json' ? printableJson(report) : reportText(report, location.prefix)}\n`);
   return ExitCode.ok;
 }
 

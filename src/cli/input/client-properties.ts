@@ -5,7 +5,7 @@
  */
 import { readFile } from 'node:fs/promises';
 import type { Credentials } from '../../kafka/client/authentication.js';
-import type { TlsTerms } from '../../kafka/client/connection.js';
+import type { TlsOptions } from '../../kafka/client/connection.js';
 import { jaasOptions } from '../../kafka/client/jaas-config.js';
 import type { Security } from '../../kafka/client/network.js';
 import { strictPem } from '../../kafka/client/pem-text.js';
@@ -43,7 +43,7 @@ export async function readClientSecurity(path: string | null): Promise<Security>
   };
 }
 
-async function tlsIn(properties: Properties): Promise<TlsTerms> {
+async function tlsIn(properties: Properties): Promise<TlsOptions> {
   const ca = await readPem(properties, PEM_SOURCES.ca);
   const cert = await readPem(properties, PEM_SOURCES.cert);
   const key = (await readPem(properties, PEM_SOURCES.key)) ?? cert;

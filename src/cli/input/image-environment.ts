@@ -116,7 +116,7 @@ async function addUsers(settings: Settings, environment: NodeJS.ProcessEnv): Pro
   addDefault(
     settings,
     'sasl.jaas.config',
-    users.map((user, place) => `user_${user}=${JSON.stringify(passwords[place])}`).join(' '),
+    users.map((user, index) => `user_${user}=${JSON.stringify(passwords[index])}`).join(' '),
   );
   addDefault(settings, 'sasl.enabled.mechanisms', 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512');
 }

@@ -47,14 +47,14 @@ function usersInLines(lines: readonly string[], path: string): Users {
   const hasColons = filled.every((line) => line.includes(':'));
   const isLoose = !hasColons || filled.every((line) => /^[^:]*:\s/.test(line));
   const users: Users = new Map();
-  for (const [place, line] of lines.entries()) {
+  for (const [index, line] of lines.entries()) {
     if (line === '') continue;
     const end = line.search(hasColons ? /:/ : /[:=]/);
     const [name, rest] = [line.slice(0, Math.max(0, end)), line.slice(end + 1)];
     const password = isLoose || name !== name.trim() ? unquoted(rest) : rest;
     const user = unquoted(name);
-    if (user === '' || password === '') throw usageError(`${path}:${place + 1}: must be NAME:PASSWORD`);
-    if (users.has(user)) throw usageError(`${path}:${place + 1}: the user ${user} has two lines`);
+    if (user === '' || password === '') throw usageError(`${path}:${index + 1}: must be NAME:PASSWORD`);
+    if (users.has(user)) throw usageError(`${path}:${index + 1}: the user ${user} has two lines`);
     users.set(user, password);
   }
   return users;

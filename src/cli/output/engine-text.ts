@@ -6,10 +6,10 @@ import { formatBytes } from './tables.js';
 const SHOWN_LENGTH = 8;
 
 /** Older services do not report refusals. */
-export type ToldRefusals = Partial<Pick<EtcdStatus, 'refused'>>;
+export type ReportedRefusals = Partial<Pick<EtcdStatus, 'refused'>>;
 
 export function engineFacts(
-  status: Omit<EtcdStatus, 'refused'> & ToldRefusals,
+  status: Omit<EtcdStatus, 'refused'> & ReportedRefusals,
 ): (readonly [name: string, value: string])[] {
   const { endpoint, endpoints, prefix, etcd, head, appliedIndex, snapshotIndex, refused = [] } = status;
   const others = endpoints.length > 1 ? ` (of ${endpoints.length})` : '';

@@ -30,7 +30,7 @@ export function metadataLines(atMs: number, index: number, records: readonly Cha
 /** Partitions of one topic that change together share a line. Heartbeats are left out. */
 export function metadataTexts(index: number, records: readonly ChangedRecord[]): string[] {
   const groups = new Map<string, ChangedRecord[]>();
-  for (const record of records.filter(isTold)) {
+  for (const record of records.filter(isShown)) {
     const group = record.kind === 'partition' ? `partitions of ${topicOf(record)} ${deedOf(record)}` : nameOf(record);
     groups.set(group, [...(groups.get(group) ?? []), record]);
   }
@@ -40,7 +40,7 @@ export function metadataTexts(index: number, records: readonly ChangedRecord[]):
   });
 }
 
-function isTold({ before, after }: ChangedRecord): boolean {
+function isShown({ before, after }: ChangedRecord): boolean {
   return before === undefined || after === undefined || differencesText(before, after) !== '';
 }
 
@@ -125,13 +125,13 @@ function deedOf({ before, after }: ChangedRecord): string {
 const UNTOLD = new Set(['modifiedAt', 'partitionEpoch', 'lastHeartbeat', 'stateSince']);
 
 /** Lists a topic's settings next to its other members. */
-function told(record: Fields): Fields {
+function shownFields(record: Fields): Fields {
   const { config, ...rest } = record;
   return config === undefined ? rest : { ...rest, ...kafkaSettingsOf(config as TopicInfo['config']) };
 }
 
 function differencesText(recordBefore: Fields, recordAfter: Fields): string {
-  const [before, after] = [told(recordBefore), told(recordAfter)];
+  const [before, after] = [shownFields(recordBefore), shownFields(recordAfter)];
   return Object.keys({ ...before, ...after })
     .filter((name) => !UNTOLD.has(name) && JSON.stringify(before[name]) !== JSON.stringify(after[name]))
     .map((name) => `${name} ${shown(before[name])} → ${shown(after[name])}`)

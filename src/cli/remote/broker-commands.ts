@@ -12,7 +12,7 @@ import { parseId } from '../options.js';
 import type { Remote } from './remote.js';
 import { factLines, formatBytes, formatTime, orDash, plural, type Column } from '../output/tables.js';
 import {
-  lookingVerb,
+  readingVerb,
   MEMBER_VERBS,
   noun,
   parseWholeNumber,
@@ -32,9 +32,9 @@ const EXAMPLES = [
 ];
 
 /** Older services send no state. */
-type ToldBroker = BrokerInfo & Partial<RunningState>;
+type DescribedBroker = BrokerInfo & Partial<RunningState>;
 
-const COLUMNS: readonly Column<ToldBroker>[] = [
+const COLUMNS: readonly Column<DescribedBroker>[] = [
   { heading: 'BROKER', text: ({ id }) => id },
   { heading: 'ADDRESS', text: ({ addr }) => addr },
   { heading: 'RACK', text: ({ rack }) => orDash(rack) },
@@ -60,12 +60,12 @@ export function brokerCommands(ask: AskRemote): Command {
   const broker = noun('broker', 'manage brokers: kill, restart, pause, register, drain', EXAMPLES);
   const id = (): Argument => new Argument('<id>', 'number of a broker').argParser(parseId);
   broker.addCommand(
-    lookingVerb('list', 'list the brokers by id').action((options: ParsedRemoteOptions) => {
-      ask(options, async (remote) => rowsOf((await remote.get('/brokers')) as ToldBroker[], COLUMNS));
+    readingVerb('list', 'list the brokers by id').action((options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => rowsOf((await remote.get('/brokers')) as DescribedBroker[], COLUMNS));
     }),
   );
   broker.addCommand(
-    lookingVerb('describe', 'show a broker and its load')
+    readingVerb('describe', 'show a broker and its load')
       .addArgument(id())
       .action((broker: number, options: ParsedRemoteOptions) => {
         ask(options, (remote) => describe(remote, broker));
@@ -171,7 +171,7 @@ async function act(
 }
 
 async function describe(remote: Remote, id: number): Promise<Answer> {
-  const broker = (await remote.get(`/brokers/${id}`)) as ToldBroker;
+  const broker = (await remote.get(`/brokers/${id}`)) as DescribedBroker;
   const { brokers } = (await remote.get('/balance')) as BalanceReport;
   const load: BrokerBalance | null = brokers.find((each) => each.id === id) ?? null;
   const { resources, state = '-', counts } = broker;

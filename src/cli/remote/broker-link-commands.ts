@@ -6,7 +6,7 @@ import { done, rowsOf } from './answer.js';
 import { usageError } from '../errors.js';
 import { parseDuration, parseId } from '../options.js';
 import { formatDuration, type Column } from '../output/tables.js';
-import { lookingVerb, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { readingVerb, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const COLUMNS: readonly Column<BrokerLinkStatus>[] = [
   { heading: 'LINK', text: ({ ends }) => ends.join('-') },
@@ -30,7 +30,7 @@ export function brokerLinkVerbs(ask: AskRemote): Command[] {
     });
   };
   return [
-    lookingVerb('links', 'list the links between brokers with their faults').action((options: ParsedRemoteOptions) => {
+    readingVerb('links', 'list the links between brokers with their faults').action((options: ParsedRemoteOptions) => {
       ask(options, async (remote) => rowsOf((await remote.get('/broker-links')) as BrokerLinkStatus[], COLUMNS));
     }),
     linkVerb('cut', 'cut the link between two brokers; clients still reach both').action(

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import type { ClientError, ClientInfo } from '../../index.js';
 import { sections, type Answer } from './answer.js';
 import { formatTime, listing, orDash, type Column } from '../output/tables.js';
-import { lookingVerb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { readingVerb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const CLIENT_COLUMNS: readonly Column<ClientInfo>[] = [
   { heading: 'CLIENT', text: ({ clientId }) => orDash(clientId ?? '') },
@@ -34,7 +34,7 @@ const ERROR_COLUMNS: readonly Column<ClientError & Pick<ClientInfo, 'clientId'>>
 ];
 
 export function clientsCommand(ask: AskRemote): Command {
-  return lookingVerb('clients', 'list the Kafka clients and their recent errors').action(
+  return readingVerb('clients', 'list the Kafka clients and their recent errors').action(
     (options: ParsedRemoteOptions) => {
       ask(options, async (remote) => answerOf((await remote.get('/clients')) as ClientInfo[]));
     },

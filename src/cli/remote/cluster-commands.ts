@@ -6,7 +6,7 @@ import { whyNoBrokerServes } from '../../broker-health.js';
 import { printable, printableJson } from '../../printable.js';
 import { sections, type Answer } from './answer.js';
 import { RUNNING_BROKER_COLUMNS } from '../output/broker-table.js';
-import { engineFacts, processText, type ToldRefusals } from '../output/engine-text.js';
+import { engineFacts, processText, type ReportedRefusals } from '../output/engine-text.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { clusterLine, metadataLines, statusLine, type ChangedRecord } from '../output/event-lines.js';
 import { readEvents, type ServerEvent } from './event-stream.js';
@@ -14,7 +14,7 @@ import { GROUP_COLUMNS, type ListedGroup } from '../output/group-table.js';
 import { NODE_COLUMNS } from './node-commands.js';
 import { refusalIn, Unreachable, type Remote } from './remote.js';
 import { countsText, factLines, listing } from '../output/tables.js';
-import { lookingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { readingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 interface Status {
   version: string;
@@ -28,7 +28,7 @@ interface Status {
 
 /** The leader is a node, or a process if etcd orders the entries. */
 type Health = Pick<ClusterStatus, 'healthy' | 'metadata' | 'brokerProblems'> & { reasons: readonly HealthProblem[] } & (
-    Pick<ClusterStatus, 'leader'> | (Pick<EtcdStatus, 'engine' | 'controller' | 'writer'> & ToldRefusals)
+    Pick<ClusterStatus, 'leader'> | (Pick<EtcdStatus, 'engine' | 'controller' | 'writer'> & ReportedRefusals)
   );
 
 interface WatchOptions extends ParsedRemoteOptions {
@@ -36,7 +36,7 @@ interface WatchOptions extends ParsedRemoteOptions {
   fromIndex?: number;
 }
 
-const LOOK_AGAIN_MS = 200;
+const POLL_INTERVAL_MS = 200;
 const KINDS = ['cluster', 'metadata', 'status'];
 
 const HEALTH_HELP = `
@@ -58,7 +58,7 @@ Examples:
 With -o json, each line has the event, its id (the metadata index, or null) and its data.`;
 
 export function clusterCommands(ask: AskRemote): Command[] {
-  const status = lookingVerb('status', 'show a summary: health, nodes, brokers, groups').action(
+  const status = readingVerb('status', 'show a summary: health, nodes, brokers, groups').action(
     (options: ParsedRemoteOptions) => {
       ask(options, async (remote) => {
         const answer = (await remote.get('/status')) as Status;
@@ -67,7 +67,7 @@ export function clusterCommands(ask: AskRemote): Command[] {
       });
     },
   );
-  const health = lookingVerb(
+  const health = readingVerb(
     'health',
     'show whether the cluster is healthy, and its problems; exit code 10 if it is not',
   )
@@ -107,7 +107,7 @@ async function getOnceStarted(remote: Remote, path: string): Promise<unknown> {
       return await remote.get(path);
     } catch (error) {
       if (!(error instanceof Unreachable)) throw error;
-      await remote.pause(LOOK_AGAIN_MS, error.message);
+      await remote.pause(POLL_INTERVAL_MS, error.message);
     }
   }
 }
@@ -127,7 +127,7 @@ function statusAnswer(url: string, answer: Status): Answer {
           ...leadFacts(status),
           ['metadata', metadata === null ? 'unknown' : countsText(metadata)],
           ...(metadata?.problems ?? []).map(({ detail }) => ['', detail] as const),
-          ...brokerProblems.map((line, place) => [place === 0 ? 'brokers' : '', line] as const),
+          ...brokerProblems.map((line, index) => [index === 0 ? 'brokers' : '', line] as const),
         ]),
         'engine' in status ? '' : listing(NODE_COLUMNS, status.nodes, style),
         brokers.length === 0 ? '' : listing(RUNNING_BROKER_COLUMNS, brokers, style),

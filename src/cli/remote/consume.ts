@@ -23,7 +23,7 @@ export interface Consumption {
   readonly isRaw: boolean;
 }
 
-const LOOK_AGAIN_MS = 100;
+const POLL_INTERVAL_MS = 100;
 const MAX_REASONS = 20;
 const MAX_PAGE_MESSAGES = 1_000;
 /** Half of what the service answers without cutting messages. */
@@ -36,7 +36,7 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
   for (;;) {
     try {
       for await (const page of reader.readOn()) {
-        tellUndecodable(page, reasons, terminal);
+        warnOfUndecodable(page, reasons, terminal);
         await print(page, consumption);
       }
       if (!consumption.follows || reader.isDone) return null;
@@ -49,12 +49,12 @@ export async function consume(remote: Remote, consumption: Consumption, terminal
       if (code !== said) remark(terminal.stderr, `${(error as CommandError).message}; waiting`);
       said = code;
     }
-    await remote.pause(LOOK_AGAIN_MS);
+    await remote.pause(POLL_INTERVAL_MS);
   }
 }
 
 /** `known`: the reasons that were given. Each is given once. */
-function tellUndecodable(page: readonly ServedMessage[], known: Set<string>, { stderr }: Terminal): void {
+function warnOfUndecodable(page: readonly ServedMessage[], known: Set<string>, { stderr }: Terminal): void {
   for (const { partition, offset, undecodable } of page) {
     if (undecodable === undefined || known.has(undecodable) || known.size >= MAX_REASONS) continue;
     known.add(undecodable);

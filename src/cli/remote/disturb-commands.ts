@@ -6,7 +6,7 @@ import { done, rowsOf } from './answer.js';
 import { usageError } from '../errors.js';
 import { parseDuration, parseId } from '../options.js';
 import { formatDuration, type Column } from '../output/tables.js';
-import { lookingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { readingVerb, parseWholeNumber, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 /** Without `--timeout`. */
 const WAIT_MS = 60_000;
@@ -61,7 +61,7 @@ export function disturbanceVerbs(ask: AskRemote): Command[] {
           return done(hit, `disturbance ${id} has hit ${hit.api} at broker ${hit.broker}`);
         });
       }),
-    lookingVerb('disturbances', 'list the disturbances that have not ended').action((options: ParsedRemoteOptions) => {
+    readingVerb('disturbances', 'list the disturbances that have not ended').action((options: ParsedRemoteOptions) => {
       ask(options, async (remote) => rowsOf((await remote.get('/disturbances')) as Disturbance[], COLUMNS));
     }),
     verb('heal', 'end a disturbance, or all of them')

@@ -14,7 +14,7 @@ import { groupHelperVerbs } from './group-helper-commands.js';
 import { GROUP_COLUMNS, lagText, type ListedGroup } from '../output/group-table.js';
 import { segment } from './remote.js';
 import { factLines, formatDuration, formatTime, listing, orDash, type Column } from '../output/tables.js';
-import { lookingVerb, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { readingVerb, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const EXAMPLES = [
   'group list',
@@ -93,12 +93,12 @@ function causeOf({ causes: [{ message, clientReason }, ...others] }: Rebalance):
 export function groupCommands(ask: AskRemote): Command {
   const group = noun('group', 'manage consumer groups: members, offsets and lag', EXAMPLES);
   group.addCommand(
-    lookingVerb('list', 'list the groups by id').action((options: ParsedRemoteOptions) => {
+    readingVerb('list', 'list the groups by id').action((options: ParsedRemoteOptions) => {
       ask(options, async (remote) => rowsOf((await remote.get('/groups')) as ListedGroup[], GROUP_COLUMNS));
     }),
   );
   group.addCommand(
-    lookingVerb('describe <id>', 'show a group with its members, offsets, lag and last rebalances').action(
+    readingVerb('describe <id>', 'show a group with its members, offsets, lag and last rebalances').action(
       (id: string, options: ParsedRemoteOptions) => {
         const path = `/groups/${segment(id)}`;
         ask(options, async (remote) => description((await remote.get(path)) as Described));

@@ -83,8 +83,8 @@ function resetVerb(ask: AskRemote): Command {
     });
 }
 
-function topicOption(usual: string): Option {
-  return new Option('--topic <names>', `only these, such as orders,bills (default: ${usual})`).argParser(
+function topicOption(defaultValue: string): Option {
+  return new Option('--topic <names>', `only these, such as orders,bills (default: ${defaultValue})`).argParser(
     (text, before: string[] | undefined) => [...(before ?? []), ...text.split(',')],
   );
 }

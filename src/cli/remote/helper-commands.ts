@@ -7,7 +7,7 @@ import { clientsCommand } from './clients-command.js';
 import { disturbanceVerbs } from './disturb-commands.js';
 import { segment } from './remote.js';
 import { orDash, type Column } from '../output/tables.js';
-import { lookingVerb, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { readingVerb, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const EXAMPLES = [
   'request record                           begin a new record',
@@ -44,7 +44,7 @@ export function helperCommands(ask: AskRemote): Command[] {
       });
     },
   );
-  const findings = lookingVerb(
+  const findings = readingVerb(
     'findings',
     'list what clients did that Apache Kafka would refuse, and the advice',
   ).action((options: ParsedRemoteOptions) => {
@@ -64,7 +64,7 @@ function recordVerbs(ask: AskRemote): Command[] {
   };
   return [
     verb('record', 'begin a new record of requests').action(change('POST', 'requests are being recorded')),
-    lookingVerb('list', 'list the recorded requests; -o json has their fields and answers')
+    readingVerb('list', 'list the recorded requests; -o json has their fields and answers')
       .option('--api <name>', "only those with Kafka's name, such as Produce")
       .action((options: ParsedRemoteOptions & { api?: string }) => {
         const query = options.api === undefined ? '' : `?api=${encodeURIComponent(options.api)}`;

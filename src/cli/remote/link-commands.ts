@@ -6,7 +6,7 @@ import { done, rowsOf } from './answer.js';
 import { usageError } from '../errors.js';
 import { parseDuration, parseId, parseIds } from '../options.js';
 import { orDash, type Column } from '../output/tables.js';
-import { lookingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { readingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const EXAMPLES = [
   'link cut 1 2                             both directions',
@@ -44,7 +44,7 @@ interface FaultOptions extends DirectedOptions {
 export function linkCommands(ask: AskRemote): Command {
   const link = noun('link', 'manage the links between nodes: cut, delay, drop, heal', EXAMPLES);
   link.addCommand(
-    lookingVerb('list', 'list the links with their traffic').action((options: ParsedRemoteOptions) => {
+    readingVerb('list', 'list the links with their traffic').action((options: ParsedRemoteOptions) => {
       ask(options, async (remote) => rowsOf((await remote.get('/links')) as LinkStatus[], COLUMNS));
     }),
   );

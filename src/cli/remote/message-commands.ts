@@ -11,7 +11,7 @@ import { parsePosition, POSITIONS, type Position } from './positions.js';
 import type { Production } from './produce.js';
 import { segment } from './remote.js';
 import type { Column } from '../output/tables.js';
-import { lookingVerb, parseWholeNumber, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { readingVerb, parseWholeNumber, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 interface ProduceOptions extends ParsedRemoteOptions, Omit<Production, 'topic' | 'readsJson' | 'printsJson'> {
   format?: Delimiters | 'json';
@@ -37,7 +37,7 @@ const OFFSET_COLUMNS: readonly Column<PartitionOffsets>[] = [
 ];
 
 export function messageVerbs(ask: AskRemote): Command[] {
-  const offsets = lookingVerb('offsets <name>', 'show where the messages of each partition begin and end').action(
+  const offsets = readingVerb('offsets <name>', 'show where the messages of each partition begin and end').action(
     (name: string, options: ParsedRemoteOptions) => {
       const path = `/topics/${segment(name)}/offsets`;
       ask(options, async (remote) => rowsOf((await remote.get(path)) as PartitionOffsets[], OFFSET_COLUMNS));

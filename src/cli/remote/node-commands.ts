@@ -8,7 +8,7 @@ import { parseId } from '../options.js';
 import type { Remote } from './remote.js';
 import { ROLE_COLUMN, type Column } from '../output/tables.js';
 import {
-  lookingVerb,
+  readingVerb,
   MEMBER_VERBS,
   noun,
   verb,
@@ -47,7 +47,7 @@ const PLAIN_VERBS: readonly PlainVerb[] = [...MEMBER_VERBS, ['transfer', 'make t
 export function nodeCommands(ask: AskRemote): Command {
   const node = noun('node', 'manage Raft nodes: kill, restart, pause, add, remove', EXAMPLES);
   node.addCommand(
-    lookingVerb('list', 'list the nodes, with the columns of etcdctl endpoint status').action(
+    readingVerb('list', 'list the nodes, with the columns of etcdctl endpoint status').action(
       (options: ParsedRemoteOptions) => {
         ask(options, async (remote) => rowsOf((await remote.get('/nodes')) as NodeStatus[], NODE_COLUMNS));
       },

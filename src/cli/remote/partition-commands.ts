@@ -12,7 +12,7 @@ import { usageError } from '../errors.js';
 import { parseId } from '../options.js';
 import { isUnderReplicated, PARTITION_COLUMNS } from '../output/partition-table.js';
 import { listing, plural } from '../output/tables.js';
-import { lookingVerb, noun, parseBrokerIds, parsePartition, repeatable, verb } from './verbs.js';
+import { readingVerb, noun, parseBrokerIds, parsePartition, repeatable, verb } from './verbs.js';
 import type { AskRemote, ParsedRemoteOptions } from './verbs.js';
 
 const EXAMPLES = [
@@ -50,7 +50,7 @@ interface Move extends PartitionName {
 export function partitionCommands(ask: AskRemote): Command {
   const partition = noun('partition', 'manage partitions: list, reassign, elect leaders', EXAMPLES);
   partition.addCommand(
-    lookingVerb('list [topic]', 'list the partitions of a topic, or of all topics')
+    readingVerb('list [topic]', 'list the partitions of a topic, or of all topics')
       .option('--under-replicated', 'only partitions with replicas that are not in sync')
       .option('--offline', 'only partitions without a leader')
       .option('--reassigning', 'only partitions that are being reassigned')

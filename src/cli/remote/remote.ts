@@ -77,15 +77,15 @@ class Client implements Remote {
   }
 
   async *stream(path: string): AsyncGenerator<Uint8Array, void, void> {
-    const { response, told } = await this.#fetch({ method: 'GET', path, endless: true });
+    const { response, explained } = await this.#fetch({ method: 'GET', path, endless: true });
     const kind = response.headers.get('content-type') ?? '';
     if (!response.ok || response.body === null || !kind.startsWith('text/event-stream')) {
-      await this.#valueOf({ response, told });
+      await this.#valueOf({ response, explained });
       throw new CommandError(`${this.url} ${NOT_OURS}: it sent no event stream`, ExitCode.failure);
     }
     const reader = response.body.getReader();
     for (;;) {
-      const read = (await told(reader.read())) as { done: boolean; value: Uint8Array };
+      const read = (await explained(reader.read())) as { done: boolean; value: Uint8Array };
       if (read.done) return;
       yield read.value;
     }
@@ -95,7 +95,7 @@ class Client implements Remote {
   async #fetch({ method, path, body, endless = false }: Call): Promise<Answered> {
     const { url, token, interrupt, timeoutMs } = this.#target;
     const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
-    const told = async <T>(promise: Promise<T>): Promise<T> => {
+    const explained = async <T>(promise: Promise<T>): Promise<T> => {
       try {
         return await unlessAbandoned(promise);
       } catch (error) {
@@ -103,7 +103,7 @@ class Client implements Remote {
         throw timedOut(timeoutMs, `${method} ${path}`);
       }
     };
-    const response = await told(
+    const response = await explained(
       fetch(`${url}/v1${path}`, {
         method,
         headers: {
@@ -119,7 +119,7 @@ class Client implements Remote {
     );
     const version = response.headers.get(VERSION_HEADER);
     if (version !== null) this.demandVersion(version);
-    return { response, told };
+    return { response, explained };
   }
 
   /** The service gets slightly less time, so that it can still report what it was waiting for. */
@@ -129,8 +129,8 @@ class Client implements Remote {
     return { 'conclave-timeout-ms': String(Math.max(1, leftMs)) };
   }
 
-  async #valueOf({ response, told }: Answered): Promise<unknown> {
-    const text = await told(response.text());
+  async #valueOf({ response, explained }: Answered): Promise<unknown> {
+    const text = await explained(response.text());
     if (response.ok && text === '') return undefined;
     const value = parsed(text);
     if (value !== undefined && response.ok) return value;
@@ -166,7 +166,7 @@ interface Call {
 interface Answered {
   response: Response;
   /** Turns network errors into errors of one line. */
-  told: <T>(promise: Promise<T>) => Promise<T>;
+  explained: <T>(promise: Promise<T>) => Promise<T>;
 }
 
 const abandonments = new Set<() => void>();

@@ -11,7 +11,7 @@ import { countUpTo } from '../options.js';
 import { PARTITION_COLUMNS } from '../output/partition-table.js';
 import { segment, type Remote } from './remote.js';
 import { factLines, formatTime, listing, orDash, plural, TOPIC_COLUMNS } from '../output/tables.js';
-import { lookingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { readingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const MAX_PARTITIONS = 1_000_000;
 const MAX_REPLICATION = 1_000;
@@ -49,12 +49,12 @@ interface AlterOptions extends ParsedRemoteOptions {
 export function topicCommands(ask: AskRemote): Command {
   const topic = noun('topic', 'manage topics, their settings and messages', EXAMPLES);
   topic.addCommand(
-    lookingVerb('list', 'list the topics by name').action((options: ParsedRemoteOptions) => {
+    readingVerb('list', 'list the topics by name').action((options: ParsedRemoteOptions) => {
       ask(options, async (remote) => rowsOf((await remote.get('/topics')) as TopicInfo[], TOPIC_COLUMNS));
     }),
   );
   topic.addCommand(
-    lookingVerb('describe <name>', 'show a topic with its settings and partitions').action(
+    readingVerb('describe <name>', 'show a topic with its settings and partitions').action(
       (name: string, options: ParsedRemoteOptions) => {
         const path = `/topics/${segment(name)}`;
         ask(options, async (remote) => description((await remote.get(path)) as Described));

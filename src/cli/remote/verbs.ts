@@ -100,7 +100,7 @@ export function givenToken(token: string | undefined): string | null {
 }
 
 /** A verb that only reads. */
-export function lookingVerb(usage: string, description: string): Command {
+export function readingVerb(usage: string, description: string): Command {
   return verb(usage, description).option('--watch', 'repeat every second, and print changes');
 }
 

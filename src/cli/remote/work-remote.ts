@@ -13,7 +13,7 @@ import type { Terminal } from '../output/terminal.js';
 import type { RemoteOptions, RemoteRequest } from './verbs.js';
 import { packageVersion } from '../version.js';
 
-const LOOK_AGAIN_MS = 1_000;
+const POLL_INTERVAL_MS = 1_000;
 /** The progress line appears only after this time. */
 const PATIENCE_MS = 300;
 
@@ -28,15 +28,15 @@ export async function workRemote(request: RemoteRequest, terminal: Terminal): Pr
   const remote = connect({ ...request.options, version: packageVersion(), interrupt: terminal.interrupt });
   const show = createShow(request.options, terminal);
   for (;;) {
-    const shown = await look(request, remote, terminal);
+    const shown = await poll(request, remote, terminal);
     if (shown === null) return ExitCode.ok;
     show(shown.text);
     if (!watch || (untilWell && shown.exitCode === ExitCode.ok)) return shown.exitCode;
-    await remote.pause(LOOK_AGAIN_MS);
+    await remote.pause(POLL_INTERVAL_MS);
   }
 }
 
-async function look({ options, work }: RemoteRequest, remote: Remote, terminal: Terminal): Promise<Shown | null> {
+async function poll({ options, work }: RemoteRequest, remote: Remote, terminal: Terminal): Promise<Shown | null> {
   const { stdout, stderr, environment } = terminal;
   const progress = createProgress(stderr, coloursFor(stderr, environment));
   const timer = setTimeout(() => {

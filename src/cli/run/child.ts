@@ -6,7 +6,7 @@ import { constants } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { CommandError, ExitCode } from '../errors.js';
 
-interface ChildTerms {
+interface ChildOptions {
   environment: NodeJS.ProcessEnv;
   stdio: StdioOptions;
   /**
@@ -30,11 +30,11 @@ export interface Child {
 
 /** The time between SIGTERM and SIGKILL. */
 export const GRACE_MS = 2_000;
-const LOOK_AGAIN_MS = 20;
+const POLL_INTERVAL_MS = 20;
 
 /** A command that cannot be started causes a `CommandError`, here or in `ended`. */
-export function startChild([program, ...words]: readonly [string, ...string[]], terms: ChildTerms): Child {
-  const { environment: env, stdio, hasOwnGroup } = terms;
+export function startChild([program, ...words]: readonly [string, ...string[]], options: ChildOptions): Child {
+  const { environment: env, stdio, hasOwnGroup } = options;
   const guard = startGuard();
   let child: ChildProcess;
   try {
@@ -83,7 +83,7 @@ async function endGroup(group: number): Promise<void> {
   send(group, 'SIGTERM');
   while (send(group, 0)) {
     if (performance.now() > deadlineMs) return void send(group, 'SIGKILL');
-    await delay(LOOK_AGAIN_MS);
+    await delay(POLL_INTERVAL_MS);
   }
 }
 

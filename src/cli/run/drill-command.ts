@@ -8,7 +8,7 @@ import { repeatable } from '../remote/verbs.js';
 
 export interface DrillRequest extends TestCommand {
   command: 'drill';
-  terms: { client: string[]; only: string[]; skip: string[]; timeoutMs?: number; outageMs?: number };
+  options: { client: string[]; only: string[]; skip: string[]; timeoutMs?: number; outageMs?: number };
   output: OutputFormat;
   /** The options as they were typed, as far as a replay needs them. */
   kept: readonly string[];
@@ -84,12 +84,12 @@ export function drillCommand(ask: (request: DrillRequest) => void): Command {
     const ofFolder = OF_FOLDERS.find(isTyped);
     if (ofFolder !== undefined) throw usageError(`a drill empties its cluster for each run: remove --${ofFolder}`);
     const { client = [], only = [], skip = [], outage, timeout, output } = options;
-    const terms = {
+    const drillOptions = {
       ...{ client, only, skip },
       ...(isTyped('timeout') && { timeoutMs: timeout }),
       ...(outage !== undefined && { outageMs: outage }),
     };
     const test = testCommandOf('drill', words, { nodes: 1, ...options, timeout: START_TIMEOUT_MS });
-    ask({ command: 'drill', ...test, terms, output, kept });
+    ask({ command: 'drill', ...test, options: drillOptions, output, kept });
   });
 }

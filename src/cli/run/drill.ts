@@ -38,7 +38,7 @@ export async function drill(request: DrillRequest, terminal: Terminal): Promise<
     show(event, progress, terminal);
   };
   try {
-    const report = await runDrill(venueOf(request, terminal), { ...request.terms, signal: interrupt, onProgress });
+    const report = await runDrill(venueOf(request, terminal), { ...request.options, signal: interrupt, onProgress });
     progress.stop();
     stdout.write(request.output === 'json' ? `${printableJson(report)}\n` : `\n${reportText(report, colours)}`);
     return report.ok ? ExitCode.ok : ExitCode.failure;

@@ -82,5 +82,5 @@ export function reach({ files }: Detached): Promise<Socket | null> {
 export async function onlyRunning(clusters: readonly Detached[]): Promise<Detached[]> {
   const sockets = await Promise.all(clusters.map(reach));
   for (const socket of sockets) socket?.destroy();
-  return clusters.filter((_, place) => sockets[place] !== null);
+  return clusters.filter((_, index) => sockets[index] !== null);
 }

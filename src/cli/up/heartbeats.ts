@@ -33,7 +33,7 @@ async function beatOn(signal: AbortSignal, store: BeatingStore, brokers: readonl
   while (!signal.aborted) {
     const nextAtMs = performance.now() + INTERVAL_MS;
     const stillOwn = await Promise.all(own.map((broker) => beat(signal, store, broker)));
-    own = own.filter((_, place) => stillOwn[place]);
+    own = own.filter((_, index) => stillOwn[index]);
     await delay(Math.max(0, nextAtMs - performance.now()), undefined, { signal }).catch(() => undefined);
   }
 }

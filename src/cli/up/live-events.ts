@@ -8,7 +8,7 @@ import type { Cluster, ClusterEvent, MetadataStore, WatchedChange } from '../../
 import { clusterText, eventLine, metadataTexts } from '../output/event-lines.js';
 import type { Screen } from '../output/screen.js';
 
-export interface ToldEvent {
+export interface ShownEvent {
   /** Unix ms. */
   at: number;
   kind: string;
@@ -32,19 +32,19 @@ export async function followEvents(
   cluster: Pick<Cluster, 'events'>,
   store: Pick<MetadataStore, 'watch'>,
   signal: AbortSignal,
-  tell: (event: ToldEvent) => void,
+  onEvent: (event: ShownEvent) => void,
 ): Promise<void> {
-  await Promise.all([followCluster(cluster, signal, tell), followMetadata(store, signal, tell)]);
+  await Promise.all([followCluster(cluster, signal, onEvent), followMetadata(store, signal, onEvent)]);
 }
 
 async function followCluster(
   cluster: Pick<Cluster, 'events'>,
   signal: AbortSignal,
-  tell: (event: ToldEvent) => void,
+  onEvent: (event: ShownEvent) => void,
 ): Promise<void> {
   await untilAborted(signal, async () => {
     for await (const event of cluster.events({ signal })) {
-      if (isWorthALine(event)) tell({ at: event.at, kind: event.kind, text: clusterText(event) });
+      if (isWorthALine(event)) onEvent({ at: event.at, kind: event.kind, text: clusterText(event) });
     }
   });
 }
@@ -57,11 +57,11 @@ function isWorthALine({ kind, change }: ClusterEvent): boolean {
 async function followMetadata(
   store: Pick<MetadataStore, 'watch'>,
   signal: AbortSignal,
-  tell: (event: ToldEvent) => void,
+  onEvent: (event: ShownEvent) => void,
 ): Promise<void> {
   await untilAborted(signal, async () => {
     for await (const { index, events } of store.watch({ signal })) {
-      for (const text of textsOf(index, events)) tell({ at: Date.now(), kind: 'metadata', text });
+      for (const text of textsOf(index, events)) onEvent({ at: Date.now(), kind: 'metadata', text });
     }
   });
 }

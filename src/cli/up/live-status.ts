@@ -6,7 +6,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster, MetadataStore } from '../../index.js';
 import { clusterLine } from '../output/event-lines.js';
-import { followEvents, writeEvents, type ToldEvent } from './live-events.js';
+import { followEvents, writeEvents, type ShownEvent } from './live-events.js';
 import { screenLines, type LiveEvent, type LiveState } from './live-screen.js';
 import { openFullScreen } from '../output/painters.js';
 import type { Colours, Screen } from '../output/screen.js';
@@ -73,11 +73,11 @@ async function drawUntil(signal: AbortSignal, shown: ShownCluster, screen: Scree
     wake();
   };
   followed.then(end, end); // errors are reported where the promise is awaited
-  const look = createLook(shown);
+  const poll = createPoll(shown);
   try {
     while (!signal.aborted && !ended.signal.aborted) {
       news = new AbortController();
-      const state = { ...(await look()), events };
+      const state = { ...(await poll()), events };
       fullScreen.draw(screenLines(state, { columns: screen.columns ?? 80, rows: screen.rows ?? 24 }, colours));
       await pause(FRAME_MS, signal);
       await pause(FRAME_MS, AbortSignal.any([signal, news.signal]));
@@ -92,7 +92,7 @@ async function drawUntil(signal: AbortSignal, shown: ShownCluster, screen: Scree
 }
 
 /** Leaves out events that only repeat why the cluster is unhealthy, since the current reasons are shown above them. */
-function keep(events: KeptEvent[], { at, kind, text: whole }: ToldEvent): void {
+function keep(events: KeptEvent[], { at, kind, text: whole }: ShownEvent): void {
   const isHealth = kind === 'health';
   const text = isHealth ? whole.replace(/;.*/s, '') : whole;
   if (isHealth && events.findLast((event) => event.isHealth)?.text === text) return;
@@ -105,7 +105,7 @@ async function pause(durationMs: number, signal: AbortSignal): Promise<void> {
 }
 
 /** Counts the operations between two looks. */
-function createLook({ cluster, url }: ShownCluster): () => Promise<Omit<LiveState, 'events'>> {
+function createPoll({ cluster, url }: ShownCluster): () => Promise<Omit<LiveState, 'events'>> {
   const startedAtMs = performance.now();
   let before: { appliedIndex: number; atMs: number } | undefined;
   return async () => {

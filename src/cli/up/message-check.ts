@@ -44,7 +44,7 @@ export async function checkMessages(
     return leader === 0 ? null : cluster.broker(leader).address;
   };
   const write = async (batch: number): Promise<string[]> => {
-    const values = Array.from({ length: MESSAGES_PER_BATCH }, (_, place) => `${batch}-${place}`);
+    const values = Array.from({ length: MESSAGES_PER_BATCH }, (_, index) => `${batch}-${index}`);
     for (;;) {
       const address = await addressOfLeader();
       if (address !== null && (await isWritten(address, values))) return values;

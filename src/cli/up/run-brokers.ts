@@ -52,12 +52,12 @@ export async function runBrokers(
 ): Promise<void> {
   const isById = ports === 'byId' && brokers.every(({ id }) => id <= MAX_ID_WITH_PORT);
   const first = typeof ports === 'number' ? ports : ports === 'free' ? 0 : FIRST_PORT;
-  const wanted = brokers.map(({ id }, place) => first && first + (isById ? id - 1 : place));
+  const wanted = brokers.map(({ id }, index) => first && first + (isById ? id - 1 : index));
   let next = Math.max(...wanted) + 1;
   if (next - 1 > MAX_PORT) throw usageError(`--port ${first} leaves no ports for ${brokers.length} brokers`);
   const mayMove = ports === 'byId' || ports === 'inOrder';
-  const run = async ({ id, rack = '' }: OwnBroker, place: number): Promise<void> => {
-    for (let port = wanted[place] ?? 0; ; port = next++) {
+  const run = async ({ id, rack = '' }: OwnBroker, index: number): Promise<void> => {
+    for (let port = wanted[index] ?? 0; ; port = next++) {
       try {
         await cluster.addBroker({ id, ...(rack !== '' && { rack }), ...(ports !== 'configured' && { port }) });
         return;

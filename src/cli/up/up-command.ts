@@ -146,8 +146,11 @@ export function addClusterOptions(command: Command, defaults: ClusterDefaults): 
   const habits = 'habits of clients that harm in production, such as acks=1';
   if (defaults.hasAdvice === true) command.option('--no-advice', `do not report ${habits}`);
   else command.option('--advice', `report ${habits}`);
-  const usual = defaults.hasFreePorts ? 'any free port' : '127.0.0.1:8081';
-  const registry = new Option('--schema-registry [address]', `also run a schema registry (default address: ${usual})`);
+  const defaultValue = defaults.hasFreePorts ? 'any free port' : '127.0.0.1:8081';
+  const registry = new Option(
+    '--schema-registry [address]',
+    `also run a schema registry (default address: ${defaultValue})`,
+  );
   return addSecurityOptions(command.addOption(registry.argParser(parseListenAddress)));
 }
 

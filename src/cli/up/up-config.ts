@@ -90,7 +90,7 @@ function namesText(names: readonly string[]): string {
 /** The ids that the library gives these brokers. It refuses those that are not numbers. */
 function idsOf(all: readonly Properties[]): number[] {
   const ids = all.map(
-    (settings, place) => IDS.map((name) => Number(settings.get(name))).find((id) => id >= 0) ?? place + 1,
+    (settings, index) => IDS.map((name) => Number(settings.get(name))).find((id) => id >= 0) ?? index + 1,
   );
   return ids.includes(0) ? ids.map((id) => id + 1) : ids;
 }

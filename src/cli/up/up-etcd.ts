@@ -17,7 +17,7 @@ import type { Service } from '../../service/service.js';
 import { countsOf, elapsedMs } from './check.js';
 import { engineFacts } from '../output/engine-text.js';
 import { CommandError, ExitCode, isTimeout, remark } from '../errors.js';
-import { readPlace, withAdvice } from '../etcd-options.js';
+import { readLocation, withAdvice } from '../etcd-options.js';
 import { Heartbeats } from './heartbeats.js';
 import { writeEvents } from './live-events.js';
 import { logWriter } from '../output/log-lines.js';
@@ -49,7 +49,7 @@ export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Pr
   const terminal = { ...onTerminal, stderr };
   const config = await readUpConfig(options.kafka, {}, false, (line) => remark(stderr, line));
   const requested = await fillingOf(options, UP_DEFAULTS, config, false);
-  const place = await readPlace(options.etcd);
+  const location = await readLocation(options.etcd);
   await checkAddress(options.listen);
   const deadline = new AbortController();
   const timer = setTimeout(() => {
@@ -62,7 +62,7 @@ export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Pr
   let store: ConnectedStore | undefined;
   let service: Service | undefined;
   try {
-    store = await connect(run, place);
+    store = await connect(run, location);
     await prepare(run, store, requested);
     heartbeats.begin(store, (await store.listBrokers(wait)).filter(isOwn));
     service = await serve(store, { ...options, version: packageVersion() }, stderr);
@@ -85,24 +85,24 @@ export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Pr
   }
 }
 
-async function connect({ options, terminal, progress, wait }: Run, place: EtcdPlace): Promise<ConnectedStore> {
+async function connect({ options, terminal, progress, wait }: Run, location: EtcdPlace): Promise<ConnectedStore> {
   const { logLevel, timeoutMs } = options;
-  const endpoints = place.endpoints.join(', ');
+  const endpoints = location.endpoints.join(', ');
   const write: LogSink['write'] = logWriter(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
-  progress.begin(`Joining ${place.prefix} in etcd at ${endpoints}`);
+  progress.begin(`Joining ${location.prefix} in etcd at ${endpoints}`);
   const beganAtMs = performance.now();
   try {
     const store = await connectStore({
       engine: 'etcd',
-      ...place,
+      ...location,
       ...(logLevel === null ? {} : { logger: { level: logLevel, write } }),
       startTimeoutMs: Math.min(Math.ceil(timeoutMs / 2), LONGEST_CONNECT_MS),
       ...(wait.signal === undefined ? {} : { signal: wait.signal }),
     });
-    progress.end(`Joined ${place.prefix} in etcd at ${endpoints} in ${elapsedMs(beganAtMs)} ms`);
+    progress.end(`Joined ${location.prefix} in etcd at ${endpoints} in ${elapsedMs(beganAtMs)} ms`);
     return store;
   } catch (error) {
-    throw withAdvice(error, place);
+    throw withAdvice(error, location);
   }
 }
 

@@ -12,7 +12,7 @@ import type { UpConfig } from './up-config.js';
 
 /** Relative to dist/src/cli. The compiler does not copy YAML, so the package contains the source file. */
 const SAMPLE_TOPICS = fileURLToPath(new URL('../../../../src/cli/sample-topics.yaml', import.meta.url));
-const USUAL_REPLICAS = 3;
+const DEFAULT_REPLICAS = 3;
 
 export interface UpFilling extends Filling {
   /** Nobody has asked for the topics. */
@@ -61,8 +61,8 @@ function requestedBrokers(count: number, { ids, settings }: UpConfig, { hasSampl
   // The pairs of the sample would put three brokers in two racks, and two of three leaders on one broker.
   if (ids.length === 0 && settings[0]?.['broker.rack'] === undefined)
     return localBrokers(count).map((broker, at) => (hasSample ? broker : { ...broker, rack: `rack-${(at % 3) + 1}` }));
-  return Array.from({ length: count }, (_, place) => {
-    const id = ids[place] ?? Math.max(0, ...ids) + place - ids.length + 1;
+  return Array.from({ length: count }, (_, index) => {
+    const id = ids[index] ?? Math.max(0, ...ids) + index - ids.length + 1;
     return { id, addr: addressOf(id) };
   });
 }
@@ -84,7 +84,8 @@ function wantedTopic(
     return {
       name,
       partitions: partitions ?? Number(given?.['num.partitions'] ?? 1),
-      replicationFactor: replicas ?? Math.min(Number(given?.['default.replication.factor'] ?? USUAL_REPLICAS), brokers),
+      replicationFactor:
+        replicas ?? Math.min(Number(given?.['default.replication.factor'] ?? DEFAULT_REPLICAS), brokers),
       config: topicConfigOf(cleanupPolicy === undefined ? [] : [['cleanup.policy', cleanupPolicy]]),
       placed: null,
       source: 'the command',

@@ -100,13 +100,13 @@ export interface ServedCluster {
 export async function up(options: UpRequest, onTerminal: Terminal): Promise<number> {
   if (options.check) {
     // No client needs to find the brokers, and while the check has one down, another `up` may take its port.
-    const terms = { defaults: { ...UP_DEFAULTS, hasFreePorts: true }, isCheck: true };
-    const checked = await start(options, onTerminal, terms, (run, started) => check(run, started, options.output));
+    const setup = { defaults: { ...UP_DEFAULTS, hasFreePorts: true }, isCheck: true };
+    const checked = await start(options, onTerminal, setup, (run, started) => check(run, started, options.output));
     await checked.stop();
     return checked.result;
   }
-  const terms = { defaults: UP_DEFAULTS, isCheck: false };
-  const { result, stop } = await start(options, onTerminal, terms, async (run, started) => {
+  const setup = { defaults: UP_DEFAULTS, isCheck: false };
+  const { result, stop } = await start(options, onTerminal, setup, async (run, started) => {
     const url = await serveUntilStop(run, started.cluster, run.terminal.stderr);
     await printState(run, started, url, options.output);
     return { shown: { cluster: started.cluster, store: started.store, url }, terminal: run.terminal };
@@ -146,7 +146,7 @@ async function serveUntilStop(run: Run, cluster: Cluster, stderr: Screen): Promi
 async function start<Result>(
   request: ClusterRequest,
   onTerminal: Terminal,
-  terms: Pick<Run, 'defaults' | 'isCheck'>,
+  setup: Pick<Run, 'defaults' | 'isCheck'>,
   finish: (run: Run, started: Started) => Promise<Result>,
 ): Promise<{ result: Result; stop: () => Promise<void> }> {
   const log = logWriter(onTerminal.stderr, coloursFor(onTerminal.stderr, onTerminal.environment));
@@ -154,9 +154,9 @@ async function start<Result>(
   const terminal = { ...onTerminal, stderr };
   const onWarning = (line: string): void => remark(stderr, line);
   // Clusters on free ports run side by side, so they cannot share the folder that a file names.
-  const config = await readUpConfig(request.kafka, terminal.environment, terms.defaults.hasFreePorts, onWarning);
+  const config = await readUpConfig(request.kafka, terminal.environment, setup.defaults.hasFreePorts, onWarning);
   const options = { ...request, data: request.data ?? config.folder };
-  const requested = await fillingOf(options, terms.defaults, config, true);
+  const requested = await fillingOf(options, setup.defaults, config, true);
   const security = options.security === null ? {} : await readSecurity(options.security);
   await checkAddress(options.listen);
   const deadline = new AbortController();
@@ -167,7 +167,7 @@ async function start<Result>(
   const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
   const heartbeats = new Heartbeats();
   const run: Run = {
-    ...terms,
+    ...setup,
     options,
     config,
     terminal,
@@ -191,7 +191,7 @@ async function start<Result>(
     cluster = await starting;
     const startMs = elapsedMs(startedAtMs);
     const nodes = cluster.nodeIds.length;
-    if (terms.isCheck) checkSurvivors(nodes);
+    if (setup.isCheck) checkSurvivors(nodes);
     const leader = await cluster.waitForLeader(wait);
     progress.end(`${plural(nodes, 'node')} up in ${startMs} ms; node ${leader.id} leads`);
     await mend(run, cluster);
@@ -315,9 +315,9 @@ async function runRegistry(
 ): Promise<void> {
   if (schemaRegistry === false) return;
   progress.begin('Starting the schema registry');
-  const usual = { port: defaults.hasFreePorts ? 0 : REGISTRY_PORT };
+  const defaultRegistry = { port: defaults.hasFreePorts ? 0 : REGISTRY_PORT };
   const url = await cluster
-    .startSchemaRegistry(schemaRegistry === true ? usual : schemaRegistry)
+    .startSchemaRegistry(schemaRegistry === true ? defaultRegistry : schemaRegistry)
     .catch((error: unknown) => {
       if (schemaRegistry !== true || !isPortInUse(error)) throw error;
       remark(terminal.stderr, `port ${REGISTRY_PORT} is in use, so the schema registry takes a free one`);

@@ -9,7 +9,7 @@ import type { DisturbedRequests } from './disturbed-requests.js';
 import type { CheckedFault } from './request-faults.js';
 
 /** Resolves with the first value of `look` that is not null. Rejects when the cluster stops. */
-export type Until = <T>(look: () => T | null, deadline: Deadline) => Promise<T>;
+export type Until = <T>(poll: () => T | null, deadline: Deadline) => Promise<T>;
 
 const WAIT_TIMEOUT_MS = 30_000;
 
@@ -20,7 +20,7 @@ export class ActiveFault {
   #first: CaughtRequest | null = null;
   #isAnswered = false;
   /** The hits of which the brokers have told. They tell of all if the fault has a `hold`, otherwise of the first. */
-  #heard = 0;
+  #noticeCount = 0;
   /** The first exception of a callback. */
   #failure: { readonly thrown: unknown } | null = null;
 
@@ -38,7 +38,7 @@ export class ActiveFault {
   get isOver(): boolean {
     if (this.left > 0) return false;
     const hits = hitsOf(this.disturbance.counts);
-    return hits === 0 || (this.#isAnswered && (!this.disturbance.holds || this.#heard === hits));
+    return hits === 0 || (this.#isAnswered && (!this.disturbance.holds || this.#noticeCount === hits));
   }
 
   end(): void {
@@ -46,7 +46,7 @@ export class ActiveFault {
   }
 
   /** Resolves when the request may go on, with whether the fault wants it. */
-  async hear(notice: FaultNotice): Promise<boolean> {
+  async onNotice(notice: FaultNotice): Promise<boolean> {
     if (notice.kind === 'answered') {
       this.#isAnswered = true;
       return true;
@@ -54,7 +54,7 @@ export class ActiveFault {
     const { when, hold } = this.#checked;
     try {
       if (notice.kind === 'asked') return this.left > 0 && Boolean(await when?.(notice.request));
-      this.#heard += 1;
+      this.#noticeCount += 1;
       if (notice.kind === 'firedFirst') this.#first = notice.request;
       await hold?.(notice.request);
       return true;
@@ -72,7 +72,7 @@ export class ActiveFault {
   handle(until: Until): DisturbedRequests {
     const { id, counts } = this.disturbance;
     const wait = async (options: Wait | undefined, what: string, isDone: () => boolean): Promise<CaughtRequest> =>
-      until(() => this.#look(isDone()), callerDeadline(options, WAIT_TIMEOUT_MS, what));
+      until(() => this.#poll(isDone()), callerDeadline(options, WAIT_TIMEOUT_MS, what));
     return {
       id,
       get left() {
@@ -87,7 +87,7 @@ export class ActiveFault {
     };
   }
 
-  #look(isDone: boolean): CaughtRequest | null {
+  #poll(isDone: boolean): CaughtRequest | null {
     if (this.#failure !== null) throw this.#failure.thrown;
     const { id, counts } = this.disturbance;
     if (this.left === 0 && hitsOf(counts) === 0) {

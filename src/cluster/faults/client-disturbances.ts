@@ -42,8 +42,8 @@ export class ClientDisturbances {
   }
 
   /** See `ActiveFault.hear`. */
-  async hear(notice: FaultNotice): Promise<boolean> {
-    return (await this.#faults.find(({ disturbance }) => disturbance.id === notice.fault)?.hear(notice)) ?? false;
+  async onNotice(notice: FaultNotice): Promise<boolean> {
+    return (await this.#faults.find(({ disturbance }) => disturbance.id === notice.fault)?.onNotice(notice)) ?? false;
   }
 
   /** The thread of this broker has ended. */

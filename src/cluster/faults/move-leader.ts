@@ -6,10 +6,10 @@ import type { RunningBrokers } from '../hosts/running-brokers.js';
 export async function moveLeader(
   brokers: Pick<RunningBrokers, 'servingIds' | 'reach'>,
   store: MetadataStore,
-  place: unknown,
+  topicPartition: unknown,
   brokerId: number | undefined,
 ): Promise<number> {
-  const { topic, partition } = (place ?? {}) as Readonly<Record<string, unknown>>;
+  const { topic, partition } = (topicPartition ?? {}) as Readonly<Record<string, unknown>>;
   if (typeof topic !== 'string' || typeof partition !== 'number') {
     throw invalid("name a topic and a partition, such as { topic: 'orders', partition: 0 }");
   }

@@ -3,7 +3,7 @@ import { createSecureContext } from 'node:tls';
 import { types } from 'node:util';
 import { invalid } from '../../errors.js';
 import type { Credentials } from '../../kafka/client/authentication.js';
-import type { TlsTerms } from '../../kafka/client/connection.js';
+import type { TlsOptions } from '../../kafka/client/connection.js';
 import { refuseUnknown } from '../../known-names.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { callerDeadline } from '../../store/waiting.js';
@@ -95,7 +95,7 @@ function readServers(given: unknown): string[] {
   });
 }
 
-function readTls(given: unknown): TlsTerms | null {
+function readTls(given: unknown): TlsOptions | null {
   if (given === undefined || given === false) return null;
   if (given === true) return {};
   if (typeof given !== 'object' || given === null) throw invalid('tls must be true, or an object such as { ca }');
@@ -105,15 +105,15 @@ function readTls(given: unknown): TlsTerms | null {
     if (texts !== undefined && ![texts].flat().every(isPem)) throw invalid(`tls.${name} must be PEM, not a file name`);
   }
   if ((cert === undefined) !== (key === undefined)) throw invalid('tls needs both cert and key, or neither');
-  const terms = { ...given, rejectUnauthorized: readFlag(given, 'rejectUnauthorized', true) };
+  const options = { ...given, rejectUnauthorized: readFlag(given, 'rejectUnauthorized', true) };
   try {
-    createSecureContext(terms as TlsTerms);
+    createSecureContext(options as TlsOptions);
   } catch (error) {
     throw invalid(
       `tls: the certificate, its key or the passphrase is wrong (${String((error as { code?: string }).code)})`,
     );
   }
-  return terms;
+  return options;
 }
 
 function isPem(text: unknown): boolean {

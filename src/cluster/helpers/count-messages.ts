@@ -16,10 +16,12 @@ export async function countMessages(
     throw invalid(`topics must be a list of at most ${MAX_TOPICS} names, such as ['orders']`);
   }
   const topics = await Promise.all(names.map((name) => store.getTopic(name, { consistency: 'local' })));
-  const places = topics.flatMap((info) =>
+  const partitions = topics.flatMap((info) =>
     Array.from({ length: info?.numPartitions ?? 0 }, (_, partition) => ({ topic: info?.name ?? '', partition })),
   );
-  const offsets = await findEnds(places.flatMap((place) => [{ ...place, side: 'start' as const }, place]));
+  const offsets = await findEnds(
+    partitions.flatMap((topicPartition) => [{ ...topicPartition, side: 'start' as const }, topicPartition]),
+  );
   let next = 0;
   return topics.map((info) =>
     info === undefined ? null : sumOf(offsets.slice(next, (next += 2 * info.numPartitions))),

@@ -52,10 +52,10 @@ async function findUnread(
 ): Promise<string | null> {
   const count = (await client.countPartitions(topic)) ?? 0;
   for (let partition = 0; partition < count; partition += 1) {
-    const place = { topic, partition };
-    const from = Math.max(committed.get(partitionId(topic, partition)) ?? 0, await findStart(client, place));
+    const topicPartition = { topic, partition };
+    const from = Math.max(committed.get(partitionId(topic, partition)) ?? 0, await findStart(client, topicPartition));
     // The outcomes of transactions have offsets too, which not every client commits.
-    for await (const messages of readPartition(client, place, from, await findEnd(client, place))) {
+    for await (const messages of readPartition(client, topicPartition, from, await findEnd(client, topicPartition))) {
       if (messages.length > 0) return `partition ${partition} of topic ${topic} has messages from offset ${from} on`;
     }
   }

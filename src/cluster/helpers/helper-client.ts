@@ -3,7 +3,13 @@
  * deadline of a call.
  */
 import { ClusterError, invalid } from '../../errors.js';
-import { KafkaClient, KafkaError, MissingTopic, type Place, type Transport } from '../../kafka/client/client.js';
+import {
+  KafkaClient,
+  KafkaError,
+  MissingTopic,
+  type TopicPartition,
+  type Transport,
+} from '../../kafka/client/client.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 
@@ -16,7 +22,7 @@ export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
   reachRegistry(deadline: Deadline): AskRegistry;
   /** Null: there is no such group. */
   describeGroup(client: KafkaClient, groupId: string): Promise<GroupFacts | null>;
-  readOffsets(client: KafkaClient, groupId: string): Promise<readonly (Place & { readonly offset: number })[]>;
+  readOffsets(client: KafkaClient, groupId: string): Promise<readonly (TopicPartition & { readonly offset: number })[]>;
   /** Returns what proves, for one call of `waitForConsumers`, that consumers have their positions. */
   watchPositions(groupId: string): Promise<PositionWatch>;
 }

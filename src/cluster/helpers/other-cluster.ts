@@ -3,7 +3,7 @@ import { ClusterError, invalid } from '../../errors.js';
 import { KafkaError, type KafkaClient } from '../../kafka/client/client.js';
 import { ConnectionLost } from '../../kafka/client/connection.js';
 import { describeClassicGroup, describeConsumerGroup, readOffsets } from '../../kafka/client/group-offsets.js';
-import { Network, type NetworkTerms } from '../../kafka/client/network.js';
+import { Network, type NetworkOptions } from '../../kafka/client/network.js';
 import { bytesToText } from '../../metadata/groups/bytes-as-text.js';
 import { readAssignment, topicsInBytes } from '../../metadata/groups/consumer-data.js';
 import { partitionId } from '../../metadata/model.js';
@@ -16,22 +16,22 @@ const BETWEEN_ATTEMPTS_MS = 50;
 /** The time that a consumer gets between its assignment and the lookup of its offsets, which no broker reports. */
 const POSITION_MS = 2_000;
 
-type Terms = Omit<NetworkTerms, 'signal'> & { readonly registryUrl: URL | null };
+type Options = Omit<NetworkOptions, 'signal'> & { readonly registryUrl: URL | null };
 
 export async function reachOtherCluster(
-  terms: Terms,
+  options: Options,
   timeoutMs: number,
   deadline: Deadline,
 ): Promise<ReachedCluster & { close(): void }> {
-  const network = new Network({ ...terms, signal: new AbortController().signal });
+  const network = new Network({ ...options, signal: new AbortController().signal });
   await endsBy(network.check(), deadline).catch((error: unknown) => {
     network.close();
-    throw explained(error, terms);
+    throw explained(error, options);
   });
   return {
     timeoutMs,
     exchange: (broker, request) => network.exchange(broker, request),
-    reachRegistry: (until) => askOtherRegistry(terms.registryUrl, until),
+    reachRegistry: (until) => askOtherRegistry(options.registryUrl, until),
     learn: (brokers) => network.learn(brokers),
     async rest(until) {
       if (network.isClosed) throw new ClusterError('Stopped', 'the connection to Kafka is closed');
@@ -44,7 +44,7 @@ export async function reachOtherCluster(
   };
 }
 
-function explained(error: unknown, { tls, credentials }: Terms): unknown {
+function explained(error: unknown, { tls, credentials }: Options): unknown {
   if (error instanceof KafkaError) {
     const advice = credentials === null ? '; give them as the option sasl' : '';
     return invalid(`${error.message}${advice}`, { kafka: error.code });

@@ -49,8 +49,8 @@ export async function resetOffsets(
     for (const topic of topics) {
       for (const each of await findPartitions(client, topic, only)) {
         const { partition } = each;
-        const place = { topic, partition, previous: before.get(partitionId(topic, partition)) ?? null };
-        moved.push({ ...place, offset: await target({ ...each, ...place }, client) });
+        const topicPartition = { topic, partition, previous: before.get(partitionId(topic, partition)) ?? null };
+        moved.push({ ...topicPartition, offset: await target({ ...each, ...topicPartition }, client) });
       }
     }
     if (validateOnly) return moved;

@@ -31,20 +31,20 @@ export function createTopic(cluster: ReachedCluster, name: string, more: readonl
   return {
     name,
     async send(messages: unknown, options?: SendOptions) {
-      const terms = call(options, 'acknowledgement', SENDING);
+      const callOptions = call(options, 'acknowledgement', SENDING);
       const sending = readSending(messages, options);
-      return sending.messages.length === 0 ? [] : (await import('./topic-calls.js')).send(terms, sending);
+      return sending.messages.length === 0 ? [] : (await import('./topic-calls.js')).send(callOptions, sending);
     },
     async messages<Value>(options?: MessageOptions): Promise<TopicMessage<Value>[]> {
       const reading = readSelection(options);
       const { atLeast } = reading.selection;
       const wanted = atLeast === 0 ? 'answer about' : `${atLeast} messages in`;
-      const terms = call(options, `${wanted} topic ${name}`, SELECTION);
-      return (await (await import('./topic-calls.js')).read(terms, reading)) as TopicMessage<Value>[];
+      const callOptions = call(options, `${wanted} topic ${name}`, SELECTION);
+      return (await (await import('./topic-calls.js')).read(callOptions, reading)) as TopicMessage<Value>[];
     },
     async offsets(options) {
-      const terms = call(options, `answer about topic ${name}`);
-      return (await import('./topic-calls.js')).offsets(terms);
+      const callOptions = call(options, `answer about topic ${name}`);
+      return (await import('./topic-calls.js')).offsets(callOptions);
     },
   };
 }

@@ -46,7 +46,7 @@ type HostedBrokerConfig = Omit<BrokerConfig, 'options'> & {
 };
 
 /** What a broker posts by itself. */
-type Told = Finding | Sighting | GivenReason | FaultNotice;
+type BrokerNotice = Finding | Sighting | GivenReason | FaultNotice;
 
 export interface BrokerHostOptions {
   readonly system: ActorSystem;
@@ -60,7 +60,7 @@ export interface BrokerHostOptions {
   /** Returns the broker's end of a new channel to the schema registry. Undefined: there is no registry. */
   readonly connectRegistry: (id: number) => MessagePort | undefined;
   readonly faultsTo: (id: number) => BrokerLinkFaults;
-  readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'hear' | 'loseBroker'>;
+  readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'onNotice' | 'loseBroker'>;
   readonly found: (found: Finding | Sighting | GivenReason) => void;
 }
 
@@ -163,7 +163,7 @@ export class BrokerHost {
     this.#brokerEpoch = 0;
     this.#channel = channel.port1;
     for (const node of nodes.values()) this.attachNode(node);
-    channel.port1.on('message', (message: Told) => this.#hear(channel.port1, message));
+    channel.port1.on('message', (message: BrokerNotice) => this.#onNotice(channel.port1, message));
     system.hold(channel.port1);
     const silent = new Promise<void>((resolve) => {
       channel.port1.once('close', resolve);
@@ -179,7 +179,7 @@ export class BrokerHost {
       throw endError(`broker ${this.id}`, await actor.ended);
     });
     this.#endpoints = endpoints;
-    this.#listeners = this.#listeners.map((listener, place) => ({ ...listener, ...endpoints[place] }));
+    this.#listeners = this.#listeners.map((listener, index) => ({ ...listener, ...endpoints[index] }));
     this.#logsId = logsId;
     this.#isReady = this.#channel === channel.port1;
     await this.#options.disturbances.restore(this);
@@ -280,16 +280,16 @@ export class BrokerHost {
     while (this.#channel !== null) {
       const received = receiveMessageOnPort(this.#channel);
       if (received === undefined) return;
-      this.#hear(this.#channel, received.message as Told);
+      this.#onNotice(this.#channel, received.message as BrokerNotice);
     }
   }
 
-  #hear(channel: MessagePort, message: Told): void {
+  #onNotice(channel: MessagePort, message: BrokerNotice): void {
     if (!('fault' in message)) {
       this.#options.found(message);
       return;
     }
-    void this.#options.disturbances.hear(message).then((isWanted) => {
+    void this.#options.disturbances.onNotice(message).then((isWanted) => {
       const ticket = 'ticket' in message ? message.ticket : null;
       if (ticket !== null) channel.postMessage({ ticket, isWanted } satisfies FaultReply);
     });
@@ -402,17 +402,17 @@ export class BrokerHost {
     });
   }
 
-  async recordCopies(place: NamedPartition): Promise<void> {
+  async recordCopies(topicPartition: NamedPartition): Promise<void> {
     await this.#answering()
-      ?.call('recordCopies', [place], this.#options.callTimeoutMs)
+      ?.call('recordCopies', [topicPartition], this.#options.callTimeoutMs)
       .catch(() => undefined);
   }
 
-  async describeCopies(place: NamedPartition, offset: number): Promise<CopiedMessage | null> {
-    const told = await this.#answering()
-      ?.call('describeCopies', [place, offset], this.#options.callTimeoutMs)
+  async describeCopies(topicPartition: NamedPartition, offset: number): Promise<CopiedMessage | null> {
+    const reported = await this.#answering()
+      ?.call('describeCopies', [topicPartition, offset], this.#options.callTimeoutMs)
       .catch(() => null);
-    return told ?? null;
+    return reported ?? null;
   }
 
   async disturb(disturbances: readonly Disturbance[], isRecording: boolean): Promise<void> {

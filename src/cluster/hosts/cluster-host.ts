@@ -91,7 +91,7 @@ export class ClusterHost {
       this.#changed();
     });
     this.router.news.on('configuration', (id, { configuration }) => {
-      this.membership.tell(id, configuration);
+      this.membership.record(id, configuration);
       this.#learnConfiguration();
       this.changes.announce();
     });
@@ -165,7 +165,7 @@ export class ClusterHost {
         for (const port of [nodePort, storePort]) this.system.hold(port);
         this.links.attach(id, life);
         this.brokers.attachNode(node);
-        if (!this.#mayRest) this.#tellOfRest(life);
+        if (!this.#mayRest) this.#sendRest(life);
         this.events.emit('node', { node: id, change: 'started' });
       },
       onEnd: (life, stopReason) => {
@@ -243,9 +243,9 @@ export class ClusterHost {
   /** Without metadata the call is cheap, however much metadata there is. For callers that ask often. */
   async status(withMetadata = true): Promise<ClusterStatus> {
     if (!withMetadata) return gatherStatus({ ...this.sources, metadata: null });
-    const tell = this.#health.begin();
+    const publish = this.#health.begin();
     const status = await gatherStatus(this.sources);
-    tell(status);
+    publish(status);
     return status;
   }
 
@@ -308,10 +308,10 @@ export class ClusterHost {
     const isAllowed = !nodes.some(({ paused }) => paused) && !this.links.all().some(({ isDisturbed }) => isDisturbed);
     if (isAllowed === this.#mayRest) return;
     this.#mayRest = isAllowed;
-    for (const { life } of nodes) if (life !== null) this.#tellOfRest(life);
+    for (const { life } of nodes) if (life !== null) this.#sendRest(life);
   }
 
-  #tellOfRest({ raft }: NodeLife): void {
+  #sendRest({ raft }: NodeLife): void {
     void raft.call('allowRest', [this.#mayRest], STATUS_TIMEOUT_MS).catch(() => undefined);
   }
 

@@ -80,9 +80,9 @@ export class LinkHost {
 
   /** Null: its thread does not answer. */
   async metrics(): Promise<LinkMetrics | null> {
-    const told = await this.#actor.call('metrics', [], this.#options.callTimeoutMs).catch(() => null);
-    if (told === null) return null;
-    const { report, directions, thread } = told;
+    const reported = await this.#actor.call('metrics', [], this.#options.callTimeoutMs).catch(() => null);
+    if (reported === null) return null;
+    const { report, directions, thread } = reported;
     const { state, reconnects } = report;
     return { ends: [this.ends[0], this.ends[1]], state, reconnects, directions, thread };
   }

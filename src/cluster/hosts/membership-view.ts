@@ -12,7 +12,7 @@ export class MembershipView {
   readonly #nodes: ReadonlyMap<number, NodeHost>;
   #configuration = NO_MEMBERS;
   /** The latest configuration that each running node has reported, by node id. */
-  readonly #told = new Map<number, Configuration>();
+  readonly #reported = new Map<number, Configuration>();
   /** Connected links as reported by the nodes at both ends: "node-peer". */
   readonly #connected = new Set<string>();
 
@@ -29,15 +29,15 @@ export class MembershipView {
     this.#configuration = configuration;
   }
 
-  tell(id: number, configuration: Configuration): void {
-    this.#told.set(id, configuration);
+  record(id: number, configuration: Configuration): void {
+    this.#reported.set(id, configuration);
   }
 
   /** Takes over the leader's configuration. Returns true if it is new. */
   follow(leader: number | null): boolean {
-    const told = leader === null ? undefined : this.#told.get(leader);
-    if (told === undefined || sameConfiguration(told, this.#configuration)) return false;
-    this.#configuration = told;
+    const reported = leader === null ? undefined : this.#reported.get(leader);
+    if (reported === undefined || sameConfiguration(reported, this.#configuration)) return false;
+    this.#configuration = reported;
     return true;
   }
 
@@ -49,13 +49,13 @@ export class MembershipView {
 
   /** Whether the node itself has reported that it is a voter. */
   knowsItselfVoter({ id, member }: NodeHost): boolean {
-    const voters = this.#told.get(id)?.voters ?? [];
+    const voters = this.#reported.get(id)?.voters ?? [];
     return voters.some(({ incarnation }) => incarnation === member.incarnation);
   }
 
   /** The node's threads have ended. */
   forget(id: number): void {
-    this.#told.delete(id);
+    this.#reported.delete(id);
     for (const pair of this.#connected) if (pair.split('-').includes(String(id))) this.#connected.delete(pair);
   }
 

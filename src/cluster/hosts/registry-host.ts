@@ -44,8 +44,8 @@ export class RegistryHost {
       isLocal: isLoopback(host),
       timeoutMs: this.#options.proposalTimeoutMs,
     };
-    const terms = { life: nextLife(), labels: { schema: 'registry' }, config, ports: {} };
-    const actor = this.#system.spawn<RegistryControl>({ kind: 'schema-registry', ...terms });
+    const options = { life: nextLife(), labels: { schema: 'registry' }, config, ports: {} };
+    const actor = this.#system.spawn<RegistryControl>({ kind: 'schema-registry', ...options });
     this.#actor = actor;
     this.problems = [];
     void actor.ended.then((end) => {

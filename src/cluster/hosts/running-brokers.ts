@@ -31,7 +31,7 @@ const MAX_BYTES_IN_MEMORY = 1024 ** 3;
 /** The longest delay that a silent broker can cause. */
 const ANSWER_TIMEOUT_MS = 1_000;
 
-export interface RunningBrokersTerms extends Pick<BrokerHostOptions, 'connectRegistry'> {
+export interface RunningBrokersOptions extends Pick<BrokerHostOptions, 'connectRegistry'> {
   readonly system: ActorSystem;
   readonly nodes: ReadonlyMap<number, NodeHost>;
   readonly clusterId: string;
@@ -44,7 +44,7 @@ export interface RunningBrokersTerms extends Pick<BrokerHostOptions, 'connectReg
 export class RunningBrokers {
   readonly #hosts = new Map<number, BrokerHost>();
   /** By the id of each broker, its place among the plans. */
-  readonly #places = new Map<number, { readonly place: number; readonly plan: BrokerPlan }>();
+  readonly #plans = new Map<number, { readonly index: number; readonly plan: BrokerPlan }>();
   readonly #links = new BrokerLinks();
   readonly #findings = new Findings();
   readonly #reasons = new GivenReasons();
@@ -52,12 +52,12 @@ export class RunningBrokers {
   readonly disturbances = new ClientDisturbances(() => [...this.#hosts.values()]);
   /** The starts and stops in progress. */
   readonly #transitions = new Set<Promise<unknown>>();
-  readonly #terms: RunningBrokersTerms;
+  readonly #options: RunningBrokersOptions;
 
-  constructor(terms: RunningBrokersTerms) {
-    this.#terms = terms;
-    this.#findings.onNew = terms.found;
-    for (const [place, plan] of terms.options.brokers.initial.entries()) this.#create(place, plan);
+  constructor(options: RunningBrokersOptions) {
+    this.#options = options;
+    this.#findings.onNew = options.found;
+    for (const [index, plan] of options.options.brokers.initial.entries()) this.#create(index, plan);
   }
 
   get ids(): readonly number[] {
@@ -74,7 +74,7 @@ export class RunningBrokers {
 
   /** Undefined unless a certificate was made for the brokers. */
   get caCertificate(): string | undefined {
-    return this.#terms.options.brokers.plans.madeCa;
+    return this.#options.options.brokers.plans.madeCa;
   }
 
   /** Starts their threads, while the nodes elect a leader. */
@@ -128,8 +128,8 @@ export class RunningBrokers {
   async #add(given?: AddedBroker): Promise<BrokerHandle> {
     const options = readOptions(given, ['id', 'port', 'rack']);
     const rack = textOption(options['rack'], 'rack');
-    const known = (await this.#terms.store.listBrokers()).map(({ id }) => id);
-    const { plans } = this.#terms.options.brokers;
+    const known = (await this.#options.store.listBrokers()).map(({ id }) => id);
+    const { plans } = this.#options.options.brokers;
     const nextId = Math.max(plans.at(0).id - 1, ...known, ...this.#hosts.keys()) + 1;
     const id = integer(options['id'], 'id', nextId, [1, MAX_BROKER_ID]);
     const port = options['port'] === undefined ? undefined : integer(options['port'], 'port', 0, [0, MAX_PORT]);
@@ -137,19 +137,19 @@ export class RunningBrokers {
     if (this.#hosts.size >= MAX_RUNNING_BROKERS) {
       throw invalid(`at most ${MAX_RUNNING_BROKERS} brokers run in one process`);
     }
-    const others = [...this.#places.values()];
-    const place = plans.indexFor(
+    const others = [...this.#plans.values()];
+    const index = plans.indexFor(
       id,
-      others.map((other) => other.place),
+      others.map((other) => other.index),
     );
-    const plan = plans.at(place, port);
+    const plan = plans.at(index, port);
     plans.check([...others.map((other) => other.plan), plan]);
-    const host = this.#create(place, { ...plan, id, rack: rack ?? plan.rack });
+    const host = this.#create(index, { ...plan, id, rack: rack ?? plan.rack });
     try {
       await host.launch();
     } catch (error) {
       this.#hosts.delete(id);
-      this.#places.delete(id);
+      this.#plans.delete(id);
       await host.kill();
       throw error;
     }
@@ -170,23 +170,23 @@ export class RunningBrokers {
   /** The end of each partition's committed messages. Null if no broker in this process leads the partition. */
   async endOffsets(partitions: readonly NamedPartition[]): Promise<(number | null)[]> {
     const all = await Promise.all(this.#each((host) => host.endOffsets(partitions, ANSWER_TIMEOUT_MS)));
-    return partitions.map((_, place) => {
+    return partitions.map((_, index) => {
       // A broker that has not learned of the next leader yet may still report an older end.
-      const known = all.map((ends) => ends[place] ?? -1);
+      const known = all.map((ends) => ends[index] ?? -1);
       const end = Math.max(-1, ...known);
       return end === -1 ? null : end;
     });
   }
 
   /** The leader records when the replicas of the partition receive new messages. */
-  async recordCopies(place: NamedPartition): Promise<void> {
-    await Promise.all(this.#each((host) => host.recordCopies(place)));
+  async recordCopies(topicPartition: NamedPartition): Promise<void> {
+    await Promise.all(this.#each((host) => host.recordCopies(topicPartition)));
   }
 
   /** Null: the leader has changed meanwhile. */
-  async describeCopies(place: NamedPartition, offset: number): Promise<CopiedMessage | null> {
-    const told = await Promise.all(this.#each((host) => host.describeCopies(place, offset)));
-    return told.find((copies) => copies !== null) ?? null;
+  async describeCopies(topicPartition: NamedPartition, offset: number): Promise<CopiedMessage | null> {
+    const reported = await Promise.all(this.#each((host) => host.describeCopies(topicPartition, offset)));
+    return reported.find((copies) => copies !== null) ?? null;
   }
 
   /** Asks a broker as a Kafka client would. `id` null: any that serves clients. */
@@ -237,7 +237,7 @@ export class RunningBrokers {
     await Promise.allSettled(this.#transitions);
     const hosts = [...this.#hosts.values()];
     const restored = await Promise.all(hosts.map((host) => host.restoreRegistration()));
-    const broken = hosts.filter((_, place) => restored[place] !== true);
+    const broken = hosts.filter((_, index) => restored[index] !== true);
     // Without topics a broker starts at once, whatever state its files were in.
     if (broken.length > 0) await this.#resetMetadata();
     const replace = async (host: BrokerHost): Promise<void> => {
@@ -260,7 +260,7 @@ export class RunningBrokers {
    */
   #resetMetadata(): Promise<{ index: number }> {
     const data = this.#hosts.size === 0 ? {} : { brokers: this.ids.map((brokerId) => ({ brokerId })) };
-    return this.#terms.store.propose({ type: 'reset_metadata', data });
+    return this.#options.store.propose({ type: 'reset_metadata', data });
   }
 
   #track<Result>(transition: Promise<Result>): Promise<Result> {
@@ -270,7 +270,7 @@ export class RunningBrokers {
 
   async #restart(host: BrokerHost, options?: Wait & { wipe?: boolean }): Promise<void> {
     const { id } = host;
-    const deadline = callerDeadline(options, stepMs(this.#terms.options.files), `restart of broker ${id}`, ['wipe']);
+    const deadline = callerDeadline(options, stepMs(this.#options.options.files), `restart of broker ${id}`, ['wipe']);
     const isWiped = readFlag(options, 'wipe');
     if (host.isRunning) throw invalid(`broker ${id} is running; kill or stop it first`);
     if (isWiped) host.wipe();
@@ -288,9 +288,9 @@ export class RunningBrokers {
     return Array.from(this.#hosts.values(), act);
   }
 
-  #create(place: number, plan: BrokerPlan): BrokerHost {
+  #create(index: number, plan: BrokerPlan): BrokerHost {
     const { id, rack, listeners } = plan;
-    const { system, nodes, clusterId, options, store, lock } = this.#terms;
+    const { system, nodes, clusterId, options, store, lock } = this.#options;
     const { settings } = options.brokers;
     const { files, brokerSessionTimeoutMs, proposalTimeoutMs } = options;
     const host = new BrokerHost({
@@ -306,7 +306,7 @@ export class RunningBrokers {
         else if (found.kind === 'reason') this.#reasons.add(found);
         else this.advisor.see(found);
       },
-      connectRegistry: this.#terms.connectRegistry,
+      connectRegistry: this.#options.connectRegistry,
       faultsTo: (other) => this.#links.faultsBetween(id, other),
       config: {
         listeners,
@@ -325,7 +325,7 @@ export class RunningBrokers {
       },
     });
     this.#hosts.set(id, host);
-    this.#places.set(id, { place, plan });
+    this.#plans.set(id, { index, plan });
     return host;
   }
 }

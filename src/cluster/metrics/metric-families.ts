@@ -166,17 +166,17 @@ const network: readonly MetricFamily[] = [
   counter(
     'network_messages_delivered',
     'Delivered messages.',
-    eachDirection((told) => told.delivered),
+    eachDirection((reported) => reported.delivered),
   ),
   counter(
     'network_messages_dropped',
     'Lost messages.',
-    eachDirection((told) => told.dropped),
+    eachDirection((reported) => reported.dropped),
   ),
   gauge(
     'network_messages_queued',
     'Messages waiting in the link.',
-    eachDirection((told) => told.queued),
+    eachDirection((reported) => reported.queued),
   ),
 ];
 

@@ -20,7 +20,7 @@ export interface Sample {
 
 export type Samples = (metrics: ClusterMetrics) => readonly Sample[];
 
-type Value<Told> = (told: Told) => Sample['value'];
+type Value<Reported> = (reported: Reported) => Sample['value'];
 
 export const whole =
   (value: Value<ClusterMetrics>): Samples =>
@@ -29,7 +29,7 @@ export const whole =
 export const eachNode =
   (value: Value<NodeMetrics>): Samples =>
   ({ nodes }) =>
-    nodes.map((told) => ({ labels: { node: told.node }, value: value(told) }));
+    nodes.map((reported) => ({ labels: { node: reported.node }, value: value(reported) }));
 
 export const eachRaft =
   (value: Value<RaftNodeMetrics>): Samples =>
@@ -44,7 +44,7 @@ export const eachStore =
 export const eachBroker =
   (value: Value<BrokerMetrics>): Samples =>
   ({ brokers }) =>
-    brokers.map((told) => ({ labels: { broker: told.broker }, value: value(told) }));
+    brokers.map((reported) => ({ labels: { broker: reported.broker }, value: value(reported) }));
 
 export const eachRunningBroker =
   (value: Value<BrokerCounts>): Samples =>
@@ -54,14 +54,14 @@ export const eachRunningBroker =
 export const eachLink =
   (value: Value<LinkMetrics>): Samples =>
   ({ links }) =>
-    links.map((told) => ({ labels: { link: told.ends.join('-') }, value: value(told) }));
+    links.map((reported) => ({ labels: { link: reported.ends.join('-') }, value: value(reported) }));
 
 export const eachDirection =
   (value: Value<DirectionReport>): Samples =>
   ({ links }) =>
     links
       .flatMap(({ directions }) => directions)
-      .map((told) => ({ labels: { from: told.from, to: told.to }, value: value(told) }));
+      .map((reported) => ({ labels: { from: reported.from, to: reported.to }, value: value(reported) }));
 
 export const ofMetadata =
   (value: Value<MetadataHealth>): Samples =>

@@ -11,10 +11,10 @@ import type { ClusterMetrics } from './metrics.js';
 export function prometheusText(metrics: ClusterMetrics): string {
   const lines: string[] = [];
   for (const { name, type, help, samples } of metricFamilies) {
-    const told = samples(metrics);
-    if (told.length === 0) continue;
+    const reported = samples(metrics);
+    if (reported.length === 0) continue;
     lines.push(`# HELP ${name} ${escapeHelp(help)}`, `# TYPE ${name} ${type}`);
-    for (const { labels, value } of told) {
+    for (const { labels, value } of reported) {
       if (typeof value === 'number') lines.push(sampleLine(name, labelText(labels), value));
       else lines.push(...histogramLines(name, labelText(labels), value));
     }

@@ -1,8 +1,8 @@
 /** Copies single entries out of the log, for people who look at it. */
 import { payloadAt } from './entries.js';
-import { firstLogIndex, lastLogIndex, sliceLog, type LogPlace, type RaftLog } from './log.js';
+import { firstLogIndex, lastLogIndex, sliceLog, type LogPosition, type RaftLog } from './log.js';
 
-export interface CopiedEntry extends LogPlace {
+export interface CopiedEntry extends LogPosition {
   readonly payload: Uint8Array;
 }
 

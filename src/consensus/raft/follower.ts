@@ -6,7 +6,7 @@ import { assert, must } from '../../assert.js';
 import { ClusterError } from '../../errors.js';
 import { lastIndexOf, payloadBytes, sliceRun, type EntryRun } from './entries.js';
 import { commitTo, appendToLog, truncateOwnLog } from './log-writing.js';
-import { firstConflict, lastLogIndex, lastPlaceNotAbove, termAt } from './log.js';
+import { firstConflict, lastLogIndex, lastPositionNotAbove, termAt } from './log.js';
 import type { AppendEntries, AppendResponse, Heartbeat, Member } from './messages.js';
 import { send, sendAcknowledgement, startTimer } from './outputs.js';
 import { askAgain } from './read-index.js';
@@ -14,7 +14,7 @@ import { becomeFollower, endElectionSoon } from './elections.js';
 import type { RaftState } from './state.js';
 
 /** Restarts the election time-out. Only this, a granted vote and a new campaign do so. */
-export function hearLeader(state: RaftState, leader: Member): void {
+export function onLeaderMessage(state: RaftState, leader: Member): void {
   assert(state.role !== 'leader', `two leaders in term ${state.term} (paper 5.2)`);
   becomeFollower(state, state.term, leader);
   endElectionSoon(state);
@@ -66,7 +66,7 @@ function takeRun(state: RaftState, run: EntryRun): void {
 }
 
 function refuseAppend(state: RaftState, append: AppendEntries): void {
-  const hint = lastPlaceNotAbove(state.log, append.previousIndex, append.previousTerm);
+  const hint = lastPositionNotAbove(state.log, append.previousIndex, append.previousTerm);
   const { previousIndex: index } = append;
   send(state, answerAppend(state, append, { success: false, index, hintIndex: hint.index, hintTerm: hint.term }));
 }

@@ -17,12 +17,12 @@ export interface RaftLog {
  * The place of an entry. If two logs have the same place, all entries before it are the same too (log matching, paper
  * 5.3).
  */
-export interface LogPlace {
+export interface LogPosition {
   readonly index: number;
   readonly term: number;
 }
 
-export function createLog(base: LogPlace): RaftLog {
+export function createLog(base: LogPosition): RaftLog {
   return { baseIndex: base.index, baseTerm: base.term, runs: [] };
 }
 
@@ -80,7 +80,7 @@ export function firstConflict(log: RaftLog, run: EntryRun): number | null {
 /**
  * The last place at or before `index` whose term is at most `term`. A conflict moves back by one such step (paper 5.3).
  */
-export function lastPlaceNotAbove(log: RaftLog, index: number, term: number): LogPlace {
+export function lastPositionNotAbove(log: RaftLog, index: number, term: number): LogPosition {
   const last = Math.min(index, lastLogIndex(log));
   for (let position = last > log.baseIndex ? runPosition(log, last) : -1; position >= 0; position -= 1) {
     const run = runAt(log, position);

@@ -18,7 +18,7 @@ const QUIET: ReadonlySet<RaftMessage['kind']> = new Set(['heartbeatResponse', 'r
 type StartTimer = Extract<TimerCommand, { action: 'start' }>;
 
 export class Pace {
-  readonly #usual: TimerDurations;
+  readonly #defaults: TimerDurations;
   readonly #atRest: TimerDurations;
   readonly #random: Random;
   #isAllowed = true;
@@ -28,17 +28,17 @@ export class Pace {
   /** The running timers that were started at rest. */
   readonly #slow = new Map<TimerName, StartTimer>();
 
-  constructor(usual: TimerDurations, random: Random) {
-    this.#usual = usual;
+  constructor(defaults: TimerDurations, random: Random) {
+    this.#defaults = defaults;
     this.#atRest = {
-      electionTimeoutMs: Math.max(usual.electionTimeoutMs, AT_REST.electionTimeoutMs),
-      heartbeatIntervalMs: Math.max(usual.heartbeatIntervalMs, AT_REST.heartbeatIntervalMs),
+      electionTimeoutMs: Math.max(defaults.electionTimeoutMs, AT_REST.electionTimeoutMs),
+      heartbeatIntervalMs: Math.max(defaults.heartbeatIntervalMs, AT_REST.heartbeatIntervalMs),
     };
     this.#random = random;
   }
 
   /** Returns the timers to start again, since the rest has ended. Call it before the core takes the inputs. */
-  hear(inputs: readonly Input[]): readonly StartTimer[] {
+  onInputs(inputs: readonly Input[]): readonly StartTimer[] {
     let ends = false;
     for (const input of inputs) {
       if (input.kind === 'timer') this.#slow.delete(input.timer);
@@ -64,7 +64,7 @@ export class Pace {
     const restsAfter = this.#leader === null ? LEADER_RESTS_AFTER : FOLLOWER_RESTS_AFTER;
     const rests = this.#isAllowed && this.#quietBeats >= restsAfter;
     if (rests) this.#slow.set(command.timer, command);
-    return timerDelayMs(command, rests ? this.#atRest : this.#usual, this.#random);
+    return timerDelayMs(command, rests ? this.#atRest : this.#defaults, this.#random);
   }
 
   #endRest(): readonly StartTimer[] {

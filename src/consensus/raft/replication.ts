@@ -5,7 +5,7 @@
  * a single write.
  */
 import { lastIndexOf, payloadBytes } from './entries.js';
-import { lastLogIndex, lastPlaceNotAbove, sliceLog, termAt } from './log.js';
+import { lastLogIndex, lastPositionNotAbove, sliceLog, termAt } from './log.js';
 import type { AppendResponse } from './messages.js';
 import { send } from './outputs.js';
 import { isFreshRefusal, noteMatch, noteSent, startProbe, startSnapshot, type Progress } from './progress.js';
@@ -79,8 +79,8 @@ export function receiveAppendResponse(state: RaftState, peer: Progress, response
  */
 function continueAfter(state: RaftState, { hintIndex, hintTerm }: AppendResponse): number {
   if (hintIndex < state.log.baseIndex) return hintIndex + 1;
-  const place = lastPlaceNotAbove(state.log, hintIndex, hintTerm);
-  return place.term <= hintTerm ? place.index + 1 : place.index;
+  const position = lastPositionNotAbove(state.log, hintIndex, hintTerm);
+  return position.term <= hintTerm ? position.index + 1 : position.index;
 }
 
 /** A member that answers heartbeats but acknowledged nothing between two of them has probably missed an append. */

@@ -1,11 +1,11 @@
 /**
  * The whole state of one node's consensus core as plain data, and how it is built from stored data. The functions in
- * this folder change it in place. The simulator copies and hashes it (`state-copy.ts`).
+ * this folder change it in place. The exploration copies and hashes it.
  */
 import { assert } from '../../assert.js';
 import { configurationsIn, latestConfiguration, type PlacedConfiguration } from './configuration.js';
 import type { EntryRun } from './entries.js';
-import { appendRun, createLog, lastLogIndex, termAt, type LogPlace, type RaftLog } from './log.js';
+import { appendRun, createLog, lastLogIndex, termAt, type LogPosition, type RaftLog } from './log.js';
 import type {
   Configuration,
   Leadership,
@@ -139,7 +139,7 @@ export interface StoredState {
   /** Covers the log up to this snapshot's index. */
   readonly snapshot: SnapshotDescription;
   /** The entry just before the first of `entries`: that of the snapshot, or an earlier one (trailing entries). */
-  readonly base: LogPlace;
+  readonly base: LogPosition;
   /** Consecutive from `base.index + 1`, at least up to the snapshot. */
   readonly entries: readonly EntryRun[];
 }

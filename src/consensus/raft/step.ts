@@ -20,7 +20,7 @@ import {
   startElection,
   transferLeadership,
 } from './elections.js';
-import { answerHeartbeat, hearLeader, receiveAppend, receiveHeartbeat } from './follower.js';
+import { answerHeartbeat, onLeaderMessage, receiveAppend, receiveHeartbeat } from './follower.js';
 import { checkQuorumFired, heartbeatFired, peerDisconnected, propose, receiveHeartbeatResponse } from './leader.js';
 import { changeMembership } from './membership.js';
 import type { Input, Member, RaftMessage, TimerName } from './messages.js';
@@ -212,15 +212,15 @@ function dispatch(state: RaftState, message: RaftMessage): void {
       receivePreVoteResponse(state, message);
       return;
     case 'appendEntries':
-      hearLeader(state, message.from);
+      onLeaderMessage(state, message.from);
       receiveAppend(state, message);
       return;
     case 'heartbeat':
-      hearLeader(state, message.from);
+      onLeaderMessage(state, message.from);
       receiveHeartbeat(state, message);
       return;
     case 'installSnapshot':
-      hearLeader(state, message.from);
+      onLeaderMessage(state, message.from);
       receiveInstallSnapshot(state, message);
       return;
     case 'appendResponse':

@@ -221,18 +221,18 @@ function roleOf(state: RaftState): Role {
 
 /** Compares field by field, since it runs several times a turn and is rarely true. */
 function hasNewLeadership(state: RaftState): boolean {
-  const told = state.outputs.leadership;
+  const reported = state.outputs.leadership;
   return (
-    told?.term !== state.term ||
-    told.leader !== (state.leader?.id ?? null) ||
-    told.admission !== state.admission ||
-    told.role !== roleOf(state) ||
-    told.committedInTerm !== hasCommittedInTerm(state)
+    reported?.term !== state.term ||
+    reported.leader !== (state.leader?.id ?? null) ||
+    reported.admission !== state.admission ||
+    reported.role !== roleOf(state) ||
+    reported.committedInTerm !== hasCommittedInTerm(state)
   );
 }
 
 function newConfiguration(state: RaftState): Configuration | null {
   const now = currentConfiguration(state);
-  const told = state.outputs.configuration;
-  return told !== null && sameConfiguration(told, now) ? null : now;
+  const reported = state.outputs.configuration;
+  return reported !== null && sameConfiguration(reported, now) ? null : now;
 }

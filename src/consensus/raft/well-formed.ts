@@ -6,7 +6,7 @@
 import { must } from '../../assert.js';
 import { EntryKind, endsOf, lastIndexOf, payloadAt, payloadBytes, type EntryRun } from './entries.js';
 import type { PackedPayloads } from './entries.js';
-import type { LogPlace } from './log.js';
+import type { LogPosition } from './log.js';
 import type { AppendEntries, Configuration, Member, SnapshotDescription } from './messages.js';
 
 const decoder = new TextDecoder();
@@ -29,15 +29,15 @@ export function isWellPacked(packed: PackedPayloads): boolean {
 }
 
 /** Whether the runs continue a log after this place, with terms that never fall and do not exceed `term`. */
-export function areWellFormed(runs: readonly EntryRun[], after: LogPlace, term: number): boolean {
+export function areWellFormed(runs: readonly EntryRun[], after: LogPosition, term: number): boolean {
   let last = after;
   for (const run of runs) {
-    if (run.firstIndex !== last.index + 1 || !isPlace(run.term) || run.term < last.term || run.term > term)
+    if (run.firstIndex !== last.index + 1 || !isIndexOrTerm(run.term) || run.term < last.term || run.term > term)
       return false;
     if (!isWellPacked(run)) return false;
     last = { index: lastIndexOf(run), term: run.term };
   }
-  return isPlace(last.index);
+  return isIndexOrTerm(last.index);
 }
 
 export function isWellFormedAppend({ runs, previousIndex, previousTerm, term }: AppendEntries): boolean {
@@ -55,18 +55,18 @@ export function readConfiguration(payload: Uint8Array): Configuration | null {
 }
 
 /** An index, a term, or another count. */
-export function isPlace(value: unknown): value is number {
+export function isIndexOrTerm(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) >= 0;
 }
 
-export function isLogPlace(value: unknown): value is LogPlace {
-  const { index, term } = membersOf<LogPlace>(value);
-  return isPlace(index) && isPlace(term);
+export function isLogPosition(value: unknown): value is LogPosition {
+  const { index, term } = membersOf<LogPosition>(value);
+  return isIndexOrTerm(index) && isIndexOrTerm(term);
 }
 
 export function isMember(value: unknown): value is Member {
   const { id, incarnation } = membersOf<Member>(value);
-  return isPlace(id) && id > 0 && typeof incarnation === 'string';
+  return isIndexOrTerm(id) && id > 0 && typeof incarnation === 'string';
 }
 
 export function isConfiguration(value: unknown): value is Configuration {
@@ -75,7 +75,7 @@ export function isConfiguration(value: unknown): value is Configuration {
 }
 
 export function isSnapshotDescription(value: unknown): value is SnapshotDescription {
-  return isLogPlace(value) && isConfiguration(membersOf<SnapshotDescription>(value).configuration);
+  return isLogPosition(value) && isConfiguration(membersOf<SnapshotDescription>(value).configuration);
 }
 
 /** Empty for a value that is not an object. */

@@ -44,8 +44,8 @@ export class ControllerSeat {
     return true;
   }
 
-  hear(requests: readonly unknown[], moment: Moment): void {
-    this.#controller.hear(requests, moment);
+  onRequests(requests: readonly unknown[], moment: Moment): void {
+    this.#controller.onRequests(requests, moment);
   }
 
   answer(request: unknown, moment: Moment): unknown {

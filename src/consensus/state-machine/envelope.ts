@@ -51,8 +51,8 @@ export function sealEnvelope(envelope: Envelope, command: Uint8Array): Uint8Arra
   const bytes = Buffer.allocUnsafe(HEADER_BYTES + requestIdBytes + command.length);
   bytes[0] = EntryKind.application;
   bytes[1] = (requestId === undefined ? 0 : FLAG_REQUEST_ID) | (envelope.sequence === 0 ? FLAG_OPEN_SESSION : 0);
-  for (let place = 0; place < SESSION_BYTES; place += 1) {
-    bytes[SESSION_OFFSET + place] = envelope.session.charCodeAt(place);
+  for (let position = 0; position < SESSION_BYTES; position += 1) {
+    bytes[SESSION_OFFSET + position] = envelope.session.charCodeAt(position);
   }
   bytes.writeUInt32LE(envelope.sequence, SEQUENCE_OFFSET);
   bytes.writeUInt32LE(envelope.lowestUnanswered, LOWEST_OFFSET);
@@ -171,8 +171,8 @@ export class EnvelopeReader {
   }
 
   #isRepeated(offset: number): boolean {
-    for (let place = 0; place < SESSION_BYTES; place += 1) {
-      if (this.#packed[offset + place] !== this.#packed[this.#sessionOffset + place]) return false;
+    for (let position = 0; position < SESSION_BYTES; position += 1) {
+      if (this.#packed[offset + position] !== this.#packed[this.#sessionOffset + position]) return false;
     }
     return true;
   }

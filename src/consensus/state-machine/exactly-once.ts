@@ -14,7 +14,7 @@ import type { Answer, Envelope, OpenedEnvelope } from './envelope.js';
 import { EnvelopeReader, knownIndexOf, openRules, openUnaddressed } from './envelope.js';
 import { outcomeToDigest, type Outcome } from './outcome.js';
 import { decodeSnapshot, encodeSnapshot } from './replicated-snapshot.js';
-import type { WritePlace } from './request-id.js';
+import type { WritePosition } from './request-id.js';
 import { parseGeneratedRequestId } from './request-id.js';
 import { requestIdDigests, RequestIdTable } from './request-id-table.js';
 import { MAX_ANSWERS, MAX_SESSIONS, sessionLines, SessionTable } from './session-table.js';
@@ -185,8 +185,8 @@ class ExactlyOnceState implements ReplicatedState {
   #outcomeOf(envelope: OpenedEnvelope, context: ApplyContext): Outcome {
     const { requestId, fingerprint } = envelope;
     if (requestId === undefined) return this.#execute(envelope, context);
-    const place = parseGeneratedRequestId(requestId);
-    if (place !== undefined) return this.#outcomeAt(place, envelope, context);
+    const position = parseGeneratedRequestId(requestId);
+    if (position !== undefined) return this.#outcomeAt(position, envelope, context);
     const first = this.#requestIds.find(requestId);
     if (first !== undefined) return sameOperation(first, fingerprint, context);
     const outcome = this.#execute(envelope, context);
@@ -198,15 +198,15 @@ class ExactlyOnceState implements ReplicatedState {
    * Handles an id that names another write. Returns the outcome of that write, or executes the command in its place,
    * which keeps the other one from executing.
    */
-  #outcomeAt(place: WritePlace, envelope: OpenedEnvelope, context: ApplyContext): Outcome {
-    const origin = this.#sessions.find(place.session);
-    const known = origin?.answers.get(place.sequence);
+  #outcomeAt(position: WritePosition, envelope: OpenedEnvelope, context: ApplyContext): Outcome {
+    const origin = this.#sessions.find(position.session);
+    const known = origin?.answers.get(position.sequence);
     if (known !== undefined) return sameOperation(known, envelope.fingerprint, context);
-    if (origin === undefined || place.sequence < origin.lowestUnanswered) {
+    if (origin === undefined || position.sequence < origin.lowestUnanswered) {
       return refused('forgotten', envelope.fingerprint, context);
     }
     const outcome = this.#execute(envelope, context);
-    this.#sessions.remember(place.session, place.sequence, outcome);
+    this.#sessions.remember(position.session, position.sequence, outcome);
     return outcome;
   }
 

@@ -20,7 +20,7 @@ export interface HostedController {
   /** The node no longer leads. */
   resign(): void;
   /** Requests have arrived. They are answered once the state contains everything committed before. */
-  hear(requests: readonly unknown[], moment: Moment): void;
+  onRequests(requests: readonly unknown[], moment: Moment): void;
   /**
    * Undefined: the request is not for the controller. Otherwise the answer, or a `NotYet`, after which the request is
    * repeated.

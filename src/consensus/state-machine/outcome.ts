@@ -2,7 +2,7 @@
  * The remembered outcome of one command, stored by session and sequence, and by the user's request id if there is one.
  */
 import { assert } from '../../assert.js';
-import { isPlace } from '../raft/well-formed.js';
+import { isIndexOrTerm } from '../raft/well-formed.js';
 import { fromJson, toJson } from './plain-data.js';
 
 const REFUSALS: readonly unknown[] = ['forgotten', 'differentOperation'];
@@ -43,7 +43,7 @@ function withoutMessages(json: unknown, isError = false): unknown {
 /** Throws on anything that `outcomeToJson` did not write. */
 export function outcomeFromJson(json: unknown): Outcome {
   const { fingerprint, index, result, refusal } = json as Outcome;
-  assert(isPlace(fingerprint) && isPlace(index), 'an outcome has a fingerprint and an index');
+  assert(isIndexOrTerm(fingerprint) && isIndexOrTerm(index), 'an outcome has a fingerprint and an index');
   if (refusal === undefined) return { fingerprint, index, result: fromJson(result) };
   assert(REFUSALS.includes(refusal), 'an outcome is refused for one of two reasons');
   return { fingerprint, index, refusal };

@@ -81,10 +81,10 @@ export class ReadDesk {
     const unfinished = this.#unfinished.get(nameOfParked(read));
     // Undefined: the read was forgotten while this request was in flight.
     if (unfinished === undefined) return;
-    const { batch, place, index, pieces } = unfinished;
+    const { batch, position, index, pieces } = unfinished;
     const { value: piece, done: last = false } = pieces.next();
     if (last) this.#unfinished.delete(nameOfParked(read));
-    this.#options.inPieces?.post({ kind: 'answerPiece', batch, place, index, piece, last });
+    this.#options.inPieces?.post({ kind: 'answerPiece', batch, position, index, piece, last });
   }
 
   /** A batch of entries was applied. */
@@ -116,20 +116,20 @@ export class ReadDesk {
     const begun: Unfinished[] = [];
     const index = this.#options.appliedIndex();
     for (const request of requests) {
-      const place = values.length;
+      const position = values.length;
       const pieces = this.#options.inPieces?.answer(request) ?? null;
       if (pieces !== null) {
         values.push(undefined);
-        parked.push(place);
-        begun.push({ batch: id, place, index, pieces });
+        parked.push(position);
+        begun.push({ batch: id, position, index, pieces });
         continue;
       }
       const answered = this.#ask(request, confirmed);
       values.push('value' in answered ? answered.value : undefined);
-      if ('error' in answered) errors.push({ place, error: answered.error });
+      if ('error' in answered) errors.push({ position, error: answered.error });
       if (!(answered instanceof NotYet)) continue;
-      parked.push(place);
-      this.#park({ batch: id, place, request, confirmed, waitsFor: answered });
+      parked.push(position);
+      this.#park({ batch: id, position, request, confirmed, waitsFor: answered });
     }
     this.#options.post({ kind: 'readAnswers', batch: id, index, values, errors, parked });
     for (const read of begun) {
@@ -167,7 +167,7 @@ export class ReadDesk {
       // It comes from the same request, so it has the same key.
       if (answered instanceof NotYet) continue;
       this.#unpark(read);
-      answers.push({ batch: read.batch, place: read.place, ...answered });
+      answers.push({ batch: read.batch, position: read.position, ...answered });
     }
     if (answers.length > 0) this.#options.post({ kind: 'parkedAnswers', index: this.#options.appliedIndex(), answers });
   }

@@ -5,7 +5,7 @@
  * writes. Two equal states of the same program version give equal bytes. Another version may word errors differently.
  */
 import { assert, must } from '../../assert.js';
-import { isPlace } from '../raft/well-formed.js';
+import { isIndexOrTerm } from '../raft/well-formed.js';
 import { canonicalJson, encodeInSlices, NEWLINE, readLines } from './canonical-json.js';
 import type { CapturedRequestIds, RequestIdEntry } from './request-id-table.js';
 import { entryFromLine, requestIdLines } from './request-id-table.js';
@@ -70,7 +70,7 @@ export function decodeSnapshot(bytes: Uint8Array): SnapshotRecords {
   const last = parseLine(bytes.subarray(lastStart)) as LastLine;
   const { machineBytes, sessionsBytes, requestIdsBytes, sessionHorizon, firstRequestId } = last;
   const counts = [machineBytes, sessionsBytes, requestIdsBytes, sessionHorizon, firstRequestId];
-  assert(counts.every(isPlace), 'lengths and counts are whole numbers');
+  assert(counts.every(isIndexOrTerm), 'lengths and counts are whole numbers');
   const sessionsStart = machineStart + machineBytes;
   const requestIdsStart = sessionsStart + sessionsBytes;
   const requestIdsEnd = requestIdsStart + requestIdsBytes;

@@ -4,7 +4,7 @@
  * id.
  */
 
-export interface WritePlace {
+export interface WritePosition {
   /** 16 Latin-1 characters, as in `Envelope.session`. */
   readonly session: string;
   readonly sequence: number;
@@ -13,12 +13,12 @@ export interface WritePlace {
 const GENERATED = /^([0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}):([1-9][0-9]{0,9})$/;
 const MAX_SEQUENCE = 0xffff_ffff;
 
-export function generatedRequestId({ session, sequence }: WritePlace): string {
+export function generatedRequestId({ session, sequence }: WritePosition): string {
   return `${uuidOfSession(session)}:${sequence}`;
 }
 
 /** The write that this id names. Undefined for the user's own ids. */
-export function parseGeneratedRequestId(requestId: string): WritePlace | undefined {
+export function parseGeneratedRequestId(requestId: string): WritePosition | undefined {
   const [, uuid, digits] = GENERATED.exec(requestId) ?? [];
   const sequence = Number(digits);
   if (uuid === undefined || sequence > MAX_SEQUENCE) return undefined;
@@ -34,8 +34,8 @@ export function uuidOfSession(session: string): string {
 export function sessionOfUuid(uuid: string): string {
   const hex = uuid.replaceAll('-', '');
   let session = '';
-  for (let place = 0; place < hex.length; place += 2) {
-    session += String.fromCharCode(Number.parseInt(hex.slice(place, place + 2), 16));
+  for (let position = 0; position < hex.length; position += 2) {
+    session += String.fromCharCode(Number.parseInt(hex.slice(position, position + 2), 16));
   }
   return session;
 }

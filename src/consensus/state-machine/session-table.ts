@@ -5,7 +5,7 @@
  * outcomes of its writes are no longer known. Captures are frozen: data that they share is copied before it changes.
  */
 import { assert, must } from '../../assert.js';
-import { isPlace } from '../raft/well-formed.js';
+import { isIndexOrTerm } from '../raft/well-formed.js';
 import { canonicalJson } from './canonical-json.js';
 import type { Outcome } from './outcome.js';
 import { outcomeFromJson, outcomeToJson } from './outcome.js';
@@ -221,7 +221,7 @@ function sessionFromLine(line: string): Session {
   const { id, openedIndex, usedIndex, lowestUnanswered } = json;
   const answers = new Map(json.answers.map(([sequence, outcome]) => [sequence, outcomeFromJson(outcome)]));
   const counts = [openedIndex, usedIndex, lowestUnanswered, ...answers.keys()];
-  assert(typeof id === 'string' && counts.every(isPlace), 'a session has an id and counts');
+  assert(typeof id === 'string' && counts.every(isIndexOrTerm), 'a session has an id and counts');
   return { id, openedIndex, usedIndex, lowestUnanswered, answers };
 }
 

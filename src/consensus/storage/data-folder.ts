@@ -5,7 +5,7 @@
  */
 import { randomUUID } from 'node:crypto';
 import type { Configuration } from '../raft/messages.js';
-import { isConfiguration, isPlace } from '../raft/well-formed.js';
+import { isConfiguration, isIndexOrTerm } from '../raft/well-formed.js';
 import { demandKnownRules, NEWEST_RULES } from '../../rules.js';
 import { corruptLog } from './corrupt-log.js';
 import type { Disk } from './disk.js';
@@ -231,6 +231,6 @@ function isClusterFile(content: object): content is ClusterFile {
     Array.isArray(nodes) &&
     nodes.every((id) => Number.isSafeInteger(id) && id > 0) &&
     Number.isSafeInteger(lastNodeId) &&
-    isPlace(rules)
+    isIndexOrTerm(rules)
   );
 }

@@ -21,8 +21,8 @@ export interface FolderLock extends HeldLock {
 
 const BEAT_MS = 500;
 /** Together they last as long as six beats, since a busy machine delays some. */
-const LOOKS = 60;
-const BETWEEN_LOOKS_MS = 50;
+const POLLS = 60;
+const POLL_INTERVAL_MS = 50;
 
 /** The real timers, even if a test framework replaces the global ones later. */
 const { setTimeout, setInterval, clearInterval } = globalThis;
@@ -79,12 +79,12 @@ async function vacancy(folder: string, checkWait: () => void): Promise<string | 
 }
 
 /** Counts looks rather than time, since a paused machine stops both the owner and its watcher. */
-async function staysSame(look: () => unknown, checkWait: () => void): Promise<boolean> {
-  const first = look();
-  for (let count = 0; count < LOOKS; count += 1) {
+async function staysSame(read: () => unknown, checkWait: () => void): Promise<boolean> {
+  const first = read();
+  for (let count = 0; count < POLLS; count += 1) {
     checkWait();
-    await new Promise((resolve) => setTimeout(resolve, BETWEEN_LOOKS_MS));
-    if (look() !== first) return false;
+    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL_MS));
+    if (read() !== first) return false;
   }
   return true;
 }
@@ -131,8 +131,8 @@ function tryLock(path: string, written: string, vacant: string | null): boolean 
 /** A turn takes a moment, unless its process died during it. */
 async function waitForTurn(path: string, checkWait: () => void): Promise<void> {
   const turn = turnPath(path);
-  const look = (): number | null => fs.statSync(turn, { throwIfNoEntry: false })?.ctimeMs ?? null;
-  if (look() !== null && (await staysSame(look, checkWait))) fs.rmSync(turn, { force: true });
+  const read = (): number | null => fs.statSync(turn, { throwIfNoEntry: false })?.ctimeMs ?? null;
+  if (read() !== null && (await staysSame(read, checkWait))) fs.rmSync(turn, { force: true });
 }
 
 /** Renews the lock from the thread that took it, with a timer that does not keep the process alive. */

@@ -17,7 +17,7 @@ export interface HeldLock {
 }
 
 /** The maximum age of a thread's last look at its lock when it writes. */
-const LOOK_AGAIN_MS = 250;
+const POLL_INTERVAL_MS = 250;
 const BEAT_OFFSET = '{"beat":"'.length;
 const BEAT_DIGITS = 15;
 
@@ -106,11 +106,11 @@ export function keepLock({ path, token }: HeldLock): string {
  * only from time to time, by the wall clock, which also advances while the machine sleeps.
  */
 export function lockKeeper(lock: HeldLock): () => void {
-  let lookedAt = Number.NEGATIVE_INFINITY;
+  let polledAt = Number.NEGATIVE_INFINITY;
   let file: string | null = null;
   return () => {
     const at = now();
-    if (Math.abs(at - lookedAt) < LOOK_AGAIN_MS) return;
+    if (Math.abs(at - polledAt) < POLL_INTERVAL_MS) return;
     try {
       file = keepLock(lock);
     } catch (error) {
@@ -119,7 +119,7 @@ export function lockKeeper(lock: HeldLock): () => void {
       const found = fs.statSync(lock.path, { throwIfNoEntry: false });
       if (found === undefined || fileId(found) !== file) throw error;
     }
-    lookedAt = at;
+    polledAt = at;
   };
 }
 

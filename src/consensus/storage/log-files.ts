@@ -6,7 +6,7 @@
  */
 import { must } from '../../assert.js';
 import type { EntryRun } from '../raft/entries.js';
-import type { LogPlace } from '../raft/log.js';
+import type { LogPosition } from '../raft/log.js';
 import type { Member, SnapshotDescription } from '../raft/messages.js';
 import { identitySeed } from './checksum.js';
 import { recordBytes } from './log-record.js';
@@ -53,7 +53,7 @@ export interface LogContent {
   readonly term: number;
   readonly vote: Member | null;
   /** The place before the first of `entries`. */
-  readonly base: LogPlace;
+  readonly base: LogPosition;
   readonly entries: readonly EntryRun[];
 }
 

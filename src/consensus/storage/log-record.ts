@@ -10,9 +10,9 @@
  */
 import { must } from '../../assert.js';
 import type { EntryRun } from '../raft/entries.js';
-import type { LogPlace } from '../raft/log.js';
+import type { LogPosition } from '../raft/log.js';
 import type { Member } from '../raft/messages.js';
-import { areWellFormed, isLogPlace, isPlace } from '../raft/well-formed.js';
+import { areWellFormed, isLogPosition, isIndexOrTerm } from '../raft/well-formed.js';
 import { checksum } from './checksum.js';
 import { getUint64, setUint64 } from './uint64.js';
 
@@ -26,7 +26,7 @@ const RUN_ROW_BYTES = 16;
 export interface LogRecord {
   readonly term: number;
   readonly vote: Member | null;
-  readonly after: LogPlace;
+  readonly after: LogPosition;
   /** A snapshot replaced the log, so the entries up to `after` are gone too. */
   readonly reset: boolean;
   /** Consecutive from `after.index + 1`. */
@@ -204,7 +204,7 @@ export function decodeRecord(
     firstIndex += count;
     dataStart = dataEnd;
   }
-  if (align(dataStart) !== body.length || !isPlace(term) || !isLogPlace(after)) return null;
+  if (align(dataStart) !== body.length || !isIndexOrTerm(term) || !isLogPosition(after)) return null;
   if (!areWellFormed(entries, after, term)) return null;
   return {
     term,

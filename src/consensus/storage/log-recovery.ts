@@ -4,7 +4,7 @@
  */
 import { must } from '../../assert.js';
 import { truncateRuns, type EntryRun } from '../raft/entries.js';
-import type { LogPlace } from '../raft/log.js';
+import type { LogPosition } from '../raft/log.js';
 import type { Member } from '../raft/messages.js';
 import { corruptLog } from './corrupt-log.js';
 import type { Disk } from './disk.js';
@@ -12,16 +12,16 @@ import type { LogRecord } from './log-record.js';
 import { scanLogFiles, type ScannedSegment } from './log-scan.js';
 import { LogTerms } from './log-terms.js';
 import { segmentPath } from './log-segment.js';
-import type { SegmentPlace } from './log-writer.js';
+import type { SegmentPosition } from './log-writer.js';
 import type { StorageIdentity } from './storage.js';
 
 export interface RecoveredLog {
   readonly term: number;
   readonly vote: Member | null;
-  readonly base: LogPlace;
+  readonly base: LogPosition;
   readonly entries: readonly EntryRun[];
   readonly terms: LogTerms;
-  readonly segments: readonly SegmentPlace[];
+  readonly segments: readonly SegmentPosition[];
   readonly endPosition: number;
   readonly checksum: number;
   /** In the last segment, nothing from this offset on was ever safe. Null if there is nothing after it. */
@@ -66,9 +66,9 @@ class Replay {
   endPosition = 0;
   checksum = 0;
   cutOffset: number | null = null;
-  readonly #segments: SegmentPlace[] = [];
+  readonly #segments: SegmentPosition[] = [];
   #terms: LogTerms | null = null;
-  #base: LogPlace = { index: 0, term: 0 };
+  #base: LogPosition = { index: 0, term: 0 };
   #term = 0;
   #vote: Member | null = null;
   readonly #entries: EntryRun[] = [];

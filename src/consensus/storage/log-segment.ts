@@ -5,9 +5,9 @@
  * with `head -c 512`.
  */
 import { assert } from '../../assert.js';
-import type { LogPlace } from '../raft/log.js';
+import type { LogPosition } from '../raft/log.js';
 import type { Member } from '../raft/messages.js';
-import { isLogPlace, isMember, isPlace } from '../raft/well-formed.js';
+import { isLogPosition, isMember, isIndexOrTerm } from '../raft/well-formed.js';
 import { checksum } from './checksum.js';
 import type { Disk, DiskFile } from './disk.js';
 import { parseContent } from './json-file.js';
@@ -26,7 +26,7 @@ export interface SegmentHeader {
   /** The position of its first record. */
   readonly startPosition: number;
   /** The place of the log's last entry when the segment was created. */
-  readonly base: LogPlace;
+  readonly base: LogPosition;
   readonly term: number;
   readonly vote: Member | null;
   /** Its records have no checksums for their bodies. */
@@ -111,8 +111,8 @@ function isSegmentHeader(content: object): content is SegmentHeader {
   const { identity, number, startPosition, base, term, vote } = content as Record<keyof SegmentHeader, unknown>;
   return (
     isStorageIdentity(identity) &&
-    [number, startPosition, term].every(isPlace) &&
-    isLogPlace(base) &&
+    [number, startPosition, term].every(isIndexOrTerm) &&
+    isLogPosition(base) &&
     (vote === null || isMember(vote))
   );
 }

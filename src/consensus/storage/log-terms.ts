@@ -1,27 +1,27 @@
 /** The term of each place in the log, without the entries: one row for each change of term. */
 import { must } from '../../assert.js';
 import { lastIndexOf } from '../raft/entries.js';
-import type { LogPlace } from '../raft/log.js';
+import type { LogPosition } from '../raft/log.js';
 import type { LogRecord } from './log-record.js';
 
 export class LogTerms {
   /** In ascending order. The first one is the base, and each holds up to the next. */
-  #changes: LogPlace[];
+  #changes: LogPosition[];
   #lastIndex: number;
 
-  constructor(base: LogPlace) {
+  constructor(base: LogPosition) {
     this.#changes = [base];
     this.#lastIndex = base.index;
   }
 
-  last(): LogPlace {
+  last(): LogPosition {
     return { index: this.#lastIndex, term: must(this.#changes.at(-1), 'term').term };
   }
 
   /** Null before the base and after the end. */
-  at(index: number): LogPlace | null {
+  at(index: number): LogPosition | null {
     if (index > this.#lastIndex) return null;
-    const change = this.#changes.findLast((place) => place.index <= index);
+    const change = this.#changes.findLast((position) => position.index <= index);
     return change === undefined ? null : { index, term: change.term };
   }
 

@@ -26,7 +26,7 @@ export interface LogTail {
   readonly term: number;
   readonly vote: Member | null;
   readonly terms: LogTerms;
-  readonly segments: readonly SegmentPlace[];
+  readonly segments: readonly SegmentPosition[];
   /** The last segment's open file. */
   readonly file: DiskFile;
   readonly mark: SyncedMark;
@@ -35,7 +35,7 @@ export interface LogTail {
   readonly checksum: number;
 }
 
-export interface SegmentPlace {
+export interface SegmentPosition {
   readonly number: number;
   readonly startPosition: number;
   /** The end of the space for its records. */
@@ -49,7 +49,7 @@ export class LogWriter implements LogStorage {
   readonly #seed: number;
   readonly #terms: LogTerms;
   readonly #mark: SyncedMark;
-  readonly #segments: SegmentPlace[];
+  readonly #segments: SegmentPosition[];
   #file: DiskFile;
   #term: number;
   #vote: Member | null;
@@ -156,7 +156,7 @@ export class LogWriter implements LogStorage {
     this.#segments.push(place);
   }
 
-  #segment(): SegmentPlace {
+  #segment(): SegmentPosition {
     return must(this.#segments.at(-1), 'segment');
   }
 

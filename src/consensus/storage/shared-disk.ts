@@ -38,13 +38,13 @@ interface FileRecord {
   /** Null: it was removed. */
   path: string | null;
   /** The index of its size in the list of sizes. */
-  readonly place: number;
+  readonly slot: number;
   blocks: number[];
 }
 
 /** One file in the table, as JSON. Later lines replace earlier ones of the same place. */
 type Line = readonly [
-  place: number,
+  slot: number,
   path: string | null,
   blocks: readonly number[],
   /** Blocks from here on were never used, and contain zeros. */
@@ -76,9 +76,9 @@ class SharedDisk implements Disk {
   /** The names in each folder that contains a file. The top folder is ''. */
   readonly #folders = new Map<string, Set<string>>();
   #fullTableBytes = SPARE_TABLE_BYTES;
-  readonly #places = new Map<number, FileRecord>();
+  readonly #slots = new Map<number, FileRecord>();
   /** Some of the places that no file has. */
-  #freePlaces: number[] = [];
+  #freeSlots: number[] = [];
   #freshBlock = FIRST_BLOCK;
   /** Blocks that were used before and belong to no file now. Null: not searched for yet. */
   #holes: number[] | null = null;
@@ -99,8 +99,8 @@ class SharedDisk implements Disk {
     let record = this.#files.get(path);
     if (record === undefined) {
       if (mode !== 'create') throw diskFailure('open', path, 'ENOENT');
-      record = { path, place: this.#freePlace(path), blocks: [] };
-      Atomics.store(this.#sizes, record.place, 0n);
+      record = { path, slot: this.#freeSlot(path), blocks: [] };
+      Atomics.store(this.#sizes, record.slot, 0n);
       this.#name(record, path);
       const created = record;
       closingOnFailure({ close: () => this.#forget(created) }, () => this.#save([created]));
@@ -167,14 +167,14 @@ class SharedDisk implements Disk {
   // ------------------------------------------------------------ for its open files
 
   /** A thread that reads while another one writes sees only the blocks that it knows. */
-  sizeOf({ place, blocks }: FileRecord): number {
-    return Math.min(Number(Atomics.load(this.#sizes, place)), blocks.length * BLOCK_BYTES);
+  sizeOf({ slot, blocks }: FileRecord): number {
+    return Math.min(Number(Atomics.load(this.#sizes, slot)), blocks.length * BLOCK_BYTES);
   }
 
   resize(record: FileRecord, size: number): void {
     const before = this.sizeOf(record);
     if (size > before) this.#reserve(record, size, size);
-    Atomics.store(this.#sizes, record.place, BigInt(size));
+    Atomics.store(this.#sizes, record.slot, BigInt(size));
     const count = Math.ceil(size / BLOCK_BYTES);
     if (size >= before || count >= record.blocks.length) return;
     this.#release(record.blocks.splice(count));
@@ -215,7 +215,7 @@ class SharedDisk implements Disk {
       copy(whole.subarray(from, end), this.#bytes, placeOf(record.blocks, offset + from).start);
       end = from;
     }
-    if (grows) Atomics.store(this.#sizes, record.place, BigInt(size));
+    if (grows) Atomics.store(this.#sizes, record.slot, BigInt(size));
   }
 
   #join(parts: readonly Uint8Array[]): Uint8Array {
@@ -275,14 +275,14 @@ class SharedDisk implements Disk {
     );
   }
 
-  #freePlace(path: string): number {
-    if (this.#freePlaces.length === 0) {
-      const taken = new Set([...this.#places.keys(), ...Array.from(this.#open.keys(), ({ place }) => place)]);
+  #freeSlot(path: string): number {
+    if (this.#freeSlots.length === 0) {
+      const taken = new Set([...this.#slots.keys(), ...Array.from(this.#open.keys(), ({ slot }) => slot)]);
       const length = Math.min(MAX_FILES, 2 * taken.size + 1);
-      const all = Array.from({ length }, (_, place) => length - 1 - place);
-      this.#freePlaces = all.filter((place) => !taken.has(place));
+      const all = Array.from({ length }, (_, slot) => length - 1 - slot);
+      this.#freeSlots = all.filter((slot) => !taken.has(slot));
     }
-    const free = this.#freePlaces.pop();
+    const free = this.#freeSlots.pop();
     if (free === undefined) throw diskFailure('open', path, 'ENOSPC');
     return free;
   }
@@ -290,7 +290,7 @@ class SharedDisk implements Disk {
   #name(record: FileRecord, path: string): void {
     record.path = path;
     this.#files.set(path, record);
-    this.#places.set(record.place, record);
+    this.#slots.set(record.slot, record);
     for (const [folder, name] of stepsUp(path))
       this.#folders.set(folder, (this.#folders.get(folder) ?? new Set<string>()).add(name));
   }
@@ -305,7 +305,7 @@ class SharedDisk implements Disk {
         this.#folders.delete(folder);
       }
     }
-    this.#places.delete(record.place);
+    this.#slots.delete(record.slot);
     record.path = null;
   }
 
@@ -326,25 +326,25 @@ class SharedDisk implements Disk {
       // The writer may have written this copy again in the meantime.
       if (turn !== Atomics.load(this.#counters, 0)) continue;
       const lines = decoder.decode(text).split('\n').slice(0, -1);
-      const places = new Set(lines.map((line) => this.#learn(JSON.parse(line) as Line)));
+      const slots = new Set(lines.map((line) => this.#learn(JSON.parse(line) as Line)));
       const isWhole = from === 0;
-      for (const record of this.#places.values()) if (isWhole && !places.has(record.place)) this.#forget(record);
+      for (const record of this.#slots.values()) if (isWhole && !slots.has(record.slot)) this.#forget(record);
       this.#known = { turn, length };
       this.#holes = null;
-      this.#freePlaces = [];
+      this.#freeSlots = [];
       return;
     }
   }
 
   /** Returns the place that the line is about. */
-  #learn([place, path, blocks, freshBlock]: Line): number {
+  #learn([slot, path, blocks, freshBlock]: Line): number {
     this.#freshBlock = freshBlock;
-    const record = this.#places.get(place) ?? { path, place, blocks: [] };
+    const record = this.#slots.get(slot) ?? { path, slot, blocks: [] };
     this.#forget(record);
-    if (path === null) return place;
+    if (path === null) return slot;
     record.blocks = [...blocks];
     this.#name(record, path);
-    return place;
+    return slot;
   }
 
   /** Adds these files to the table as they are now. */
@@ -363,7 +363,7 @@ class SharedDisk implements Disk {
 
   #saveAll(): void {
     // Even a table without files must say which blocks were used.
-    const text = this.#linesOf([{ place: -1, path: null, blocks: [] }, ...this.#places.values()]);
+    const text = this.#linesOf([{ slot: -1, path: null, blocks: [] }, ...this.#slots.values()]);
     if (text.length > TABLE_BYTES) throw diskFailure('write', 'memory', 'ENOSPC');
     this.#fullTableBytes = Math.min(TABLE_BYTES, 2 * text.length + SPARE_TABLE_BYTES);
     const turn = (this.#known.turn + 1) | 0;
@@ -374,8 +374,8 @@ class SharedDisk implements Disk {
   }
 
   #linesOf(records: readonly FileRecord[]): Uint8Array {
-    const lines = records.map(({ place, path, blocks }): Line => [
-      place,
+    const lines = records.map(({ slot, path, blocks }): Line => [
+      slot,
       path,
       path === null ? [] : blocks,
       this.#freshBlock,

@@ -8,7 +8,7 @@
  * valid only in the data folder where it was written: in a copy of the whole data folder, it may be newer than the
  * copied logs.
  */
-import type { LogPlace } from '../raft/log.js';
+import type { LogPosition } from '../raft/log.js';
 import { checksum } from './checksum.js';
 import { closingOnFailure, type Disk } from './disk.js';
 import { getUint64, setUint64 } from './uint64.js';
@@ -26,16 +26,16 @@ const MARK_BYTES = 32;
 const encoder = new TextEncoder();
 
 /** All records before this position are stored, and this is the log's last entry in them. */
-export interface SyncedPlace {
+export interface SyncedPosition {
   readonly position: number;
-  readonly last: LogPlace;
+  readonly last: LogPosition;
 }
 
 export interface SyncedMark {
   /** The log is synced up to this place. */
-  advance(place: SyncedPlace): void;
+  advance(mark: SyncedPosition): void;
   /** The log is written up to this place, which is safe until the machine fails. */
-  noteWritten(place: SyncedPlace): void;
+  noteWritten(mark: SyncedPosition): void;
   close(): void;
 }
 
@@ -58,7 +58,7 @@ export function removeMarkBeside(disk: Disk, folder: string): void {
 }
 
 /** The synced place according to the folder itself. Null if the file does not exist or has no intact slot. */
-export function readSyncedMark(disk: Disk, folder: string, seed: number): SyncedPlace | null {
+export function readSyncedMark(disk: Disk, folder: string, seed: number): SyncedPosition | null {
   return readMarkFile(disk, markInside(folder), [seed]);
 }
 
@@ -66,7 +66,7 @@ export function readSyncedMark(disk: Disk, folder: string, seed: number): Synced
  * The stored place, synced or not, according to the file beside the folder. An older copy of the folder does not bring
  * that file with it.
  */
-export function readMarkBeside(disk: Disk, folder: string, seed: number): SyncedPlace | null {
+export function readMarkBeside(disk: Disk, folder: string, seed: number): SyncedPosition | null {
   return readMarkFile(disk, markBeside(folder), Object.values(seedsBeside(disk, folder, seed)));
 }
 
@@ -78,9 +78,9 @@ export function openMarkInside(disk: Disk, folder: string, seed: number): Synced
   const file = disk.open(markInside(folder), 'write');
   let slot = 0;
   return {
-    advance(place) {
+    advance(mark) {
       slot = (slot + 1) % SYNCED_SLOTS;
-      file.write([encodeMark(place, seed)], slot * SLOT_BYTES);
+      file.write([encodeMark(mark, seed)], slot * SLOT_BYTES);
     },
     noteWritten: () => undefined,
     close() {
@@ -100,13 +100,13 @@ export function openSyncedMark(disk: Disk, folder: string, seed: number): Synced
   const beside = closingOnFailure(inside, () => disk.open(markBeside(folder), 'write'));
   let slot = 0;
   return {
-    advance(place) {
-      inside.advance(place);
+    advance(mark) {
+      inside.advance(mark);
       slot = (slot + 1) % SYNCED_SLOTS;
-      beside.write([encodeMark(place, seeds.synced)], slot * SLOT_BYTES);
+      beside.write([encodeMark(mark, seeds.synced)], slot * SLOT_BYTES);
     },
-    noteWritten(place) {
-      beside.write([encodeMark(place, seeds.written)], WRITTEN_SLOT * SLOT_BYTES);
+    noteWritten(mark) {
+      beside.write([encodeMark(mark, seeds.written)], WRITTEN_SLOT * SLOT_BYTES);
     },
     close() {
       inside.close();
@@ -143,16 +143,16 @@ function createMarkFile(disk: Disk, path: string, slots: number): void {
   }
 }
 
-function readMarkFile(disk: Disk, path: string, seeds: readonly number[]): SyncedPlace | null {
+function readMarkFile(disk: Disk, path: string, seeds: readonly number[]): SyncedPosition | null {
   if (!exists(disk, path)) return null;
   const file = disk.open(path, 'read');
   try {
     const bytes = file.read(0, (WRITTEN_SLOT + 1) * SLOT_BYTES);
-    let highest: SyncedPlace | null = null;
+    let highest: SyncedPosition | null = null;
     for (let start = 0; start + MARK_BYTES <= bytes.length; start += SLOT_BYTES) {
       for (const seed of seeds) {
-        const place = decodeMark(bytes.subarray(start, start + MARK_BYTES), seed);
-        if (place !== null && place.position >= (highest?.position ?? 0)) highest = place;
+        const mark = decodeMark(bytes.subarray(start, start + MARK_BYTES), seed);
+        if (mark !== null && mark.position >= (highest?.position ?? 0)) highest = mark;
       }
     }
     return highest;
@@ -161,7 +161,7 @@ function readMarkFile(disk: Disk, path: string, seeds: readonly number[]): Synce
   }
 }
 
-function encodeMark({ position, last }: SyncedPlace, seed: number): Uint8Array {
+function encodeMark({ position, last }: SyncedPosition, seed: number): Uint8Array {
   const bytes = new Uint8Array(MARK_BYTES);
   const view = new DataView(bytes.buffer);
   view.setUint32(0, MAGIC, true);
@@ -172,7 +172,7 @@ function encodeMark({ position, last }: SyncedPlace, seed: number): Uint8Array {
   return bytes;
 }
 
-function decodeMark(bytes: Uint8Array, seed: number): SyncedPlace | null {
+function decodeMark(bytes: Uint8Array, seed: number): SyncedPosition | null {
   const view = new DataView(bytes.buffer, bytes.byteOffset, MARK_BYTES);
   if (view.getUint32(0, true) !== MAGIC || view.getUint32(4, true) !== checksum(bytes.subarray(8), seed)) return null;
   return { position: getUint64(view, 8), last: { index: getUint64(view, 16), term: getUint64(view, 24) } };

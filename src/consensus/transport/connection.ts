@@ -56,7 +56,7 @@ export function breakConnection(link: Link, reason: string, now: number): void {
  * Reports the death of an end to the other one, once, and only if that one was connected to it. The report travels
  * through the faults of the dead end's direction.
  */
-export function tellOfDeaths(link: Link): void {
+export function reportDeaths(link: Link): void {
   for (const end of link.ends) {
     const { knownPeer } = end;
     const peer = otherEnd(link, end);

@@ -5,7 +5,7 @@
  */
 import { assert, unreachable } from '../../assert.js';
 import type { RaftMessage } from '../raft/messages.js';
-import { breakConnection, dial, failAttempt, receiveHello, tellOfDeaths } from './connection.js';
+import { breakConnection, dial, failAttempt, receiveHello, reportDeaths } from './connection.js';
 import { discardQueue, enqueue, hasCredit, isUnhindered, replaceFaults, takeDue } from './direction.js';
 import { LinkLimits } from './limits.js';
 import { endOf, endsFrom, otherEnd, post, type End, type Link } from './link-state.js';
@@ -40,7 +40,7 @@ export function detached(link: Link, { end: id, life }: Sender): void {
   for (const { outgoing } of link.ends) discardQueue(outgoing);
   link.connection = { phase: 'idle' };
   link.lastError = `node ${id} has ended`;
-  tellOfDeaths(link);
+  reportDeaths(link);
 }
 
 /** A message from a node's port. Messages of a life that is no longer attached are dropped. */
@@ -99,7 +99,7 @@ export function cut(link: Link, from: number | null): void {
 export function heal(link: Link, now: number): void {
   for (const { outgoing } of link.ends) outgoing.cut = false;
   setFaults(link, {}, null, now);
-  tellOfDeaths(link);
+  reportDeaths(link);
   if (link.connection.phase === 'idle' || link.connection.phase === 'backingOff') dial(link, now);
 }
 

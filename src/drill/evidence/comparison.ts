@@ -39,6 +39,6 @@ export function committedIn({ requests }: Traffic, which?: 'refused too'): numbe
 }
 
 export function hasCommittedAll({ run, quiet }: Comparison): boolean {
-  const usual = committedIn(quiet);
-  return usual > 0 && committedIn(run) >= usual + run.hit.tombstones.size;
+  const baseline = committedIn(quiet);
+  return baseline > 0 && committedIn(run) >= baseline + run.hit.tombstones.size;
 }

@@ -40,10 +40,10 @@ export function evidenceIn(comparison: Comparison): Evidence[] {
 
 /** A real fault reaches other clients too, and those of a test are seldom built for it. */
 function bystanders({ run: { requests, hit }, quiet }: Comparison): Evidence[] {
-  const usual = new Set(quiet.requests.map(({ api, error }) => `${api} ${String(error)}`));
+  const baseline = new Set(quiet.requests.map(({ api, error }) => `${api} ${String(error)}`));
   const other = requests.findLast(
     ({ at, clientId, api, error }) =>
-      at >= hit.at && clientId !== hit.clientId && error !== null && !usual.has(`${api} ${error}`),
+      at >= hit.at && clientId !== hit.clientId && error !== null && !baseline.has(`${api} ${error}`),
   );
   if (other === undefined) return [];
   return [
@@ -55,9 +55,9 @@ function bystanders({ run: { requests, hit }, quiet }: Comparison): Evidence[] {
 }
 
 function shortTopics({ run, quiet, counterpartOf }: Comparison, written: readonly Write[]): string[] {
-  const usual = lastingWrites(quiet);
+  const baseline = lastingWrites(quiet);
   return [...new Set(run.topics.map(({ name }) => name))].flatMap((topic) => {
-    const [count, expected] = [digestsIn(written, topic), digestsIn(usual, counterpartOf(topic))].map(
+    const [count, expected] = [digestsIn(written, topic), digestsIn(baseline, counterpartOf(topic))].map(
       (digests) => new Set(digests).size,
     ) as [number, number];
     return count < expected
@@ -69,15 +69,15 @@ function shortTopics({ run, quiet, counterpartOf }: Comparison, written: readonl
 /** `seen`: the evidence so far, which may explain why messages are missing. */
 function shortfall(comparison: Comparison, missing: readonly string[], seen: readonly Evidence[]): Evidence[] {
   const { run, quiet } = comparison;
-  const [committed, usual] = [committedIn(run), committedIn(quiet)];
+  const [committed, baseline] = [committedIn(run), committedIn(quiet)];
   if (missing.length > 0 && hasCommittedAll(comparison)) {
     return missing.map((text) => ({ kind: 'harm', text: `${text}, although all input was committed as done.` }));
   }
   const silentMs = run.endedAt - Math.max(lastProgressAt(run.requests), run.hit.overAt ?? run.endedAt);
   const isExplained = seen.some(({ kind }) => kind === 'harm' || kind === 'delay');
   const notes = missing.map((text): Evidence => ({ kind: 'note', text: `${text}.` }));
-  if (isExplained || (missing.length === 0 && committed >= usual) || silentMs < 2 * NOTICEABLE_MS) return notes;
-  const behind = committed < usual ? `, with ${counted(usual - committed, 'message')} uncommitted` : '';
+  if (isExplained || (missing.length === 0 && committed >= baseline) || silentMs < 2 * NOTICEABLE_MS) return notes;
+  const behind = committed < baseline ? `, with ${counted(baseline - committed, 'message')} uncommitted` : '';
   const text = `Nothing new was written or committed in the last ${seconds(silentMs)}${behind}.`;
   return [...notes, { kind: missing.length > 0 || silentMs > SILENCE_MS ? 'harm' : 'note', text }];
 }
@@ -85,10 +85,10 @@ function shortfall(comparison: Comparison, missing: readonly string[], seen: rea
 /** `isShort`: fewer messages were written than in the quiet run. */
 function delay({ run, quiet }: Comparison, isShort: boolean): Evidence[] {
   const { hit, requests, endedAt } = run;
-  const usual = committedIn(quiet);
-  if (hit.group !== null && !isShort && committedIn(run) >= usual) {
+  const baseline = committedIn(quiet);
+  if (hit.group !== null && !isShort && committedIn(run) >= baseline) {
     const text = 'The group committed as much as without the fault, so look at what the service did with its messages.';
-    return usual > 0 ? [{ kind: 'note', text }] : [];
+    return baseline > 0 ? [{ kind: 'note', text }] : [];
   }
   if (hit.overAt === null) {
     const text = `The test ended ${seconds(endedAt - hit.at)} into the fault, before that was over.`;

@@ -115,9 +115,9 @@ export function overtaken(run: Aftermath, written: readonly Write[]): Evidence[]
 }
 
 export function writtenTwice({ quiet, counterpartOf }: Comparison, written: readonly Write[]): Evidence[] {
-  const usual = lastingWrites(quiet);
+  const baseline = lastingWrites(quiet);
   return [...new Set(written.map(({ topic }) => topic))].flatMap((topic) => {
-    const [now, before] = [digestsIn(written, topic), digestsIn(usual, counterpartOf(topic))];
+    const [now, before] = [digestsIn(written, topic), digestsIn(baseline, counterpartOf(topic))];
     const count = now.length - new Set(now).size - (before.length - new Set(before).size);
     if (count <= 0) return surplus(topic, now.length, before.length);
     const isPlain = written.some(({ topic: name, producerId }) => name === topic && producerId === -1);
@@ -130,9 +130,11 @@ export function writtenTwice({ quiet, counterpartOf }: Comparison, written: read
 }
 
 /** Messages with a time or a random id differ when they are made again. */
-function surplus(topic: string, count: number, usual: number): Evidence[] {
-  if (count <= usual) return [];
-  return [{ kind: 'note', text: `Topic ${topic} got ${counted(count, 'message')}, and ${usual} without the fault.` }];
+function surplus(topic: string, count: number, baseline: number): Evidence[] {
+  if (count <= baseline) return [];
+  return [
+    { kind: 'note', text: `Topic ${topic} got ${counted(count, 'message')}, and ${baseline} without the fault.` },
+  ];
 }
 
 /** The messages of these writes that no lasting write has. */

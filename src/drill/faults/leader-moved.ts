@@ -6,8 +6,8 @@ import { WRITES } from '../sites.js';
 import { withFollowers } from './replicas.js';
 
 /** Other brokers get half a second to respond to their parts of the same call. */
-const LOOKS = 10;
-const LOOK_AGAIN_MS = 50;
+const POLLS = 10;
+const POLL_INTERVAL_MS = 50;
 
 export const leaderMoved: Fault = {
   name: 'leader-moved',
@@ -35,10 +35,10 @@ async function followerThatHasResponded(
   { leader, isr }: PartitionInfo,
 ): Promise<number | undefined> {
   const followers = isr.filter((id) => id !== leader);
-  for (let looks = scene.spot.messages.size > 1 ? LOOKS : 0; looks > 0; looks -= 1) {
+  for (let polls = scene.spot.messages.size > 1 ? POLLS : 0; polls > 0; polls -= 1) {
     const writes = await scene.record.requests('Produce');
     const found = writes.findLast((write) => write.clientId === clientId && followers.includes(write.broker));
-    await scene.sleep(LOOK_AGAIN_MS);
+    await scene.sleep(POLL_INTERVAL_MS);
     if (found !== undefined) return found.broker;
   }
   return undefined;

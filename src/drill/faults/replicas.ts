@@ -3,7 +3,7 @@ import type { PartitionInfo } from '../../metadata/model.js';
 import type { Caught, Scene } from '../fault.js';
 
 const REPLICAS = 3;
-const LOOK_AGAIN_MS = 10;
+const POLL_INTERVAL_MS = 10;
 
 /** Resolves with the partition of the caught write, once it has a follower in sync. */
 export async function withFollowers(scene: Scene, { partitions, subject }: Caught): Promise<PartitionInfo> {
@@ -16,6 +16,6 @@ export async function withFollowers(scene: Scene, { partitions, subject }: Caugh
       const replicas = [...new Set([...info.replicas, ...cluster.brokerIds])].slice(0, REPLICAS);
       await store.alterReassignments([{ topic: subject, partition, replicas }], wait);
     }
-    await scene.sleep(LOOK_AGAIN_MS);
+    await scene.sleep(POLL_INTERVAL_MS);
   }
 }

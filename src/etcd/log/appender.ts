@@ -177,7 +177,7 @@ export class Appender {
           this.#answered(next, result);
         },
         failed: (failure) => {
-          if (failure.kind === 'noSpace') this.#lookAfter(next, missed);
+          if (failure.kind === 'noSpace') this.#checkOutcome(next, missed);
           // The append had no effect, so it is no longer in flight.
           else if (failure.kind !== 'unavailable' && this.#inFlight === next) this.#takeBack(next);
           failed(failure);
@@ -187,7 +187,7 @@ export class Appender {
   }
 
   /** etcd may perform a transaction that passed its first check, and still report that there is no space. */
-  #lookAfter(sent: InFlight, missed: KvOperation): void {
+  #checkOutcome(sent: InFlight, missed: KvOperation): void {
     const { outbox, failed } = this.#options;
     outbox.request(unconditional(missed), {
       answered: ({ found }) => {

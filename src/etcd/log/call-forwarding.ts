@@ -4,7 +4,7 @@
  * first. Each call names the end of the log, since a watch may miss earlier changes.
  */
 import { nameOfParked, type AnsweredReads, type ParkedRead, type ReadBatch } from '../../consensus/engine.js';
-import { isPlace } from '../../consensus/raft/well-formed.js';
+import { isIndexOrTerm } from '../../consensus/raft/well-formed.js';
 import { rejected } from '../../metadata/answer.js';
 import { put, unconditional, type KeyValue, type KvFailure } from './kv.js';
 import { answersKey, callKey, decodeJson, encodeJson, readCallKey } from './layout.js';
@@ -62,7 +62,7 @@ export class CallForwarding {
     } else {
       const { batch, parked } = answer;
       if (!this.#asked.delete(batch)) return;
-      for (const place of parked) this.#parked.set(nameOfParked({ batch, place }), { batch, place });
+      for (const position of parked) this.#parked.set(nameOfParked({ batch, position }), { batch, position });
     }
     this.#options.outbox.toHost(answer);
   }
@@ -89,7 +89,7 @@ export class CallForwarding {
     this.#lastId += 1;
     this.#callers.set(this.#lastId, { writer, call });
     const batch = { id: this.#lastId, requests: Array.isArray(requests) ? (requests as unknown[]) : [] };
-    return { batch, index: isPlace(index) ? index : 0 };
+    return { batch, index: isIndexOrTerm(index) ? index : 0 };
   }
 
   /** Sends the store's answers to the process that asked. */

@@ -18,7 +18,7 @@ const RESIGNED_JITTER = 0.05;
  * How often the clock is checked. A longer gap between two checks may have been a stall of this process, and does not
  * count as silence.
  */
-const LOOKS_PER_TIMEOUT = 8;
+const TICKS_PER_TIMEOUT = 8;
 
 export interface ControllerTermOptions {
   readonly writer: string;
@@ -35,7 +35,7 @@ export class ControllerTerm {
   #resigned = false;
   #claimAt = 0;
   #beatAt = 0;
-  #lookedAt = 0;
+  #tickedAt = 0;
   #beating = false;
 
   constructor(options: ControllerTermOptions) {
@@ -59,11 +59,11 @@ export class ControllerTerm {
     this.#beatAt = 0;
     this.#record = null;
     if (found === undefined) this.#claimAt = 0;
-    else this.hear(found);
+    else this.onRecord(found);
   }
 
   /** Takes in a sign of life, or the controller's resignation. Outdated ones are ignored. */
-  hear(stored: KeyValue): void {
+  onRecord(stored: KeyValue): void {
     const record = decodeController(stored);
     if (this.#record !== null && isEarlier(record, this.#record)) return;
     this.#record = record;
@@ -75,9 +75,9 @@ export class ControllerTerm {
   /** True once the controller was silent for so long that this process must claim the next term. */
   claimIsDue(head: Head): boolean {
     const now = this.#options.now();
-    const sinceMs = now - this.#lookedAt;
-    this.#lookedAt = now;
-    if (sinceMs > 2 * this.#lookIntervalMs && this.#record?.resigned === false) this.#claimAt += sinceMs;
+    const sinceMs = now - this.#tickedAt;
+    this.#tickedAt = now;
+    if (sinceMs > 2 * this.#tickIntervalMs && this.#record?.resigned === false) this.#claimAt += sinceMs;
     return !this.#resigned && !this.leads(head) && now >= this.#claimAt;
   }
 
@@ -128,11 +128,11 @@ export class ControllerTerm {
   nextDueAt(head: Head): number {
     if (this.#resigned) return Number.POSITIVE_INFINITY;
     if (this.leads(head)) return this.#beating ? Number.POSITIVE_INFINITY : this.#beatAt;
-    return Math.min(this.#claimAt, this.#lookedAt + this.#lookIntervalMs);
+    return Math.min(this.#claimAt, this.#tickedAt + this.#tickIntervalMs);
   }
 
-  get #lookIntervalMs(): number {
-    return this.#options.controllerTimeoutMs / LOOKS_PER_TIMEOUT;
+  get #tickIntervalMs(): number {
+    return this.#options.controllerTimeoutMs / TICKS_PER_TIMEOUT;
   }
 }
 

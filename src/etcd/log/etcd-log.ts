@@ -100,8 +100,8 @@ export class EtcdLog {
       this.#settle();
     } catch (error) {
       if (!(error instanceof UnreadableLog)) throw error;
-      const told = new ClusterError('CorruptLog', `the log in etcd: ${error.message}`);
-      this.#outbox.add({ kind: 'end', error: toErrorValue(told) });
+      const reported = new ClusterError('CorruptLog', `the log in etcd: ${error.message}`);
+      this.#outbox.add({ kind: 'end', error: toErrorValue(reported) });
     }
     return this.#outbox.take();
   }
@@ -237,7 +237,7 @@ export class EtcdLog {
     const answers = this.#joined && term > 0;
     const takes = answers && !this.#trouble.pausesWrites;
     if (takes && this.#leadership.open()) this.#trouble.over();
-    this.#leadership.tell({ answers, leads: this.#leads(), term });
+    this.#leadership.send({ answers, leads: this.#leads(), term });
     this.#delivery.flush();
   }
 
@@ -261,7 +261,7 @@ export class EtcdLog {
   // ------------------------------------------------------------ trouble
 
   #fail(failure: KvFailure): void {
-    this.#trouble.tell(failure);
+    this.#trouble.report(failure);
     if (this.#joined && (failure.kind === 'noSpace' || failure.kind === 'refused')) this.#pauseWrites(failure.message);
     else this.#rejoin(failure.message);
   }

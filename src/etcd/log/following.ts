@@ -34,7 +34,7 @@ export class Following {
           failed({ kind: 'compacted', message: `the watch has told of ${key} without what comes before it` });
           return;
         }
-      } else if (key === keys.controller) controller.hear(stored);
+      } else if (key === keys.controller) controller.onRecord(stored);
       else if (key === answersKey(writer)) calls.takeAnswer(stored);
       else if (key.startsWith(keys.calls)) this.takeCalls([stored]);
     }

@@ -22,11 +22,11 @@ import type { LogTail } from './log-tail.js';
 import type { Outbox } from './outbox.js';
 
 /** The number of batches in one look is chosen to give about this many bytes, judging by the previous look. */
-const BYTES_PER_LOOK = 4 * 1024 * 1024;
-const MAX_BATCHES_PER_LOOK = 1_024;
-const FIRST_BATCHES_PER_LOOK = 8;
+const BYTES_PER_READ = 4 * 1024 * 1024;
+const MAX_BATCHES_PER_READ = 1_024;
+const FIRST_BATCHES_PER_READ = 8;
 /** Further calls wait until their senders repeat them. */
-const CALLS_PER_LOOK = 256;
+const CALLS_PER_READ = 256;
 
 /** What the last look found when nothing was missing any more. */
 export interface JoinedLog {
@@ -51,8 +51,8 @@ export interface JoiningOptions {
 
 export class Joining {
   readonly #options: JoiningOptions;
-  #batches = FIRST_BATCHES_PER_LOOK;
-  #looking = false;
+  #batches = FIRST_BATCHES_PER_READ;
+  #isReading = false;
   /** The next look is due as soon as there is space. */
   #due = false;
   /** A snapshot must be loaded, after the store has taken all earlier entries. */
@@ -65,32 +65,32 @@ export class Joining {
   }
 
   begin(): void {
-    this.#looking = false;
+    this.#isReading = false;
     this.#due = this.#restoring === null;
   }
 
   stop(): void {
-    this.#looking = false;
+    this.#isReading = false;
     this.#due = false;
   }
 
   flush(): void {
     const { outbox, tail, backlog, failed } = this.#options;
-    if (!this.#due || this.#looking || !(this.#needsSnapshot ? backlog.empty : backlog.hasRoom)) return;
+    if (!this.#due || this.#isReading || !(this.#needsSnapshot ? backlog.empty : backlog.hasRoom)) return;
     this.#due = false;
-    this.#looking = true;
+    this.#isReading = true;
     const log = get(logKey(tail.head.index + 1), { to: afterAll(keys.log), limit: this.#batches });
-    const calls = get(keys.calls, { to: afterAll(keys.calls), limit: CALLS_PER_LOOK });
+    const calls = get(keys.calls, { to: afterAll(keys.calls), limit: CALLS_PER_READ });
     outbox.request(unconditional(get(keys.head), log, get(keys.snapshot), get(keys.controller), calls), {
       answered: (result) => {
-        this.#looking = false;
-        this.#look(result);
+        this.#isReading = false;
+        this.#onRead(result);
       },
       failed,
     });
   }
 
-  #look({ found, revision }: TxnResult): void {
+  #onRead({ found, revision }: TxnResult): void {
     const [heads, log = [], snapshots, controllers = [], calls = []] = found;
     const { tail, joined } = this.#options;
     const head = decodeHead(heads);
@@ -114,8 +114,8 @@ export class Joining {
 
   #measure(log: readonly KeyValue[]): void {
     const bytes = log.reduce((sum, { value }) => sum + value.length, 1);
-    const wanted = Math.floor((log.length * BYTES_PER_LOOK) / bytes);
-    if (log.length > 0) this.#batches = Math.min(Math.max(wanted, 1), MAX_BATCHES_PER_LOOK);
+    const wanted = Math.floor((log.length * BYTES_PER_READ) / bytes);
+    if (log.length > 0) this.#batches = Math.min(Math.max(wanted, 1), MAX_BATCHES_PER_READ);
   }
 
   /** The entries are trimmed, so the snapshot is needed. */

@@ -23,7 +23,7 @@
  */
 import type { PackedPayloads } from '../../consensus/raft/entries.js';
 import type { Configuration } from '../../consensus/raft/messages.js';
-import { isPlace, isWellPacked } from '../../consensus/raft/well-formed.js';
+import { isIndexOrTerm, isWellPacked } from '../../consensus/raft/well-formed.js';
 import type { KeyValue } from './kv.js';
 
 /** Programs that expect another format refuse the log. */
@@ -143,7 +143,7 @@ export function decodeHead(found: readonly KeyValue[] | undefined): Head {
   if (stored === undefined) return emptyHead;
   const { format, index, term, batch } = decodeJson(stored);
   if (format !== FORMAT) throw new UnreadableLog(`${stored.key}: format ${String(format)}, not ${FORMAT}`);
-  if (!isPlace(index) || !isPlace(term) || typeof batch !== 'string') throw malformed(stored);
+  if (!isIndexOrTerm(index) || !isIndexOrTerm(term) || typeof batch !== 'string') throw malformed(stored);
   return { index, term, batch };
 }
 
@@ -162,7 +162,7 @@ export function decodeBatch(stored: KeyValue): LogBatch {
   const { firstIndex, term, count, batch, previous, writer } = members ?? {};
   // A copy that owns its buffer, so that its offsets are aligned and it can be posted.
   const data = new Uint8Array(value.subarray(lineEnd + 1));
-  const isWhole = isPlace(firstIndex) && isPlace(term) && isPlace(count) && count > 0;
+  const isWhole = isIndexOrTerm(firstIndex) && isIndexOrTerm(term) && isIndexOrTerm(count) && count > 0;
   if (!isWhole || typeof batch !== 'string' || typeof previous !== 'string') throw malformed(stored);
   if (typeof writer !== 'string' || !isWellPacked({ count, data })) throw malformed(stored);
   return { firstIndex, term, count, batch, previous, writer, changesRules, data };
@@ -174,7 +174,7 @@ export function encodeController({ term, writer, resigned, beat }: ControllerRec
 
 export function decodeController(stored: KeyValue): ControllerRecord {
   const { term, writer, resigned, beat } = decodeJson(stored);
-  if (!isPlace(term) || typeof writer !== 'string' || typeof resigned !== 'boolean' || !isPlace(beat)) {
+  if (!isIndexOrTerm(term) || typeof writer !== 'string' || typeof resigned !== 'boolean' || !isIndexOrTerm(beat)) {
     throw malformed(stored);
   }
   return { term, writer, resigned, beat };
@@ -189,8 +189,8 @@ export function decodeSnapshotRecord(found: readonly KeyValue[] | undefined): Sn
   const [stored] = found ?? [];
   if (stored === undefined) return null;
   const { index, term, name, chunks, bytes } = decodeJson(stored);
-  if (!isPlace(index) || !isPlace(term) || typeof name !== 'string') throw malformed(stored);
-  if (!isPlace(chunks) || !isPlace(bytes)) throw malformed(stored);
+  if (!isIndexOrTerm(index) || !isIndexOrTerm(term) || typeof name !== 'string') throw malformed(stored);
+  if (!isIndexOrTerm(chunks) || !isIndexOrTerm(bytes)) throw malformed(stored);
   return { index, term, name, chunks, bytes };
 }
 

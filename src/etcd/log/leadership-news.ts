@@ -15,8 +15,8 @@ export class LeadershipNews {
   /** Also changes with each term that this process leads, since the store's decisions from an earlier term are void. */
   #controllerAdmission = 0;
   #ledUnder = '';
-  #hostTold = '';
-  #storeTold = '';
+  #sentToHost = '';
+  #sentToStore = '';
 
   constructor(outbox: Outbox, delivery: StoreDelivery) {
     this.#outbox = outbox;
@@ -45,21 +45,21 @@ export class LeadershipNews {
   }
 
   /** `answers`: reads can be confirmed. `leads`: this process is the controller in `term`. */
-  tell({ answers, leads, term }: { answers: boolean; leads: boolean; term: number }): void {
+  send({ answers, leads, term }: { answers: boolean; leads: boolean; term: number }): void {
     // The host need not learn of a new term, since its writes stay in flight.
     const forHost = this.#leadership(answers, { admission: this.#admission, term: this.#admission });
-    const hostTold = JSON.stringify(forHost);
-    if (hostTold !== this.#hostTold) this.#outbox.toHost({ kind: 'leadership', leadership: forHost });
-    this.#hostTold = hostTold;
+    const toHost = JSON.stringify(forHost);
+    if (toHost !== this.#sentToHost) this.#outbox.toHost({ kind: 'leadership', leadership: forHost });
+    this.#sentToHost = toHost;
     const leadsUnder = `${this.#admission} ${term}`;
     if (leads && this.#open && leadsUnder !== this.#ledUnder) {
       this.#ledUnder = leadsUnder;
       this.#controllerAdmission += 1;
     }
     const forStore = this.#leadership(leads, { admission: this.#controllerAdmission, term });
-    const storeTold = JSON.stringify(forStore);
-    if (storeTold !== this.#storeTold) this.#delivery.addLeadership(forStore);
-    this.#storeTold = storeTold;
+    const toStore = JSON.stringify(forStore);
+    if (toStore !== this.#sentToStore) this.#delivery.addLeadership(forStore);
+    this.#sentToStore = toStore;
   }
 
   #leadership(leads: boolean, { admission, term }: { admission: number; term: number }): Leadership {

@@ -43,7 +43,7 @@ export class Trouble {
     return Math.min(this.#retryAt, this.pausesWrites ? this.#pausedUntil : Number.POSITIVE_INFINITY);
   }
 
-  tell({ kind, message }: KvFailure): void {
+  report({ kind, message }: KvFailure): void {
     // A deleted part of the history is a problem of this reader, not of etcd.
     if (kind !== 'compacted') this.#set(toErrorValue(errorOf({ kind, message })));
   }

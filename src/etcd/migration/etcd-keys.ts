@@ -31,7 +31,7 @@ async function tryTxn(client: EtcdClient, txn: Txn, attempts: number): Promise<T
   } catch (error) {
     const failure = error as KvFailure;
     if (failure.kind === 'unavailable' && attempts > 1) return tryTxn(client, txn, attempts - 1);
-    const told: ClusterError = errorOf(failure);
-    throw told;
+    const reported: ClusterError = errorOf(failure);
+    throw reported;
   }
 }

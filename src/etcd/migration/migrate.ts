@@ -54,11 +54,11 @@ export interface MigrateReport {
 export async function migrateToEtcd(dataDir: string, to: EtcdPlace): Promise<MigrateReport> {
   const access = resolveAccess(to);
   const source = await readStoredCluster(dataDir, (cluster) => held(readStoredState(cluster).state));
-  if (source.told.index === 0) throw invalid(`${dataDir}: it contains no entries yet`);
+  if (source.summary.index === 0) throw invalid(`${dataDir}: it contains no entries yet`);
   return withEtcdKeys(access, async (etcd) => {
-    await importState(etcd, { ...source.place, content: source.content });
+    await importState(etcd, { ...source.position, content: source.content });
     const { state } = await readStateInEtcd(etcd);
-    return report(source.told, held(state).told, null);
+    return report(source.summary, held(state).summary, null);
   });
 }
 
@@ -79,27 +79,27 @@ export async function migrateFromEtcd(
   return withEtcdKeys(access, async (etcd) => {
     const { head, controller, state } = await readStateInEtcd(etcd);
     if (head.index === 0) throw invalid(`there is no log below the prefix ${etcd.prefix}`);
-    const { place, content, told } = held(state);
+    const { position, content, summary } = held(state);
     await makeCluster(
       dataDir,
       { nodes, stateMachine: null },
       {
-        ...place,
+        ...position,
         save: (disk, folder, header) => {
           saveContent(disk, folder, header, [content]);
         },
       },
     );
-    const target = await readStoredCluster(dataDir, (cluster) => held(readStoredState(cluster).state).told);
-    return report(told, target, controller);
+    const target = await readStoredCluster(dataDir, (cluster) => held(readStoredState(cluster).state).summary);
+    return report(summary, target, controller);
   });
 }
 
 interface Held {
-  readonly place: { readonly index: number; readonly term: number };
+  readonly position: { readonly index: number; readonly term: number };
   /** In the form of a snapshot. */
   readonly content: Uint8Array;
-  readonly told: MigratedState;
+  readonly summary: MigratedState;
 }
 
 function held(state: ReplicatedState): Held {
@@ -108,7 +108,7 @@ function held(state: ReplicatedState): Held {
   const content = Buffer.concat([...captured.serialize()]);
   const { sessions, requestIds } = decodeSnapshot(content);
   const { brokers, topics, partitions } = state.dump() as ClusterMetadata;
-  const told = {
+  const summary = {
     index,
     stateHash: state.digest(),
     brokers: Object.keys(brokers).length,
@@ -117,7 +117,7 @@ function held(state: ReplicatedState): Held {
     sessions: sessions.sessions.length,
     requestIds: requestIds.length,
   };
-  return { place: { index, term }, content, told };
+  return { position: { index, term }, content, summary };
 }
 
 function report(source: MigratedState, target: MigratedState, controller: string | null): MigrateReport {

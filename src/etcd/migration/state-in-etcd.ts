@@ -33,7 +33,7 @@ export interface StateInEtcd {
   readonly rules: number;
 }
 
-const BATCHES_PER_LOOK = 32;
+const BATCHES_PER_READ = 32;
 /** The log may be trimmed during each attempt. */
 const ATTEMPTS = 5;
 
@@ -97,7 +97,7 @@ async function readChunks(etcd: EtcdKeys, snapshot: SnapshotRecord): Promise<Uin
 async function applyUpTo(etcd: EtcdKeys, state: ReplicatedState, last: number): Promise<boolean> {
   while (state.appliedIndex < last) {
     const next = state.appliedIndex + 1;
-    const [found = []] = await find(etcd, get(logKey(next), { to: afterAll(keys.log), limit: BATCHES_PER_LOOK }));
+    const [found = []] = await find(etcd, get(logKey(next), { to: afterAll(keys.log), limit: BATCHES_PER_READ }));
     const batches = found.map(decodeBatch).filter(({ firstIndex }) => firstIndex <= last);
     for (const batch of batches) {
       if (batch.firstIndex !== state.appliedIndex + 1) return false;

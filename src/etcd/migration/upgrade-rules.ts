@@ -31,8 +31,8 @@ export interface UpgradeReport {
  * `InvalidArgument` if there is no log, since a new one begins with the newest rules anyway, with `UnsupportedVersion`
  * if the rules are newer than this program, and with `CorruptLog` and `NoLeader`.
  */
-export async function upgradeRules(place: EtcdPlace): Promise<UpgradeReport> {
-  return withEtcdKeys(resolveAccess(place), async (etcd) => {
+export async function upgradeRules(location: EtcdPlace): Promise<UpgradeReport> {
+  return withEtcdKeys(resolveAccess(location), async (etcd) => {
     const { head, rules } = await readStateInEtcd(etcd);
     if (rules < NEWEST_RULES) await append(etcd, head);
     return { from: rules, to: NEWEST_RULES, changes: rulesSince(rules) };
@@ -49,8 +49,8 @@ async function append(etcd: EtcdKeys, end: Head): Promise<void> {
       const advice = 'a store that is connected there begins one with the newest rules';
       throw invalid(`there is no log below the prefix ${etcd.prefix}: ${advice}`);
     }
-    const place = { firstIndex: index + 1, term, previous, writer, batch: `${writer}/${attempt}` };
-    const batch = { ...entry, ...place, changesRules: true };
+    const location = { firstIndex: index + 1, term, previous, writer, batch: `${writer}/${attempt}` };
+    const batch = { ...entry, ...location, changesRules: true };
     const next = must(encodeHead(headAfter(batch)), 'a batch has entries');
     const { succeeded, found } = await etcd.txn({
       compare: [{ key: keys.head, value: encodeHead(head) }],

@@ -50,12 +50,12 @@ async function proveWithScram(
   const first = `n=${name},r=${ownNonce}`;
   const answer = await send(`n,,${first}`);
   const [, nonce = '', salt = '', count = ''] = /^r=([^,]+),s=([^,]+),i=(\d+)/.exec(answer) ?? [];
-  const terms = { salt: Buffer.from(salt, 'base64'), iterations: Number(count) };
-  if (!nonce.startsWith(ownNonce) || terms.iterations < 1 || terms.iterations > MAX_ITERATIONS) {
+  const parameters = { salt: Buffer.from(salt, 'base64'), iterations: Number(count) };
+  if (!nonce.startsWith(ownNonce) || parameters.iterations < 1 || parameters.iterations > MAX_ITERATIONS) {
     throw refusal(`the broker does not answer as ${mechanism} requires`);
   }
-  const salted = saltPassword(password, mechanism, terms);
-  const keys = keysOfSalted(salted, mechanism, terms);
+  const salted = saltPassword(password, mechanism, parameters);
+  const keys = keysOfSalted(salted, mechanism, parameters);
   const last = `c=${NO_BINDING},r=${nonce}`;
   const signed = `${first},${answer},${last}`;
   const verdict = await send(`${last},p=${makeProof(salted, signed, keys).toString('base64')}`);

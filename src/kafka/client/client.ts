@@ -84,7 +84,7 @@ const PASSING: ReadonlySet<number> = new Set([
   ErrorCode.OFFSET_NOT_AVAILABLE,
 ]);
 
-export interface Place {
+export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
 }
@@ -154,7 +154,7 @@ export class KafkaClient {
    * `KafkaError` for all others.
    */
   async askLeader<Answer extends { readonly errorCode: number; readonly errorMessage?: string | null }>(
-    { topic, partition }: Place,
+    { topic, partition }: TopicPartition,
     ask: (leader: number) => Promise<Answer | undefined>,
   ): Promise<Answer> {
     for (;;) {

@@ -1,5 +1,5 @@
 /** Collects the messages of a topic that match a selection, and waits until there are enough. */
-import type { KafkaClient, Place } from './client.js';
+import type { KafkaClient, TopicPartition } from './client.js';
 import { KafkaError } from './client.js';
 import { findEnd, findOffset, findStart, readPartition, type ReadMessage } from './reading.js';
 
@@ -68,14 +68,14 @@ function choose(readers: readonly Reader[], { limit, last }: Selection): ReadMes
 class Reader {
   messages: ReadMessage[] = [];
   readonly #client: KafkaClient;
-  readonly #place: Place;
+  readonly #topicPartition: TopicPartition;
   readonly #selection: Selection;
   readonly #room: { bytes: number };
   #next: number | null = null;
 
-  constructor(client: KafkaClient, place: Place, selection: Selection, room: { bytes: number }) {
+  constructor(client: KafkaClient, topicPartition: TopicPartition, selection: Selection, room: { bytes: number }) {
     this.#client = client;
-    this.#place = place;
+    this.#topicPartition = topicPartition;
     this.#selection = selection;
     this.#room = room;
   }
@@ -83,13 +83,13 @@ class Reader {
   /** Reads what has been added since the last call. */
   async readOn(): Promise<void> {
     const { last, limit } = this.#selection;
-    const end = await findEnd(this.#client, this.#place);
+    const end = await findEnd(this.#client, this.#topicPartition);
     if (last !== null) {
       await this.#readBack(end, last);
       return;
     }
     this.#next ??= await this.#findFirst(end);
-    for await (const messages of readPartition(this.#client, this.#place, this.#next, end)) {
+    for await (const messages of readPartition(this.#client, this.#topicPartition, this.#next, end)) {
       this.messages.push(...(await this.#matching(messages, (limit ?? Infinity) - this.messages.length)));
       if (limit !== null && this.messages.length >= limit) break;
     }
@@ -104,7 +104,7 @@ class Reader {
       const from = Math.max(first, end - length);
       const missing = count - this.messages.length;
       const earlier: ReadMessage[] = [];
-      for await (const messages of readPartition(this.#client, this.#place, from, to)) {
+      for await (const messages of readPartition(this.#client, this.#topicPartition, from, to)) {
         earlier.push(...(await this.#matching(messages)));
         if (earlier.length > 2 * missing) this.#room.bytes += bytesOf(earlier.splice(0, earlier.length - missing));
       }
@@ -115,8 +115,8 @@ class Reader {
 
   async #findFirst(end: number): Promise<number> {
     const { offset, time } = this.#selection;
-    const start = await findStart(this.#client, this.#place);
-    const timed = time === null ? start : await findOffset(this.#client, this.#place, time);
+    const start = await findStart(this.#client, this.#topicPartition);
+    const timed = time === null ? start : await findOffset(this.#client, this.#topicPartition, time);
     return Math.max(start, offset ?? 0, timed === -1 ? end : timed);
   }
 
@@ -128,7 +128,7 @@ class Reader {
         (time === null || message.timestamp >= time),
     );
     const verdicts = isWanted && (await Promise.all(selected.map(isWanted)));
-    const matching = selected.filter((_, place) => verdicts?.[place] ?? true).slice(0, limit);
+    const matching = selected.filter((_, index) => verdicts?.[index] ?? true).slice(0, limit);
     this.#room.bytes -= bytesOf(matching);
     if (this.#room.bytes >= 0) return matching;
     const advice = 'select fewer with partition, offset, time, key, limit or last';

@@ -11,31 +11,31 @@ import { framed, readResponse, writeRequest } from '../protocol/frames.js';
 /** The time to connect, and that for an answer. */
 const DEFAULT_LIMIT_MS = 60_000;
 
-export interface ConnectionTerms {
+export interface SocketOptions {
   /** Null: TCP without TLS. */
-  readonly tls?: TlsTerms | null;
+  readonly tls?: TlsOptions | null;
   readonly limitMs?: number;
   /** Closes the connection. */
   readonly signal?: AbortSignal;
 }
 
-export type TlsTerms = Pick<
+export type TlsOptions = Pick<
   ConnectionOptions,
   'ca' | 'cert' | 'key' | 'passphrase' | 'checkServerIdentity' | 'rejectUnauthorized'
 >;
 
-export type ConnectionFault = 'unreachable' | 'closed' | 'silent' | 'foreign' | 'outdated';
+export type ConnectionFailure = 'unreachable' | 'closed' | 'silent' | 'foreign' | 'outdated';
 
 /** The connection cannot be used any more. */
 export class ConnectionLost extends Error {
   override readonly name = 'ConnectionLost';
-  readonly fault: ConnectionFault;
+  readonly fault: ConnectionFailure;
 
   /**
    * `foreign`: the other side sends something that no broker would send. `outdated`: it does not know the requests that
    * this client sends.
    */
-  constructor(fault: ConnectionFault, message: string) {
+  constructor(fault: ConnectionFailure, message: string) {
     super(message);
     this.fault = fault;
   }
@@ -62,8 +62,8 @@ export class Connection {
   }
 
   /** `address`: `host:port`. Rejects with `ConnectionLost`. */
-  static open(address: string, terms: ConnectionTerms = {}): Promise<Connection> {
-    const { tls = null, limitMs = DEFAULT_LIMIT_MS, signal } = terms;
+  static open(address: string, options: SocketOptions = {}): Promise<Connection> {
+    const { tls = null, limitMs = DEFAULT_LIMIT_MS, signal } = options;
     const colon = address.lastIndexOf(':');
     const host = address.slice(0, colon).replace(/^\[(.*)\]$/, '$1');
     const target = { host, port: Number(address.slice(colon + 1)) };
@@ -76,7 +76,7 @@ export class Connection {
       socket.once(tls === null ? 'connect' : 'secureConnect', () => {
         resolve(connection);
       });
-      const end = (fault: ConnectionFault, why: string): void => {
+      const end = (fault: ConnectionFailure, why: string): void => {
         const lost = new ConnectionLost(fault, `${address} ${why}`);
         connection.#end(lost);
         reject(lost);

@@ -8,9 +8,9 @@ import {
 } from '../protocol/schemas/groups.js';
 import { ErrorCode } from '../protocol/error-codes.js';
 import { NO_UUID } from '../protocol/fields.js';
-import type { KafkaClient, Place } from './client.js';
+import type { KafkaClient, TopicPartition } from './client.js';
 
-export interface CommittedOffset extends Place {
+export interface CommittedOffset extends TopicPartition {
   readonly offset: number;
   readonly metadata: string | null;
 }

@@ -8,15 +8,15 @@ import { apiVersions, metadata } from '../protocol/schemas/cluster.js';
 import { consumerGroupDescribe } from '../protocol/schemas/groups.js';
 import { authenticate, type Credentials } from './authentication.js';
 import { KafkaError, type BrokerAddress, type Transport } from './client.js';
-import { Connection, ConnectionLost, type TlsTerms } from './connection.js';
+import { Connection, ConnectionLost, type TlsOptions } from './connection.js';
 import { findUnknown } from './versions.js';
 
 export interface Security {
-  readonly tls: TlsTerms | null;
+  readonly tls: TlsOptions | null;
   readonly credentials: Credentials | null;
 }
 
-export interface NetworkTerms extends Security {
+export interface NetworkOptions extends Security {
   /** The first ones to ask, as `host:port`. The cluster names its brokers. */
   readonly servers: readonly string[];
   /** Ends all waiting. Brokers have a few seconds to answer the last requests. */
@@ -38,7 +38,7 @@ const BROKERS_VERSION = 1;
 export class Network implements Transport {
   /** Whether the brokers have the consumer protocol (KIP-848). Known after `check`. */
   knowsConsumerGroups = false;
-  readonly #terms: NetworkTerms;
+  readonly #options: NetworkOptions;
   readonly #addresses = new Map<number, string>();
   readonly #idle = new Map<string, Connection[]>();
   readonly #waits = new Map<string, { readonly beganMs: number; lastMs: number }>();
@@ -50,13 +50,13 @@ export class Network implements Transport {
   #exchanges = 0;
   readonly #queue: (() => void)[] = [];
 
-  constructor(terms: NetworkTerms) {
-    this.#terms = terms;
+  constructor(options: NetworkOptions) {
+    this.#options = options;
     setMaxListeners(0, this.#ended.signal);
     const endSoon = (): void => {
       setTimeout(() => this.#ended.abort(), LAST_ANSWERS_MS).unref();
     };
-    terms.signal.addEventListener('abort', endSoon, { once: true });
+    options.signal.addEventListener('abort', endSoon, { once: true });
   }
 
   get isClosed(): boolean {
@@ -69,7 +69,7 @@ export class Network implements Transport {
     try {
       this.knowsConsumerGroups = (await checkVersions(connection)).includes(consumerGroupDescribe.key);
       const { brokers } = await connection.ask(metadata, { topics: [] }, BROKERS_VERSION).catch((error: unknown) => {
-        const isOpen = this.#terms.credentials !== null;
+        const isOpen = this.#options.credentials !== null;
         if (!(error instanceof ConnectionLost) || error.fault !== 'closed' || isOpen) throw error;
         throw new KafkaError('SASL_AUTHENTICATION_FAILED', `${connection.address} requires a user name and a password`);
       });
@@ -133,7 +133,7 @@ export class Network implements Transport {
       const trouble = this.#trouble === '' ? '' : ` (${this.#trouble})`;
       throw new KafkaError('REQUEST_TIMED_OUT', `${reason}, for ${LONGEST_WAIT_MS / 1_000} s${trouble}`);
     }
-    await sleep(BETWEEN_ATTEMPTS_MS, undefined, { signal: this.#terms.signal });
+    await sleep(BETWEEN_ATTEMPTS_MS, undefined, { signal: this.#options.signal });
   }
 
   /** Also ends the requests in progress. */
@@ -152,7 +152,7 @@ export class Network implements Transport {
   /** Tries the given servers in their order, and then those that the cluster named. */
   async #openAny(): Promise<Connection> {
     let first: unknown;
-    for (const address of new Set([...this.#terms.servers, ...this.#addresses.values()])) {
+    for (const address of new Set([...this.#options.servers, ...this.#addresses.values()])) {
       try {
         const connection = await this.#open(address);
         this.#preferred = address;
@@ -165,7 +165,7 @@ export class Network implements Transport {
   }
 
   async #open(address: string): Promise<Connection> {
-    const { tls, credentials } = this.#terms;
+    const { tls, credentials } = this.#options;
     if (this.isClosed) throw new ConnectionLost('closed', `the connection to ${address} was closed`);
     const connection = await Connection.open(address, { tls, signal: this.#ended.signal });
     try {

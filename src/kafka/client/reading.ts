@@ -5,7 +5,7 @@ import { ByteReader, MalformedMessage } from '../protocol/bytes.js';
 import { batchesIn, readHeader, readMarker, type BatchHeader } from '../protocol/record-batch.js';
 import { openRecords, readField, type StoredRecord } from '../protocol/stored-records.js';
 import { NO_UUID } from '../protocol/fields.js';
-import type { KafkaClient, Place } from './client.js';
+import type { KafkaClient, TopicPartition } from './client.js';
 
 const READ_UNCOMMITTED = 0;
 const READ_COMMITTED = 1;
@@ -19,7 +19,7 @@ const MAX_PIECE_MESSAGES = 1_024;
 const MAX_HEADERS = 100_000;
 const MAX_WAIT_MS = 500;
 
-export interface ReadMessage extends Place {
+export interface ReadMessage extends TopicPartition {
   readonly offset: number;
   readonly timestamp: number;
   readonly key: Uint8Array | null;
@@ -27,31 +27,31 @@ export interface ReadMessage extends Place {
   readonly headers: readonly (readonly [string, Uint8Array | null])[];
 }
 
-export function findStart(client: KafkaClient, place: Place): Promise<number> {
-  return findOffset(client, place, EARLIEST);
+export function findStart(client: KafkaClient, topicPartition: TopicPartition): Promise<number> {
+  return findOffset(client, topicPartition, EARLIEST);
 }
 
 /** The end of the messages that consumers with `read_committed` can read. */
-export function findEnd(client: KafkaClient, place: Place): Promise<number> {
-  return findOffset(client, place, LATEST);
+export function findEnd(client: KafkaClient, topicPartition: TopicPartition): Promise<number> {
+  return findOffset(client, topicPartition, LATEST);
 }
 
 /** The end of the replicated messages, including those of open transactions. */
-export function findHighWatermark(client: KafkaClient, place: Place): Promise<number> {
-  return findOffset(client, place, LATEST, READ_UNCOMMITTED);
+export function findHighWatermark(client: KafkaClient, topicPartition: TopicPartition): Promise<number> {
+  return findOffset(client, topicPartition, LATEST, READ_UNCOMMITTED);
 }
 
 /** The offset of the first message with this time or a later one. -1: there is none. */
 export async function findOffset(
   client: KafkaClient,
-  place: Place,
+  topicPartition: TopicPartition,
   timestamp: number,
   isolationLevel = READ_COMMITTED,
 ): Promise<number> {
-  const asked = { partitionIndex: place.partition, currentLeaderEpoch: -1, timestamp };
-  const topics = [{ name: place.topic, partitions: [asked] }];
+  const asked = { partitionIndex: topicPartition.partition, currentLeaderEpoch: -1, timestamp };
+  const topics = [{ name: topicPartition.topic, partitions: [asked] }];
   const request = { replicaId: -1, isolationLevel, topics, timeoutMs: 0 };
-  const found = await client.askLeader(place, async (leader) => {
+  const found = await client.askLeader(topicPartition, async (leader) => {
     const answer = await client.ask(leader, listOffsets, request);
     return answer.topics[0]?.partitions[0];
   });
@@ -61,16 +61,16 @@ export async function findOffset(
 /** Yields the messages from one offset up to another, in pieces. Each piece is unpacked only when it is taken. */
 export async function* readPartition(
   client: KafkaClient,
-  place: Place,
+  topicPartition: TopicPartition,
   from: number,
   end: number,
 ): AsyncGenerator<ReadMessage[], void, void> {
   let size = 1;
-  for await (const batches of readBatches(client, place, from, end)) {
+  for await (const batches of readBatches(client, topicPartition, from, end)) {
     for (const { batch } of batches) {
       const piece: ReadMessage[] = [];
       for (const record of openRecords(batch)((offset) => offset >= from && offset < end)) {
-        piece.push(readMessage(place, record));
+        piece.push(readMessage(topicPartition, record));
         if (piece.length < size) continue;
         yield piece.splice(0);
         size = Math.min(2 * size, MAX_PIECE_MESSAGES);
@@ -90,12 +90,12 @@ export interface ReadBatch {
  */
 export async function* readBatches(
   client: KafkaClient,
-  place: Place,
+  topicPartition: TopicPartition,
   from: number,
   end: number,
 ): AsyncGenerator<ReadBatch[], void, void> {
   for (let next = from, bytes = FIRST_FETCHED_BYTES; next < end; bytes = Math.min(4 * bytes, MAX_FETCHED_BYTES)) {
-    const { records, abortedTransactions } = await fetchFrom(client, place, next, { bytes });
+    const { records, abortedTransactions } = await fetchFrom(client, topicPartition, next, { bytes });
     const aborted = new AbortedTransactions(abortedTransactions ?? []);
     const read: ReadBatch[] = [];
     for (const batch of batchesIn(records ?? new Uint8Array(0))) {
@@ -112,12 +112,12 @@ export async function* readBatches(
 /** Yields all batches between two offsets, including markers and those of open and aborted transactions. */
 export async function* readUncommitted(
   client: KafkaClient,
-  place: Place,
+  topicPartition: TopicPartition,
   from: number,
   end: number,
 ): AsyncGenerator<ReadBatch, void, void> {
   for (let next = from; next < end;) {
-    const { records } = await fetchFrom(client, place, next, { isolationLevel: READ_UNCOMMITTED });
+    const { records } = await fetchFrom(client, topicPartition, next, { isolationLevel: READ_UNCOMMITTED });
     for (const batch of batchesIn(records ?? new Uint8Array(0))) {
       const header = must(readHeader(batch), 'a batch');
       if (header.baseOffset < end) yield { header, batch };
@@ -128,7 +128,7 @@ export async function* readUncommitted(
 
 async function fetchFrom(
   client: KafkaClient,
-  { topic, partition }: Place,
+  { topic, partition }: TopicPartition,
   fetchOffset: number,
   { bytes = MAX_FETCHED_BYTES, isolationLevel = READ_COMMITTED },
 ) {
@@ -167,7 +167,7 @@ class AbortedTransactions {
 }
 
 export function readMessage(
-  { topic, partition }: Place,
+  { topic, partition }: TopicPartition,
   { offset, timestamp, key, value, content }: StoredRecord,
 ): ReadMessage {
   return { topic, partition, offset, timestamp, key, value, headers: readHeaders(content) };

@@ -6,7 +6,7 @@ import { must } from '../../assert.js';
 import { initProducerId, produce } from '../protocol/schemas/records.js';
 import { NO_UUID } from '../protocol/fields.js';
 import { batchOf, type KeyedMessage } from '../protocol/records.js';
-import type { KafkaClient, Place } from './client.js';
+import type { KafkaClient, TopicPartition } from './client.js';
 
 /** Kafka's default of `max.message.bytes` is 1,048,588. */
 const MAX_BATCH_BYTES = 512 * 1024;
@@ -21,8 +21,8 @@ const SEQUENCE_NUMBERS = 2 ** 31;
 export type WriteBatch = (messages: readonly KeyedMessage[]) => Promise<number>;
 
 /** Writes to the partition, one batch after another. */
-export function createWriter(client: KafkaClient, place: Place, producer: Producer): WriteBatch {
-  const write = createBatchWriter(client, place, producer);
+export function createWriter(client: KafkaClient, topicPartition: TopicPartition, producer: Producer): WriteBatch {
+  const write = createBatchWriter(client, topicPartition, producer);
   return (messages) => {
     const timestamp = must(messages[0], 'a message').timestamp ?? Date.now();
     return write(messages.length, (options) => batchOf(messages, { timestamp, ...options }));
@@ -35,13 +35,17 @@ export type BatchMaker = (options: Producer & { readonly baseSequence: number })
 export type WriteMadeBatch = (count: number, make: BatchMaker) => Promise<number>;
 
 /** As `createWriter`, for batches that the caller encodes. */
-export function createBatchWriter(client: KafkaClient, place: Place, producer: Producer): WriteMadeBatch {
+export function createBatchWriter(
+  client: KafkaClient,
+  topicPartition: TopicPartition,
+  producer: Producer,
+): WriteMadeBatch {
   let baseSequence = 0;
   return async (count, make) => {
-    const partitionData = [{ index: place.partition, records: make({ ...producer, baseSequence }) }];
-    const topicData = [{ name: place.topic, topicId: NO_UUID, partitionData }];
+    const partitionData = [{ index: topicPartition.partition, records: make({ ...producer, baseSequence }) }];
+    const topicData = [{ name: topicPartition.topic, topicId: NO_UUID, partitionData }];
     const request = { transactionalId: null, acks: ALL_REPLICAS, timeoutMs: ACK_TIMEOUT_MS, topicData };
-    const { baseOffset } = await client.askLeader(place, async (leader) => {
+    const { baseOffset } = await client.askLeader(topicPartition, async (leader) => {
       const answer = await client.ask(leader, produce, request);
       return answer.responses[0]?.partitionResponses[0];
     });

@@ -2,7 +2,7 @@
  * Finds where to continue in a partition. The notes of an earlier run may be older than its last messages, so what
  * follows them in the target is compared with the source.
  */
-import type { KafkaClient, Place } from '../client/client.js';
+import type { KafkaClient, TopicPartition } from '../client/client.js';
 import { findEnd, findStart, readPartition, type ReadMessage } from '../client/reading.js';
 import { findLastCopied } from './compacted.js';
 import type { Note, Position } from './positions.js';
@@ -23,11 +23,11 @@ export interface Remaining {
 /** `note`: null if no earlier run has copied this topic. Returns a text if the target has other messages. */
 export async function findRemaining(
   { source, target }: Clusters,
-  place: Place,
+  topicPartition: TopicPartition,
   { note, isCompacted }: { readonly note: Note | null; readonly isCompacted: boolean },
 ): Promise<Remaining | string> {
-  const [start, end] = await Promise.all([findStart(source, place), findEnd(source, place)]);
-  const written = await findEnd(target, place);
+  const [start, end] = await Promise.all([findStart(source, topicPartition), findEnd(source, topicPartition)]);
+  const written = await findEnd(target, topicPartition);
   if (note === null) {
     return written === 0 ? { position: { source: start, target: 0 }, end } : 'it has messages of its own';
   }
@@ -35,7 +35,7 @@ export async function findRemaining(
   if (written < position.target) return 'it has lost messages that an earlier run had copied';
   if (written === position.target) return { position: { ...position, source: Math.max(position.source, start) }, end };
   const find = isCompacted ? findInCompacted : findCopied;
-  const copied = await find({ source, target }, place, position, { start, end, written });
+  const copied = await find({ source, target }, topicPartition, position, { start, end, written });
   if (copied === null) return 'other programs have written to it since the last run';
   return { position: { source: Math.max(copied, start), target: written }, end };
 }
@@ -50,37 +50,37 @@ interface Ends {
 
 async function findInCompacted(
   { source, target }: Clusters,
-  place: Place,
+  topicPartition: TopicPartition,
   position: Readonly<Position>,
   { start, end, written }: Ends,
 ): Promise<number | null> {
   const from = Math.max(position.source, start);
-  const found = messagesOf(readPartition(target, place, position.target, written));
+  const found = messagesOf(readPartition(target, topicPartition, position.target, written));
   const hasExpired = from > position.source;
-  return findLastCopied(messagesOf(readPartition(source, place, from, end)), found, { from, hasExpired });
+  return findLastCopied(messagesOf(readPartition(source, topicPartition, from, end)), found, { from, hasExpired });
 }
 
 /** Returns the offset in the source after the last message of the target. Null: the target has others. */
 async function findCopied(
   { source, target }: Clusters,
-  place: Place,
+  topicPartition: TopicPartition,
   position: Readonly<Position>,
   { start, end, written }: Ends,
 ): Promise<number | null> {
   const readTarget = async (from: number): Promise<AsyncGenerator<ReadMessage, void, void>> =>
-    messagesOf(readPartition(target, place, Math.max(from, await findStart(target, place)), written));
+    messagesOf(readPartition(target, topicPartition, Math.max(from, await findStart(target, topicPartition)), written));
   const from = Math.max(position.source, start);
   let offset = position.target;
   if (from > position.source) {
     // The source has removed copied messages since.
-    const first = await messagesOf(readPartition(source, place, from, end)).next();
+    const first = await messagesOf(readPartition(source, topicPartition, from, end)).next();
     const same = first.done === true ? null : await findFirst([first.value], await readTarget(offset));
     if (same === null) return from;
     offset = same;
   }
   const found = await readTarget(offset);
   let next = await found.next();
-  for await (const message of messagesOf(readPartition(source, place, from, end))) {
+  for await (const message of messagesOf(readPartition(source, topicPartition, from, end))) {
     // Retention or compaction may have removed the message from the target.
     if (next.done !== true && next.value.offset === offset) {
       if (!areEqual(message, next.value)) return null;

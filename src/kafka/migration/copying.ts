@@ -9,7 +9,7 @@ import {
 } from '../protocol/record-batch.js';
 import { batchOf, type BatchOptions } from '../protocol/records.js';
 import { openValidRecords } from '../protocol/stored-records.js';
-import { KafkaError, type KafkaClient, type Place } from '../client/client.js';
+import { KafkaError, type KafkaClient, type TopicPartition } from '../client/client.js';
 import { readBatches, readMessage, type ReadBatch, type ReadMessage } from '../client/reading.js';
 import { createBatchWriter, inBatches, type BatchMaker, type Producer } from '../client/writing.js';
 import type { Position } from './positions.js';
@@ -37,10 +37,15 @@ export interface Copying {
  * Copies from the position up to the offset `end` of the source, and moves the position with every batch that the
  * target has acknowledged.
  */
-export async function copyPartition(copying: Copying, place: Place, position: Position, end: number): Promise<void> {
+export async function copyPartition(
+  copying: Copying,
+  topicPartition: TopicPartition,
+  position: Position,
+  end: number,
+): Promise<void> {
   const { source, signal } = copying;
-  const copier = new Copier(copying, place, position);
-  const pieces = readBatches(source, place, position.source, end);
+  const copier = new Copier(copying, topicPartition, position);
+  const pieces = readBatches(source, topicPartition, position.source, end);
   let next = pieces.next();
   while (!signal.aborted) {
     const { done, value } = await next;
@@ -57,7 +62,7 @@ export async function copyPartition(copying: Copying, place: Place, position: Po
 
 class Copier {
   readonly #copying: Copying;
-  readonly #place: Place;
+  readonly #topicPartition: TopicPartition;
   readonly #position: Position;
   readonly #write: ReturnType<typeof createBatchWriter>;
   #joined: ReadMessage[] = [];
@@ -65,11 +70,11 @@ class Copier {
   #unpackedBytes = 0;
   #isCompressed = false;
 
-  constructor(copying: Copying, place: Place, position: Position) {
+  constructor(copying: Copying, topicPartition: TopicPartition, position: Position) {
     this.#copying = copying;
-    this.#place = place;
+    this.#topicPartition = topicPartition;
     this.#position = position;
-    this.#write = createBatchWriter(copying.target, place, copying.producer);
+    this.#write = createBatchWriter(copying.target, topicPartition, copying.producer);
   }
 
   async take({ header, batch }: ReadBatch): Promise<void> {
@@ -78,7 +83,7 @@ class Copier {
     if (scan === null) {
       await this.flush();
       if (!this.#canSend(header)) {
-        const { topic, partition } = this.#place;
+        const { topic, partition } = this.#topicPartition;
         const where = `offset ${header.baseOffset} of partition ${partition} of topic ${topic}`;
         throw new KafkaError('CORRUPT_MESSAGE', `the batch at ${where} cannot be read`);
       }
@@ -87,7 +92,7 @@ class Copier {
     }
     const from = this.#position.source;
     for (const record of scan((offset) => offset >= from)) {
-      this.#joined.push(readMessage(this.#place, record));
+      this.#joined.push(readMessage(this.#topicPartition, record));
       this.#unpackedBytes += record.content.length;
       this.#isCompressed ||= header.compression !== UNCOMPRESSED;
       if (this.#joined.length >= MAX_JOINED_MESSAGES || this.#unpackedBytes >= MAX_UNPACKED_BYTES) await this.flush();
@@ -123,7 +128,7 @@ class Copier {
         return await this.#write(count, make);
       } catch (error) {
         if (!(error instanceof KafkaError) || retries === MAX_RETRIES) throw error;
-        if (!(await lift(this.#place.topic, error.code))) throw error;
+        if (!(await lift(this.#topicPartition.topic, error.code))) throw error;
         await target.pause(error.message);
       }
     }
@@ -133,7 +138,7 @@ class Copier {
     const { signal, onWritten } = this.#copying;
     if (signal.aborted) return;
     const offset = await this.#writeLifting(count, make);
-    const { topic, partition } = this.#place;
+    const { topic, partition } = this.#topicPartition;
     if (offset !== this.#position.target) {
       const reason = `another program writes to partition ${partition} of topic ${topic} in the target`;
       throw new KafkaError('INVALID_RECORD', reason);

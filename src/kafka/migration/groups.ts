@@ -34,7 +34,8 @@ export async function migrateGroups(clusters: Clusters, topics: readonly Planned
   const copied = new Map<string, Copied>();
   for (const { settings, partitions } of topics) {
     const isCompacted = hasCompaction(settings);
-    for (const { place, position } of partitions) copied.set(noteKey(place), { place, position, isCompacted });
+    for (const { topicPartition, position } of partitions)
+      copied.set(noteKey(topicPartition), { topicPartition, position, isCompacted });
   }
   const committed = new Map<string, CommittedOffset[]>();
   for (const name of names.filter((each) => each !== NOTES_GROUP)) {

@@ -9,7 +9,7 @@ export async function inParallel<Item, Result>(
   const results: Result[] = [];
   const waiting = items.entries();
   const workOn = async (): Promise<void> => {
-    for (const [place, item] of waiting) results[place] = await work(item);
+    for (const [index, item] of waiting) results[index] = await work(item);
   };
   const ended = await Promise.allSettled(Array.from({ length: atOnce }, workOn));
   const failure = ended.find((each) => each.status === 'rejected');

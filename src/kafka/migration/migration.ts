@@ -41,9 +41,9 @@ export async function migrate(
 ): Promise<{ readonly counts: Counts; readonly groups: GroupsReport | null }> {
   const ids = await createMissing(run.target, topics);
   const counts = { messages: 0, bytes: 0, partitions: 0 };
-  const noteOf = (planned: PlannedTopic, { place, position }: PlannedPartition): Note => {
+  const noteOf = (planned: PlannedTopic, { topicPartition, position }: PlannedPartition): Note => {
     const pair = { source: planned.sourceId, target: ids.get(planned.topic.name) ?? '' };
-    return { ...place, ids: pair, position: { ...position } };
+    return { ...topicPartition, ids: pair, position: { ...position } };
   };
   const all = topics.flatMap((planned) => planned.partitions.map((partition) => ({ planned, partition })));
   const noted = new Map<PlannedPartition, number>();
@@ -51,7 +51,7 @@ export async function migrate(
     const moved = all.filter(({ partition }) => noted.get(partition) !== partition.position.source);
     const notes = moved.map(({ planned, partition }) => noteOf(planned, partition));
     await writeNotes(run.target, notes);
-    for (const [place, { partition }] of moved.entries()) noted.set(partition, notes[place]?.position.source ?? 0);
+    for (const [index, { partition }] of moved.entries()) noted.set(partition, notes[index]?.position.source ?? 0);
   };
   await note(); // a later run recognises the topics, whatever happens from here on
   const settings = await prepareSettings(run, topics);
@@ -66,8 +66,8 @@ export async function migrate(
     await copyAll({ ...run, lift }, partitions, counts, note);
   } catch (error) {
     if (run.signal.aborted) throw error;
-    for (const { place, position, end } of partitions) {
-      if (position.source < end) run.onRemark(`${rangeText(place, position.source, end)} are not copied`);
+    for (const { topicPartition, position, end } of partitions) {
+      if (position.source < end) run.onRemark(`${rangeText(topicPartition, position.source, end)} are not copied`);
     }
     run.onRemark('the offsets of consumer groups are not copied');
     await finish().catch(() => run.onRemark('the topics do not have their final settings yet'));
@@ -131,10 +131,10 @@ async function copyAll(
   const noting = noteRegularly(note, ended.signal);
   const signal = AbortSignal.any([run.signal, ended.signal]);
   try {
-    await inParallel(partitions, PARTITIONS_AT_ONCE, async ({ place, position, end }) => {
+    await inParallel(partitions, PARTITIONS_AT_ONCE, async ({ topicPartition, position, end }) => {
       if (signal.aborted) return;
       try {
-        await copyPartition({ ...run, producer, signal, onWritten }, place, position, end);
+        await copyPartition({ ...run, producer, signal, onWritten }, topicPartition, position, end);
       } catch (error) {
         ended.abort(); // the others stop as well
         throw error;

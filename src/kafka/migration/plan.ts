@@ -1,6 +1,6 @@
 /** Compares both clusters before anything is written, and finds what is missing in the target and what prevents it. */
 import { must } from '../../assert.js';
-import { KafkaError, type ClusterDescription, type Place } from '../client/client.js';
+import { KafkaError, type ClusterDescription, type TopicPartition } from '../client/client.js';
 import { findEnd, findStart } from '../client/reading.js';
 import { findRemaining, type Clusters, type Remaining } from './continuing.js';
 import { inParallel } from './in-parallel.js';
@@ -19,7 +19,7 @@ import {
 } from './topics.js';
 
 export interface PlannedPartition {
-  readonly place: Place;
+  readonly topicPartition: TopicPartition;
   /** Moves while the partition is copied. */
   readonly position: Position;
   readonly end: number;
@@ -96,9 +96,11 @@ export async function planMigration(clusters: Clusters, names: readonly string[]
         : await planExisting(comparison, topic, existing, own);
     if (planned === null) continue;
     topics.push(planned);
-    await inParallel(planned.partitions, PARTITIONS_AT_ONCE, async ({ place, position, end }) => {
-      comparison.remarks.push(...(await findOverdue(clusters.source, place, [position.source, end], effective)));
-      comparison.omissions.push(...(await findHeldBack(clusters.source, place, end)));
+    await inParallel(planned.partitions, PARTITIONS_AT_ONCE, async ({ topicPartition, position, end }) => {
+      comparison.remarks.push(
+        ...(await findOverdue(clusters.source, topicPartition, [position.source, end], effective)),
+      );
+      comparison.omissions.push(...(await findHeldBack(clusters.source, topicPartition, end)));
     });
   }
   return { topics, remarks: comparison.remarks, omissions: comparison.omissions, refusals: comparison.refusals };
@@ -119,9 +121,9 @@ async function planNew(comparison: Comparison, topic: Topic, settings: Settings)
     createTopic(comparison.target, there.controllerId, { topic: target, settings: some, validateOnly: true }),
   );
   if (accepted === null) return null;
-  const partitions = await inParallel(placesOf(topic), PARTITIONS_AT_ONCE, async (place) => {
-    const [start, end] = await Promise.all([findStart(source, place), findEnd(source, place)]);
-    return { place, position: { source: start, target: 0 }, end };
+  const partitions = await inParallel(partitionsOf(topic), PARTITIONS_AT_ONCE, async (topicPartition) => {
+    const [start, end] = await Promise.all([findStart(source, topicPartition), findEnd(source, topicPartition)]);
+    return { topicPartition, position: { source: start, target: 0 }, end };
   });
   return { topic: target, sourceId: topic.id, targetId: null, settings: accepted, partitions };
 }
@@ -170,18 +172,21 @@ async function planExisting(
     return null;
   }
   const isCompacted = hasCompaction(settings);
-  const found = await inParallel(placesOf(topic), PARTITIONS_AT_ONCE, async (place) => {
-    const note = notes.get(noteKey(place));
+  const found = await inParallel(partitionsOf(topic), PARTITIONS_AT_ONCE, async (topicPartition) => {
+    const note = notes.get(noteKey(topicPartition));
     const isOwn = note?.ids.source === topic.id && note.ids.target === existing.id;
-    return { place, remaining: await findRemaining(comparison, place, { note: isOwn ? note : null, isCompacted }) };
+    return {
+      topicPartition,
+      remaining: await findRemaining(comparison, topicPartition, { note: isOwn ? note : null, isCompacted }),
+    };
   });
   const partitions: PlannedPartition[] = [];
-  for (const { place, remaining } of found) {
+  for (const { topicPartition, remaining } of found) {
     if (typeof remaining === 'string') {
       refusals.push(`topic ${topic.name} exists in the target, and ${remaining}; ${ADVICE}`);
       return null;
     }
-    partitions.push({ place, ...(remaining satisfies Remaining) });
+    partitions.push({ topicPartition, ...(remaining satisfies Remaining) });
   }
   const accepted = await findAccepted(comparison, existing, settings, (some) =>
     alterSettings(comparison.target, topic.name, some, true),
@@ -190,6 +195,6 @@ async function planExisting(
   return { topic: existing, sourceId: topic.id, targetId: existing.id, settings: accepted, partitions };
 }
 
-function placesOf({ name, partitions }: Topic): Place[] {
+function partitionsOf({ name, partitions }: Topic): TopicPartition[] {
   return Array.from({ length: partitions }, (_, partition) => ({ topic: name, partition }));
 }

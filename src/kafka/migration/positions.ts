@@ -2,7 +2,7 @@
  * Remembers in the target how far each partition was copied, so that a later run continues there. The notes are the
  * committed offsets of a consumer group, which Kafka keeps apart from the topics and shows with its tools.
  */
-import type { KafkaClient, Place } from '../client/client.js';
+import type { KafkaClient, TopicPartition } from '../client/client.js';
 import { commitOffsets, readOffsets } from '../client/group-offsets.js';
 
 /** The group has no members. */
@@ -20,7 +20,7 @@ export interface TopicPair {
   readonly target: string;
 }
 
-export interface Note extends Place {
+export interface Note extends TopicPartition {
   readonly ids: TopicPair;
   readonly position: Readonly<Position>;
 }
@@ -37,7 +37,7 @@ export async function readNotes(target: KafkaClient): Promise<ReadonlyMap<string
   return notes;
 }
 
-export function noteKey({ topic, partition }: Place): string {
+export function noteKey({ topic, partition }: TopicPartition): string {
   return `${topic}:${partition}`;
 }
 

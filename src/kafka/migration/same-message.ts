@@ -7,8 +7,8 @@ export function areEqual(one: ReadMessage, other: ReadMessage): boolean {
     areSameBytes(one.key, other.key) &&
     areSameBytes(one.value, other.value) &&
     one.headers.length === other.headers.length &&
-    one.headers.every(([name, value], place) => {
-      const [otherName, otherValue = null] = other.headers[place] ?? [];
+    one.headers.every(([name, value], index) => {
+      const [otherName, otherValue = null] = other.headers[index] ?? [];
       return name === otherName && areSameBytes(value, otherValue);
     })
   );

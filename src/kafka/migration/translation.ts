@@ -3,14 +3,14 @@
  * of transactions nor the gaps that compaction leaves, so its offsets follow from a count of messages.
  */
 import { openRecords } from '../protocol/stored-records.js';
-import type { Place } from '../client/client.js';
+import type { TopicPartition } from '../client/client.js';
 import { findStart, readBatches, readPartition, type ReadBatch, type ReadMessage } from '../client/reading.js';
 import { messagesOf, type Clusters } from './continuing.js';
 import type { Position } from './positions.js';
 import { areEqual, findFirst } from './same-message.js';
 
 export interface Copied {
-  readonly place: Place;
+  readonly topicPartition: TopicPartition;
   readonly position: Readonly<Position>;
   readonly isCompacted: boolean;
 }
@@ -18,17 +18,17 @@ export interface Copied {
 /** Returns the offset of the same message in the target for each offset. Those not yet copied become the end. */
 export async function translate(
   clusters: Clusters,
-  { place, position, isCompacted }: Copied,
+  { topicPartition, position, isCompacted }: Copied,
   offsets: readonly number[],
 ): Promise<ReadonlyMap<number, number>> {
   const translated = new Map(offsets.map((offset) => [offset, position.target]));
   const copied = offsets.filter((offset) => offset < position.source);
   if (copied.length === 0) return translated;
-  const counts = await countFrom(clusters, place, copied, position.source);
-  const start = await findStart(clusters.target, place);
+  const counts = await countFrom(clusters, topicPartition, copied, position.source);
+  const start = await findStart(clusters.target, topicPartition);
   for (const offset of copied) {
     const counted = position.target - (counts.get(offset) ?? 0);
-    const found = isCompacted ? await correct(clusters, place, [offset, counted], position) : counted;
+    const found = isCompacted ? await correct(clusters, topicPartition, [offset, counted], position) : counted;
     translated.set(offset, Math.max(found, start));
   }
   return translated;
@@ -37,13 +37,18 @@ export async function translate(
 /** The number of messages from each offset to the end. */
 async function countFrom(
   { source }: Clusters,
-  place: Place,
+  topicPartition: TopicPartition,
   offsets: readonly number[],
   end: number,
 ): Promise<ReadonlyMap<number, number>> {
   const counts = new Map(offsets.map((offset) => [offset, 0]));
   const from = offsets.reduce((least, offset) => Math.min(least, offset), end);
-  for await (const batches of readBatches(source, place, Math.max(from, await findStart(source, place)), end)) {
+  for await (const batches of readBatches(
+    source,
+    topicPartition,
+    Math.max(from, await findStart(source, topicPartition)),
+    end,
+  )) {
     for (const read of batches) {
       for (const [offset, count] of counts) counts.set(offset, count + countIn(read, offset));
     }
@@ -66,20 +71,20 @@ function countIn({ header, batch }: ReadBatch, from: number): number {
  */
 async function correct(
   clusters: Clusters,
-  place: Place,
+  topicPartition: TopicPartition,
   [from, counted]: readonly [source: number, target: number],
   position: Readonly<Position>,
 ): Promise<number> {
   const { source, target } = clusters;
-  const starts = await Promise.all([findStart(source, place), findStart(target, place)]);
+  const starts = await Promise.all([findStart(source, topicPartition), findStart(target, topicPartition)]);
   const readTarget = (offset: number): AsyncGenerator<ReadMessage, void, void> =>
-    messagesOf(readPartition(target, place, Math.max(offset, starts[1]), position.target));
-  const wanted = await firstMessages(readPartition(source, place, Math.max(from, starts[0]), position.source));
+    messagesOf(readPartition(target, topicPartition, Math.max(offset, starts[1]), position.target));
+  const wanted = await firstMessages(readPartition(source, topicPartition, Math.max(from, starts[0]), position.source));
   const [first] = wanted;
   if (first === undefined) return position.target;
   const found = await readTarget(counted).next();
   if (found.done !== true && found.value.offset === counted && areEqual(first, found.value)) return counted;
-  const least = await countBefore(clusters, place, from);
+  const least = await countBefore(clusters, topicPartition, from);
   return (await findFirst(wanted, readTarget(least))) ?? least;
 }
 
@@ -98,9 +103,9 @@ async function firstMessages(pieces: AsyncIterable<readonly ReadMessage[]>): Pro
 }
 
 /** Never more than were copied before it, so the group may read messages again, but misses none. */
-async function countBefore({ source }: Clusters, place: Place, offset: number): Promise<number> {
+async function countBefore({ source }: Clusters, topicPartition: TopicPartition, offset: number): Promise<number> {
   let count = 0;
-  for await (const batches of readBatches(source, place, await findStart(source, place), offset)) {
+  for await (const batches of readBatches(source, topicPartition, await findStart(source, topicPartition), offset)) {
     for (const read of batches) count += countIn(read, 0) - countIn(read, offset);
   }
   return count;

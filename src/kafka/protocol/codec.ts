@@ -17,7 +17,7 @@ export interface MessageCodec<Members extends Fields> {
   write(to: ByteWriter, message: Draft<Members>): void;
 }
 
-interface Place {
+interface Slot {
   readonly name: string;
   readonly field: Field<unknown>;
   readonly codec: Codec;
@@ -33,40 +33,40 @@ export function codecOf<Members extends Fields>(
 
 function structure(members: Fields, version: number, flexible: boolean): Codec<Record<string, unknown>> {
   const absent: [string, unknown][] = [];
-  const places: Place[] = [];
-  const tags = new Map<number, Place>();
+  const slots: Slot[] = [];
+  const tags = new Map<number, Slot>();
   for (const [name, field] of Object.entries(members)) {
     absent.push([name, field.absent]);
     if (version < field.since || version > field.until) continue;
-    const place = { name, field, codec: codecOfField(field, version, flexible) };
-    if (field.tag === undefined) places.push(place);
-    else tags.set(field.tag, place);
+    const slot = { name, field, codec: codecOfField(field, version, flexible) };
+    if (field.tag === undefined) slots.push(slot);
+    else tags.set(field.tag, slot);
   }
   const template = Object.fromEntries(absent);
   return {
     read: (from) => {
       const message = { ...template };
-      for (const { name, codec } of places) message[name] = codec.read(from);
+      for (const { name, codec } of slots) message[name] = codec.read(from);
       if (flexible) readTags(from, tags, message);
       return message;
     },
     write: (to, message) => {
-      for (const { name, field, codec } of places) codec.write(to, message[name] ?? field.absent);
+      for (const { name, field, codec } of slots) codec.write(to, message[name] ?? field.absent);
       if (flexible) writeTags(to, tags, message);
     },
   };
 }
 
-function readTags(from: ByteReader, tags: ReadonlyMap<number, Place>, message: Record<string, unknown>): void {
+function readTags(from: ByteReader, tags: ReadonlyMap<number, Slot>, message: Record<string, unknown>): void {
   for (let left = from.unsignedVarint(); left > 0; left -= 1) {
     from.budget?.spendItems(1);
-    const place = tags.get(from.unsignedVarint());
+    const slot = tags.get(from.unsignedVarint());
     const value = from.bytes(from.unsignedVarint());
-    if (place !== undefined) message[place.name] = place.codec.read(new ByteReader(value, 0, from.budget));
+    if (slot !== undefined) message[slot.name] = slot.codec.read(new ByteReader(value, 0, from.budget));
   }
 }
 
-function writeTags(to: ByteWriter, tags: ReadonlyMap<number, Place>, message: Record<string, unknown>): void {
+function writeTags(to: ByteWriter, tags: ReadonlyMap<number, Slot>, message: Record<string, unknown>): void {
   const said = [...tags].filter(([, { name, field }]) => !saysNothing(message[name], field));
   to.unsignedVarint(said.length);
   for (const [tag, { name, codec }] of said.sort(([a], [b]) => a - b)) {

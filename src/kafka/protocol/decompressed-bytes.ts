@@ -29,7 +29,7 @@ export class DecompressedBytes {
     const from = this.#end - distance;
     if (distance >= length) this.#bytes.copyWithin(this.#end, from, from + length);
     else
-      for (let place = 0; place < length; place += 1) this.#bytes[this.#end + place] = this.#bytes[from + place] ?? 0;
+      for (let index = 0; index < length; index += 1) this.#bytes[this.#end + index] = this.#bytes[from + index] ?? 0;
     this.#end += length;
   }
 

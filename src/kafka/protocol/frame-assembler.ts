@@ -64,17 +64,17 @@ export class FrameAssembler {
 
   #join(bytes: number): Uint8Array {
     const whole = this.#memoryFor(bytes);
-    let [at, place] = [0, 0];
-    for (; at < bytes; place += 1) {
-      const chunk = this.#chunks[place] as Uint8Array;
+    let [at, index] = [0, 0];
+    for (; at < bytes; index += 1) {
+      const chunk = this.#chunks[index] as Uint8Array;
       const part = chunk.subarray(0, bytes - at);
       whole.set(part, at);
       at += part.length;
       if (part.length === chunk.length) continue;
-      this.#chunks[place] = chunk.subarray(part.length);
+      this.#chunks[index] = chunk.subarray(part.length);
       break;
     }
-    this.#chunks.splice(0, place);
+    this.#chunks.splice(0, index);
     return whole;
   }
 

@@ -12,7 +12,7 @@ const HAS_CONTENT_CHECKSUM = 0x04;
 const HAS_DICTIONARY = 0x01;
 /** The flags that Kafka allows a frame to choose. */
 const FREE_FLAGS = HAS_BLOCK_CHECKSUMS | HAS_CONTENT_SIZE | HAS_CONTENT_CHECKSUM;
-const USUAL_FLAGS = VERSION_1 | HAS_INDEPENDENT_BLOCKS;
+const DEFAULT_FLAGS = VERSION_1 | HAS_INDEPENDENT_BLOCKS;
 /** The values of the byte that gives the largest size of a block, from 64 KiB to 4 MiB. */
 const BLOCK_SIZES = [0x40, 0x50, 0x60, 0x70] as const;
 const SMALLEST_BLOCK_BYTES = 64 * 1024;
@@ -33,7 +33,7 @@ export function decompressLz4(bytes: Uint8Array, likeKafka = false): Uint8Array 
 /** Writes a frame whose blocks are not compressed. */
 export function frameLz4(bytes: Uint8Array): Uint8Array {
   const to = new ByteWriter();
-  const descriptor = Uint8Array.of(USUAL_FLAGS, BLOCK_SIZES[0]);
+  const descriptor = Uint8Array.of(DEFAULT_FLAGS, BLOCK_SIZES[0]);
   to.littleEndian(MAGIC, 4);
   to.bytes(descriptor);
   to.littleEndian(checksumOf(descriptor), 1);
@@ -60,7 +60,7 @@ export function readLz4Descriptor(from: ByteReader, likeKafka: boolean): Descrip
   const [descriptor, checksum] = [start.subarray(0, start.length - from.left), from.uint8()];
   if (!likeKafka) return { flags, maxBlockBytes: Infinity };
   const size = BLOCK_SIZES.findIndex((each) => each === blockSize);
-  if ((flags & ~FREE_FLAGS) !== USUAL_FLAGS || size === -1) {
+  if ((flags & ~FREE_FLAGS) !== DEFAULT_FLAGS || size === -1) {
     throw new MalformedMessage('an LZ4 frame has linked blocks or unknown flags');
   }
   if (checksum !== checksumOf(descriptor))

@@ -113,7 +113,7 @@ export function endOfBatches(batches: Uint8Array, start: number): number {
   return end;
 }
 
-export type BatchFault = 'oldFormat' | 'corrupt' | 'invalid';
+export type BatchProblem = 'oldFormat' | 'corrupt' | 'invalid';
 
 /** The length of a message of the oldest format without key and value. */
 const SMALLEST_LENGTH = 14;
@@ -127,7 +127,7 @@ export function sizeOfBatch(bytes: Uint8Array, at: number): number | 'corrupt' {
 }
 
 /** Returns the single batch that a client sent. As in Kafka, an incomplete one after it is ignored. */
-export function onlyBatchIn(bytes: Uint8Array): Uint8Array | BatchFault {
+export function onlyBatchIn(bytes: Uint8Array): Uint8Array | BatchProblem {
   const size = sizeOfBatch(bytes, 0);
   if (size === 'corrupt') return size;
   if (size === 0) return 'invalid';
@@ -138,7 +138,7 @@ export function onlyBatchIn(bytes: Uint8Array): Uint8Array | BatchFault {
 }
 
 /** Checks the single batch that a client sent. Null: it is valid. */
-export function faultOf(given: Uint8Array): BatchFault | null {
+export function problemOf(given: Uint8Array): BatchProblem | null {
   const bytes = onlyBatchIn(given);
   if (typeof bytes === 'string') return bytes;
   const header = readHeader(bytes);
@@ -279,7 +279,7 @@ export function markerBatch(
   view.setInt32(LENGTH, bytes.length - PREFIX_BYTES);
   view.setInt8(MAGIC, 2);
   view.setInt16(ATTRIBUTES, TRANSACTIONAL | CONTROL_BATCH);
-  for (const place of [BASE_TIMESTAMP, MAX_TIMESTAMP]) setInt64(view, place, timestamp);
+  for (const index of [BASE_TIMESTAMP, MAX_TIMESTAMP]) setInt64(view, index, timestamp);
   setInt64(view, PRODUCER_ID, producerId);
   view.setInt16(PRODUCER_EPOCH, producerEpoch);
   view.setInt32(BASE_SEQUENCE, -1);

@@ -10,7 +10,7 @@ export interface RecordChecks {
   readonly maxRecordBytes: number;
 }
 
-export type RecordVisitor = (place: number, offsetDelta: number, timestamp: number, hasKey: boolean) => void;
+export type RecordVisitor = (index: number, offsetDelta: number, timestamp: number, hasKey: boolean) => void;
 
 /** `records`: decompressed. Throws `MalformedMessage`. It allocates nothing for a record. */
 export function checkRecords(
@@ -20,12 +20,12 @@ export function checkRecords(
   visit: RecordVisitor,
 ): void {
   const from = new ByteReader(records);
-  for (let place = 0; place < count; place += 1) {
+  for (let index = 0; index < count; index += 1) {
     if (from.left === 0) throw new MalformedMessage('a batch has fewer records than its header says');
     const length = readVarint(from);
-    if (length < 0) throw new MalformedMessage(`record ${place} has a negative length`);
+    if (length < 0) throw new MalformedMessage(`record ${index} has a negative length`);
     if (length > maxRecordBytes) {
-      throw new MalformedMessage(`record ${place} has ${length} bytes, more than max.decompressed.message.bytes`);
+      throw new MalformedMessage(`record ${index} has ${length} bytes, more than max.decompressed.message.bytes`);
     }
     const leftAfter = from.left - length;
     from.skip(1); // attributes
@@ -34,8 +34,8 @@ export function checkRecords(
     const hasKey = skipField(from);
     skipField(from);
     skipHeaders(from);
-    if (checksLengths && from.left !== leftAfter) throw new MalformedMessage(`record ${place} has a wrong length`);
-    visit(place, offsetDelta, hasAppendTime ? maxTimestamp : sentAt, hasKey);
+    if (checksLengths && from.left !== leftAfter) throw new MalformedMessage(`record ${index} has a wrong length`);
+    visit(index, offsetDelta, hasAppendTime ? maxTimestamp : sentAt, hasKey);
   }
   if (from.left > 0) throw new MalformedMessage('a batch has more records than its header says');
 }

@@ -51,19 +51,19 @@ export function batchOf(messages: readonly (string | KeyedMessage)[], options: B
   const records = new ByteWriter();
   const timestamp = options.timestamp ?? 1_000;
   let maxTimestamp = timestamp;
-  for (const [place, given] of messages.entries()) {
+  for (const [index, given] of messages.entries()) {
     const message = typeof given === 'string' ? { key: null, value: given } : given;
     maxTimestamp = Math.max(maxTimestamp, message.timestamp ?? timestamp);
-    writeRecord(records, place, message, timestamp);
+    writeRecord(records, index, message, timestamp);
   }
   return makeBatch(Buffer.concat(records.finish()), { count: messages.length, ...options, timestamp, maxTimestamp });
 }
 
-function writeRecord(to: ByteWriter, place: number, message: KeyedMessage, baseTimestamp: number): void {
+function writeRecord(to: ByteWriter, index: number, message: KeyedMessage, baseTimestamp: number): void {
   const record = new ByteWriter();
   record.int8(0); // attributes
   record.signedVarint((message.timestamp ?? baseTimestamp) - baseTimestamp);
-  record.signedVarint(place);
+  record.signedVarint(index);
   writeField(record, message.key);
   writeField(record, message.value);
   const headers = message.headers ?? [];

@@ -23,8 +23,8 @@ const HASH_BYTES = { sha256: 32, sha512: 64 } as const;
 /** Takes milliseconds. */
 export function scramKeys(password: string, mechanism: ScramMechanism, salt: Uint8Array): ScramKeys {
   // A test has nothing to gain from more iterations.
-  const terms = { salt, iterations: MIN_ITERATIONS };
-  return keysOfSalted(saltPassword(password, mechanism, terms), mechanism, terms);
+  const parameters = { salt, iterations: MIN_ITERATIONS };
+  return keysOfSalted(saltPassword(password, mechanism, parameters), mechanism, parameters);
 }
 
 /** Takes longer with more iterations, which is their purpose. */
@@ -68,7 +68,7 @@ export function isProof(proof: Uint8Array, signed: string, { hash, storedKey }: 
 }
 
 function combine(one: Buffer, other: Uint8Array): Buffer {
-  return Buffer.from(one.map((byte, place) => byte ^ (other[place] ?? 0)));
+  return Buffer.from(one.map((byte, index) => byte ^ (other[index] ?? 0)));
 }
 
 /** Proves to the client that the server knows its keys. */

@@ -46,7 +46,7 @@ function* scanRecords(batch: Uint8Array, bytes: Uint8Array, isWanted: RecordFilt
   const position = (): number => bytes.length - from.left;
   const field = (length: number, end: number): Uint8Array | null =>
     length < 0 ? null : bytes.subarray(end - length, end);
-  for (let place = 0; place < count; place += 1) {
+  for (let index = 0; index < count; index += 1) {
     const end = from.signedVarint() + position();
     from.int8(); // attributes, of which none exist
     const deltaAt = position();
@@ -115,13 +115,13 @@ export const MAX_NAMED_RECORDS = 100;
 export function findUnkeyed(batch: Uint8Array): readonly number[] | null {
   const count = readHeader(batch)?.count ?? 0;
   if (count <= 0 || count > MAX_BATCH_RECORDS) return null;
-  const places: number[] = [];
-  let place = 0;
+  const indexes: number[] = [];
+  let index = 0;
   const scan = openValidRecords(batch, (_offset, _timestamp, hasKey) => {
-    if (!hasKey && places.length < MAX_NAMED_RECORDS) places.push(place);
-    place += 1;
+    if (!hasKey && indexes.length < MAX_NAMED_RECORDS) indexes.push(index);
+    index += 1;
   });
-  return scan === null ? null : places;
+  return scan === null ? null : indexes;
 }
 
 /**
@@ -140,7 +140,7 @@ export function mendMaxTimestamp(batch: Uint8Array): void {
   setMaxTimestamp(batch, Math.min(latest, Number.MAX_SAFE_INTEGER));
 }
 
-export interface PlaceInTime {
+export interface TimedOffset {
   readonly offset: number;
   readonly timestamp: number;
 }
@@ -149,7 +149,7 @@ export interface PlaceInTime {
  * Finds the first record from `startOffset` on with this timestamp or a later one. If the records cannot be read, that
  * is the start of the batch.
  */
-export function findTimeIn(batch: Uint8Array, timestamp: number, startOffset: number): PlaceInTime | null {
+export function findTimeIn(batch: Uint8Array, timestamp: number, startOffset: number): TimedOffset | null {
   try {
     const [found] = openRecords(batch)((offset, time) => offset >= startOffset && time >= timestamp);
     return found ?? null;
@@ -185,10 +185,10 @@ export function keepRecords(
 export function renumberRecords(batch: Uint8Array, decompressed: Uint8Array): Uint8Array {
   const scan = (): ReturnType<RecordScan> => scanRecords(batch, decompressed, () => true);
   function* renumbered(): ReturnType<RecordScan> {
-    let place = 0;
+    let index = 0;
     for (const record of scan()) {
-      yield record.offset === place ? record : { ...record, content: withOffset(record.content, place) };
-      place += 1;
+      yield record.offset === index ? record : { ...record, content: withOffset(record.content, index) };
+      index += 1;
     }
   }
   const [first] = scan();

@@ -63,7 +63,7 @@ export class BrokerSessions implements ControllerPart {
     this.#nextRecordAt = 0;
   }
 
-  hear(image: Image, beat: BrokerHeartbeat, moment: Moment): void {
+  onHeartbeat(image: Image, beat: BrokerHeartbeat, moment: Moment): void {
     const info = findBroker(image, beat.brokerId);
     if (info?.brokerEpoch === beat.brokerEpoch) this.#contact(info, beat, moment);
   }
@@ -88,7 +88,7 @@ export class BrokerSessions implements ControllerPart {
   /** Adds the latest heartbeats heard here, which are not all in the log. */
   withHeartbeats(image: Image): Image {
     if (this.#shown?.of !== image.brokers) {
-      this.#shown = { of: image.brokers, brokers: image.brokers.map((bucket) => this.#heardOf(bucket)) };
+      this.#shown = { of: image.brokers, brokers: image.brokers.map((bucket) => this.#withHeartbeats(bucket)) };
     }
     return { ...image, brokers: this.#shown.brokers };
   }
@@ -140,7 +140,7 @@ export class BrokerSessions implements ControllerPart {
     return session?.brokerEpoch === brokerEpoch ? session : undefined;
   }
 
-  #heardOf(brokers: Image['brokers'][number]): Image['brokers'][number] {
+  #withHeartbeats(brokers: Image['brokers'][number]): Image['brokers'][number] {
     const shown = new Map(brokers);
     for (const [id, info] of brokers) {
       const heartbeat = this.#sessionOf(info)?.beatUnixMs ?? 0;
@@ -336,8 +336,8 @@ function isDone(type: StepType, info: Readonly<BrokerInfo>): boolean {
   }
 }
 
-function hasNews(told: Partial<BrokerResources>, known: Readonly<BrokerResources>): boolean {
-  return (Object.keys(told) as (keyof BrokerResources)[]).some((name) => told[name] !== known[name]);
+function hasNews(reported: Partial<BrokerResources>, known: Readonly<BrokerResources>): boolean {
+  return (Object.keys(reported) as (keyof BrokerResources)[]).some((name) => reported[name] !== known[name]);
 }
 
 /** Whether a broker leads any partition. Searches all of them. */

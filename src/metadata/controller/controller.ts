@@ -30,7 +30,7 @@ export interface ControllerOptions {
 type ControlledMachine = Pick<MetadataMachine, 'image' | 'takeCommitters' | 'showThrough'>;
 
 /** How often the controller looks at the clock. A longer gap between two looks was a stall of its own thread. */
-const LOOKS_PER_SESSION = 16;
+const TICKS_PER_SESSION = 16;
 
 const encoder = new TextEncoder();
 
@@ -41,7 +41,7 @@ export function createController(machine: ControlledMachine, options: Controller
 
 class Controller implements HostedController {
   readonly #machine: ControlledMachine;
-  readonly #lookIntervalMs: number;
+  readonly #tickIntervalMs: number;
   readonly #time: ObservedTime;
   readonly #brokers: BrokerSessions;
   #groups = new GroupTimers(0);
@@ -53,8 +53,8 @@ class Controller implements HostedController {
 
   constructor(machine: ControlledMachine, { brokerSessionTimeoutMs }: ControllerOptions) {
     this.#machine = machine;
-    this.#lookIntervalMs = brokerSessionTimeoutMs / LOOKS_PER_SESSION;
-    this.#time = new ObservedTime(2 * this.#lookIntervalMs);
+    this.#tickIntervalMs = brokerSessionTimeoutMs / TICKS_PER_SESSION;
+    this.#time = new ObservedTime(2 * this.#tickIntervalMs);
     this.#brokers = new BrokerSessions(brokerSessionTimeoutMs);
     machine.showThrough((image) => (this.#leads ? this.#brokers.withHeartbeats(image) : image));
   }
@@ -71,15 +71,15 @@ class Controller implements HostedController {
     this.#leads = false;
   }
 
-  hear(requests: readonly unknown[], moment: Moment): void {
+  onRequests(requests: readonly unknown[], moment: Moment): void {
     if (!this.#leads) return;
     for (const request of requests) {
       const read = readControllerRequest(request);
       if (read === undefined || 'error' in read) continue;
       const { type, beat } = read.value;
-      if (type === 'broker_heartbeat') this.#brokers.hear(this.#machine.image(), beat, this.#observed(moment));
-      else if (type === 'group_heartbeat') this.#hearGroup(beat, moment);
-      else this.#hearConsumer(beat, moment);
+      if (type === 'broker_heartbeat') this.#brokers.onHeartbeat(this.#machine.image(), beat, this.#observed(moment));
+      else if (type === 'group_heartbeat') this.#onGroupHeartbeat(beat, moment);
+      else this.#onConsumerHeartbeat(beat, moment);
     }
   }
 
@@ -93,7 +93,7 @@ class Controller implements HostedController {
   takeProposals(moment: Moment): Uint8Array[] {
     const image = this.#machine.image();
     const observed = this.#observed(moment);
-    for (const committer of this.#machine.takeCommitters()) this.#groups.hearCommitter(image, committer, observed.now);
+    for (const committer of this.#machine.takeCommitters()) this.#groups.onCommit(image, committer, observed.now);
     const operations = [
       ...this.#brokers.operations(image, observed),
       ...this.#groups.due(image, observed.now, moment.unixMs),
@@ -108,7 +108,7 @@ class Controller implements HostedController {
       this.#groups.nextDueAt,
       ...this.#elections.map((part) => part.nextDueAt()),
     );
-    return moment.now + Math.min(Math.max(0, dueAt - this.#time.at(moment.now)), this.#lookIntervalMs);
+    return moment.now + Math.min(Math.max(0, dueAt - this.#time.at(moment.now)), this.#tickIntervalMs);
   }
 
   #answer({ type, beat }: ControllerRequest, moment: Moment): OperationAnswer | NotYet {
@@ -116,19 +116,19 @@ class Controller implements HostedController {
       return this.#brokers.answer(this.#machine.image(), beat, this.#observed(moment));
     }
     if (type === 'consumer_heartbeat') {
-      this.#hearConsumer(beat, moment);
+      this.#onConsumerHeartbeat(beat, moment);
       return answerUnwritten(this.#machine.image(), beat);
     }
-    const error = this.#hearGroup(beat, moment);
+    const error = this.#onGroupHeartbeat(beat, moment);
     return error === null ? { value: null } : { error };
   }
 
-  #hearGroup(beat: GroupHeartbeat, { now }: Moment): ReturnType<GroupTimers['heartbeat']> {
+  #onGroupHeartbeat(beat: GroupHeartbeat, { now }: Moment): ReturnType<GroupTimers['heartbeat']> {
     return this.#groups.heartbeat(this.#machine.image(), beat, this.#time.at(now));
   }
 
-  #hearConsumer({ groupId, memberId }: HeartbeatRead, { now }: Moment): void {
-    this.#groups.hearConsumer(this.#machine.image(), groupId, memberId, this.#time.at(now));
+  #onConsumerHeartbeat({ groupId, memberId }: HeartbeatRead, { now }: Moment): void {
+    this.#groups.onConsumerHeartbeat(this.#machine.image(), groupId, memberId, this.#time.at(now));
   }
 
   #observed(moment: Moment): Moment {
@@ -190,7 +190,7 @@ function readGroupHeartbeat(input: InputReader): ControllerRequestMembers['group
  */
 class ObservedTime {
   readonly #longestStepMs: number;
-  #lookedAt = Number.NEGATIVE_INFINITY;
+  #tickedAt = Number.NEGATIVE_INFINITY;
   #seenMs = 0;
 
   constructor(longestStepMs: number) {
@@ -199,8 +199,8 @@ class ObservedTime {
 
   /** Neither `now` nor the result ever goes back. */
   at(now: number): number {
-    this.#seenMs += Math.min(Math.max(0, now - this.#lookedAt), this.#longestStepMs);
-    this.#lookedAt = now;
+    this.#seenMs += Math.min(Math.max(0, now - this.#tickedAt), this.#longestStepMs);
+    this.#tickedAt = now;
     return this.#seenMs;
   }
 }

@@ -107,17 +107,17 @@ export class GroupTimers {
   }
 
   /** A member of the consumer protocol is alive. */
-  hearConsumer(image: Image, groupId: string, memberId: string, now: number): void {
+  onConsumerHeartbeat(image: Image, groupId: string, memberId: string, now: number): void {
     const group = findGroup(image, groupId)?.group;
     const member = group === undefined ? undefined : this.#watch(group, now).members.get(memberId);
     if (member !== undefined) member.heardAt = now;
   }
 
   /** As in Kafka, a commit keeps the session of its member alive. */
-  hearCommitter(image: Image, committer: GroupHeartbeat, now: number): void {
+  onCommit(image: Image, committer: GroupHeartbeat, now: number): void {
     const group = findGroup(image, committer.groupId)?.group;
     if (group === undefined) return;
-    if (isConsumerGroup(group)) this.hearConsumer(image, committer.groupId, committer.memberId, now);
+    if (isConsumerGroup(group)) this.onConsumerHeartbeat(image, committer.groupId, committer.memberId, now);
     else this.heartbeat(image, committer, now);
   }
 
@@ -126,8 +126,8 @@ export class GroupTimers {
     if (image.groups === this.#seen && now < this.#nextDueAt) return [];
     this.#seen = image.groups;
     const proposals: GroupProposal[] = [];
-    image.groups.forEach((records, place) => {
-      const known = this.#buckets[place];
+    image.groups.forEach((records, index) => {
+      const known = this.#buckets[index];
       if (known?.records === records && now < known.checkAt) return;
       for (const groupId of known?.records.keys() ?? []) if (!records.has(groupId)) this.#groups.delete(groupId);
       let checkAt = Number.POSITIVE_INFINITY;
@@ -136,7 +136,7 @@ export class GroupTimers {
         if (now >= watched.checkAt) proposals.push(...this.#check(watched, now));
         checkAt = Math.min(checkAt, watched.checkAt);
       }
-      this.#buckets[place] = { records, checkAt };
+      this.#buckets[index] = { records, checkAt };
     });
     if (now >= this.#retentionCheckAt) {
       this.#retentionCheckAt = now + RETENTION_CHECK_INTERVAL_MS;
@@ -201,10 +201,10 @@ function followMembers({ members, group: before }: WatchedGroup, group: Group, n
     const known = members.get(memberId);
     const epoch = consumer?.memberEpoch ?? 0;
     // A member reaches another epoch only by a request of its own.
-    const isHeard = known === undefined || (ready && !known.ready) || known.epoch !== epoch;
+    const isAlive = known === undefined || (ready && !known.ready) || known.epoch !== epoch;
     const since = known?.epoch === epoch ? Math.min(known.behindSince, now) : now;
     const behindSince = isBehind(group, member) ? since : Number.POSITIVE_INFINITY;
-    members.set(memberId, { ready, heardAt: isHeard ? now : known.heardAt, behindSince, epoch });
+    members.set(memberId, { ready, heardAt: isAlive ? now : known.heardAt, behindSince, epoch });
   }
   return changed;
 }

@@ -154,8 +154,8 @@ function awaitJoin(image: Image, groupId: string, memberId: string): OperationAn
     return member.ready ? new NotYet(memberKey(groupId, memberId)) : rebalanceInProgress(group);
   const { generation, protocol, leader } = group;
   const leads = memberId === leader;
-  const told = leads ? [...group.members] : [];
-  const members = told.map((each) => ({ ...idsOf(each), metadata: metadataOf(each, group.protocol) }));
+  const listed = leads ? [...group.members] : [];
+  const members = listed.map((each) => ({ ...idsOf(each), metadata: metadataOf(each, group.protocol) }));
   return { value: { memberId, generation, protocol, leader, members } };
 }
 

@@ -46,8 +46,8 @@ export function assignRange(subscribers: readonly Subscriber[], partitionsOf: Pa
     const least = Math.floor(owners.length / sharers.length);
     const longer = owners.length % sharers.length;
     let next = 0;
-    sharers.forEach((member, place) => {
-      const end = next + least + (place < longer ? 1 : 0);
+    sharers.forEach((member, index) => {
+      const end = next + least + (index < longer ? 1 : 0);
       owners.fill(member, next, end);
       next = end;
     });

@@ -10,7 +10,7 @@ import type { InputReader } from '../input-reader.js';
 import { MAX_LEADER_EPOCH, MAX_OFFSET_METADATA_LENGTH, MAX_OFFSETS_PER_COMMIT } from '../limits.js';
 import { partitionId } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
-import { readPlace, type PartitionPlace } from '../partitions/partition-operations.js';
+import { readTopicPartition, type TopicPartition } from '../partitions/partition-operations.js';
 import { topicIdOf } from '../topic-id.js';
 import { topicNotFound } from '../topic-operations.js';
 import { dropPending } from '../transactions/pending-offsets.js';
@@ -157,7 +157,7 @@ export function readOffset(
   rules = NEWEST_RULES,
 ): Omit<CommittedOffset, 'committedAt' | 'leaderEpoch'> {
   const wanted = `a text of at most ${MAX_OFFSET_METADATA_LENGTH} characters`;
-  const { topic, partition } = readPlace(input);
+  const { topic, partition } = readTopicPartition(input);
   return {
     topic,
     partition,
@@ -181,7 +181,7 @@ export function readLeaderEpoch(input: InputReader): Pick<CommittedOffset, 'lead
  */
 export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationAnswer {
   const groupId = readGroupId(input);
-  const removed = input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map(readPlace);
+  const removed = input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map(readTopicPartition);
   const byGeneration = has(draft.rules, 'offsetDeletionByGeneration') && input.flag('byGeneration');
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
@@ -253,7 +253,7 @@ function sortOut(
   return { known, refused };
 }
 
-export function refusePartition(image: ReadableImage, { topic, partition }: PartitionPlace): Refusal {
+export function refusePartition(image: ReadableImage, { topic, partition }: TopicPartition): Refusal {
   const record = findTopic(image, topic);
   if (record === undefined) return topicNotFound(topic);
   if (findPartition(record, partition) !== undefined) return undefined;

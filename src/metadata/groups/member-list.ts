@@ -12,7 +12,7 @@ type Chunk = readonly (GroupMember | null)[];
 
 /** Positions of the members, and the numbers of members that have something in common. */
 interface MemberIndex {
-  readonly places: Map<string, number>;
+  readonly slots: Map<string, number>;
   readonly instances: Map<string, number>;
   readonly byProtocol: Map<string, number>;
   readonly byRebalanceTimeout: Map<number, number>;
@@ -55,7 +55,7 @@ export class MemberList implements Iterable<GroupMember> {
   }
 
   find(memberId: string): GroupMember | undefined {
-    return this.#at(this.#indexed().places.get(memberId));
+    return this.#at(this.#indexed().slots.get(memberId));
   }
 
   findInstance(instanceId: string): GroupMember | undefined {
@@ -75,14 +75,14 @@ export class MemberList implements Iterable<GroupMember> {
 
   /** Replaces the member with the id `replacedId`, or adds the member at the end if there is none. */
   with(member: GroupMember, replacedId = member.memberId): MemberList {
-    const place = this.#indexed().places.get(replacedId);
-    return this.#changed([[place ?? this.#end, frozenMember(member)]]);
+    const index = this.#indexed().slots.get(replacedId);
+    return this.#changed([[index ?? this.#end, frozenMember(member)]]);
   }
 
   without(memberIds: Iterable<string>): MemberList {
-    const { places } = this.#indexed();
-    const left = [...new Set(memberIds)].flatMap((memberId) => places.get(memberId) ?? []);
-    const next = this.#changed(left.map((place) => [place, null]));
+    const { slots } = this.#indexed();
+    const left = [...new Set(memberIds)].flatMap((memberId) => slots.get(memberId) ?? []);
+    const next = this.#changed(left.map((index) => [index, null]));
     // Empty positions are removed once they outnumber the members.
     return next.#end > 2 * next.length + MEMBERS_PER_CHUNK ? MemberList.of([...next]) : next;
   }
@@ -98,8 +98,8 @@ export class MemberList implements Iterable<GroupMember> {
     for (let position = 0; position < Math.max(this.#chunks.length, before.#chunks.length); position += 1) {
       const [chunk = [], known = []] = [this.#chunks[position], before.#chunks[position]];
       if (chunk === known) continue;
-      for (let place = 0; place < Math.max(chunk.length, known.length); place += 1) {
-        const [member, former] = [chunk[place] ?? null, known[place] ?? null];
+      for (let index = 0; index < Math.max(chunk.length, known.length); index += 1) {
+        const [member, former] = [chunk[index] ?? null, known[index] ?? null];
         if (member === former) continue;
         if (member !== null) changed.push(member);
         if (former !== null && this.find(former.memberId) === undefined) gone.push(former.memberId);
@@ -108,25 +108,25 @@ export class MemberList implements Iterable<GroupMember> {
     return { gone, changed };
   }
 
-  #at(place: number | undefined): GroupMember | undefined {
-    if (place === undefined) return undefined;
-    return this.#chunks[Math.floor(place / MEMBERS_PER_CHUNK)]?.[place % MEMBERS_PER_CHUNK] ?? undefined;
+  #at(index: number | undefined): GroupMember | undefined {
+    if (index === undefined) return undefined;
+    return this.#chunks[Math.floor(index / MEMBERS_PER_CHUNK)]?.[index % MEMBERS_PER_CHUNK] ?? undefined;
   }
 
-  #changed(changes: readonly (readonly [place: number, member: GroupMember | null])[]): MemberList {
+  #changed(changes: readonly (readonly [slot: number, member: GroupMember | null])[]): MemberList {
     const index = this.#indexed();
     this.#index = null;
     const chunks = [...this.#chunks];
     const copies = new Map<number, (GroupMember | null)[]>();
     let { length, unready } = this;
     let end = this.#end;
-    for (const [place, after] of changes) {
-      const position = Math.floor(place / MEMBERS_PER_CHUNK);
+    for (const [slot, after] of changes) {
+      const position = Math.floor(slot / MEMBERS_PER_CHUNK);
       const copy = copies.get(position) ?? [...(chunks[position] ?? [])];
       copies.set(position, copy);
       chunks[position] = copy;
-      const before = copy[place % MEMBERS_PER_CHUNK] ?? null;
-      copy[place % MEMBERS_PER_CHUNK] = after;
+      const before = copy[slot % MEMBERS_PER_CHUNK] ?? null;
+      copy[slot % MEMBERS_PER_CHUNK] = after;
       if (before !== null) {
         length -= 1;
         if (!before.ready) unready -= 1;
@@ -135,9 +135,9 @@ export class MemberList implements Iterable<GroupMember> {
       if (after !== null) {
         length += 1;
         if (!after.ready) unready += 1;
-        addTo(index, after, place);
+        addTo(index, after, slot);
       }
-      end = Math.max(end, place + 1);
+      end = Math.max(end, slot + 1);
     }
     return new MemberList(chunks, { length, unready, end }, index);
   }
@@ -145,14 +145,14 @@ export class MemberList implements Iterable<GroupMember> {
   #indexed(): MemberIndex {
     if (this.#index !== null) return this.#index;
     const index: MemberIndex = {
-      places: new Map(),
+      slots: new Map(),
       instances: new Map(),
       byProtocol: new Map(),
       byRebalanceTimeout: new Map(),
     };
     this.#chunks.forEach((chunk, position) => {
-      chunk.forEach((member, place) => {
-        if (member !== null) addTo(index, member, position * MEMBERS_PER_CHUNK + place);
+      chunk.forEach((member, slot) => {
+        if (member !== null) addTo(index, member, position * MEMBERS_PER_CHUNK + slot);
       });
     });
     this.#index = index;
@@ -160,14 +160,14 @@ export class MemberList implements Iterable<GroupMember> {
   }
 }
 
-function addTo(index: MemberIndex, member: GroupMember, place: number): void {
-  index.places.set(member.memberId, place);
-  if (member.instanceId !== undefined) index.instances.set(member.instanceId, place);
+function addTo(index: MemberIndex, member: GroupMember, position: number): void {
+  index.slots.set(member.memberId, position);
+  if (member.instanceId !== undefined) index.instances.set(member.instanceId, position);
   countIn(index, member, 1);
 }
 
 function removeFrom(index: MemberIndex, member: GroupMember): void {
-  index.places.delete(member.memberId);
+  index.slots.delete(member.memberId);
   if (member.instanceId !== undefined) index.instances.delete(member.instanceId);
   countIn(index, member, -1);
 }

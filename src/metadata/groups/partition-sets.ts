@@ -42,7 +42,7 @@ export function areSameSets(one: Assignment, other: Assignment): boolean {
     topics.length === Object.keys(other).length &&
     topics.every(([topic, numbers]) => {
       const others = other[topic];
-      return others?.length === numbers.length && numbers.every((partition, place) => partition === others[place]);
+      return others?.length === numbers.length && numbers.every((partition, index) => partition === others[index]);
     })
   );
 }

@@ -20,7 +20,7 @@ import { readTopicName } from '../topic-operations.js';
 import type { Assignment } from './assignors.js';
 import { readLeaderEpoch, readOffset } from './commit.js';
 import { LEAVES_FOR_A_MOMENT, readChanges } from './consumer/consumer-input.js';
-import { findRecordFault } from './group-faults.js';
+import { findRecordProblem } from './group-invariants.js';
 import { findGroup, listGroups, putGroup } from './group-image.js';
 import { readClient, readGroupId, readInstanceId, readMemberId, readName } from './group-input.js';
 import type { ConsumerMember, GroupMember } from './group-member.js';
@@ -47,7 +47,7 @@ export function* groupEntries(groups: Iterable<GroupRecord>): Generator<Entry, v
     const { groupId } = group;
     const [first = [], ...others] = membersByRecord(group);
     yield [groupId, others.length === 0 ? plainGroup(group) : { ...group, members: first }];
-    for (const [place, members] of others.entries()) yield [numbered(groupId, place), { groupId, members }];
+    for (const [index, members] of others.entries()) yield [numbered(groupId, index), { groupId, members }];
   }
 }
 
@@ -112,8 +112,8 @@ export function putStoredGroups(draft: ImageDraft, groups: readonly unknown[], s
     putGroup(draft, new GroupRecord(group, withOffsets(before, offsets)));
   }
   for (const record of listGroups(draft)) {
-    const fault = findRecordFault(draft, record);
-    assert(fault === undefined, `group ${record.group.groupId} of the snapshot is none: ${fault ?? ''}`);
+    const problem = findRecordProblem(draft, record);
+    assert(problem === undefined, `group ${record.group.groupId} of the snapshot is none: ${problem ?? ''}`);
   }
 }
 

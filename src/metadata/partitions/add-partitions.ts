@@ -39,8 +39,8 @@ export function addPartitions(draft: ImageDraft, input: InputReader, context: Op
       ? placed(draft, record, { partitions: added, replicationFactor, seed: placementSeed })
       : checked(draft, assignment, added, replicationFactor);
   if ('error' in lists) return lists;
-  const partitions = lists.value.map((replicas, place) =>
-    newPartition({ topic, partition: first + place, replicas, ...beginOn(draft, replicas) }, timestamp, leaderEpoch),
+  const partitions = lists.value.map((replicas, index) =>
+    newPartition({ topic, partition: first + index, replicas, ...beginOn(draft, replicas) }, timestamp, leaderEpoch),
   );
   growTopic(draft, record, { ...info, numPartitions: total, modifiedAt: Math.max(info.modifiedAt, timestamp) });
   writePartitions(draft, partitions);

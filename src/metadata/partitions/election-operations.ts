@@ -9,7 +9,7 @@ import type { PartitionInfo } from '../model.js';
 import type { ElectionKind } from '../operations.js';
 import type { OperationContext } from '../operation-handler.js';
 import { changeAndElect } from './change-and-elect.js';
-import { findPlaces, readPlace, writePartitions } from './partition-operations.js';
+import { findNamedPartitions, readTopicPartition, writePartitions } from './partition-operations.js';
 import { electionFor, findElections, needsElection } from './elections.js';
 
 const KINDS: readonly ElectionKind[] = ['preferred', 'unclean', 'online'];
@@ -17,10 +17,10 @@ const KINDS: readonly ElectionKind[] = ['preferred', 'unclean', 'online'];
 export function electLeaders(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
   const kind = input.choice('kind', KINDS) ?? 'preferred';
   const named = input.has('partitions')
-    ? input.readers('partitions', MAX_CHANGES_PER_OPERATION).map(readPlace)
+    ? input.readers('partitions', MAX_CHANGES_PER_OPERATION).map(readTopicPartition)
     : undefined;
   if (input.problem !== undefined) return malformed(input.problem);
-  const found = findPlaces(draft, named ?? findElections(draft, kind, MAX_CHANGES_PER_OPERATION));
+  const found = findNamedPartitions(draft, named ?? findElections(draft, kind, MAX_CHANGES_PER_OPERATION));
   if ('error' in found) return found;
   const brokers = brokerStates(draft);
   const elected: PartitionInfo[] = [];

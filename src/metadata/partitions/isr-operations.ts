@@ -17,13 +17,13 @@ import { MAX_BROKER_ID, MAX_REPLICATION_FACTOR } from '../limits.js';
 import type { PartitionInfo } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
 import type { AlterIsr } from '../operations.js';
-import { findPlace, readPlace, writePartitions } from './partition-operations.js';
+import { findNamedPartition, readTopicPartition, writePartitions } from './partition-operations.js';
 import { withIsr } from './reassignment.js';
 
 export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
   const isr = readReplicas(input, 'isr');
   const report: AlterIsr = {
-    ...readPlace(input),
+    ...readTopicPartition(input),
     brokerId: input.integer('brokerId', 1, MAX_BROKER_ID),
     brokerEpoch: input.integer('brokerEpoch', 0, Number.MAX_SAFE_INTEGER),
     leaderEpoch: input.integer('leaderEpoch', 0, Number.MAX_SAFE_INTEGER),
@@ -37,7 +37,7 @@ export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: O
   if (input.problem !== undefined) return malformed(input.problem);
   const registration = findRegistration(draft, report);
   if ('error' in registration) return registration;
-  const found = findPlace(draft, report);
+  const found = findNamedPartition(draft, report);
   if ('error' in found) return found;
   const { record, partition } = found.value;
   const refusal = checkReport(partition, report) ?? checkEligible(draft, report);
@@ -90,7 +90,7 @@ function staleEpoch({ leaderEpoch, partitionEpoch }: PartitionInfo): Refusal {
 function checkEligible(image: ReadableImage, { isr, isrEpochs }: AlterIsr): Refusal {
   const { isActive } = brokerStates(image);
   const renewed = isr.find(
-    (id, place) => isrEpochs !== undefined && findBroker(image, id)?.brokerEpoch !== isrEpochs[place],
+    (id, index) => isrEpochs !== undefined && findBroker(image, id)?.brokerEpoch !== isrEpochs[index],
   );
   if (renewed !== undefined) {
     return rejected('IneligibleReplica', `broker ${renewed} has registered again and must catch up first`);

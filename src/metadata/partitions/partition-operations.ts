@@ -61,9 +61,9 @@ function changeOne(
   wanted: WantedChange,
   { timestamp }: OperationContext,
 ): OperationAnswer {
-  const place = readPlace(input);
+  const topicPartition = readTopicPartition(input);
   if (input.problem !== undefined) return malformed(input.problem);
-  const found = findPlace(draft, place);
+  const found = findNamedPartition(draft, topicPartition);
   if ('error' in found) return found;
   const { record, partition: current } = found.value;
   const next = changeAsAsked(draft, current, wanted, timestamp);
@@ -110,7 +110,7 @@ function partitionExists(id: string): { readonly error: ErrorValue } {
 }
 
 function readNewPartition(input: InputReader): NewPartition {
-  return { ...readPlace(input), ...readGivenPlace(input) };
+  return { ...readTopicPartition(input), ...readGivenPlace(input) };
 }
 
 function readEpoch(input: InputReader): number {
@@ -131,14 +131,14 @@ export function writePartitions(draft: ImageDraft, partitions: readonly Partitio
 }
 
 /** The partitions named by an operation: read from its data, and looked up in the image. */
-export type PartitionPlace = Pick<PartitionInfo, 'topic' | 'partition'>;
+export type TopicPartition = Pick<PartitionInfo, 'topic' | 'partition'>;
 
 export interface FoundPartition {
   readonly record: TopicRecord;
   readonly partition: PartitionInfo;
 }
 
-export function readPlace(input: InputReader): PartitionPlace {
+export function readTopicPartition(input: InputReader): TopicPartition {
   return {
     topic: readTopicName(input, 'topic'),
     partition: input.integer('partition', 0, MAX_PARTITIONS_PER_TOPIC - 1),
@@ -146,27 +146,37 @@ export function readPlace(input: InputReader): PartitionPlace {
 }
 
 /** TopicNotFound, PartitionNotFound. */
-export function findPlace(image: ReadableImage, place: PartitionPlace): OperationAnswer<FoundPartition> {
-  const record = findTopic(image, place.topic);
-  if (record === undefined) return topicNotFound(place.topic);
-  const isBeyond = !has(image.rules, 'missingPartitionErrors') && place.partition >= record.info.numPartitions;
-  if (isBeyond) return beyondCount(record.info, place.partition);
-  const partition = findPartition(record, place.partition);
+export function findNamedPartition(
+  image: ReadableImage,
+  topicPartition: TopicPartition,
+): OperationAnswer<FoundPartition> {
+  const record = findTopic(image, topicPartition.topic);
+  if (record === undefined) return topicNotFound(topicPartition.topic);
+  const isBeyond = !has(image.rules, 'missingPartitionErrors') && topicPartition.partition >= record.info.numPartitions;
+  if (isBeyond) return beyondCount(record.info, topicPartition.partition);
+  const partition = findPartition(record, topicPartition.partition);
   if (partition === undefined) {
-    return rejected('PartitionNotFound', `partition ${partitionId(place.topic, place.partition)} does not exist`);
+    return rejected(
+      'PartitionNotFound',
+      `partition ${partitionId(topicPartition.topic, topicPartition.partition)} does not exist`,
+    );
   }
   return { value: { record, partition } };
 }
 
 /** Each may occur only once. The order stays. A missing one refuses the whole list. */
-export function findPlaces(image: ReadableImage, places: readonly PartitionPlace[]): OperationAnswer<FoundPartition[]> {
+export function findNamedPartitions(
+  image: ReadableImage,
+  partitions: readonly TopicPartition[],
+): OperationAnswer<FoundPartition[]> {
   const all: FoundPartition[] = [];
   const seen = new Set<PartitionInfo>();
-  for (const place of places) {
-    const found = findPlace(image, place);
+  for (const topicPartition of partitions) {
+    const found = findNamedPartition(image, topicPartition);
     if ('error' in found) return found;
     const { partition } = found.value;
-    if (seen.has(partition)) return malformed(`partition ${partitionId(place.topic, place.partition)} is named twice`);
+    if (seen.has(partition))
+      return malformed(`partition ${partitionId(topicPartition.topic, topicPartition.partition)} is named twice`);
     seen.add(partition);
     all.push(found.value);
   }

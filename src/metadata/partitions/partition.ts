@@ -58,5 +58,5 @@ function isUnchanged(current: PartitionInfo, parts: PartitionParts): boolean {
 
 function equalLists(a: readonly number[] | undefined, b: readonly number[] | undefined): boolean {
   if (a === b) return true;
-  return a !== undefined && b !== undefined && a.length === b.length && a.every((id, place) => id === b[place]);
+  return a !== undefined && b !== undefined && a.length === b.length && a.every((id, index) => id === b[index]);
 }

@@ -13,10 +13,15 @@ import { partitionId } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
 import type { ChangeContext } from './change-and-elect.js';
 import { changeAndElect } from './change-and-elect.js';
-import { type PartitionPlace, findPlaces, readPlace, writePartitions } from './partition-operations.js';
+import {
+  type TopicPartition,
+  findNamedPartitions,
+  readTopicPartition,
+  writePartitions,
+} from './partition-operations.js';
 import { isReassigning, reassigned, reverted } from './reassignment.js';
 
-interface WantedReassignment extends PartitionPlace {
+interface WantedReassignment extends TopicPartition {
   /** Null cancels the reassignment. */
   readonly replicas: number[] | null;
 }
@@ -28,19 +33,19 @@ export function alterReassignments(
 ): OperationAnswer {
   const wanted = input.readers('changes', MAX_CHANGES_PER_OPERATION).map(readReassignment);
   if (input.problem !== undefined) return malformed(input.problem);
-  const found = findPlaces(draft, wanted);
+  const found = findNamedPartitions(draft, wanted);
   if ('error' in found) return found;
   const brokers = brokerStates(draft);
   const next: PartitionInfo[] = [];
-  for (const [place, current] of found.value.entries()) {
-    const replicas = wanted[place]?.replicas ?? null;
+  for (const [index, current] of found.value.entries()) {
+    const replicas = wanted[index]?.replicas ?? null;
     const context: ChangeContext = { election: electionOf(current.record.info.config), brokers, timestamp };
     const altered =
       replicas === null ? cancelled(current.partition, context) : begun(draft, current.partition, replicas, context);
     if ('error' in altered) return altered;
     next.push(altered.value);
   }
-  const differing = next.filter((partition, place) => partition !== found.value[place]?.partition);
+  const differing = next.filter((partition, index) => partition !== found.value[index]?.partition);
   if (differing.length === 0) return { value: next };
   writePartitions(draft, differing);
   return { value: next };
@@ -48,7 +53,7 @@ export function alterReassignments(
 
 function readReassignment(input: InputReader): WantedReassignment {
   const replicas = input.value('replicas') === null ? null : readReplicas(input, 'replicas');
-  return { ...readPlace(input), replicas };
+  return { ...readTopicPartition(input), replicas };
 }
 
 /** The target may contain brokers in any state. Fenced ones catch up when they return. */

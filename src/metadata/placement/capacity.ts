@@ -32,8 +32,8 @@ export function weighBrokers(brokers: readonly Readonly<BrokerInfo>[]): number[]
     const mean = known.reduce((sum, amount) => sum + amount, 0) / Math.max(known.length, 1);
     if (mean === 0) continue;
     shares += SHARES[resource];
-    amounts.forEach((amount, place) => {
-      weights[place] = (weights[place] ?? 0) + (SHARES[resource] * (amount[resource] ?? mean)) / mean;
+    amounts.forEach((amount, index) => {
+      weights[index] = (weights[index] ?? 0) + (SHARES[resource] * (amount[resource] ?? mean)) / mean;
     });
   }
   return weights.map((weight) => (shares === 0 ? 1 : Math.max(weight / shares, MIN_WEIGHT)));

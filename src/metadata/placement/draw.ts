@@ -20,7 +20,7 @@ export function createDraw(seed: number, topic: string): Draw {
 /** Shuffles in place. */
 export function shuffle(items: unknown[], draw: Draw): void {
   for (let left = items.length; left > 1; left -= 1) {
-    const place = draw(left);
-    [items[place], items[left - 1]] = [items[left - 1], items[place]];
+    const index = draw(left);
+    [items[index], items[left - 1]] = [items[left - 1], items[index]];
   }
 }

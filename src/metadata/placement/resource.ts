@@ -72,13 +72,13 @@ function listCandidates(
   { partitions, replicationFactor, config }: ResourceRequest,
 ): Candidate[] {
   const weights = weighBrokers(brokers);
-  const candidates = brokers.map((broker, place): Candidate => {
+  const candidates = brokers.map((broker, index): Candidate => {
     const { leaders, replicas, promisedBytes } = must(loads.get(broker.id), 'every broker was counted');
     return {
       id: broker.id,
       rack: broker.rack,
       isFenced: isFenced(broker),
-      weight: must(weights[place], 'every broker was weighed'),
+      weight: must(weights[index], 'every broker was weighed'),
       leaders,
       replicas,
       leadersDue: 0,

@@ -34,16 +34,16 @@ export class RisingQueue<Item> {
     const rank = this.#rankOf(item);
     if (rank === undefined) return;
     const entry = { item, rank, tie: this.#draw(TIES) };
-    let place = this.#heap.length;
+    let index = this.#heap.length;
     this.#heap.push(entry);
-    while (place > 0) {
-      const parent = (place - 1) >> 1;
+    while (index > 0) {
+      const parent = (index - 1) >> 1;
       const above = this.#heap[parent] as Entry<Item>;
       if (!isBefore(entry, above)) break;
-      this.#heap[place] = above;
-      place = parent;
+      this.#heap[index] = above;
+      index = parent;
     }
-    this.#heap[place] = entry;
+    this.#heap[index] = entry;
   }
 
   peek(): Item | undefined {
@@ -75,18 +75,18 @@ export class RisingQueue<Item> {
   /** Inserts the entry at the first place or below. */
   #sink(entry: Entry<Item>): void {
     const { length } = this.#heap;
-    let place = 0;
+    let index = 0;
     for (;;) {
-      let child = 2 * place + 1;
+      let child = 2 * index + 1;
       if (child >= length) break;
       const right = this.#heap[child + 1];
       if (right !== undefined && isBefore(right, this.#heap[child] as Entry<Item>)) child += 1;
       const below = this.#heap[child] as Entry<Item>;
       if (!isBefore(below, entry)) break;
-      this.#heap[place] = below;
-      place = child;
+      this.#heap[index] = below;
+      index = child;
     }
-    this.#heap[place] = entry;
+    this.#heap[index] = entry;
   }
 }
 

@@ -14,8 +14,8 @@ export function placeRoundRobin(
   const lists: number[][] = [];
   for (let partition = 0; partition < partitions; partition += 1) {
     const replicas: number[] = [];
-    for (let place = 0; place < replicationFactor; place += 1) {
-      replicas.push(must(brokers[(partition + place) % brokers.length], 'broker').id);
+    for (let index = 0; index < replicationFactor; index += 1) {
+      replicas.push(must(brokers[(partition + index) % brokers.length], 'broker').id);
     }
     lists.push(replicas);
   }

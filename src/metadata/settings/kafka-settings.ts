@@ -35,11 +35,11 @@ export function kafkaSettingsOf(config: Readonly<TopicConfig>): Record<string, s
 
 /** Only settings that were explicitly set, even to their default. */
 export function changedSettingsOf(config: Readonly<TopicConfig>): Record<string, string> {
-  const usual = defaultTopicConfig();
+  const defaults = defaultTopicConfig();
   const wasSet = (name: string): boolean => {
     const field = TYPED_FIELDS.get(name);
     if (field === undefined || config.setToDefault?.includes(field) === true) return true;
-    return settingText(config, name) !== settingText(usual, name);
+    return settingText(config, name) !== settingText(defaults, name);
   };
   return Object.fromEntries(Object.entries(kafkaSettingsOf(config)).filter(([name]) => wasSet(name)));
 }

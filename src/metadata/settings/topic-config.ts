@@ -3,7 +3,7 @@
  * Kafka's names, and compares settings. `topic-settings.ts` defines the allowed values. Each entry of `extra` has a
  * setting's name and a canonical text. Names of typed fields are refused there, in our spelling and in Kafka's.
  */
-import { has, NEWEST_RULES } from '../../rules.js';
+import { has, NEWEST_RULES, RULES } from '../../rules.js';
 import type { InputReader } from '../input-reader.js';
 import type { ConfigChange, TopicConfig, TypedField } from '../model.js';
 import { defaultTopicConfig } from '../model.js';
@@ -46,8 +46,8 @@ export function mergeConfig(base: Readonly<TopicConfig>, input: InputReader, rul
 }
 
 /** A whole record, as a query returns it, lists in `setToDefault` which of its fields were set. */
-export function isWholeConfig(has: (member: keyof TopicConfig) => boolean): boolean {
-  return has('extra') && FIELDS.every(has);
+export function isWholeConfig(isGiven: (member: keyof TopicConfig) => boolean): boolean {
+  return isGiven('extra') && FIELDS.every(isGiven);
 }
 
 /** As stored in a snapshot, whatever rules were in force when it was written. */
@@ -125,10 +125,10 @@ function readSetToDefault(input: InputReader): TypedField[] {
 
 /** A field that differs from its default was certainly set. */
 function withSetFields(config: TopicConfig, isSet: (field: TypedField) => boolean): TopicConfig {
-  const usual = defaultTopicConfig();
+  const defaults = defaultTopicConfig();
   const { setToDefault: _, exactValues, ...rest } = config;
-  if (rest.compressionType === 'none') rest.compressionType = usual.compressionType;
-  const setToDefault = FIELDS.filter((field) => rest[field] === usual[field] && isSet(field));
+  if (rest.compressionType === 'none') rest.compressionType = defaults.compressionType;
+  const setToDefault = FIELDS.filter((field) => rest[field] === defaults[field] && isSet(field));
   // The order of the members is that of a snapshot, so that equal configs have equal digests.
   return { ...rest, ...(exactValues && { exactValues }), ...(setToDefault.length > 0 && { setToDefault }) };
 }

@@ -33,18 +33,18 @@ const COMPRESSION_TYPES = ['uncompressed', 'zstd', 'lz4', 'snappy', 'gzip', 'pro
 /** The records of topics contain 'none' if no compression type was set. */
 export const STORED_COMPRESSION_TYPES: readonly CompressionType[] = ['none', ...COMPRESSION_TYPES];
 
-const usual = defaultTopicConfig();
+const defaults = defaultTopicConfig();
 /** The limit of the JVM. */
 const MAX_ARRAY_LENGTH = 2_147_483_639;
 
 export const TOPIC_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map<string, TopicSetting>([
   // Typed fields.
-  ['retention.ms', long(usual.retentionMs, -1)],
-  ['retention.bytes', long(usual.retentionBytes, MIN_LONG)],
-  ['segment.ms', long(usual.segmentMs, 1)],
-  ['segment.bytes', int(usual.segmentBytes, 14)], // 4.0: from 1 MiB
-  ['min.insync.replicas', int(usual.minInsyncReplicas, 1)],
-  ['compression.type', oneOf(usual.compressionType, COMPRESSION_TYPES)],
+  ['retention.ms', long(defaults.retentionMs, -1)],
+  ['retention.bytes', long(defaults.retentionBytes, MIN_LONG)],
+  ['segment.ms', long(defaults.segmentMs, 1)],
+  ['segment.bytes', int(defaults.segmentBytes, 14)], // 4.0: from 1 MiB
+  ['min.insync.replicas', int(defaults.minInsyncReplicas, 1)],
+  ['compression.type', oneOf(defaults.compressionType, COMPRESSION_TYPES)],
   // Compaction and deletion.
   ['cleanup.policy', { rule: { type: 'list', choices: ['compact', 'delete'] }, default: 'delete' }],
   ['delete.retention.ms', long(86_400_000, 0)],
@@ -86,20 +86,20 @@ export const TOPIC_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map<string,
   ['remote.storage.enable', flag('false')],
 ]);
 
-function int(usually: number, from: number, to = Number(MAX_INT)): TopicSetting {
-  return { rule: { type: 'int', from: BigInt(from), to: BigInt(to) }, default: String(usually) };
+function int(defaultValue: number, from: number, to = Number(MAX_INT)): TopicSetting {
+  return { rule: { type: 'int', from: BigInt(from), to: BigInt(to) }, default: String(defaultValue) };
 }
 
-function long(usually: number | bigint, from: number | bigint): TopicSetting {
-  return { rule: { type: 'long', from: BigInt(from), to: MAX_LONG }, default: String(usually) };
+function long(defaultValue: number | bigint, from: number | bigint): TopicSetting {
+  return { rule: { type: 'long', from: BigInt(from), to: MAX_LONG }, default: String(defaultValue) };
 }
 
-function flag(usually: 'true' | 'false'): TopicSetting {
-  return { rule: { type: 'boolean' }, default: usually };
+function flag(defaultValue: 'true' | 'false'): TopicSetting {
+  return { rule: { type: 'boolean' }, default: defaultValue };
 }
 
-function oneOf(usually: string, choices: readonly string[]): TopicSetting {
-  return { rule: { type: 'enum', choices }, default: usually };
+function oneOf(defaultValue: string, choices: readonly string[]): TopicSetting {
+  return { rule: { type: 'enum', choices }, default: defaultValue };
 }
 
 /** Earlier rules refuse these names. */
@@ -110,8 +110,8 @@ const SINCE_KAFKA_4_1: ReadonlySet<string> = new Set([
   'remote.copy.lag.ms',
 ]);
 const EARLIER_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map([
-  ['retention.bytes', long(usual.retentionBytes, -1)],
-  ['min.insync.replicas', int(usual.minInsyncReplicas, 1, MAX_REPLICATION_FACTOR)],
+  ['retention.bytes', long(defaults.retentionBytes, -1)],
+  ['min.insync.replicas', int(defaults.minInsyncReplicas, 1, MAX_REPLICATION_FACTOR)],
   ['compression.type', oneOf('none', STORED_COMPRESSION_TYPES)],
 ]);
 

@@ -39,10 +39,14 @@ export function commitNewest(draft: ImageDraft, { groupId, offsets }: PendingOff
 }
 
 /** A group or some of its offsets are deleted. `places` null: all of them. */
-export function dropPending(draft: ImageDraft, groupId: string, places: readonly TransactionPartition[] | null): void {
+export function dropPending(
+  draft: ImageDraft,
+  groupId: string,
+  partitions: readonly TransactionPartition[] | null,
+): void {
   if (!has(draft.rules, 'kafkaPendingOffsets')) return;
-  const ids = new Set(places?.map(idOf));
-  const stays = (offset: CommittedOffset): boolean => places !== null && !ids.has(idOf(offset));
+  const ids = new Set(partitions?.map(idOf));
+  const stays = (offset: CommittedOffset): boolean => partitions !== null && !ids.has(idOf(offset));
   const isAffected = (each: PendingOffsets): boolean => each.groupId === groupId && !each.offsets.every(stays);
   for (const transaction of [...eachTransaction(draft)].filter(({ offsets }) => offsets.some(isAffected))) {
     const offsets = transaction.offsets.map((each) =>

@@ -123,7 +123,9 @@ function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: 
   if (input.problem !== undefined) return malformed(input.problem);
   const found = openFor(draft, producer, timestamp);
   if ('error' in found) return found;
-  const refusal = added.map((place) => refusePartition(draft, place)).find((each) => each !== undefined);
+  const refusal = added
+    .map((topicPartition) => refusePartition(draft, topicPartition))
+    .find((each) => each !== undefined);
   if (refusal !== undefined) return refusal;
   const { transaction } = found;
   const known = new Set(transaction.partitions.map(idOf));

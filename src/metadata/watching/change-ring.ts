@@ -55,9 +55,9 @@ export class ChangeRing<Item extends object> {
   push(index: number, item: Item): void {
     assert(index > this.#lastIndex, 'changes come in the order of the log');
     if (this.#end - this.#first === this.#items.length) this.#grow();
-    const place = this.#placeOf(this.#end);
-    this.#items[place] = item;
-    this.#indexes[place] = index;
+    const position = this.#placeOf(this.#end);
+    this.#items[position] = item;
+    this.#indexes[position] = index;
     this.#lastIndex = index;
     this.#end += 1;
     this.#records += this.#sizeOf(item);
@@ -101,11 +101,11 @@ export class ChangeRing<Item extends object> {
   }
 
   #dropOldest(): void {
-    const place = this.#placeOf(this.#first);
-    const oldest = this.#items[place];
+    const index = this.#placeOf(this.#first);
+    const oldest = this.#items[index];
     assert(oldest !== undefined && oldest !== null, 'a change to drop');
     this.#horizon = this.indexAt(this.#first);
-    this.#items[place] = null;
+    this.#items[index] = null;
     this.#first += 1;
     this.#records -= this.#sizeOf(oldest);
   }

@@ -29,7 +29,7 @@ export class ImageSubscriber implements Subscriber {
   readonly #subscription: number;
   readonly #packer = new RecordPacker();
   /** The index of the last image that was sent, even if some of its slices still wait. -1: none. */
-  #toldIndex: number;
+  #sentIndex: number;
   #whole: boolean;
   #touched = new TouchedRecords();
   #sending: Sending | null = null;
@@ -40,7 +40,7 @@ export class ImageSubscriber implements Subscriber {
     this.wantedIndex = wantedIndex;
     this.#published = published;
     this.#subscription = subscription;
-    this.#toldIndex = fromIndex ?? -1;
+    this.#sentIndex = fromIndex ?? -1;
     this.#whole = fromIndex === null || fromIndex < ring.horizon;
     if (fromIndex === null || this.#whole) return;
     for (let sequence = ring.sequenceAfter(fromIndex); sequence < ring.end; sequence += 1) {
@@ -73,13 +73,13 @@ export class ImageSubscriber implements Subscriber {
   /** Null: the view already knows everything applied here that it wants to know. */
   #begin(): Sending | null {
     const { appliedIndex } = this.#published;
-    if (appliedIndex <= this.#toldIndex) return null;
-    const isWanted = this.wantedIndex > this.#toldIndex || appliedIndex - this.#toldIndex >= MAX_UNTOLD_ENTRIES;
+    if (appliedIndex <= this.#sentIndex) return null;
+    const isWanted = this.wantedIndex > this.#sentIndex || appliedIndex - this.#sentIndex >= MAX_UNTOLD_ENTRIES;
     if (!isWanted && !this.#whole && this.#touched.isEmpty) return null;
     const image = this.#published.image();
     const whole = this.#whole;
     const slices = packSteps(this.#packer, whole ? stepsToImage(image) : stepsToTouched(image, this.#touched));
-    this.#toldIndex = appliedIndex;
+    this.#sentIndex = appliedIndex;
     this.#whole = false;
     this.#touched = new TouchedRecords();
     return { index: appliedIndex, whole, slices };

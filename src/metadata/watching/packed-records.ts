@@ -36,12 +36,12 @@ export class RecordPacker {
   }
 
   text(value: string): void {
-    let place = this.#textPlaces.get(value);
-    if (place === undefined) {
-      place = this.#texts.push(value) - 1;
-      this.#textPlaces.set(value, place);
+    let index = this.#textPlaces.get(value);
+    if (index === undefined) {
+      index = this.#texts.push(value) - 1;
+      this.#textPlaces.set(value, index);
     }
-    this.number(place);
+    this.number(index);
   }
 
   /** The value must be plain data. */
@@ -92,7 +92,7 @@ export type RecordForm = 'frozen' | 'own';
 export class RecordReader {
   readonly #packed: PackedRecords;
   readonly #isFrozen: boolean;
-  #place = 0;
+  #index = 0;
 
   constructor(packed: PackedRecords, form: RecordForm = 'frozen') {
     this.#packed = packed;
@@ -100,12 +100,12 @@ export class RecordReader {
   }
 
   get atEnd(): boolean {
-    return this.#place === this.#packed.numbers.length;
+    return this.#index === this.#packed.numbers.length;
   }
 
   number(): number {
-    const value = must(this.#packed.numbers[this.#place], 'a number where one was packed');
-    this.#place += 1;
+    const value = must(this.#packed.numbers[this.#index], 'a number where one was packed');
+    this.#index += 1;
     // Only integers are packed. Without this call, V8 would keep each as a boxed double wherever it is stored.
     return Math.trunc(value);
   }
@@ -115,9 +115,9 @@ export class RecordReader {
   }
 
   object(): unknown {
-    const place = this.number();
-    assert(place < this.#packed.objects.length, 'an object where one was packed');
-    const value = this.#packed.objects[place];
+    const index = this.number();
+    assert(index < this.#packed.objects.length, 'an object where one was packed');
+    const value = this.#packed.objects[index];
     return this.#isFrozen ? deepFrozen(value) : value;
   }
 

@@ -128,15 +128,15 @@ class TopicDraft {
 
   put(info: PartitionInfo): void {
     const position = Math.floor(info.partition / PARTITIONS_PER_CHUNK);
-    const place = info.partition % PARTITIONS_PER_CHUNK;
+    const index = info.partition % PARTITIONS_PER_CHUNK;
     let chunk = this.#copied.get(position);
     if (chunk === undefined) {
       chunk = [...must(this.#chunks[position], 'a chunk for every partition of the topic')];
       this.#copied.set(position, chunk);
       this.#chunks[position] = chunk;
     }
-    const before = this.#base?.chunks[position]?.[place];
-    chunk[place] = before?.partitionEpoch === info.partitionEpoch ? kept(before, info) : info;
+    const before = this.#base?.chunks[position]?.[index];
+    chunk[index] = before?.partitionEpoch === info.partitionEpoch ? kept(before, info) : info;
   }
 
   /** Returns the previous record if nothing has changed. */
@@ -163,7 +163,7 @@ function withRoom(known: readonly Chunk[], numPartitions: number): Chunk[] {
 
 function sameChunk(before: Chunk | undefined, chunk: Chunk): Chunk {
   if (before?.length !== chunk.length) return chunk;
-  return chunk.every((partition, place) => partition === before[place]) ? before : chunk;
+  return chunk.every((partition, index) => partition === before[index]) ? before : chunk;
 }
 
 /** Returns the previous record if the new one is equal. */

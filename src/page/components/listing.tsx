@@ -1,6 +1,6 @@
 /** One page of a list as a table, the way to the other pages, and why there are no rows. */
 import type { ComponentChildren, JSX } from 'preact';
-import { go, withTerms } from '../location.js';
+import { go, withQuery } from '../location.js';
 import { whole } from '../state/numbers.js';
 import type { Paged } from './paging.js';
 import { FailureNote } from './panel.js';
@@ -36,7 +36,7 @@ interface PagesProps {
 function Pages({ noun, list: { term, size, number }, total }: PagesProps): JSX.Element {
   const last = Math.ceil(total / size);
   const turnTo = (wanted: number) => (event: { readonly currentTarget: Element }) => {
-    go(withTerms({ [term]: wanted === 1 ? '' : String(wanted) }));
+    go(withQuery({ [term]: wanted === 1 ? '' : String(wanted) }));
     // The buttons are below the rows, and the next page is read from its top.
     const panel = event.currentTarget.closest('.panel');
     if (panel !== null && panel.getBoundingClientRect().top < 0) panel.scrollIntoView();

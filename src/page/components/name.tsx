@@ -11,7 +11,7 @@ export function Name({ text, to }: { readonly text: string; readonly to?: Route 
   const shown = visibleName(text.slice(0, MAX_LENGTH));
   const name = (
     <bdi class="name" title={shown}>
-      {shown.split(/(?<=[._/])/).flatMap((part, place) => (place === 0 ? [part] : [<wbr key={place} />, part]))}
+      {shown.split(/(?<=[._/])/).flatMap((part, index) => (index === 0 ? [part] : [<wbr key={index} />, part]))}
     </bdi>
   );
   return to === undefined ? name : <a href={hashOf(to)}>{name}</a>;

@@ -1,7 +1,7 @@
 /** Fields whose values are terms of the URL. */
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
-import { changeTerms, useQuery } from '../location.js';
+import { changeQuery, useQuery } from '../location.js';
 import { Checkbox } from './fields.js';
 
 /** So a word that is typed quickly is one search. */
@@ -9,7 +9,7 @@ const TYPING_MS = 150;
 
 /** Each new search begins on the first page, with nothing open. */
 export function search(term: string, value: string): void {
-  changeTerms({ page: '', open: '', [term]: value });
+  changeQuery({ page: '', open: '', [term]: value });
 }
 
 /** For a field that is typed into. The URL follows after a moment. */

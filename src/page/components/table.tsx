@@ -45,7 +45,7 @@ export function Table<Row>({ label, rows, keyOf, toneOf, detailOf, ...shape }: T
             const detail = detailOf?.(row) ?? null;
             return (
               <Fragment key={keyOf(row)}>
-                <tr class={toneOf?.(row)}>{columns.map((column, place) => cellOf(column, row, place === 0))}</tr>
+                <tr class={toneOf?.(row)}>{columns.map((column, index) => cellOf(column, row, index === 0))}</tr>
                 {detail !== null && (
                   <tr class="detail">
                     <td colSpan={columns.length}>{detail}</td>

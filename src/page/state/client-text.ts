@@ -18,10 +18,10 @@ export interface ListedError extends ClientError {
 /** The newest first. */
 export function errorsOf(clients: readonly ClientInfo[]): ListedError[] {
   const errors = clients.flatMap((client) =>
-    client.errors.map((error, place) => ({
+    client.errors.map((error, index) => ({
       ...error,
       clientId: client.clientId,
-      key: `${keyOfClient(client)}${place}`,
+      key: `${keyOfClient(client)}${index}`,
     })),
   );
   return errors.sort((one, other) => other.at - one.at);

@@ -49,9 +49,9 @@ function describeController({ writer, here, term }: ClusterEvent): Pick<EventLin
 }
 
 function describeHealth({ healthy, reasons }: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {
-  const told = Array.isArray(reasons) ? (reasons as HealthProblem[]).map(reasonText) : [];
-  if (healthy === true) return { text: ['healthy', ...told].join('; '), tone: 'good' };
-  return { text: told.join('; '), tone: 'bad' };
+  const texts = Array.isArray(reasons) ? (reasons as HealthProblem[]).map(reasonText) : [];
+  if (healthy === true) return { text: ['healthy', ...texts].join('; '), tone: 'good' };
+  return { text: texts.join('; '), tone: 'bad' };
 }
 
 function describeNode({ node, change, stopReason }: ClusterEvent): Pick<EventLine, 'text' | 'tone'> {

@@ -29,9 +29,9 @@ export function isSplit(groups: Groups, nodes: readonly number[]): boolean {
 
 /** The pairs of nodes that would be separated. */
 export function cutsOf(groups: Groups, nodes: readonly number[]): [number, number][] {
-  return nodes.flatMap((a, place) =>
+  return nodes.flatMap((a, index) =>
     nodes
-      .slice(place + 1)
+      .slice(index + 1)
       .flatMap((b): [number, number][] => (groupOf(groups, a) === groupOf(groups, b) ? [] : [[a, b]])),
   );
 }

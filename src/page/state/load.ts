@@ -31,8 +31,8 @@ export function nextBatch({ perSecond, size }: Load, { atMs, sent, due }: LoadPr
   const most = Math.max(1, Math.floor(MAX_BYTES / (size + MESSAGE_BYTES)));
   const wanted = due + ((nowMs - atMs) * perSecond) / 1_000;
   const count = Math.min(Math.floor(wanted), most);
-  const messages = Array.from({ length: count }, (_, place) => {
-    const key = String(sent + place + 1);
+  const messages = Array.from({ length: count }, (_, index) => {
+    const key = String(sent + index + 1);
     return { key, value: `message ${key} `.padEnd(size, '.').slice(0, size) };
   });
   return { messages, next: { atMs: nowMs, sent: sent + count, due: Math.min(wanted - count, 1) } };

@@ -1,7 +1,7 @@
 /** Turns the search terms in the URL into the request for a topic's messages. */
 import { readCount, searchOf, type Query } from './route.js';
 
-const USUAL_COUNT = 50;
+const DEFAULT_COUNT = 50;
 /** The service sends no more. */
 export const MAX_COUNT = 1_000;
 
@@ -27,15 +27,15 @@ export interface MessageQuery {
 
 export function messageQuery(query: Query): MessageQuery {
   const { contains = '', key = '', partition = '' } = query;
-  const count = Math.min(MAX_COUNT, readCount(query['count'], USUAL_COUNT));
+  const count = Math.min(MAX_COUNT, readCount(query['count'], DEFAULT_COUNT));
   const start = startOf(query);
-  const terms = { contains, key, partition, ...start };
+  const filters = { contains, key, partition, ...start };
   return {
-    search: searchOf({ ...terms, [start === null ? 'last' : 'limit']: String(count), as: 'schema' }),
+    search: searchOf({ ...filters, [start === null ? 'last' : 'limit']: String(count), as: 'schema' }),
     timeoutMs: contains + key === '' ? LIST_MS : SEARCH_MS,
     count,
     isNewestFirst: start === null,
-    isFiltered: searchOf(terms) !== '',
+    isFiltered: searchOf(filters) !== '',
   };
 }
 

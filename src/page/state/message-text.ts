@@ -42,7 +42,7 @@ export function valueOf({ value, base64, decoded, valueBytes }: ServedMessage): 
 }
 
 /** JSON for decoded values, objects and lists, and hex for bytes that are not text. */
-export function usualForm({ value, base64, decoded, undecodable }: Value): Form {
+export function defaultForm({ value, base64, decoded, undecodable }: Value): Form {
   if (decoded !== undefined) return 'json';
   if (base64 !== undefined || undecodable !== undefined) return 'hex';
   return /^\s*[[{]/.test(value ?? '') && isJson(value ?? '') ? 'json' : 'text';

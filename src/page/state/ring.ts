@@ -12,8 +12,8 @@ export function placeNodes(ids: readonly number[]): Map<number, Point> {
   const { width, height, radius } = RING;
   const sorted = [...ids].sort((a, b) => a - b);
   return new Map(
-    sorted.map((id, place) => {
-      const angle = (2 * Math.PI * place) / sorted.length - Math.PI / 2;
+    sorted.map((id, index) => {
+      const angle = (2 * Math.PI * index) / sorted.length - Math.PI / 2;
       return [id, { x: width / 2 + radius * Math.cos(angle), y: height / 2 + radius * Math.sin(angle) + lift(sorted) }];
     }),
   );
@@ -61,8 +61,8 @@ const LABEL_OFFSET = 10;
 /** Uses the even-odd rule. */
 export function isInside(point: Point, outline: readonly Point[]): boolean {
   let inside = false;
-  outline.forEach((corner, place) => {
-    const before = outline.at(place - 1) ?? corner;
+  outline.forEach((corner, index) => {
+    const before = outline.at(index - 1) ?? corner;
     const crosses = corner.y > point.y !== before.y > point.y;
     const crossing = ((before.x - corner.x) * (point.y - corner.y)) / (before.y - corner.y) + corner.x;
     if (crosses && point.x < crossing) inside = !inside;

@@ -50,6 +50,6 @@ export function searchOf(query: Query): string {
 }
 
 /** Reads a term that counts from 1, such as the number of a page. */
-export function readCount(text: string | undefined, usual: number): number {
-  return /^[1-9]\d{0,8}$/.test(text ?? '') ? Number(text) : usual;
+export function readCount(text: string | undefined, defaultValue: number): number {
+  return /^[1-9]\d{0,8}$/.test(text ?? '') ? Number(text) : defaultValue;
 }

@@ -2,7 +2,7 @@
 import { plural } from './numbers.js';
 
 /** The settings that developers change most often, with what they mean. */
-export const USUAL_SETTINGS: ReadonlyMap<string, string> = new Map([
+export const DEFAULT_SETTINGS: ReadonlyMap<string, string> = new Map([
   ['cleanup.policy', '"delete" removes old messages, and "compact" keeps the last one of each key. Both may be given.'],
   ['compression.type', 'How batches are stored: producer (as they came), uncompressed, gzip, snappy, lz4 or zstd.'],
   ['max.message.bytes', 'The size of the largest batch that a producer may write.'],

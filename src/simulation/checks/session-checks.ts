@@ -10,7 +10,7 @@ import type { BrokerHeartbeat } from '../../metadata/model.js';
 import { decodeOperation } from '../../metadata/operation-codec.js';
 import type { FenceBroker, RecordHeartbeats } from '../../metadata/operations.js';
 import { must } from '../../assert.js';
-import { lookAwakeMs } from '../own-time.js';
+import { readAwakeMs } from '../own-time.js';
 import type { SimulatedNode } from '../simulated-node.js';
 import type { World } from '../world.js';
 import { demand } from './violation.js';
@@ -50,13 +50,13 @@ const CLOCK_TICK_MS = 1;
 const keyOf = ({ brokerId, brokerEpoch }: FenceBroker): string => `${brokerId}:${brokerEpoch}`;
 
 export function beginLeadership(world: World, { leaderships }: SessionWatch, node: SimulatedNode): void {
-  leaderships.set(node.place, { sinceMs: lookAwakeMs(world, node), contacts: new Map(), fenced: new Set() });
+  leaderships.set(node.position, { sinceMs: readAwakeMs(world, node), contacts: new Map(), fenced: new Set() });
 }
 
-export function noteHeard(world: World, watch: SessionWatch, node: SimulatedNode, beat: BrokerHeartbeat): void {
-  const leadership = watch.leaderships.get(node.place);
+export function noteHeartbeat(world: World, watch: SessionWatch, node: SimulatedNode, beat: BrokerHeartbeat): void {
+  const leadership = watch.leaderships.get(node.position);
   if (leadership === undefined) return;
-  leadership.contacts.set(keyOf(beat), { atMs: lookAwakeMs(world, node), isWrittenDown: false });
+  leadership.contacts.set(keyOf(beat), { atMs: readAwakeMs(world, node), isWrittenDown: false });
   const info = findBroker(imageOf(node), beat.brokerId);
   if (info !== undefined && isFenced(info)) leadership.fenced.delete(keyOf(beat));
 }
@@ -75,8 +75,8 @@ export function checkCommand(
     : null;
 }
 
-function leadershipOf({ leaderships }: SessionWatch, { place }: SimulatedNode): Leadership {
-  return must(leaderships.get(place), 'who proposes leads');
+function leadershipOf({ leaderships }: SessionWatch, { position }: SimulatedNode): Leadership {
+  return must(leaderships.get(position), 'who proposes leads');
 }
 
 function imageOf({ machine }: SimulatedNode): Image {
@@ -85,7 +85,7 @@ function imageOf({ machine }: SimulatedNode): Image {
 
 function isForSilence(world: World, watch: SessionWatch, node: SimulatedNode, fence: FenceBroker): boolean {
   const { sinceMs, contacts, fenced } = leadershipOf(watch, node);
-  const silentMs = lookAwakeMs(world, node) - Math.max(sinceMs, contacts.get(keyOf(fence))?.atMs ?? 0);
+  const silentMs = readAwakeMs(world, node) - Math.max(sinceMs, contacts.get(keyOf(fence))?.atMs ?? 0);
   const { brokerSessionTimeoutMs } = world.plan;
   const isDue = silentMs >= brokerSessionTimeoutMs - CLOCK_TICK_MS;
   const isDecided = fenced.has(keyOf(fence));

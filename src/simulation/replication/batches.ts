@@ -25,9 +25,9 @@ function drawKey(random: Random): string {
 
 /** The first message identifies the batch by its value. Others may delete their key. */
 export function drawMessages(random: Random, content: string, count: number): KeyedMessage[] {
-  return Array.from({ length: count }, (_, place) => {
-    const isDeletion = place > 0 && drawChance(random, DELETION_RATE);
-    const value = place === 0 ? content : `${content}.${place}`;
+  return Array.from({ length: count }, (_, position) => {
+    const isDeletion = position > 0 && drawChance(random, DELETION_RATE);
+    const value = position === 0 ? content : `${content}.${position}`;
     return { key: drawKey(random), value: isDeletion ? null : value };
   });
 }

@@ -3,7 +3,7 @@ import { must } from '../../assert.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import { drawInteger, type Random } from '../../random.js';
 import { countFault } from '../faults.js';
-import { tell } from '../world.js';
+import { log } from '../world.js';
 import type { BrokerWorld, Seat } from './broker-world.js';
 import { LOG_FOLDER } from './lives.js';
 import { topicOf } from './watch.js';
@@ -30,7 +30,7 @@ export function damageFiles(world: BrokerWorld, seat: Seat, random: Random): voi
     else if (backup === undefined) continue;
     else seat.disk.putBack(folder, backup);
     countFault(world.faults, damage === 'olderCopy' ? 'brokerFilesOutdated' : 'brokerFilesDamaged');
-    tell(world, () => `broker ${seat.id}: ${damage} ${path}`);
+    log(world, () => `broker ${seat.id}: ${damage} ${path}`);
   }
 }
 

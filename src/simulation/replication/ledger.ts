@@ -51,7 +51,7 @@ export class Ledger {
   /** Whether this batch was committed at its offset. */
   has({ baseOffset, batch }: Pick<PlacedBatch, 'baseOffset' | 'batch'>): boolean {
     const known = this.#batches.get(baseOffset)?.batch;
-    return known?.length === batch.length && known.every((byte, place) => byte === batch[place]);
+    return known?.length === batch.length && known.every((byte, position) => byte === batch[position]);
   }
 
   /** Whether compaction may have made this batch from the one that was committed at its offset. */

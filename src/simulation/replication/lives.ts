@@ -6,7 +6,7 @@ import type { AlterIsr } from '../../metadata/operations.js';
 import { drawChance, drawFraction } from '../../random.js';
 import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
-import { happened, tell } from '../world.js';
+import { happened, log } from '../world.js';
 import type { BrokerWorld, Life, Seat } from './broker-world.js';
 import { linkLives, sendToBroker } from './links.js';
 import { drawDelayMs } from './plan.js';
@@ -36,7 +36,7 @@ export function startLife(world: BrokerWorld, seat: Seat): void {
   const broker = new Broker({ id: seat.id, incarnationId: String(world.lives), ...CLUSTER }, seat.disk, {
     now: () => world.queue.nowMs,
     unixMs: () => Math.floor(world.queue.nowMs),
-    log: (_level, message) => tell(world, () => `broker ${seat.id}: ${message}`),
+    log: (_level, message) => log(world, () => `broker ${seat.id}: ${message}`),
     sendToBroker: (id, message) => {
       sendToBroker(world, life, id, message);
     },
@@ -55,7 +55,7 @@ export function startLife(world: BrokerWorld, seat: Seat): void {
   };
   seat.life = life;
   happened(world, 'brokerStarts', seat.id, life.number);
-  tell(world, () => `broker ${seat.id} starts`);
+  log(world, () => `broker ${seat.id} starts`);
   for (const other of world.seats) if (other !== seat && other.life !== null) linkLives(world, life, other.life);
   publishTo(world, life);
   const { id } = seat;
@@ -114,7 +114,7 @@ function callStore(world: BrokerWorld, life: Life, call: Call, done: (answer: St
     if (!isApplied) return;
     const value = answerTo(world, call);
     happened(world, call.method, life.seat.id, 'error' in value ? 0 : 1);
-    tell(world, () => `broker ${life.seat.id} calls ${JSON.stringify(call)}: ${JSON.stringify(value)}`);
+    log(world, () => `broker ${life.seat.id} calls ${JSON.stringify(call)}: ${JSON.stringify(value)}`);
     if (!isLost) answer(value, drawDelayMs(random, plan.metadataMs));
   });
   if (!isLost) return;

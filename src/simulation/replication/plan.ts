@@ -93,7 +93,9 @@ function drawFaultyPlan(random: Random): ReplicationPlan {
   const linkMs = 0.1 + drawFraction(random) ** 2 * 100;
   return {
     brokers,
-    topics: Array.from({ length: drawInteger(random, 1, 3) }, (_, place) => drawTopic(random, `t${place}`, brokers)),
+    topics: Array.from({ length: drawInteger(random, 1, 3) }, (_, position) =>
+      drawTopic(random, `t${position}`, brokers),
+    ),
     linkMs,
     clientMs: 0.1 + drawFraction(random) ** 3 * 100,
     metadataMs: 0.1 + drawFraction(random) ** 3 * 500,

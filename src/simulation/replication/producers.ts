@@ -8,7 +8,7 @@ import { must } from '../../assert.js';
 import { drawChance, drawInteger, type Random } from '../../random.js';
 import { noteAction, repeat, type Action } from '../actions.js';
 import { demand } from '../checks/violation.js';
-import { happened, tell } from '../world.js';
+import { happened, log } from '../world.js';
 import { batchOf, type KeyedMessage } from '../../kafka/protocol/records.js';
 import { drawMessages } from './batches.js';
 import { isQuiet, type BrokerWorld } from './broker-world.js';
@@ -127,7 +127,7 @@ function send(world: BrokerWorld, producer: Producer, batch: Batch): void {
     if (answer === undefined || producer.connection !== connection || producer.isLost) return;
     const { errorCode, baseOffset } = answer;
     happened(world, 'produced', id, errorCode);
-    tell(world, () => `producer ${id} hears of ${content}: error ${errorCode}, offset ${baseOffset}`);
+    log(world, () => `producer ${id} hears of ${content}: error ${errorCode}, offset ${baseOffset}`);
     if (errorCode === ErrorCode.NONE) acknowledge(world, producer, batch, baseOffset);
     else {
       demand(

@@ -66,7 +66,7 @@ interface Cast {
 const REPLICATION_PURPOSE = -3;
 /** Longer than a silent follower stays in sync, and longer than any request waits. */
 const PEACE_MS = 200_000;
-const LOOK_EVERY_MS = 100;
+const CHECK_INTERVAL_MS = 100;
 
 export function simulateReplication(options: ReplicationOptions): ReplicationResult {
   const checks = startCountingChecks();
@@ -91,8 +91,8 @@ function createCast(options: ReplicationOptions): Cast {
   const random = randomOf(seed, REPLICATION_PURPOSE);
   const plan = drawReplicationPlan(random);
   const queue = createEventQueue();
-  const seats = Array.from({ length: plan.brokers }, (_, place): Seat => ({
-    id: place + 1,
+  const seats = Array.from({ length: plan.brokers }, (_, position): Seat => ({
+    id: position + 1,
     disk: new FaultyDisk(),
     highWatermarks: new Map(),
     backups: new Map(),
@@ -152,9 +152,9 @@ function runPeace(cast: Cast): void {
   world.phase = 'peace';
   healAll(world);
   const endMs = queue.nowMs + PEACE_MS;
-  for (let lookAtMs = 0; happenNext(queue);) {
-    if (queue.nowMs < lookAtMs) continue;
-    lookAtMs = queue.nowMs + LOOK_EVERY_MS;
+  for (let checkAtMs = 0; happenNext(queue);) {
+    if (queue.nowMs < checkAtMs) continue;
+    checkAtMs = queue.nowMs + CHECK_INTERVAL_MS;
     bringBack(world);
     const left = [...unsettled(cast)];
     demand(left.length === 0 || queue.nowMs < endMs, 'liveness of brokers', () => left.join('; '));

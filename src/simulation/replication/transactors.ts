@@ -14,7 +14,7 @@ import type { ProducerEpoch } from '../../metadata/transactions/transaction.js';
 import { drawChance, drawInteger, type Random } from '../../random.js';
 import { noteAction, repeat, type Action } from '../actions.js';
 import { demand } from '../checks/violation.js';
-import { happened, tell } from '../world.js';
+import { happened, log } from '../world.js';
 import { drawMessages } from './batches.js';
 import { isQuiet, type BrokerWorld } from './broker-world.js';
 import { ask, connect, connectToAny, drawTarget, isOver, type Connection, type Target } from './clients.js';
@@ -151,8 +151,8 @@ function beginTransaction(world: BrokerWorld, transactor: Transactor, action: Ac
   const { id, transactions } = transactor;
   const targets = Array.from({ length: drawInteger(random, 1, MAX_WRITES + 1) }, () => drawTarget(world, random));
   const distinct = new Map(targets.map((target) => [nameOf(target), target]));
-  const writes = Array.from(distinct.values(), (target, place) => {
-    const content = `x${id}:${transactions.length}:${place}`;
+  const writes = Array.from(distinct.values(), (target, position) => {
+    const content = `x${id}:${transactions.length}:${position}`;
     return { target, content, messages: drawMessages(random, content, 1), isAdded: false, isWritten: false };
   });
   const commits = drawChance(random, COMMIT_RATE);
@@ -214,7 +214,7 @@ function end(world: BrokerWorld, transactor: Transactor, open: SimulatedTransact
   const asked = { connection, api: endTxn, message, version: isOld ? 4 : 5 };
   request(world, transactor, asked, (answer) => {
     const { errorCode, producerId = -1, producerEpoch = -1 } = answer;
-    tell(
+    log(
       world,
       () => `transactor ${id} hears of the end of transaction ${transactor.transactions.length - 1}: ${errorCode}`,
     );
@@ -242,7 +242,7 @@ const TEMPORARY: ReadonlySet<number> = new Set([
 
 /** After any other error, a producer begins again. */
 function failIfFenced(world: BrokerWorld, transactor: Transactor, error: number): void {
-  tell(world, () => `transactor ${transactor.id} gets error ${error}`);
+  log(world, () => `transactor ${transactor.id} gets error ${error}`);
   if (!TEMPORARY.has(error)) restart(transactor);
 }
 

@@ -6,7 +6,7 @@ import { drawChance } from '../../random.js';
 import { schedule } from '../event-queue.js';
 import { countFault } from '../faults.js';
 import { DiskCrash } from '../disk/faulty-disk.js';
-import { happened, tell } from '../world.js';
+import { happened, log } from '../world.js';
 import type { BrokerWorld, Life, Seat } from './broker-world.js';
 import { drawDelayMs } from './plan.js';
 import { watchReplicas } from './watch.js';
@@ -68,12 +68,12 @@ export function endLife(world: BrokerWorld, seat: Seat): void {
   seat.life = null;
   seat.disk.endProcess();
   happened(world, 'brokerEnds', seat.id, 0);
-  tell(world, () => `broker ${seat.id} ends`);
+  log(world, () => `broker ${seat.id} ends`);
   seat.isEnding = true;
-  const isUnheard = world.phase === 'faults' && drawChance(world.random, world.plan.lostAnswerRate);
+  const isLost = world.phase === 'faults' && drawChance(world.random, world.plan.lostAnswerRate);
   schedule(world.queue, drawDelayMs(world.random, world.plan.metadataMs), () => {
     seat.isEnding = false;
-    if (isUnheard) countFault(world.faults, 'brokerEndUnheard');
+    if (isLost) countFault(world.faults, 'brokerEndUnheard');
     else world.metadata.apply('update_broker', { id: seat.id, change: { status: 'unreachable' } });
   });
 }

@@ -93,7 +93,7 @@ function watch(world: BrokerWorld, life: Life, replica: Replica): void {
   if (leadership !== null) ledger.noteWriter(leadership.epoch, life.number);
   // Also for a log that was just opened, since its broker may have been wiped.
   const isShorter = log.endOffset < (seenOf.get(log)?.endOffset ?? Number.POSITIVE_INFINITY);
-  const seen = lookAt(log);
+  const seen = inspect(log);
   if (isShorter) checkInSync(world);
   const isCleaned = state.compaction !== null && log.bytes < seen.bytes;
   if (isCleaned) seen.agreesTo = 0;
@@ -116,7 +116,7 @@ function watch(world: BrokerWorld, life: Life, replica: Replica): void {
   seen.highWatermark = highWatermark;
 }
 
-function lookAt(log: PartitionLog): Seen {
+function inspect(log: PartitionLog): Seen {
   const { startOffset, endOffset } = log;
   const seen = seenOf.get(log) ?? {
     ...{ endOffset: startOffset, lastEpoch: -1, highWatermark: startOffset },
@@ -142,7 +142,7 @@ function lookAt(log: PartitionLog): Seen {
 
 function checkAgrees(world: BrokerWorld, { log, state }: Replica, id: number, to: number): void {
   const ledger = ledgerOf(world, state.key);
-  const seen = lookAt(log);
+  const seen = inspect(log);
   demand(
     log.endOffset >= to && ledger.endOffset >= to,
     'committed message stays',

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ChangedRecord } from '../../../src/cli/output/event-lines.js';
-import { followEvents, type ToldEvent } from '../../../src/cli/up/live-events.js';
+import { followEvents, type ShownEvent } from '../../../src/cli/up/live-events.js';
 import { screenLines, type LiveState, type ScreenSize } from '../../../src/cli/up/live-screen.js';
 import { blockPainter, openFullScreen } from '../../../src/cli/output/painters.js';
 import { coloursFor, type Screen } from '../../../src/cli/output/screen.js';
@@ -247,7 +247,7 @@ interface Feeds {
 }
 
 async function toldOf({ events = [], changes = [], failure }: Feeds): Promise<string[]> {
-  const told: ToldEvent[] = [];
+  const told: ShownEvent[] = [];
   const watched = changes.map((changed, position) => ({ index: position + 7, events: changed }) as WatchedChange);
   let failures = failure === undefined ? 0 : 1;
   const watch = (): AsyncIterableIterator<WatchedChange, undefined> =>

@@ -3,7 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { defaultRaftLimits, type RaftLimits } from '../../../src/consensus/raft/limits.js';
 import type { Input, RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { canonicalState } from '../../../src/consensus/raft/state-copy.js';
+import { canonicalState } from './support/state-copy.js';
 import { change, configurationAt } from './support/membership.js';
 import { chunk } from './support/snapshots.js';
 import {

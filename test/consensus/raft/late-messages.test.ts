@@ -7,7 +7,7 @@ import * as assert from 'uvu/assert';
 import { ClusterError } from '../../../src/errors.js';
 import type { AppendEntries, Input, RaftMessage, TimerName } from '../../../src/consensus/raft/messages.js';
 import { createLog, lastLogIndex, truncateLog } from '../../../src/consensus/raft/log.js';
-import { canonicalState, copyState } from '../../../src/consensus/raft/state-copy.js';
+import { canonicalState, copyState } from './support/state-copy.js';
 import { step } from '../../../src/consensus/raft/step.js';
 import type { TurnEffect } from '../../../src/consensus/raft/turn.js';
 import {

@@ -11,7 +11,7 @@ import {
   firstConflict,
   lastLogIndex,
   lastLogTerm,
-  lastPlaceNotAbove,
+  lastPositionNotAbove,
   sliceLog,
   termAt,
   truncateLog,
@@ -132,7 +132,7 @@ test('the last position not above a term is the one that a scan finds', () => {
       const { log, terms } = randomLog(shape);
       let expected = Math.min(index, terms.length);
       while (expected > 0 && (terms[expected - 1] ?? 0) > term) expected -= 1;
-      assert.is(lastPlaceNotAbove(log, index, term).index, expected);
+      assert.is(lastPositionNotAbove(log, index, term).index, expected);
     }),
   );
 });

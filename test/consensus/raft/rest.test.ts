@@ -101,7 +101,7 @@ const FOLLOWER_BEAT = fromLeader('heartbeat');
 
 function paceAfter(beat: Input, count: number): Pace {
   const pace = new Pace(usual, createRandom(1));
-  pace.hear(Array.from({ length: count }, () => beat));
+  pace.onInputs(Array.from({ length: count }, () => beat));
   return pace;
 }
 
@@ -120,7 +120,7 @@ test('a follower rests after ten quiet heartbeats, and a leader after twenty', (
 
 test('longer times of the options stay as they are', () => {
   const pace = new Pace({ electionTimeoutMs: 5_000, heartbeatIntervalMs: 1_000 }, createRandom(1));
-  pace.hear(Array.from({ length: 20 }, () => LEADER_BEAT));
+  pace.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
   assert.equal([pace.delayMs(begin('checkQuorum')), pace.delayMs(begin('heartbeat'))], [5_000, 1_000]);
 });
 
@@ -128,9 +128,9 @@ test('the end of a rest starts exactly the slow timers again that still run', ()
   const pace = paceAfter(LEADER_BEAT, 20);
   for (const timer of ['heartbeat', 'checkQuorum', 'transfer'] as const) pace.delayMs(begin(timer));
   assert.is(pace.delayMs({ action: 'stop', timer: 'transfer' }), null);
-  pace.hear([{ kind: 'timer', timer: 'checkQuorum' }]);
-  assert.equal(pace.hear([{ kind: 'campaign' }]), [begin('heartbeat')]);
-  assert.equal(pace.hear([{ kind: 'campaign' }]), []);
+  pace.onInputs([{ kind: 'timer', timer: 'checkQuorum' }]);
+  assert.equal(pace.onInputs([{ kind: 'campaign' }]), [begin('heartbeat')]);
+  assert.equal(pace.onInputs([{ kind: 'campaign' }]), []);
   assert.is(pace.delayMs(begin('heartbeat')), 100);
 });
 
@@ -138,11 +138,11 @@ test('heartbeats count only from when a rest is allowed, since a follower may ha
   const pace = paceAfter(LEADER_BEAT, 20);
   pace.delayMs(begin('heartbeat'));
   assert.equal(pace.allowRest(false), [begin('heartbeat')]);
-  pace.hear(Array.from({ length: 20 }, () => LEADER_BEAT));
+  pace.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
   assert.is(pace.delayMs(begin('heartbeat')), 100);
   assert.equal(pace.allowRest(true), []);
   assert.is(pace.delayMs(begin('heartbeat')), 100);
-  pace.hear(Array.from({ length: 20 }, () => LEADER_BEAT));
+  pace.onInputs(Array.from({ length: 20 }, () => LEADER_BEAT));
   assert.is(pace.delayMs(begin('heartbeat')), 800);
 });
 
@@ -151,7 +151,7 @@ function endsRest(input: Input): [leader: boolean, follower: boolean] {
   const ends = (beat: Input, timer: TimerName): boolean => {
     const pace = paceAfter(beat, 20);
     pace.delayMs(begin(timer));
-    return pace.hear([input]).length > 0;
+    return pace.onInputs([input]).length > 0;
   };
   return [ends(LEADER_BEAT, 'heartbeat'), ends(FOLLOWER_BEAT, 'leaderLease')];
 }

@@ -5,7 +5,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Input, RaftMessage } from '../../../src/consensus/raft/messages.js';
-import { canonicalState, copyState, type CanonicalNames } from '../../../src/consensus/raft/state-copy.js';
+import { canonicalState, copyState, type CanonicalNames } from './support/state-copy.js';
 import type { RaftState, WaitingRead } from '../../../src/consensus/raft/state.js';
 import { step } from '../../../src/consensus/raft/step.js';
 import { takeReady } from '../../../src/consensus/raft/turn.js';

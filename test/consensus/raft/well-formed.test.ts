@@ -6,13 +6,13 @@ import type { AppendEntries } from '../../../src/consensus/raft/messages.js';
 import {
   areWellFormed,
   isConfiguration,
-  isLogPlace,
+  isLogPosition,
   isMember,
   isSnapshotDescription,
   isWellPacked,
   readConfiguration,
 } from '../../../src/consensus/raft/well-formed.js';
-import { canonicalState, copyState } from '../../../src/consensus/raft/state-copy.js';
+import { canonicalState, copyState } from './support/state-copy.js';
 import { configurationOf, createNetwork, elect, memberOf, stateOf, textPayloads, turn } from './support/network.js';
 
 const test = suite('well-formed');
@@ -69,7 +69,7 @@ test('runs are well formed when they continue the log in terms that never fall',
 });
 
 test('positions, members and descriptions have the required members and types', () => {
-  assert.ok(isLogPlace({ index: 0, term: 0 }));
+  assert.ok(isLogPosition({ index: 0, term: 0 }));
   for (const place of [
     null,
     1,
@@ -79,7 +79,7 @@ test('positions, members and descriptions have the required members and types', 
     { index: 0, term: 0.5 },
     { index: 0, term: '1' },
   ]) {
-    assert.not.ok(isLogPlace(place));
+    assert.not.ok(isLogPosition(place));
     assert.not.ok(isSnapshotDescription({ ...Object(place), configuration: configurationOf([1]) }));
   }
   assert.ok(isMember(memberOf(1)));

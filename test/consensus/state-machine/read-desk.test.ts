@@ -82,8 +82,8 @@ test('a read without an answer is tried again only when the data that it waits f
   set('c', '3');
   apply('a', 'c');
   const answers = [
-    { batch: 7, place: 0, value: 'posted 1' },
-    { batch: 7, place: 2, value: 'posted 3' },
+    { batch: 7, position: 0, value: 'posted 1' },
+    { batch: 7, position: 2, value: 'posted 3' },
   ];
   assert.equal(taken(posted), [{ kind: 'parkedAnswers', index: 4, answers }]);
   apply('a', 'c');
@@ -94,15 +94,15 @@ test('forgotten reads get no answer', () => {
   const { desk, asked, posted, set, apply, taken } = createScene();
   desk.answerLocal({ id: 7, requests: ['a', 'a'] });
   desk.forget([
-    { batch: 7, place: 0 },
-    { batch: 9, place: 0 },
+    { batch: 7, position: 0 },
+    { batch: 9, position: 0 },
   ]);
   set('a', '1');
   taken(posted);
   taken(asked);
   apply('a');
   assert.equal(asked, ['a']);
-  assert.equal(posted, [{ kind: 'parkedAnswers', index: 1, answers: [{ batch: 7, place: 1, value: 'posted 1' }] }]);
+  assert.equal(posted, [{ kind: 'parkedAnswers', index: 1, answers: [{ batch: 7, position: 1, value: 'posted 1' }] }]);
 });
 
 test('a restored state may answer all of them', () => {
@@ -111,7 +111,7 @@ test('a restored state may answer all of them', () => {
   set('b', '2');
   taken(posted);
   desk.askAgain();
-  assert.equal(posted, [{ kind: 'parkedAnswers', index: 0, answers: [{ batch: 7, place: 1, value: 'posted 2' }] }]);
+  assert.equal(posted, [{ kind: 'parkedAnswers', index: 0, answers: [{ batch: 7, position: 1, value: 'posted 2' }] }]);
 });
 
 test('a query that throws fails without the others', () => {
@@ -119,7 +119,7 @@ test('a query that throws fails without the others', () => {
   set('a', '1');
   desk.answerLocal({ id: 7, requests: ['bad', 'a'] });
   const error = { code: 'InvalidArgument', message: 'the query failed: Error: no such thing' };
-  assert.equal(posted, [{ ...answered(7, 0, [undefined, 'posted 1']), errors: [{ place: 0, error }] }]);
+  assert.equal(posted, [{ ...answered(7, 0, [undefined, 'posted 1']), errors: [{ position: 0, error }] }]);
 });
 
 test('after the store has stopped, no read is answered', () => {
@@ -151,7 +151,7 @@ test('only confirmed reads go to the controller, and those that it answers never
   assert.is(posted.length, 2);
   apply('control');
   assert.equal(posted.slice(2), [
-    { kind: 'parkedAnswers', index: 2, answers: [{ batch: 1, place: 0, value: 'posted done' }] },
+    { kind: 'parkedAnswers', index: 2, answers: [{ batch: 1, position: 0, value: 'posted done' }] },
   ]);
 });
 
@@ -167,14 +167,14 @@ test('an answer in pieces is sent on request, and never after it was forgotten',
       post: (message) => posted.push(message),
     },
   });
-  const piece = (place: number, text: string | undefined, last = false): unknown => {
-    return { kind: 'answerPiece', batch: 1, place, index: 3, piece: text, last };
+  const piece = (position: number, text: string | undefined, last = false): unknown => {
+    return { kind: 'answerPiece', batch: 1, position, index: 3, piece: text, last };
   };
   desk.answerLocal({ id: 1, requests: ['long', 'short', 'long'] });
   const values = [undefined, 'whole', undefined];
   assert.equal(posted.splice(0), [answered(1, 3, values, [0, 2]), piece(0, 'a'), piece(2, 'a')]);
-  desk.forget([{ batch: 1, place: 2 }]);
-  for (const place of [2, 0, 0, 0, 0]) desk.continue({ batch: 1, place });
+  desk.forget([{ batch: 1, position: 2 }]);
+  for (const position of [2, 0, 0, 0, 0]) desk.continue({ batch: 1, position });
   assert.equal(posted, [piece(0, 'b'), piece(0, 'c'), piece(0, undefined, true)]);
 });
 

@@ -5,7 +5,7 @@ import { APIS } from '../../../src/broker/apis/handlers.js';
 import { ByteWriter } from '../../../src/kafka/protocol/bytes.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { readRequest, writeRequest } from '../../../src/kafka/protocol/frames.js';
-import { faultOf, readHeader, setMaxTimestamp } from '../../../src/kafka/protocol/record-batch.js';
+import { problemOf, readHeader, setMaxTimestamp } from '../../../src/kafka/protocol/record-batch.js';
 import { batchOf, makeBatch } from '../../../src/kafka/protocol/records.js';
 import { describeGroups, offsetFetch, syncGroup } from '../../../src/kafka/protocol/schemas/groups.js';
 import { produce } from '../../../src/kafka/protocol/schemas/records.js';
@@ -40,7 +40,7 @@ test('a Produce request is limited in records and repetitions, but its batches m
   assert.throws(() => send(18, batchOf(['v'])), /repeated partitions/);
   assert.throws(() => send(3, makeBatch('', { count: 1_000_000 })), /at most 2000000 records/);
   assert.equal(
-    [1_000_000, 1_000_001].map((count) => faultOf(makeBatch('', { count }))),
+    [1_000_000, 1_000_001].map((count) => problemOf(makeBatch('', { count }))),
     [null, 'invalid'],
   );
 });
@@ -75,7 +75,7 @@ test('a missing or impossible maximum timestamp is computed from the records', (
   }
   const unreadable = makeBatch('noise', { timestamp: 7, maxTimestamp: -1 });
   mendMaxTimestamp(unreadable);
-  assert.equal([readHeader(unreadable)?.maxTimestamp, faultOf(unreadable)], [7, null]);
+  assert.equal([readHeader(unreadable)?.maxTimestamp, problemOf(unreadable)], [7, null]);
 });
 
 test.run();

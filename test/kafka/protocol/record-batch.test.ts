@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import { crc32c } from '../../../src/kafka/protocol/crc32c.js';
 import {
-  faultOf,
+  problemOf,
   hasRightChecksum,
   placeBatch,
   readHeader,
@@ -38,21 +38,21 @@ test('the checksum of any length from any place is that of the definition', () =
 
 test('a valid batch has no fault; damage, a wrong count and other data do', () => {
   const batch = makeBatch('content', { count: 2 });
-  assert.is(faultOf(batch), null);
+  assert.is(problemOf(batch), null);
   const changed = (place: number, value: number): Buffer => {
     const copy = Buffer.from(batch);
     copy.writeUInt8(value, place);
     return copy;
   };
-  assert.is(faultOf(changed(batch.length - 1, 0)), 'corrupt');
-  assert.is(faultOf(changed(16, 1)), 'oldFormat');
-  assert.is(faultOf(changed(16, 3)), 'corrupt');
-  assert.is(faultOf(batch.subarray(0, batch.length - 1)), 'invalid');
-  assert.is(faultOf(batch.subarray(0, 30)), 'invalid');
-  assert.is(faultOf(Buffer.concat([batch, batch])), 'invalid', 'one for each partition');
+  assert.is(problemOf(changed(batch.length - 1, 0)), 'corrupt');
+  assert.is(problemOf(changed(16, 1)), 'oldFormat');
+  assert.is(problemOf(changed(16, 3)), 'corrupt');
+  assert.is(problemOf(batch.subarray(0, batch.length - 1)), 'invalid');
+  assert.is(problemOf(batch.subarray(0, 30)), 'invalid');
+  assert.is(problemOf(Buffer.concat([batch, batch])), 'invalid', 'one for each partition');
   const miscounted = changed(60, 3);
   miscounted.writeUInt32BE(crc32c(miscounted, 21), 17);
-  assert.is(faultOf(miscounted), 'invalid');
+  assert.is(problemOf(miscounted), 'invalid');
 });
 
 test('its place in the log needs no new checksum, the time of its arrival does', () => {

@@ -95,7 +95,7 @@ export class ControllerTester {
   }
 
   beatOnce(beat: BrokerHeartbeat): Told {
-    this.#controller.hear([{ type: 'broker_heartbeat', ...beat }], this.#moment());
+    this.#controller.onRequests([{ type: 'broker_heartbeat', ...beat }], this.#moment());
     return this.askAgain(beat);
   }
 

@@ -274,7 +274,7 @@ function createConsumers() {
   const timers = new GroupTimers(now);
   const beat = (memberId: string, more: object = {}) => {
     const data = { groupId: GROUP, memberId, sessionTimeoutMs: SESSION_MS, rebalanceTimeoutMs: REBALANCE_MS, ...more };
-    timers.hearConsumer(metadata.machine.image(), GROUP, memberId, now);
+    timers.onConsumerHeartbeat(metadata.machine.image(), GROUP, memberId, now);
     return metadata.accept('consumer_group_heartbeat', data) as { memberEpoch: number };
   };
   return {

@@ -51,7 +51,7 @@ test('heartbeats of many brokers that all have new data', () => {
   const brokers = Object.values(machine.dump().brokers);
   const resources = Object.fromEntries(Object.keys(brokers[0]?.resources ?? {}).map((name) => [name, RESOURCE]));
   const beatOf = ({ id, brokerEpoch }: BrokerInfo) => ({ brokerId: id, brokerEpoch, resources });
-  controller.hear(
+  controller.onRequests(
     brokers.map((broker) => ({ type: 'broker_heartbeat', ...beatOf(broker) })),
     moment,
   );

@@ -76,13 +76,13 @@ export function supportsProtocols(
 export function sameProtocols(one: readonly GroupProtocol[], other: readonly GroupProtocol[]): boolean {
   return (
     one.length === other.length &&
-    one.every(({ name, metadata }, place) => name === other[place]?.name && metadata === other[place].metadata)
+    one.every(({ name, metadata }, index) => name === other[index]?.name && metadata === other[index].metadata)
   );
 }
 
 /** Members with the same protocols in the same order vote equally. */
 function sameNames(one: readonly GroupProtocol[], other: readonly GroupProtocol[]): boolean {
-  return one.length === other.length && one.every(({ name }, place) => name === other[place]?.name);
+  return one.length === other.length && one.every(({ name }, index) => name === other[index]?.name);
 }
 
 /** Resets what every member did in the previous generation. */

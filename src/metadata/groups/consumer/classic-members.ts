@@ -46,8 +46,8 @@ export function withClassicMember(
   const joined = joinedMember(known, member, subscription, image.rules);
   const change = { before: known, member: joined };
   const subscribed = withSubscription(image, group, change, timestamp);
-  const hearing = { owned: withIds(image, subscription.owned), rules: image.rules };
-  const reconciled = withReconciled(subscribed, change, hearing, timestamp).group;
+  const circumstances = { owned: withIds(image, subscription.owned), rules: image.rules };
+  const reconciled = withReconciled(subscribed, change, circumstances, timestamp).group;
   if (!has(image.rules, 'kafkaProtocolChanges') || !replacesConsumer(joining) || !others.every(usesClassicProtocol))
     return { value: reconciled };
   // It has replaced the last member of the consumer protocol. If the targets are out of date, it too must join again.

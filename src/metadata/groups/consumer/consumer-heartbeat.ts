@@ -37,7 +37,7 @@ import { areSameNames } from './subscriptions.js';
 /** Kafka's group.consumer.session.timeout.ms. */
 const DEFAULT_SESSION_TIMEOUT_MS = 45_000;
 
-interface Heard {
+interface HeartbeatResult {
   readonly group: Group;
   readonly answer: ConsumerHeartbeatAnswer;
 }
@@ -50,9 +50,9 @@ export function consumerGroupHeartbeat(
   const beat = readConsumerHeartbeat(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, beat.groupId);
-  const heard = hear(draft, record?.group, beat, timestamp);
-  if ('error' in heard) return heard;
-  const { group, answer } = heard.value;
+  const result = applyHeartbeat(draft, record?.group, beat, timestamp);
+  if ('error' in result) return result;
+  const { group, answer } = result.value;
   if (group !== record?.group) putGroup(draft, new GroupRecord(group, record?.offsets ?? NO_OFFSETS));
   return { value: answer };
 }
@@ -63,17 +63,17 @@ export function answerUnwritten(
   beat: HeartbeatRead,
 ): OperationAnswer<ConsumerHeartbeatAnswer | null> {
   const group = findGroup(image, beat.groupId)?.group;
-  const heard = hear(image, group, beat, 0);
-  if ('error' in heard) return heard;
-  return { value: heard.value.group === group ? heard.value.answer : null };
+  const result = applyHeartbeat(image, group, beat, 0);
+  if ('error' in result) return result;
+  return { value: result.value.group === group ? result.value.answer : null };
 }
 
-function hear(
+function applyHeartbeat(
   image: ReadableImage,
   known: Group | undefined,
   beat: HeartbeatRead,
   timestamp: number,
-): OperationAnswer<Heard> {
+): OperationAnswer<HeartbeatResult> {
   const group = beat.memberEpoch === 0 ? groupToJoin(image, known, beat.groupId, timestamp) : known;
   // A reset deletes groups that have members. Clients join again after this error, but give up after GroupNotFound.
   if (group === undefined && beat.memberEpoch > 0 && has(image.rules, 'resetOperation'))
@@ -86,8 +86,8 @@ function hear(
     refuseBeat(group, beat, before) ??
     askForPermitted(beat, before);
   if (refusal !== undefined) return refusal;
-  const hearing = { image, group, beat, before, timestamp };
-  return { value: beat.memberEpoch < 0 ? left(hearing) : stayed(hearing) };
+  const context = { image, group, beat, before, timestamp };
+  return { value: beat.memberEpoch < 0 ? left(context) : stayed(context) };
 }
 
 /** The first consumer moves a group of the classic protocol to this one. Its offsets stay. */
@@ -102,7 +102,7 @@ function groupToJoin(
   return has(image.rules, 'mixedGroups') ? (toConsumerGroup(image, known) ?? known) : known;
 }
 
-interface Hearing {
+interface HeartbeatContext {
   readonly image: ReadableImage;
   readonly group: Group;
   readonly beat: HeartbeatRead;
@@ -111,10 +111,10 @@ interface Hearing {
   readonly timestamp: number;
 }
 
-function stayed(hearing: Hearing): Heard {
-  const { image, beat, before, timestamp } = hearing;
+function stayed(context: HeartbeatContext): HeartbeatResult {
+  const { image, beat, before, timestamp } = context;
   const change = { before, member: changed(beat, before, image.rules) };
-  const subscribed = withSubscription(image, hearing.group, change, timestamp);
+  const subscribed = withSubscription(image, context.group, change, timestamp);
   const { group, member } = withReconciled(subscribed, change, { owned: beat.owned, rules: image.rules }, timestamp);
   const { memberId, consumer } = member;
   const isFull = beat.rebalanceTimeoutMs !== undefined && beat.owned !== null && subscribes(beat);
@@ -193,7 +193,7 @@ function refuseEpoch({ memberId, consumer }: Consumer, { memberEpoch, owned }: H
   return staleMemberEpoch(memberId, consumer.memberEpoch, memberEpoch);
 }
 
-function left({ image, group, beat, before, timestamp }: Hearing): Heard {
+function left({ image, group, beat, before, timestamp }: HeartbeatContext): HeartbeatResult {
   const { memberId, memberEpoch } = beat;
   const answer = { memberId, memberEpoch, assignment: null };
   if (memberEpoch === LEAVES || before === undefined) {
@@ -240,7 +240,7 @@ function bringsNothing(beat: HeartbeatRead, known: Consumer): boolean {
     known.rebalanceTimeoutMs,
   ];
   return (
-    given.every((value, place) => value === stored[place]) &&
+    given.every((value, index) => value === stored[index]) &&
     Object.entries(changes).every(([name, value]) => isSameValue(known.consumer[name as keyof typeof changes], value))
   );
 }

@@ -58,7 +58,7 @@ export function areSameTopics(one: readonly SubscribedTopic[], other: readonly S
   return (
     one.length === other.length &&
     one.every(
-      ({ topicId, partitions }, place) => topicId === other[place]?.topicId && partitions === other[place].partitions,
+      ({ topicId, partitions }, index) => topicId === other[index]?.topicId && partitions === other[index].partitions,
     )
   );
 }

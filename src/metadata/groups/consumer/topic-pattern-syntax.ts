@@ -71,7 +71,7 @@ class Parser {
   readonly #isExact: boolean;
   readonly #count: RegExp;
   readonly #groupNames = new Set<string>();
-  #place = 0;
+  #index = 0;
   #depth = 0;
   #ignoresCase = false;
 
@@ -83,7 +83,7 @@ class Parser {
 
   parse(): Expression {
     const expression = this.#choice();
-    if (this.#place < this.#text.length) throw new SyntaxError('a group is closed that was not opened');
+    if (this.#index < this.#text.length) throw new SyntaxError('a group is closed that was not opened');
     return expression;
   }
 
@@ -95,7 +95,7 @@ class Parser {
 
   #sequence(): Expression {
     const parts: Expression[] = [];
-    while (this.#place < this.#text.length && !/[|)]/.test(this.#peek())) {
+    while (this.#index < this.#text.length && !/[|)]/.test(this.#peek())) {
       if (this.#takes('\\Q')) parts.push(...this.#quoted());
       else if (!this.#isExact) parts.push(this.#repeated(this.#single()));
       // A repetition after flags or a quotation concerns the last part before it.
@@ -107,9 +107,9 @@ class Parser {
   }
 
   #quoted(): Expression[] {
-    const end = this.#text.indexOf('\\E', this.#place);
-    const quoted = this.#text.slice(this.#place, end === -1 ? undefined : end);
-    this.#place += quoted.length + (end === -1 ? 0 : 2);
+    const end = this.#text.indexOf('\\E', this.#index);
+    const quoted = this.#text.slice(this.#index, end === -1 ? undefined : end);
+    this.#index += quoted.length + (end === -1 ? 0 : 2);
     return Array.from(quoted, (character) => this.#literal(character));
   }
 
@@ -247,32 +247,32 @@ class Parser {
   }
 
   #isAtCount(): boolean {
-    this.#count.lastIndex = this.#place;
+    this.#count.lastIndex = this.#index;
     return this.#count.test(this.#text);
   }
 
   #peek(): string {
-    return this.#text.charAt(this.#place);
+    return this.#text.charAt(this.#index);
   }
 
   #next(): string {
     const character = this.#peek();
     if (character === '') throw new SyntaxError('the expression ends too soon');
-    this.#place += 1;
+    this.#index += 1;
     return character;
   }
 
   #takes(expected: string): boolean {
-    const isThere = this.#text.startsWith(expected, this.#place);
-    if (isThere) this.#place += expected.length;
+    const isThere = this.#text.startsWith(expected, this.#index);
+    if (isThere) this.#index += expected.length;
     return isThere;
   }
 
   /** `sticky` must be sticky. */
   #match(sticky: RegExp): RegExpExecArray | null {
-    sticky.lastIndex = this.#place;
+    sticky.lastIndex = this.#index;
     const found = sticky.exec(this.#text);
-    this.#place += found?.[0].length ?? 0;
+    this.#index += found?.[0].length ?? 0;
     return found;
   }
 }

@@ -79,18 +79,18 @@ class Automaton implements TopicPattern {
 
   matches(name: string): boolean {
     let set = this.#start;
-    for (let place = 0; place < name.length && set.places.length > 0; place += 1) {
-      set = this.#next(set, name.charCodeAt(place));
+    for (let index = 0; index < name.length && set.places.length > 0; index += 1) {
+      set = this.#next(set, name.charCodeAt(index));
     }
-    return this.#reach(set, false, 'end').some((place) => this.#step(place).type === 'match');
+    return this.#reach(set, false, 'end').some((index) => this.#step(index).type === 'match');
   }
 
   #next(set: StepSet, character: number): StepSet {
     const seen = set.after.get(character);
     if (seen !== undefined) return seen;
     const isInWord = /\w/.test(String.fromCharCode(character));
-    const next = this.#reach(set, isInWord).flatMap((place) => {
-      const step = this.#step(place);
+    const next = this.#reach(set, isInWord).flatMap((index) => {
+      const step = this.#step(index);
       return step.type === 'character' && step.fits[character] === true ? [step.next] : [];
     });
     const places = [...new Set(next)].sort((a, b) => a - b);
@@ -110,18 +110,18 @@ class Automaton implements TopicPattern {
     const holding = [set === this.#start ? 'begin' : '', end, isInWord === set.isInWord ? 'noBoundary' : 'boundary'];
     const reached = new Set<number>();
     const open = [...set.places];
-    for (let place = open.pop(); place !== undefined; place = open.pop()) {
-      if (reached.has(place)) continue;
-      reached.add(place);
-      const step = this.#step(place);
+    for (let index = open.pop(); index !== undefined; index = open.pop()) {
+      if (reached.has(index)) continue;
+      reached.add(index);
+      const step = this.#step(index);
       if (step.type === 'either') open.push(step.next, step.other);
       else if (step.type !== 'match' && holding.includes(step.type)) open.push(step.next);
     }
     return [...reached];
   }
 
-  #step(place: number): Step {
-    return must(this.#steps[place], 'every step leads to another one');
+  #step(index: number): Step {
+    return must(this.#steps[index], 'every step leads to another one');
   }
 
   #push(step: Step): number {

@@ -51,7 +51,9 @@ function Chart({ title, series, steps, format }: ChartProps): JSX.Element {
   const values = steps.flatMap((step) => series.map(({ valueOf }) => valueOf(step) ?? 0));
   const top = niceCeiling(Math.max(0, ...values));
   const last = steps.at(-1);
-  const told = series.map(({ name, valueOf }) => `${name} ${shown(last === undefined ? null : valueOf(last), format)}`);
+  const texts = series.map(
+    ({ name, valueOf }) => `${name} ${shown(last === undefined ? null : valueOf(last), format)}`,
+  );
   return (
     <figure class="chart">
       <figcaption>
@@ -70,7 +72,7 @@ function Chart({ title, series, steps, format }: ChartProps): JSX.Element {
           viewBox={`0 0 ${BOX.width} ${BOX.height}`}
           preserveAspectRatio="none"
           role="img"
-          aria-label={`${title}, now: ${told.join(', ')}`}
+          aria-label={`${title}, now: ${texts.join(', ')}`}
         >
           {[0, 0.5, 1].map((share) => (
             <line key={share} x1="0" x2={BOX.width} y1={BOX.height * share} y2={BOX.height * share} class="grid" />
@@ -95,12 +97,12 @@ function shown(value: number | null, format: (value: number) => string): string 
 function pathOf(values: readonly (number | null)[], top: number): string {
   let path = '';
   let isDrawing = false;
-  values.forEach((value, place) => {
+  values.forEach((value, index) => {
     if (value === null) {
       isDrawing = false;
       return;
     }
-    const x = ((STEPS - values.length + place) / (STEPS - 1)) * BOX.width;
+    const x = ((STEPS - values.length + index) / (STEPS - 1)) * BOX.width;
     const y = BOX.height - (Math.min(value, top) / top) * (BOX.height - 2) - 1;
     path += `${isDrawing ? 'L' : 'M'}${x.toFixed(1)} ${y.toFixed(1)}`;
     // A lone value is a dot.

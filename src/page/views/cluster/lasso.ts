@@ -4,7 +4,7 @@ import { useState } from 'preact/hooks';
 import { assign, nextGroup, type Groups } from '../../state/groups.js';
 import { isInside, RING, type Point } from '../../state/ring.js';
 
-interface LassoTerms {
+interface LassoOptions {
   readonly places: ReadonlyMap<number, Point>;
   readonly groups: Groups;
   /** Null: drawing is disabled. */
@@ -19,7 +19,7 @@ interface Lasso {
 
 type Pointing = TargetedPointerEvent<SVGSVGElement>;
 
-export function useLasso({ places, groups, onGroups }: LassoTerms): Lasso {
+export function useLasso({ places, groups, onGroups }: LassoOptions): Lasso {
   const [points, setPoints] = useState<readonly Point[]>([]);
   if (onGroups === null) return { outline: '', handlers: {} };
   const end = (): void => {

@@ -63,11 +63,11 @@ export function Ring({ picture, selection, groups, onSelect, onGroups }: RingPro
 }
 
 function ringText({ nodes, links }: Picture): string {
-  const told = nodes.map((node) => `node ${node.id} ${roleText(node)} in term ${node.term}`);
+  const texts = nodes.map((node) => `node ${node.id} ${roleText(node)} in term ${node.term}`);
   const faulty = links
     .filter(({ state }) => state !== 'connected')
     .map(({ ends, state }) => `link ${ends.join('–')} ${state}`);
-  return [...told, ...faulty].join(', ');
+  return [...texts, ...faulty].join(', ');
 }
 
 interface LinkLinesProps {

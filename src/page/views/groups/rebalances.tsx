@@ -33,9 +33,9 @@ export function Rebalances({ groupId }: { readonly groupId: string }): JSX.Eleme
   );
 }
 
-function causeOf({ message, clientReason }: Rebalance['causes'][number], place: number): JSX.Element {
+function causeOf({ message, clientReason }: Rebalance['causes'][number], index: number): JSX.Element {
   return (
-    <p key={place} class="sentence">
+    <p key={index} class="sentence">
       {message}
       {clientReason !== null && (
         <span class="soft">

@@ -9,7 +9,7 @@ import { FailureNote, Panel } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { Table } from '../../components/table.js';
 import { ViewHead } from '../../components/view.js';
-import { go, useQuery, withTerms } from '../../location.js';
+import { go, useQuery, withQuery } from '../../location.js';
 import { whole } from '../../state/numbers.js';
 import { searchOf } from '../../state/route.js';
 import { formatName, schemaText } from '../../state/schema-text.js';
@@ -42,7 +42,7 @@ function factsOf({ shown, versions, compatibility, mode }: ServedSubject): [stri
 function Version({ shown, versions }: ServedSubject): JSX.Element {
   const choices = versions
     .toReversed()
-    .map((each, place) => [String(each), `${each}${place === 0 ? ' (latest)' : ''}`] as const);
+    .map((each, index) => [String(each), `${each}${index === 0 ? ' (latest)' : ''}`] as const);
   return (
     <div class="panel schema">
       <div class="toolbar">
@@ -50,7 +50,7 @@ function Version({ shown, versions }: ServedSubject): JSX.Element {
           name="Version"
           choices={choices}
           value={String(shown.version)}
-          onValue={(version) => go(withTerms({ version }))}
+          onValue={(version) => go(withQuery({ version }))}
         />
         <span class="note">schema id {shown.id}</span>
         <CopyButton text={shown.schema} what="the schema" />

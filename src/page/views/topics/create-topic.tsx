@@ -7,7 +7,7 @@ import { Dialog, DialogButton } from '../../components/dialog.js';
 import { Checkbox, NumberField, TextField } from '../../components/fields.js';
 import { go } from '../../location.js';
 
-const USUAL_REPLICAS = 3;
+const DEFAULT_REPLICAS = 3;
 
 export function CreateTopic(): JSX.Element {
   return <DialogButton text="Create a topic" look="primary" dialog={(onClose) => <NewTopic onClose={onClose} />} />;
@@ -17,7 +17,7 @@ function NewTopic({ onClose }: { readonly onClose: () => void }): JSX.Element {
   const { brokers } = useAbilities();
   const [name, setName] = useState('');
   const [partitions, setPartitions] = useState('3');
-  const [replicas, setReplicas] = useState(String(Math.min(USUAL_REPLICAS, brokers || USUAL_REPLICAS)));
+  const [replicas, setReplicas] = useState(String(Math.min(DEFAULT_REPLICAS, brokers || DEFAULT_REPLICAS)));
   const [isCompacted, setCompacted] = useState(false);
   const create = async (): Promise<void> => {
     const config = isCompacted ? { config: { extra: { 'cleanup.policy': 'compact' } } } : {};

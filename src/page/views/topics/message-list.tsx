@@ -5,7 +5,7 @@ import { pathOf } from '../../api.js';
 import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { Table, type Column } from '../../components/table.js';
-import { changeTerms, useQuery } from '../../location.js';
+import { changeQuery, useQuery } from '../../location.js';
 import { MAX_COUNT, messageQuery, type MessageQuery } from '../../state/message-query.js';
 import { keyOf, preview, valueOf, type Field } from '../../state/message-text.js';
 import { moment, plural, whole } from '../../state/numbers.js';
@@ -15,9 +15,9 @@ import { MessageView } from './message-view.js';
 const PREVIEW_LENGTH = 300;
 
 export function MessageList({ topic }: { readonly topic: string }): JSX.Element {
-  const terms = useQuery();
-  const { open = '', follow } = terms;
-  const query = messageQuery(terms);
+  const filters = useQuery();
+  const { open = '', follow } = filters;
+  const query = messageQuery(filters);
   const path = `${pathOf('topics', topic)}/messages`;
   // New rows would push the open message away while it is read.
   const isPaused = follow === 'false' || open !== '';
@@ -83,7 +83,7 @@ function Opener({ message, isOpen }: { readonly message: ServedMessage; readonly
       class="link opener"
       aria-expanded={isOpen}
       aria-label={`Show offset ${message.offset} of partition ${message.partition}`}
-      onClick={() => changeTerms({ open: isOpen ? '' : placeOf(message) })}
+      onClick={() => changeQuery({ open: isOpen ? '' : placeOf(message) })}
     >
       {whole(message.offset)}
     </button>
@@ -121,7 +121,7 @@ function Foot({ query: { count, isNewestFirst }, shown, isHeld }: FootProps): JS
         {text}.{isHeld && ' The list stands still while a message is open.'}
       </span>
       {mayBeMore && count < MAX_COUNT && (
-        <button type="button" onClick={() => changeTerms({ count: String(Math.min(MAX_COUNT, count * 4)) })}>
+        <button type="button" onClick={() => changeQuery({ count: String(Math.min(MAX_COUNT, count * 4)) })}>
           Show more
         </button>
       )}

@@ -61,9 +61,9 @@ export function MessagePath({ copies }: { readonly copies: CopiedMessage | null 
 }
 
 function pathText({ leader, followers }: CopiedMessage): string {
-  const told = followers.map(
+  const texts = followers.map(
     ({ broker, afterMs }) =>
       `broker ${broker} ${afterMs === null ? 'does not have it yet' : `after ${duration(afterMs)}`}`,
   );
-  return [`Broker ${leader} leads`, ...told].join(', ');
+  return [`Broker ${leader} leads`, ...texts].join(', ');
 }

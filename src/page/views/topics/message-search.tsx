@@ -2,7 +2,7 @@
 import type { ComponentChildren, JSX } from 'preact';
 import { Checkbox, NumberField, SelectField, TextField } from '../../components/fields.js';
 import { search, SearchField, useTerm } from '../../components/search.js';
-import { changeTerms, useQuery } from '../../location.js';
+import { changeQuery, useQuery } from '../../location.js';
 import { STARTS } from '../../state/message-query.js';
 
 /** `children`: buttons at the end of the first line. */
@@ -16,7 +16,7 @@ export function MessageSearch({ children }: { readonly children: ComponentChildr
         <Checkbox
           name="Follow"
           isChecked={follow !== 'false'}
-          onChange={(isChecked) => changeTerms({ follow: isChecked ? '' : 'false', open: '' })}
+          onChange={(isChecked) => changeQuery({ follow: isChecked ? '' : 'false', open: '' })}
         />
         <div class="deeds">{children}</div>
       </div>

@@ -5,8 +5,8 @@ import type { ServedMessage } from '../../../service/served-messages.js';
 import { CopyButton } from '../../components/copy-button.js';
 import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
-import { changeTerms } from '../../location.js';
-import { keyOf, showValue, usualForm, valueOf, type Form } from '../../state/message-text.js';
+import { changeQuery } from '../../location.js';
+import { keyOf, showValue, defaultForm, valueOf, type Form } from '../../state/message-text.js';
 import { plural, timeInFull, whole } from '../../state/numbers.js';
 import { searchOf } from '../../state/route.js';
 import { formatName } from '../../state/schema-text.js';
@@ -47,7 +47,7 @@ export function MessageView({ path, place, listed }: MessageViewProps): JSX.Elem
         <span class="note">
           {message !== undefined && `${timeInFull(message.timestamp)}, ${plural(message.valueBytes, 'byte')}`}
         </span>
-        <button type="button" class="quiet" aria-label="Close the message" onClick={() => changeTerms({ open: '' })}>
+        <button type="button" class="quiet" aria-label="Close the message" onClick={() => changeQuery({ open: '' })}>
           ✕
         </button>
       </div>
@@ -84,12 +84,12 @@ function Fields({ message }: { readonly message: ServedMessage }): JSX.Element {
       </dd>
       {Object.entries(headers).flatMap(([name, values]) => {
         const base64 = [headersBase64.get(name)].flat();
-        return [values].flat().map((each, place) => (
-          <Fragment key={`${name} ${place}`}>
+        return [values].flat().map((each, index) => (
+          <Fragment key={`${name} ${index}`}>
             <dt>
               header <bdi>{name}</bdi>
             </dt>
-            <dd>{fieldOf(each, base64[place] ?? undefined)}</dd>
+            <dd>{fieldOf(each, base64[index] ?? undefined)}</dd>
           </Fragment>
         ));
       })}
@@ -118,7 +118,7 @@ function Decoding({ decoded, reason }: DecodingProps): JSX.Element | null {
 }
 
 function Value({ message }: { readonly message: ServedMessage }): JSX.Element {
-  const [form, setForm] = useState(usualForm(message));
+  const [form, setForm] = useState(defaultForm(message));
   const [most, setMost] = useState(FIRST_LENGTH);
   const shown = showValue(message, form, most);
   const { text, base64 } = valueOf(message);

@@ -59,8 +59,8 @@ export function Partitions({ topic, size }: PartitionsProps): JSX.Element {
 
 /** Those that are not in sync are struck out. */
 function replicasOf({ replicas, isr }: BrowsedPartition): (JSX.Element | string)[] {
-  return replicas.flatMap((id, place) => [
-    place === 0 ? '' : ', ',
+  return replicas.flatMap((id, index) => [
+    index === 0 ? '' : ', ',
     isr.includes(id) ? String(id) : <s key={id}>{id}</s>,
   ]);
 }

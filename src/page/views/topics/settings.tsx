@@ -12,7 +12,7 @@ import { usePageOf } from '../../components/paging.js';
 import { usePolled } from '../../components/polling.js';
 import { SearchField } from '../../components/search.js';
 import { useQuery } from '../../location.js';
-import { inWords, USUAL_SETTINGS } from '../../state/setting-text.js';
+import { inWords, DEFAULT_SETTINGS } from '../../state/setting-text.js';
 
 interface Setting {
   readonly key: string;
@@ -59,7 +59,7 @@ export function Settings({ topic }: { readonly topic: string }): JSX.Element {
 
 /** Those that were set come first, then the usual ones. */
 function byUse(one: Setting, other: Setting): number {
-  const rank = ({ key, isSet }: Setting): number => (isSet ? 0 : USUAL_SETTINGS.has(key) ? 1 : 2);
+  const rank = ({ key, isSet }: Setting): number => (isSet ? 0 : DEFAULT_SETTINGS.has(key) ? 1 : 2);
   return rank(one) - rank(other) || one.key.localeCompare(other.key, 'en');
 }
 
@@ -82,7 +82,7 @@ function Change({ path, setting: { key, isSet, ...setting }, onClose }: ChangePr
   const [value, setValue] = useState(setting.value);
   const [isRestored, setRestored] = useState(false);
   const change: ConfigChange = isRestored ? { key, op: 'delete' } : { key, op: 'set', value };
-  const meaning = USUAL_SETTINGS.get(key);
+  const meaning = DEFAULT_SETTINGS.get(key);
   return (
     <Dialog title={`Change ${key}`} verb="Save" onSubmit={() => patch(path, { changes: [change] })} onClose={onClose}>
       {meaning !== undefined && <p>{meaning}</p>}

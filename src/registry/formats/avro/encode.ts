@@ -14,7 +14,7 @@ import {
   type UnionType,
 } from './types.js';
 
-interface Place {
+interface Scope {
   readonly path: string;
   readonly depth: number;
   /** The value is from the schema, which has bytes as the characters of a text. */
@@ -34,43 +34,43 @@ class DataWriter {
   readonly chunks: Uint8Array[] = [];
   #values = 0;
 
-  write(type: AvroType, value: unknown, place: Place): void {
-    if (place.depth > MAX_DEPTH) throw new UnfitData(`it is nested more than ${MAX_DEPTH} levels deep`);
+  write(type: AvroType, value: unknown, context: Scope): void {
+    if (context.depth > MAX_DEPTH) throw new UnfitData(`it is nested more than ${MAX_DEPTH} levels deep`);
     if ((this.#values += 1) > MAX_DECODED_VALUES) throw new UnfitData(`it has more than ${MAX_DECODED_VALUES} values`);
-    if (type.typeName === 'union:wrapped') this.#union(type, value, place);
-    else if (type.typeName === 'record' && isObject(value)) this.#record(type, value, place);
+    if (type.typeName === 'union:wrapped') this.#union(type, value, context);
+    else if (type.typeName === 'record' && isObject(value)) this.#record(type, value, context);
     else if (type.typeName === 'array' && Array.isArray(value))
-      this.#block(type.itemsType, [...value.entries()], place);
-    else if (type.typeName === 'map' && isObject(value)) this.#block(type.valuesType, Object.entries(value), place);
-    else this.chunks.push(simpleBytes(type, value, place) ?? refuse(place, `must be ${describe(type)}`));
+      this.#block(type.itemsType, [...value.entries()], context);
+    else if (type.typeName === 'map' && isObject(value)) this.#block(type.valuesType, Object.entries(value), context);
+    else this.chunks.push(simpleBytes(type, value, context) ?? refuse(context, `must be ${describe(type)}`));
   }
 
-  #record({ fields, name }: RecordType, value: Readonly<Record<string, unknown>>, place: Place): void {
+  #record({ fields, name }: RecordType, value: Readonly<Record<string, unknown>>, context: Scope): void {
     const left = new Map(Object.entries(value).filter(([, member]) => member !== undefined));
     for (const field of fields) {
-      const inner = within(place, field.name);
-      const usual = definitionOf(field)['default'];
+      const inner = within(context, field.name);
+      const defaultValue = definitionOf(field)['default'];
       if (left.has(field.name)) this.write(field.type, left.get(field.name), inner);
-      else if (usual === undefined) refuse(inner, 'is missing, and has no default');
-      else this.write(field.type, usual, { ...inner, isDefault: true });
+      else if (defaultValue === undefined) refuse(inner, 'is missing, and has no default');
+      else this.write(field.type, defaultValue, { ...inner, isDefault: true });
       left.delete(field.name);
     }
-    for (const unknown of place.isDefault ? [] : left.keys())
-      refuse(within(place, unknown), `is not a field of ${name}`);
+    for (const unknown of context.isDefault ? [] : left.keys())
+      refuse(within(context, unknown), `is not a field of ${name}`);
   }
 
   /** The keys of a map are texts, and are written too. */
-  #block(type: AvroType, entries: readonly (readonly [string | number, unknown])[], place: Place): void {
+  #block(type: AvroType, entries: readonly (readonly [string | number, unknown])[], context: Scope): void {
     if (entries.length > 0) this.chunks.push(longBytes(entries.length));
     for (const [key, item] of entries) {
       if (typeof key === 'string') this.chunks.push(withLength(Buffer.from(key)));
-      this.write(type, item, within(place, key));
+      this.write(type, item, within(context, key));
     }
     this.chunks.push(longBytes(0));
   }
 
   /** Takes the first branch that fits. As in Avro's JSON, `{ "long": 1 }` names one. */
-  #union({ types: branches }: UnionType, value: unknown, place: Place): void {
+  #union({ types: branches }: UnionType, value: unknown, context: Scope): void {
     const [only, ...others] = isObject(value) ? Object.entries(value) : [];
     const named = others.length === 0 ? branches.find((branch) => nameOf(branch) === only?.[0]) : undefined;
     // Bytes and numbers can be given as texts too.
@@ -82,7 +82,7 @@ class DataWriter {
     for (const attempt of attempts) {
       try {
         this.chunks.push(longBytes(branches.indexOf(attempt.branch)));
-        this.write(attempt.branch, attempt.value, place);
+        this.write(attempt.branch, attempt.value, context);
         return;
       } catch (error) {
         if (!(error instanceof Mismatch)) throw error;
@@ -95,7 +95,7 @@ class DataWriter {
 }
 
 /** Null: the value does not have this type. */
-function simpleBytes(type: AvroType, value: unknown, place: Place): Uint8Array | null {
+function simpleBytes(type: AvroType, value: unknown, context: Scope): Uint8Array | null {
   switch (type.typeName) {
     case 'null':
       return value === null ? new Uint8Array(0) : null;
@@ -113,7 +113,7 @@ function simpleBytes(type: AvroType, value: unknown, place: Place): Uint8Array |
       return type.symbols.includes(value as string) ? longBytes(type.symbols.indexOf(value as string)) : null;
     case 'bytes':
     case 'fixed':
-      return sizedBytes(type, rawBytes(type, value, place));
+      return sizedBytes(type, rawBytes(type, value, context));
     default:
       return null;
   }
@@ -125,7 +125,7 @@ function sizedBytes(type: AvroType, bytes: Uint8Array | null): Uint8Array | null
   return bytes.length === type.size ? bytes : null;
 }
 
-function rawBytes(type: AvroType, value: unknown, { isDefault }: Place): Uint8Array | null {
+function rawBytes(type: AvroType, value: unknown, { isDefault }: Scope): Uint8Array | null {
   if (types.isUint8Array(value)) return value;
   if (isDefault) return typeof value === 'string' ? Buffer.from(value, 'latin1') : null;
   const scale = scaleOf(type);
@@ -154,7 +154,7 @@ function withLength(bytes: Uint8Array): Uint8Array {
   return Buffer.concat([longBytes(bytes.length), bytes]);
 }
 
-function within({ path, depth, isDefault }: Place, step: string | number): Place {
+function within({ path, depth, isDefault }: Scope, step: string | number): Scope {
   const dot = path === '' ? '' : '.';
   return { path: typeof step === 'number' ? `${path}[${step}]` : `${path}${dot}${step}`, depth: depth + 1, isDefault };
 }
@@ -167,6 +167,6 @@ function describe(type: AvroType): string {
   return `${'size' in type ? `${type.size} ` : ''}bytes, or their Base64`;
 }
 
-function refuse({ path }: Place, what: string): never {
+function refuse({ path }: Scope, what: string): never {
   throw new Mismatch(`${path || 'the value'} ${what}`);
 }

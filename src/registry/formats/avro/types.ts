@@ -75,7 +75,7 @@ export class AvroTypes {
       noAnonymousTypes: true,
       wrapUnions: true,
       omitRecordMethods: true,
-      typeHook: (part: unknown, terms: avsc.ForSchemaOptions) => this.#define(part, terms),
+      typeHook: (part: unknown, options: avsc.ForSchemaOptions) => this.#define(part, options),
     };
     try {
       const type = avsc.Type.forSchema(schema as avsc.Schema, options) as unknown as AvroType;
@@ -88,21 +88,21 @@ export class AvroTypes {
   }
 
   /** avsc refuses defaults that Avro allows, such as the largest long, so it gets a copy without any. */
-  #define(part: unknown, terms: avsc.ForSchemaOptions): avsc.Type | undefined {
+  #define(part: unknown, options: avsc.ForSchemaOptions): avsc.Type | undefined {
     if (Array.isArray(part)) return undefined;
     // As in Avro for Java, a name that its namespace lacks may be one without a namespace.
     if (typeof part === 'string')
-      return (part.includes('.') ? undefined : this.#registry[`${terms.namespace}.${part}`]) ?? this.#registry[part];
+      return (part.includes('.') ? undefined : this.#registry[`${options.namespace}.${part}`]) ?? this.#registry[part];
     if (!isObject(part)) throw new Error('a type must be a name, a list or an object');
     if (this.#copies.has(part)) return undefined;
     const { type, fields } = part;
     if (typeof type !== 'string') throw new Error('an object that defines a type must have a text as its "type"');
-    if (!KINDS.includes(type)) return avsc.Type.forSchema(type, terms);
+    if (!KINDS.includes(type)) return avsc.Type.forSchema(type, options);
     const copy = NAMED.includes(type)
       ? { ...part, type: type === 'error' ? 'record' : type, namespace: namespaceOf(part), fields: bare(fields) }
       : { type, items: part['items'], values: part['values'] };
     this.#copies.add(copy);
-    const made = avsc.Type.forSchema(copy as avsc.Schema, terms);
+    const made = avsc.Type.forSchema(copy as avsc.Schema, options);
     this.#note(made as unknown as AvroType, part);
     return made;
   }
@@ -110,8 +110,8 @@ export class AvroTypes {
   #note(type: AvroType, definition: Members): void {
     written.set(type, definition);
     if (type.typeName !== 'record') return;
-    for (const [place, field] of type.fields.entries()) {
-      written.set(field, must((definition['fields'] as Members[])[place], 'a field'));
+    for (const [index, field] of type.fields.entries()) {
+      written.set(field, must((definition['fields'] as Members[])[index], 'a field'));
       this.#fields.push(field);
     }
   }

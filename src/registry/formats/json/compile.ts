@@ -74,10 +74,10 @@ class Compiler {
     return this.#resourceOf.get(schema) ?? resource;
   }
 
-  #addResource(place: Omit<Resource, 'anchors' | 'dynamicAnchors'>): Resource {
-    const resource = { ...place, anchors: new Map(), dynamicAnchors: new Map() };
-    if (!this.#resources.has(place.url)) this.#resources.set(place.url, resource);
-    if (isObject(place.schema)) this.#resourceOf.set(place.schema, resource);
+  #addResource(context: Omit<Resource, 'anchors' | 'dynamicAnchors'>): Resource {
+    const resource = { ...context, anchors: new Map(), dynamicAnchors: new Map() };
+    if (!this.#resources.has(context.url)) this.#resources.set(context.url, resource);
+    if (isObject(context.schema)) this.#resourceOf.set(context.schema, resource);
     return resource;
   }
 

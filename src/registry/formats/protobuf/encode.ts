@@ -6,7 +6,7 @@ import { MAX_DEPTH } from '../limits.js';
 import { GROUP_END, WITH_LENGTH, type Scalar } from './scalars.js';
 import { findMapFields, wireTypeOf, type LinkedField, type MessageType } from './types.js';
 
-interface Place {
+interface Scope {
   readonly writer: protobuf.Writer;
   readonly path: string;
   readonly depth: number;
@@ -20,102 +20,102 @@ export function encodeMessage(type: MessageType, value: unknown): Uint8Array {
   return writer.finish();
 }
 
-function unfit({ path }: Place, reason: string): UnfitData {
+function unfit({ path }: Scope, reason: string): UnfitData {
   return new UnfitData(`${path} ${reason}`);
 }
 
-function entriesOf(value: unknown, place: Place): [string, unknown][] {
-  if (Object.prototype.toString.call(value) !== '[object Object]') throw unfit(place, 'must be an object');
+function entriesOf(value: unknown, context: Scope): [string, unknown][] {
+  if (Object.prototype.toString.call(value) !== '[object Object]') throw unfit(context, 'must be an object');
   return Object.entries(value as object);
 }
 
-function writeMessage(type: MessageType, value: unknown, place: Place): void {
-  if (place.depth > MAX_DEPTH) throw new UnfitData(`the value is nested deeper than ${MAX_DEPTH} levels`);
+function writeMessage(type: MessageType, value: unknown, context: Scope): void {
+  if (context.depth > MAX_DEPTH) throw new UnfitData(`the value is nested deeper than ${MAX_DEPTH} levels`);
   const given = new Map<LinkedField, unknown>();
   const oneofs = new Map<string | undefined, string>();
-  for (const [name, member] of entriesOf(value, place)) {
+  for (const [name, member] of entriesOf(value, context)) {
     const field = type.byName.get(name);
     if (field === undefined)
-      throw unfit(place, `has ${JSON.stringify(name)}, which is not a field of ${type.fullName}`);
+      throw unfit(context, `has ${JSON.stringify(name)}, which is not a field of ${type.fullName}`);
     if (member === undefined || member === null) continue;
     const { oneof } = field.declaration;
     const rival = oneofs.get(oneof);
-    if (rival !== undefined) throw unfit(place, `has both ${rival} and ${name}, which belong to the same oneof`);
+    if (rival !== undefined) throw unfit(context, `has both ${rival} and ${name}, which belong to the same oneof`);
     if (oneof !== undefined) oneofs.set(oneof, name);
     given.set(field, member);
   }
   const missing = type.alwaysPresent.find((field) => field.isRequired && !given.has(field));
-  if (missing !== undefined) throw unfit(place, `lacks the required field ${missing.name}`);
+  if (missing !== undefined) throw unfit(context, `lacks the required field ${missing.name}`);
   for (const [field, member] of [...given].sort(([a], [b]) => a.declaration.number - b.declaration.number)) {
-    writeField(field, member, { ...place, path: `${place.path}.${field.name}` });
+    writeField(field, member, { ...context, path: `${context.path}.${field.name}` });
   }
 }
 
-function writeField(field: LinkedField, value: unknown, place: Place): void {
+function writeField(field: LinkedField, value: unknown, context: Scope): void {
   const map = findMapFields(field);
-  if (map !== undefined) writeMap(field, map, value, place);
-  else if (field.isRepeated) writeList(field, value, place);
-  else if (field.hasPresence || !isDefault(check(field, value, place))) writeTagged(field, value, place);
+  if (map !== undefined) writeMap(field, map, value, context);
+  else if (field.isRepeated) writeList(field, value, context);
+  else if (field.hasPresence || !isDefault(check(field, value, context))) writeTagged(field, value, context);
 }
 
 function isDefault(value: Primitive): boolean {
   return typeof value === 'object' ? value.length === 0 : [0, 0n, false, ''].some((zero) => Object.is(zero, value));
 }
 
-function writeMap(field: LinkedField, map: Record<'key' | 'value', LinkedField>, value: unknown, place: Place): void {
+function writeMap(field: LinkedField, map: Record<'key' | 'value', LinkedField>, value: unknown, context: Scope): void {
   const hasFlags = map.key.type.fullName === 'bool';
-  for (const [key, member] of entriesOf(value, place)) {
-    const path = `${place.path}[${JSON.stringify(key)}]`;
+  for (const [key, member] of entriesOf(value, context)) {
+    const path = `${context.path}[${JSON.stringify(key)}]`;
     const typedKey = hasFlags && /^(true|false)$/.test(key) ? key === 'true' : key;
-    writeTag(field, WITH_LENGTH, place).fork();
-    writeTagged(map.key, typedKey, { ...place, path: `the key of ${path}` });
-    writeTagged(map.value, member, { ...place, path, depth: place.depth + 1 });
-    place.writer.ldelim();
+    writeTag(field, WITH_LENGTH, context).fork();
+    writeTagged(map.key, typedKey, { ...context, path: `the key of ${path}` });
+    writeTagged(map.value, member, { ...context, path, depth: context.depth + 1 });
+    context.writer.ldelim();
   }
 }
 
-function writeList(field: LinkedField, value: unknown, place: Place): void {
-  if (!Array.isArray(value)) throw unfit(place, 'must be a list');
+function writeList(field: LinkedField, value: unknown, context: Scope): void {
+  if (!Array.isArray(value)) throw unfit(context, 'must be a list');
   const isPacked = field.isPacked && value.length > 0;
-  if (isPacked) writeTag(field, WITH_LENGTH, place).fork();
+  if (isPacked) writeTag(field, WITH_LENGTH, context).fork();
   for (const [index, item] of value.entries()) {
-    (isPacked ? writePrimitive : writeTagged)(field, item, { ...place, path: `${place.path}[${index}]` });
+    (isPacked ? writePrimitive : writeTagged)(field, item, { ...context, path: `${context.path}[${index}]` });
   }
-  if (isPacked) place.writer.ldelim();
+  if (isPacked) context.writer.ldelim();
 }
 
-function writeTag(field: LinkedField, wireType: number, { writer }: Place): protobuf.Writer {
+function writeTag(field: LinkedField, wireType: number, { writer }: Scope): protobuf.Writer {
   return writer.uint32(field.declaration.number * 8 + wireType);
 }
 
-function writeTagged(field: LinkedField, value: unknown, place: Place): void {
-  const writer = writeTag(field, wireTypeOf(field), place);
+function writeTagged(field: LinkedField, value: unknown, context: Scope): void {
+  const writer = writeTag(field, wireTypeOf(field), context);
   if (field.type.kind !== 'message') {
-    writePrimitive(field, value, place);
+    writePrimitive(field, value, context);
     return;
   }
   if (!field.isDelimited) writer.fork();
-  writeMessage(field.type, value, { ...place, depth: place.depth + 1 });
-  if (field.isDelimited) writeTag(field, GROUP_END, place);
+  writeMessage(field.type, value, { ...context, depth: context.depth + 1 });
+  if (field.isDelimited) writeTag(field, GROUP_END, context);
   else writer.ldelim();
 }
 
-function writePrimitive(field: LinkedField, value: unknown, place: Place): void {
-  const checked = check(field, value, place);
+function writePrimitive(field: LinkedField, value: unknown, context: Scope): void {
+  const checked = check(field, value, context);
   const method = field.type.kind === 'scalar' ? field.type.fullName : 'int32';
   const halves = (long: bigint): object => ({ low: Number(long & 0xffffffffn), high: Number(long >> 32n) });
-  place.writer[method]((typeof checked === 'bigint' ? halves(checked) : checked) as never);
+  context.writer[method]((typeof checked === 'bigint' ? halves(checked) : checked) as never);
 }
 
-function check({ type }: LinkedField, value: unknown, place: Place): Primitive {
+function check({ type }: LinkedField, value: unknown, context: Scope): Primitive {
   if (type.kind === 'scalar') {
     const checked = toScalar(type.fullName, value);
-    if (checked === undefined) throw unfit(place, `must be ${describe(type.fullName)}`);
+    if (checked === undefined) throw unfit(context, `must be ${describe(type.fullName)}`);
     return checked;
   }
   const number =
     typeof value === 'string' && type.kind === 'enum' ? type.numbers.get(value) : toInteger('int32', value);
-  if (number === undefined) throw unfit(place, `must be a name or a number of the enum ${type.fullName}`);
+  if (number === undefined) throw unfit(context, `must be a name or a number of the enum ${type.fullName}`);
   return number;
 }
 

@@ -19,7 +19,7 @@ export interface LinkedFile {
 /** The settings of editions that decide how a field is written. proto2 and proto3 are two fixed choices of them. */
 type Features = Readonly<Record<'field_presence' | 'repeated_field_encoding' | 'message_encoding', string>>;
 
-interface Place {
+interface Context {
   readonly file: ProtoFile;
   readonly scope: Scope;
   readonly features: Features;
@@ -41,11 +41,11 @@ function linkFile(file: ProtoFile, root: Scope): LinkedFile {
     message_encoding: 'LENGTH_PREFIXED',
   };
   const scope = root.enterPackage(file.package);
-  const place: Place = { file, scope, features: override(defaults, file.options), scopes: new Map(), later: [] };
-  const messages = declareContents(file, place);
-  for (const step of place.later) step();
+  const context: Context = { file, scope, features: override(defaults, file.options), scopes: new Map(), later: [] };
+  const messages = declareContents(file, context);
+  for (const step of context.later) step();
   for (const service of file.services) linkService(service, scope);
-  return { file, messages, scope, scopes: place.scopes };
+  return { file, messages, scope, scopes: context.scopes };
 }
 
 function override(inherited: Features, options: readonly Option[]): Features {
@@ -59,28 +59,28 @@ function override(inherited: Features, options: readonly Option[]): Features {
   };
 }
 
-function declareContents(container: Container, place: Place): MessageType[] {
-  const messages = container.messages.map((message) => declareMessage(message, place));
-  for (const declaration of container.enums) declareEnum(declaration, place.scope);
+function declareContents(container: Container, context: Context): MessageType[] {
+  const messages = container.messages.map((message) => declareMessage(message, context));
+  for (const declaration of container.enums) declareEnum(declaration, context.scope);
   for (const field of container.extensions) {
-    const own = place.scope.declare(field.name);
+    const own = context.scope.declare(field.name);
     own.isExtension = true;
-    place.later.push(() => {
-      const extended = resolveMessage(field.extendee ?? '', place.scope, own.fullName);
-      addField(extended, { name: `[${own.fullName}]`, field, place });
+    context.later.push(() => {
+      const extended = resolveMessage(field.extendee ?? '', context.scope, own.fullName);
+      addField(extended, { name: `[${own.fullName}]`, field, context });
     });
   }
   return messages;
 }
 
-function declareMessage(declaration: Message, outer: Place): MessageType {
+function declareMessage(declaration: Message, outer: Context): MessageType {
   const scope = outer.scope.declare(declaration.name);
-  const place = { ...outer, scope, features: override(outer.features, declaration.options) };
+  const context = { ...outer, scope, features: override(outer.features, declaration.options) };
   const type: MessageType = {
     kind: 'message',
     fullName: scope.fullName,
     declaration,
-    file: place.file,
+    file: context.file,
     isMapEntry: isMapEntry(declaration),
     nested: [],
     byNumber: new Map(),
@@ -88,13 +88,13 @@ function declareMessage(declaration: Message, outer: Place): MessageType {
     alwaysPresent: [],
   };
   scope.type = type;
-  place.scopes.set(declaration, scope);
+  context.scopes.set(declaration, scope);
   for (const { name } of [...declaration.fields, ...declaration.oneofs]) scope.declare(name);
-  place.later.push(() => {
-    for (const field of declaration.fields) addField(type, { name: field.name, field, place });
+  context.later.push(() => {
+    for (const field of declaration.fields) addField(type, { name: field.name, field, context });
     checkMessage(type);
   });
-  for (const nested of declareContents(declaration, place)) type.nested.push(nested);
+  for (const nested of declareContents(declaration, context)) type.nested.push(nested);
   return type;
 }
 
@@ -127,7 +127,10 @@ function declareEnum(declaration: Enum, outer: Scope): void {
   scope.type = { kind: 'enum', fullName: scope.fullName, declaration, numbers, names };
 }
 
-function addField(owner: MessageType, { name, field, place }: { name: string; field: Field; place: Place }): void {
+function addField(
+  owner: MessageType,
+  { name, field, context }: { name: string; field: Field; context: Context },
+): void {
   const { number } = field;
   const user = `${owner.fullName}.${name}`;
   if (number < 1 || number > MAX_FIELD_NUMBER) {
@@ -136,8 +139,8 @@ function addField(owner: MessageType, { name, field, place }: { name: string; fi
   if (owner.byNumber.has(number)) throw new InvalidSchema(`${owner.fullName} has two fields with the number ${number}`);
   const type = isScalar(field.type)
     ? { kind: 'scalar' as const, fullName: field.type }
-    : resolve(field.type, place.scope, user);
-  const encoding = chooseEncoding(field, type, override(place.features, field.options));
+    : resolve(field.type, context.scope, user);
+  const encoding = chooseEncoding(field, type, override(context.features, field.options));
   const isDelimited = encoding.isDelimited && !owner.isMapEntry;
   const linked = { ...encoding, isDelimited, name, declaration: field, position: owner.byNumber.size, type };
   owner.byNumber.set(number, linked);

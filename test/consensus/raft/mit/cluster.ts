@@ -199,7 +199,7 @@ export function start(cluster: Cluster, id: number, text: string): number | null
 }
 
 function input(cluster: Cluster, server: Server, what: Input): void {
-  setAlarms(cluster, server, must(server.pace, 'a pace').hear([what]));
+  setAlarms(cluster, server, must(server.pace, 'a pace').onInputs([what]));
   follow(cluster, server, turn(cluster.network, server.id, what));
 }
 

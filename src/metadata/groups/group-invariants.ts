@@ -11,17 +11,17 @@ import { listOffsets } from './offsets.js';
 import { hasArrived } from './consumer/reconciliation.js';
 
 /** Returns the first broken rule as a sentence. */
-export function findRecordFault(image: ReadableImage, { group, offsets }: GroupRecord): string | undefined {
+export function findRecordProblem(image: ReadableImage, { group, offsets }: GroupRecord): string | undefined {
   for (const { topic, partition } of listOffsets(offsets)) {
     const record = findTopic(image, topic);
     if (record === undefined || findPartition(record, partition) === undefined) {
       return `its offset is of ${partitionId(topic, partition)}, which exists`;
     }
   }
-  return findGroupFault(group);
+  return findGroupProblem(group);
 }
 
-function findGroupFault(group: Group): string | undefined {
+function findGroupProblem(group: Group): string | undefined {
   const rules = isConsumerGroup(group) ? CONSUMER_RULES : CLASSIC_RULES;
   return [...RULES, ...rules].find(([holds]) => !holds(group))?.[1];
 }
@@ -30,7 +30,7 @@ function findGroupFault(group: Group): string | undefined {
  * Compares two states of the same group, which a common member proves them to be. A group that was deleted and
  * recreated has other members.
  */
-export function findGenerationFault(before: Group, after: Group): string | undefined {
+export function findGenerationProblem(before: Group, after: Group): string | undefined {
   if (![...after.members].some(({ memberId }) => before.members.find(memberId) !== undefined)) return undefined;
   const rebalanced = before.state === 'PreparingRebalance' || !haveSameMembers(before, after);
   const least = before.generation + (hasGeneration(after) && rebalanced && !hasIdleNewcomer(before, after) ? 1 : 0);

@@ -15,12 +15,12 @@ import { packageVersion } from '../version.js';
 const PARTITIONS_AT_ONCE = 1_000;
 
 /** As given on the command line. */
-export type PlaceRequest = { data: string } | { url: string; token: string | null };
+export type LocationRequest = { data: string } | { url: string; token: string | null };
 
 /** The methods of a store that an import uses. */
 export type ImportedStore = FilledStore & Pick<MetadataStore, 'alterReassignments'>;
 
-export interface Place {
+export interface Location {
   /** Shown in messages. */
   name: string;
   /** The complete metadata at one moment. */
@@ -30,12 +30,12 @@ export interface Place {
 }
 
 /** `timeoutMs`: the limit for everything together. Null: each call to a running cluster has its own. */
-export function placeOf(request: PlaceRequest, timeoutMs: number | null, interrupt: AbortSignal): Place {
+export function locationOf(request: LocationRequest, timeoutMs: number | null, interrupt: AbortSignal): Location {
   if ('data' in request) return folder(request.data);
   return running(connect({ ...request, version: packageVersion(), timeoutMs, interrupt }));
 }
 
-function folder(dataDir: string): Place {
+function folder(dataDir: string): Location {
   return {
     name: dataDir,
     metadata: async () => (await readMetadata(dataDir)).state,
@@ -60,7 +60,7 @@ function startLimits({ timeoutMs, signal }: Wait): { startTimeoutMs?: number; si
   };
 }
 
-function running(remote: Remote): Place {
+function running(remote: Remote): Location {
   return {
     name: remote.url,
     metadata: async () => (await remote.get('/metadata')) as ClusterMetadata,
