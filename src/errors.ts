@@ -101,3 +101,8 @@ export function toClusterError(value: ErrorValue): ClusterError {
 export function toErrorValue({ code, message, details }: ClusterError): ErrorValue {
   return { code, message, details };
 }
+
+/** The message of anything that was thrown. */
+export function messageOf(thrown: unknown): string {
+  return thrown instanceof Error ? thrown.message : String(thrown);
+}

@@ -3,6 +3,7 @@
  * substitute. Callers check `problem` before they use any value. So there are no exceptions, and no operation is read
  * only in part.
  */
+import { isObject } from '../objects.js';
 import { NEWEST_RULES } from '../rules.js';
 
 const SHOWN_LENGTH = 40;
@@ -145,10 +146,6 @@ export class InputReader {
   #refuse(name: string, wanted: string, found: unknown): void {
     this.report(this.#path + name, wanted, found);
   }
-}
-
-export function isObject(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 function isIntegerWithin(value: unknown, from: number, to: number): value is number {

@@ -3,6 +3,7 @@
  * topics with all their partitions.
  */
 import type { ErrorValue } from '../errors.js';
+import { isObject } from '../objects.js';
 import { has } from '../rules.js';
 import { malformed, rejected, type OperationAnswer } from './answer.js';
 import { checkCount } from './partitions/assignment.js';
@@ -11,7 +12,7 @@ import { beginAsGiven, readGivenPlace } from './partitions/given-partition.js';
 import { removeOffsetsOfTopic } from './groups/retention.js';
 import { addTopic, removeTopic } from './image-draft.js';
 import { findCollision, findTopic, type ImageDraft, type ReadableImage } from './image.js';
-import { InputReader, isObject } from './input-reader.js';
+import { InputReader } from './input-reader.js';
 import {
   MAX_BROKER_ID,
   MAX_NAME_LENGTH,

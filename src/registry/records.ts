@@ -3,6 +3,7 @@
  * key's members is fixed, since compaction compares their bytes.
  */
 import { createHash } from 'node:crypto';
+import { isObject } from '../objects.js';
 import type { Reference, SchemaText } from './formats/parse-schema.js';
 
 export const SCHEMAS_TOPIC = '_schemas';
@@ -113,10 +114,6 @@ function isReference(given: unknown): given is Reference {
 /** Ids and versions have 32 bits. */
 export function isNumber(given: unknown): given is number {
   return Number.isInteger(given) && (given as number) >= 0 && (given as number) < 2 ** 31;
-}
-
-function isObject(given: unknown): given is Members {
-  return typeof given === 'object' && given !== null && !Array.isArray(given);
 }
 
 /** Null: the bytes are not a JSON object. */

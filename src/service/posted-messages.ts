@@ -2,6 +2,7 @@
 import { isUtf8 } from 'node:buffer';
 import { parseJson } from '../exact-json.js';
 import type { NewMessage } from '../index.js';
+import { isObject } from '../objects.js';
 import { invalid } from './error-response.js';
 
 /** A message that was read has these beside its bytes. */
@@ -10,7 +11,7 @@ const DERIVED = ['valueBytes', 'decoded', 'decodedKey', 'undecodable', 'undecoda
 /** What gets a schema is JSON. The cluster checks all members. */
 export function readPosted(given: unknown, { subject, keySubject }: Readonly<Record<string, unknown>>): NewMessage {
   const message = withBytes(typeof given === 'string' ? { value: given } : given);
-  if (!isRecord(message)) return message as NewMessage;
+  if (!isObject(message)) return message as NewMessage;
   if (subject !== undefined) message['value'] = readData(message['value']);
   if (keySubject !== undefined) message['key'] = readData(message['key']);
   return message as unknown as NewMessage;
@@ -28,7 +29,7 @@ function readData(field: unknown): unknown {
 
 /** Decodes the members in Base64. */
 function withBytes(given: unknown): unknown {
-  if (!isRecord(given)) return given;
+  if (!isObject(given)) return given;
   const { base64, keyBase64, headersBase64, cut, ...rest } = given;
   const message = Object.fromEntries(Object.entries(rest).filter(([name]) => !DERIVED.includes(name)));
   if (cut === true)
@@ -44,12 +45,8 @@ function isGiven(value: unknown): boolean {
   return value !== undefined && value !== null;
 }
 
-function isRecord(value: unknown): value is Record<string, unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
-}
-
 function readHeaders(encoded: unknown, headers: unknown): object {
-  if (!isRecord(encoded) || !isRecord(headers)) throw invalid('headers and headersBase64 must be objects');
+  if (!isObject(encoded) || !isObject(headers)) throw invalid('headers and headersBase64 must be objects');
   const all = new Map(Object.entries(headers));
   for (const [name, values] of Object.entries(encoded)) {
     const texts = [all.get(name)].flat();

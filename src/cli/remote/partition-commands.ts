@@ -2,7 +2,7 @@
 
 import { readFileSync } from 'node:fs';
 import { Argument, Option, type Command } from 'commander';
-import { ClusterError } from '../../errors.js';
+import { ClusterError, messageOf } from '../../errors.js';
 import { readReassignment } from '../../metadata/formats/reassignment.js';
 import { partitionId } from '../../metadata/model.js';
 import type { PartitionInfo } from '../../index.js';
@@ -143,7 +143,7 @@ function readMoves(file: string): Move[] {
     return readReassignment(decodeText(readFileSync(file)));
   } catch (error) {
     if (error instanceof ClusterError) throw usageError(`${file}: ${error.message}`);
-    throw usageError(`${file}: cannot be read: ${error instanceof Error ? error.message : String(error)}`);
+    throw usageError(`${file}: cannot be read: ${messageOf(error)}`);
   }
 }
 

@@ -7,6 +7,7 @@ import { ClusterError, invalid } from '../../errors.js';
 import { writeJson } from '../../exact-json.js';
 import type { SentMessage } from '../../kafka/client/sending.js';
 import { unknownName } from '../../known-names.js';
+import { isPlainObject } from '../../objects.js';
 import { integer } from '../../store/start-options.js';
 import { isField, PARTITIONS, readTime, textOf, type NewMessage, type TopicMessage } from './topic-messages.js';
 
@@ -40,9 +41,9 @@ export function readMessages(given: unknown, encoded: Encoded): PlainMessage[] {
 
 function readMessage(given: unknown, encoded: Encoded): PlainMessage {
   if (isField(given)) return readPlainMessage({ value: given }, encoded);
-  if (!isRecord(given)) throw invalid('a message must be a text, bytes, or an object with a value');
+  if (!isPlainObject(given)) throw invalid('a message must be a text, bytes, or an object with a value');
   const unknown = Object.entries(given).find(([name, member]) => member !== undefined && !MEMBERS.includes(name));
-  if (unknown === undefined) return readPlainMessage(given as NewMessage, encoded);
+  if (unknown === undefined) return readPlainMessage(given as object as NewMessage, encoded);
   const advice = 'value' in given ? '' : '; to send an object as JSON, write { value: … }';
   throw invalid(`${unknownName(unknown[0], MESSAGE, 'member of a message')}${advice}`);
 }
@@ -92,8 +93,8 @@ function readValue(value: unknown): Field {
 }
 
 function readHeaders(headers: unknown, rawHeaders: unknown = {}): [string, Uint8Array | null][] {
-  if (!isRecord(headers)) throw invalid("headers must be a plain object, such as { trace: '1' }");
-  if (!isRecord(rawHeaders)) throw invalid('rawHeaders must be a plain object');
+  if (!isPlainObject(headers)) throw invalid("headers must be a plain object, such as { trace: '1' }");
+  if (!isPlainObject(rawHeaders)) throw invalid('rawHeaders must be a plain object');
   const raw = new Map<string, unknown>(Object.entries(rawHeaders));
   return Object.entries(headers).flatMap(([name, values]: [string, unknown]) => {
     const what = `header ${JSON.stringify(name)}`;
@@ -106,11 +107,6 @@ function readHeaders(headers: unknown, rawHeaders: unknown = {}): [string, Uint8
       return [name, bytesOf(unlessChanged(bytes[at], value, 'rawHeaders'), what)];
     });
   });
-}
-
-/** Lists, maps, promises and the like have no members that could be read. */
-function isRecord(value: unknown): value is object {
-  return Object.prototype.toString.call(value) === '[object Object]';
 }
 
 /** The bytes that were read, unless the caller has replaced the text that was read with them. */

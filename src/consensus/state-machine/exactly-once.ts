@@ -4,7 +4,7 @@
  * batches. Knows neither Raft nor metadata.
  */
 import { assert, must } from '../../assert.js';
-import { ClusterError } from '../../errors.js';
+import { ClusterError, messageOf } from '../../errors.js';
 import type { EntryRun } from '../raft/entries.js';
 import { endsOf, EntryKind, lastIndexOf, payloadBytes } from '../raft/entries.js';
 import type { Configuration, SnapshotDescription } from '../raft/messages.js';
@@ -225,7 +225,7 @@ class ExactlyOnceState implements ReplicatedState {
     try {
       return this.#machine.apply(command, context);
     } catch (cause) {
-      const reason = cause instanceof Error ? cause.message : String(cause);
+      const reason = messageOf(cause);
       throw new Error(`the state machine failed on entry ${context.index}: ${reason}`, { cause });
     }
   }

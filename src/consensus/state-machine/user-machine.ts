@@ -3,7 +3,7 @@
  * change what it returned, and must be plain data (`plain-data.ts`). A throw in `apply` is not caught, and ends the
  * node.
  */
-import { invalid } from '../../errors.js';
+import { invalid, messageOf } from '../../errors.js';
 import { digestOf } from './digest.js';
 import { copyPlain } from './plain-data.js';
 import type { HostedStateMachine, StateMachine } from './state-machine.js';
@@ -19,7 +19,7 @@ export function hostUserMachine(machine: StateMachine): HostedStateMachine {
       try {
         return machine.query(request);
       } catch (error) {
-        throw invalid(error instanceof Error ? error.message : String(error));
+        throw invalid(messageOf(error));
       }
     },
     // The machine changes its state in place, so the snapshot must be taken now and not on demand.

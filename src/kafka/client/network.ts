@@ -4,6 +4,7 @@
  */
 import { setMaxListeners } from 'node:events';
 import { setTimeout as sleep } from 'node:timers/promises';
+import { messageOf } from '../../errors.js';
 import { apiVersions, metadata } from '../protocol/schemas/cluster.js';
 import { consumerGroupDescribe } from '../protocol/schemas/groups.js';
 import { authenticate, type Credentials } from './authentication.js';
@@ -112,7 +113,7 @@ export class Network implements Transport {
     } catch (error) {
       connection?.close();
       if (broker === null) this.#preferred = null;
-      this.#trouble = error instanceof Error ? error.message : String(error);
+      this.#trouble = messageOf(error);
       throw error;
     }
   }

@@ -1,5 +1,5 @@
 /** Reads JSON from other tools member by member. Malformed input causes one `InvalidArgument` that names the member. */
-import { invalid } from '../../errors.js';
+import { invalid, messageOf } from '../../errors.js';
 import { withoutMark } from '../../text-input.js';
 import { InputReader } from '../input-reader.js';
 
@@ -15,7 +15,7 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(withoutMark(text));
   } catch (error) {
-    const message = error instanceof Error ? error.message : String(error);
+    const message = messageOf(error);
     const position = /at position (\d+)/.exec(message)?.[1];
     const details = position === undefined ? {} : { line: text.slice(0, Number(position)).split('\n').length };
     throw invalid(`not valid JSON: ${message}`, details);

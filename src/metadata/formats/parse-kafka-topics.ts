@@ -5,7 +5,7 @@
  */
 import { isAlias, isMap, isScalar, isSeq, LineCounter, parseAllDocuments } from 'yaml';
 import type { Document, YAMLMap } from 'yaml';
-import { invalid, type ClusterError } from '../../errors.js';
+import { invalid, messageOf, type ClusterError } from '../../errors.js';
 import { editDistance, unknownName } from '../../known-names.js';
 import { topicConfigOf } from '../settings/kafka-settings.js';
 import type { TopicConfig } from '../model.js';
@@ -104,7 +104,7 @@ function located<T>(line: number | undefined, parse: () => T, lineOf?: (offset: 
     return parse();
   } catch (error) {
     if (error instanceof Misread) throw invalidAt(error.message, lineOf?.(error.offset));
-    throw invalidAt(error instanceof Error ? error.message : String(error), line);
+    throw invalidAt(messageOf(error), line);
   }
 }
 
@@ -204,7 +204,7 @@ function configOf(settings: Iterable<readonly [string, string]>, subject: string
   try {
     return topicConfigOf(settings);
   } catch (error) {
-    throw new Error(`${subject}: ${error instanceof Error ? error.message : String(error)}`, { cause: error });
+    throw new Error(`${subject}: ${messageOf(error)}`, { cause: error });
   }
 }
 

@@ -3,7 +3,7 @@
  * of the image, so they change neither snapshots nor the result of any operation, and a restored node begins without.
  */
 import { must } from '../../assert.js';
-import { isObject } from '../input-reader.js';
+import { isObject } from '../../objects.js';
 import type { ImageDraft } from '../image.js';
 import { MAX_GENERATION } from '../limits.js';
 import { decodeOperation } from '../operation-codec.js';

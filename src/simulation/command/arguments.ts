@@ -1,5 +1,6 @@
 /** Parses the command's arguments, or returns an error text. */
 import { parseArgs } from 'node:util';
+import { messageOf } from '../../errors.js';
 import type { NodeRange } from '../plan.js';
 import { parseNumbers } from '../shrink.js';
 
@@ -38,7 +39,7 @@ export function readArguments(words: readonly string[]): Arguments | string {
   try {
     return interpret(words);
   } catch (error) {
-    return error instanceof Error ? error.message : String(error);
+    return messageOf(error);
   }
 }
 

@@ -1,18 +1,10 @@
 /** Writes Avro's binary encoding of what `decode.ts` gives, also after a trip through JSON. */
 import { types } from 'node:util';
+import { isPlainObject } from '../../../objects.js';
 import { UnfitData } from '../format.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';
 import { decimalBytes, scaleOf } from './decimals.js';
-import {
-  definitionOf,
-  isObject,
-  isWhole,
-  nameOf,
-  NOT_FINITE,
-  type AvroType,
-  type RecordType,
-  type UnionType,
-} from './types.js';
+import { definitionOf, isWhole, nameOf, NOT_FINITE, type AvroType, type RecordType, type UnionType } from './types.js';
 
 interface Scope {
   readonly path: string;
@@ -38,10 +30,11 @@ class DataWriter {
     if (context.depth > MAX_DEPTH) throw new UnfitData(`it is nested more than ${MAX_DEPTH} levels deep`);
     if ((this.#values += 1) > MAX_DECODED_VALUES) throw new UnfitData(`it has more than ${MAX_DECODED_VALUES} values`);
     if (type.typeName === 'union:wrapped') this.#union(type, value, context);
-    else if (type.typeName === 'record' && isObject(value)) this.#record(type, value, context);
+    else if (type.typeName === 'record' && isPlainObject(value)) this.#record(type, value, context);
     else if (type.typeName === 'array' && Array.isArray(value))
       this.#block(type.itemsType, [...value.entries()], context);
-    else if (type.typeName === 'map' && isObject(value)) this.#block(type.valuesType, Object.entries(value), context);
+    else if (type.typeName === 'map' && isPlainObject(value))
+      this.#block(type.valuesType, Object.entries(value), context);
     else this.chunks.push(simpleBytes(type, value, context) ?? refuse(context, `must be ${describe(type)}`));
   }
 
@@ -71,7 +64,7 @@ class DataWriter {
 
   /** Takes the first branch that fits. As in Avro's JSON, `{ "long": 1 }` names one. */
   #union({ types: branches }: UnionType, value: unknown, context: Scope): void {
-    const [only, ...others] = isObject(value) ? Object.entries(value) : [];
+    const [only, ...others] = isPlainObject(value) ? Object.entries(value) : [];
     const named = others.length === 0 ? branches.find((branch) => nameOf(branch) === only?.[0]) : undefined;
     // Bytes and numbers can be given as texts too.
     const rank = ({ typeName }: AvroType): number => (typeName === 'string' || typeName === 'enum' ? 0 : 1);

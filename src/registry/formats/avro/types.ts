@@ -1,6 +1,7 @@
 /** Reads Avro schemas with avsc, and keeps beside its types what it drops: properties, and defaults as they were written. */
 import avsc from 'avsc';
 import { must } from '../../../assert.js';
+import { isPlainObject } from '../../../objects.js';
 import { InvalidSchema } from '../format.js';
 
 export type Members = Readonly<Record<string, unknown>>;
@@ -93,7 +94,7 @@ export class AvroTypes {
     // As in Avro for Java, a name that its namespace lacks may be one without a namespace.
     if (typeof part === 'string')
       return (part.includes('.') ? undefined : this.#registry[`${options.namespace}.${part}`]) ?? this.#registry[part];
-    if (!isObject(part)) throw new Error('a type must be a name, a list or an object');
+    if (!isPlainObject(part)) throw new Error('a type must be a name, a list or an object');
     if (this.#copies.has(part)) return undefined;
     const { type, fields } = part;
     if (typeof type !== 'string') throw new Error('an object that defines a type must have a text as its "type"');
@@ -128,16 +129,12 @@ function namespaceOf({ name, namespace }: Members): unknown {
 function bare(fields: unknown): unknown {
   if (!Array.isArray(fields)) return fields;
   return fields.map((field: unknown) => {
-    if (!isObject(field)) throw new Error('a field must be an object with a name and a type');
+    if (!isPlainObject(field)) throw new Error('a field must be an object with a name and a type');
     const { aliases = [] } = field;
     if (Array.isArray(aliases) && aliases.every((alias) => typeof alias === 'string'))
       return { ...field, default: undefined };
     throw new Error('the aliases of a field must be a list of names');
   });
-}
-
-export function isObject(value: unknown): value is Members {
-  return Object.prototype.toString.call(value) === '[object Object]';
 }
 
 /** By value and type. Without them, nested unions would take exponential time. */
@@ -178,12 +175,12 @@ function judgeDefault(type: AvroType, value: unknown, fits: (type: AvroType, val
     case 'array':
       return Array.isArray(value) && value.every((item) => fits(type.itemsType, item));
     case 'map':
-      return isObject(value) && Object.values(value).every((item) => fits(type.valuesType, item));
+      return isPlainObject(value) && Object.values(value).every((item) => fits(type.valuesType, item));
     case 'union:wrapped':
       return type.types.some((branch) => fits(branch, value));
     case 'record':
       return (
-        isObject(value) &&
+        isPlainObject(value) &&
         type.fields.every((field) =>
           fits(field.type, Object.hasOwn(value, field.name) ? value[field.name] : definitionOf(field)['default']),
         )

@@ -1,7 +1,8 @@
 /** Compiles a schema and its references into rules. A URL is only a name here: nothing is fetched. */
+import { isObject } from '../../../objects.js';
 import { InvalidSchema } from '../format.js';
 import { MAX_DEPTH, MAX_URL_LENGTH } from '../limits.js';
-import { findDraft, isObject, readKeywords, type Draft } from './keywords.js';
+import { findDraft, readKeywords, type Draft } from './keywords.js';
 import { own, type Named, type Rule } from './rule.js';
 import { toRule } from './to-rule.js';
 

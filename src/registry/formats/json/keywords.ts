@@ -1,4 +1,5 @@
 /** The keywords of JSON Schema: in which drafts each exists, and what its value must be. */
+import { isObject } from '../../../objects.js';
 import { InvalidSchema } from '../format.js';
 import { isPattern } from './patterns.js';
 import { BOUNDS, type Named } from './rule.js';
@@ -8,10 +9,6 @@ export type Draft = 4 | 6 | 7 | 2019 | 2020;
 interface Shape {
   readonly expected: string;
   readonly fits: (value: unknown) => boolean;
-}
-
-export function isObject(value: unknown): value is Named<unknown> {
-  return typeof value === 'object' && value !== null && !Array.isArray(value);
 }
 
 const TYPES: readonly unknown[] = ['null', 'boolean', 'object', 'array', 'number', 'integer', 'string'];
