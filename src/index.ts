@@ -43,7 +43,7 @@ export type { LinkFaults } from './cluster/faults/link-faults.js';
 export type { ClientError, ClientInfo } from './broker/clients.js';
 export type { Finding } from './broker/findings.js';
 export type { Rebalance } from './broker/given-reasons.js';
-export { isBrokerSetting } from './cluster/options/setting-names.js';
+export { isBrokerSetting } from './cluster/options/setting-reader.js';
 export type { BrokerListener } from './broker/endpoints.js';
 export type { BrokerCounts, CaughtRequest, ClientRequest, CopiedMessage } from './broker/host-messages.js';
 export type {

@@ -4,9 +4,10 @@
  */
 import { settingsKey, type ResourceSettings } from '../metadata/model.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
-import type { READ_RATE, WRITE_RATE } from './settings/changing-settings.js';
 import { Pace } from './pace.js';
 
+export const WRITE_RATE = 'producer_byte_rate';
+export const READ_RATE = 'consumer_byte_rate';
 export const ENTITY_TYPES = ['user', 'client-id', 'ip'] as const;
 
 /** Whom quotas are for, by type. Null: the default for all of that type. */

@@ -1,5 +1,5 @@
 /** What a broker is given by the thread or the simulator that runs it. */
-import type { GivenBrokerSettings } from './settings/broker-settings.js';
+import type { GivenLimits } from './settings/catalog.js';
 import type { GivenReason } from './given-reasons.js';
 import type { AuthorizationConfig } from './security/access-rules.js';
 import type { GivenTopicDefaults } from './settings/topic-defaults.js';
@@ -23,7 +23,7 @@ export interface BrokerOptions {
   readonly initialRebalanceDelayMs: number;
   /** The cluster has started with these brokers. They coordinate groups and transactions. */
   readonly initialIds?: readonly number[];
-  readonly config?: GivenBrokerSettings;
+  readonly config?: GivenLimits;
   readonly topicDefaults?: GivenTopicDefaults;
   /** The settings that the user has given and that DescribeConfigs shows. None of them is a secret. */
   readonly givenTexts?: Readonly<Record<string, string>>;

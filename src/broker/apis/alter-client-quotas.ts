@@ -2,8 +2,7 @@
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { alterClientQuotas } from '../../kafka/protocol/schemas/quotas.js';
-import { READ_RATE, WRITE_RATE } from '../settings/changing-settings.js';
-import { ENTITY_TYPES, resourceOf, type QuotaEntity } from '../client-quotas.js';
+import { ENTITY_TYPES, READ_RATE, resourceOf, WRITE_RATE, type QuotaEntity } from '../client-quotas.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
 import { storeSettings } from './shared/alter-settings.js';

@@ -7,12 +7,11 @@ import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer/consumer-groups.j
 import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer, TopicPartitions } from '../../metadata/groups/operations.js';
 import { isTopicPattern, topicPattern } from '../../metadata/groups/consumer/topic-pattern.js';
 import { MAX_PARTITIONS_PER_TOPIC } from '../../metadata/limits.js';
-import { HEARTBEAT_INTERVAL, SESSION_TIMEOUT } from '../settings/changing-settings.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
 import { noteEpoch } from './shared/advice.js';
 import { isWrongCoordinator } from './shared/brokers.js';
-import { groupTime } from './shared/group-configs.js';
+import { groupTime, HEARTBEAT_INTERVAL, SESSION_TIMEOUT } from './shared/group-configs.js';
 import { callAsMember, callWithClaims, type Callback } from './shared/groups.js';
 import { defineHandler, topLevelError, type Exchange, type RequestContext } from './shared/handler.js';
 import { makeMemberId, senderOf } from './shared/member-ids.js';

@@ -5,7 +5,7 @@ import type { Request as ReadRequest } from '../../kafka/protocol/frames.js';
 import { countRecords } from '../../kafka/protocol/record-batch.js';
 import { fetch } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
-import { READ_RATE } from '../settings/changing-settings.js';
+import { READ_RATE } from '../client-quotas.js';
 import {
   CLOSING_EPOCH,
   isIncremental,
@@ -16,7 +16,7 @@ import {
   type SessionPartition,
   type WantedPartition,
 } from '../fetch-sessions.js';
-import { brokerSetting } from '../settings/broker-settings.js';
+import { brokerSetting } from '../settings/catalog.js';
 import type { PartitionKey } from '../log/partition-state.js';
 import { allowEveryone, defineHandler, type Exchange } from './shared/handler.js';
 import { endpointsFor } from './shared/leader-hints.js';

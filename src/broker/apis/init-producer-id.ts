@@ -1,7 +1,7 @@
 /** InitProducerId: gives each idempotent producer its own number. */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { initProducerId } from '../../kafka/protocol/schemas/records.js';
-import { brokerSetting } from '../settings/broker-settings.js';
+import { brokerSetting } from '../settings/catalog.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, type Exchange } from './shared/handler.js';

@@ -9,7 +9,7 @@ import { bytesToText, textToBytes } from '../../metadata/groups/bytes-as-text.js
 import type { JoinGroup } from '../../metadata/groups/operations.js';
 import type { GroupListing, JoinedGroup } from '../../metadata/groups/queries.js';
 import { MAX_REBALANCE_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
-import { brokerSetting } from '../settings/broker-settings.js';
+import { brokerSetting } from '../settings/catalog.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';

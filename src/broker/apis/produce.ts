@@ -13,7 +13,7 @@ import {
 } from '../../kafka/protocol/record-batch.js';
 import { produce } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
-import { WRITE_RATE } from '../settings/changing-settings.js';
+import { WRITE_RATE } from '../client-quotas.js';
 import { refusesLikeKafka } from '../findings.js';
 import { takeIn, type Refusal } from '../log/intake.js';
 import type { Appended } from '../replication/leadership.js';

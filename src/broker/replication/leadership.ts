@@ -15,7 +15,7 @@ import {
 } from '../../kafka/protocol/record-batch.js';
 import { mendMaxTimestamp } from '../../kafka/protocol/stored-records.js';
 import type { Deadlines } from '../deadlines.js';
-import { BROKER_SETTINGS } from '../settings/broker-settings.js';
+import { defaultOf } from '../settings/catalog.js';
 import type { EpochEnd, PartitionLog } from '../log/partition-log.js';
 import type { PartitionState } from '../log/partition-state.js';
 
@@ -366,7 +366,7 @@ export class Leadership {
 
 /** A follower that has not caught up for too long leaves the ISR. */
 function keepsUp({ caughtUpAt }: Follower, now: number, { replicaLagMs }: PartitionState): boolean {
-  return now - caughtUpAt <= (replicaLagMs ?? BROKER_SETTINGS['replica.lag.time.max.ms'].default);
+  return now - caughtUpAt <= (replicaLagMs ?? defaultOf('replica.lag.time.max.ms'));
 }
 
 function noteLeft(follower: Follower, now: number, state: PartitionState): void {

@@ -2,9 +2,8 @@
  * Limits how fast a leader copies partitions that are being moved: `kafka-reassign-partitions --throttle`. Replicas in
  * sync are never held back.
  */
-import type { TopicConfig } from '../../metadata/model.js';
+import { settingsKey, type TopicConfig } from '../../metadata/model.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
-import { FOLLOWER_RATE, LEADER_RATE, rateOf } from '../settings/changing-settings.js';
 import { Pace } from '../pace.js';
 import type { PartitionState } from '../log/partition-state.js';
 
@@ -32,20 +31,20 @@ export class ReplicationThrottle {
     if (rate !== null) this.#pace.count(bytes, rate, now);
   }
 
-  /** The lower limit of the two brokers. Null: there is none. */
+  /** The lower limit of the two brokers, in bytes per second. Null: there is none. */
   #rateFor({ topic, partition, isr }: PartitionState, follower: number): number | null {
     const image = this.#image();
     if (image.settings.size === 0 || isr.includes(follower)) return null;
     const config = image.findTopic(topic)?.info.config;
     if (config === undefined) return null;
-    const rates = [
-      lists(config, 'leader', `${partition}:${this.#brokerId}`)
-        ? rateOf(image, 'broker', String(this.#brokerId), LEADER_RATE)
-        : null,
-      lists(config, 'follower', `${partition}:${follower}`)
-        ? rateOf(image, 'broker', String(follower), FOLLOWER_RATE)
-        : null,
-    ].filter((rate) => rate !== null);
+    const rateOf = (role: 'leader' | 'follower', id: number): number[] => {
+      if (!lists(config, role, `${partition}:${id}`)) return [];
+      const valueFor = (name: string): string | undefined =>
+        image.settings.get(settingsKey({ kind: 'broker', name }))?.values[`${role}.replication.throttled.rate`];
+      const value = valueFor(String(id)) ?? valueFor('');
+      return value === undefined ? [] : [Number(value)];
+    };
+    const rates = [...rateOf('leader', this.#brokerId), ...rateOf('follower', follower)];
     return rates.length === 0 ? null : Math.min(...rates);
   }
 }

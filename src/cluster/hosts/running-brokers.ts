@@ -16,7 +16,7 @@ import { callerDeadline, endsBy } from '../../store/waiting.js';
 import { Advisor } from '../helpers/advisor.js';
 import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
 import { BrokerLinks } from './broker-links.js';
-import { MAX_RUNNING_BROKERS } from '../options/broker-options.js';
+import { MAX_RUNNING_BROKERS } from '../../broker/settings/catalog.js';
 import type { BrokerPlan } from '../options/broker-plans.js';
 import { stepMs } from './cluster-folder.js';
 import type { AddedBroker, BrokerHandle, BrokerLinkHandle } from '../cluster.js';

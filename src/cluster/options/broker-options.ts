@@ -3,10 +3,17 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { must } from '../../assert.js';
+import {
+  defaultOf,
+  findSetting,
+  MAX_RUNNING_BROKERS,
+  rangeOf,
+  type SettingName,
+} from '../../broker/settings/catalog.js';
 import type { BrokerOptions as RunningOptions } from '../../broker/shell.js';
 import { invalid } from '../../errors.js';
 import { refuseUnknown } from '../../known-names.js';
-import { integer, MAX_DELAY_MS } from '../../store/start-options.js';
+import { integer } from '../../store/start-options.js';
 import { BrokerPlans, type BrokerPlan } from './broker-plans.js';
 import {
   authorizationOption,
@@ -101,9 +108,6 @@ export interface ResolvedBrokerOptions {
   readonly onWarning: (message: string) => void;
 }
 
-export const MAX_RUNNING_BROKERS = 9;
-const MAX_PARTITIONS = 10_000;
-const MAX_REBALANCE_DELAY_MS = 60_000;
 /** Settings with one of these describe a single broker. */
 const OWN_SETTINGS = /^(node\.id|broker\.id|(advertised\.)?(listeners|host\.name|port))$/;
 const NAMES = Object.keys({
@@ -201,13 +205,10 @@ function sharedOptions(
     if (options[option] === undefined || (set ?? own) === own) return set ?? own;
     throw wrongSetting(name, `differs from the option ${option}: remove one of them`);
   };
-  const number = (
-    option: keyof BrokerOptions,
-    name: string,
-    absent: number,
-    range: readonly [number, number],
-  ): number =>
-    agreed(option, integer(options[option], `brokers: ${option}`, absent, range), name, given.integer(name, range));
+  const number = (option: keyof BrokerOptions, name: SettingName<{ default: number }>): number => {
+    const own = integer(options[option], `brokers: ${option}`, defaultOf(name), rangeOf(name));
+    return agreed(option, own, name, given.integer(name));
+  };
   const flag = (name: keyof BrokerOptions, absent: boolean): boolean => {
     const { [name]: value = absent } = options;
     if (typeof value !== 'boolean') throw invalid(`brokers: ${name} must be true or false`);
@@ -216,26 +217,21 @@ function sharedOptions(
   const [creates, clusterId] = ['auto.create.topics.enable', given.text('cluster.id')];
   if (clusterId !== undefined && !/^[!-~]{1,255}$/.test(clusterId))
     throw wrongSetting('cluster.id', 'must be one word');
+  const byDefault = findSetting(creates)?.default === 'true';
   const settings = {
     ...(clusterId !== undefined && { clusterId }),
     config: readLimits(given),
     topicDefaults: readTopicDefaults(given),
     authorization: readAuthorization(given, authorizationOption(options.authorization)),
-    autoCreateTopics: agreed('autoCreateTopics', flag('autoCreateTopics', true), creates, given.flag(creates)),
+    autoCreateTopics: agreed('autoCreateTopics', flag('autoCreateTopics', byDefault), creates, given.flag(creates)),
     keepsTopics: given.flag('delete.topic.enable') === false,
     strict: flag('strict', false),
     advice: flag('advice', false),
-    defaultPartitions: number('defaultPartitions', 'num.partitions', 1, [1, MAX_PARTITIONS]),
-    defaultReplicationFactor: number('defaultReplicationFactor', 'default.replication.factor', 3, [
-      1,
-      MAX_RUNNING_BROKERS,
-    ]),
-    initialRebalanceDelayMs: number('initialRebalanceDelayMs', 'group.initial.rebalance.delay.ms', 50, [
-      0,
-      MAX_REBALANCE_DELAY_MS,
-    ]),
+    defaultPartitions: number('defaultPartitions', 'num.partitions'),
+    defaultReplicationFactor: number('defaultReplicationFactor', 'default.replication.factor'),
+    initialRebalanceDelayMs: number('initialRebalanceDelayMs', 'group.initial.rebalance.delay.ms'),
   };
-  const sessionTimeoutMs = given.integer('broker.session.timeout.ms', [50, MAX_DELAY_MS]);
+  const sessionTimeoutMs = given.integer('broker.session.timeout.ms');
   refuseFixed(given);
   return { settings, sessionTimeoutMs };
 }

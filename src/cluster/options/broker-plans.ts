@@ -5,7 +5,7 @@
 import { networkInterfaces } from 'node:os';
 import { must } from '../../assert.js';
 import { addressText } from '../../broker/endpoints.js';
-import { FIXED_FOR_SEVERAL_BROKERS } from '../../broker/settings/fixed-settings.js';
+import { settingsWith } from '../../broker/settings/catalog.js';
 import type { Listener } from '../../broker/host-messages.js';
 import { MAX_BROKER_ID } from '../../metadata/limits.js';
 import { saslOption, tlsOption } from './broker-security.js';
@@ -149,7 +149,7 @@ function checkLogins({ listeners }: BrokerPlan, given: GivenSecurity): void {
 }
 
 function refuseForSeveral({ texts }: SettingReader): void {
-  for (const [name, only] of Object.entries(FIXED_FOR_SEVERAL_BROKERS)) {
+  for (const { name, default: only = '' } of settingsWith('fixedForSeveral')) {
     if ((texts.get(name)?.toLowerCase() ?? only) === only) continue;
     const advice = only === 'false' ? 'set it for each topic' : 'remove it';
     throw wrongSetting(

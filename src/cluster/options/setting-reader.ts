@@ -1,7 +1,17 @@
 /** Reads the settings of one of Kafka's brokers, and remembers which of them have taken effect. */
+import { NOT_NEEDED, rangeOf, SETTINGS, settingsWith } from '../../broker/settings/catalog.js';
 import { invalid, type ClusterError } from '../../errors.js';
 import { unknownName } from '../../known-names.js';
-import { isBrokerSetting, SETTING_NAMES } from './setting-names.js';
+
+/** A misspelt name is compared with these. The first of equally near ones is suggested. */
+const SETTING_NAMES = [...settingsWith('limit'), ...settingsWith('fixed'), ...SETTINGS]
+  .filter(({ effect }) => effect !== 'dynamic')
+  .map(({ name }) => name);
+
+/** Whether Kafka's brokers have such a setting. `brokers.config` refuses other names. */
+export function isBrokerSetting(name: string): boolean {
+  return SETTING_NAMES.includes(name) || NOT_NEEDED.some((pattern) => pattern.test(name));
+}
 
 /** `details.setting` has the name. `problem` follows the name in the message, and must not contain a secret. */
 export function wrongSetting(name: string, problem: string): ClusterError {
@@ -36,7 +46,7 @@ export class SettingReader {
     return this.texts.get(name);
   }
 
-  integer(name: string, [least, most]: readonly [number, number]): number | undefined {
+  integer(name: string, [least, most] = rangeOf(name)): number | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
     if (/^[+-]?\d+$/.test(text) && Number(text) >= least && Number(text) <= most) return Number(text);

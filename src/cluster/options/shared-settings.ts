@@ -1,9 +1,14 @@
 /** Reads those of Kafka's settings that all brokers of a cluster have in common. */
-import { BROKER_SETTINGS, type GivenBrokerSettings } from '../../broker/settings/broker-settings.js';
-import { FIXED_SETTINGS } from '../../broker/settings/fixed-settings.js';
 import type { AuthorizationConfig } from '../../broker/security/access-rules.js';
-import { SHOWN_SETTINGS } from '../../broker/settings/shown-settings.js';
-import { BROKER_NAMES, BROKER_TIMES, type GivenTopicDefaults } from '../../broker/settings/topic-defaults.js';
+import {
+  findSetting,
+  isRepeated,
+  MAX_INT,
+  settingsWith,
+  synonymsOfTopic,
+  type GivenLimits,
+} from '../../broker/settings/catalog.js';
+import type { GivenTopicDefaults } from '../../broker/settings/topic-defaults.js';
 import { allowedValues, canonicalText } from '../../metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
@@ -15,24 +20,18 @@ const AUTHORIZERS = [
   'kafka.security.authorizer.AclAuthorizer',
   'kafka.security.auth.SimpleAclAuthorizer',
 ];
-const MAX_INT = 2 ** 31 - 1;
-/** The controller decides on elections, and knows only the settings of topics. */
-const ONLY_FOR_TOPICS = 'unclean.leader.election.enable';
 
-export function readLimits(settings: SettingReader): GivenBrokerSettings {
-  const values = Object.entries(BROKER_SETTINGS).map(
-    ([name, { range }]) => [name, settings.integer(name, range)] as const,
-  );
+export function readLimits(settings: SettingReader): GivenLimits {
+  const values = settingsWith('limit').map(({ name }) => [name, settings.integer(name)] as const);
   return Object.fromEntries(values.filter(([, value]) => value !== undefined));
 }
 
 export function readTopicDefaults(settings: SettingReader): GivenTopicDefaults {
   const defaults: Record<string, string> = {};
   for (const [topicName, { rule }] of TOPIC_SETTINGS) {
-    if (topicName === ONLY_FOR_TOPICS) continue;
-    const units = Object.entries(BROKER_TIMES[topicName] ?? { [BROKER_NAMES[topicName] ?? '']: 1 });
-    const [name, unitMs] = units.find(([each]) => settings.texts.has(each)) ?? [];
-    if (name === undefined || unitMs === undefined) continue;
+    const given = synonymsOfTopic(topicName).find(({ name }) => settings.texts.has(name));
+    if (given?.effect !== 'topic') continue;
+    const { name, unitMs = 1 } = given;
     const text = readInUnit(settings, name, unitMs);
     // For brokers, every negative retention is unlimited.
     const value = canonicalText(rule, topicName === 'retention.ms' && Number(text) < 0 ? '-1' : text);
@@ -67,11 +66,12 @@ export function readAuthorization(
 /** Throws for a setting that cannot take effect, if clients could see the difference. */
 export function refuseFixed(settings: SettingReader): void {
   for (const name of settings.left) {
-    const isMeant = (fixed: string): boolean =>
-      name === fixed || (name.startsWith('listener.name.') && name.endsWith(`.${fixed}`));
-    const [, only] = Object.entries(FIXED_SETTINGS).find(([fixed]) => isMeant(fixed)) ?? [];
-    if (only === undefined || listIn(settings.text(name)?.toLowerCase()).join() === only?.toLowerCase()) continue;
-    const problem = only === null ? 'cannot take effect here' : `is always ${only} here`;
+    const fixed = settingsWith('fixed').find(
+      (each) => name === each.name || (name.startsWith('listener.name.') && name.endsWith(`.${each.name}`)),
+    );
+    const only = fixed?.default;
+    if (fixed === undefined || listIn(settings.text(name)?.toLowerCase()).join() === only?.toLowerCase()) continue;
+    const problem = only === undefined ? 'cannot take effect here' : `is always ${only} here`;
     throw wrongSetting(name, `${problem}, and ignoring it would change results: remove it`);
   }
   const lacks = (name: string, needed: string): boolean =>
@@ -92,10 +92,10 @@ export function refuseFixed(settings: SettingReader): void {
 
 /** The settings that DescribeConfigs repeats as they were given. */
 export function shownTexts({ texts }: SettingReader): Record<string, string> {
-  const names = [...Object.keys(SHOWN_SETTINGS), ...Object.values(BROKER_NAMES)].filter(
-    (name) => name !== ONLY_FOR_TOPICS,
-  );
-  const shown = [...texts].filter(([name]) => names.includes(name));
+  const shown = [...texts].filter(([name]) => {
+    const setting = findSetting(name);
+    return setting !== undefined && (isRepeated(setting) || setting.effect === 'topic');
+  });
   return Object.fromEntries(
     shown.map(([name, text]) => [name, /^(true|false)$/i.test(text) ? text.toLowerCase() : text]),
   );

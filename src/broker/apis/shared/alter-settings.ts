@@ -2,14 +2,14 @@
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import type { AlterSettings } from '../../../metadata/settings/resource-settings.js';
 import type { Broker } from '../../broker.js';
-import { CHANGING_SETTINGS, type ChangingKind, type Range } from '../../settings/changing-settings.js';
+import { rangeOf, settingsWith, type Range } from '../../settings/catalog.js';
 import { groupRanges, refuseGroupTimes } from './group-configs.js';
 import { outcomeOf, type Outcome } from './outcome.js';
 
 const MAX_WAIT_MS = 5_000;
 const DIGITS = /^\s*\+?\d{1,19}\s*$/;
 
-type ChangingSettings = AlterSettings & { readonly kind: ChangingKind };
+type ChangingSettings = AlterSettings & { readonly kind: 'broker' | 'group' };
 
 /** Refuses settings that cannot change while the cluster runs. */
 export function changeSettings(
@@ -42,7 +42,9 @@ export function storeSettings(broker: Broker, data: AlterSettings, done: (outcom
 /** After a reassignment, Kafka's tools remove settings even if none were set, so a removal is always allowed. */
 function refusalOf(broker: Broker, { kind, changes }: ChangingSettings): string | null {
   const changing = new Map<string, Range>(
-    Object.entries(kind === 'group' ? groupRanges(broker) : CHANGING_SETTINGS[kind]),
+    kind === 'group'
+      ? Object.entries(groupRanges(broker))
+      : settingsWith('dynamic').map(({ name }) => [name, rangeOf(name)]),
   );
   for (const { setting, value } of changes) {
     if (value === null) continue;

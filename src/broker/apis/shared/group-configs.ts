@@ -3,15 +3,12 @@ import { must } from '../../../assert.js';
 import { settingsKey } from '../../../metadata/model.js';
 import type { AlterSettings } from '../../../metadata/settings/resource-settings.js';
 import type { Broker } from '../../broker.js';
-import { brokerSetting } from '../../settings/broker-settings.js';
-import { HEARTBEAT_INTERVAL, SESSION_TIMEOUT, type Range } from '../../settings/changing-settings.js';
-import { synonymsOf } from './broker-configs.js';
-import type { DescribedSetting, Synonym } from './topic-configs.js';
+import { brokerSetting, type Range } from '../../settings/catalog.js';
+import { synonymsOfLimit } from './broker-configs.js';
+import { Source, TYPES, type DescribedSetting, type Synonym } from './topic-configs.js';
 
-/** Kafka's numbers for where a value comes from, and for its type. */
-const SET_FOR_GROUP = 8;
-const INT = 3;
-
+export const SESSION_TIMEOUT = 'consumer.session.timeout.ms';
+export const HEARTBEAT_INTERVAL = 'consumer.heartbeat.interval.ms';
 const GROUP_SETTINGS = [SESSION_TIMEOUT, HEARTBEAT_INTERVAL] as const;
 type GroupSetting = (typeof GROUP_SETTINGS)[number];
 
@@ -47,10 +44,10 @@ export function settingsOfGroup(broker: Broker, name: string): (DescribedSetting
   if (name === '') return null;
   return GROUP_SETTINGS.map((setting) => {
     const value = changedValue(broker, name, setting);
-    const own = value === undefined ? [] : [{ name: setting, value: String(Number(value)), source: SET_FOR_GROUP }];
-    const synonyms = [...own, ...synonymsOf(broker, `group.${setting}`)];
+    const own = value === undefined ? [] : [{ name: setting, value: String(Number(value)), source: Source.group }];
+    const synonyms = [...own, ...synonymsOfLimit(broker, `group.${setting}`)];
     return {
-      ...{ name: setting, value: String(groupTime(broker, name, setting)), configType: INT },
+      ...{ name: setting, value: String(groupTime(broker, name, setting)), configType: TYPES.int },
       ...{ configSource: must(synonyms[0], 'a default').source, readOnly: false, isSensitive: false, synonyms },
     };
   });

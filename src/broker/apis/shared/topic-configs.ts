@@ -3,12 +3,10 @@ import { changedSettingsOf } from '../../../metadata/settings/kafka-settings.js'
 import type { TopicConfig } from '../../../metadata/model.js';
 import { TOPIC_SETTINGS, type TopicSetting } from '../../../metadata/settings/topic-settings.js';
 import type { BrokerOptions } from '../../shell.js';
-import { BROKER_NAMES, BROKER_TIMES } from '../../settings/topic-defaults.js';
+import { SETTINGS, synonymsOfTopic } from '../../settings/catalog.js';
 
-const SET_FOR_TOPIC = 1;
-const SET_FOR_CLUSTER = 3;
-const IS_OPTION = 4;
-const DEFAULT = 5;
+/** Kafka's numbers for where a value comes from. */
+export const Source = { topic: 1, broker: 2, cluster: 3, option: 4, default: 5, group: 8 } as const;
 /** A new Kafka 4 cluster sets this one for all its topics. */
 const IS_SET_FOR_CLUSTER = 'min.insync.replicas';
 
@@ -30,16 +28,24 @@ export interface DescribedSetting {
 }
 
 /** Kafka's number for each type of setting. */
-const TYPES: Readonly<Record<TopicSetting['rule']['type'], number>> = {
+export const TYPES = {
   boolean: 1,
+  string: 2,
   enum: 2,
   version: 2,
   int: 3,
+  short: 4,
   long: 5,
   double: 6,
   list: 7,
   replicas: 7,
-};
+} as const;
+
+/** The topic setting of each setting of brokers that is its only synonym. */
+export const TOPIC_NAMES = new Map(
+  SETTINGS.flatMap(({ name, topic, unitMs }) => (topic === undefined || unitMs !== undefined ? [] : [[name, topic]])),
+);
+const BROKER_SYNONYMS = new Map(Array.from(TOPIC_SETTINGS.keys(), (name) => [name, synonymsOfTopic(name)]));
 
 export function settingsOf(config: Readonly<TopicConfig>, defaults: Defaults): DescribedSetting[] {
   const changed = changedSettingsOf(config);
@@ -49,14 +55,14 @@ export function settingsOf(config: Readonly<TopicConfig>, defaults: Defaults): D
     value: asInJava(setting, changed[name] ?? defaults.topicDefaults?.[name] ?? setting.default),
     readOnly: false,
     isSensitive: false,
-    configSource: name in changed ? SET_FOR_TOPIC : sourceOfDefault(name, defaults),
+    configSource: name in changed ? Source.topic : sourceOfDefault(name, defaults),
     configType: TYPES[setting.rule.type],
   }));
 }
 
 function sourceOfDefault(name: string, { topicDefaults = {} }: Defaults): number {
-  if (name === IS_SET_FOR_CLUSTER) return SET_FOR_CLUSTER;
-  return name in topicDefaults ? IS_OPTION : DEFAULT;
+  if (name === IS_SET_FOR_CLUSTER) return Source.cluster;
+  return name in topicDefaults ? Source.option : Source.default;
 }
 
 /** Kafka prints a ratio as Java prints a double: `1.0`, and `1.0E-4` below a thousandth. */
@@ -69,29 +75,32 @@ function asInJava({ rule }: TopicSetting, text: string): string {
 
 /** Where the value of a topic setting comes from, and what it would be without that. */
 export function synonymsOf({ name, value, configSource }: DescribedSetting, defaults: Defaults): Synonym[] {
-  const synonyms = configSource === SET_FOR_TOPIC ? [{ name, value, source: SET_FOR_TOPIC }] : [];
-  const [brokerName, setting] = [BROKER_NAMES[name], TOPIC_SETTINGS.get(name)];
-  const given = (brokerName === undefined ? Object.keys(BROKER_TIMES[name] ?? {}) : [brokerName]).flatMap((each) => {
-    const text = defaults.givenTexts?.[each];
-    return text === undefined ? [] : [{ name: each, value: text, source: IS_OPTION }];
-  });
-  if (brokerName === undefined || setting === undefined) return [...synonyms, ...given];
-  const usual = { name: brokerName, value: setting.default, source: DEFAULT };
-  if (name === IS_SET_FOR_CLUSTER) synonyms.push({ ...(given[0] ?? usual), source: SET_FOR_CLUSTER });
-  return [...synonyms, ...given, usual];
+  const synonyms = configSource === Source.topic ? synonymOf(name, value, Source.topic) : [];
+  const ofBrokers = BROKER_SYNONYMS.get(name) ?? [];
+  const given = ofBrokers.flatMap((each) => synonymOf(each.name, defaults.givenTexts?.[each.name], Source.option));
+  const inherited = ofBrokers.flatMap((each) =>
+    TOPIC_NAMES.has(each.name) ? synonymOf(each.name, each.default, Source.default) : [],
+  );
+  const [first] = name === IS_SET_FOR_CLUSTER ? [...given, ...inherited] : [];
+  if (first !== undefined) synonyms.push({ ...first, source: Source.cluster });
+  return [...synonyms, ...given, ...inherited];
 }
 
-/** The topic setting to which each of these settings of brokers gives its default. */
-export const TOPIC_NAMES = new Map(Object.entries(BROKER_NAMES).map(([topicName, name]) => [name, topicName]));
+/** Empty if the source has no value. */
+export function synonymOf(name: string, value: string | undefined, source: number): Synonym[] {
+  return value === undefined ? [] : [{ name, value, source }];
+}
 
 /** The defaults of topic settings as settings of a broker. */
-export function defaultsForTopics(defaults: Defaults): DescribedSetting[] {
+export function defaultsForTopics(defaults: Defaults): (DescribedSetting & { readonly synonyms: Synonym[] })[] {
   return [...TOPIC_SETTINGS].flatMap(([topicName, setting]) => {
-    const name = BROKER_NAMES[topicName];
-    if (name === undefined) return [];
+    const name = BROKER_SYNONYMS.get(topicName)?.[0]?.name ?? '';
+    if (!TOPIC_NAMES.has(name)) return [];
     const configSource = sourceOfDefault(topicName, defaults);
     const value = defaults.topicDefaults?.[topicName] ?? setting.default;
-    const described = { value, configType: TYPES[setting.rule.type], configSource };
+    const sources = configSource === Source.cluster ? [configSource, Source.default] : [configSource];
+    const synonyms = sources.map((source) => ({ name, value, source }));
+    const described = { value, configType: TYPES[setting.rule.type], configSource, synonyms };
     return [{ name, ...described, readOnly: true, isSensitive: false }];
   });
 }

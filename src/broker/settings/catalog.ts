@@ -1,0 +1,240 @@
+/** The settings of Kafka's brokers, from 2.x to 4.4, and what each does here. A new setting needs one row. */
+import { must } from '../../assert.js';
+import { MAX_SESSION_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
+import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
+
+/** The lowest and the highest value. */
+export type Range = readonly [number, number];
+
+type Effect =
+  | 'limit' // A whole number that brokers read with `brokerSetting`.
+  | 'topic' // The default of a topic setting.
+  | 'option' // Another name for an option of the brokers. DescribeConfigs shows the value in force.
+  | 'read' // `src/cluster/options` reads it by its name.
+  | 'fixed' // Any value but the default is refused, since ignoring it would change results.
+  | 'fixedForSeveral' // The same, but only where a partition can have several replicas.
+  | 'dynamic' // Clients change it while the cluster runs.
+  | 'none'; // It is not needed, and only shown.
+
+interface Row<Default = string | number | boolean> {
+  readonly effect: Effect;
+  /** DescribeConfigs shows the settings that have a type or a `topic`. */
+  readonly type?: 'boolean' | 'string' | 'int' | 'short' | 'long' | 'list';
+  /** Kafka's default. */
+  readonly default?: Default;
+  /** The default here, if it differs. */
+  readonly own?: number;
+  readonly range?: Range;
+  /** Its synonym among the topic settings. Without `unitMs`, it has the type, default and range of that one. */
+  readonly topic?: string;
+  /** For a time that brokers take in several units. The smallest unit that is given counts. */
+  readonly unitMs?: number;
+}
+
+export const MAX_RUNNING_BROKERS = 9;
+export const MAX_INT = 2 ** 31 - 1;
+const HOUR_MS = 3_600_000;
+const SESSION: Range = [MIN_SESSION_TIMEOUT_MS, MAX_SESSION_TIMEOUT_MS];
+const INTERVAL: Range = [1, MAX_SESSION_TIMEOUT_MS];
+const UNSIGNED: Range = [0, 2 ** 63];
+const PRINCIPAL_BUILDER = 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder';
+
+const CATALOG = {
+  'group.min.session.timeout.ms': { effect: 'limit', type: 'int', default: 6_000, range: SESSION },
+  'group.max.session.timeout.ms': { effect: 'limit', type: 'int', default: 1_800_000, range: SESSION },
+  'group.consumer.session.timeout.ms': { effect: 'limit', type: 'int', default: 45_000, range: SESSION },
+  'group.consumer.min.session.timeout.ms': { effect: 'limit', type: 'int', default: 45_000, range: SESSION },
+  'group.consumer.max.session.timeout.ms': { effect: 'limit', type: 'int', default: 60_000, range: SESSION },
+  // Members learn by heartbeats which partitions they get, and tests would wait for that.
+  'group.consumer.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, own: 500, range: INTERVAL },
+  'group.consumer.min.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, range: INTERVAL },
+  'group.consumer.max.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 15_000, range: INTERVAL },
+  'transaction.max.timeout.ms': { effect: 'limit', type: 'int', default: 900_000, range: [1, MAX_INT] },
+  'fetch.max.bytes': { effect: 'limit', type: 'int', default: 57_671_680, range: [1_024, MAX_INT] },
+  'socket.request.max.bytes': { effect: 'limit', type: 'int', default: 104_857_600, range: [1, MAX_INT] },
+  'replica.lag.time.max.ms': { effect: 'limit', type: 'long', default: 30_000, range: [1_000, MAX_INT] },
+  // Idle connections are closed only if it is given, and positive.
+  'connections.max.idle.ms': { effect: 'limit', type: 'long', default: 600_000, range: [-1, Number.MAX_SAFE_INTEGER] },
+  'alter.config.policy.class.name': { effect: 'fixed' },
+  'authorizer.class.name': { effect: 'read', type: 'string', default: '' },
+  'auto.leader.rebalance.enable': { effect: 'fixedForSeveral', type: 'boolean', default: true },
+  'client.quota.callback.class': { effect: 'fixed' },
+  'config.providers': { effect: 'fixed' },
+  'controlled.shutdown.enable': { effect: 'none', type: 'boolean', default: true },
+  'cordoned.log.dirs': { effect: 'fixed' },
+  'create.topic.policy.class.name': { effect: 'fixed' },
+  'delegation.token.master.key': { effect: 'fixed' },
+  'delegation.token.secret.key': { effect: 'fixed' },
+  'delete.topic.enable': { effect: 'read', type: 'boolean', default: true },
+  'group.consumer.assignors': { effect: 'fixed', default: 'uniform,range' },
+  'group.consumer.max.size': { effect: 'fixed', default: MAX_INT },
+  'group.consumer.migration.policy': { effect: 'fixed', default: 'bidirectional' },
+  'group.max.size': { effect: 'fixed', type: 'int', default: MAX_INT },
+  'inter.broker.listener.name': { effect: 'read', type: 'string' },
+  'leader.imbalance.check.interval.seconds': { effect: 'none', type: 'long', default: 300 },
+  'log.cleaner.enable': { effect: 'fixed', type: 'boolean', default: true },
+  'log.flush.interval.ms': { effect: 'topic', type: 'long', topic: 'flush.ms', unitMs: 1 },
+  'log.retention.check.interval.ms': { effect: 'none', type: 'long', default: 300_000 },
+  'log.retention.hours': { effect: 'topic', type: 'int', default: 168, topic: 'retention.ms', unitMs: HOUR_MS },
+  'log.retention.minutes': { effect: 'topic', type: 'int', topic: 'retention.ms', unitMs: 60_000 },
+  'log.retention.ms': { effect: 'topic', type: 'long', topic: 'retention.ms', unitMs: 1 },
+  'log.roll.hours': { effect: 'topic', type: 'int', default: 168, topic: 'segment.ms', unitMs: HOUR_MS },
+  'log.roll.jitter.hours': { effect: 'topic', type: 'int', default: 0, topic: 'segment.jitter.ms', unitMs: HOUR_MS },
+  'log.roll.jitter.ms': { effect: 'topic', type: 'long', topic: 'segment.jitter.ms', unitMs: 1 },
+  'log.roll.ms': { effect: 'topic', type: 'long', topic: 'segment.ms', unitMs: 1 },
+  'max.connection.creation.rate': { effect: 'fixed', default: MAX_INT },
+  'max.connections': { effect: 'fixed', type: 'int', default: MAX_INT },
+  'max.connections.per.ip': { effect: 'fixed', type: 'int', default: MAX_INT },
+  'max.connections.per.ip.overrides': { effect: 'fixed' },
+  'max.request.partition.size.limit': { effect: 'fixed', default: 2_000 },
+  'num.io.threads': { effect: 'none', type: 'int', default: 8 },
+  'num.network.threads': { effect: 'none', type: 'int', default: 3 },
+  'num.replica.fetchers': { effect: 'none', type: 'int', default: 1 },
+  'offset.metadata.max.bytes': { effect: 'fixed', type: 'int', default: 4_096 },
+  'offsets.retention.minutes': { effect: 'fixed', type: 'int', default: 10_080 },
+  'offsets.topic.num.partitions': { effect: 'none', type: 'int', default: 50 },
+  'offsets.topic.replication.factor': { effect: 'none', type: 'short', default: 3 },
+  'principal.builder.class': { effect: 'fixed', default: PRINCIPAL_BUILDER },
+  'process.roles': { effect: 'read', type: 'list', default: 'broker' },
+  'producer.id.expiration.ms': { effect: 'fixed', type: 'int', default: 86_400_000 },
+  'quota.consumer.default': { effect: 'fixed' },
+  'quota.producer.default': { effect: 'fixed' },
+  'remote.log.storage.system.enable': { effect: 'fixed', type: 'boolean', default: false },
+  'replica.fetch.max.bytes': { effect: 'none', type: 'int', default: 1_048_576 },
+  'sasl.enabled.mechanisms': { effect: 'read', type: 'list', default: 'GSSAPI' },
+  'transaction.partition.verification.enable': { effect: 'fixed', default: true },
+  'transaction.state.log.min.isr': { effect: 'none', type: 'int', default: 2 },
+  'transaction.state.log.num.partitions': { effect: 'none', type: 'int', default: 50 },
+  'transaction.state.log.replication.factor': { effect: 'none', type: 'short', default: 3 },
+  'transaction.two.phase.commit.enable': { effect: 'fixed', default: false },
+  'transactional.id.expiration.ms': { effect: 'fixed', type: 'int', default: 604_800_000 },
+  'log.cleanup.policy': { effect: 'topic', topic: 'cleanup.policy' },
+  'compression.gzip.level': { effect: 'topic', topic: 'compression.gzip.level' },
+  'compression.lz4.level': { effect: 'topic', topic: 'compression.lz4.level' },
+  'compression.type': { effect: 'topic', topic: 'compression.type' },
+  'compression.zstd.level': { effect: 'topic', topic: 'compression.zstd.level' },
+  'log.cleaner.delete.retention.ms': { effect: 'topic', topic: 'delete.retention.ms' },
+  'log.segment.delete.delay.ms': { effect: 'topic', topic: 'file.delete.delay.ms' },
+  'log.flush.interval.messages': { effect: 'topic', topic: 'flush.messages' },
+  'log.index.interval.bytes': { effect: 'topic', topic: 'index.interval.bytes' },
+  'log.local.retention.bytes': { effect: 'topic', topic: 'local.retention.bytes' },
+  'log.local.retention.ms': { effect: 'topic', topic: 'local.retention.ms' },
+  'log.cleaner.max.compaction.lag.ms': { effect: 'topic', topic: 'max.compaction.lag.ms' },
+  'max.decompressed.message.bytes': { effect: 'topic', topic: 'max.decompressed.message.bytes' },
+  'message.max.bytes': { effect: 'topic', topic: 'max.message.bytes' },
+  'log.message.timestamp.after.max.ms': { effect: 'topic', topic: 'message.timestamp.after.max.ms' },
+  'log.message.timestamp.before.max.ms': { effect: 'topic', topic: 'message.timestamp.before.max.ms' },
+  'log.message.timestamp.type': { effect: 'topic', topic: 'message.timestamp.type' },
+  'log.cleaner.min.cleanable.ratio': { effect: 'topic', topic: 'min.cleanable.dirty.ratio' },
+  'log.cleaner.min.compaction.lag.ms': { effect: 'topic', topic: 'min.compaction.lag.ms' },
+  'min.insync.replicas': { effect: 'topic', topic: 'min.insync.replicas' },
+  'log.preallocate': { effect: 'topic', topic: 'preallocate' },
+  'log.remote.copy.lag.bytes': { effect: 'topic', topic: 'remote.copy.lag.bytes' },
+  'log.remote.copy.lag.ms': { effect: 'topic', topic: 'remote.copy.lag.ms' },
+  'log.retention.bytes': { effect: 'topic', topic: 'retention.bytes' },
+  'log.segment.bytes': { effect: 'topic', topic: 'segment.bytes' },
+  'log.index.size.max.bytes': { effect: 'topic', topic: 'segment.index.bytes' },
+  // The controller decides on elections, and knows only the settings of topics.
+  'unclean.leader.election.enable': { effect: 'fixedForSeveral', topic: 'unclean.leader.election.enable' },
+  listeners: { effect: 'option', type: 'list' },
+  'advertised.listeners': { effect: 'option', type: 'list' },
+  'listener.security.protocol.map': { effect: 'option', type: 'string' },
+  ...readByName('controller.listener.names', 'host.name', 'port', 'advertised.host.name', 'advertised.port'),
+  'node.id': { effect: 'option', type: 'int' },
+  'broker.id': { effect: 'option', type: 'int' },
+  'broker.rack': { effect: 'option', type: 'string' },
+  'cluster.id': { effect: 'read' },
+  'log.dirs': { effect: 'option', type: 'string' },
+  'log.dir': { effect: 'read' },
+  'broker.session.timeout.ms': { effect: 'read', range: [50, MAX_INT] },
+  'auto.create.topics.enable': { effect: 'option', type: 'boolean', default: true },
+  'num.partitions': { effect: 'option', type: 'int', default: 1, range: [1, 10_000] },
+  'default.replication.factor': { effect: 'option', type: 'int', default: 1, own: 3, range: [1, MAX_RUNNING_BROKERS] },
+  'group.initial.rebalance.delay.ms': { effect: 'option', type: 'int', default: 3_000, own: 50, range: [0, 60_000] },
+  ...readByName('super.users', 'allow.everyone.if.no.acl.found', 'sasl.jaas.config', 'connections.max.reauth.ms'),
+  ...readByName('ssl.client.auth', 'ssl.cipher.suites', 'ssl.enabled.protocols', 'ssl.principal.mapping.rules'),
+  ...readByName('ssl.key.password', 'ssl.keystore.key', 'ssl.keystore.certificate.chain'),
+  ...readByName('ssl.truststore.certificates', 'ssl.keystore.location', 'ssl.keystore.password', 'ssl.keystore.type'),
+  ...readByName('ssl.truststore.location', 'ssl.truststore.password', 'ssl.truststore.type'),
+  'group.coordinator.rebalance.protocols': { effect: 'read' },
+  'leader.replication.throttled.rate': { effect: 'dynamic', type: 'long', range: UNSIGNED },
+  'follower.replication.throttled.rate': { effect: 'dynamic', type: 'long', range: UNSIGNED },
+  // Like Kafka's brokers without Kerberos, those here take it, and it changes nothing. librdkafka's tests set it.
+  'sasl.kerberos.min.time.before.relogin': { effect: 'dynamic', type: 'long', range: UNSIGNED },
+  // The cleaner here runs twice a second, whatever the value.
+  'log.cleaner.backoff.ms': { effect: 'dynamic', type: 'long', default: 15_000, range: UNSIGNED },
+} as const satisfies Record<string, Row>;
+
+/** Families of settings that need no rows. Ignoring them changes only how fast things happen. */
+export const NOT_NEEDED: readonly RegExp[] = [
+  // ZooKeeper, controllers, and how brokers find each other.
+  /^(zookeeper|controller|control\.plane|controlled\.shutdown|(internal\.)?metadata|inter\.broker|leader\.imbalance)\./,
+  /^(security\.inter\.broker\.protocol|early\.start\.listeners|reserved\.broker\.max\.id|server\.max\.startup\.time\.ms)$/,
+  /^(broker\.(heartbeat|id\.generation)|initial\.broker\.registration|unclean\.leader\.election\.interval)\./,
+  // Threads, buffers and metrics of the JVM.
+  /^(num\.[a-z.]*threads|background\.threads|queued\.|socket\.(send|receive|listen|connection)\.|request\.timeout\.ms)/,
+  /^((kafka\.)?metrics?|telemetry|jmx|log4j|auto\.include\.jmx|security\.providers|password\.encoder|unstable)(\.|$)/,
+  /\.purgatory\.|^([a-z.]+\.)?quota\.window\.|^max\.incremental\.fetch\.|^connection\.failed\./,
+  // What the images of Kafka read from variables for themselves and for the JVM.
+  /^((heap|gc\.log|jvm\.performance|extra)\.)?opts$|^(tools\.log4j|kraft|enable\.kraft|tls\.type|version|home|skip\.kraft)(\.|$)/,
+  /^(client\.listener\.name|zookeeper|ssl\.(key|keystore|truststore)\.(filename|credentials))$/,
+  // Replication, files and internal topics.
+  /^(replica\.(fetch|socket|high|selector)|follower\.fetch|offsets\.(topic|commit|load|retention\.check))\./,
+  /^log\.(cleaner\.(backoff|dedupe|io|threads)|flush\.(offset|scheduler|start)|dir\.failure|initial\.task)/,
+  /^log\.message\.(format\.version|downconversion\.enable)$/,
+  /^(transaction\.(state\.log|abort|remove)|add\.partitions\.to\.txn|producer\.id\.expiration\.check)\./,
+  /^group\.(coordinator\.|consumer\.((min\.|max\.)?assignment|assignor|regex)\.)/,
+  // Features that Conclave does not offer to clients.
+  /^(group\.(share|streams)|share|errors\.deadletterqueue|remote|rlmm|rsm|delegation\.token|confluent)\./,
+  // The listeners check those of them that protect anything.
+  /^(listener\.name|sasl\.(client|kerberos|login|mechanism|oauthbearer|server))\./,
+  /^ssl\.(allow|endpoint|engine|keymanager|protocol|provider|secure|trustmanager)(\.|$)/,
+];
+
+type NameWith<Part> = { [Name in keyof typeof CATALOG]: (typeof CATALOG)[Name] extends Part ? Name : never };
+export type SettingName<Part = Row> = NameWith<Part>[keyof typeof CATALOG];
+export type LimitName = SettingName<{ effect: 'limit' }>;
+/** Only the limits that the user has given. */
+export type GivenLimits = Readonly<Partial<Record<LimitName, number>>>;
+export type Setting = Row<string | undefined> & { readonly name: string };
+
+export const SETTINGS: readonly Setting[] = Object.entries<Row>(CATALOG).map(([name, row]) => {
+  const inherited = row.unitMs === undefined ? TOPIC_SETTINGS.get(row.topic ?? '')?.default : undefined;
+  return { ...row, name, default: row.default?.toString() ?? inherited };
+});
+
+function readByName(...names: readonly string[]): object {
+  return Object.fromEntries(names.map((name) => [name, { effect: 'read' }]));
+}
+
+export function settingsWith(effect: Effect): Setting[] {
+  return SETTINGS.filter((setting) => setting.effect === effect);
+}
+
+export function findSetting(name: string): Setting | undefined {
+  return SETTINGS.find((setting) => setting.name === name);
+}
+
+/** DescribeConfigs repeats its value as the user has given it. */
+export function isRepeated({ effect, type }: Setting): boolean {
+  return type !== undefined && effect !== 'limit' && effect !== 'option' && effect !== 'dynamic';
+}
+
+/** The settings of brokers that give a topic setting its default, in the order in which they count. */
+export function synonymsOfTopic(name: string): Setting[] {
+  return SETTINGS.filter(({ topic }) => topic === name).sort((a, b) => (a.unitMs ?? 1) - (b.unitMs ?? 1));
+}
+
+export function rangeOf(name: string): Range {
+  return must(findSetting(name)?.range, 'a setting with a range');
+}
+
+/** The value that applies here unless the user gives another. */
+export function defaultOf(name: SettingName<{ default: number }>): number {
+  const row: { readonly default: number; readonly own?: number } = CATALOG[name];
+  return row.own ?? row.default;
+}
+
+export function brokerSetting({ config }: { readonly config?: GivenLimits }, name: LimitName): number {
+  return config?.[name] ?? defaultOf(name);
+}
