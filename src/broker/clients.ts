@@ -3,6 +3,7 @@
  * count as one client if they have the same client id, host, listener, principal and software.
  */
 import { compareCodeUnits } from '../metadata/code-units.js';
+import { setNewest } from '../recent-map.js';
 
 export interface ClientError {
   /** When it last happened, in milliseconds since 1970. */
@@ -67,9 +68,7 @@ export class RecentErrors {
     // The text of a response may name an offset or an epoch that changes each time.
     const key = JSON.stringify([kind, api, error, topic, partition, group, kind === 'refused' || message]);
     const count = added.count + (this.#known.get(key)?.count ?? 0);
-    this.#known.delete(key);
-    const [oldest = ''] = this.#known.set(key, { ...added, count }).keys();
-    if (this.#known.size > MAX_ERRORS) this.#known.delete(oldest);
+    setNewest(this.#known, key, { ...added, count }, MAX_ERRORS);
   }
 
   /** The newest first. */

@@ -3,6 +3,7 @@
  * pass them to the host, which keeps them beyond the end of a broker, and adds them to the causes of rebalances.
  */
 import type { RebalanceCause, RecordedRebalance } from '../metadata/groups/recorded-rebalance.js';
+import { setNewest } from '../recent-map.js';
 import { keptText } from './kept-text.js';
 
 export type Rebalance = RecordedRebalance<
@@ -43,9 +44,7 @@ export class GivenReasons {
     const key = JSON.stringify([reason.request, reason.groupId, reason.member]);
     const known = this.#known.get(key) ?? [];
     if (reason.text === (known[0]?.text ?? null)) return;
-    this.#known.delete(key);
-    const [oldest = ''] = this.#known.set(key, [reason, ...known].slice(0, MAX_REASONS_OF_MEMBER)).keys();
-    if (this.#known.size > MAX_MEMBERS) this.#known.delete(oldest);
+    setNewest(this.#known, key, [reason, ...known].slice(0, MAX_REASONS_OF_MEMBER), MAX_MEMBERS);
   }
 
   /** The reason in the member's last request before the cause took effect. */

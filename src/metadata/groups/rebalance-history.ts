@@ -4,6 +4,7 @@
  */
 import { must } from '../../assert.js';
 import { isObject } from '../../objects.js';
+import { setNewest } from '../../recent-map.js';
 import type { ImageDraft } from '../image.js';
 import { MAX_GENERATION } from '../limits.js';
 import { decodeOperation } from '../operation-codec.js';
@@ -71,9 +72,7 @@ export class RebalanceHistory {
   #begin(step: GroupStep): History {
     const { after, at } = step;
     const history = this.#groups.get(after.groupId) ?? { rebalances: [], sizes: null };
-    this.#groups.delete(after.groupId);
-    const [oldest = ''] = this.#groups.set(after.groupId, history).keys();
-    if (this.#groups.size > MAX_GROUPS) this.#groups.delete(oldest);
+    setNewest(this.#groups, after.groupId, history, MAX_GROUPS);
     const [first = findOtherCause(step, history.sizes), ...others] = findMemberCauses(step, MAX_CAUSES);
     history.rebalances.unshift({
       ...{ at, durationMs: null, protocol: isConsumerGroup(after) ? 'consumer' : 'classic' },
