@@ -8,20 +8,16 @@ import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/assert.js';
 import { APIS } from '../src/broker/apis/handlers.js';
 import { findLogEnd } from '../src/broker/apis/list-offsets.js';
-import { findProduceError, isWrittenAtOnce, wantsResponse } from '../src/broker/apis/produce.js';
 import { Broker } from '../src/broker/broker.js';
 import type { ClientInfo } from '../src/broker/clients.js';
-import { admit } from '../src/broker/connection/admission.js';
-import { ClientWatch, type WatchedConnection } from '../src/broker/connection/client-watch.js';
-import { ClientConnection, type ClientSocket, type HandleFrame } from '../src/broker/connection/connection.js';
+import { ClientWatch } from '../src/broker/connection/client-watch.js';
 import { ConsumerRequests } from '../src/broker/connection/consumer-requests.js';
-import { dispatch, type ReceivedRequest, type Respond } from '../src/broker/connection/dispatch.js';
-import { DisturbedClients, type DisturbedConnection, type Handle } from '../src/broker/connection/disturbance.js';
+import { dispatch } from '../src/broker/connection/dispatch.js';
+import { DisturbedClients } from '../src/broker/connection/disturbance.js';
 import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
-import { SaslSession, type DisturbLogin } from '../src/broker/connection/sasl-session.js';
+import { ServedConnection, type Serving, type Transport } from '../src/broker/connection/served-connection.js';
 import { CopyRecords } from '../src/broker/copy-records.js';
-import { boundTo, cannotListen, type Endpoint, type Entrance } from '../src/broker/endpoints.js';
-import { refusesLikeKafka } from '../src/broker/findings.js';
+import { boundTo, cannotListen, type Endpoint } from '../src/broker/endpoints.js';
 import type {
   BrokerConfig,
   BrokerControl,
@@ -37,7 +33,6 @@ import type {
   NodePorts,
 } from '../src/broker/host-messages.js';
 import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
-import { subjectOf } from '../src/broker/security/certificate-name.js';
 import { SaslUsers } from '../src/broker/security/sasl-users.js';
 import { findScramKeys } from '../src/broker/security/scram-credentials.js';
 import { lockKeeper } from '../src/consensus/storage/lock-file.js';
@@ -57,15 +52,8 @@ import { certificateOf, readChunks, SocketServer, writeChunks } from '../src/run
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 import type { StoreAnswer, StoreCall } from '../src/store/broker-calls.js';
 import { BrokerStore } from '../src/store/broker-store.js';
-import { MAX_DELAY_MS } from '../src/store/start-options.js';
 
-/** A client that has not authenticated by then is disconnected. */
-const AUTHENTICATION_TIMEOUT_MS = 10_000;
-/** Kafka's default of `connection.failed.authentication.delay.ms`. It slows down clients that guess passwords. */
-const REFUSAL_DELAY_MS = 100;
 const SALT_BYTES = 16;
-/** This much of its incarnation id tells the connections of a broker's lives apart. */
-const LIFE_DIGITS = 8;
 /** The pause after a turn that threw. */
 const FLUSH_RETRY_MS = 100;
 
@@ -73,10 +61,6 @@ interface PeerPort {
   readonly port: MessagePort;
   /** Applies to everything that is sent to that broker. */
   readonly delayMs: number;
-}
-
-interface Connected extends DisturbedConnection {
-  readonly watched: WatchedConnection;
 }
 
 export default function broker(task: ActorTask): Promise<ActorOutcome> {
@@ -98,8 +82,7 @@ class BrokerActor implements BrokerControl {
   readonly #broker: Broker;
   readonly #servers: SocketServer[] = [];
   readonly #brokers = new Map<number, PeerPort>();
-  readonly #clients: DisturbedClients;
-  readonly #dispatch: Handle = (request, respond) => dispatch(this.#broker, request, respond);
+  readonly #serving: Serving;
   readonly #copies: CopyRecords;
   readonly #consumers: ConsumerRequests;
   readonly #watch: ClientWatch;
@@ -112,11 +95,8 @@ class BrokerActor implements BrokerControl {
   /** Begins with the clients that wait until this broker knows its topics and users. */
   readonly #beginnings: (() => void)[] = [];
   #isServing = false;
-  /** Counts the resets of the cluster. */
-  #resets = 0;
   #isFlushing = false;
   #nextFlushAt = 0;
-  #connections = 0;
 
   constructor(context: ActorContext<BrokerConfig>) {
     this.#context = context;
@@ -147,9 +127,17 @@ class BrokerActor implements BrokerControl {
     });
     this.#broker.findings.onNew = (finding) => host.postMessage(finding);
     this.#broker.sightings.onNew = (sighting) => host.postMessage(sighting);
-    this.#clients = new DisturbedClients(this.#broker, (notice) => host.postMessage(notice));
+    this.#serving = {
+      broker: this.#broker,
+      guard: this.#guard,
+      faults: new DisturbedClients(this.#broker, (notice) => host.postMessage(notice)),
+      observers: [this.#consumers, this.#watch],
+      flushSoon: () => this.#flushSoon(),
+      resets: 0,
+      connections: 0,
+    };
     host.on('message', (message: NodePorts | FaultReply) => {
-      if ('ticket' in message) this.#input(() => this.#clients.onHostReply(message));
+      if ('ticket' in message) this.#input(() => this.#serving.faults.onHostReply(message));
       else this.#store.attachNode(message.id, message.life, message.nodePort, message.storePort);
     });
   }
@@ -183,10 +171,14 @@ class BrokerActor implements BrokerControl {
       tls: tls && { ...tls, pfx: tls.pfx && Buffer.from(tls.pfx) },
       serve: (socket) => {
         socket.on('error', () => undefined); // the close event follows
-        const entrance = { listener: name, localHost: hostOf(socket.localAddress) };
-        const peer = { host: hostOf(socket.remoteAddress), entrance };
-        if (this.#isServing) this.#serve(socket, peer, users);
-        else this.#beginnings.push(() => this.#serve(socket, peer, users));
+        const transport = this.#transportOf(socket, name);
+        const serve = (): void => {
+          const connection = new ServedConnection(this.#serving, transport, users);
+          socket.on('close', () => connection.onClosed());
+          readChunks(socket, (chunk) => connection.onData(chunk));
+        };
+        if (this.#isServing) serve();
+        else this.#beginnings.push(serve);
       },
       acceptFailed: ({ message }) => {
         this.#context.log('warn', 'connection not accepted', { reason: message });
@@ -216,8 +208,8 @@ class BrokerActor implements BrokerControl {
   }
 
   prepareReset(): Promise<boolean> {
-    this.#resets += 1;
-    this.#input(() => this.#clients.releaseAll());
+    this.#serving.resets += 1;
+    this.#input(() => this.#serving.faults.releaseAll());
     for (const joins of this.#broker.gatheredJoins.values()) for (const join of joins.splice(0)) this.#input(join);
     return this.#store.drain(this.#broker.options.id);
   }
@@ -231,7 +223,7 @@ class BrokerActor implements BrokerControl {
   async completeReset(index: number): Promise<void> {
     await this.reach(index);
     const { traffic, quotas, findings, sightings } = this.#broker;
-    for (const part of [traffic, quotas, findings, sightings, this.#consumers, this.#watch]) part.reset();
+    for (const part of [traffic, quotas, findings, sightings, ...this.#serving.observers]) part.reset?.();
   }
 
   problems(): readonly string[] {
@@ -268,12 +260,12 @@ class BrokerActor implements BrokerControl {
   }
 
   disturb(disturbances: readonly Disturbance[], isRecording: boolean): void {
-    this.#clients.disturb(disturbances, isRecording);
+    this.#serving.faults.disturb(disturbances, isRecording);
   }
 
   takeRecord(isLast: boolean): readonly ClientRequest[] {
     if (isLast) this.#guard.close();
-    return this.#clients.takeRecord(isLast);
+    return this.#serving.faults.takeRecord(isLast);
   }
 
   attachBroker(id: number, port: MessagePort | null, delayMs: number, endpoints: readonly Endpoint[]): void {
@@ -354,125 +346,24 @@ class BrokerActor implements BrokerControl {
 
   // ------------------------------------------------------------ clients
 
-  /** `users` null: the listener asks for no password. */
-  #serve(socket: Socket, peer: { readonly host: string; readonly entrance: Entrance }, users: SaslUsers | null): void {
-    /** The number of resets before the socket closed. Later ones discard the requests that it has left. */
-    let resetsAtClose = Number.POSITIVE_INFINITY;
-    const watched = this.#watch.opened(peer.host, peer.entrance.listener, users && (() => session?.user ?? null));
-    const close = (reason: string): void => {
-      connection.abandon();
-      watched.refused(reason);
-      this.#logClosed(socket, reason);
-      socket.destroy();
-    };
-    const fail = (): void => close('the broker could not handle a request');
-    const run = (work: () => void): void => {
-      if (this.#resets <= resetsAtClose) this.#guard.run(fail, work);
-    };
-    const broker = this.#broker;
-    const client: Connected = {
-      id: `${broker.options.id}-${broker.options.incarnationId.slice(0, LIFE_DIGITS)}-${(this.#connections += 1)}`,
-      get isClosed() {
-        return !socket.writable;
-      },
-      close,
-      watched,
-    };
-    const certificate = users === null ? certificateOf(socket) : null;
-    let subject: string | null = null;
-    const handleFrame: HandleFrame = (frame, send) => {
-      if (certificate !== null) subject ??= subjectOf(certificate);
-      const request = admit(broker, frame, { session, subject, ...peer });
-      this.#handle(socket, request, send, client);
-      return isWrittenAtOnce(request) && this.#clients.isIdle && !broker.options.strict;
-    };
-    const disturbLogin: DisturbLogin = (request, step, respond) => {
-      const handle: Handle = (_, done) => {
-        try {
-          done(step());
-        } catch (error) {
-          connection.refuse(error);
-        }
-      };
-      this.#handleLogin({ ...request, isLogin: true }, client, handle, respond);
-    };
-    const session: SaslSession | null =
-      users === null
-        ? null
-        : new SaslSession(
-            users,
-            handleFrame,
-            (header, ...rule) => refusesLikeKafka({ broker, header }, ...rule),
-            disturbLogin,
-          );
-    const { 'socket.request.max.bytes': maxBytes, 'connections.max.idle.ms': idleMs = 0 } = broker.options.config ?? {};
-    const connection = new ClientConnection(this.#wrap(socket, session, run, watched), handleFrame, session, maxBytes);
-    if (idleMs > 0 && idleMs <= MAX_DELAY_MS)
-      socket.setTimeout(idleMs, () => close('connections.max.idle.ms has passed'));
-    const demandPassword = (): void => {
-      if (session?.user === null) close('the client has not authenticated in time');
-    };
-    const timer = session === null ? undefined : setTimeout(demandPassword, AUTHENTICATION_TIMEOUT_MS);
-    socket.on('close', () => {
-      clearTimeout(timer);
-      resetsAtClose = this.#resets;
-      this.#consumers.closed(socket);
-      this.#watch.closed(watched);
-    });
-    readChunks(socket, (chunk) => run(() => connection.receive(chunk)));
-  }
-
-  #wrap(
-    socket: Socket,
-    session: SaslSession | null,
-    run: (work: () => void) => void,
-    watched: WatchedConnection,
-  ): ClientSocket {
+  #transportOf(socket: Socket, listener: string): Transport {
     return {
+      host: hostOf(socket.remoteAddress),
+      entrance: { listener, localHost: hostOf(socket.localAddress) },
+      certificate: certificateOf(socket),
+      isClosed: () => !socket.writable,
       send: (chunks, taken) => writeChunks(socket, chunks, taken),
       pause: () => socket.pause(),
       resume: () => socket.resume(),
-      later: (work) => setImmediate(run, work),
-      refuse: (reason, lastResponse, loginError) => {
-        watched.refused(reason, loginError);
-        this.#logClosed(socket, reason);
-        const end = (): void => {
-          for (const chunk of lastResponse) socket.write(chunk);
-          if (lastResponse.length === 0) socket.destroy();
-          else socket.destroySoon();
-        };
-        if (session?.isComplete === false) setTimeout(end, REFUSAL_DELAY_MS);
-        else end();
+      later: setImmediate,
+      whenIdle: (idleMs, work) => socket.setTimeout(idleMs, work),
+      end: (lastResponse) => {
+        for (const chunk of lastResponse) socket.write(chunk);
+        if (lastResponse.length === 0) socket.destroy();
+        else socket.destroySoon();
       },
+      logClosed: (reason) => this.#logClosed(socket, reason),
     };
-  }
-
-  #handle(socket: Socket, request: ReceivedRequest, send: Parameters<HandleFrame>[1], client: Connected): void {
-    const respond = (response: object): void => {
-      if (!socket.destroyed) this.#consumers.responded(socket, request);
-      client.watched.responded(request, response);
-      if (wantsResponse(request)) {
-        send(writeResponse(request, response));
-        return;
-      }
-      // As in Kafka, an error closes the connection, since the client learns of it in no other way.
-      const error = findProduceError(response);
-      if (error === null) send([]);
-      else client.close(error);
-    };
-    this.#flushSoon();
-    if (!socket.destroyed) this.#consumers.received(socket, request);
-    client.watched.received(request);
-    this.#clients.receive(request, client, this.#dispatch, this.#guard.bind(respond));
-  }
-
-  #handleLogin(request: ReceivedRequest, client: Connected, handle: Handle, respond: Respond): void {
-    this.#flushSoon();
-    client.watched.received(request);
-    this.#clients.receive(request, client, handle, (response) => {
-      client.watched.responded(request, response);
-      respond(response);
-    });
   }
 
   #logClosed(socket: Socket, reason: string): void {

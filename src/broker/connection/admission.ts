@@ -4,22 +4,14 @@ import { APIS } from '../apis/handlers.js';
 import type { RequestContext } from '../apis/shared/handler.js';
 import { oldestInKafka } from '../apis/shared/old-versions.js';
 import type { Broker } from '../broker.js';
-import type { Entrance } from '../endpoints.js';
 import { refusesLikeKafka } from '../findings.js';
 import { ClientRefused } from './connection.js';
 import { listIn, type ReceivedRequest, type Values } from './dispatch.js';
-
-interface Peer {
-  readonly host: string;
-  readonly entrance: Entrance;
-  /** Null: the listener has no SASL. `user` is null until the client has authenticated. */
-  readonly session: { readonly user: string | null } | null;
-  /** The subject of its certificate. As in Kafka, it counts only on listeners without SASL. */
-  readonly subject: string | null;
-}
+import type { Connection } from './observer.js';
 
 /** Throws `MalformedMessage` and `ClientRefused`. */
-export function admit(broker: Broker, frame: Uint8Array, { host, entrance, session, subject }: Peer): ReceivedRequest {
+export function admit(broker: Broker, frame: Uint8Array, connection: Connection): ReceivedRequest {
+  const { host, entrance, session, subject } = connection;
   const { api, header, message } = readRequest(frame, APIS);
   const checked = { broker, header };
   if (message !== null && header.version < oldestInKafka(api)) {

@@ -9,6 +9,7 @@ import { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
 import { offsetCommit } from '../../kafka/protocol/schemas/groups.js';
 import { fetch, produce } from '../../kafka/protocol/schemas/records.js';
 import { compareCodeUnits } from '../../metadata/code-units.js';
+import { setNewest } from '../../recent-map.js';
 import type { Broker } from '../broker.js';
 import {
   keyOfClient,
@@ -22,9 +23,10 @@ import {
 } from '../clients.js';
 import { keptText } from '../kept-text.js';
 import type { ReceivedRequest } from './dispatch.js';
+import type { Connection, ConnectionObserver } from './observer.js';
 import { findErrors } from './response-errors.js';
 
-/** The APIs by which a client takes part in a group. Others only look at one. */
+/** The APIs by which a client takes part in a group. Others only read one. */
 const OF_MEMBERS: ReadonlySet<string> = new Set([
   'JoinGroup',
   'Heartbeat',
@@ -33,16 +35,11 @@ const OF_MEMBERS: ReadonlySet<string> = new Set([
 ]);
 const NO_SUBJECT = { topic: null, partition: null, group: null };
 
-interface Origin {
-  readonly host: string;
-  readonly listener: string;
-  /** Only on a listener with SASL. Returns null until the client has logged in. */
-  readonly findUser: (() => string | null) | null;
-}
+type Origin = Pick<Connection, 'host' | 'session'> & { readonly entrance: { readonly listener: string } };
 
-export class ClientWatch {
+export class ClientWatch implements ConnectionObserver {
   readonly #broker: Broker;
-  readonly #open = new Set<WatchedConnection>();
+  readonly #open = new Map<Origin, WatchedConnection>();
   /** The closed connections of each client, beginning with the client that left first. */
   readonly #closed = new Map<string, ClientInfo>();
 
@@ -50,42 +47,52 @@ export class ClientWatch {
     this.#broker = broker;
   }
 
-  opened(host: string, listener: string, findUser: Origin['findUser']): WatchedConnection {
-    const connection = new WatchedConnection(this.#broker, { host, listener, findUser });
-    this.#open.add(connection);
-    return connection;
+  opened(connection: Origin): void {
+    this.#open.set(connection, new WatchedConnection(this.#broker, connection));
   }
 
-  closed(connection: WatchedConnection): void {
-    this.#open.delete(connection);
-    if (connection.isSilent) return;
+  received(request: ReceivedRequest, connection: Origin): void {
+    this.#open.get(connection)?.received(request);
+  }
+
+  responded(request: ReceivedRequest, response: object, connection: Origin): void {
+    this.#open.get(connection)?.responded(request, response);
+  }
+
+  refused(connection: Origin, reason: string, loginError?: number): void {
+    this.#open.get(connection)?.refused(reason, loginError);
+  }
+
+  closed(origin: Origin): void {
+    const connection = this.#open.get(origin);
+    this.#open.delete(origin);
+    if (connection?.isSilent !== false) return;
     const part = { ...connection.describe(), connections: [], leftAt: this.#broker.shell.unixMs() };
     const key = keyOfClient(part);
     const known = this.#closed.get(key);
-    this.#closed.delete(key);
-    const [oldest = ''] = this.#closed.set(key, known === undefined ? part : mergeClient(known, part)).keys();
-    if (this.#closed.size > MAX_LEFT_CLIENTS) this.#closed.delete(oldest);
+    setNewest(this.#closed, key, known === undefined ? part : mergeClient(known, part), MAX_LEFT_CLIENTS);
   }
 
   /** A TLS handshake has failed. */
   turnedAway(host: string, listener: string, reason: string): void {
-    const connection = this.opened(host, listener, null);
-    connection.refused(reason);
+    const connection = { host, entrance: { listener }, session: null };
+    this.opened(connection);
+    this.refused(connection, reason);
     this.closed(connection);
   }
 
   reset(): void {
     this.#closed.clear();
-    for (const connection of this.#open) connection.reset();
+    for (const connection of this.#open.values()) connection.reset();
   }
 
   describe(): ClientInfo[] {
-    const open = [...this.#open].filter(({ isSilent }) => !isSilent);
+    const open = [...this.#open.values()].filter(({ isSilent }) => !isSilent);
     return mergeClients([...this.#closed.values(), ...open.map((connection) => connection.describe())]);
   }
 }
 
-export class WatchedConnection {
+class WatchedConnection {
   readonly #broker: Broker;
   readonly #origin: Origin;
   readonly #connectedAt: number;
@@ -115,7 +122,7 @@ export class WatchedConnection {
     this.#clientId = header.clientId;
     this.#lastApi = api.name;
     this.#lastAt = this.#broker.shell.unixMs();
-    if (this.#origin.findUser === null) this.#principal ??= client?.principal ?? null;
+    if (this.#origin.session === null) this.#principal ??= client?.principal ?? null;
     if (api.key !== apiVersions.key || message === null) return;
     const { clientSoftwareName: name, clientSoftwareVersion: version } = message as RequestOf<typeof apiVersions>;
     if (name !== '') this.#software = { name: keptText(name), version: keptText(version) };
@@ -128,7 +135,6 @@ export class WatchedConnection {
     }
   }
 
-  /** The broker closes the connection. `loginError`: a login has failed with this code. */
   refused(reason: string, loginError?: number): void {
     const cause =
       loginError === undefined
@@ -143,12 +149,12 @@ export class WatchedConnection {
   }
 
   describe(): ClientInfo {
-    const { host, listener, findUser } = this.#origin;
-    const user = findUser?.() ?? null;
+    const { host, entrance, session } = this.#origin;
+    const user = session?.user ?? null;
     const principal = user === null ? this.#principal : `User:${user}`;
     return {
       clientId: this.#clientId === null ? null : keptText(this.#clientId),
-      ...{ host, listener, principal: principal && keptText(principal), software: this.#software },
+      ...{ host, listener: entrance.listener, principal: principal && keptText(principal), software: this.#software },
       connections: [{ broker: this.#broker.options.id, count: 1 }],
       ...{ connectedAt: this.#connectedAt, leftAt: null },
       lastRequest: this.#lastApi === null ? null : { api: this.#lastApi, at: this.#lastAt },

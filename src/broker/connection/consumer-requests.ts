@@ -11,8 +11,9 @@ import type { Broker } from '../broker.js';
 import { isIncremental, wantedIn } from '../fetch-sessions.js';
 import type { ConsumerActivity } from '../host-messages.js';
 import { findLed } from '../apis/shared/topics.js';
+import type { Connection, ConnectionObserver } from './observer.js';
 
-export class ConsumerRequests {
+export class ConsumerRequests implements ConnectionObserver {
   readonly #broker: Broker;
   readonly #fetches = new Map<object, { readonly request: Request; readonly at: number }>();
   readonly #syncs = new Map<object, ConsumerActivity['syncs'][number]>();
@@ -21,17 +22,18 @@ export class ConsumerRequests {
     this.#broker = broker;
   }
 
-  received(connection: object, request: Request): void {
-    if (request.api.key === fetch.key) this.#fetches.set(connection, { request, at: this.#broker.shell.unixMs() });
+  received(request: Request, connection: Pick<Connection, 'isClosed'>): void {
+    if (request.api.key !== fetch.key || connection.isClosed) return;
+    this.#fetches.set(connection, { request, at: this.#broker.shell.unixMs() });
   }
 
-  responded(connection: object, { api, message }: Request): void {
-    if (api.key !== syncGroup.key) return;
+  responded({ api, message }: Request, _: object, connection: Connection): void {
+    if (api.key !== syncGroup.key || connection.isClosed) return;
     const { memberId, generationId: generation } = message as RequestOf<typeof syncGroup>;
     this.#syncs.set(connection, { memberId, generation, at: this.#broker.shell.unixMs() });
   }
 
-  closed(connection: object): void {
+  closed(connection: Connection): void {
     this.#fetches.delete(connection);
     this.#syncs.delete(connection);
   }

@@ -24,19 +24,11 @@ const MEAN_WRITTEN: readonly (number | null)[] = [
 /** A fetch that a fault has emptied waits this long, so that its consumer does not spin. */
 const EMPTY_FETCH_WAIT_MS = 100;
 
-export interface DisturbedConnection {
-  /** Unique in the cluster. */
-  readonly id: string;
-  readonly isClosed: boolean;
-  close(reason: string): void;
-}
-
 /** Lets a request take effect. */
 export type Handle = (request: ReceivedRequest, respond: Respond) => void;
 
 interface DisturbedCall extends Call {
   request: ReceivedRequest;
-  readonly connection: DisturbedConnection;
   readonly handle: Handle;
   readonly send: Respond;
   /** The faults that have fired first at this call. */
@@ -90,7 +82,7 @@ export class DisturbedClients {
   }
 
   /** Calls `handle`, unless the request is to be disturbed. */
-  receive(request: ReceivedRequest, connection: DisturbedConnection, handle: Handle, send: Respond): void {
+  receive(request: ReceivedRequest, connection: Call['connection'], handle: Handle, send: Respond): void {
     // A Fetch may still be waiting for messages when a fault begins.
     if (this.isIdle && request.api.name !== 'Fetch') {
       handle(request, send);
@@ -98,7 +90,7 @@ export class DisturbedClients {
     }
     const at = this.#broker.shell.unixMs();
     const call: DisturbedCall = { request, at, connection, handle, send, fault: null, outcome: null, firstOf: [] };
-    if (request.isLogin !== true) this.#log?.begin(call);
+    if (request.isLogin !== true) this.#log?.received(call);
     this.#examine(call, 0);
   }
 
@@ -278,13 +270,13 @@ export class DisturbedClients {
   }
 
   #respond(call: DisturbedCall, response: object): void {
-    this.#log?.end(call, response, call.connection.isClosed);
+    this.#log?.responded(call, response);
     call.send(response);
     this.#reportAnswered(call);
   }
 
   #disconnect(call: DisturbedCall): void {
-    this.#log?.end(call, call.outcome, true);
+    this.#log?.dropped(call);
     call.connection.close('a fault has closed it');
     this.#reportAnswered(call);
   }

@@ -9,6 +9,7 @@ import type { Broker } from '../broker.js';
 import type { ArrivedRequest, ClientRequest, DeliveredRange, RecordedBatch } from '../host-messages.js';
 import type { Values } from './dispatch.js';
 import { recordsOf } from './fetch-ends.js';
+import type { Connection, ConnectionObserver } from './observer.js';
 import {
   entriesIn,
   fetchOffsetsOf,
@@ -28,7 +29,7 @@ export interface Call {
   readonly request: Request;
   /** Unix ms. */
   readonly at: number;
-  readonly connection: { readonly id: string; readonly isClosed: boolean };
+  readonly connection: Pick<Connection, 'id' | 'isClosed' | 'close'>;
   /** The id of the fault that has hit it. */
   fault: number | null;
   /** The response of its handler, before a fault has changed it. Null: the request has had no effect yet. */
@@ -37,7 +38,8 @@ export interface Call {
 
 type SentBatch = Omit<RecordedBatch, 'offset' | 'error'> & { readonly id: string };
 
-export class RequestLog {
+/** It observes calls and not bare requests, since it also records what faults have done to them. */
+export class RequestLog implements ConnectionObserver<Call> {
   readonly #broker: Broker;
   readonly #requests: ClientRequest[] = [];
   /** The calls without a response so far, with their batches. */
@@ -48,7 +50,7 @@ export class RequestLog {
     this.#broker = broker;
   }
 
-  begin(call: Call): void {
+  received(call: Call): void {
     const { request } = call;
     const sent =
       request.api.name === 'Produce' ? entriesIn(this.#broker, request.message ?? {}, requestPath(request)) : [];
@@ -58,8 +60,16 @@ export class RequestLog {
     );
   }
 
-  /** `response` null: there is none. */
-  end(call: Call, response: object | null, closed: boolean): void {
+  responded(call: Call, response: object): void {
+    this.#end(call, response, call.connection.isClosed);
+  }
+
+  /** The connection ends before the call has its response. */
+  dropped(call: Call): void {
+    this.#end(call, call.outcome, true);
+  }
+
+  #end(call: Call, response: object | null, closed: boolean): void {
     const batches = this.#open.get(call);
     if (batches === undefined) return;
     this.#open.delete(call);
@@ -92,7 +102,7 @@ export class RequestLog {
 
   /** Returns what was recorded since the last call. `isLast`: the broker ends, and with it all connections. */
   take(isLast: boolean): readonly ClientRequest[] {
-    if (isLast) for (const call of this.#open.keys()) this.end(call, call.outcome, true);
+    if (isLast) for (const call of this.#open.keys()) this.dropped(call);
     return this.#requests.splice(0);
   }
 

@@ -14,7 +14,7 @@ import { APIS } from '../apis/handlers.js';
 import { beginExchange, WrongCredentials, type SaslAnswer, type SaslExchange } from '../security/sasl-exchange.js';
 import type { SaslMechanism, SaslUsers } from '../security/sasl-users.js';
 import { ClientRefused, type Authentication, type HandleFrame } from './connection.js';
-import { handlerOf, type Respond, type Values } from './dispatch.js';
+import { handlerOf, type Values } from './dispatch.js';
 
 const MAX_SHOWN = 40;
 /** Kafka answers an earlier attempt like that of a client whose session does not expire. */
@@ -34,10 +34,10 @@ interface Login {
 }
 
 /** Returns whether this broker refuses what Kafka refuses. See `refusesLikeKafka`. */
-type Refuses = (header: RequestHeader, rule: string, describe: () => string) => boolean;
+export type Refuses = (header: RequestHeader, rule: string, describe: () => string) => boolean;
 
-/** Lets faults act on a step of the login. `step` makes it, and throws `ClientRefused`. */
-export type DisturbLogin = (request: Request, step: () => object, respond: Respond) => void;
+/** Lets faults act on a step of the login. `step` makes its response, and throws `ClientRefused`. */
+export type DisturbLogin = (request: Request, step: () => object, send: Parameters<HandleFrame>[1]) => void;
 
 export class SaslSession implements Authentication {
   readonly #users: SaslUsers;
@@ -91,8 +91,7 @@ export class SaslSession implements Authentication {
     const request = readRequest(frame, APIS);
     const { key, name } = request.api;
     const unexpected = `${name} before the client has authenticated`;
-    const take = (step: () => object): void =>
-      this.#disturb(request, step, (response) => respond(writeResponse(request, response)));
+    const take = (step: () => object): void => this.#disturb(request, step, respond);
     if (begun !== null && key === saslAuthenticate.key) take(() => this.#goOn(begun, request));
     else if (begun !== null) {
       const refusal = handlerOf(request).errorResponse(request.message as Values, ErrorCode.ILLEGAL_SASL_STATE);

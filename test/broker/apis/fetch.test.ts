@@ -75,7 +75,7 @@ test('a consumer counts as positioned in all partitions of its session, and a re
   const { broker, send, sessionId } = createScene();
   const consumers = new ConsumerRequests(broker);
   const request = requestOf({}, { sessionId, sessionEpoch: 1 });
-  consumers.received({}, request);
+  consumers.received(request, { isClosed: false });
   assert.is(consumers.describe().fetches[0]?.partitions.length, TOPICS.length);
   consumers.reset();
   assert.is(send(request)?.errorCode, ErrorCode.FETCH_SESSION_ID_NOT_FOUND);

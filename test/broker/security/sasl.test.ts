@@ -9,7 +9,7 @@ import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/sch
 import { apiVersions, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { makeProof, saltPassword, scramKeys } from '../../../src/kafka/protocol/scram-proof.js';
-import { framed, readResponse, writeRequest } from '../../../src/kafka/protocol/frames.js';
+import { framed, readResponse, writeRequest, writeResponse } from '../../../src/kafka/protocol/frames.js';
 
 const test = suite('SASL');
 
@@ -92,7 +92,7 @@ function createScene(isStrict = false) {
       answer([]);
     },
     (_, rule) => findings.push(rule) > 0 && isStrict,
-    (_, step, respond) => respond(step()),
+    (request, step, send) => send(writeResponse(request, step())),
   );
   const connection = new ClientConnection(
     {

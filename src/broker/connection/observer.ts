@@ -1,0 +1,28 @@
+/** How the parts that keep records about clients follow their connections. */
+import type { Entrance } from '../endpoints.js';
+import type { ReceivedRequest } from './dispatch.js';
+
+export interface Connection {
+  /** Unique in the cluster. */
+  readonly id: string;
+  readonly host: string;
+  readonly entrance: Entrance;
+  /** Null: the listener has no SASL. `user` is null until the client has authenticated. */
+  readonly session: { readonly user: string | null } | null;
+  /** The subject of its certificate. As in Kafka, it counts only on listeners without SASL. */
+  readonly subject: string | null;
+  readonly isClosed: boolean;
+  close(reason: string): void;
+}
+
+/** A client may leave requests behind, so `received` and `responded` can follow `closed`. */
+export interface ConnectionObserver<Request = ReceivedRequest> {
+  opened?(connection: Connection): void;
+  received(request: Request, connection: Connection): void;
+  responded(request: Request, response: object, connection: Connection): void;
+  /** The broker is about to close the connection. `loginError`: a login has failed with this code. */
+  refused?(connection: Connection, reason: string, loginError?: number): void;
+  closed?(connection: Connection): void;
+  /** The cluster has been reset. Connections stay open. */
+  reset?(): void;
+}
