@@ -1,4 +1,5 @@
 /** Limits the requests of each client address with a token bucket. */
+import { setNewest } from '../recent-map.js';
 import type { ServiceLimits } from './limits.js';
 
 interface Bucket {
@@ -18,10 +19,7 @@ export function createRateLimit(limits: RateLimits, nowMs: () => number): (addre
     const { requests, atMs } = buckets.get(address) ?? { requests: burstRequests, atMs: now };
     const available = Math.min(burstRequests, requests + ((now - atMs) * requestsPerSecond) / 1_000);
     const isWithin = available >= 1;
-    buckets.delete(address);
-    buckets.set(address, { requests: isWithin ? available - 1 : available, atMs: now });
-    const [oldest] = buckets.keys();
-    if (buckets.size > addresses && oldest !== undefined) buckets.delete(oldest);
+    setNewest(buckets, address, { requests: isWithin ? available - 1 : available, atMs: now }, addresses);
     return isWithin;
   };
 }

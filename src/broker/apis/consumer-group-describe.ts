@@ -9,7 +9,7 @@ import type { GroupDescription, GroupMemberDescription } from '../../metadata/gr
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
-import { callGroups, refuseGroup, stateOf } from './shared/groups.js';
+import { callGroups, refuseGroup, stateOf, withOperations } from './shared/groups.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { clientOf } from './shared/member-ids.js';
@@ -26,7 +26,7 @@ export const consumerGroupDescribeHandler = defineHandler({
   authorize: (_, access) => ({ groupIds: (groupId) => access.group(Operation.Describe, groupId) }),
   errorResponse: ({ groupIds }, errorCode) => ({ groups: groupIds.map((groupId) => ({ errorCode, groupId })) }),
   handle(exchange) {
-    const { broker, access, request, respond } = exchange;
+    const { broker, request, respond } = exchange;
     const describeOne = (groupId: string, described: (group: DescribedGroup) => void): void => {
       const refusal = refuseGroup(exchange, groupId);
       if (refusal !== undefined) {
@@ -42,17 +42,7 @@ export const consumerGroupDescribeHandler = defineHandler({
         }
       });
     };
-    const withOperations = (group: DescribedGroup): DescribedGroup => ({
-      ...group,
-      authorizedOperations: access.operations(
-        request.includeAuthorizedOperations && !group.errorCode,
-        'Group',
-        group.groupId,
-      ),
-    });
-    mapConcurrently([...new Set(request.groupIds)], describeOne, (groups) =>
-      respond({ groups: groups.map(withOperations) }),
-    );
+    mapConcurrently([...new Set(request.groupIds)], describeOne, (all) => respond(withOperations(exchange, all)));
   },
 });
 

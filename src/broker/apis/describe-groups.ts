@@ -6,7 +6,7 @@ import { textToBytes } from '../../metadata/groups/bytes-as-text.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { Operation } from '../security/access-rules.js';
 import { isWrongCoordinator } from './shared/brokers.js';
-import { callGroups } from './shared/groups.js';
+import { callGroups, withOperations } from './shared/groups.js';
 import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { clientOf } from './shared/member-ids.js';
@@ -21,7 +21,7 @@ export const describeGroupsHandler = defineHandler({
   authorize: (_, access) => ({ groups: (groupId) => access.group(Operation.Describe, groupId) }),
   errorResponse: ({ groups }, errorCode) => ({ groups: groups.map((groupId) => ({ errorCode, groupId })) }),
   handle(exchange) {
-    const { broker, access, request, respond, header } = exchange;
+    const { broker, request, respond, header } = exchange;
     const describeOne = (groupId: string, described: (group: DescribedGroup) => void): void => {
       if (isWrongCoordinator(exchange, 'group', groupId)) {
         described({ ...describe(groupId, ErrorCode.NOT_COORDINATOR, null), groupState: '' });
@@ -34,17 +34,7 @@ export const describeGroupsHandler = defineHandler({
         described(describe(groupId, isMissing ? ErrorCode.GROUP_ID_NOT_FOUND : errorCode, found));
       });
     };
-    const withOperations = (group: DescribedGroup): DescribedGroup => ({
-      ...group,
-      authorizedOperations: access.operations(
-        request.includeAuthorizedOperations && !group.errorCode,
-        'Group',
-        group.groupId,
-      ),
-    });
-    mapConcurrently([...new Set(request.groups)], describeOne, (groups) =>
-      respond({ groups: groups.map(withOperations) }),
-    );
+    mapConcurrently([...new Set(request.groups)], describeOne, (all) => respond(withOperations(exchange, all)));
   },
 });
 

@@ -9,8 +9,6 @@ export interface Connection {
   readonly entrance: Entrance;
   /** Null: the listener has no SASL. `user` is null until the client has authenticated. */
   readonly session: { readonly user: string | null } | null;
-  /** The subject of its certificate. As in Kafka, it counts only on listeners without SASL. */
-  readonly subject: string | null;
   readonly isClosed: boolean;
   close(reason: string): void;
 }

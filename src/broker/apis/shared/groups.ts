@@ -110,3 +110,13 @@ export function callAsMember<Value>(
 export function stateOf({ state, assignmentEpoch }: GroupListing): string {
   return assignmentEpoch === undefined ? state : 'Assigning';
 }
+
+/** Adds the operations that the client may perform on each described group, if it has asked for them. */
+export function withOperations<Group extends { readonly groupId: string; readonly errorCode?: number | undefined }>(
+  { access, request }: RequestContext & { readonly request: { readonly includeAuthorizedOperations: boolean } },
+  groups: readonly Group[],
+): { groups: Group[] } {
+  const operationsOf = ({ errorCode, groupId }: Group): number =>
+    access.operations(request.includeAuthorizedOperations && !errorCode, 'Group', groupId);
+  return { groups: groups.map((group) => ({ ...group, authorizedOperations: operationsOf(group) })) };
+}
