@@ -37,7 +37,13 @@ function login(password: string): Buffer[] {
   return [frameOf(saslHandshake, 1, { mechanism: 'PLAIN' }), frameOf(saslAuthenticate, 1, { authBytes })];
 }
 
-function connect({ users = null as SaslUsers | null, strict = false, config = {} as GivenLimits } = {}) {
+interface Options {
+  readonly users?: SaslUsers | null;
+  readonly strict?: boolean;
+  readonly config?: GivenLimits;
+}
+
+function connect({ users = null, strict = false, config = {} }: Options = {}) {
   const network = new BrokerNetwork(2);
   network.createTopic('t', 2);
   network.settle();
@@ -73,11 +79,11 @@ function connect({ users = null as SaslUsers | null, strict = false, config = {}
   return {
     ...{ connection, serving, idleTimers },
     /** Each of these returns the events since the last one. */
-    send(...frames: readonly Buffer[]): string[] {
+    send: (...frames: readonly Buffer[]): string[] => {
       connection.onData(Buffer.concat(frames));
       return events.splice(0);
     },
-    pass(timeMs: number): string[] {
+    pass: (timeMs: number): string[] => {
       network.now += timeMs;
       broker.flush();
       return events.splice(0);
