@@ -57,7 +57,7 @@ const parts = {
   },
   service: { may: ['index'] },
   page: { types: ['index', 'service'] },
-  cli: { may: ['index', 'drill', 'service', 'kafka', 'metadata'] },
+  cli: { may: ['runtime/load-library', 'index', 'drill', 'service', 'kafka', 'metadata'] },
   build: {},
 };
 

@@ -46,7 +46,7 @@ const library = {
   written: () => filesBelow('dist/library', 'dist/commonjs'),
   async make() {
     const entries = ['dist/src/index.js', 'dist/src/simulation/testing.js'];
-    return [...(await bundleLibrary(entries)), ...copyTypes(entries, 'dist/commonjs')];
+    return [...(await bundleLibrary(entries, 'dist/src/cli/command.js')), ...copyTypes(entries, 'dist/commonjs')];
   },
 };
 const page = {

@@ -41,16 +41,16 @@ export async function bundleThreads() {
 
 /**
  * Writes the library as CommonJS, which Jest can `require` and whose compiled code can be kept, and for each entry an
- * ES module that passes on its exports. Resolves to the bundled files.
+ * ES module that passes on its exports. The command shares its files. Resolves to the bundled files.
  */
-export async function bundleLibrary(entries) {
+export async function bundleLibrary(entries, command) {
   for (const folder of ['dist/commonjs', 'dist/library']) fs.rmSync(folder, { recursive: true, force: true });
-  const library = await bundle(entries, { dir: 'dist/commonjs' });
+  const library = await bundle([...entries, command], { dir: 'dist/commonjs' });
   // piscina starts each thread with the file of this name beside its own code.
   await bundle('node_modules/piscina/dist/worker.js', { dir: 'dist/commonjs', entryFileNames: 'worker.js' });
   fs.writeFileSync('dist/commonjs/package.json', '{ "type": "commonjs" }\n');
   const loader = await bundle('dist/src/runtime/load-library.js', { dir: 'dist/library' });
-  for (const { name, exports } of library.files.filter(({ isEntry }) => isEntry)) {
+  for (const { name, exports } of library.files.filter(({ isEntry, name }) => isEntry && name !== 'command')) {
     const lines = [
       "import { createRequire } from 'node:module';",
       "const { loadLibrary } = createRequire(import.meta.url)('./load-library.cjs');",

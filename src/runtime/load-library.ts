@@ -1,4 +1,4 @@
-/** Loads a bundle of the library for the entry points in `dist/library`, which only pass on its exports. */
+/** Loads a bundle for the command, or for an entry point in `dist/library`, which only passes on its exports. */
 import { fileURLToPath } from 'node:url';
 import { runInThisContext } from 'node:vm';
 import { findCodeCacheFolder } from './code-cache-folder.js';

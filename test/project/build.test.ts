@@ -45,6 +45,7 @@ test.before(() => {
   write('src/runtime/two.ts', 'export const two = 2;\n');
   write('src/runtime/load-library.ts', 'export {};\n');
   write('src/index.ts', 'export {};\n');
+  write('src/cli/command.ts', 'export {};\n');
   write('src/simulation/testing.ts', 'export {};\n');
   write('src/cli/main.ts', "import { two } from '../runtime/two.js';\nconsole.log(two);\n");
   write('test/first.test.ts', "import { two } from '../src/runtime/two.js';\nexport const four: number = 2 * two;\n");

@@ -1,0 +1,86 @@
+/** The `conclave` command. Turns words and signals into an exit code. Every error ends here as one line on stderr. */
+
+import { endWithReader } from '../closed-output.js';
+import { parseCommandLine, type Request } from './command-line.js';
+import { describeError, ExitCode, exitCodeOf, remark } from './errors.js';
+import { createInterrupts, endBy, type Interrupts } from './interrupts.js';
+import { screenOf } from './output/screen.js';
+import type { Terminal } from './output/terminal.js';
+
+export async function main(): Promise<number> {
+  const interrupts = createInterrupts(() => performance.now(), endBy);
+  for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
+    process.on(signal, () => {
+      interrupts.receive(signal);
+    });
+  }
+  interrupts.signal.addEventListener('abort', () => {
+    // Printed after the full screen, if there is one, was closed.
+    if (process.stderr.isTTY) setImmediate(() => process.stderr.write('\nStopping; Ctrl-C again ends it at once\n'));
+  });
+  endWithReader('conclave');
+  try {
+    const request = parseCommandLine(process.argv.slice(2), {
+      stdout: (text) => process.stdout.write(text),
+      columns: process.stdout.columns,
+    });
+    if (!request) return ExitCode.ok;
+    const { env } = process;
+    const [stdout, stderr] = [screenOf(process.stdout, env), screenOf(process.stderr, env)];
+    const terminal = { stdout, stderr, environment: env, interrupt: interrupts.signal };
+    return await answer(request, terminal, interrupts);
+  } catch (error) {
+    if (interrupts.received === undefined) remark(process.stderr, describeError(error));
+    return exitCodeOf(error);
+  } finally {
+    if (interrupts.received !== undefined) endBy(interrupts.received);
+  }
+}
+
+/**
+ * Each command loads only what it needs, since the code of a cluster is ten times as large as that of a request to one.
+ */
+async function answer(request: Request, terminal: Terminal, interrupts: Interrupts): Promise<number> {
+  switch (request.command) {
+    case 'up': {
+      const { up } = await import('./up/up.js');
+      return up(request, terminal);
+    }
+    case 'up etcd': {
+      const { upOnEtcd } = await import('./up/up-etcd.js');
+      return upOnEtcd(request, terminal);
+    }
+    case 'up detach': {
+      const { detach } = await import('./up/detach.js');
+      return detach(request, terminal, (up) => answer(up, terminal, interrupts));
+    }
+    case 'down': {
+      const { down } = await import('./up/down.js');
+      return down(request, terminal);
+    }
+    case 'run': {
+      const { run } = await import('./run/run.js');
+      return run(request, terminal, interrupts);
+    }
+    case 'drill': {
+      const { drill } = await import('./run/drill.js');
+      return drill(request, terminal);
+    }
+    case 'remote': {
+      const { workRemote } = await import('./remote/work-remote.js');
+      return workRemote(request, terminal);
+    }
+    case 'bench':
+    case 'simulate': {
+      const { programs, runProgram } = await import('./programs.js');
+      return runProgram(programs[request.command], request.flags, terminal.interrupt);
+    }
+    case 'completion':
+      terminal.stdout.write(request.script);
+      return ExitCode.ok;
+    default: {
+      const { workOffline } = await import('./data/offline.js');
+      return workOffline(request, terminal);
+    }
+  }
+}
