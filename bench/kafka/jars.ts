@@ -17,8 +17,8 @@ export function installedKafkaJars(): string | null {
   return existsSync(folder) ? folder : null;
 }
 
-/** Flags of the JVM for a short run. It starts faster without the compiler meant for long runs. */
-export const SHORT_RUN = ['-Xmx512m', '-XX:TieredStopAtLevel=1'] as const;
+/** Flags of the JVM for a short run. It starts faster without the compiler and the collector meant for long runs. */
+export const SHORT_RUN = ['-Xmx512m', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'] as const;
 /** The flags of Kafka's own `kafka-server-start.sh`. */
 export const LONG_RUN = [
   ...['-Xmx1G', '-Xms1G', '-server', '-XX:+UseG1GC', '-XX:MaxGCPauseMillis=20'],

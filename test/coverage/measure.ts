@@ -43,11 +43,11 @@ export function measureCoverage({ core }: { readonly core: boolean }): CoverageR
   try {
     const raw = join(folder, 'raw');
     const env = { ...process.env, NODE_V8_COVERAGE: raw };
-    const parts = core ? ['test/consensus/raft/'] : [];
+    const parts = core ? ['test/consensus/raft/'] : ['--all'];
     const { status, stdout } = spawnSync(process.execPath, [runner, ...parts], { env, encoding: 'utf8', cwd: root });
     // Compiled files are selected, not sources. If c8 selects after applying source maps, it counts every line of a
     // bundle as executed.
-    const included = core ? [`dist/${CORE}/**`] : ['dist/src/**', 'dist/threads/**'];
+    const included = core ? [`dist/${CORE}/**`] : ['dist/src/**', 'dist/threads/**', 'dist/commonjs/**'];
     const options = ['--temp-directory', raw, '--reports-dir', folder, '--reporter', 'json-summary'];
     const filters = included.flatMap((pattern) => ['--include', pattern]);
     const { NODE_V8_COVERAGE: _, ...plain } = process.env;

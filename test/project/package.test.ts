@@ -173,7 +173,7 @@ const kinds = [
 for (const kind of kinds) {
   installed(`TypeScript reads its types by the rules of ${kind.moduleResolution}`, async () => {
     writeFileSync(join(here().folder, 'consumer.mts'), consumer);
-    const compilerOptions = { ...kind, target: 'es2022', strict: true, noEmit: true };
+    const compilerOptions = { ...kind, target: 'es2022', strict: true, noEmit: true, skipDefaultLibCheck: true };
     const configuration = { compilerOptions, files: ['consumer.mts'] };
     const file = `${kind.moduleResolution}.json`;
     writeFileSync(join(here().folder, file), JSON.stringify(configuration));

@@ -73,11 +73,7 @@ test('Go', async () => {
 
 test('Java', async () => {
   if (lacks('mvn', 'maven')) return;
-  const { stdout } = await shell(
-    copyOf('java'),
-    'conclave run --strict -- mvn test',
-    'MAVEN_OPTS=-XX:TieredStopAtLevel=1',
-  );
+  const { stdout } = await shell(copyOf('java'), 'conclave run --strict -- mvn test');
   assert.match(stdout, 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0');
 });
 

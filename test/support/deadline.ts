@@ -4,7 +4,8 @@
  */
 import { clearTimeout, setTimeout } from '../../src/real-time.js';
 
-const pollIntervalMs = 5;
+/** A long wait polls less often, since many conditions call a cluster. */
+const pollIntervalMs = (waitedMs: number): number => Math.min(25, 5 + waitedMs / 50);
 
 /** Settles as `promise` does, or rejects after `deadlineMs` with an error that contains `name`. */
 export async function withDeadline<T>(name: string, deadlineMs: number, promise: Promise<T>): Promise<T> {
@@ -27,11 +28,14 @@ export async function withDeadline<T>(name: string, deadlineMs: number, promise:
  */
 export async function eventually<T>(condition: () => T | Promise<T>, what: string, deadlineMs = 120_000): Promise<T> {
   let expired = false;
+  let waitedMs = 0;
   const poll = async (): Promise<T> => {
     for (;;) {
       const value = await condition();
       if (value || expired) return value;
-      await new Promise((resolve) => setTimeout(resolve, pollIntervalMs));
+      const intervalMs = pollIntervalMs(waitedMs);
+      await new Promise((resolve) => setTimeout(resolve, intervalMs));
+      waitedMs += intervalMs;
     }
   };
   try {

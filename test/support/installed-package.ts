@@ -27,6 +27,13 @@ export interface Output {
 
 const TIMEOUT_MS = 300_000;
 const limits = { killSignal: 'SIGKILL', maxBuffer: 1 << 26 } as const;
+/** What the tests build with Go or Maven runs for seconds, so optimising it would cost more than it saves. */
+const QUICK_BUILDS = {
+  GOFLAGS: `${process.env['GOFLAGS'] ?? ''} -buildvcs=false '-gcflags=all=-N -l -dwarf=false' -ldflags=-w`,
+  GOGC: '400',
+  CGO_ENABLED: '0',
+  MAVEN_OPTS: `${process.env['MAVEN_OPTS'] ?? ''} -XX:TieredStopAtLevel=1`,
+};
 const execute = promisify(execFile);
 
 /** Rejects with the output if the program fails. */
@@ -39,7 +46,7 @@ export async function runProgram(
   const { FORCE_COLOR: _force, NODE_OPTIONS: _options, [CERTIFICATES]: certificates, ...environment } = process.env;
   if (certificates !== undefined) environment['NODE_EXTRA_CA_CERTS'] = certificates;
   try {
-    return await execute(program, words, { ...limits, timeout, cwd: folder, env: environment });
+    return await execute(program, words, { ...limits, timeout, cwd: folder, env: { ...environment, ...QUICK_BUILDS } });
   } catch (error) {
     const { stdout = '', stderr = '', message } = error as Error & Partial<Output>;
     throw new Error(`${message.split('\n', 1)[0] ?? ''}\n${stdout}${stderr}`, { cause: error });
