@@ -1,4 +1,7 @@
-/** Invalid input: each call gets its error code at once, the log index does not change, and the cluster continues. */
+/**
+ * Invalid input: each call gets its error code at once, the log index does not change, and the cluster continues.
+ * @long It starts a cluster for each test.
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';

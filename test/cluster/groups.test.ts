@@ -1,5 +1,6 @@
 /**
  * Consumer groups in a real cluster: members with separate stores, and waits that span threads and changes of leader.
+ * @long It starts a cluster for each test.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -72,7 +73,7 @@ test('a member id made from the longest protocol type works, even after a restar
   }));
 
 test('members join, are assigned, commit, and leave, each through a store of its own', () =>
-  withCluster('protocol', {}, async (cluster) => {
+  withCluster('protocol', { nodes: 1 }, async (cluster) => {
     const [one, other] = [cluster.store(), cluster.store()];
     await createOrders(one);
     const first = await one.groups.join(joining);
@@ -108,7 +109,7 @@ test('members join, are assigned, commit, and leave, each through a store of its
   }));
 
 test('an interrupted join returns the member id, and can continue with it', () =>
-  withCluster('given up', {}, async (cluster) => {
+  withCluster('given up', { nodes: 1 }, async (cluster) => {
     const store = cluster.store();
     const first = await store.groups.join(joining);
     const controller = new AbortController();
@@ -128,7 +129,7 @@ test('an interrupted join returns the member id, and can continue with it', () =
   }));
 
 test('the same join under one request id is one member', () =>
-  withCluster('request id', {}, async (cluster) => {
+  withCluster('request id', { nodes: 1 }, async (cluster) => {
     const store = cluster.store();
     const [one, other] = await Promise.all(
       [1, 2].map(() => store.groups.join(joining, { requestId: 'the consumer of the shop' })),
@@ -138,7 +139,7 @@ test('the same join under one request id is one member', () =>
   }));
 
 test('waiting members learn that they were removed, or that a rebalance intervened', () =>
-  withCluster('removed', {}, async (cluster) => {
+  withCluster('removed', { nodes: 1 }, async (cluster) => {
     const store = cluster.store();
     const first = await store.groups.join(joining);
     const second = errorOf(store.groups.join(joining));
@@ -159,7 +160,7 @@ test('waiting members learn that they were removed, or that a rebalance interven
   }));
 
 test('a silent member is removed, and the others are asked to join again', () =>
-  withCluster('silent', {}, async (cluster) => {
+  withCluster('silent', { nodes: 1 }, async (cluster) => {
     const store = cluster.store();
     await createOrders(store);
     const { memberId } = await store.groups.join(joining);

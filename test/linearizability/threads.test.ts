@@ -1,6 +1,7 @@
 /**
  * Real threads under faults, in a few of the runs that the proof's gate makes by the dozen, and a read that is really
  * stale.
+ * @long Clients write to real clusters under faults.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

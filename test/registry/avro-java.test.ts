@@ -1,6 +1,7 @@
 /**
  * Apache Avro for Java judges generated pairs of schemas: whether they are valid and compatible, and their texts.
  * `AVRO_PAIRS=20000` searches longer.
+ * @long It needs the jars of Apache Avro, which Maven downloads once, and a JDK.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

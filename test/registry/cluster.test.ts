@@ -1,4 +1,7 @@
-/** The registry in a running cluster: under faults, after resets and restarts, and against foreign callers. */
+/**
+ * The registry in a running cluster: under faults, after resets and restarts, and against foreign callers.
+ * @long It starts a cluster for each test.
+ */
 import { execFileSync } from 'node:child_process';
 import { request } from 'node:http';
 import { suite } from 'uvu';

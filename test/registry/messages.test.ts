@@ -1,4 +1,7 @@
-/** Messages with schemas in the library, the service and the command. */
+/**
+ * Messages with schemas in the library, the service and the command.
+ * @long It starts a cluster for each test.
+ */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { packageVersion } from '../../src/cli/version.js';

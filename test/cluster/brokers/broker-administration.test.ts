@@ -39,7 +39,7 @@ async function logOn(cluster: Cluster, id: number, topic: string): Promise<LogOn
 }
 
 test('a partition moves to other brokers with all its messages', () =>
-  withCluster('moved', { brokers: 3 }, async (cluster) => {
+  withCluster('moved', { nodes: 1, brokers: 3 }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 2, assignment: [[1, 2]] });
     await write(cluster, 't', 'one', 'two');
@@ -74,7 +74,7 @@ test('a partition moves to other brokers with all its messages', () =>
   }));
 
 test('an election returns leadership to the preferred replica', () =>
-  withCluster('elected', { brokers: 2 }, async (cluster) => {
+  withCluster('elected', { nodes: 1, brokers: 2 }, async (cluster) => {
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 2, assignment: [[1, 2]] });
     await cluster.broker(1).kill();
     const elect = async (): Promise<unknown> => {
@@ -94,7 +94,7 @@ test('an election returns leadership to the preferred replica', () =>
   }));
 
 test('deleted messages are gone on the next leader too', () =>
-  withCluster('deleted', { brokers: 2 }, async (cluster) => {
+  withCluster('deleted', { nodes: 1, brokers: 2 }, async (cluster) => {
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 2, assignment: [[1, 2]] });
     await write(cluster, 't', 'one', 'two', 'three');
     const deleteBefore = async (offset: number): Promise<unknown> => {

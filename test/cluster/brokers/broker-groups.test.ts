@@ -1,5 +1,6 @@
 /**
  * Consumer groups as Kafka's clients need them: when members join, which ids they get, and how one replaces another.
+ * @long It starts a cluster for each test.
  */
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';

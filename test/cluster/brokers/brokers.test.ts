@@ -109,37 +109,47 @@ test('a recovery from older metadata keeps the messages, and never assigns an ep
   }));
 
 test('an admin client creates, grows, configures and deletes topics', () =>
-  withCluster('admin', { brokers: { count: 2, racks: ['a', 'b'], autoCreateTopics: false } }, async (cluster) => {
-    const admin = clientOf(cluster).admin();
-    await admin.connect();
-    const topic = 'made';
-    const configEntries = [
-      { name: 'retention.ms', value: '60000' },
-      { name: 'segment.ms', value: '604800000' },
-    ];
-    assert.ok(await admin.createTopics({ topics: [{ topic, numPartitions: 2, replicationFactor: 2, configEntries }] }));
-    assert.not(await admin.createTopics({ topics: [{ topic }] }), 'it exists');
-    await admin.createPartitions({ topicPartitions: [{ topic, count: 3 }] });
-    const { topics } = await admin.fetchTopicMetadata({ topics: [topic] });
-    assert.is(topics[0]?.partitions.length, 3);
-    const { resources } = await admin.describeConfigs({
-      includeSynonyms: false,
-      resources: [{ type: kafkajs.ConfigResourceTypes.TOPIC, name: topic }],
-    });
-    const described = new Map(resources[0]?.configEntries.map((entry) => [entry.configName, entry]));
-    assert.is(described.get('retention.ms')?.configValue, '60000');
-    assert.is(described.get('compression.type')?.configValue, 'producer');
-    const set = [...described.values()].filter(
-      ({ configSource }) => configSource === kafkajs.ConfigSource.TOPIC_CONFIG,
-    );
-    assert.equal(set.map(({ configName }) => configName).sort(), ['retention.ms', 'segment.ms'], 'also to the default');
-    await admin.deleteTopics({ topics: [topic] });
-    assert.equal(await admin.listTopics(), []);
-    await admin.disconnect();
-  }));
+  withCluster(
+    'admin',
+    { nodes: 1, brokers: { count: 2, racks: ['a', 'b'], autoCreateTopics: false } },
+    async (cluster) => {
+      const admin = clientOf(cluster).admin();
+      await admin.connect();
+      const topic = 'made';
+      const configEntries = [
+        { name: 'retention.ms', value: '60000' },
+        { name: 'segment.ms', value: '604800000' },
+      ];
+      assert.ok(
+        await admin.createTopics({ topics: [{ topic, numPartitions: 2, replicationFactor: 2, configEntries }] }),
+      );
+      assert.not(await admin.createTopics({ topics: [{ topic }] }), 'it exists');
+      await admin.createPartitions({ topicPartitions: [{ topic, count: 3 }] });
+      const { topics } = await admin.fetchTopicMetadata({ topics: [topic] });
+      assert.is(topics[0]?.partitions.length, 3);
+      const { resources } = await admin.describeConfigs({
+        includeSynonyms: false,
+        resources: [{ type: kafkajs.ConfigResourceTypes.TOPIC, name: topic }],
+      });
+      const described = new Map(resources[0]?.configEntries.map((entry) => [entry.configName, entry]));
+      assert.is(described.get('retention.ms')?.configValue, '60000');
+      assert.is(described.get('compression.type')?.configValue, 'producer');
+      const set = [...described.values()].filter(
+        ({ configSource }) => configSource === kafkajs.ConfigSource.TOPIC_CONFIG,
+      );
+      assert.equal(
+        set.map(({ configName }) => configName).sort(),
+        ['retention.ms', 'segment.ms'],
+        'also to the default',
+      );
+      await admin.deleteTopics({ topics: [topic] });
+      assert.equal(await admin.listTopics(), []);
+      await admin.disconnect();
+    },
+  ));
 
 test('a wiped broker is filled again, and if it was the last in sync, its partition waits for an election', () =>
-  withCluster('wiped', { brokers: 2 }, async (cluster) => {
+  withCluster('wiped', { nodes: 1, brokers: 2 }, async (cluster) => {
     const store = cluster.store();
     await store.createTopic('both', { partitions: 1, replicationFactor: 2 });
     await store.createTopic('alone', { partitions: 1, replicationFactor: 1, assignment: [[1]] });
@@ -274,7 +284,7 @@ test('messages are placed only on running brokers, not on brokers that exist onl
   }));
 
 test('a taken port is named in the error, and the record of its broker does not change', () =>
-  withCluster('taken port', { brokers: 1 }, async (cluster) => {
+  withCluster('taken port', { nodes: 1, brokers: 1 }, async (cluster) => {
     const store = cluster.store();
     const record = await store.registerBroker({ id: 2, addr: '127.0.0.1:9092' });
     const port = Number(cluster.broker(1).address.split(':')[1]);

@@ -1,4 +1,7 @@
-/** What a test can do to Kafka clients, and learn about them: errors, delays, requests, and waiting for groups. */
+/**
+ * What a test can do to Kafka clients, and learn about them: errors, delays, requests, and waiting for groups.
+ * @long It starts a cluster for each test.
+ */
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -17,7 +20,7 @@ const clientOf = (cluster: Cluster): Kafka =>
   });
 
 test('the next writes to a topic are refused, and the producer repeats them', () =>
-  withCluster('refused writes', { brokers: 3 }, async (cluster) => {
+  withCluster('refused writes', { nodes: 1, brokers: 3 }, async (cluster) => {
     const producer = clientOf(cluster).producer();
     await producer.connect();
     await producer.send({ topic: 'orders', messages: [{ value: 'before' }] });
@@ -42,7 +45,7 @@ test('the next writes to a topic are refused, and the producer repeats them', ()
   }));
 
 test('one partition of a request is refused, and the others are answered', () =>
-  withCluster('one partition', { brokers: { count: 1, defaultPartitions: 2 } }, async (cluster) => {
+  withCluster('one partition', { nodes: 1, brokers: { count: 1, defaultPartitions: 2 } }, async (cluster) => {
     await cluster.topic('orders').send(['0', '1']);
     const [address] = cluster.bootstrapServers;
     await cluster.disturbRequests({ topic: 'orders', partition: 1, error: 'NOT_LEADER_OR_FOLLOWER', count: 3 });
@@ -87,7 +90,7 @@ test('one partition of a request is refused, and the others are answered', () =>
   }));
 
 test('requests are answered late, at one broker or until the test ends it', () =>
-  withCluster('late answers', { brokers: 2 }, async (cluster) => {
+  withCluster('late answers', { nodes: 1, brokers: 2 }, async (cluster) => {
     const [first, second] = cluster.bootstrapServers;
     const late = await cluster.disturbRequests({ broker: 1, api: 'Metadata', delayMs: 300, count: Infinity });
     const timed = async (address: string | undefined): Promise<number> => {
@@ -106,7 +109,7 @@ test('requests are answered late, at one broker or until the test ends it', () =
   }));
 
 test('a wait for a group ends once it has read and committed everything', () =>
-  withCluster('group', { brokers: 1 }, async (cluster) => {
+  withCluster('group', { nodes: 1, brokers: 1 }, async (cluster) => {
     await cluster.topic('orders').send(Array.from({ length: 50 }, (_, number) => String(number)));
     assert.is(await codeOf(cluster.waitForGroup('billing', { timeoutMs: 50 })), 'Timeout');
     const consumer = clientOf(cluster).consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
@@ -127,7 +130,7 @@ test('a wait for a group ends once it has read and committed everything', () =>
   }));
 
 test('wrong faults say what is wrong', () =>
-  withCluster('wrong faults', { brokers: 1 }, async (cluster) => {
+  withCluster('wrong faults', { nodes: 1, brokers: 1 }, async (cluster) => {
     const faults: [object, RegExp][] = [
       [{ api: 'Product', error: 'NONE' }, /no API "Product" here; the nearest is Produce/],
       [{ api: 'Produce', error: 'NOT_ENOUGH' }, /no error "NOT_ENOUGH" here/],

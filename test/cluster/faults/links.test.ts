@@ -1,4 +1,7 @@
-/** Links as users control and observe them: faults, cuts of one direction, counters, events. */
+/**
+ * Links as users control and observe them: faults, cuts of one direction, counters, events.
+ * @long It starts a cluster for each test.
+ */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ClusterEvent } from '../../../src/index.js';

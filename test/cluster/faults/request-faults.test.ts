@@ -1,4 +1,7 @@
-/** The faults of requests beyond errors and delays, and what the record of requests says about them. */
+/**
+ * The faults of requests beyond errors and delays, and what the record of requests says about them.
+ * @long It starts a cluster for each test.
+ */
 import { CompressionTypes, Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,4 +1,7 @@
-/** The calls that change the state of groups, transactions and partitions under running clients. */
+/**
+ * The calls that change the state of groups, transactions and partitions under running clients.
+ * @long It starts a cluster for each test.
+ */
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -11,7 +11,7 @@ const test = suite('topics');
 const valuesOf = (messages: readonly { value: unknown }[]): unknown[] => messages.map(({ value }) => value);
 
 test('messages are sent, read back, selected and waited for', () =>
-  withCluster('send and read', { brokers: 2 }, async (cluster) => {
+  withCluster('send and read', { nodes: 1, brokers: 2 }, async (cluster) => {
     const topic = cluster.topic('orders');
     assert.equal(
       await topic.send(['first', { key: 'a', value: { total: 5 }, headers: { trace: ['1', '2'], by: 'me' } }]),
@@ -39,7 +39,7 @@ test('messages are sent, read back, selected and waited for', () =>
   }));
 
 test('keys and headers that are no text keep their bytes, also when they are sent again', () =>
-  withCluster('bytes', { brokers: 1 }, async (cluster) => {
+  withCluster('bytes', { nodes: 1, brokers: 1 }, async (cluster) => {
     const topic = cluster.topic('orders');
     const [key, other] = [Uint8Array.of(0xff, 0xfe, 0), Uint8Array.of(0xfd)];
     const headers = { constructor: 'x', trace: other, ['__proto__']: ['é', key] };
@@ -69,7 +69,7 @@ test('keys and headers that are no text keep their bytes, also when they are sen
   }));
 
 test('a traced message tells which brokers have it, and when it was committed', () =>
-  withCluster('trace', { brokers: 3 }, async (cluster) => {
+  withCluster('trace', { nodes: 1, brokers: 3 }, async (cluster) => {
     await cluster.store().createTopic('orders', { partitions: 2, replicationFactor: 3 });
     const topic = cluster.topic('orders');
     await topic.send({ value: 'before', partition: 1 });
@@ -90,7 +90,7 @@ test('a traced message tells which brokers have it, and when it was committed', 
   }));
 
 test('keys choose the same partitions as with kafkajs, and its messages are read with their headers', () =>
-  withCluster('like kafkajs', { brokers: { count: 1, defaultPartitions: 7 } }, async (cluster) => {
+  withCluster('like kafkajs', { nodes: 1, brokers: { count: 1, defaultPartitions: 7 } }, async (cluster) => {
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
     const producer = kafka.producer();
     await producer.connect();
@@ -111,7 +111,7 @@ test('keys choose the same partitions as with kafkajs, and its messages are read
   }));
 
 test('messages of open and aborted transactions are not shown', () =>
-  withCluster('transactions', { brokers: 1 }, async (cluster) => {
+  withCluster('transactions', { nodes: 1, brokers: 1 }, async (cluster) => {
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
     const producer = kafka.producer({ transactionalId: 'payments', maxInFlightRequests: 1, idempotent: true });
     await producer.connect();
@@ -129,7 +129,7 @@ test('messages of open and aborted transactions are not shown', () =>
   }));
 
 test('a message is written once, also while its leader is killed', () =>
-  withCluster('killed leader', { brokers: 3 }, async (cluster) => {
+  withCluster('killed leader', { nodes: 1, brokers: 3 }, async (cluster) => {
     const topic = cluster.topic('orders');
     await topic.send('0');
     const leader = (await cluster.store().getPartition('orders', 0))?.leader ?? 0;
@@ -150,14 +150,14 @@ test('the cluster needs no password of its own', () => {
     sasl: { users: { alice: 'secret' } },
     authorization: { superUsers: ['alice'] },
   };
-  return withCluster('secured', { brokers }, async (cluster) => {
+  return withCluster('secured', { nodes: 1, brokers }, async (cluster) => {
     await cluster.topic('orders').send('first');
     assert.equal(valuesOf(await cluster.topic('orders').messages()), ['first']);
   });
 });
 
 test('wrong calls say what is wrong', () =>
-  withCluster('wrong calls', { brokers: 1 }, async (cluster) => {
+  withCluster('wrong calls', { nodes: 1, brokers: 1 }, async (cluster) => {
     assert.is(await codeOf(cluster.topic('none').messages()), 'TopicNotFound');
     assert.is(await codeOf(cluster.topic('late').messages({ atLeast: 1, timeoutMs: 50 })), 'Timeout');
     const topic = cluster.topic('orders');

@@ -1,6 +1,7 @@
 /**
  * Members with files: their folders are created and deleted with them, and the next start completes an interrupted
  * change.
+ * @long It starts a cluster for each test.
  */
 import { cpSync, existsSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

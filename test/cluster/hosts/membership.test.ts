@@ -1,6 +1,7 @@
 /**
  * Nodes that join, leave, take over leadership on request, lose their log and return; and a majority that is lost for
  * good.
+ * @long It starts a cluster for each test.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

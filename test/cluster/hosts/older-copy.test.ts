@@ -1,4 +1,7 @@
-/** The folder of one node is replaced by an older backup, and no write acknowledged since then is lost. */
+/**
+ * The folder of one node is replaced by an older backup, and no write acknowledged since then is lost.
+ * @long It starts a cluster for each test.
+ */
 import { cpSync, rmSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';

@@ -1,4 +1,7 @@
-/** Health of a cluster with real threads: the reasons in its status, and its events. */
+/**
+ * Health of a cluster with real threads: the reasons in its status, and its events.
+ * @long It starts a cluster for each test.
+ */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster, ClusterEvent, ClusterStatus } from '../../../src/index.js';

@@ -1,4 +1,7 @@
-/** Metrics of a cluster with real threads: their counts, and that dead or paused nodes do not delay them. */
+/**
+ * Metrics of a cluster with real threads: their counts, and that dead or paused nodes do not delay them.
+ * @long It starts a cluster for each test.
+ */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { prometheusText, type Cluster, type ClusterMetrics, type HistogramCounts } from '../../../src/index.js';

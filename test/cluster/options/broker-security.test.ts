@@ -1,4 +1,7 @@
-/** Brokers with TLS and passwords: who may connect, and what a client and the log say about the others. */
+/**
+ * Brokers with TLS and passwords: who may connect, and what a client and the log say about the others.
+ * @long It starts a cluster for each test.
+ */
 import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { connect as connectWithTls } from 'node:tls';

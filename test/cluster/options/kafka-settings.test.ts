@@ -1,4 +1,7 @@
-/** Kafka's own settings in `brokers.config`: each takes effect, is named as not needed, or is refused. */
+/**
+ * Kafka's own settings in `brokers.config`: each takes effect, is named as not needed, or is refused.
+ * @long It starts a cluster for each test.
+ */
 import { once } from 'node:events';
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { connect } from 'node:net';

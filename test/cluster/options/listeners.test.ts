@@ -1,4 +1,7 @@
-/** Several listeners for each broker, each with its own advertised address and security protocol. */
+/**
+ * Several listeners for each broker, each with its own advertised address and security protocol.
+ * @long It starts a cluster for each test.
+ */
 import { execFileSync } from 'node:child_process';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { suite } from 'uvu';

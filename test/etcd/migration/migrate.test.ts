@@ -1,6 +1,7 @@
 /**
  * States that move between a data folder and a prefix of a real etcd: they move completely or not at all, and both
  * sides continue afterwards.
+ * @long It moves many clusters into a real etcd and back.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

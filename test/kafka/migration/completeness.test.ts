@@ -1,4 +1,7 @@
-/** A migration moves all settings and messages, or names what it did not move and fails. */
+/**
+ * A migration moves all settings and messages, or names what it did not move and fails.
+ * @long It starts a cluster for each test.
+ */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
