@@ -51,8 +51,8 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
     row: 84,
     name: 'an earlier registration is taken into the ISR (KAFKA-14617)',
     file: 'metadata/partitions/isr-operations',
-    text: 'isrEpochs !== undefined && findBroker(image, id)?.brokerEpoch !== isrEpochs[place]',
-    replacement: 'isrEpochs !== undefined && place < 0',
+    text: 'isrEpochs !== undefined && findBroker(image, id)?.brokerEpoch !== isrEpochs[index]',
+    replacement: 'isrEpochs !== undefined && index < 0',
   },
   {
     row: 84,

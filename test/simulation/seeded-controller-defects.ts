@@ -32,8 +32,8 @@ export const CONTROLLER_DEFECTS: readonly SeededDefect[] = [
     row: 70,
     name: 'a stall of its own is taken for the silence of brokers',
     file: 'metadata/controller/controller',
-    text: 'Math.min(Math.max(0, now - this.#lookedAt), this.#longestStepMs)',
-    replacement: 'Number.isFinite(this.#lookedAt) ? Math.max(0, now - this.#lookedAt) : 0',
+    text: 'Math.min(Math.max(0, now - this.#tickedAt), this.#longestStepMs)',
+    replacement: 'Number.isFinite(this.#tickedAt) ? Math.max(0, now - this.#tickedAt) : 0',
     detector: 'control plane',
   },
   {

@@ -56,7 +56,7 @@ export const LOG_DEFECTS: readonly SeededDefect[] = [
     row: 15,
     name: 'a refusal does not say how far to go back',
     file: 'consensus/raft/follower',
-    text: 'const hint = lastPlaceNotAbove(state.log, append.previousIndex, append.previousTerm);',
+    text: 'const hint = lastPositionNotAbove(state.log, append.previousIndex, append.previousTerm);',
     replacement: 'const hint = { index: append.previousIndex, term: append.previousTerm };',
   },
   {
