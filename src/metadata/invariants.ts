@@ -39,17 +39,6 @@ export function judgeReplicas(image: Image, replicas: ReplicaIndex, judge: Judge
   judge(followed === rebuilt, 'replica index is that of the image', () => `the index ${followed} is not ${rebuilt}`);
 }
 
-/** Returns one sentence for each broken rule. Empty if all hold. */
-export function findViolations(image: Image, replicas: ReplicaIndex): string[] {
-  const violations: string[] = [];
-  const judge: Judge = (holds, _, describe) => {
-    if (!holds) violations.push(describe());
-  };
-  judgeImage(image, null, judge);
-  judgeReplicas(image, replicas, judge);
-  return violations;
-}
-
 /** `before`: an earlier valid image of the same history. Null: check all of `image`. */
 export function judgeImage(image: Image, before: Image | null, judge: Judge): void {
   if (image === before) return;

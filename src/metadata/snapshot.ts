@@ -1,15 +1,17 @@
 /**
  * Converts the image to bytes and back: canonical JSON of its records and a format number, one record a line, so that
- * neither side ever holds more than one record as one string. Derived data is left out.
+ * neither side ever holds more than one record as one string. Derived data is left out. Records are read as
+ * carefully as operations: one that no operation could have created throws, so that it never breaks a later one.
  */
 import { assert, must } from '../assert.js';
-import { demandKnownRules } from '../rules.js';
 import { canonicalJson, encodeInSlices, readLines } from '../consensus/state-machine/canonical-json.js';
+import { demandKnownRules } from '../rules.js';
+import { readBrokerInfo } from './broker-operations.js';
 import { isFenced } from './broker-states.js';
 import { compareCodeUnits } from './code-units.js';
 import type { GroupRecord } from './groups/group-record.js';
 import { groupEntries, offsetEntries, putStoredGroups } from './groups/stored-groups.js';
-import type { Image, ImageDraft, TopicRecord } from './image.js';
+import { addTopic, draftOf, putBroker, writeDraft } from './image-draft.js';
 import {
   emptyImage,
   findBroker,
@@ -18,14 +20,20 @@ import {
   listBrokers,
   listPartitionsOf,
   nameOfTopic,
+  type Image,
+  type ImageDraft,
+  type TopicRecord,
 } from './image.js';
-import { addTopic, draftOf, putBroker, writeDraft } from './image-draft.js';
+import { InputReader } from './input-reader.js';
+import { MAX_BROKER_ID, MAX_PARTITIONS_PER_TOPIC, MAX_REPLICATION_FACTOR, MAX_STORED_EPOCH } from './limits.js';
 import { sorted, type LongWork } from './long-work.js';
-import type { BrokerInfo, PartitionInfo, TopicInfo } from './model.js';
-import { partitionId } from './model.js';
-import { type ResourceSettings } from './model.js';
+import { partitionId, type BrokerInfo, type PartitionInfo, type ResourceSettings, type TopicInfo } from './model.js';
+import { checkLeader, checkReassignment, checkSubset } from './partitions/assignment.js';
 import { putStoredSettings } from './settings/resource-settings.js';
-import { readBroker, readPartition, readTopic } from './stored-records.js';
+import { conflictIn } from './settings/topic-config-rules.js';
+import { readStoredConfig } from './settings/topic-config.js';
+import { isTopicId } from './topic-id.js';
+import { readTopicName } from './topic-operations.js';
 import { putStoredTransactions } from './transactions/stored-transactions.js';
 import type { Transaction } from './transactions/transaction.js';
 
@@ -235,4 +243,69 @@ function readRecords(nextLine: () => string): { records: unknown[]; end: string 
   }
   parse();
   return { records, end: line };
+}
+
+const BROKERS = { from: 1, to: MAX_BROKER_ID };
+
+function readBroker(record: unknown): BrokerInfo {
+  const input = new InputReader(record);
+  return sound(input, readBrokerInfo(input));
+}
+
+function readTopic(record: unknown): TopicInfo {
+  const input = new InputReader(record);
+  const topic = sound(input, {
+    name: readTopicName(input, 'name'),
+    ...(input.has('id') ? { id: input.text('id', 'the id of a topic', isTopicId) } : {}),
+    numPartitions: input.integer('numPartitions', 1, MAX_PARTITIONS_PER_TOPIC),
+    replicationFactor: input.integer('replicationFactor', 1, MAX_REPLICATION_FACTOR),
+    config: readStoredConfig(input.nested('config')),
+    ...readTimes(input),
+  });
+  const conflict = conflictIn(topic.config);
+  assert(conflict === undefined, `settings that no topic can have: ${conflict ?? ''}`);
+  return topic;
+}
+
+function readPartition(record: unknown): PartitionInfo {
+  const input = new InputReader(record);
+  const partition = sound(input, {
+    topic: readTopicName(input, 'topic'),
+    partition: input.integer('partition', 0, MAX_PARTITIONS_PER_TOPIC - 1),
+    leader: input.integer('leader', 0, MAX_BROKER_ID),
+    replicas: input.integers('replicas', BROKERS, MAX_REPLICATION_FACTOR),
+    isr: input.integers('isr', BROKERS, MAX_REPLICATION_FACTOR),
+    offlineReplicas: input.integers('offlineReplicas', BROKERS, MAX_REPLICATION_FACTOR),
+    leaderEpoch: input.integer('leaderEpoch', 0, MAX_STORED_EPOCH),
+    partitionEpoch: input.integer('partitionEpoch', 0, MAX_STORED_EPOCH),
+    ...readReassignment(input),
+    ...readTimes(input),
+  });
+  const { replicas, isr, offlineReplicas, leader } = partition;
+  const refusal =
+    checkSubset(replicas, replicas, 'replicas') ??
+    checkSubset(isr, replicas, 'isr') ??
+    checkSubset(offlineReplicas, replicas, 'offlineReplicas') ??
+    checkReassignment(partition) ??
+    checkLeader(leader, isr);
+  assert(refusal === undefined && replicas.length > 0, refusal?.error.message ?? 'a partition has replicas');
+  return partition;
+}
+
+function readReassignment(input: InputReader): Pick<PartitionInfo, 'addingReplicas' | 'removingReplicas'> {
+  if (!input.has('addingReplicas') && !input.has('removingReplicas')) return {};
+  return {
+    addingReplicas: input.integers('addingReplicas', BROKERS, MAX_REPLICATION_FACTOR),
+    removingReplicas: input.integers('removingReplicas', BROKERS, MAX_REPLICATION_FACTOR),
+  };
+}
+
+function readTimes(input: InputReader): { createdAt: number; modifiedAt: number } {
+  const createdAt = input.integer('createdAt', 0, Number.MAX_SAFE_INTEGER);
+  return { createdAt, modifiedAt: input.integer('modifiedAt', createdAt, Number.MAX_SAFE_INTEGER) };
+}
+
+function sound<T>(input: InputReader, record: T): T {
+  assert(input.problem === undefined, `a record of the snapshot is none: ${input.problem ?? ''}`);
+  return record;
 }

@@ -10,14 +10,13 @@ import {
   type Call,
   type Outcome,
 } from './call.js';
-import { findConflicts, type NewSchema } from './compatibility.js';
 import { RegistryError } from './errors.js';
-import { InvalidSchema } from './formats/format.js';
+import { InvalidSchema, Undecidable, type ParsedSchema, type SchemaType } from './formats/format.js';
 import { MAX_SCHEMA_BYTES } from './formats/limits.js';
 import type { Reference } from './formats/parse-schema.js';
 import { showVersion } from './reading.js';
 import { guidOf, isNumber, readContent, removing, storing, type SchemaContent, type Version } from './records.js';
-import { checkWritable, modeOf, normalizes } from './settings.js';
+import { checkWritable, levelOf, modeOf, normalizes } from './settings.js';
 
 type Posted = SchemaContent & NewSchema;
 
@@ -172,4 +171,43 @@ function chooseVersion(call: Call, wished: number | null): number {
 function findSuperseded({ state }: Call, { subject, id, version }: Version): Version[] {
   const older = state.withId(id).filter((each) => each.subject === subject && each.deleted && each.version < version);
   return older.filter((each) => state.referrers([each], true).length === 0);
+}
+
+interface NewSchema {
+  readonly schemaType: SchemaType;
+  readonly parsed: ParsedSchema;
+}
+
+/** `earlier`: the oldest is first. Returns the reasons for the newest one that conflicts. Empty: none does. */
+function findConflicts(call: Call, schema: NewSchema, earlier: readonly Version[]): string[] {
+  const level = levelOf(call);
+  if (level === 'NONE') return [];
+  for (const version of level.endsWith('_TRANSITIVE') ? earlier.toReversed() : earlier.slice(-1)) {
+    try {
+      const reasons = compare(schema, { ...version, parsed: call.state.parsed(version) }, level);
+      if (reasons.length > 0)
+        return [...reasons, `{oldSchemaVersion: ${version.version}}`, `{compatibility: '${level}'}`];
+    } catch (error) {
+      if (!(error instanceof Undecidable)) throw error;
+      const question = `whether the schema is compatible with version ${version.version} of subject "${call.subject}"`;
+      const advice = 'To register it anyway, set the compatibility of the subject to NONE';
+      throw new RegistryError('UNDECIDABLE', `This registry cannot decide ${question}: ${error.message}. ${advice}.`);
+    }
+  }
+  return [];
+}
+
+function compare(next: NewSchema, old: NewSchema, level: string): string[] {
+  if (next.schemaType !== old.schemaType) return ['Incompatible because of different schema type'];
+  const reasons = (reader: NewSchema, writer: NewSchema): string[] =>
+    reader.parsed.findIncompatibilities(writer.parsed).map(({ errorType, description }) => {
+      const named = description.replace(/(?<=\b[Tt]he )(reader|writer)\b/g, (role) =>
+        (role === 'reader' ? reader : writer) === next ? 'new schema' : 'old schema',
+      );
+      return `{errorType:'${errorType}', description:'${named}'}`;
+    });
+  return [
+    ...(level.startsWith('BACKWARD') ? [] : reasons(old, next)),
+    ...(level.startsWith('FORWARD') ? [] : reasons(next, old)),
+  ];
 }

@@ -3,11 +3,11 @@
  * Status and picture are computed once an interval for all streams. Each stream advances at the pace of its own socket,
  * and nothing is buffered for a client that does not read.
  */
+import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ClusterError, type WatchedChange } from '../index.js';
 import { errorBody, Refusal } from './error-response.js';
-import { EventStream } from './event-stream.js';
 import type { ServiceLimits } from './limits.js';
 import type { PictureMaker } from './picture-maker.js';
 import type { Served } from './served.js';
@@ -163,4 +163,66 @@ async function fail(stream: EventStream, error: unknown): Promise<void> {
   const { error: reported } = errorBody(error);
   await stream.send(`${reported.code === 'Compacted' ? 'id:\n' : ''}${eventText('failure', { error: reported })}`);
   if (reported.code !== 'NoLeader') stream.end();
+}
+
+/** One open stream. It writes text no faster than its socket accepts it. */
+class EventStream {
+  readonly #response: ServerResponse;
+  readonly #ended = new AbortController();
+  #sentAtMs: number;
+  /** Since when the stream has been waiting for its socket. Null: it is not waiting. */
+  #waitsSinceMs: number | null = null;
+  #offered = '';
+
+  constructor(response: ServerResponse, nowMs: number) {
+    this.#response = response;
+    this.#sentAtMs = nowMs;
+    response.on('close', () => {
+      this.#ended.abort();
+    });
+    response.writeHead(200, { 'Content-Type': 'text/event-stream; charset=utf-8' });
+    response.flushHeaders();
+  }
+
+  /** Aborted once nothing more will be sent. */
+  get signal(): AbortSignal {
+    return this.#ended.signal;
+  }
+
+  /** Resolves once there is space for more, or the stream has ended. */
+  async send(text: string): Promise<void> {
+    if (this.signal.aborted || this.#write(text)) return;
+    await once(this.#response, 'drain', { signal: this.signal }).catch(() => undefined);
+  }
+
+  /** Sends the text if it differs from the previous one and there is space. Otherwise a later text will replace it. */
+  offer(text: string): void {
+    if (text === this.#offered || this.#response.writableNeedDrain || this.signal.aborted) return;
+    this.#offered = text;
+    this.#write(text);
+  }
+
+  /**
+   * Ends the stream if its socket has accepted nothing for `drainMs`, and sends a comment after a silence of
+   * `commentMs`.
+   */
+  tend(nowMs: number, limits: { readonly drainMs: number; readonly commentMs: number }): void {
+    const waits = this.#response.writableNeedDrain || this.signal.aborted;
+    this.#waitsSinceMs = waits ? (this.#waitsSinceMs ?? nowMs) : null;
+    if (this.#waitsSinceMs !== null) {
+      if (nowMs - this.#waitsSinceMs >= limits.drainMs) this.#response.destroy();
+    } else if (nowMs - this.#sentAtMs >= limits.commentMs) {
+      this.#write(': still here\n\n');
+    }
+  }
+
+  end(): void {
+    this.#ended.abort();
+    this.#response.end();
+  }
+
+  #write(text: string): boolean {
+    this.#sentAtMs = performance.now();
+    return this.#response.write(text);
+  }
 }

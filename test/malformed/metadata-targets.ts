@@ -1,9 +1,9 @@
 /** Operations and queries as JSON in UTF-8. Any client may send them, and each must get an answer. */
-import { findViolations } from '../../src/metadata/invariants.js';
 import { createMetadataMachine, type MetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import { decodeOperation } from '../../src/metadata/operation-codec.js';
 import { refuseMalformed } from '../../src/metadata/apply.js';
 import { joinBytes } from '../../src/consensus/state-machine/canonical-json.js';
+import { findViolations } from '../metadata/violations.js';
 import { mutateJson } from './mutate-json.js';
 import { pick } from './mutate-bytes.js';
 import { require, type Target } from './target.js';

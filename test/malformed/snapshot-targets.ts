@@ -1,6 +1,5 @@
 /** Snapshots: as files with a checksum for each block, and as content, which a node may also receive in chunks. */
 import { ClusterError } from '../../src/errors.js';
-import { findViolations } from '../../src/metadata/invariants.js';
 import type { SnapshotDescription } from '../../src/consensus/raft/messages.js';
 import { packPayloads } from '../../src/consensus/raft/entries.js';
 import { drawChance, drawInteger, type Random } from '../../src/random.js';
@@ -11,6 +10,7 @@ import { openFileSnapshots } from '../../src/consensus/storage/file-snapshots.js
 import { createSnapshotWriter, snapshotPath, verifiedSnapshot } from '../../src/consensus/storage/snapshot-files.js';
 import { identity } from '../consensus/storage/support/logs.js';
 import { createMemoryDisk } from '../consensus/storage/support/memory-disk.js';
+import { findViolations } from '../metadata/violations.js';
 import { CONFIGURATION, ENVELOPES } from './entry-targets.js';
 import { createFilledMachine } from './metadata-targets.js';
 import { mutateBytes, pick } from './mutate-bytes.js';

@@ -4,12 +4,12 @@
  */
 import * as assert from 'uvu/assert';
 import type { OperationAnswer } from '../../src/metadata/answer.js';
-import { findViolations } from '../../src/metadata/invariants.js';
 import type { MetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import type { OperationData, OperationType } from '../../src/metadata/operations.js';
 import { NotYet } from '../../src/consensus/state-machine/state-machine.js';
 import { createNewestMachine } from './newest-machine.js';
 import type { QueryMembers, QueryType, QueryValue } from '../../src/metadata/queries/queries.js';
+import { findViolations } from './violations.js';
 
 const encoder = new TextEncoder();
 

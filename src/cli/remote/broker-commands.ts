@@ -1,21 +1,26 @@
 /**
  * `conclave broker`: shows and changes the brokers of a running cluster, and controls those that run in its process.
  */
-
 import { Argument, Option, type Command } from 'commander';
-import type { AddedBroker, BalanceReport, BrokerBalance, BrokerInfo, NewBroker } from '../../index.js';
-import { brokerLinkVerbs } from './broker-link-commands.js';
-import { rateText, STATE_COLUMN, TRAFFIC_COLUMNS, type RunningState } from '../output/broker-table.js';
-import { done, rowsOf, type Answer } from './answer.js';
+import type {
+  AddedBroker,
+  BalanceReport,
+  BrokerBalance,
+  BrokerInfo,
+  BrokerLinkStatus,
+  NewBroker,
+} from '../../index.js';
 import { usageError } from '../errors.js';
-import { parseId } from '../options.js';
+import { parseDuration, parseId } from '../options.js';
+import { rateText, STATE_COLUMN, TRAFFIC_COLUMNS, type RunningState } from '../output/broker-table.js';
+import { factLines, formatBytes, formatDuration, formatTime, orDash, plural, type Column } from '../output/tables.js';
+import { done, rowsOf, type Answer } from './answer.js';
 import type { Remote } from './remote.js';
-import { factLines, formatBytes, formatTime, orDash, plural, type Column } from '../output/tables.js';
 import {
-  readingVerb,
   MEMBER_VERBS,
   noun,
   parseWholeNumber,
+  readingVerb,
   verb,
   type AskRemote,
   type ParsedRemoteOptions,
@@ -208,4 +213,50 @@ function timeText(unixMs: number): string {
 
 function share(usedBytes: number, totalBytes: number): string {
   return totalBytes === 0 ? '-' : `${formatBytes(usedBytes)} of ${formatBytes(totalBytes)}`;
+}
+
+const LINK_COLUMNS: readonly Column<BrokerLinkStatus>[] = [
+  { heading: 'LINK', text: ({ ends }) => ends.join('-') },
+  {
+    heading: 'STATE',
+    text: ({ isCut }) => (isCut ? 'cut' : 'connected'),
+    colour: ({ isCut }) => (isCut ? 'red' : 'green'),
+  },
+  { heading: 'DELAY', text: ({ delayMs }) => (delayMs === 0 ? '-' : formatDuration(delayMs)), align: 'right' },
+];
+
+function brokerLinkVerbs(ask: AskRemote): Command[] {
+  const linkVerb = (name: string, description: string, [a, b] = ['<a>', '<b>']): Command =>
+    verb(name, description)
+      .addArgument(new Argument(a, 'broker at one end').argParser(parseId))
+      .addArgument(new Argument(b, 'broker at the other').argParser(parseId));
+  const change = (options: ParsedRemoteOptions, path: string, outcome: string, body?: object): void => {
+    ask(options, async (remote) => {
+      const link = (await remote.send('POST', `/broker-links/${path}`, body)) as BrokerLinkStatus;
+      return done(link, `link of brokers ${link.ends.join('-')} ${outcome}`);
+    });
+  };
+  return [
+    readingVerb('links', 'list the links between brokers with their faults').action((options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => rowsOf((await remote.get('/broker-links')) as BrokerLinkStatus[], LINK_COLUMNS));
+    }),
+    linkVerb('cut', 'cut the link between two brokers; clients still reach both').action(
+      (a: number, b: number, options: ParsedRemoteOptions) => change(options, `${a}/${b}/cut`, 'cut'),
+    ),
+    linkVerb('delay', 'delay the replication between two brokers')
+      .addArgument(new Argument('<time>', 'such as 200ms').argParser(parseDuration))
+      .action((a: number, b: number, ms: number, options: ParsedRemoteOptions) => {
+        change(options, `${a}/${b}/delay`, 'delayed', { ms });
+      }),
+    linkVerb('heal', 'restore a link between brokers, or all of them', ['[a]', '[b]']).action(
+      (a: number | undefined, b: number | undefined, options: ParsedRemoteOptions) => {
+        if (a !== undefined && b !== undefined) change(options, `${a}/${b}/heal`, 'healed');
+        else if (a !== undefined) throw usageError('name both ends of the link, such as: broker heal 1 2');
+        else
+          ask(options, async (remote) =>
+            done(await remote.send('POST', '/broker-links/heal'), 'all links of brokers healed'),
+          );
+      },
+    ),
+  ];
 }

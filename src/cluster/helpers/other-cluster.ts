@@ -106,7 +106,7 @@ function factsOf(state: string, members: readonly Member[]): GroupFacts {
   };
 }
 
-/** A consumer begins at a committed offset whenever it looks. Without one, only time makes its position likely. */
+/** A committed offset fixes where a consumer begins. Without one, this waits until it has probably found its position. */
 function watchAssignments(groupId: string): PositionWatch {
   let seen = { readers: '', atMs: 0 };
   return async (client, group, partitions) => {

@@ -108,7 +108,7 @@ export function readField(record: ByteReader): Uint8Array | null {
   return length < 0 ? null : record.bytes(length);
 }
 
-/** Each place becomes a sentence in the response. */
+/** Limits the size of a response, which has an error message for each refused record. */
 export const MAX_NAMED_RECORDS = 100;
 
 /** The places of the first records without a key in any bytes that a client sent. Null: they are not a valid batch. */

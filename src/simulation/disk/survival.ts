@@ -10,16 +10,6 @@ export const nothingSurvives: Survival = () => false;
 /** Also applies when only the process ends, since the page cache belongs to the machine. */
 export const allSurvives: Survival = () => true;
 
-/** Torn: only the first `changes` survive. */
-export function survivesUpTo(changes: number): Survival {
-  return (position) => position < changes;
-}
-
-/** Reordered: the later changes survive without the first `changes`. */
-export function survivesFrom(changes: number): Survival {
-  return (position) => position >= changes;
-}
-
 const SURVIVALS = ['all', 'none', 'first', 'last', 'some'] as const;
 
 export function drawSurvival(random: Random): Survival {

@@ -3,7 +3,6 @@
  * of the rules, with its own invariants, and with itself in other batches and through a snapshot.
  */
 import fc from 'fast-check';
-import { findViolations } from '../../../src/metadata/invariants.js';
 import { createMetadataMachine, type MetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { createRandom, drawInteger } from '../../../src/random.js';
 import { canonicalJson, joinBytes } from '../../../src/consensus/state-machine/canonical-json.js';
@@ -12,6 +11,7 @@ import { modelAnswerOf } from '../../metadata/model-answer.js';
 import { NaiveMetadata, type AnyOperation } from '../../metadata/naive-model.js';
 import { createNewestMachine } from '../../metadata/newest-machine.js';
 import { placedIn } from '../../metadata/placement/flaws.js';
+import { findViolations } from '../../metadata/violations.js';
 import { demand } from './finding.js';
 
 const LARGEST_BATCH = 12;

@@ -5,17 +5,12 @@
  */
 import type { Disk as Ledger } from '../../../src/simulation/disk/disk.js';
 import type { DiskCall, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import {
-  allSurvives,
-  nothingSurvives,
-  survivesFrom,
-  survivesUpTo,
-  type Survival,
-} from '../../../src/simulation/disk/survival.js';
+import { allSurvives, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.js';
 import { must } from '../../../src/assert.js';
 import type { FileDurability } from '../../../src/consensus/storage/storage.js';
 import { difference, diskOfNewNode, perform, recoverNode, writeOn, type RecoveredNode } from './recovered-node.js';
 import { planSteps, type StorageStep } from './storage-run.js';
+import { survivesFrom, survivesUpTo } from './survivals.js';
 
 export interface CrashReport {
   /** Calls at which the node crashed. */

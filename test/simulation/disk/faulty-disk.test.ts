@@ -4,14 +4,8 @@ import * as assert from 'uvu/assert';
 import { ClusterError } from '../../../src/errors.js';
 import { createRandom } from '../../../src/random.js';
 import { DiskCrash, FaultyDisk } from '../../../src/simulation/disk/faulty-disk.js';
-import {
-  allSurvives,
-  drawSurvival,
-  nothingSurvives,
-  survivesFrom,
-  survivesUpTo,
-  type Survival,
-} from '../../../src/simulation/disk/survival.js';
+import { allSurvives, drawSurvival, nothingSurvives, type Survival } from '../../../src/simulation/disk/survival.js';
+import { survivesFrom, survivesUpTo } from './survivals.js';
 
 const SECTOR = 512;
 
