@@ -74,9 +74,7 @@ export default function broker(task: ActorTask): Promise<ActorOutcome> {
 class BrokerActor implements BrokerControl {
   readonly #context: ActorContext<BrokerConfig>;
   readonly #store: BrokerStore;
-  readonly #guard = new ExceptionGuard((error) => {
-    this.#report(error);
-  });
+  readonly #guard = new ExceptionGuard((error) => this.#report(error));
   /** Null: there is no data folder. */
   readonly #keepLock: (() => void) | null;
   readonly #broker: Broker;
@@ -109,9 +107,7 @@ class BrokerActor implements BrokerControl {
       unixMs: () => Date.now(),
       log: context.log,
       diskSpace: () => spaceOfDisk(options.folder),
-      sendToBroker: (id, message) => {
-        this.#sendToBroker(id, message);
-      },
+      sendToBroker: (id, message) => this.#sendToBroker(id, message),
       sendReason: (reason) => host.postMessage(reason),
       wantImage: (index) => this.#store.wantImage(index),
       callStore: (method, parameters, done) => {
@@ -180,9 +176,7 @@ class BrokerActor implements BrokerControl {
         if (this.#isServing) serve();
         else this.#beginnings.push(serve);
       },
-      acceptFailed: ({ message }) => {
-        this.#context.log('warn', 'connection not accepted', { reason: message });
-      },
+      acceptFailed: ({ message }) => this.#context.log('warn', 'connection not accepted', { reason: message }),
       refused: (socket, reason) => {
         this.#watch.turnedAway(hostOf(socket.remoteAddress), name, reason);
         this.#logClosed(socket, reason);
@@ -215,9 +209,7 @@ class BrokerActor implements BrokerControl {
   }
 
   reach(index: number): Promise<void> {
-    return new Promise((resolve) => {
-      this.#broker.awaitImage(this.#broker.reaching(index), resolve);
-    });
+    return new Promise((resolve) => this.#broker.awaitImage(this.#broker.reaching(index), resolve));
   }
 
   async completeReset(index: number): Promise<void> {
@@ -382,9 +374,7 @@ class BrokerActor implements BrokerControl {
   #flushSoon(): void {
     if (this.#isFlushing) return;
     this.#isFlushing = true;
-    setImmediate(() => {
-      this.#flush();
-    });
+    setImmediate(() => this.#flush());
   }
 
   #flush(): void {

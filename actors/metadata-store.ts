@@ -100,9 +100,7 @@ class StateStore implements StateStoreControl {
       snapshotEntries: context.config.snapshotEntries,
       appliedIndex: () => this.#state.appliedIndex,
       capture: () => this.#state.capture(),
-      perform: (work) => {
-        this.#orEnd(work);
-      },
+      perform: (work) => this.#orEnd(work),
       kept: (index, tookMs) => {
         this.#meters.saved(tookMs);
         context.log('debug', 'snapshot kept', { index, tookMs });
@@ -112,9 +110,7 @@ class StateStore implements StateStoreControl {
     this.#host = this.#serve(context.port('host'));
     this.#publisher = publish(this.#state.appliedIndex, this.#host.post);
     this.#node.on('message', (message: NodeToStore) => {
-      this.#orEnd(() => {
-        this.#receiveFromNode(message);
-      });
+      this.#orEnd(() => this.#receiveFromNode(message));
     });
     this.#forwarded = this.#openDesk(this.#node);
     this.#postNode({ kind: 'pull', bytes: PULL_WINDOW_BYTES, appliedIndex: this.#state.appliedIndex });
@@ -210,9 +206,7 @@ class StateStore implements StateStoreControl {
   // ------------------------------------------------------------ clients
 
   #serve(port: MessagePort): Client {
-    const post = (message: StoreToHost): void => {
-      port.postMessage(message, buffersToMove(packedIn(message)));
-    };
+    const post = (message: StoreToHost): void => port.postMessage(message, buffersToMove(packedIn(message)));
     const reads = this.#openDesk(port, { answer: (request) => this.#machine.queryInPieces?.(request) ?? null, post });
     port.on('message', (message: HostToStore) => {
       if (message.kind === 'query') reads.answerLocal(message.batch);
@@ -301,9 +295,7 @@ class StateStore implements StateStoreControl {
       machine: this.#machine,
       answerControl: (request) => this.#seat?.answer(request, this.#moment()),
       appliedIndex: () => this.#state.appliedIndex,
-      post: (message) => {
-        asker.postMessage(message);
-      },
+      post: (message) => asker.postMessage(message),
     });
     this.#desks.add(desk);
     return desk;

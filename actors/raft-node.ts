@@ -78,9 +78,7 @@ class RaftNode implements RaftNodeControl {
   /** The stored log begins at this index, or slightly before it. */
   #firstLogIndex: number;
   readonly #pace: Pace;
-  readonly #deadlines = createDeadlines<TimerName>(() => {
-    this.#scheduleTurn();
-  });
+  readonly #deadlines = createDeadlines<TimerName>(() => this.#scheduleTurn());
   readonly #links = new Map<number, PeerLink>();
   /** By life. */
   readonly #brokers = new Map<number, AttachedBroker>();
@@ -114,12 +112,8 @@ class RaftNode implements RaftNodeControl {
     this.#raft = createRaft({ self: config.hello.member, stored, limits: config.limits });
     this.#firstLogIndex = firstLogIndex(this.#raft.log);
     this.#pace = new Pace(config, createRandom(config.seed));
-    this.#host.on('message', (message: HostToNode) => {
-      this.#receiveFromHost(message);
-    });
-    this.#store.on('message', (message: StoreToEngine) => {
-      this.#enqueue(message);
-    });
+    this.#host.on('message', (message: HostToNode) => this.#receiveFromHost(message));
+    this.#store.on('message', (message: StoreToEngine) => this.#enqueue(message));
     this.#scheduleTurn();
   }
 
@@ -161,19 +155,11 @@ class RaftNode implements RaftNodeControl {
         this.#postHost({ kind: 'peer', peer: member, connected: true });
         this.#enqueue({ kind: 'peerUp', member });
       },
-      peerLost: (member) => {
-        this.#postHost({ kind: 'peer', peer: member, connected: false });
-      },
-      peerDown: (member) => {
-        this.#enqueue({ kind: 'peerDown', member });
-      },
-      message: (message) => {
-        this.#enqueue({ kind: 'message', message });
-      },
+      peerLost: (member) => this.#postHost({ kind: 'peer', peer: member, connected: false }),
+      peerDown: (member) => this.#enqueue({ kind: 'peerDown', member }),
+      message: (message) => this.#enqueue({ kind: 'message', message }),
     });
-    port.on('message', (message: LinkToNode) => {
-      endpoint.receive(message);
-    });
+    port.on('message', (message: LinkToNode) => endpoint.receive(message));
     this.#links.set(peer, { port, endpoint });
   }
 
@@ -205,9 +191,7 @@ class RaftNode implements RaftNodeControl {
     const broker: AttachedBroker = { life, port, session: '' };
     this.#brokers.set(life, broker);
     this.#store.postMessage({ kind: 'attachBroker', broker: life, port: storePort } satisfies NodeToStore, [storePort]);
-    port.on('message', (message: ClientToNode) => {
-      this.#receiveFromClient(message, broker);
-    });
+    port.on('message', (message: ClientToNode) => this.#receiveFromClient(message, broker));
     if (this.#leadership !== null) this.#postClient(broker, this.#leadership);
   }
 
@@ -250,9 +234,7 @@ class RaftNode implements RaftNodeControl {
   #scheduleTurn(): void {
     if (this.#turnScheduled) return;
     this.#turnScheduled = true;
-    setImmediate(() => {
-      this.#turn();
-    });
+    setImmediate(() => this.#turn());
   }
 
   #turn(): void {

@@ -224,9 +224,7 @@ export class Broker {
         this.#follow(id, message.partitions);
         return;
       case 'reach': {
-        const reached = (): void => {
-          this.shell.sendToBroker(id, { ...message, kind: 'reached' });
-        };
+        const reached = (): void => this.shell.sendToBroker(id, { ...message, kind: 'reached' });
         this.awaitImage(this.reaching(message.index), reached);
         return;
       }

@@ -122,9 +122,7 @@ export class TransactionEnds {
         for (const transaction of answer.value.value as DescribedTransaction[]) this.#take(transaction);
         return;
       }
-      this.#host.deadlines.add(this.#host.shell.now() + ASK_STORE_AGAIN_MS, () => {
-        this.resumeAll();
-      });
+      this.#host.deadlines.add(this.#host.shell.now() + ASK_STORE_AGAIN_MS, () => this.resumeAll());
     });
   }
 

@@ -122,9 +122,7 @@ function withSubcommands(command: Command): Command[] {
 
 /** The commands for a running cluster. */
 function remoteCommands(ask: (request: RemoteRequest) => void): Command[] {
-  const askRemote: AskRemote = (options, work) => {
-    ask(remoteRequest(options, work));
-  };
+  const askRemote: AskRemote = (options, work) => ask(remoteRequest(options, work));
   const nouns = [topicCommands, partitionCommands, brokerCommands, groupCommands, nodeCommands, linkCommands];
   return [...clusterCommands(askRemote), ...nouns.map((commands) => commands(askRemote)), ...helperCommands(askRemote)];
 }
@@ -141,8 +139,6 @@ function programCommands(ask: (request: ProgramRequest) => void): Command[] {
       .description(`${programs[command]}; conclave ${command} --help lists the flags`)
       .allowUnknownOption()
       .helpOption(false)
-      .action((flags: string[]) => {
-        ask({ command, flags });
-      }),
+      .action((flags: string[]) => ask({ command, flags })),
   );
 }

@@ -10,9 +10,7 @@ import type { Terminal } from './output/terminal.js';
 export async function main(): Promise<number> {
   const interrupts = createInterrupts(() => performance.now(), endBy);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
-    process.on(signal, () => {
-      interrupts.receive(signal);
-    });
+    process.on(signal, () => interrupts.receive(signal));
   }
   interrupts.signal.addEventListener('abort', () => {
     // Printed after the full screen, if there is one, was closed.

@@ -364,9 +364,7 @@ export class RunningCluster implements Cluster {
       // A half-joined member would count for majorities, so the node is removed again, as far as the cluster still can.
       const undo = deadlineIn(host.options.proposalTimeoutMs, null, 'removal');
       const undone = dismiss(host, added.id, undo, () => !host.stopped);
-      await undone.catch(() => {
-        host.dismissLater(added.id);
-      });
+      await undone.catch(() => host.dismissLater(added.id));
       await host.discardNode(added.id);
       throw error;
     }

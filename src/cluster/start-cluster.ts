@@ -91,9 +91,7 @@ async function openStorage(options: ResolvedOptions, deadline: Deadline): Promis
   if (files === null) return new ClusterMemory(nodes ?? DEFAULT_NODES);
   const wanted = { nodes, stateMachine: await stateMachineName(stateMachine, deadline) };
   const watching = { ...deadline, what: `proof that no process uses ${files.dataDir}` };
-  return openClusterFolder(files, wanted, () => {
-    checkDeadline(watching);
-  });
+  return openClusterFolder(files, wanted, () => checkDeadline(watching));
 }
 
 interface SurveyedLog {

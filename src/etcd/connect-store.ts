@@ -59,9 +59,7 @@ export async function connectStore(options: ConnectOptions): Promise<ConnectedSt
 
 class StoreInEtcd extends RoutedStore implements ConnectedStore {
   readonly #host: EtcdHost;
-  readonly #events = new EventFeed(() => {
-    this.#monitor.wake();
-  });
+  readonly #events = new EventFeed(() => this.#monitor.wake());
   readonly #monitor: HealthMonitor;
   /** The end of the log at the last event about the controller. */
   #publishedIndex = 0;
@@ -70,9 +68,7 @@ class StoreInEtcd extends RoutedStore implements ConnectedStore {
     super(host.router, null);
     this.#host = host;
     this.#monitor = new HealthMonitor(this.#events, () => this.status().catch(() => undefined));
-    host.router.news.on('leadership', () => {
-      this.#monitor.wake();
-    });
+    host.router.news.on('leadership', () => this.#monitor.wake());
     void host.ended.then(() => {
       this.#monitor.close();
       this.#events.close();

@@ -71,9 +71,7 @@ export class EtcdHost {
       config: { access, log: { writer, controllerTimeoutMs, trailingEntries, firstRules: sealRules(NEWEST_RULES) } },
       ports: { host: hostLog.port2, store: logStore.port1 },
     });
-    this.router.news.on('leadership', () => {
-      this.#changes.announce();
-    });
+    this.router.news.on('leadership', () => this.#changes.announce());
     this.router.attachNode(ONLY_NODE, this.#log.life, hostLog.port1, hostStore.port1);
     this.ended = oneFate([this.#log, this.#store]).then((end) => {
       this.#end = end;

@@ -125,9 +125,7 @@ export class GrpcConnection {
   #open(path: string, metadata: GrpcMetadata, { message, ended }: GrpcListener): http2.ClientHttp2Stream | null {
     const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' };
     if (this.#session.closed || this.#session.destroyed) {
-      setTimeout(() => {
-        ended(unavailable(this.#failure?.message ?? 'the connection has ended'));
-      }, 0);
+      setTimeout(() => ended(unavailable(this.#failure?.message ?? 'the connection has ended')), 0);
       return null;
     }
     const stream = this.#session.request({ ...headers, ...metadata });
@@ -138,15 +136,11 @@ export class GrpcConnection {
     };
     stream.on('response', readStatus);
     stream.on('trailers', readStatus);
-    stream.on('data', (piece: Buffer) => {
-      reader.take(piece);
-    });
+    stream.on('data', (piece: Buffer) => reader.take(piece));
     stream.on('error', (error: Error) => {
       outcome = unavailable((this.#failure ?? error).message);
     });
-    stream.on('close', () => {
-      ended(outcome);
-    });
+    stream.on('close', () => ended(outcome));
     return stream;
   }
 
@@ -156,17 +150,13 @@ export class GrpcConnection {
     const session = this.#session;
     function ping(): void {
       if (session.destroyed) return;
-      timer = setTimeout(() => {
-        session.destroy(new Error('no sign of life'));
-      }, PING_TIMEOUT_MS);
+      timer = setTimeout(() => session.destroy(new Error('no sign of life')), PING_TIMEOUT_MS);
       session.ping(() => {
         clearTimeout(timer);
         timer = setTimeout(ping, PING_INTERVAL_MS);
       });
     }
-    return () => {
-      clearTimeout(timer);
-    };
+    return () => clearTimeout(timer);
   }
 }
 

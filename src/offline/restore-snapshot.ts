@@ -42,9 +42,7 @@ export async function restoreSnapshot(
     {
       index,
       term,
-      save: (disk, folder, header) => {
-        copySnapshot(disk, inspection.file, folder, header);
-      },
+      save: (disk, folder, header) => copySnapshot(disk, inspection.file, folder, header),
     },
   );
   return { clusterId, index };

@@ -90,9 +90,7 @@ export class Feed {
 
   #again(why: string): void {
     this.#onNews({ kind: 'connection', connection: { kind: 'lost', why } });
-    this.#timer = window.setTimeout(() => {
-      this.start();
-    }, this.#waitMs);
+    this.#timer = window.setTimeout(() => this.start(), this.#waitMs);
     this.#waitMs = Math.min(LONGEST_WAIT_MS, this.#waitMs * 2);
   }
 }

@@ -30,9 +30,7 @@ export function watch(watcher: (state: PageState) => void): () => void {
 export function usePageState(): PageState {
   const [seen, setSeen] = useState(state);
   useEffect(() => {
-    const refresh = (): void => {
-      setSeen(state);
-    };
+    const refresh = (): void => setSeen(state);
     listeners.add(refresh);
     refresh();
     return () => {

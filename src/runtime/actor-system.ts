@@ -137,9 +137,7 @@ function spawnActor<Control>(
     ...(log === null ? {} : { logPort: log.port2 }),
   };
   const sent = [control.port2, ...Object.values(ports), ...(log === null ? [] : [log.port2])];
-  const thread = startThread(task, sent, () => {
-    system.onThreadOnline();
-  });
+  const thread = startThread(task, sent, () => system.onThreadOnline());
   const ended = thread.ended.then((end) => {
     if (end.kind === 'failed') logger?.error({ error: end.error }, 'actor failed');
     else if (end.kind === 'crashed') logger?.error({ error: end.message }, 'actor crashed');
@@ -190,11 +188,7 @@ function createActor<Control>(
       if (gate !== null) return;
       gate = new Int32Array(new SharedArrayBuffer(Int32Array.BYTES_PER_ELEMENT));
       const { port1, port2 } = new MessageChannel();
-      const standing = new Promise<void>((resolve) =>
-        port1.once('message', () => {
-          resolve();
-        }),
-      );
+      const standing = new Promise<void>((resolve) => port1.once('message', () => resolve()));
       void remote.pause(gate, transfer(port2, [port2]));
       try {
         await unlessGone(() => standing, 'pause', timeoutMs);

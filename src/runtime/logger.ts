@@ -37,9 +37,7 @@ export async function openHostLogger(option: HostLogger | LogLevel | LogSink): P
 
 /** Writes the records that an actor posts, with the actor's log fields. */
 export function forwardRecords(logger: HostLogger, port: MessagePort): void {
-  port.on('message', (record: LogRecord) => {
-    logger[record.level](record.details, record.message);
-  });
+  port.on('message', (record: LogRecord) => logger[record.level](record.details, record.message));
 }
 
 /** An actor's logger. It is used for state changes and faults, never for single operations. */
@@ -51,7 +49,5 @@ export type ActorLog = (
 
 export function createActorLog(port: MessagePort | undefined): ActorLog {
   if (port === undefined) return () => undefined;
-  return (level, message, details = {}) => {
-    port.postMessage({ level, message, details } satisfies LogRecord);
-  };
+  return (level, message, details = {}) => port.postMessage({ level, message, details } satisfies LogRecord);
 }

@@ -44,9 +44,7 @@ export async function serveActor<Config>(
         fail,
       };
       const serve = (control: Control): void => {
-        serveControl(task.controlPort, control, () => {
-          resolve(null);
-        });
+        serveControl(task.controlPort, control, () => resolve(null));
       };
       Promise.resolve(context).then(start).then(serve, fail);
     });

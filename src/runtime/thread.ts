@@ -9,9 +9,7 @@ import type { ActorOutcome, ActorTask, ThreadEnd, ThreadOutcome, ThreadTask } fr
 /** Returns at once, since piscina keeps the host's process alive while a task runs. */
 export default function startActor(task: ThreadTask): void {
   const host = must(parentPort, 'a thread has a parent');
-  void runActor(task).then((outcome) => {
-    host.postMessage({ outcome } satisfies ThreadEnd);
-  });
+  void runActor(task).then((outcome) => host.postMessage({ outcome } satisfies ThreadEnd));
 }
 
 async function runActor(task: ThreadTask): Promise<ThreadOutcome> {

@@ -177,9 +177,7 @@ class EventStream {
   constructor(response: ServerResponse, nowMs: number) {
     this.#response = response;
     this.#sentAtMs = nowMs;
-    response.on('close', () => {
-      this.#ended.abort();
-    });
+    response.on('close', () => this.#ended.abort());
     response.writeHead(200, { 'Content-Type': 'text/event-stream; charset=utf-8' });
     response.flushHeaders();
   }

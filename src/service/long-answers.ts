@@ -42,9 +42,7 @@ export class LongAnswers {
 
   async #write(outgoing: ServerResponse, answer: object): Promise<void> {
     const gone = new AbortController();
-    outgoing.on('close', () => {
-      gone.abort();
-    });
+    outgoing.on('close', () => gone.abort());
     for (const text of jsonPieces(answer)) {
       if (outgoing.destroyed) return;
       if (outgoing.write(text)) {

@@ -30,9 +30,7 @@ export function createDesk(world: World, node: SimulatedNode): ReadDesk | null {
     },
     answerControl: (request) => node.machine.seat?.answer(request, momentOf(world, node)),
     appliedIndex: () => node.machine.appliedIndex,
-    post: (message) => {
-      world.client.controllerAnswered(node, message);
-    },
+    post: (message) => world.client.controllerAnswered(node, message),
   });
 }
 

@@ -111,9 +111,7 @@ function persist(world: World, node: SimulatedNode, request: Persist): 'done' | 
   if (request.snapshot !== null) node.watch.configurations = configurationsOnDisk(node.disk);
   const syncMs = syncTimeMs(world, node);
   if (syncMs === 0) return finishSync(world, node);
-  later(world, node, syncMs, () => {
-    resumeAfterSync(world, node);
-  });
+  later(world, node, syncMs, () => resumeAfterSync(world, node));
   return 'waits';
 }
 
@@ -125,9 +123,7 @@ function syncTimeMs({ plan, random, phase }: World, { slowFactor, well }: Simula
 
 function resumeAfterSync(world: World, node: SimulatedNode): void {
   if (node.paused) {
-    later(world, node, world.plan.electionTimeoutMs / 4, () => {
-      resumeAfterSync(world, node);
-    });
+    later(world, node, world.plan.electionTimeoutMs / 4, () => resumeAfterSync(world, node));
     return;
   }
   if (finishSync(world, node) === 'done') world.turns.resume(node);

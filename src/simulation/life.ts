@@ -167,7 +167,5 @@ function endStorage({ random, faults }: World, { files, disk }: SimulatedNode, k
 }
 
 function sendNews(world: World, to: SimulatedNode, input: Input): void {
-  later(world, to, NEWS_DELAY_MS, () => {
-    deliver(world, to, input);
-  });
+  later(world, to, NEWS_DELAY_MS, () => deliver(world, to, input));
 }

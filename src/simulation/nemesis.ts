@@ -190,9 +190,7 @@ function hinder(world: World, action: 'pause' | 'slowDisk' | 'stallStore', node:
   else countFault(world.faults, action);
   if (action === 'pause') node.paused = true;
   if (action === 'slowDisk') node.slowFactor = SLOW_FACTORS[drawInteger(random, 0, SLOW_FACTORS.length)] ?? 1;
-  afterFault(world, random, () => {
-    relieve(world, node);
-  });
+  afterFault(world, random, () => relieve(world, node));
 }
 
 function relieve(world: World, node: SimulatedNode): void {

@@ -167,27 +167,15 @@ function createCast(options: SimulationOptions): Cast {
       readAnswered: (node, answer) => {
         if (!noteBeatConfirmed(world, brokers, node, answer)) noteReadAnswer(world, clients, node, answer);
       },
-      requestAnswered: (node, answer) => {
-        noteRequestAnswer(world, administrator, node, answer);
-      },
-      controllerAnswered: (_, message) => {
-        noteControllerAnswer(brokers, message);
-      },
-      controllerChanged: (node) => {
-        noteLeadership(world, brokers, node);
-      },
-      commandProposed: (node, command) => {
-        noteCommand(world, brokers, node, command);
-      },
+      requestAnswered: (node, answer) => noteRequestAnswer(world, administrator, node, answer),
+      controllerAnswered: (_, message) => noteControllerAnswer(brokers, message),
+      controllerChanged: (node) => noteLeadership(world, brokers, node),
+      commandProposed: (node, command) => noteCommand(world, brokers, node, command),
       nextNumbers: () => nextNumbers(clients),
     },
     turns: {
-      advance: (node) => {
-        advance(world, node);
-      },
-      resume: (node) => {
-        resume(world, node);
-      },
+      advance: (node) => advance(world, node),
+      resume: (node) => resume(world, node),
     },
     events: 0,
     traceDigest: EMPTY_DIGEST,

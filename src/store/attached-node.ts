@@ -58,9 +58,7 @@ export class AttachedNode implements ReadLink, SubscriptionLink {
       this.#target = {
         nodeId: this.id,
         admission,
-        post: (message) => {
-          this.#postToNode(message);
-        },
+        post: (message) => this.#postToNode(message),
       };
     }
   }

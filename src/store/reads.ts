@@ -104,9 +104,7 @@ export class Reads {
         return;
       }
       const { calledAtMs, deadline, signal, form } = options;
-      const interrupt = (cause: Interruption): void => {
-        this.#fail(read, this.#host.neverSent(cause));
-      };
+      const interrupt = (cause: Interruption): void => this.#fail(read, this.#host.neverSent(cause));
       const read: Read = {
         request,
         lane,
@@ -186,9 +184,7 @@ export class Reads {
    * wait.
    */
   receivedPiece(link: ReadLink, piece: PostedPiece): void {
-    setImmediate(() => {
-      this.#takePiece(link, piece);
-    });
+    setImmediate(() => this.#takePiece(link, piece));
   }
 
   #takePiece(link: ReadLink, { batch, position, index, piece, last }: PostedPiece): void {

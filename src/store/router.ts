@@ -66,9 +66,7 @@ export class Router {
       leaderId: () => this.#leaderLink?.id ?? null,
       neverSent: (cause: Interruption) => this.neverSent(cause),
       route: (lane: ReadLane) => this.#route(lane),
-      scheduleFlush: () => {
-        this.#scheduleFlush();
-      },
+      scheduleFlush: () => this.#scheduleFlush(),
     };
     this.#proposals = new Proposals(host);
     this.#reads = new Reads(host);
@@ -79,16 +77,12 @@ export class Router {
     const subscribing = { aborts: this.#aborts, subscriptions: this.#subscriptions };
     this.watches = new Watches({
       ...subscribing,
-      checkNotLost: () => {
-        this.checkNotLost();
-      },
+      checkNotLost: () => this.checkNotLost(),
       now: (signal) => this.#now(signal),
     });
     this.views = new Views({
       ...subscribing,
-      watchDeadline: (deadline) => {
-        this.#deadlines.add(deadline);
-      },
+      watchDeadline: (deadline) => this.#deadlines.add(deadline),
     });
   }
 
@@ -113,9 +107,7 @@ export class Router {
     storePort.on('message', (message: StoreToHost) => {
       if (link.attached) this.#receiveFromStore(link, message);
     });
-    nodePort.on('close', () => {
-      this.#detach(link);
-    });
+    nodePort.on('close', () => this.#detach(link));
     this.#scheduleFlush();
   }
 

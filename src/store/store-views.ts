@@ -51,9 +51,7 @@ export class StoreViews {
     const view: OpenView = new OpenView({
       router: this.#router,
       nodeId: this.#nodeId,
-      closed: (feed) => {
-        this.#forget(view, feed);
-      },
+      closed: (feed) => this.#forget(view, feed),
     });
     this.#views.add(view);
     try {

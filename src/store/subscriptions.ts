@@ -61,9 +61,7 @@ export class Subscription {
     const { link, owed, id } = this;
     if (link === null || owed * 2 < this.owner.window) return;
     this.owed = 0;
-    setImmediate(() => {
-      link.postToStore({ kind: 'credit', subscription: id, messages: owed });
-    });
+    setImmediate(() => link.postToStore({ kind: 'credit', subscription: id, messages: owed }));
   }
 }
 

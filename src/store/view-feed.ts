@@ -108,9 +108,7 @@ export class ViewFeed implements SubscriptionOwner {
   reach({ index, waiter, deadline, signal, errorOf }: IndexOptions): Promise<void> {
     if (index <= this.#index) return Promise.resolve();
     return new Promise((resolve, reject) => {
-      const interrupt = (cause: Interruption): void => {
-        this.#settle(wait).reject(errorOf(cause));
-      };
+      const interrupt = (cause: Interruption): void => this.#settle(wait).reject(errorOf(cause));
       const wait: IndexWait = { index, waiter, deadline, signal, resolve, reject, interrupt };
       if (signal?.aborted === true) {
         reject(errorOf('Aborted'));

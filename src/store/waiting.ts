@@ -89,9 +89,7 @@ function overdue({ signal, what, within = WITHIN }: Deadline): ClusterError {
 export function endsBy<T>(promise: Promise<T>, deadline: Deadline): Promise<T> {
   const { signal } = deadline;
   return new Promise((resolve, reject) => {
-    const end = (): void => {
-      reject(overdue(deadline));
-    };
+    const end = (): void => reject(overdue(deadline));
     // The deadline may have been extended in the meantime.
     const check = (): void => {
       if (isSettled) return;

@@ -56,12 +56,8 @@ export class Watches implements WatchOwner {
       this.#begin(watch, fromIndex, false);
       return watch;
     }
-    const begin = (index: number): void => {
-      this.#begin(watch, index, true);
-    };
-    const refuse = (error: ClusterError): void => {
-      watch.end(error);
-    };
+    const begin = (index: number): void => this.#begin(watch, index, true);
+    const refuse = (error: ClusterError): void => watch.end(error);
     this.#host.now(signal).then(begin, refuse);
     return watch;
   }

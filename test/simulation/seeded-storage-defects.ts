@@ -162,9 +162,7 @@ export const STORAGE_DEFECTS: readonly SeededDefect[] = [
     name: 'a snapshot is adopted and the log does not begin behind it',
     file: file.opening,
     text: `    if (!held) {
-        closingOnFailure(writer, () => {
-            writer.append({ term, vote, after: snapshot, reset: true, entries: [] });
-        });
+        closingOnFailure(writer, () => writer.append({ term, vote, after: snapshot, reset: true, entries: [] }));
     }
 `,
     replacement: '',

@@ -33,9 +33,7 @@ export class ExceptionGuard {
   bind<Given extends unknown[]>(callback: (...given: Given) => void): (...given: Given) => void {
     const owner = this.#owner;
     return (...given) => {
-      this.run(owner, () => {
-        callback(...given);
-      });
+      this.run(owner, () => callback(...given));
     };
   }
 

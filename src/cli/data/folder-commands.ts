@@ -78,25 +78,19 @@ export function folderCommands(ask: (request: OfflineRequest) => void): Command[
     .command('dump <folder>')
     .description('print the entries of a data folder, or of one of its nodes, as JSON lines (read-only)')
     .addOption(new Option('--node <id>', 'only the entries of this node').argParser(parseId))
-    .action((folder: string, { node = null }: { node?: number | null }) => {
-      ask({ command: 'log dump', folder, node });
-    });
+    .action((folder: string, { node = null }: { node?: number | null }) => ask({ command: 'log dump', folder, node }));
 
   const snapshot = new Command('snapshot').description('save, inspect and restore snapshots');
   snapshot
     .command('inspect <file>')
     .description('show what a snapshot contains (read-only)')
     .addOption(outputOption())
-    .action((file: string, { output }: { output: OutputFormat }) => {
-      ask({ command: 'snapshot inspect', file, output });
-    });
+    .action((file: string, { output }: { output: OutputFormat }) => ask({ command: 'snapshot inspect', file, output }));
   snapshot
     .command('save <file>')
     .description('write the state of a data folder to a file: its cluster is started, takes a snapshot, and stops')
     .addOption(dataOption())
-    .action((file: string, { data }: { data: string }) => {
-      ask({ command: 'snapshot save', file, data });
-    });
+    .action((file: string, { data }: { data: string }) => ask({ command: 'snapshot save', file, data }));
   snapshot
     .command('restore <file>')
     .description('create a new cluster, with a new id, from a snapshot')
@@ -127,9 +121,7 @@ export function folderCommands(ask: (request: OfflineRequest) => void): Command[
     .description(
       'rebuild damaged logs from the intact records of all nodes; if entries are lost, list them and change nothing',
     )
-    .action((data: string) => {
-      ask({ command: 'repair', data });
-    });
+    .action((data: string) => ask({ command: 'repair', data }));
   return [log, snapshot, recover, repair];
 }
 

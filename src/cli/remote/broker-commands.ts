@@ -72,9 +72,7 @@ export function brokerCommands(ask: AskRemote): Command {
   broker.addCommand(
     readingVerb('describe', 'show a broker and its load')
       .addArgument(id())
-      .action((broker: number, options: ParsedRemoteOptions) => {
-        ask(options, (remote) => describe(remote, broker));
-      }),
+      .action((broker: number, options: ParsedRemoteOptions) => ask(options, (remote) => describe(remote, broker))),
   );
   broker.addCommand(
     verb('register', 'add a broker to the metadata, without starting it')

@@ -39,9 +39,7 @@ export async function workRemote(request: RemoteRequest, terminal: Terminal): Pr
 async function poll({ options, work }: RemoteRequest, remote: Remote, terminal: Terminal): Promise<Shown | null> {
   const { stdout, stderr, environment } = terminal;
   const progress = createProgress(stderr, coloursFor(stderr, environment));
-  const timer = setTimeout(() => {
-    progress.begin(`Waiting for ${remote.url}`);
-  }, PATIENCE_MS);
+  const timer = setTimeout(() => progress.begin(`Waiting for ${remote.url}`), PATIENCE_MS);
   const takeOver = (): Terminal => {
     clearTimeout(timer);
     progress.stop();

@@ -46,14 +46,10 @@ async function writeUntil(signal: AbortSignal, { cluster, store }: ShownCluster,
 async function drawUntil(signal: AbortSignal, shown: ShownCluster, screen: Screen, colours: Colours): Promise<void> {
   const events: KeptEvent[] = [];
   let news = new AbortController();
-  const wake = (): void => {
-    news.abort();
-  };
+  const wake = (): void => news.abort();
   const fullScreen = openFullScreen(screen);
   // Restores the terminal before anything else is printed, and whatever ends the process.
-  const close = (): void => {
-    fullScreen.close();
-  };
+  const close = (): void => fullScreen.close();
   // On Ctrl-Z the shell gets its own screen back. All threads are suspended, and continue with the next frame.
   const suspend = (): void => {
     fullScreen.leave();

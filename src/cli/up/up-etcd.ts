@@ -52,9 +52,7 @@ export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Pr
   const location = await readLocation(options.etcd);
   await checkAddress(options.listen);
   const deadline = new AbortController();
-  const timer = setTimeout(() => {
-    deadline.abort();
-  }, options.timeoutMs);
+  const timer = setTimeout(() => deadline.abort(), options.timeoutMs);
   const wait = { timeoutMs: options.timeoutMs, signal: AbortSignal.any([deadline.signal, terminal.interrupt]) };
   const progress = createProgress(stderr, coloursFor(stderr, terminal.environment));
   const run = { options, terminal, progress, wait };

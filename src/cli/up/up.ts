@@ -160,9 +160,7 @@ async function start<Result>(
   const security = options.security === null ? {} : await readSecurity(options.security);
   await checkAddress(options.listen);
   const deadline = new AbortController();
-  const timer = setTimeout(() => {
-    deadline.abort();
-  }, options.timeoutMs);
+  const timer = setTimeout(() => deadline.abort(), options.timeoutMs);
   const wait = { timeoutMs: options.timeoutMs, signal: AbortSignal.any([deadline.signal, terminal.interrupt]) };
   const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
   const heartbeats = new Heartbeats();

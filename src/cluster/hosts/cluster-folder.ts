@@ -192,9 +192,7 @@ export class ClusterFolder implements ClusterStorage {
   #makeFolder(member: Member): void {
     const { disk, dataDir, durability } = this.#parts;
     const identity = { clusterId: this.clusterId, member };
-    makeNodeFolder(disk, dataDir, identity, (folder) => {
-      createLogFiles({ disk, folder, identity, durability });
-    });
+    makeNodeFolder(disk, dataDir, identity, (folder) => createLogFiles({ disk, folder, identity, durability }));
   }
 
   #write(change: Partial<ClusterFile>): void {

@@ -32,9 +32,7 @@ export class ClusterHost {
   readonly options: ResolvedOptions;
   readonly system: ActorSystem;
   readonly router: Router;
-  readonly events: EventFeed = new EventFeed(() => {
-    this.#health.wake();
-  });
+  readonly events: EventFeed = new EventFeed(() => this.#health.wake());
   readonly changes = new Changes();
   readonly nodes = new Map<number, NodeHost>();
   readonly links: LinkTable;
@@ -65,9 +63,7 @@ export class ClusterHost {
       seed: options.seed,
       callTimeoutMs: STATUS_TIMEOUT_MS,
       attachTimeoutMs: options.startTimeoutMs ?? MAX_DELAY_MS,
-      onRestart: (ends) => {
-        this.events.emit('link', { ends, change: 'restarted' });
-      },
+      onRestart: (ends) => this.events.emit('link', { ends, change: 'restarted' }),
     });
     this.router = new Router({ proposalTimeoutMs: options.proposalTimeoutMs, random: createRandom(options.seed) });
     const metadata = options.stateMachine === null ? new MetadataCalls(this.router, null) : null;
@@ -95,9 +91,7 @@ export class ClusterHost {
       this.#learnConfiguration();
       this.changes.announce();
     });
-    this.router.news.on('peer', (id, { peer, connected }) => {
-      this.#learnPeer(id, peer, connected);
-    });
+    this.router.news.on('peer', (id, { peer, connected }) => this.#learnPeer(id, peer, connected));
   }
 
   get stopped(): boolean {

@@ -47,9 +47,7 @@ export class LinkHost {
   /** Returns a port for a node's raft-node, which must identify itself as `expected`. */
   attach(expected: Hello): MessagePort {
     const { port1, port2 } = new MessageChannel();
-    this.#actor.call('attach', [expected, port1], this.#options.callTimeoutMs).catch(() => {
-      port2.close();
-    });
+    this.#actor.call('attach', [expected, port1], this.#options.callTimeoutMs).catch(() => port2.close());
     return port2;
   }
 
@@ -115,9 +113,7 @@ export class LinkHost {
     });
     void actor.ended.then((end) => {
       if (this.#stopped || end.kind !== 'crashed') return;
-      this.#restartTimer = setTimeout(() => {
-        this.#restart();
-      }, this.#restartMs);
+      this.#restartTimer = setTimeout(() => this.#restart(), this.#restartMs);
       this.#restartMs = Math.min(this.#restartMs * 2, LONGEST_RESTART_MS);
     });
     return actor;

@@ -164,9 +164,7 @@ export class NodeHost {
     this.#crash = null;
     this.#refusal = null;
     this.#options.onStart(life, hostNode.port1, hostStore.port1);
-    void life.ended.then((end) => {
-      this.#end(life, end);
-    });
+    void life.ended.then((end) => this.#end(life, end));
     return life;
   }
 

@@ -55,9 +55,7 @@ export async function readUnused<T>(folder: string, read: () => T): Promise<T> {
     await vacancy(folder, () => undefined);
     return signsOfLife(folder);
   });
-  const reading = new Promise<T>((resolve) => {
-    resolve(read());
-  });
+  const reading = new Promise<T>((resolve) => resolve(read()));
   await reading.catch(() => undefined);
   if ((await orFailed(folder, 'read', () => signsOfLife(folder))) === before) return reading;
   throw inUse(folder, 'a cluster that wrote to it during the read');

@@ -100,9 +100,7 @@ export function openLogFiles(options: LogFilesOptions, snapshot: SnapshotDescrip
   const vote = term === log.term ? log.vote : null;
   // A received snapshot is durable before the log records that it continues after it.
   if (!held) {
-    closingOnFailure(writer, () => {
-      writer.append({ term, vote, after: snapshot, reset: true, entries: [] });
-    });
+    closingOnFailure(writer, () => writer.append({ term, vote, after: snapshot, reset: true, entries: [] }));
   }
   const { base, entries } = log;
   const stored = { term, vote, snapshot, base: held ? base : snapshot, entries: held ? entries : [] };

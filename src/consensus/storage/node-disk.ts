@@ -34,14 +34,10 @@ export function createNodeDisk({ lock, synced }: NodeDiskOptions = {}): Disk {
       attempt('make', path, () => fs.mkdirSync(path, { recursive: true }));
     },
     rename(from, to) {
-      attempt('rename', from, () => {
-        fs.renameSync(from, to);
-      });
+      attempt('rename', from, () => fs.renameSync(from, to));
     },
     remove(path) {
-      attempt('remove', path, () => {
-        fs.rmSync(path, { recursive: true, force: true });
-      });
+      attempt('remove', path, () => fs.rmSync(path, { recursive: true, force: true }));
     },
     syncFolder(path) {
       attempt('sync', path, () => {
@@ -109,24 +105,18 @@ class NodeDiskFile implements DiskFile {
   }
 
   truncate(size: number): void {
-    this.#attempt('truncate', this.path, () => {
-      fs.ftruncateSync(this.#descriptor, size);
-    });
+    this.#attempt('truncate', this.path, () => fs.ftruncateSync(this.#descriptor, size));
   }
 
   sync(): void {
     const startedAt = performance.now();
-    this.#attempt('sync', this.path, () => {
-      fs.fdatasyncSync(this.#descriptor);
-    });
+    this.#attempt('sync', this.path, () => fs.fdatasyncSync(this.#descriptor));
     this.#synced?.(performance.now() - startedAt);
   }
 
   /** Also closes after the lock is lost. */
   close(): void {
-    attemptFreely('close', this.path, () => {
-      fs.closeSync(this.#descriptor);
-    });
+    attemptFreely('close', this.path, () => fs.closeSync(this.#descriptor));
   }
 }
 

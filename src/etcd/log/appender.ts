@@ -173,9 +173,7 @@ export class Appender {
     outbox.request(
       { compare: [{ key: keys.head, value: encodeHead(expected) }], then, else: [missed] },
       {
-        answered: (result) => {
-          this.#answered(next, result);
-        },
+        answered: (result) => this.#answered(next, result),
         failed: (failure) => {
           if (failure.kind === 'noSpace') this.#checkOutcome(next, missed);
           // The append had no effect, so it is no longer in flight.

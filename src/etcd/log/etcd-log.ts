@@ -50,18 +50,14 @@ export class EtcdLog {
     const { writer, controllerTimeoutMs, trailingEntries } = config;
     const outbox = this.#outbox;
     const now = (): number => this.#now;
-    const failed = (failure: KvFailure): void => {
-      this.#fail(failure);
-    };
+    const failed = (failure: KvFailure): void => this.#fail(failure);
     this.#delivery = new StoreDelivery(outbox, writer);
     this.#tail = new LogTail({
       taken: (batch) => {
         this.#delivery.addBatch(batch);
         this.#upkeep.grew(batch.data.length);
       },
-      newTerm: () => {
-        this.#calls.refuseAll();
-      },
+      newTerm: () => this.#calls.refuseAll(),
     });
     const tail = this.#tail;
     this.#leadership = new LeadershipNews(outbox, this.#delivery);
@@ -73,9 +69,7 @@ export class EtcdLog {
     this.#barrier = new ReadBarrier({
       outbox,
       failed,
-      confirmed: (batches, head) => {
-        this.#confirm(batches, head);
-      },
+      confirmed: (batches, head) => this.#confirm(batches, head),
     });
     this.#saving = new SnapshotSaving({ writer, outbox, trailingEntries, failed, tail, upkeep: this.#upkeep });
     this.#joining = new Joining({
@@ -83,9 +77,7 @@ export class EtcdLog {
       tail,
       failed,
       backlog: this.#delivery,
-      joined: (log) => {
-        this.#join(log);
-      },
+      joined: (log) => this.#join(log),
     });
     const [controller, calls, upkeep] = [this.#controller, this.#calls, this.#upkeep];
     this.#following = new Following({ writer, outbox, tail, controller, calls, upkeep, failed });

@@ -85,9 +85,7 @@ export async function migrateFromEtcd(
       { nodes, stateMachine: null },
       {
         ...position,
-        save: (disk, folder, header) => {
-          saveContent(disk, folder, header, [content]);
-        },
+        save: (disk, folder, header) => saveContent(disk, folder, header, [content]),
       },
     );
     const target = await readStoredCluster(dataDir, (cluster) => held(readStoredState(cluster).state).summary);

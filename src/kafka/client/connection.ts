@@ -56,9 +56,7 @@ export class Connection {
   private constructor(address: string, socket: Socket) {
     this.address = address;
     this.#socket = socket;
-    socket.on('data', (chunk: Buffer) => {
-      this.#take(chunk);
-    });
+    socket.on('data', (chunk: Buffer) => this.#take(chunk));
   }
 
   /** `address`: `host:port`. Rejects with `ConnectionLost`. */
@@ -73,9 +71,7 @@ export class Connection {
     if (signal !== undefined) addAbortSignal(signal, socket);
     const connection = new Connection(address, socket);
     return new Promise((resolve, reject) => {
-      socket.once(tls === null ? 'connect' : 'secureConnect', () => {
-        resolve(connection);
-      });
+      socket.once(tls === null ? 'connect' : 'secureConnect', () => resolve(connection));
       const end = (fault: ConnectionFailure, why: string): void => {
         const lost = new ConnectionLost(fault, `${address} ${why}`);
         connection.#end(lost);
@@ -84,12 +80,8 @@ export class Connection {
       socket.on('error', (error: NodeJS.ErrnoException) => {
         end('unreachable', `cannot be reached: ${error.code ?? error.message}`);
       });
-      socket.on('close', () => {
-        end('closed', 'closed the connection');
-      });
-      socket.setTimeout(limitMs, () => {
-        end('silent', `did not answer within ${limitMs / 1_000} s`);
-      });
+      socket.on('close', () => end('closed', 'closed the connection'));
+      socket.setTimeout(limitMs, () => end('silent', `did not answer within ${limitMs / 1_000} s`));
     });
   }
 

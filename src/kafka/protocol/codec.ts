@@ -121,21 +121,15 @@ interface Length {
 
 const COMPACT: Length = {
   read: (from) => from.unsignedVarint() - 1,
-  write: (to, length) => {
-    to.unsignedVarint(length + 1);
-  },
+  write: (to, length) => to.unsignedVarint(length + 1),
 };
 const SHORT: Length = {
   read: (from) => from.int16(),
-  write: (to, length) => {
-    to.int16(length);
-  },
+  write: (to, length) => to.int16(length),
 };
 const LONG: Length = {
   read: (from) => from.int32(),
-  write: (to, length) => {
-    to.int32(length);
-  },
+  write: (to, length) => to.int32(length),
 };
 
 function list(item: Codec, nullable: boolean, flexible: boolean): Codec<readonly unknown[] | null> {
@@ -173,23 +167,17 @@ function scalar(type: ScalarType, nullable: boolean, flexible: boolean): Codec {
     case 'float64':
       return {
         read: (from) => from[type](),
-        write: (to, value) => {
-          to[type](value as number);
-        },
+        write: (to, value) => to[type](value as number),
       };
     case 'bool':
       return {
         read: (from) => from.int8() !== 0,
-        write: (to, value) => {
-          to.int8(value === true ? 1 : 0);
-        },
+        write: (to, value) => to.int8(value === true ? 1 : 0),
       };
     case 'uuid':
       return {
         read: (from) => from.uuid(),
-        write: (to, value) => {
-          to.uuid(value as string);
-        },
+        write: (to, value) => to.uuid(value as string),
       };
     case 'string':
       return textCodec(flexible ? COMPACT : SHORT, nullable);

@@ -33,8 +33,6 @@ export function useDeed(): Deed {
         setBusy(null);
       }
     },
-    dismiss: () => {
-      setFailure(null);
-    },
+    dismiss: () => setFailure(null),
   };
 }

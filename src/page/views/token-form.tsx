@@ -33,9 +33,7 @@ export function TokenForm({ refused, onToken }: TokenFormProps): JSX.Element {
             required
             aria-invalid={refused}
             value={token}
-            onInput={(event) => {
-              setToken(event.currentTarget.value);
-            }}
+            onInput={(event) => setToken(event.currentTarget.value)}
           />
         </label>
         <div role="alert">

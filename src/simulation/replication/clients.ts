@@ -87,9 +87,7 @@ export function ask<Asked extends Fields, Answer extends Fields>(
     deliver(world, connection.life, () => {
       dispatch(connection.life.broker, { header: { ...HEADER, version }, ...request }, (answer) => {
         connection.lastResponseMs = after(connection.lastResponseMs);
-        schedule(queue, connection.lastResponseMs - queue.nowMs, () => {
-          answered(answer as Draft<Answer>);
-        });
+        schedule(queue, connection.lastResponseMs - queue.nowMs, () => answered(answer as Draft<Answer>));
       });
     });
   });

@@ -48,9 +48,7 @@ function arriveInOrder(world: BrokerWorld, { lastArrivalMs }: Link, to: Life, ar
   const lateMs = drawDelayMs(random, plan.linkMs * to.seat.slowFactor * (isHeld ? HELD_FACTOR : 1));
   const atMs = Math.max(queue.nowMs + wholeTicks(lateMs), lastArrivalMs.get(to) ?? 0);
   lastArrivalMs.set(to, atMs);
-  schedule(queue, atMs - queue.nowMs, () => {
-    deliver(world, to, arrive);
-  });
+  schedule(queue, atMs - queue.nowMs, () => deliver(world, to, arrive));
 }
 
 /** Messages in flight still arrive. Later ones are lost until there is a new link. */

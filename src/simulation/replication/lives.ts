@@ -37,9 +37,7 @@ export function startLife(world: BrokerWorld, seat: Seat): void {
     now: () => world.queue.nowMs,
     unixMs: () => Math.floor(world.queue.nowMs),
     log: (_level, message) => log(world, () => `broker ${seat.id}: ${message}`),
-    sendToBroker: (id, message) => {
-      sendToBroker(world, life, id, message);
-    },
+    sendToBroker: (id, message) => sendToBroker(world, life, id, message),
     callStore: (method, [given], done) => {
       callStore(world, life, { method, given }, done as (answer: StoreAnswer) => void);
     },
@@ -62,9 +60,7 @@ export function startLife(world: BrokerWorld, seat: Seat): void {
   const [addr, incarnationId] = [`broker-${id}:9092`, String(life.number)];
   world.metadata.apply('register_broker', { id, addr, incarnationId, logsId: broker.logsId, takesOver: true });
   const brokerEpoch = world.metadata.index;
-  deliver(world, life, () => {
-    broker.register(brokerEpoch, () => undefined);
-  });
+  deliver(world, life, () => broker.register(brokerEpoch, () => undefined));
 }
 
 // ------------------------------------------------------------ the metadata
@@ -105,9 +101,7 @@ function callStore(world: BrokerWorld, life: Life, call: Call, done: (answer: St
   const isApplied = !isLost || drawChance(random, 0.7);
   const answer = (value: StoreAnswer, lateMs: number): void => {
     schedule(queue, lateMs, () => {
-      deliver(world, life, () => {
-        done(value);
-      });
+      deliver(world, life, () => done(value));
     });
   };
   schedule(queue, arrivesMs, () => {

@@ -59,9 +59,7 @@ function afterFault(world: BrokerWorld, seat: Seat, random: Random, undo: () => 
     undo();
     if (!drawChance(random, AGAIN_RATE)) return;
     const fault = AGAIN_FAULTS[drawInteger(random, 0, AGAIN_FAULTS.length)] ?? 'kill';
-    inFaults(10 * linkMs + 3 * metadataMs, () => {
-      strike(world, fault, seat, random);
-    });
+    inFaults(10 * linkMs + 3 * metadataMs, () => strike(world, fault, seat, random));
   });
 }
 

@@ -182,9 +182,7 @@ class Parser {
   #set(): Characters {
     const isNegated = this.#takes('^');
     const included = new Array<boolean>(CHARACTERS).fill(false);
-    const include = (characters: Characters): void => {
-      characters.forEach((fits, code) => (included[code] ||= fits));
-    };
+    const include = (characters: Characters): void => characters.forEach((fits, code) => (included[code] ||= fits));
     // A closing bracket in the first place is an ordinary character.
     for (let isFirst = true; isFirst || !this.#takes(']'); isFirst = false) {
       const named = this.#match(/\[:(\^?)(\w+):\]/y);

@@ -43,9 +43,7 @@ export function GroupEditor({ picture, groups, onGroups }: GroupEditorProps): JS
                   name={`group-of-${id}`}
                   checked={groupOf(groups, id) === name}
                   aria-label={`Node ${id} in group ${name}`}
-                  onChange={() => {
-                    onGroups(assign(groups, [id], name));
-                  }}
+                  onChange={() => onGroups(assign(groups, [id], name))}
                 />
                 <span aria-hidden="true">{name}</span>
               </label>
@@ -66,13 +64,7 @@ export function GroupEditor({ picture, groups, onGroups }: GroupEditorProps): JS
         >
           Partition
         </button>
-        <button
-          type="button"
-          disabled={!split}
-          onClick={() => {
-            onGroups(oneGroup);
-          }}
-        >
+        <button type="button" disabled={!split} onClick={() => onGroups(oneGroup)}>
           Clear groups
         </button>
       </div>

@@ -40,9 +40,7 @@ export function useLasso({ places, groups, onGroups }: LassoOptions): Lasso {
         setPoints([...points, pointOf(event)]);
       },
       onPointerUp: end,
-      onPointerCancel: () => {
-        setPoints([]);
-      },
+      onPointerCancel: () => setPoints([]),
     },
   };
 }

@@ -69,12 +69,7 @@ function FaultForm({ selection: { from, to }, traffic }: Pick<LinkEditorProps, '
         <button type="submit" aria-busy={deed.busy === 'faults'}>
           Apply to {from}→{to}
         </button>
-        <button
-          type="button"
-          onClick={() => {
-            ask('faults', faults);
-          }}
-        >
+        <button type="button" onClick={() => ask('faults', faults)}>
           Apply to both
         </button>
       </div>
@@ -83,19 +78,11 @@ function FaultForm({ selection: { from, to }, traffic }: Pick<LinkEditorProps, '
           type="button"
           class="danger"
           disabled={traffic?.report.cut === true}
-          onClick={() => {
-            ask('cut', { from });
-          }}
+          onClick={() => ask('cut', { from })}
         >
           Cut {from}→{to}
         </button>
-        <button
-          type="button"
-          class="danger"
-          onClick={() => {
-            ask('cut', {});
-          }}
-        >
+        <button type="button" class="danger" onClick={() => ask('cut', {})}>
           Cut both
         </button>
         <button

@@ -75,9 +75,7 @@ export function Links({ picture, traffic, selection, onSelect }: LinksProps): JS
           selection={selection}
           picture={picture}
           traffic={traffic.get(directionKey(selection.from, selection.to))}
-          onClose={() => {
-            onSelect(null);
-          }}
+          onClose={() => onSelect(null)}
         />
       )}
     </Panel>
@@ -103,9 +101,7 @@ function Cell({ direction, picture, traffic, selected, onSelect }: CellProps): J
       class={`cell ${state.kind}`}
       aria-pressed={selected}
       aria-label={`From node ${from} to node ${to}: ${condition}, ${rate} messages per second`}
-      onClick={() => {
-        onSelect(selected ? null : direction);
-      }}
+      onClick={() => onSelect(selected ? null : direction)}
     >
       <span>{rate}/s</span>
       <span class="cell-state">{state.text}</span>

@@ -26,13 +26,7 @@ export function LogEntries(): JSX.Element {
   const [isOpen, setOpen] = useState(false);
   return (
     <div class="log-entries">
-      <button
-        type="button"
-        aria-expanded={isOpen}
-        onClick={() => {
-          setOpen(!isOpen);
-        }}
-      >
+      <button type="button" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>
         {isOpen ? 'Hide log entries' : 'Show log entries'}
       </button>
       {isOpen && <EntryTable />}

@@ -95,9 +95,7 @@ function LinkLines({ link, places, selection, onSelect }: LinkLinesProps): JSX.E
             report={link.directions.find((direction) => direction.from === from)}
             isDown={link.state !== 'connected'}
             isSelected={selection?.from === from && selection.to === to}
-            onPick={() => {
-              onSelect({ from, to });
-            }}
+            onPick={() => onSelect({ from, to })}
           />
         );
       })}

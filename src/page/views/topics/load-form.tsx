@@ -62,12 +62,7 @@ export function LoadForm({ topic }: { readonly topic: string }): JSX.Element {
           ? 'This ends when the form is closed.'
           : `${whole(sent)} messages written${runs ? ' so far' : ''}.`}
       </p>
-      <FailureNote
-        failure={failure}
-        onDismiss={() => {
-          setFailure(null);
-        }}
-      />
+      <FailureNote failure={failure} onDismiss={() => setFailure(null)} />
     </form>
   );
 }
