@@ -251,6 +251,7 @@ function backUpFiles({ disk, backups }: Seat): void {
   }
 }
 
+/** The broker is down. Only partitions that another replica in sync has too are damaged. */
 function damageFiles(world: BrokerWorld, seat: Seat, random: Random): void {
   if ((world.victim ?? seat) !== seat) return;
   for (const { topic, partition, isr } of world.metadata.partitions()) {
