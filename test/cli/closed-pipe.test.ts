@@ -1,6 +1,7 @@
 /**
  * The command ends at once and silently when the reader of its output closes the pipe: with tables, JSON, streams and
  * other programs.
+ * @long Each command starts a process.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

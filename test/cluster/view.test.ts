@@ -1,6 +1,7 @@
 /**
  * Views of a cluster with real threads: they equal the nodes' state at each index, and are never older than a returned
  * answer.
+ * @long It starts several clusters.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

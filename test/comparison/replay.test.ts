@@ -1,4 +1,7 @@
-/** Conclave responds to the recorded sequences as Apache Kafka did, apart from the listed departures. */
+/**
+ * Conclave responds to the recorded sequences as Apache Kafka did, apart from the listed departures.
+ * @long It replays every recording on real brokers.
+ */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
 import { loadDepartures } from './departure.js';

@@ -1,6 +1,7 @@
 /**
  * The two checkers of histories. They are compared with the definition on histories of a few operations, and with each
  * other and planted violations on longer ones.
+ * @long It tries many generated cases.
  */
 import fc from 'fast-check';
 import { suite } from 'uvu';

@@ -1,4 +1,7 @@
-/** A small run of the fuzzer of Kafka requests. The proof has a larger one. */
+/**
+ * A small run of the fuzzer of Kafka requests. The proof has a larger one.
+ * @long It tries many generated cases.
+ */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { fuzzBroker } from './kafka-campaign.js';

@@ -1,4 +1,7 @@
-/** A few hundred mutated inputs of each kind; `npm run proof` tries millions. */
+/**
+ * A few hundred mutated inputs of each kind; `npm run proof` tries millions.
+ * @long It tries many generated cases.
+ */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createRandom } from '../../src/random.js';

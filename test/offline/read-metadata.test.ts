@@ -1,6 +1,7 @@
 /**
  * The metadata of a stopped cluster, read from its files. They equal the last state of the cluster, and the first one
  * after its next start.
+ * @long It starts several clusters.
  */
 import { readdirSync, rmSync } from 'node:fs';
 import { join } from 'node:path';

@@ -2,6 +2,7 @@
  * Where two generated JSON Schemas count as compatible, the reader accepts every generated value that the writer accepts.
  * The validator judges that from the original schemas. Confluent is lenient in two rules, which are left out here: a
  * newly required property with a `default`, and a value that fits several branches of the reader's `oneOf`.
+ * @long It tries many generated cases.
  */
 import { Validator, type Schema } from '@cfworker/json-schema';
 import fc from 'fast-check';

@@ -1,6 +1,7 @@
 /**
  * Server-sent events through real HTTP: which events a client receives, in which order, from which position, and how
  * streams end.
+ * @long It starts several clusters.
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';

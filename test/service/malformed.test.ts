@@ -1,5 +1,6 @@
 /**
  * Malformed requests, drawn from a seed: each is refused, and the cluster does not change. The proof sends many more.
+ * @long It tries many generated cases.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

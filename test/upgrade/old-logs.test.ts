@@ -2,6 +2,7 @@
  * Data of commit 90c3779, which had no versions of the rules: data folders of one node and of three, each with a
  * snapshot and a log after it, and a log in etcd. `write-fixtures.ts` made them with the build of that commit, with
  * many refused operations in them. Each must give the same answers and state as then, and continue.
+ * @long It starts several clusters.
  */
 import fs from 'node:fs';
 import { join } from 'node:path';

@@ -1,4 +1,7 @@
-/** Compacted topics as a Kafka client sees them: the log becomes small, and readers get the last value of each key. */
+/**
+ * Compacted topics as a Kafka client sees them: the log becomes small, and readers get the last value of each key.
+ * @long It starts several clusters.
+ */
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

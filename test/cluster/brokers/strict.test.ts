@@ -1,4 +1,7 @@
-/** What Kafka refuses is accepted and reported by default, and refused with `strict`. */
+/**
+ * What Kafka refuses is accepted and reported by default, and refused with `strict`.
+ * @long It starts several clusters.
+ */
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

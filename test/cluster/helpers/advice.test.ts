@@ -1,4 +1,7 @@
-/** The findings of the option `advice`: each habit is found, and what only resembles it is not. */
+/**
+ * The findings of the option `advice`: each habit is found, and what only resembles it is not.
+ * @long It starts several clusters.
+ */
 import { CompressionTypes, Kafka, logLevel, Partitioners, type ProducerConfig, type ProducerRecord } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

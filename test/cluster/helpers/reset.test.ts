@@ -1,4 +1,7 @@
-/** `reset()` after whatever a test has left behind, and the wait for consumers that stay connected. */
+/**
+ * `reset()` after whatever a test has left behind, and the wait for consumers that stay connected.
+ * @long It tries many generated cases.
+ */
 import fc from 'fast-check';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';

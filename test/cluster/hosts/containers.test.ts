@@ -1,6 +1,7 @@
 /**
  * Containers that share a volume. Each has its own process ids, so none can look up whether a process of another one is
  * alive.
+ * @long It starts several clusters.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,6 +1,7 @@
 /**
  * The number of answers is limited over all sessions. The sessions used longest ago lose theirs first. No node ever
  * executes such a write again, whatever snapshots it was restored from.
+ * @long It builds large states.
  */
 import fc from 'fast-check';
 import { suite } from 'uvu';

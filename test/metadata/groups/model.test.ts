@@ -1,6 +1,7 @@
 /**
  * Compares every operation on groups with a model of Kafka's rules that is as plain as possible, and checks the
  * invariants after each. Then it replays them in other batches and through snapshots.
+ * @long It tries many generated cases.
  */
 import fc from 'fast-check';
 import { suite } from 'uvu';
