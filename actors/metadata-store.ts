@@ -50,6 +50,7 @@ export default function metadataStore(task: ActorTask): Promise<ActorOutcome> {
 interface Client {
   readonly port: MessagePort;
   readonly post: (message: StoreToHost) => void;
+  readonly receive: (message: HostToStore) => void;
   readonly reads: ReadDesk;
 }
 
@@ -208,13 +209,14 @@ class StateStore implements StateStoreControl {
   #serve(port: MessagePort): Client {
     const post = (message: StoreToHost): void => port.postMessage(message, buffersToMove(packedIn(message)));
     const reads = this.#openDesk(port, { answer: (request) => this.#machine.queryInPieces?.(request) ?? null, post });
-    port.on('message', (message: HostToStore) => {
+    const receive = (message: HostToStore): void => {
       if (message.kind === 'query') reads.answerLocal(message.batch);
       else if (message.kind === 'forget') reads.forget(message.reads);
       else if (message.kind === 'more') reads.continue(message.read);
       else this.#publisher?.receive(message, post);
-    });
-    return { port, post, reads };
+    };
+    port.on('message', receive);
+    return { port, post, receive, reads };
   }
 
   #detachBroker(life: number): void {
@@ -224,7 +226,8 @@ class StateStore implements StateStoreControl {
     this.#desks.delete(broker.reads);
     this.#publisher?.unsubscribeAll(broker.post);
     for (const [session, client] of this.#sessions) if (client === broker) this.#sessions.delete(session);
-    broker.port.removeAllListeners('message').close();
+    broker.port.off('message', broker.receive);
+    broker.port.close();
   }
 
   /** `desk` undefined: the broker has ended, and its last heartbeat must not unfence it. */

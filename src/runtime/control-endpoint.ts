@@ -6,13 +6,16 @@ import type { MessagePort, Transferable } from 'node:worker_threads';
 import type { Endpoint } from 'comlink';
 
 export function endpointOf(port: MessagePort): Endpoint {
+  let receive: (event: { readonly data: unknown }) => void;
+  const onMessage = (data: unknown): void => receive({ data });
   const endpoint = {
     postMessage: (message: unknown, moved?: Transferable[]) => port.postMessage(message, moved),
     // The live page is checked with a browser's types, which know other listeners.
     addEventListener(_: string, listener: unknown) {
-      port.on('message', (data: unknown) => (listener as (event: { readonly data: unknown }) => void)({ data }));
+      receive = listener as typeof receive;
+      port.on('message', onMessage);
     },
-    removeEventListener: () => port.removeAllListeners('message'),
+    removeEventListener: () => port.off('message', onMessage),
   };
   return endpoint;
 }

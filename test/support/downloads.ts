@@ -65,6 +65,16 @@ export async function installNode(version: string): Promise<string> {
   );
 }
 
+/** Returns the program, from the package that its makers publish for this platform. */
+export async function installRuntime(runtime: 'deno' | 'bun'): Promise<string> {
+  const { platform, arch } = process;
+  const [name, version, program] =
+    runtime === 'deno'
+      ? [`@deno/${platform}-${arch}${platform === 'linux' ? '-glibc' : ''}`, '2.9.6', 'deno']
+      : [`@oven/bun-${platform}-${arch === 'arm64' ? 'aarch64' : arch}`, '1.5.0', 'bin/bun'];
+  return join(await installWithNpm(`${name}@${version}`), 'node_modules', name, program);
+}
+
 /** Returns the program built from `source`, or from the module itself. `go install` refuses modules with `replace`. */
 export async function buildWithGo(
   name: string,

@@ -1,0 +1,50 @@
+/**
+ * Deno and Bun start a cluster, and kill and restart a broker.
+ * @proof It downloads both.
+ */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { installRuntime } from '../support/downloads.js';
+import { installPackage, runProgram } from '../support/installed-package.js';
+
+const PROGRAM = `
+  import { startCluster } from 'conclave';
+  const cluster = await startCluster({ brokers: 3 });
+  const topic = cluster.topic('invoices');
+  await topic.send({ value: 'paid' });
+  for (const id of cluster.brokerIds) {
+    await cluster.broker(id).kill();
+    await cluster.broker(id).restart();
+  }
+  const { id } = await cluster.waitForLeader();
+  await cluster.node(id).kill();
+  await cluster.node(id).restart();
+  await topic.send({ value: 'sent' });
+  console.log((await topic.messages()).map(({ value }) => value).sort().join());
+  await cluster.stop();
+`;
+/** Neither may look for a newer version of itself, or send a report of a crash. */
+Object.assign(process.env, { DENO_NO_UPDATE_CHECK: '1', DO_NOT_TRACK: '1' });
+
+const test = suite('Deno and Bun');
+
+for (const [runtime, ...words] of [
+  ['deno', 'run', '--allow-all'],
+  ['bun', '--no-install'],
+] as const) {
+  test(`on ${runtime}, messages outlast killed brokers, and the program ends by itself`, async () => {
+    const installed = await installPackage();
+    const { folder } = installed;
+    try {
+      writeFileSync(join(folder, 'program.mjs'), PROGRAM);
+      const { stdout } = await runProgram(folder, await installRuntime(runtime), [...words, 'program.mjs']);
+      assert.is(stdout, 'paid,sent\n');
+    } finally {
+      installed.remove();
+    }
+  });
+}
+
+test.run();
