@@ -93,7 +93,7 @@ export function parseListenAddress(typed: string): ListenAddress {
 }
 
 const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
-const MAX_TIMEOUT_MS = 2_147_483_647; // the longest delay of Node's timers
+export const MAX_TIMEOUT_MS = 2_147_483_647; // the longest delay of Node's timers
 
 /** "30" means seconds. Units: ms, s, m, h. */
 export function parseDuration(text: string): number {

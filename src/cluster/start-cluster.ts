@@ -27,6 +27,10 @@ export async function startHost(options?: ClusterOptions): Promise<ClusterHost> 
   const resolved = resolveOptions(options);
   const { startTimeoutMs, signal, files } = resolved;
   const deadline = new StartDeadline(startTimeoutMs, stepMs(files), signal, 'node that has read its files');
+  return startBy(deadline, resolved).finally(() => deadline.end());
+}
+
+async function startBy(deadline: StartDeadline, resolved: ResolvedOptions): Promise<ClusterHost> {
   checkDeadline(deadline);
   resolved.brokers.warn();
   const logger = await openHostLogger(resolved.logger);
@@ -90,8 +94,8 @@ async function openStorage(options: ResolvedOptions, deadline: Deadline): Promis
   const { files, nodes, stateMachine } = options;
   if (files === null) return new ClusterMemory(nodes ?? DEFAULT_NODES);
   const wanted = { nodes, stateMachine: await stateMachineName(stateMachine, deadline) };
-  const watching = { ...deadline, what: `proof that no process uses ${files.dataDir}` };
-  return openClusterFolder(files, wanted, () => checkDeadline(watching));
+  const what = `proof that no process uses ${files.dataDir}`;
+  return openClusterFolder(files, wanted, () => checkDeadline({ ...deadline, at: deadline.at, what }));
 }
 
 interface SurveyedLog {

@@ -13,7 +13,7 @@ import { HealthMonitor } from '../cluster/health-monitor.js';
 import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import type { MetadataHealth } from '../metadata/queries/health.js';
 import { openHostLogger } from '../runtime/logger.js';
-import { resolveConnectOptions, type ConnectOptions } from './connect-options.js';
+import { resolveConnectOptions, type ConnectOptions, type ResolvedConnectOptions } from './connect-options.js';
 import { EtcdHost, ONLY_NODE } from './etcd-host.js';
 import { judgeStore, type EtcdStatus } from './etcd-status.js';
 
@@ -46,6 +46,10 @@ export interface ConnectedStore extends MetadataStore {
 export async function connectStore(options: ConnectOptions): Promise<ConnectedStore> {
   const resolved = resolveConnectOptions(options);
   const deadline = new StartDeadline(resolved.startTimeoutMs, patienceMs(0), resolved.signal, 'log in etcd');
+  return connectBy(deadline, resolved).finally(() => deadline.end());
+}
+
+async function connectBy(deadline: StartDeadline, resolved: ResolvedConnectOptions): Promise<ConnectedStore> {
   checkDeadline(deadline);
   const host = new EtcdHost(resolved, await openHostLogger(resolved.logger));
   try {

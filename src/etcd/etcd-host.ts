@@ -100,7 +100,7 @@ export class EtcdHost {
       const { problem } = this.router;
       if (problem !== null) throw toClusterError(problem);
       if (this.router.leader() !== null) throw error;
-      throw new ClusterError('NoLeader', 'etcd has not answered within the time given');
+      throw new ClusterError('NoLeader', `etcd has not answered ${deadline.within}`);
     });
   }
 

@@ -4,7 +4,8 @@
  */
 import { readCallArguments, unreadable, type Wait } from './options.js';
 import { MAX_DELAY_MS } from './start-options.js';
-import { ClusterError } from '../errors.js';
+import { Allowance } from '../allowance.js';
+import { ClusterError, type ErrorCode } from '../errors.js';
 import { clearTimeout, performance, setImmediate, setTimeout } from '../real-time.js';
 
 const POLL_INTERVAL_MS = 10;
@@ -22,33 +23,71 @@ const WITHIN = 'within the time given';
 const PATIENCE_MS = 10_000;
 /** The speed of restoring a snapshot on a busy machine. */
 const RESTORED_BYTES_A_MS = 5_000;
+/** The errors of a call at its deadline. */
+const LATE: readonly ErrorCode[] = ['Timeout', 'NoLeader'];
+const SHORTEST_ATTEMPT_MS = 100;
 
 /** How long a start may take for one step. A thread answers only after it has read all its files. */
 export function patienceMs(storedBytes: number): number {
   return Math.max(PATIENCE_MS, storedBytes / RESTORED_BYTES_A_MS);
 }
 
-/** The deadline of a start: fixed if the caller gave a limit, and otherwise extended by each step. */
+/**
+ * The deadline of a start: fixed if the caller gave a limit, and otherwise extended by each step. Time in which the
+ * process could not run does not count. Call `end()` afterwards.
+ */
 export class StartDeadline implements Deadline {
-  at: number;
   readonly signal: AbortSignal | null;
   what: string;
   readonly within: string;
   /** Null: there is a fixed limit. */
   readonly #stepMs: number | null;
+  readonly #allowance: Allowance;
 
   constructor(limitMs: number | null, stepMs: number, signal: AbortSignal | null, what: string) {
-    this.at = performance.now() + (limitMs ?? stepMs);
+    this.#allowance = new Allowance(limitMs ?? stepMs);
     this.signal = signal;
     this.what = what;
-    this.within = limitMs === null ? `after ${Math.round(stepMs / 1_000)} s without progress` : WITHIN;
+    this.within =
+      limitMs === null
+        ? `after ${Math.round(stepMs / 1_000)} s without progress; the option startTimeoutMs allows more`
+        : `${WITHIN}; a larger startTimeoutMs allows more`;
     this.#stepMs = limitMs === null ? stepMs : null;
+  }
+
+  get at(): number {
+    return performance.now() + this.#allowance.remainingMs;
   }
 
   /** Extends the deadline after progress that cannot repeat for ever. An election, for instance, does not count. */
   advance(next = this.what): void {
     this.what = next;
-    if (this.#stepMs !== null) this.at = performance.now() + this.#stepMs;
+    if (this.#stepMs !== null) this.#allowance.renew(this.#stepMs);
+  }
+
+  end(): void {
+    this.#allowance.end();
+  }
+}
+
+/**
+ * For a step of a start that may be repeated. If `attempt` runs out of time although the process could not run for a
+ * part of it, it gets that part again.
+ */
+export async function patiently<T>(limitMs: number, attempt: (timeoutMs: number) => Promise<T>): Promise<T> {
+  const allowance = new Allowance(limitMs);
+  try {
+    for (let timeoutMs = limitMs; ;) {
+      try {
+        return await attempt(timeoutMs);
+      } catch (error) {
+        timeoutMs = Math.floor(allowance.remainingMs);
+        const isLate = error instanceof ClusterError && LATE.includes(error.code);
+        if (!isLate || timeoutMs < SHORTEST_ATTEMPT_MS) throw error;
+      }
+    }
+  } finally {
+    allowance.end();
   }
 }
 
@@ -136,7 +175,7 @@ export class Changes {
     });
   }
 
-  /** Resolves with the first value of `look` that is not null. */
+  /** Resolves with the first value of `poll` that is not null. */
   async until<T>(poll: () => T | null | Promise<T | null>, deadline: Deadline): Promise<T> {
     for (;;) {
       const value = await poll();

@@ -74,7 +74,7 @@ test('a time-out: one line, exit 124', async () => {
   assertFailure(
     await runCommand(['up', '--check', '--timeout', '5ms']),
     124,
-    /^conclave: timed out after 5ms: Starting 3 nodes$/m,
+    /^conclave: timed out after 5ms: Starting 3 nodes; a longer --timeout allows more$/m,
   );
 });
 

@@ -1,4 +1,4 @@
-/** The tests whose preparation takes too long for CI: on a current etcd, on Node 22, and of an install from git. */
+/** The tests on other platforms, which take too long for CI: a current etcd, other runtimes, a starved machine, git. */
 import { spawnSync } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -22,6 +22,8 @@ export const gate: Gate = async ({ progress, tell }) => {
   return [
     run(`the engine on etcd ${ETCD.version}`, '../run.js', 'consensus/engine/etcd', 'etcd/access', 'etcd/outages'),
     run('a part of the suite on Node 22', '../nodes/run.js', '22'),
+    run('a killed broker on Deno and Bun', '../run.js', 'runtime/deno-and-bun'),
+    run('sixteen starts on a starved machine', '../run.js', 'cluster/hosts/starved'),
     run('an install from git', '../run.js', 'project/installed-from-git'),
   ];
 };

@@ -12,14 +12,15 @@ import {
   type Wait,
 } from '../../index.js';
 import { printableJson } from '../../printable.js';
-import { CommandError, ExitCode, isTimeout, remark } from '../errors.js';
+import { CommandError, ExitCode, remark } from '../errors.js';
 import type { ImportRequest } from './folder-commands.js';
 import { readImportFile, type FillingFile, type ImportFile } from '../input/import-file.js';
+import { TimeLimit } from '../time-limit.js';
 import { locationOf, type ImportedStore } from './location.js';
 import { createProgress } from '../output/progress.js';
 import { differencesFrom, fill, missingFrom, refusalText, rehearse, type Refusal } from '../up/provision.js';
 import { coloursFor } from '../output/screen.js';
-import { formatDuration, plural } from '../output/tables.js';
+import { plural } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
 
 /**
@@ -58,8 +59,8 @@ interface Plan {
 export async function importFile(request: ImportRequest, terminal: Terminal): Promise<number> {
   const { stdout, stderr, environment, interrupt } = terminal;
   const progress = createProgress(stderr, coloursFor(stderr, environment));
-  const deadline = AbortSignal.timeout(request.timeoutMs);
-  const wait = { timeoutMs: request.timeoutMs, signal: AbortSignal.any([deadline, interrupt]) };
+  const limit = new TimeLimit(request.timeoutMs, interrupt);
+  const { wait } = limit;
   const location = locationOf(request.location, request.timeoutMs, interrupt);
   try {
     progress.begin(`Reading ${request.file} and ${location.name}`);
@@ -74,10 +75,9 @@ export async function importFile(request: ImportRequest, terminal: Terminal): Pr
     stdout.write(`${request.output === 'json' ? printableJson(plan.report) : reportText(plan.report)}\n`);
     return ExitCode.ok;
   } catch (error) {
-    if (error instanceof CommandError || interrupt.aborted || !(deadline.aborted || isTimeout(error))) throw error;
-    const limit = formatDuration(request.timeoutMs);
-    throw new CommandError(`timed out after ${limit}: ${progress.step}`, ExitCode.timeout);
+    throw limit.hasCaused(error) && !interrupt.aborted ? limit.error(progress.step) : error;
   } finally {
+    limit.end();
     progress.stop();
   }
 }

@@ -89,7 +89,7 @@ export function drillCommand(ask: (request: DrillRequest) => void): Command {
       ...(isTyped('timeout') && { timeoutMs: timeout }),
       ...(outage !== undefined && { outageMs: outage }),
     };
-    const test = testCommandOf('drill', words, { nodes: 1, ...options, timeout: START_TIMEOUT_MS });
+    const test = testCommandOf('drill', words, { nodes: 1, ...options, timeout: Math.max(timeout, START_TIMEOUT_MS) });
     ask({ command: 'drill', ...test, options: drillOptions, output, kept });
   });
 }

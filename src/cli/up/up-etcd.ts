@@ -16,7 +16,7 @@ import { printableJson } from '../../printable.js';
 import type { Service } from '../../service/service.js';
 import { countsOf, elapsedMs } from './check.js';
 import { engineFacts } from '../output/engine-text.js';
-import { CommandError, ExitCode, isTimeout, remark } from '../errors.js';
+import { ExitCode, remark } from '../errors.js';
 import { readLocation, withAdvice } from '../etcd-options.js';
 import { Heartbeats } from './heartbeats.js';
 import { writeEvents } from './live-events.js';
@@ -25,11 +25,12 @@ import { createProgress, type Progress } from '../output/progress.js';
 import { checkFilling, differencesFrom, isComplete, isOwn, missingFrom, refusalError, tryToFill } from './provision.js';
 import { coloursFor, withPlainText } from '../output/screen.js';
 import { checkAddress, serve } from './serving.js';
-import { countsText, factLines, formatDuration, plural, topicTable } from '../output/tables.js';
+import { countsText, factLines, plural, topicTable } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
 import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
 import { fillingOf, hasLocalBrokers, hasOnlySample, type UpFilling } from './up-filling.js';
 import { readUpConfig } from './up-config.js';
+import { TimeLimit } from '../time-limit.js';
 import { packageVersion } from '../version.js';
 
 /** A reachable etcd answers sooner, or has no majority. */
@@ -51,9 +52,8 @@ export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Pr
   const requested = await fillingOf(options, UP_DEFAULTS, config, false);
   const location = await readLocation(options.etcd);
   await checkAddress(options.listen);
-  const deadline = new AbortController();
-  const timer = setTimeout(() => deadline.abort(), options.timeoutMs);
-  const wait = { timeoutMs: options.timeoutMs, signal: AbortSignal.any([deadline.signal, terminal.interrupt]) };
+  const limit = new TimeLimit(options.timeoutMs, terminal.interrupt);
+  const { wait } = limit;
   const progress = createProgress(stderr, coloursFor(stderr, terminal.environment));
   const run = { options, terminal, progress, wait };
   const heartbeats = new Heartbeats();
@@ -65,17 +65,15 @@ export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Pr
     heartbeats.begin(store, (await store.listBrokers(wait)).filter(isOwn));
     service = await serve(store, { ...options, version: packageVersion() }, stderr);
     await printState(run, store, service.url);
-    clearTimeout(timer);
+    limit.end();
     await writeEvents(store, store, terminal.interrupt, stderr);
     // The store has ended by itself, and this rejects with the reason.
     if (!terminal.interrupt.aborted) await store.status();
     return ExitCode.ok;
   } catch (error) {
-    if (error instanceof CommandError || !(deadline.signal.aborted || isTimeout(error))) throw error;
-    const limit = formatDuration(options.timeoutMs);
-    throw new CommandError(`timed out after ${limit}: ${progress.step}`, ExitCode.timeout);
+    throw limit.hasCaused(error) ? limit.error(progress.step) : error;
   } finally {
-    clearTimeout(timer);
+    limit.end();
     progress.stop();
     await service?.close();
     await heartbeats.end();

@@ -18,7 +18,7 @@ import {
 import { printableJson } from '../../printable.js';
 import { readSecurity } from './broker-security.js';
 import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
-import { CommandError, ExitCode, isTimeout, remark, usageError } from '../errors.js';
+import { CommandError, ExitCode, remark, usageError } from '../errors.js';
 import { Heartbeats } from './heartbeats.js';
 import { showUntil } from './live-status.js';
 import { logWriter } from '../output/log-lines.js';
@@ -32,7 +32,6 @@ import { checkAddress, serve } from './serving.js';
 import {
   clientSettings,
   countsText,
-  formatDuration,
   nodeTable,
   listing,
   plural,
@@ -50,6 +49,7 @@ import {
 } from './up-command.js';
 import { readUpConfig, type UpConfig } from './up-config.js';
 import { fillingOf, hasOnlySample, type UpFilling } from './up-filling.js';
+import { TimeLimit } from '../time-limit.js';
 import { packageVersion } from '../version.js';
 
 const DEFAULT_NODES = 3;
@@ -159,9 +159,8 @@ async function start<Result>(
   const requested = await fillingOf(options, setup.defaults, config, true);
   const security = options.security === null ? {} : await readSecurity(options.security);
   await checkAddress(options.listen);
-  const deadline = new AbortController();
-  const timer = setTimeout(() => deadline.abort(), options.timeoutMs);
-  const wait = { timeoutMs: options.timeoutMs, signal: AbortSignal.any([deadline.signal, terminal.interrupt]) };
+  const limit = new TimeLimit(options.timeoutMs, terminal.interrupt);
+  const { wait } = limit;
   const progress = createProgress(terminal.stderr, coloursFor(terminal.stderr, terminal.environment));
   const heartbeats = new Heartbeats();
   const run: Run = {
@@ -184,7 +183,7 @@ async function start<Result>(
     const { strict, advice } = options;
     const brokers = { count: 0, strict, advice, ...security, config: config.settings, onWarning };
     // The warnings come at once, so the spinner begins after them.
-    const starting = startCluster({ ...clusterOptions(options, log, wait.signal), brokers });
+    const starting = startCluster({ ...clusterOptions(options, log, wait), brokers });
     progress.begin(startingText(options));
     cluster = await starting;
     const startMs = elapsedMs(startedAtMs);
@@ -195,14 +194,14 @@ async function start<Result>(
     await mend(run, cluster);
     return { result: await finish(run, await prepare(run, cluster, requested, startMs)), stop };
   } catch (error) {
-    const isLate = !(error instanceof CommandError) && (deadline.signal.aborted || isTimeout(error));
+    const isLate = limit.hasCaused(error);
     const trouble = isLate ? [progress.step, ...(await troubleOf(cluster))].join('; ') : '';
     progress.stop();
     await stop();
     if (!isLate) throw inWordsOfCommand(error, request.data === null && options.data !== null);
-    throw new CommandError(`timed out after ${formatDuration(options.timeoutMs)}: ${trouble}`, ExitCode.timeout);
+    throw limit.error(trouble);
   } finally {
-    clearTimeout(timer);
+    limit.end();
     progress.stop();
   }
 }
@@ -231,8 +230,12 @@ function startingText({ nodes, data }: ClusterRequest): string {
   return `Starting ${plural(nodes ?? DEFAULT_NODES, 'node')}`;
 }
 
-function clusterOptions(options: ClusterRequest, log: LogSink['write'], signal: AbortSignal): ClusterOptions {
-  const { nodes, data, durability, logLevel, timeoutMs } = options;
+function clusterOptions(
+  options: ClusterRequest,
+  log: LogSink['write'],
+  { timeoutMs, signal }: TimeLimit['wait'],
+): ClusterOptions {
+  const { nodes, data, durability, logLevel } = options;
   return {
     ...(logLevel === null ? {} : { logger: { level: logLevel, write: log } }),
     ...(nodes === null ? {} : { nodes }),

@@ -25,6 +25,7 @@ import type {
 } from '../../broker/host-messages.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
+import { patiently } from '../../store/waiting.js';
 import { ClusterError } from '../../errors.js';
 import { NO_RESOURCES } from '../../metadata/broker-operations.js';
 import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
@@ -130,7 +131,7 @@ export class BrokerHost {
     this.#isLaunching = true;
     try {
       await this.start();
-      await this.register();
+      await this.register(this.#options.callTimeoutMs);
     } catch (error) {
       if (this.#actor !== null) {
         await this.#actor.kill();
@@ -197,7 +198,7 @@ export class BrokerHost {
    * Only this process runs the broker, so this thread takes over its registration, whatever the metadata records of
    * earlier ones.
    */
-  async register(): Promise<void> {
+  async register(limitMs: number): Promise<void> {
     const { store, rack } = this.#options;
     const { id, address: addr } = this;
     const [incarnationId, logsId] = [this.#incarnationId, this.#logsId];
@@ -207,7 +208,8 @@ export class BrokerHost {
     };
     if (!this.#isReady) await ended();
     this.#isRegistered = true;
-    const { brokerEpoch } = await store.registerBroker({ id, addr, rack, incarnationId, logsId, takesOver: true });
+    const broker = { id, addr, rack, incarnationId, logsId, takesOver: true };
+    const { brokerEpoch } = await patiently(limitMs, (timeoutMs) => store.registerBroker(broker, { timeoutMs }));
     this.#brokerEpoch = brokerEpoch;
     // It first reads its messages, which can take minutes after a crash. The start has a deadline of its own.
     await actor.call('register', [brokerEpoch], MAX_DELAY_MS).catch(ended);

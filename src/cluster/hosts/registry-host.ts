@@ -7,6 +7,7 @@ import type { RegistryConfig, RegistryControl } from '../../registry/host-messag
 import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
+import { patiently } from '../../store/waiting.js';
 import { isLoopback } from '../options/listener-options.js';
 import type { ResolvedOptions } from '../options/options.js';
 import type { SchemaRegistryOptions } from '../options/registry-options.js';
@@ -61,7 +62,7 @@ export class RegistryHost {
   }
 
   async #listen(actor: Actor<RegistryControl>, config: RegistryConfig): Promise<string> {
-    await open(actor);
+    await patiently(OPEN_TIMEOUT_MS, (timeoutMs) => open(actor, timeoutMs));
     const { host, isLocal } = config;
     const port = await actor.call('listen', [], MAX_DELAY_MS);
     if (typeof port === 'string') throw cannotListen(NAME, config, port);
@@ -94,8 +95,8 @@ export class RegistryHost {
   }
 }
 
-async function open(actor: Actor<RegistryControl>): Promise<void> {
-  const problem = await actor.call('open', [OPEN_TIMEOUT_MS], MAX_DELAY_MS).catch(async () => {
+async function open(actor: Actor<RegistryControl>, timeoutMs = OPEN_TIMEOUT_MS): Promise<void> {
+  const problem = await actor.call('open', [timeoutMs], MAX_DELAY_MS).catch(async () => {
     await actor.kill();
     throw endError(NAME, await actor.ended);
   });

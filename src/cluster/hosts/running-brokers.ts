@@ -11,8 +11,8 @@ import { MAX_BROKER_ID } from '../../metadata/limits.js';
 import type { ActorSystem } from '../../runtime/actor-system.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
-import { integer, textOption } from '../../store/start-options.js';
-import { callerDeadline, endsBy } from '../../store/waiting.js';
+import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
+import { callerDeadline, patiently, endsBy } from '../../store/waiting.js';
 import { Advisor } from '../helpers/advisor.js';
 import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
 import { BrokerLinks } from './broker-links.js';
@@ -43,7 +43,7 @@ export interface RunningBrokersOptions extends Pick<BrokerHostOptions, 'connectR
 
 export class RunningBrokers {
   readonly #hosts = new Map<number, BrokerHost>();
-  /** By the id of each broker, its place among the plans. */
+  /** By the id of each broker, its index among the plans. */
   readonly #plans = new Map<number, { readonly index: number; readonly plan: BrokerPlan }>();
   readonly #links = new BrokerLinks();
   readonly #findings = new Findings();
@@ -82,8 +82,9 @@ export class RunningBrokers {
     await Promise.all(this.#each((host) => host.start()));
   }
 
+  /** The start of the cluster has a deadline of its own. */
   async register(): Promise<void> {
-    await Promise.all(this.#each((host) => host.register()));
+    await Promise.all(this.#each((host) => host.register(MAX_DELAY_MS)));
   }
 
   /** A new life of this node has started. */
@@ -128,7 +129,13 @@ export class RunningBrokers {
   async #add(given?: AddedBroker): Promise<BrokerHandle> {
     const options = readOptions(given, ['id', 'port', 'rack']);
     const rack = textOption(options['rack'], 'rack');
-    const known = (await this.#options.store.listBrokers()).map(({ id }) => id);
+    const {
+      store,
+      options: { proposalTimeoutMs },
+    } = this.#options;
+    const known = (await patiently(proposalTimeoutMs, (timeoutMs) => store.listBrokers({ timeoutMs }))).map(
+      ({ id }) => id,
+    );
     const { plans } = this.#options.options.brokers;
     const nextId = Math.max(plans.at(0).id - 1, ...known, ...this.#hosts.keys()) + 1;
     const id = integer(options['id'], 'id', nextId, [1, MAX_BROKER_ID]);

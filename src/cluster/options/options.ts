@@ -32,7 +32,10 @@ export interface ClusterOptions {
   electionTimeoutMs?: number;
   /** Default: a third of `electionTimeoutMs`, at most 100. */
   heartbeatIntervalMs?: number;
-  /** A hard limit. Default: the start fails after 10 s without progress, or later for large stored logs. */
+  /**
+   * A limit for the whole start. Default: it fails after 10 s without progress, or later for large stored logs. Time in
+   * which the process could not run does not count.
+   */
   startTimeoutMs?: number;
   /** The default deadline of every call to stores and nodes: 5_000. */
   proposalTimeoutMs?: number;

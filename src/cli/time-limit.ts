@@ -1,0 +1,32 @@
+/** The `--timeout` of a command that starts a cluster. Time in which the process could not run does not count. */
+import { Allowance } from '../allowance.js';
+import { CommandError, ExitCode, isTimeout } from './errors.js';
+import { MAX_TIMEOUT_MS } from './options.js';
+import { formatDuration } from './output/tables.js';
+
+export class TimeLimit {
+  /** For each call of the command. Its signal ends the call, so the call needs no limit of its own. */
+  readonly wait: { readonly timeoutMs: number; readonly signal: AbortSignal };
+  readonly #limitMs: number;
+  readonly #allowance: Allowance;
+
+  constructor(limitMs: number, interrupt: AbortSignal) {
+    this.#limitMs = limitMs;
+    this.#allowance = new Allowance(limitMs);
+    this.wait = { timeoutMs: MAX_TIMEOUT_MS, signal: AbortSignal.any([this.#allowance.signal, interrupt]) };
+  }
+
+  hasCaused(error: unknown): boolean {
+    return !(error instanceof CommandError) && (this.#allowance.signal.aborted || isTimeout(error));
+  }
+
+  /** `step`: what the command was doing. */
+  error(step: string): CommandError {
+    const message = `timed out after ${formatDuration(this.#limitMs)}: ${step}; a longer --timeout allows more`;
+    return new CommandError(message, ExitCode.timeout);
+  }
+
+  end(): void {
+    this.#allowance.end();
+  }
+}
