@@ -16,7 +16,12 @@ export function oneLine(text: string): string {
 
 /** JSON on one line. It parses to the same value as that of `JSON.stringify`. */
 export function printableJson(value: unknown): string {
-  return JSON.stringify(value).replace(UNPRINTABLE, (each) =>
+  return escapeJson(JSON.stringify(value));
+}
+
+/** `json` must be on one line. The result parses to the same value. */
+export function escapeJson(json: string): string {
+  return json.replace(UNPRINTABLE, (each) =>
     Array.from({ length: each.length }, (_, at) => `\\u${each.charCodeAt(at).toString(16).padStart(4, '0')}`).join(''),
   );
 }

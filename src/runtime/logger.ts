@@ -5,6 +5,7 @@
  */
 import type { MessagePort } from 'node:worker_threads';
 import type { Logger, LevelWithSilent } from 'pino';
+import { escapeJson } from '../printable.js';
 
 export type HostLogger = Logger;
 export type LogLevel = LevelWithSilent;
@@ -31,7 +32,9 @@ export async function openHostLogger(option: HostLogger | LogLevel | LogSink): P
   const level = typeof option === 'object' ? option.level : option;
   if (level === 'silent') return null;
   const { pino } = await import('pino');
-  const settings = { level, messageKey: 'message' };
+  // JSON escapes only some of the characters that control a terminal, and lines contain texts of clients.
+  const hooks = { streamWrite: (line: string) => `${escapeJson(line.trimEnd())}\n` };
+  const settings = { level, messageKey: 'message', hooks };
   return typeof option === 'object' ? pino(settings, option) : pino(settings);
 }
 

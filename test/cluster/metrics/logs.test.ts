@@ -1,8 +1,8 @@
 /** Log lines of a cluster with real threads: the actor that each one names, and that operations are not logged. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { LogSink } from '../../../src/index.js';
-import { leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
+import { startCluster, type LogSink } from '../../../src/index.js';
+import { codeOf, leaderAndFollowers, registerBrokers, withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 
 const test = suite('logs');
@@ -35,6 +35,14 @@ test('each line names its actor and its node or link, and a change of leaders it
     assert.ok(of('host', 'leader').every(({ term }) => term === null || typeof term === 'number'));
     assert.ok(lines.every(({ actor }) => typeof actor === 'string'));
   });
+});
+
+test('characters that control a terminal are escaped, and the line means the same', async () => {
+  const stateMachine = new URL(`data:text/javascript,${encodeURIComponent("throw new Error('a\u009b2J\u202eb')")}`);
+  let text = '';
+  await codeOf(startCluster({ nodes: 1, stateMachine, logger: { level: 'error', write: (line) => (text += line) } }));
+  assert.match(text, String.raw`a\u009b2J\u202eb`);
+  assert.not.match(text, /[\u009b\u202e]/);
 });
 
 test('operations have no line at info', () => {
