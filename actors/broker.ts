@@ -122,6 +122,7 @@ class BrokerActor implements BrokerControl {
       this.#input(() => this.#broker.learn(image, index));
     });
     this.#broker.findings.onNew = (finding) => host.postMessage(finding);
+    this.#broker.findings.onExemption = (exemption) => host.postMessage(exemption);
     this.#broker.sightings.onNew = (sighting) => host.postMessage(sighting);
     this.#serving = {
       broker: this.#broker,

@@ -3,6 +3,7 @@
  * reports a finding, once for each rule and client. The option `advice` adds findings about what Kafka allows.
  */
 import type { RequestHeader } from '../kafka/protocol/frames.js';
+import { setNewest } from '../recent-map.js';
 
 export interface Finding {
   /** Names the check, such as `short-session-timeout`. */
@@ -13,20 +14,35 @@ export interface Finding {
   readonly message: string;
 }
 
+/** A client has shown that it copes with Kafka's refusal under this rule. */
+export interface Exemption extends Pick<Finding, 'rule' | 'clientId'> {
+  readonly kind: 'exemption';
+}
+
 /** Clients that make up a new id for each connection would otherwise fill the memory. */
 const MAX_FINDINGS = 1_000;
 
 export class Findings {
   readonly #known = new Map<string, Finding>();
+  /** They outlast a reset, as the clients may. */
+  readonly #exempt = new Map<string, true>();
   onNew: (finding: Finding) => void = () => undefined;
+  onExemption: (exemption: Exemption) => void = () => undefined;
 
   /** `describe` is called only for a new finding. `subject`: a rule is reported once for each. */
   add(rule: string, clientId: string | null, describe: () => string, subject = clientId): void {
     const key = `${rule} ${subject ?? ''}`;
-    if (this.#known.has(key) || this.#known.size >= MAX_FINDINGS) return;
+    if (this.#known.has(key) || this.#exempt.has(key) || this.#known.size >= MAX_FINDINGS) return;
     const finding = { rule, clientId, message: describe() };
     this.#known.set(key, finding);
     this.onNew(finding);
+  }
+
+  exempt(rule: string, clientId: string | null): void {
+    const key = `${rule} ${clientId ?? ''}`;
+    if (!this.#exempt.has(key)) this.onExemption({ kind: 'exemption', rule, clientId });
+    setNewest(this.#exempt, key, true, MAX_FINDINGS);
+    this.#known.delete(key);
   }
 
   list(): Finding[] {

@@ -7,7 +7,7 @@ import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:wor
 import { must } from '../../assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../../broker/endpoints.js';
 import type { ClientInfo } from '../../broker/clients.js';
-import type { Finding } from '../../broker/findings.js';
+import type { Exemption, Finding } from '../../broker/findings.js';
 import type { GivenReason } from '../../broker/given-reasons.js';
 import type { Sighting } from '../../broker/sightings.js';
 import { wipeLogs } from '../../broker/log/checkpoints.js';
@@ -47,7 +47,7 @@ type HostedBrokerConfig = Omit<BrokerConfig, 'options'> & {
 };
 
 /** What a broker posts by itself. */
-type BrokerNotice = Finding | Sighting | GivenReason | FaultNotice;
+type BrokerNotice = Finding | Exemption | Sighting | GivenReason | FaultNotice;
 
 export interface BrokerHostOptions {
   readonly system: ActorSystem;
@@ -62,7 +62,7 @@ export interface BrokerHostOptions {
   readonly connectRegistry: (id: number) => MessagePort | undefined;
   readonly faultsTo: (id: number) => BrokerLinkFaults;
   readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'onNotice' | 'loseBroker'>;
-  readonly found: (found: Finding | Sighting | GivenReason) => void;
+  readonly found: (found: Finding | Exemption | Sighting | GivenReason) => void;
 }
 
 export class BrokerHost {

@@ -310,6 +310,7 @@ export class RunningBrokers {
       disturbances: this.disturbances,
       found: (found) => {
         if (!('kind' in found)) this.#findings.add(found.rule, found.clientId, () => found.message);
+        else if (found.kind === 'exemption') this.#findings.exempt(found.rule, found.clientId);
         else if (found.kind === 'reason') this.#reasons.add(found);
         else this.advisor.see(found);
       },

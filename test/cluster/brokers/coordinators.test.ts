@@ -43,8 +43,20 @@ test('a kill moves only the groups of that broker, and a client that stays with 
     const moved = before.indexOf(3);
     assert.is(await join(cluster, after[moved] ?? 0, `group-${moved}`), ErrorCode.MEMBER_ID_REQUIRED);
     assert.equal(rulesOf(cluster), []);
-    assert.is(await join(cluster, 1, `group-${before.indexOf(2)}`), ErrorCode.MEMBER_ID_REQUIRED);
+  }));
+
+test('only a client that never looks up a coordinator is blamed for asking the wrong broker', () =>
+  withCluster('guessing', { nodes: 1, brokers: 3 }, async (cluster) => {
+    const joinEverywhere = async (): Promise<void> => {
+      for (const id of cluster.brokerIds) assert.is(await join(cluster, id, 'g'), ErrorCode.MEMBER_ID_REQUIRED);
+    };
+    await joinEverywhere();
     assert.equal(rulesOf(cluster), ['not-coordinator']);
+    await find(cluster, 1, ['another'], 1);
+    assert.equal(rulesOf(cluster), []);
+    await cluster.reset();
+    await joinEverywhere();
+    assert.equal(rulesOf(cluster), []);
   }));
 
 test('a coordinator that was moved is the only one until the next reset', () =>

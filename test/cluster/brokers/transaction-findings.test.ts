@@ -7,6 +7,7 @@ import { eventually } from '../../support/deadline.js';
 import {
   alterClientQuotas,
   ask,
+  batchOf,
   createAcls,
   describeAcls,
   describeClientQuotas,
@@ -14,6 +15,7 @@ import {
   ErrorCode,
   initProducerId,
   NO_UUID,
+  produce,
   txnOffsetCommit,
 } from '../../support/kafka-client.js';
 
@@ -43,6 +45,36 @@ test('offsets need no AddOffsetsToTxn, and a fenced producer aborts nothing', ()
     await assertFindings(cluster, ['group-not-added', 'fenced-producer-aborts']);
   });
 });
+
+test('a batch that follows a refused first batch is routine, and one that has no first batch is a finding', () =>
+  withCluster('first batches', { nodes: 1, brokers: 1 }, async (cluster) => {
+    const [address] = cluster.bootstrapServers;
+    await cluster.topic('t').send('one');
+    const write = async (
+      transactionalId: string,
+      ...batches: [baseSequence: number, version: number][]
+    ): Promise<number[]> => {
+      const producer = await ask(address, initProducerId, { transactionalId, transactionTimeoutMs: 60_000 });
+      const errors = [];
+      for (const [baseSequence, version] of batches) {
+        const records = batchOf(['a'], { ...producer, baseSequence, isTransactional: true });
+        const topicData = [{ name: 't', topicId: NO_UUID, partitionData: [{ index: 0, records }] }];
+        const { responses } = await ask(
+          address,
+          produce,
+          { transactionalId, acks: -1, timeoutMs: 60_000, topicData },
+          version,
+        );
+        errors.push(responses[0]?.partitionResponses[0]?.errorCode ?? -1);
+      }
+      return errors;
+    };
+    // Only version 12 adds the partition to the transaction.
+    assert.equal(await write('retrying', [0, 11], [1, 12]), [ErrorCode.TRANSACTION_ABORTABLE, ErrorCode.NONE]);
+    assert.equal(cluster.findings(), []);
+    await write('skipping', [5, 12]);
+    await assertFindings(cluster, ['first-sequence']);
+  }));
 
 test('doubtful ACLs, quotas and filters are accepted', () =>
   withCluster('security', { nodes: 1, brokers: { count: 1, authorization: true } }, async (cluster) => {

@@ -20,7 +20,7 @@ export function isWrongCoordinator(exchange: RequestContext, kind: CoordinatorKi
   if (coordinators.mayHaveMoved(kind, key, id)) return options.strict;
   return refusesLikeKafka(exchange, 'not-coordinator', () => {
     const sent = `sent a request about ${kind === 'group' ? 'group' : 'transactional id'} ${key} to broker ${options.id}`;
-    return `${sent}, but its coordinator is broker ${id}; Apache Kafka responds with NOT_COORDINATOR`;
+    return `${sent}, but its coordinator is broker ${id}, which the client never looked up; Apache Kafka responds with NOT_COORDINATOR`;
   });
 }
 

@@ -67,10 +67,11 @@ export function confirmBatch(exchange: RequestContext, first: FirstBatch, done: 
     done(ErrorCode.INVALID_PRODUCER_EPOCH);
     return;
   }
-  const isEarly = skipsBatch(log, batch, noteAttempt(exchange, log, batch));
+  const tried = noteAttempt(exchange, log, batch);
+  const isEarly = skipsBatch(log, batch, tried);
   const partition = { topic: state.topic, partition: state.partition };
   confirmPartition(exchange, { transactionalId, producerId, producerEpoch }, partition, (confirmed) => {
-    const isRefused = typeof confirmed !== 'number' && isEarly && refusesEarly(exchange, replica);
+    const isRefused = typeof confirmed !== 'number' && isEarly && refusesEarly(exchange, replica, tried);
     done(isRefused ? ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER : confirmed);
   });
 }
@@ -84,7 +85,7 @@ export function isHeldUp(exchange: RequestContext, replica: Replica, bytes: Uint
   const known = byProducer.get(batch.producerId);
   if (known === undefined || log.producers.judge(batch).kind !== 'new') return false;
   const isCurrent = known.progress === progressOf(log, batch);
-  if (isCurrent && skipsBatch(log, batch, known) && refusesEarly(exchange, replica)) return true;
+  if (isCurrent && skipsBatch(log, batch, known) && refusesEarly(exchange, replica, known)) return true;
   if (batch.isTransactional) byProducer.delete(batch.producerId);
   return false;
 }
@@ -94,7 +95,9 @@ function skipsBatch({ producers }: PartitionLog, batch: BatchHeader, tried: Atte
   return batch.baseSequence > (mustBeFirst ? 0 : tried.lowestSequence) && producers.judge(batch).kind === 'new';
 }
 
-function refusesEarly(exchange: RequestContext, { state }: Replica): boolean {
+function refusesEarly(exchange: RequestContext, { state }: Replica, tried: Attempts): boolean {
+  // The first batch was sent and refused. Producers send both again, so nothing would fail.
+  if (tried.lowestSequence === 0) return exchange.broker.options.strict;
   return refusesLikeKafka(exchange, 'first-sequence', () => {
     return `wrote to ${state.topic} without the first batch of its transaction; Apache Kafka responds with OUT_OF_ORDER_SEQUENCE_NUMBER`;
   });
