@@ -13,6 +13,7 @@ import { oneLine } from '../printable.js';
 import { usageError } from './errors.js';
 import { fileCommands, folderCommands, type OfflineRequest } from './data/folder-commands.js';
 import { groupCommands } from './remote/group-commands.js';
+import { adviseOnHabits } from './habits.js';
 import { helperCommands } from './remote/helper-commands.js';
 import { linkCommands } from './remote/link-commands.js';
 import { migrateCommand } from './data/migrate-command.js';
@@ -93,8 +94,13 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return undefined; // help or version was requested
     if (error.code === 'commander.help') throw usageError(`${words.join(' ')}: a command is missing; try --help`);
-    const advice = isTooSoon(program, words[0]) ? `; it must follow the command: conclave COMMAND ${words[0]} …` : '';
-    throw usageError(oneLine(error.message).replace(/^error: /, '') + advice);
+    const advice = adviseOnHabits(program, words);
+    // A similar name is a worse guess than a known habit.
+    const [problem = ''] = advice.length > 0 ? error.message.split('\n') : [error.message];
+    if (isTooSoon(program, words[0]) && advice.length === 0) {
+      advice.push(`it must follow the command: conclave COMMAND ${words[0]} …`);
+    }
+    throw usageError([oneLine(problem).replace(/^error: /, ''), ...advice].join('; '));
   }
   return request;
 }
