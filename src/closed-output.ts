@@ -3,6 +3,7 @@
  * other failure to write is reported in one line.
  */
 import { oneLine } from './printable.js';
+import { causeOf } from './system-errors.js';
 
 /** The exit code that a shell reports for a program ended by SIGPIPE. */
 const READER_GONE = 141;
@@ -11,7 +12,7 @@ const READER_GONE = 141;
 export function endWithReader(program: string): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
     if (error.code === 'EPIPE') process.exit(READER_GONE);
-    process.stderr.write(`${program}: cannot write: ${oneLine(error.message)}\n`);
+    process.stderr.write(`${program}: cannot write: ${oneLine(causeOf(error))}\n`);
     process.exit(1);
   });
   process.stderr.on('error', () => undefined); // nothing can be reported any more

@@ -30,7 +30,7 @@ export class Connection {
       return await this.#connection.ask(api, message as never, version);
     } catch (error) {
       if (!(error instanceof ConnectionLost)) throw error;
-      return error.fault === 'silent' ? 'no answer' : 'the connection is closed';
+      return error.failure === 'silent' ? 'no answer' : 'the connection is closed';
     }
   }
 

@@ -1,5 +1,6 @@
 /** The addresses of a broker's listeners: where each one listens, and where it sends its clients. */
 import { invalid, type ClusterError } from '../errors.js';
+import { causeOf } from '../system-errors.js';
 
 export const SECURITY_PROTOCOLS = ['PLAINTEXT', 'SSL', 'SASL_PLAINTEXT', 'SASL_SSL'] as const;
 export type SecurityProtocol = (typeof SECURITY_PROTOCOLS)[number];
@@ -59,17 +60,7 @@ export function parseAddress(text: string): Address {
   return { host: text.slice(0, colon).replace(/^\[|\]$/g, ''), port: Number(text.slice(colon + 1)) };
 }
 
-const UNKNOWN_HOST = 'this machine does not know the host';
-const REASONS: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'the port is in use',
-  EACCES: 'the port needs more permissions',
-  EADDRNOTAVAIL: 'this machine does not have that address',
-  ENOTFOUND: UNKNOWN_HOST,
-  EAI_AGAIN: UNKNOWN_HOST,
-};
-
 /** `who`: such as `broker 1`. `reason`: the system's code, such as EADDRINUSE. */
 export function cannotListen(who: string, bound: Endpoint['bound'], reason: string): ClusterError {
-  const cause = reason in REASONS ? `${REASONS[reason] ?? ''}, so ` : '';
-  return invalid(`${cause}${who} cannot listen on ${addressText(bound)}: ${reason}`, { reason });
+  return invalid(`${causeOf(reason)}, so ${who} cannot listen on ${addressText(bound)}`, { reason });
 }

@@ -3,8 +3,9 @@
  * never see a stack trace. Errors of the public API (`ClusterError`) are shown with code and message.
  */
 
-import { ClusterError } from '../errors.js';
+import { ClusterError, messageOf } from '../errors.js';
 import { oneLine } from '../printable.js';
+import { causeOf } from '../system-errors.js';
 import type { Screen } from './output/screen.js';
 
 export const ExitCode = {
@@ -45,8 +46,9 @@ export function exitCodeOf(error: unknown): number {
 export function describeError(error: unknown): string {
   if (error instanceof CommandError) return oneLine(error.message);
   if (error instanceof ClusterError) return oneLine(`${error.code}: ${error.message}`);
-  if (error instanceof Error) return oneLine(`${error.name}: ${error.message}`);
-  return oneLine(String(error));
+  const { syscall, path } = Object(error) as NodeJS.ErrnoException;
+  if (syscall !== undefined) return oneLine(`cannot use ${path ?? 'a file or connection'}: ${causeOf(error)}`);
+  return oneLine(`this is a bug in Conclave: ${messageOf(error)}`);
 }
 
 /** Prints a remark that is not part of the command's data, in a line of its own. */

@@ -4,6 +4,7 @@
  */
 import http2 from 'node:http2';
 import { clearTimeout, setTimeout } from '../real-time.js';
+import { causeOf } from '../system-errors.js';
 
 /** The numbers of the status codes in gRPC. */
 export const GrpcStatus = {
@@ -125,7 +126,7 @@ export class GrpcConnection {
   #open(path: string, metadata: GrpcMetadata, { message, ended }: GrpcListener): http2.ClientHttp2Stream | null {
     const headers = { ':method': 'POST', ':path': path, 'content-type': 'application/grpc', te: 'trailers' };
     if (this.#session.closed || this.#session.destroyed) {
-      setTimeout(() => ended(unavailable(this.#failure?.message ?? 'the connection has ended')), 0);
+      setTimeout(() => ended(unavailable(causeOf(this.#failure ?? 'the connection has ended'))), 0);
       return null;
     }
     const stream = this.#session.request({ ...headers, ...metadata });
@@ -138,7 +139,7 @@ export class GrpcConnection {
     stream.on('trailers', readStatus);
     stream.on('data', (piece: Buffer) => reader.take(piece));
     stream.on('error', (error: Error) => {
-      outcome = unavailable((this.#failure ?? error).message);
+      outcome = unavailable(causeOf(this.#failure ?? error));
     });
     stream.on('close', () => ended(outcome));
     return stream;

@@ -5,6 +5,7 @@ import { presentFolder } from '../consensus/storage/data-folder.js';
 import type { Disk } from '../consensus/storage/disk.js';
 import { newestSnapshot, verifySnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
 import { ClusterError, invalid } from '../errors.js';
+import { causeOf } from '../system-errors.js';
 import { absolutePath } from './absolute-path.js';
 import { readStoredCluster, type StoredCluster } from './stored-cluster.js';
 
@@ -45,7 +46,7 @@ function save(cluster: StoredCluster, target: string): SaveReport {
   } catch (error) {
     fs.rmSync(temporary, { force: true });
     const cause = (error as NodeJS.ErrnoException).code ?? String(error);
-    throw new ClusterError('StorageFailed', `could not write ${target}: ${cause}`, { file: target, cause });
+    throw new ClusterError('StorageFailed', `could not write ${target}: ${causeOf(error)}`, { file: target, cause });
   }
   return { node, index: found.description.index };
 }

@@ -276,7 +276,8 @@ test('a server that does not speak HTTP is reported as such', async () => {
   const server = createServer((socket) => socket.end('SSH-2.0-OpenSSH_9.2\r\n')).listen(0, '127.0.0.1');
   await once(server, 'listening');
   const { port } = server.address() as { port: number };
-  const told = /^conclave: http:\S+ answers, but it is not a Conclave cluster: it does not speak HTTP$/m;
+  const told =
+    /^conclave: http:\S+ answers, but it is not a Conclave cluster: it does not speak HTTP; --url takes .* Kafka broker$/m;
   assertTold('SSH', await run(`status --url 127.0.0.1:${port}`), 1, told);
   server.close();
 });

@@ -30,7 +30,7 @@ test('connects with TLS and each mechanism, and says what is wrong with them', (
       assert.match(await refusalOf({ ...options, tls: true }), /^BrokerNotFound: .*tls\.ca/);
       assert.match(await refusalOf({ ...options, tls: false }), /^BrokerNotFound: .*the option tls/);
       await cluster.stop();
-      assert.match(await refusalOf(options), /^BrokerNotFound: .*ECONNREFUSED/);
+      assert.match(await refusalOf(options), /^BrokerNotFound: .*nothing listens on that port/);
     },
   ));
 

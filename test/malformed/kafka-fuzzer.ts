@@ -60,7 +60,7 @@ async function send(frame: Uint8Array, request: Request | null): Promise<void> {
   // With acks=0 there is no response, and an error may close the connection. The next request shows that it is done.
   const next = request === null ? exchanged : connection.ask(apiVersions, {}, 0);
   const outcome = await next.catch((error: unknown) => error);
-  if (outcome instanceof ConnectionLost && outcome.fault !== 'silent') {
+  if (outcome instanceof ConnectionLost && outcome.failure !== 'silent') {
     report.refused += 1;
     connection = await connect();
   } else if (request === null || outcome instanceof Error)

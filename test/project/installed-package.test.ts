@@ -93,7 +93,10 @@ installed('the engine etcd needs no other package, and a missing etcd causes a s
   const words = ['up', '--engine', 'etcd', '--endpoints', `http://127.0.0.1:${port}`, '--timeout', '2s'];
   const error = await command(...words).catch((failed: unknown) => failed);
   assert.instance(error, Error);
-  assert.match((error as Error).message.trim().split('\n').at(-1) ?? '', /^conclave: NoLeader: .*ECONNREFUSED/);
+  assert.match(
+    (error as Error).message.trim().split('\n').at(-1) ?? '',
+    /^conclave: NoLeader: .*nothing listens on that port/,
+  );
 });
 
 installed.run();

@@ -198,5 +198,5 @@ const ADVICE: Readonly<Record<ConnectionFailure, (address: string, config: strin
 function withAdvice(error: unknown, address: string, config: string): unknown {
   if (error instanceof KafkaError) return new CommandError(`${error.message}; see ${config}`, ExitCode.failure);
   if (!(error instanceof ConnectionLost)) return error;
-  return new CommandError(`${error.message}; ${ADVICE[error.fault](address, config)}`, ExitCode.failure);
+  return new CommandError(`${error.message}; ${ADVICE[error.failure](address, config)}`, ExitCode.failure);
 }

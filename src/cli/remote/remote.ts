@@ -5,6 +5,7 @@
  */
 
 import { setTimeout as delay } from 'node:timers/promises';
+import { causeOf, codeOf } from '../../system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import { formatDuration } from '../output/tables.js';
 
@@ -60,6 +61,7 @@ class Client implements Remote {
   readonly #target: RemoteTarget;
   readonly #limit: AbortSignal | null;
   readonly #limitAtMs: number | null;
+  #hasAnswered = false;
 
   constructor(target: RemoteTarget) {
     this.url = target.url;
@@ -91,7 +93,7 @@ class Client implements Remote {
     }
   }
 
-  /** Resolves once the headers have arrived. `told` is for the rest. */
+  /** Resolves once the headers have arrived. `explained` is for the rest. */
   async #fetch({ method, path, body, endless = false }: Call): Promise<Answered> {
     const { url, token, interrupt, timeoutMs } = this.#target;
     const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
@@ -99,7 +101,7 @@ class Client implements Remote {
       try {
         return await unlessAbandoned(promise);
       } catch (error) {
-        if (limit?.aborted !== true) throw unreachable(url, method, error);
+        if (limit?.aborted !== true) throw unreachable(url, method, error, this.#hasAnswered);
         throw timedOut(timeoutMs, `${method} ${path}`);
       }
     };
@@ -117,6 +119,7 @@ class Client implements Remote {
         signal: limit === null ? interrupt : AbortSignal.any([interrupt, limit]),
       }),
     );
+    this.#hasAnswered = true;
     const version = response.headers.get(VERSION_HEADER);
     if (version !== null) this.demandVersion(version);
     return { response, explained };
@@ -226,15 +229,18 @@ function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
 /** After these errors the request has certainly reached no one. */
 const NOBODY_THERE = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH']);
 
-function unreachable(url: string, method: string, error: unknown): CommandError {
+/** `isKnown`: a cluster has answered at this address before. */
+function unreachable(url: string, method: string, error: unknown, isKnown: boolean): CommandError {
   const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
-  const code = cause instanceof Error && 'code' in cause ? String(cause.code) : undefined;
+  const code = codeOf(cause);
+  const advice = '--url takes the HTTP address that conclave up prints, not that of a Kafka broker';
   if (code?.startsWith('HPE_') === true) {
-    return new CommandError(`${url} ${NOT_OURS}: it does not speak HTTP`, ExitCode.failure);
+    return new CommandError(`${url} ${NOT_OURS}: it does not speak HTTP; ${advice}`, ExitCode.failure);
   }
   if (code === undefined || NOBODY_THERE.has(code)) {
     return new Unreachable(`no cluster at ${url}; start one with: conclave up`);
   }
   const fate = method === 'GET' ? '' : '; the change may have taken effect';
-  return new Unreachable(`the cluster at ${url} did not answer (${code})${fate}`);
+  // A broker closes a connection that speaks HTTP, and so does a cluster that ends.
+  return new Unreachable(`${url} did not answer: ${causeOf(cause)}${fate}${isKnown ? '' : `; ${advice}`}`);
 }

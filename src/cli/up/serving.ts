@@ -1,8 +1,10 @@
 /** Starts the HTTP service for `up`: its address, its access rules, and the messages about it. */
 import { once } from 'node:events';
 import { createServer, isIP } from 'node:net';
+import { ClusterError } from '../../errors.js';
 import type { Cluster, ConnectedStore } from '../../index.js';
 import type { Service } from '../../service/service.js';
+import { causeOf, codeOf } from '../../system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { ListenAddress } from '../options.js';
 import type { Screen } from '../output/screen.js';
@@ -45,7 +47,7 @@ export async function checkAddress(listen: ListenAddress | null): Promise<void> 
   try {
     await once(server, 'listening');
   } catch (error) {
-    throw cannotServe(listen, codeOf(error), error);
+    throw cannotServe(listen, error);
   }
   server.close();
   await once(server, 'close');
@@ -63,27 +65,15 @@ export async function serve(served: Cluster | ConnectedStore, serving: Serving, 
     stderr.write(`Serving ${service.url}\n`);
     return service;
   } catch (error) {
-    const code = codeOf(error);
-    if (listen !== null || code !== 'EADDRINUSE') throw cannotServe(address, code, error);
+    if (listen !== null || codeOf(error) !== 'EADDRINUSE') throw cannotServe(address, error);
     const service = await startService(served, { ...options, port: 0 });
     stderr.write(`Serving ${service.url} (${address.host}:${address.port} is in use)\n`);
     return service;
   }
 }
 
-function codeOf(error: unknown): string | undefined {
-  return error instanceof Error && 'code' in error ? String(error.code) : undefined;
-}
-
-const REASONS: Readonly<Record<string, string>> = {
-  EADDRINUSE: 'the port is in use; --listen 127.0.0.1:0 selects a free one',
-  EACCES: 'permission denied',
-  EADDRNOTAVAIL: 'this machine does not have that address',
-  ENOTFOUND: 'the host is unknown',
-};
-
-function cannotServe({ host, port }: ListenAddress, code: string | undefined, error: unknown): unknown {
-  const reason = code === undefined ? undefined : REASONS[code];
-  if (reason === undefined) return error;
+function cannotServe({ host, port }: ListenAddress, error: unknown): unknown {
+  if (error instanceof ClusterError || codeOf(error) === undefined) return error;
+  const reason = `${causeOf(error)}${codeOf(error) === 'EADDRINUSE' ? '; --listen 127.0.0.1:0 selects a free one' : ''}`;
   return new CommandError(`cannot listen on ${host}:${port}: ${reason}`, ExitCode.failure);
 }

@@ -7,6 +7,7 @@ import type { TlsOptions } from '../../kafka/client/connection.js';
 import { refuseUnknown } from '../../known-names.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { callerDeadline } from '../../store/waiting.js';
+import { causeOf } from '../../system-errors.js';
 import type { KafkaHelpers } from '../cluster.js';
 import { readRegistryUrl } from './other-registry.js';
 import { createTopic } from './topic-handle.js';
@@ -109,9 +110,7 @@ function readTls(given: unknown): TlsOptions | null {
   try {
     createSecureContext(options as TlsOptions);
   } catch (error) {
-    throw invalid(
-      `tls: the certificate, its key or the passphrase is wrong (${String((error as { code?: string }).code)})`,
-    );
+    throw invalid(`tls: the certificate, its key or the passphrase is wrong: ${causeOf(error)}`);
   }
   return options;
 }

@@ -9,6 +9,7 @@ import { readAssignment, topicsInBytes } from '../../metadata/groups/consumer-da
 import { partitionId } from '../../metadata/model.js';
 import { performance, setTimeout } from '../../real-time.js';
 import { endsBy, remainingMs, type Deadline } from '../../store/waiting.js';
+import { codeOf } from '../../system-errors.js';
 import type { GroupFacts, PositionWatch, ReachedCluster } from './helper-client.js';
 import { askOtherRegistry } from './other-registry.js';
 
@@ -53,14 +54,15 @@ function explained(error: unknown, { tls, credentials }: Options): unknown {
   if (!(error instanceof ConnectionLost)) {
     return new ClusterError('BrokerNotFound', 'the server does not answer as a Kafka broker', {}, { cause: error });
   }
-  if (error.fault === 'outdated') return new ClusterError('UnsupportedVersion', `${error.message}; Kafka 2.8 does`);
+  if (error.failure === 'outdated') return new ClusterError('UnsupportedVersion', `${error.message}; Kafka 2.8 does`);
   return new ClusterError('BrokerNotFound', `${error.message}${adviceFor(error, tls !== null)}`);
 }
 
-function adviceFor({ fault, message }: ConnectionLost, hasTls: boolean): string {
-  if (!hasTls) return fault === 'closed' || fault === 'foreign' ? '; if it expects TLS, give the option tls' : '';
-  if (/SELF_SIGNED|UNABLE_TO_(VERIFY|GET_ISSUER)/.test(message)) return '; give its authority as tls.ca';
-  const isCutOff = fault === 'closed' || /ECONNRESET|ERR_SSL/.test(message);
+function adviceFor({ failure, cause }: ConnectionLost, hasTls: boolean): string {
+  const code = codeOf(cause) ?? '';
+  if (!hasTls) return failure === 'closed' || failure === 'foreign' ? '; if it expects TLS, give the option tls' : '';
+  if (/SELF_SIGNED|UNABLE_TO_(VERIFY|GET_ISSUER)/.test(code)) return '; give its authority as tls.ca';
+  const isCutOff = failure === 'closed' || /ECONNRESET|ERR_SSL/.test(code);
   return isCutOff ? '; it may expect no TLS, or a certificate as tls.cert' : '';
 }
 

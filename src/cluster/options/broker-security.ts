@@ -13,6 +13,7 @@ import {
 } from '../../broker/security/sasl-users.js';
 import { invalid } from '../../errors.js';
 import { refuseUnknown } from '../../known-names.js';
+import { causeOf } from '../../system-errors.js';
 import { makeCertificate } from './own-certificate.js';
 
 export interface BrokerTlsOptions {
@@ -68,7 +69,7 @@ function ownTls(given: object): ResolvedTls {
   try {
     createSecureContext(tls);
   } catch (error) {
-    throw invalid(`brokers: tls cannot be used: ${error instanceof Error ? error.message : ''}`);
+    throw invalid(`brokers: tls cannot be used: ${causeOf(error)}`);
   }
   return { ...tls, requestCert, madeCa: null };
 }

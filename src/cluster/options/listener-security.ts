@@ -9,6 +9,7 @@ import type { BrokerTls, Listener } from '../../broker/host-messages.js';
 import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../broker/security/sasl-users.js';
 import { jaasOptions } from '../../kafka/client/jaas-config.js';
 import { strictPem } from '../../kafka/client/pem-text.js';
+import { causeOf } from '../../system-errors.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
 
 /** From the options `tls` and `sasl`. They serve the listeners whose settings lack a certificate, and add users. */
@@ -71,10 +72,9 @@ function readTls(own: ListenerSettings, given: BrokerTls | null): BrokerTls {
   try {
     createSecureContext({ ...tls, pfx: tls.pfx && Buffer.from(tls.pfx) });
   } catch (error) {
-    const reason = error instanceof Error ? error.message : '';
     throw wrongSetting(
       'ssl.keystore.*',
-      `cannot be used for ${own.endpoint.name}; check the password and the key: ${reason}`,
+      `cannot be used for ${own.endpoint.name}; check the password and the key: ${causeOf(error)}`,
     );
   }
   return tls;
@@ -148,10 +148,7 @@ function readStore(own: ListenerSettings, name: string): Buffer | undefined {
   try {
     return path === undefined ? undefined : readFileSync(path);
   } catch (error) {
-    throw wrongSetting(
-      own.nameOf(name),
-      `names ${path ?? ''}, which cannot be read: ${(error as NodeJS.ErrnoException).code ?? ''}`,
-    );
+    throw wrongSetting(own.nameOf(name), `names ${path ?? ''}, which cannot be read: ${causeOf(error)}`);
   }
 }
 

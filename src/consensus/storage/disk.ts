@@ -5,6 +5,7 @@
  * path.
  */
 import { ClusterError } from '../../errors.js';
+import { causeOf } from '../../system-errors.js';
 
 export interface DiskFile {
   readonly path: string;
@@ -50,7 +51,7 @@ export function closingOnFailure<T>(opened: { close(): void }, use: () => T): T 
 }
 
 export function diskFailure(operation: string, path: string, cause: string): ClusterError {
-  return new ClusterError('StorageFailed', `could not ${operation} ${path}: ${cause}`, {
+  return new ClusterError('StorageFailed', `could not ${operation} ${path}: ${causeOf(cause)}`, {
     file: path,
     operation,
     cause,

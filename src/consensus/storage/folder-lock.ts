@@ -11,6 +11,7 @@ import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
 import { dirname } from 'node:path';
 import { ClusterError } from '../../errors.js';
+import { causeOf, codeOf } from '../../system-errors.js';
 import { keepLock, ownerName, ownerRuns, readText, writeLockFile, type HeldLock } from './lock-file.js';
 
 export interface FolderLock extends HeldLock {
@@ -191,31 +192,19 @@ function syncFolder(folder: string): void {
 
 // ------------------------------------------------------------ errors
 
-function codeOf(error: unknown): string {
-  return (error as NodeJS.ErrnoException).code ?? '';
-}
-
 function inUse(folder: string, by: string): ClusterError {
   return new ClusterError('DataDirInUse', `${folder} is in use by ${by}`, { file: lockPath(folder) });
 }
-
-const REASONS: Readonly<Record<string, string>> = {
-  EEXIST: 'it is not a folder',
-  ENOTDIR: 'it is not a folder',
-  EROFS: 'its disk is read-only',
-  ENOSPC: 'its disk is full',
-  EDQUOT: 'the disk quota of this user is used up',
-  EACCES: 'this user lacks the permission',
-  EPERM: 'this user lacks the permission',
-};
 
 async function orFailed<T>(folder: string, action: 'lock' | 'read', work: () => T | Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
     if (error instanceof ClusterError) throw error;
-    const cause = codeOf(error) || String(error);
-    const reason = REASONS[cause] === undefined ? cause : `${REASONS[cause]} (${cause})`;
-    throw new ClusterError('StorageFailed', `could not ${action} ${folder}: ${reason}`, { file: folder, cause });
+    const cause = codeOf(error) ?? String(error);
+    throw new ClusterError('StorageFailed', `could not ${action} ${folder}: ${causeOf(error)}`, {
+      file: folder,
+      cause,
+    });
   }
 }

@@ -7,6 +7,7 @@ import fs from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
 import { ClusterError } from '../../errors.js';
+import { causeOf } from '../../system-errors.js';
 import { isRunning, ownIdentity, type ProcessIdentity } from './process-lookup.js';
 
 /** Plain data, since it is posted to the threads that write. */
@@ -97,7 +98,7 @@ export function keepLock({ path, token }: HeldLock): string {
     if (error instanceof ClusterError) throw error;
     const cause = (error as NodeJS.ErrnoException).code ?? String(error);
     if (cause === 'ENOENT') throw lost(path, 'its lock file is gone, so another process may have used it');
-    throw new ClusterError('StorageFailed', `could not renew ${path}: ${cause}`, { file: path, cause });
+    throw new ClusterError('StorageFailed', `could not renew ${path}: ${causeOf(error)}`, { file: path, cause });
   }
 }
 

@@ -3,9 +3,9 @@
  * written.
  */
 import fs from 'node:fs';
-import { ClusterError } from '../../errors.js';
+import { codeOf } from '../../system-errors.js';
 import { BOOT_ID } from './boot-id.js';
-import type { Disk, DiskFile } from './disk.js';
+import { diskFailure, type Disk, type DiskFile } from './disk.js';
 import { lockKeeper, type HeldLock } from './lock-file.js';
 
 const OPEN_FLAGS = { create: 'w+', write: 'r+', read: 'r' } as const;
@@ -132,12 +132,7 @@ function attemptFreely<T>(operation: string, path: string, call: () => T): T {
   try {
     return call();
   } catch (error) {
-    const { code } = error as NodeJS.ErrnoException;
-    throw new ClusterError('StorageFailed', `could not ${operation} ${path}: ${code ?? String(error)}`, {
-      file: path,
-      operation,
-      cause: code ?? String(error),
-    });
+    throw diskFailure(operation, path, codeOf(error) ?? String(error));
   }
 }
 

@@ -2,6 +2,7 @@
 import { connect as connectPlain, isIP, type Socket } from 'node:net';
 import { addAbortSignal } from 'node:stream';
 import { connect as connectWithTls, type ConnectionOptions } from 'node:tls';
+import { causeOf } from '../../system-errors.js';
 import type { Api } from '../protocol/api.js';
 import { MalformedMessage } from '../protocol/bytes.js';
 import type { Draft, Fields, Message } from '../protocol/fields.js';
@@ -29,15 +30,15 @@ export type ConnectionFailure = 'unreachable' | 'closed' | 'silent' | 'foreign' 
 /** The connection cannot be used any more. */
 export class ConnectionLost extends Error {
   override readonly name = 'ConnectionLost';
-  readonly fault: ConnectionFailure;
+  readonly failure: ConnectionFailure;
 
   /**
    * `foreign`: the other side sends something that no broker would send. `outdated`: it does not know the requests that
    * this client sends.
    */
-  constructor(fault: ConnectionFailure, message: string) {
-    super(message);
-    this.fault = fault;
+  constructor(failure: ConnectionFailure, message: string, cause?: unknown) {
+    super(message, { cause });
+    this.failure = failure;
   }
 }
 
@@ -72,14 +73,12 @@ export class Connection {
     const connection = new Connection(address, socket);
     return new Promise((resolve, reject) => {
       socket.once(tls === null ? 'connect' : 'secureConnect', () => resolve(connection));
-      const end = (fault: ConnectionFailure, why: string): void => {
-        const lost = new ConnectionLost(fault, `${address} ${why}`);
+      const end = (failure: ConnectionFailure, why: string, cause?: Error): void => {
+        const lost = new ConnectionLost(failure, `${address} ${why}`, cause);
         connection.#end(lost);
         reject(lost);
       };
-      socket.on('error', (error: NodeJS.ErrnoException) => {
-        end('unreachable', `cannot be reached: ${error.code ?? error.message}`);
-      });
+      socket.on('error', (error) => end('unreachable', `cannot be reached: ${causeOf(error)}`, error));
       socket.on('close', () => end('closed', 'closed the connection'));
       socket.setTimeout(limitMs, () => end('silent', `did not answer within ${limitMs / 1_000} s`));
     });

@@ -71,7 +71,7 @@ export class Network implements Transport {
       this.knowsConsumerGroups = (await checkVersions(connection)).includes(consumerGroupDescribe.key);
       const { brokers } = await connection.ask(metadata, { topics: [] }, BROKERS_VERSION).catch((error: unknown) => {
         const isOpen = this.#options.credentials !== null;
-        if (!(error instanceof ConnectionLost) || error.fault !== 'closed' || isOpen) throw error;
+        if (!(error instanceof ConnectionLost) || error.failure !== 'closed' || isOpen) throw error;
         throw new KafkaError('SASL_AUTHENTICATION_FAILED', `${connection.address} requires a user name and a password`);
       });
       this.learn(brokers);
@@ -82,7 +82,11 @@ export class Network implements Transport {
       const named = await this.#open(address).catch((error: unknown) => {
         if (!(error instanceof ConnectionLost)) throw error;
         const advice = 'clients must reach what its advertised.listeners say';
-        throw new ConnectionLost(error.fault, `broker ${id} of the cluster: ${error.message}; ${advice}`);
+        throw new ConnectionLost(
+          error.failure,
+          `broker ${id} of the cluster: ${error.message}; ${advice}`,
+          error.cause,
+        );
       });
       this.#release(named);
     }

@@ -38,7 +38,10 @@ async function refusal(words: readonly string[], exitCode = 1): Promise<string> 
 test('a target that cannot be used is named with what to do', () =>
   withDataDir(async (folder) => {
     const to = (address: string): string[] => ['migrate', '--to', 'kafka', '--data', folder, '--bootstrap', address];
-    assert.match(await refusal(to('127.0.0.1:1')), /^conclave: 127.0.0.1:1 cannot be reached: ECONNREFUSED; check --b/);
+    assert.match(
+      await refusal(to('127.0.0.1:1')),
+      /^conclave: 127.0.0.1:1 cannot be reached: nothing listens on that port; check --b/,
+    );
     const web = createServer((_, response) => response.end('a page')).listen(0, '127.0.0.1');
     try {
       await new Promise((resolve) => web.once('listening', resolve));

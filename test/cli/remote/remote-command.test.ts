@@ -127,7 +127,7 @@ test('if the connection breaks during a change, the outcome is reported as unkno
     response.destroy();
     return true;
   });
-  const told = /did not answer \(\w+\); the change may have taken effect$/m;
+  const told = /did not answer: the other side closed the connection; the change may have taken effect; --url/;
   assertFailure(await runCommand(['node', 'add'], at(service)), 1, told);
 });
 
@@ -192,7 +192,7 @@ test('a reader that closes the pipe causes no error, and any other failed write 
   const closed = await inShell(`topic list -o json | head -c 5`, at(service));
   assert.is(closed, '[{"na');
   const full = await inShell(`topic list -o json > /dev/full; echo $?`, at(service));
-  assert.match(full, /^conclave: .*ENOSPC.*\n1\n$/);
+  assert.match(full, /^conclave: .*no space left.*\n1\n$/);
 });
 
 /** Both outputs of `conclave` with arguments that a shell parses. */

@@ -289,7 +289,7 @@ test('a taken port is named in the error, and the record of its broker does not 
     const record = await store.registerBroker({ id: 2, addr: '127.0.0.1:9092' });
     const port = Number(cluster.broker(1).address.split(':')[1]);
     const refused = await cluster.addBroker({ id: 2, port }).then(String, String);
-    assert.match(refused, new RegExp(`broker 2 cannot listen on .*:${port}: EADDRINUSE$`));
+    assert.match(refused, new RegExp(`the port is in use, so broker 2 cannot listen on .*:${port}$`));
     assert.equal(await store.getBroker(2), record);
     assert.is((await cluster.addBroker({ id: 2 })).id, 2);
   }));

@@ -188,7 +188,8 @@ test('a full disk takes part of a write and reports an error', () => {
   disk.interfere = ({ operation }) => (operation === 'write' ? 'fail' : null);
   assert.throws(
     () => file.write(sectorsOf(2, 2), 0),
-    (error: unknown) => error instanceof ClusterError && error.code === 'StorageFailed' && /ENOSPC/.test(error.message),
+    (error: unknown) =>
+      error instanceof ClusterError && error.code === 'StorageFailed' && error.details['cause'] === 'ENOSPC',
   );
   assert.equal(contentOf(disk, 'a/f'), [2, 1, 1]);
 });
@@ -216,8 +217,8 @@ test('drawn crashes leave all, nothing, and much in between, the same for the sa
 
 test('a write to a missing file fails, and so does one in a missing folder', () => {
   const disk = new FaultyDisk();
-  assert.throws(() => disk.open('f', 'write'), /ENOENT/);
-  assert.throws(() => disk.open('a/f', 'create'), /ENOENT/);
+  assert.throws(() => disk.open('f', 'write'), /no such file/);
+  assert.throws(() => disk.open('a/f', 'create'), /no such file/);
   assert.equal(disk.list('a'), []);
   assert.is(disk.openFiles, 0);
 });
