@@ -1,17 +1,19 @@
 /** Runs a command of the user as a child process, and leaves nothing of it behind. It knows nothing of clusters. */
 
 import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { constants } from 'node:os';
-import { setTimeout as delay } from 'node:timers/promises';
+import { causeOf } from '../../system-errors.js';
 import { CommandError, ExitCode } from '../errors.js';
+import { endDescendants, MARKS_VARIABLE, send } from './descendants.js';
 
 interface ChildOptions {
   environment: NodeJS.ProcessEnv;
   stdio: StdioOptions;
   /**
-   * In a process group of its own, the command has no terminal. Signals then also reach the processes that it has
-   * started, and these end with it.
+   * In a process group of its own, the command has no terminal. Signals then reach the whole group, and all
+   * processes that the command has started end with it.
    */
   hasOwnGroup: boolean;
 }
@@ -30,12 +32,14 @@ export interface Child {
 
 /** The time between SIGTERM and SIGKILL. */
 export const GRACE_MS = 2_000;
-const POLL_INTERVAL_MS = 20;
 
 /** A command that cannot be started causes a `CommandError`, here or in `ended`. */
 export function startChild([program, ...words]: readonly [string, ...string[]], options: ChildOptions): Child {
-  const { environment: env, stdio, hasOwnGroup } = options;
-  const guard = startGuard();
+  const { environment, stdio, hasOwnGroup } = options;
+  const mark = randomUUID();
+  const marks = `${environment[MARKS_VARIABLE] ?? ''} ${mark}`.trim();
+  const env = hasOwnGroup ? { ...environment, [MARKS_VARIABLE]: marks } : environment;
+  const guard = startGuard(mark);
   let child: ChildProcess;
   try {
     child = spawn(program, words, { env, stdio, detached: hasOwnGroup });
@@ -49,7 +53,7 @@ export function startChild([program, ...words]: readonly [string, ...string[]], 
   const waitForEnd = async (): Promise<ChildEnd> => {
     try {
       const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
-      if (hasOwnGroup && target !== null) await endGroup(target);
+      if (hasOwnGroup && target !== null) await endDescendants(-target, mark, GRACE_MS);
       return { exitCode: code ?? 128 + (signal === null ? 0 : constants.signals[signal]), signal };
     } catch (error) {
       throw cannotRun(program, error as NodeJS.ErrnoException);
@@ -71,34 +75,22 @@ export function startChild([program, ...words]: readonly [string, ...string[]], 
  * The guard reads what to kill, and kills it when its input ends because this process was killed. It starts before the
  * command, which would otherwise run unguarded for a moment. Without a shell there is no guard.
  */
-function startGuard(): ChildProcess {
-  const script = 'read target && ! read more && kill -s KILL -- "$target"';
-  const guard = spawn('/bin/sh', ['-c', script], { stdio: ['pipe', 'ignore', 'ignore'], detached: true });
+function startGuard(mark: string): ChildProcess {
+  const script =
+    'read target && ! read more && case $target in -*) "$@" "${target#-}";; *) kill -s KILL "$target";; esac';
+  const ending = '(await import(process.argv[1])).endDescendants(+process.argv[3], process.argv[2], 0)';
+  const node = [process.execPath, '--input-type=module', '-e', ending, new URL('descendants.js', import.meta.url).href];
+  const guard = spawn('/bin/sh', ['-c', script, 'guard', ...node, mark], {
+    stdio: ['pipe', 'ignore', 'ignore'],
+    detached: true,
+  });
   guard.stdin.on('error', () => undefined);
   return guard.on('error', () => undefined);
 }
 
-async function endGroup(group: number): Promise<void> {
-  const deadlineMs = performance.now() + GRACE_MS;
-  send(group, 'SIGTERM');
-  while (send(group, 0)) {
-    if (performance.now() > deadlineMs) return void send(group, 'SIGKILL');
-    await delay(POLL_INTERVAL_MS);
-  }
-}
-
-/** False: there is no such process any more. */
-function send(target: number, signal: NodeJS.Signals | 0): boolean {
-  try {
-    return process.kill(target, signal);
-  } catch {
-    return false;
-  }
-}
-
 function cannotRun(program: string, { code }: NodeJS.ErrnoException): CommandError {
   if (code !== 'ENOENT' && code !== 'ENOTDIR') {
-    const reason = code === 'EACCES' ? 'it is not executable' : String(code);
+    const reason = code === 'EACCES' ? 'it is not executable' : causeOf(code);
     return new CommandError(`cannot run ${program}: ${reason}`, ExitCode.notExecutable);
   }
   const advice = /[\s=]/.test(program) ? "; for the syntax of a shell, write: -- sh -c 'COMMAND'" : '';

@@ -1,33 +1,77 @@
 /** `conclave run`: starts a cluster, runs the user's command with its addresses, and stops the cluster. */
 
+import { setTimeout as delay } from 'node:timers/promises';
 import { isatty } from 'node:tty';
-import { startChild, type Child, type ChildEnd } from './child.js';
-import { remark } from '../errors.js';
+import { ClusterError } from '../../errors.js';
+import type { Cluster } from '../../index.js';
+import { GRACE_MS, startChild, type Child, type ChildEnd } from './child.js';
+import { ExitCode, remark } from '../errors.js';
 import { endBy, type Interrupts } from '../interrupts.js';
 import { RUN_DEFAULTS, type RunRequest, type TestCommand } from './run-command.js';
 import { relaySignals } from './signal-relay.js';
 import type { Terminal } from '../output/terminal.js';
 import { startServed, type ServedCluster } from '../up/up.js';
 
+const CHECK_INTERVAL_MS = 1_000;
+
 /** Returns the exit code of the command. An interrupt during the start rejects with the error of the interrupted call. */
 export async function run(request: RunRequest, terminal: Terminal, interrupts: Interrupts): Promise<number> {
   // A command can use the terminal only from this process group.
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor)) || process.platform === 'win32';
   const served = await startServed(request.cluster, terminal, RUN_DEFAULTS);
+  const finished = new AbortController();
   let end: ChildEnd;
+  let hasDied: boolean;
   try {
     terminal.interrupt.throwIfAborted();
     const environment = { ...terminal.environment, ...variablesFor(served, request) };
-    const start = (): Child => startChild(request.words, { environment, stdio: 'inherit', hasOwnGroup: !hasTerminal });
+    const start = (): Child => {
+      const child = startChild(request.words, { environment, stdio: 'inherit', hasOwnGroup: !hasTerminal });
+      // It rejects when the command has ended first.
+      endWithCluster(child, served.cluster, finished.signal).catch(() => undefined);
+      return child;
+    };
     interrupts.ignore();
     end = await relaySignals(start, hasTerminal);
     for (const { message } of served.cluster.findings()) remark(terminal.stderr, message);
+    const causes = await causesOfDeath(served.cluster);
+    hasDied = causes.length > 0;
+    if (hasDied) remark(terminal.stderr, `the cluster died while the command ran: ${causes.join('; ')}`);
   } finally {
+    finished.abort();
     await served.stop();
   }
   // A shell leaves its loop or script only if Ctrl-C itself has ended the program.
   if (hasTerminal && end.signal === 'SIGINT') endBy('SIGINT');
-  return end.exitCode;
+  return hasDied ? ExitCode.failure : end.exitCode;
+}
+
+/** Its clients would otherwise go on trying for minutes, or for ever. */
+async function endWithCluster(child: Child, cluster: Cluster, signal: AbortSignal): Promise<void> {
+  do await delay(CHECK_INTERVAL_MS, undefined, { signal });
+  while ((await causesOfDeath(cluster)).length === 0);
+  child.kill('SIGTERM');
+  await delay(GRACE_MS, undefined, { signal });
+  child.kill('SIGKILL');
+}
+
+/** Empty unless it has ended, or half of the nodes or all brokers have failed. A kill or a stop is part of a test, and not a failure. */
+async function causesOfDeath(cluster: Cluster): Promise<string[]> {
+  const { nodes, problems } = await cluster.status();
+  if (problems.length === 0) return [];
+  // A cluster that loses its data folder stops itself, and every call then rejects with the reason.
+  const refusal: unknown = await cluster
+    .store()
+    .listBrokers({ timeoutMs: 1 })
+    .catch((error: unknown) => error);
+  if (refusal instanceof ClusterError && ['DataDirInUse', 'StorageFailed'].includes(refusal.code))
+    return [refusal.message];
+  const failed = nodes.filter(({ stopReason = 'stopped' }) => stopReason !== 'killed' && stopReason !== 'stopped');
+  const of = (kind: string, id: number): string =>
+    problems.find((line) => new RegExp(`^${kind} ${id}\\b`).test(line)) ?? `${kind} ${id} has failed`;
+  if (failed.length * 2 >= nodes.length) return failed.map(({ id }) => of('node', id));
+  const { brokers } = await cluster.metrics();
+  return brokers.every(({ state }) => state === 'failed') ? brokers.map(({ broker }) => of('broker', broker)) : [];
 }
 
 export function variablesFor(

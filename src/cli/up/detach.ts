@@ -10,6 +10,7 @@ import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
 import { must } from '../../assert.js';
 import type { Cluster } from '../../index.js';
+import { MARKS_VARIABLE } from '../run/descendants.js';
 import type { DetachRequest } from './detach-command.js';
 import { describe, listDetached, newFiles, onlyRunning, removeFiles, type DetachedFiles } from './detached-files.js';
 import { CommandError, ExitCode } from '../errors.js';
@@ -52,7 +53,7 @@ async function startInBackground({ output }: DetachRequest['up'], terminal: Term
   const files = newFiles();
   const log = openSync(files.log, 'a+');
   const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
-    env: { ...environment, [FILES_VARIABLE]: JSON.stringify(files) },
+    env: { ...environment, [MARKS_VARIABLE]: undefined, [FILES_VARIABLE]: JSON.stringify(files) },
     stdio: ['ignore', 'pipe', log],
     detached: true,
   });

@@ -4,7 +4,10 @@
  */
 import { spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
+import { mkdtempSync } from 'node:fs';
 import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../../bench/peers/availability.js';
@@ -80,6 +83,29 @@ test('the command has stdin, and what it leaves running is ended', async () => {
   await eventually(() => !isRunning(pid), 'the end of the background process');
 });
 
+test('processes in groups and sessions of their own end with the command, but not a detached cluster', async () => {
+  const escapes = ['timeout 600', 'setsid', 'env -i timeout 600', 'setsid sh -c \'trap "" TERM; exec "$@"\' -'];
+  const started = escapes.map((way) => `(${way} sh -c 'echo $$; exec sleep 600 >/dev/null' 2>/dev/null &) | head -1`);
+  const detach = `"${process.execPath}" "${mainFile}" up -d --nodes 1 --brokers 1 --empty --port 0 --listen 0 -o json`;
+  const { stdout, exitCode } = await runCommand([...SMALL, 'sh', '-c', [...started, detach].join('\n')]);
+  const pids = stdout.trim().split('\n');
+  const { url } = JSON.parse(pids.pop() ?? '') as { url: string };
+  const { status } = await fetch(`${url}/readyz`);
+  await runCommand(['down', '--url', url]);
+  assert.equal([exitCode, status, pids.map(isRunning)], [0, 200, escapes.map(() => false)]);
+});
+
+test('it ends the command and fails when its cluster dies, but not when the command kills it', async () => {
+  const killing = `fetch(process.env.CONCLAVE_URL + '/v1/nodes/1/kill', { method: 'POST' }).then(({ ok }) => console.log(ok))`;
+  const killed = await runCommand([...SMALL, ...node(killing)]);
+  assert.equal([killed.exitCode, killed.stdout], [0, 'true\n']);
+  const data = mkdtempSync(join(tmpdir(), 'conclave-run-'));
+  const words = ['run', '--nodes', '1', '--brokers', '1', '--data', data, '--', 'sh', '-c'];
+  const died = await runCommand([...words, `trap 'exit 0' TERM; rm -r "${data}"; sleep 600 & wait`]);
+  assert.is(died.exitCode, 1);
+  assert.match(died.stderr, /^conclave: the cluster died while the command ran: .*lock file is gone/m);
+});
+
 test('the command gets signals, and the cluster serves until it has cleaned up', async () => {
   const code = `
     process.on('SIGINT', () => fetch(process.env.CONCLAVE_URL + '/readyz').then(({ status }) => console.log(status)));
@@ -95,13 +121,14 @@ test('the command gets signals, and the cluster serves until it has cleaned up',
 
 test('the command does not outlive a kill -9 of conclave', async () => {
   const code = `
-    fetch(process.env.CONCLAVE_URL + '/livez').then(() => console.log(String(process.pid)));
+    const { pid } = require('node:child_process').spawn('sleep', ['150'], { detached: true, stdio: 'ignore' });
+    fetch(process.env.CONCLAVE_URL + '/livez').then(() => console.log(process.pid + ' ' + pid));
     setTimeout(() => {}, 150_000);`;
   const command = startCommand([...SMALL, ...node(code)]);
   await command.waitForOutput('its start', (stdout) => stdout.endsWith('\n'));
   command.child.kill('SIGKILL');
   const { stdout } = await command.ended;
-  await eventually(() => !isRunning(stdout.trim()), 'the end of the command');
+  await eventually(() => !stdout.trim().split(' ').some(isRunning), 'the end of the command and its child');
 });
 
 test('on a terminal, the command can open it, and gets Ctrl-C and kill once each', async () => {
