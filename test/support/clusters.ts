@@ -4,18 +4,48 @@ import { startCluster, ClusterError, type Cluster, type ClusterOptions, type Met
 import { must } from '../../src/assert.js';
 import { withDeadline } from './deadline.js';
 
+const DEADLINE_MS = 240_000;
+
 /** Runs a test body on its own cluster, under a deadline that names the test, and always stops the cluster. */
 export async function withCluster<T>(
   name: string,
   options: ClusterOptions,
   body: (cluster: Cluster) => Promise<T>,
-  deadlineMs = 240_000,
+  deadlineMs = DEADLINE_MS,
 ): Promise<T> {
   const cluster = await withDeadline(`${name}: start`, deadlineMs, startCluster(options)).catch(rethrowPrintable);
   try {
     return await withDeadline(name, deadlineMs, body(cluster)).catch(rethrowPrintable);
   } finally {
     await withDeadline(`${name}: stop`, deadlineMs, cluster.stop());
+  }
+}
+
+/** By their options. */
+const shared = new Map<string, Cluster>();
+
+/**
+ * As `withCluster`, but the tests of a file that give the same options share a cluster, with a reset between them. A
+ * cluster on which a test has failed is stopped, so that later tests do not fail because of it.
+ */
+export async function withSharedCluster<T>(
+  name: string,
+  options: ClusterOptions,
+  body: (cluster: Cluster) => Promise<T>,
+): Promise<T> {
+  const key = JSON.stringify(options);
+  const used = shared.get(key);
+  const cluster =
+    used ?? (await withDeadline(`${name}: start`, DEADLINE_MS, startCluster(options)).catch(rethrowPrintable));
+  shared.set(key, cluster);
+  cluster.unref();
+  try {
+    await used?.reset();
+    return await withDeadline(name, DEADLINE_MS, body(cluster));
+  } catch (error) {
+    shared.delete(key);
+    await cluster.stop();
+    rethrowPrintable(error);
   }
 }
 

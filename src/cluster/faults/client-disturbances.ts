@@ -41,7 +41,7 @@ export class ClientDisturbances {
     return fault.handle(until);
   }
 
-  /** See `ActiveFault.hear`. */
+  /** See `ActiveFault.onNotice`. */
   async onNotice(notice: FaultNotice): Promise<boolean> {
     return (await this.#faults.find(({ disturbance }) => disturbance.id === notice.fault)?.onNotice(notice)) ?? false;
   }
@@ -53,6 +53,8 @@ export class ClientDisturbances {
 
   async record(): Promise<RequestRecord> {
     const own: ClientRequest[] = [];
+    // What the brokers have recorded so far belongs to earlier records only.
+    await Promise.all(this.#brokers().map((broker) => this.collect(broker, false)));
     this.#records.add(own);
     await this.#applyAll();
     return {

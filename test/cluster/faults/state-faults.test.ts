@@ -6,7 +6,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
-import { codeOf, withCluster } from '../../support/clusters.js';
+import { codeOf, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 
 const test = suite('faults of the state');
@@ -21,7 +21,7 @@ const clientOf = (cluster: Cluster): Kafka =>
   });
 
 test('a member that is evicted before its commit gets its message again, and joins after a rebalance', () =>
-  withCluster('classic group', STRICT, async (cluster) => {
+  withSharedCluster('classic group', STRICT, async (cluster) => {
     await cluster.topic('orders').send('a');
     assert.is(await codeOf(cluster.evictMember('billing')), 'GroupNotFound');
     const record = await cluster.recordRequests();
@@ -48,7 +48,7 @@ test('a member that is evicted before its commit gets its message again, and joi
   }));
 
 test('under a cooperative assignor, the guest of a rebalance stays until partitions are assigned', () =>
-  withCluster('cooperative group', STRICT, async (cluster) => {
+  withSharedCluster('cooperative group', STRICT, async (cluster) => {
     const { groups } = cluster.store();
     // Version 0 of a subscription to the topic t.
     const protocols = [{ name: 'cooperative-sticky', metadata: 'base64:AAAAAAABAAF0/////w==' }];
@@ -70,7 +70,7 @@ test('under a cooperative assignor, the guest of a rebalance stays until partiti
   }));
 
 test('a member of the consumer protocol gives up all partitions in a rebalance, and can be evicted', () =>
-  withCluster('consumer group', STRICT, async (cluster) => {
+  withSharedCluster('consumer group', STRICT, async (cluster) => {
     const store = cluster.store();
     await store.createTopic('orders', { partitions: 3, replicationFactor: 1 });
     const member = { groupId: 'billing', memberId: 'one' };
@@ -95,7 +95,7 @@ test('a member of the consumer protocol gives up all partitions in a rebalance, 
   }));
 
 test('an expired transaction is aborted, and its commit fails', () =>
-  withCluster('transaction', STRICT, async (cluster) => {
+  withSharedCluster('transaction', STRICT, async (cluster) => {
     assert.is(await codeOf(cluster.expireTransaction('pay')), 'InvalidArgument');
     const producer = clientOf(cluster).producer({ transactionalId: 'pay' });
     await producer.connect();
@@ -114,7 +114,7 @@ test('an expired transaction is aborted, and its commit fails', () =>
   }));
 
 test('a write that is held while its leader moves is refused, and repeated at the new leader', () =>
-  withCluster('leader', STRICT, async (cluster) => {
+  withSharedCluster('leader', STRICT, async (cluster) => {
     await cluster.topic('bills').send('first');
     const place = { topic: 'bills', partition: 0 };
     const record = await cluster.recordRequests();
@@ -131,6 +131,16 @@ test('a write that is held while its leader moves is refused, and repeated at th
     await cluster.broker(refused?.broker ?? 0).kill();
     assert.is(await codeOf(cluster.moveLeader(place)), 'NotEnoughBrokers');
     assert.is(await codeOf(cluster.moveLeader(place, refused?.broker)), 'InvalidArgument');
+  }));
+
+test('a record that begins while another one runs has no earlier requests', () =>
+  withSharedCluster('two records', STRICT, async (cluster) => {
+    const first = await cluster.recordRequests();
+    const admin = clientOf(cluster).admin();
+    await admin.listGroups();
+    await admin.disconnect();
+    const second = await cluster.recordRequests();
+    assert.equal([(await first.requests('ListGroups')).length > 0, await second.requests('ListGroups')], [true, []]);
   }));
 
 test.run();
