@@ -89,7 +89,7 @@ export interface ReadAnswers {
   readonly index: number;
   /** One for each request. Undefined if it failed or has no answer yet. */
   readonly values: readonly unknown[];
-  /** `place`: the position of the request in its batch. */
+  /** `position`: that of the request in its batch. */
   readonly errors: readonly { readonly position: number; readonly error: ErrorValue }[];
   /** The positions of requests whose answers will follow. */
   readonly parked: readonly number[];

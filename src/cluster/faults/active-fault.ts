@@ -8,7 +8,7 @@ import { callerDeadline, type Deadline } from '../../store/waiting.js';
 import type { DisturbedRequests } from './disturbed-requests.js';
 import type { CheckedFault } from './request-faults.js';
 
-/** Resolves with the first value of `look` that is not null. Rejects when the cluster stops. */
+/** Resolves with the first value of `poll` that is not null. Rejects when the cluster stops. */
 export type Until = <T>(poll: () => T | null, deadline: Deadline) => Promise<T>;
 
 const WAIT_TIMEOUT_MS = 30_000;

@@ -4,7 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import type { Cluster, PartitionInfo } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
+import { withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
 
@@ -74,7 +74,7 @@ test('a partition moves to other brokers with all its messages', () =>
   }));
 
 test('an election returns leadership to the preferred replica', () =>
-  withCluster('elected', { nodes: 1, brokers: 2 }, async (cluster) => {
+  withSharedCluster('elected', { nodes: 1, brokers: 2 }, async (cluster) => {
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 2, assignment: [[1, 2]] });
     await cluster.broker(1).kill();
     const elect = async (): Promise<unknown> => {
@@ -94,7 +94,7 @@ test('an election returns leadership to the preferred replica', () =>
   }));
 
 test('deleted messages are gone on the next leader too', () =>
-  withCluster('deleted', { nodes: 1, brokers: 2 }, async (cluster) => {
+  withSharedCluster('deleted', { nodes: 1, brokers: 2 }, async (cluster) => {
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 2, assignment: [[1, 2]] });
     await write(cluster, 't', 'one', 'two', 'three');
     const deleteBefore = async (offset: number): Promise<unknown> => {

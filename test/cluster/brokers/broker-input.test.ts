@@ -7,7 +7,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import type { Cluster } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
+import { withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually, withDeadline } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
 
@@ -72,7 +72,7 @@ test('malformed and unknown requests close the connection, with a log line, and 
 });
 
 test('damaged messages are refused one by one, and no part of them stays in memory', () =>
-  withCluster('damaged', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('damaged', { nodes: 1, brokers: 1 }, async (cluster) => {
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 1 });
     const records = kafka.batchOf(['x'.repeat(1_000_000)]);
     records[records.length - 2] = 0;
@@ -88,7 +88,7 @@ test('damaged messages are refused one by one, and no part of them stays in memo
   }));
 
 test('an ApiVersions request of an unknown version is answered in the oldest format', () =>
-  withCluster('versions', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('versions', { nodes: 1, brokers: 1 }, async (cluster) => {
     const answer = await send(cluster, request(18, 99, ''), 14);
     assert.equal([answer.readInt32BE(4), answer.readInt16BE(8)], [7, 35]);
     assert.is(answer.readInt32BE(10), 1, 'as in Kafka, only with the versions of ApiVersions');

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
+import { withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
 
@@ -17,7 +17,7 @@ async function produceTo(cluster: Cluster, records: Uint8Array): Promise<unknown
 }
 
 test('an unknown epoch, a partition named twice, and a huge offset are each refused separately', () =>
-  withCluster('requests', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('requests', { nodes: 1, brokers: 1 }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     await cluster.store().createTopic('t', { partitions: 2, replicationFactor: 1 });
     await produceTo(cluster, kafka.batchOf(['one']));
@@ -51,7 +51,7 @@ test('an unknown epoch, a partition named twice, and a huge offset are each refu
   }));
 
 test('a batch that is sent again gets its first answer, even where the broker sets the timestamps', () =>
-  withCluster('again', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('again', { nodes: 1, brokers: 1 }, async (cluster) => {
     const extra = { 'message.timestamp.type': 'LogAppendTime' };
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 1, config: { extra } });
     const send = (): Promise<unknown> =>
@@ -64,7 +64,7 @@ test('a batch that is sent again gets its first answer, even where the broker se
   }));
 
 test('a client that asks what it may do gets the same answers as from Kafka without access control lists', () =>
-  withCluster('operations', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('operations', { nodes: 1, brokers: 1 }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     const store = cluster.store();
     await store.createTopic('t', { partitions: 1, replicationFactor: 1 });

@@ -1,7 +1,7 @@
 /** Requests about groups that Kafka refuses. Without `strict` they still work, and each is a finding. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { withCluster } from '../../support/clusters.js';
+import { withSharedCluster } from '../../support/clusters.js';
 import * as kafka from '../../support/kafka-client.js';
 
 const test = suite('findings about groups');
@@ -9,7 +9,7 @@ const partitions = [{ partitionIndex: 0, committedOffset: 1 }];
 const topics = [{ name: 't', topicId: kafka.NO_UUID, partitions }];
 
 test('wrong claims of a classic member are accepted, and its host is described', () =>
-  withCluster('classic', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('classic', { nodes: 1, brokers: 1 }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 1 });
     const protocols = [{ name: 'own', metadata: Buffer.alloc(100_000) }];
@@ -35,7 +35,7 @@ test('wrong claims of a classic member are accepted, and its host is described',
   }));
 
 test('a consumer may join twice, commit with an old version, and use a lenient expression', () =>
-  withCluster('consumer', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('consumer', { nodes: 1, brokers: 1 }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     await cluster.store().createTopic('t', { partitions: 1, replicationFactor: 1 });
     const member = { groupId: 'g', memberId: 'm', instanceId: 'i', memberEpoch: 0, rebalanceTimeoutMs: 120_000 };

@@ -4,7 +4,7 @@ import { connect } from 'node:net';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
-import { withCluster } from '../../support/clusters.js';
+import { withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { batchOf, FrameAssembler, NO_UUID, produce, readResponse, writeRequest } from '../../support/kafka-client.js';
 
@@ -51,7 +51,7 @@ async function writeThree(cluster: Cluster): Promise<number> {
 const SMALL = { nodes: 1, brokers: 2, brokerSessionTimeoutMs: 60_000 };
 
 test('they share one round of replication', () =>
-  withCluster('together', SMALL, async (cluster) => assert.is(await writeThree(cluster), 3)));
+  withSharedCluster('together', SMALL, async (cluster) => assert.is(await writeThree(cluster), 3)));
 
 test('a strict broker begins each after the response to the one before, as Kafka does', () =>
   withCluster('strict', { ...SMALL, brokers: { count: 2, strict: true } }, async (cluster) =>
@@ -59,7 +59,7 @@ test('a strict broker begins each after the response to the one before, as Kafka
   ));
 
 test('so does a broker with a fault, which may hold a request back', () =>
-  withCluster('fault', SMALL, async (cluster) => {
+  withSharedCluster('fault', SMALL, async (cluster) => {
     await cluster.disturbRequests({ api: 'Produce', topic: 'other', delayMs: 1 });
     assert.is(await writeThree(cluster), 1);
   }));

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
-import { codeOf, withCluster } from '../../support/clusters.js';
+import { codeOf, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
 
@@ -25,7 +25,7 @@ async function elapsedMs(act: () => Promise<unknown>): Promise<number> {
 }
 
 test('a follower that is cut off delays the leader until the link is healed, even after a restart', () =>
-  withCluster('cut', { nodes: 1, brokers: 2 }, async (cluster) => {
+  withSharedCluster('cut', { nodes: 1, brokers: 2 }, async (cluster) => {
     await cluster.store().createTopic('kept', { partitions: 1, replicationFactor: 2, assignment: [[1, 2]] });
     await eventually(async () => (await write(cluster, 5_000)) === ErrorCode.NONE, 'the first message');
     const link = cluster.brokerLink(2, 1);
@@ -43,7 +43,7 @@ test('a follower that is cut off delays the leader until the link is healed, eve
   }));
 
 test('two running brokers have links, with a delay of up to a minute', () =>
-  withCluster('links', { nodes: 1, brokers: 2 }, async (cluster) => {
+  withSharedCluster('links', { nodes: 1, brokers: 2 }, async (cluster) => {
     assert.throws(() => cluster.brokerLink(1, 3), /no broker 3 runs here/);
     assert.throws(() => cluster.brokerLink(1, 1), /a link joins two brokers/);
     for (const ms of [-1, 0.5, 60_001, '5' as never]) {

@@ -6,7 +6,7 @@ import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
-import { codeOf, withCluster } from '../../support/clusters.js';
+import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { ask, fetch, listOffsets, metadata, NO_UUID, produce, batchOf, ErrorCode } from '../../support/kafka-client.js';
 
@@ -109,7 +109,7 @@ test('requests are answered late, at one broker or until the test ends it', () =
   }));
 
 test('a wait for a group ends once it has read and committed everything', () =>
-  withCluster('group', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('group', { nodes: 1, brokers: 1 }, async (cluster) => {
     await cluster.topic('orders').send(Array.from({ length: 50 }, (_, number) => String(number)));
     assert.is(await codeOf(cluster.waitForGroup('billing', { timeoutMs: 50 })), 'Timeout');
     const consumer = clientOf(cluster).consumer({ groupId: 'billing', maxWaitTimeInMs: 100 });
@@ -130,7 +130,7 @@ test('a wait for a group ends once it has read and committed everything', () =>
   }));
 
 test('wrong faults say what is wrong', () =>
-  withCluster('wrong faults', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('wrong faults', { nodes: 1, brokers: 1 }, async (cluster) => {
     const faults: [object, RegExp][] = [
       [{ api: 'Product', error: 'NONE' }, /no API "Product" here; the nearest is Produce/],
       [{ api: 'Produce', error: 'NOT_ENOUGH' }, /no error "NOT_ENOUGH" here/],

@@ -6,7 +6,7 @@ import { CompressionTypes, Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster, DisturbedRequests, RequestFault } from '../../../src/index.js';
-import { codeOf, withCluster } from '../../support/clusters.js';
+import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import { ask, batchOf, fetch, metadata, NO_UUID, produce } from '../../support/kafka-client.js';
 
@@ -35,7 +35,7 @@ async function write(cluster: Cluster, values: readonly string[], partitions = [
 }
 
 test('a lost response makes a producer write twice, and the record shows it', () =>
-  withCluster('lost response', ONE, async (cluster) => {
+  withSharedCluster('lost response', ONE, async (cluster) => {
     const record = await cluster.recordRequests();
     const lost = await cluster.disturbRequests({ api: 'Produce', offset: 1, afterEffect: true, disconnect: true });
     const producer = clientOf(cluster).producer();
@@ -83,7 +83,7 @@ test('errors that mean a written batch write it first, for the selected partitio
   }));
 
 test('faults select by client, group and transactional id', () =>
-  withCluster('selectors', ONE, async (cluster) => {
+  withSharedCluster('selectors', ONE, async (cluster) => {
     await cluster.topic('bills').send('first');
     const count = Infinity;
     const selectors: RequestFault[] = [{ group: 'a' }, { transactionalId: 'a' }, { clientId: 'a' }];
@@ -109,7 +109,7 @@ test('faults select by client, group and transactional id', () =>
   }));
 
 test('a held request waits for its callback, and a reset releases it', () =>
-  withCluster('held', ONE, async (cluster) => {
+  withSharedCluster('held', ONE, async (cluster) => {
     await cluster.topic('bills').send('first');
     await cluster.disturbRequests({ api: 'Produce', hold: () => cluster.topic('bills').send('overtakes') });
     await write(cluster, ['held']);
@@ -130,7 +130,7 @@ test('a held request waits for its callback, and a reset releases it', () =>
   }));
 
 test('a predicate chooses the request, and a fault that it adds still applies', () =>
-  withCluster('predicate', ONE, async (cluster) => {
+  withSharedCluster('predicate', ONE, async (cluster) => {
     await cluster.topic('bills').send('first');
     await cluster.disturbRequests({
       api: 'Produce',
@@ -146,7 +146,7 @@ test('a predicate chooses the request, and a fault that it adds still applies', 
   }));
 
 test('a duration begins with the first hit', () =>
-  withCluster('duration', ONE, async (cluster) => {
+  withSharedCluster('duration', ONE, async (cluster) => {
     await cluster.topic('bills').send('first');
     const outage = await cluster.disturbRequests({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', durationMs: 1 });
     await ask(cluster.bootstrapServers[0], metadata, { topics: [] });
@@ -156,7 +156,7 @@ test('a duration begins with the first hit', () =>
   }));
 
 test('delivery pauses within a batch, also for a fetch that was already waiting', () =>
-  withCluster('fetch end', ONE, async (cluster) => {
+  withSharedCluster('fetch end', ONE, async (cluster) => {
     await cluster.topic('bills').send('0');
     const record = await cluster.recordRequests();
     const consumer = clientOf(cluster).consumer({ groupId: 'billing', maxWaitTimeInMs: 500 });
@@ -188,7 +188,7 @@ test('delivery pauses within a batch, also for a fetch that was already waiting'
   }));
 
 test('a paused broker learns of a fault when it resumes, and a killed one records its open requests', () =>
-  withCluster('pause and kill', ONE, async (cluster) => {
+  withSharedCluster('pause and kill', ONE, async (cluster) => {
     await cluster.topic('bills').send('first');
     await cluster.broker(1).pause();
     const record = await cluster.recordRequests();
@@ -227,7 +227,7 @@ test('a login is disturbed only by a fault that names its API', () =>
   }));
 
 test('every name of Kafka is taken, and faults that cannot work are refused', () =>
-  withCluster('names', ONE, async (cluster) => {
+  withSharedCluster('names', ONE, async (cluster) => {
     await cluster.disturbRequests({ api: ['ShareFetch', 'Vote'], error: 'CONTROLLER_ID_NOT_REGISTERED' });
     const faults: [object, RegExp][] = [
       [{ api: 'Fetch', group: 'a', delayMs: 1 }, /Fetch name no group; select them by clientId/],

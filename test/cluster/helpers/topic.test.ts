@@ -4,7 +4,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import type { PartitionInfo, TopicMessage } from '../../../src/index.js';
-import { codeOf, withCluster } from '../../support/clusters.js';
+import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
 
 const test = suite('topics');
 
@@ -39,7 +39,7 @@ test('messages are sent, read back, selected and waited for', () =>
   }));
 
 test('keys and headers that are no text keep their bytes, also when they are sent again', () =>
-  withCluster('bytes', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('bytes', { nodes: 1, brokers: 1 }, async (cluster) => {
     const topic = cluster.topic('orders');
     const [key, other] = [Uint8Array.of(0xff, 0xfe, 0), Uint8Array.of(0xfd)];
     const headers = { constructor: 'x', trace: other, ['__proto__']: ['é', key] };
@@ -69,7 +69,7 @@ test('keys and headers that are no text keep their bytes, also when they are sen
   }));
 
 test('a traced message tells which brokers have it, and when it was committed', () =>
-  withCluster('trace', { nodes: 1, brokers: 3 }, async (cluster) => {
+  withSharedCluster('trace', { nodes: 1, brokers: 3 }, async (cluster) => {
     await cluster.store().createTopic('orders', { partitions: 2, replicationFactor: 3 });
     const topic = cluster.topic('orders');
     await topic.send({ value: 'before', partition: 1 });
@@ -111,7 +111,7 @@ test('keys choose the same partitions as with kafkajs, and its messages are read
   }));
 
 test('messages of open and aborted transactions are not shown', () =>
-  withCluster('transactions', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('transactions', { nodes: 1, brokers: 1 }, async (cluster) => {
     const kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
     const producer = kafka.producer({ transactionalId: 'payments', maxInFlightRequests: 1, idempotent: true });
     await producer.connect();
@@ -129,7 +129,7 @@ test('messages of open and aborted transactions are not shown', () =>
   }));
 
 test('a message is written once, also while its leader is killed', () =>
-  withCluster('killed leader', { nodes: 1, brokers: 3 }, async (cluster) => {
+  withSharedCluster('killed leader', { nodes: 1, brokers: 3 }, async (cluster) => {
     const topic = cluster.topic('orders');
     await topic.send('0');
     const leader = (await cluster.store().getPartition('orders', 0))?.leader ?? 0;
@@ -157,7 +157,7 @@ test('the cluster needs no password of its own', () => {
 });
 
 test('wrong calls say what is wrong', () =>
-  withCluster('wrong calls', { nodes: 1, brokers: 1 }, async (cluster) => {
+  withSharedCluster('wrong calls', { nodes: 1, brokers: 1 }, async (cluster) => {
     assert.is(await codeOf(cluster.topic('none').messages()), 'TopicNotFound');
     assert.is(await codeOf(cluster.topic('late').messages({ atLeast: 1, timeoutMs: 50 })), 'Timeout');
     const topic = cluster.topic('orders');
