@@ -96,7 +96,7 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
     if (error.code === 'commander.help') throw usageError(`${words.join(' ')}: a command is missing; try --help`);
     const advice = adviseOnHabits(program, words);
     // A similar name is a worse guess than a known habit.
-    const [problem = ''] = advice.length > 0 ? error.message.split('\n') : [error.message];
+    const [problem = ''] = advice.length > 0 ? error.message.split(/\.?(?:\n|$)/) : [error.message];
     if (isTooSoon(program, words[0]) && advice.length === 0) {
       advice.push(`it must follow the command: conclave COMMAND ${words[0]} …`);
     }

@@ -1,5 +1,5 @@
 /** What to write here in place of the usual commands and options of Kafka's own tools, of kcat and of rpk. */
-import type { Command } from 'commander';
+import type { Command, Option } from 'commander';
 
 /**
  * By a pattern for the command's words after `conclave`, and then by the words of other tools, with blanks between them.
@@ -13,6 +13,7 @@ const HABITS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
     'kafka-consumer-groups': 'write conclave group list, describe, reset-offsets or delete',
     'cluster -L': 'write conclave status, health, broker list or partition list',
     '-Q kafka-get-offsets': 'write conclave topic offsets NAME',
+    'acl acls security kafka-acls': "Kafka's own tools manage ACLs, and the console shows them",
     'start container kafka-server-start': 'write conclave up',
   },
   '^(|topic|group|partition)$': {
@@ -28,6 +29,7 @@ const HABITS: Readonly<Record<string, Readonly<Record<string, string>>>> = {
   },
   '^(up|run|drill)': {
     '--override -X': 'write --set KEY=VALUE',
+    'server.properties': 'write --config server.properties',
   },
   '^migrate': {
     '--bootstrap-server -b': 'write --bootstrap',
@@ -137,14 +139,17 @@ export function adviseOnHabits(program: Command, words: readonly string[]): stri
     path.push(word);
     command = next;
   }
-  const known = new Set(command.options.flatMap(({ short, long }) => [short, long]));
+  const optionOf = (name = ''): Option | undefined =>
+    command.options.find(({ short, long }) => name === short || name === long);
   const own = words.slice(path.length, words.includes('--') ? words.indexOf('--') : undefined);
-  const names = own.map((word) => word.replace(/^(-[^-]).+/s, '$1').replace(/=.*|\.sh$/s, ''));
+  const names = own
+    .filter((_, index) => optionOf(own[index - 1])?.required !== true)
+    .map((word) => word.replace(/^(-[^-]).+/s, '$1').replace(/=.*|\.sh$|^.*\//gs, ''));
   const habits = Object.entries(HABITS).flatMap(([pattern, rows]) =>
     RegExp(pattern).test(path.join(' ')) ? Object.entries(rows) : [],
   );
   const advice = [...new Set(names)].flatMap((name) => {
-    const habit = known.has(name) ? undefined : habits.find(([list]) => list.split(' ').includes(name));
+    const habit = optionOf(name) ? undefined : habits.find(([list]) => list.split(' ').includes(name));
     return habit === undefined ? [] : `for ${name}, ${habit[1]}`;
   });
   // kcat and rpk write -o for the offset.

@@ -47,6 +47,7 @@ const HABITS: readonly (readonly [typed: string, working: string, ...named: stri
   ['group seek g --to start', 'group reset-offsets g --to start', 'reset-offsets'],
   ['group describe --group g --members', 'group describe g', 'after the verb', 'members'],
   ['partition reassign --reassignment-json-file f --execute', 'partition reassign a:0 1', '--file'],
+  ['up config/server.properties', 'up --config config/server.properties', '--config'],
   ['up --override num.partitions=2', 'up --set num.partitions=2', '--set'],
 ];
 
@@ -66,6 +67,7 @@ for (const [typed, working, ...named] of HABITS) {
 
 test("the options of this command and of the user's get no advice", () => {
   assert.not.match(complaintOf('topic produce a -p x'), '; for');
+  assert.not.match(complaintOf('up --config server.properties --strcit'), '; for');
   assert.not.match(complaintOf('run --strcit -- tool -X'), '; for');
   assert.not.match(complaintOf('topic consume a -o json --num x'), '; for');
 });
