@@ -1,0 +1,163 @@
+/** Turns the lines that `topic produce` reads into messages. JSON is read as text, and plain lines keep their bytes. */
+import { isUtf8 } from 'node:buffer';
+import { TextDecoder } from 'node:util';
+import { parseMessages } from '../../exact-json.js';
+import { usageError } from '../errors.js';
+import type { Delimiters } from './message-formats.js';
+
+export interface LineForm extends Delimiters {
+  /** Each line is a message in the form of the HTTP service. */
+  readonly readsJson: boolean;
+  readonly key?: string;
+  readonly header: readonly (readonly [string, string | null])[];
+  readonly partition?: number;
+  readonly tombstone?: true;
+  readonly subject?: string;
+  readonly keySubject?: string;
+}
+
+export type Posted = Readonly<Record<string, unknown>>;
+
+/** Each character stands for one byte. Null: the line has no key. */
+interface Parts {
+  readonly key: string | null;
+  readonly value: string;
+}
+
+/** In Base64 this still fits into a request. */
+const MAX_LINE_BYTES = 5 * 1024 * 1024;
+const UTF16_MARKS: Readonly<Record<string, string>> = { fffe: 'utf-16le', feff: 'utf-16be' };
+const UTF8_MARK = /^\xef\xbb\xbf/;
+const ANY_MARK = /^(?:\xef\xbb\xbf|\xff\xfe|\xfe\xff)/;
+const BLANK = /^[ \t\r\n]*$/;
+
+/** Yields the messages that each chunk completes. Rejects with a usage `CommandError`. */
+export async function* messagesIn(
+  input: AsyncIterable<Buffer>,
+  form: LineForm,
+  warn: (text: string) => void,
+): AsyncGenerator<Posted[], void, void> {
+  const { readsJson, subject, delimiter = Buffer.from('\n') } = form;
+  const readLine = createLineReader(form, warn);
+  for await (const lines of linesOf(readsJson || subject !== undefined ? inUtf8(input) : input, delimiter)) {
+    yield lines.flatMap(readLine);
+  }
+}
+
+/** Converts UTF-16 that begins with its mark, as Windows PowerShell saves it. */
+async function* inUtf8(input: AsyncIterable<Buffer>): AsyncGenerator<Buffer, void, void> {
+  let decoder: TextDecoder | null | undefined;
+  for await (const chunk of input) {
+    const encoding = UTF16_MARKS[chunk.toString('hex', 0, 2)];
+    if (decoder === undefined) decoder = encoding === undefined ? null : new TextDecoder(encoding);
+    yield decoder === null ? chunk : Buffer.from(decoder.decode(chunk, { stream: true }));
+  }
+}
+
+/** Yields the lines that each chunk completes. The last line needs no delimiter. */
+async function* linesOf(input: AsyncIterable<Buffer>, delimiter: Buffer): AsyncGenerator<Buffer[], void, void> {
+  let rest: Buffer = Buffer.alloc(0);
+  for await (const chunk of input) {
+    rest = Buffer.concat([rest, chunk]);
+    const lines: Buffer[] = [];
+    for (let end = rest.indexOf(delimiter); end !== -1; end = rest.indexOf(delimiter)) {
+      lines.push(rest.subarray(0, end));
+      rest = rest.subarray(end + delimiter.length);
+    }
+    yield lines;
+    if (rest.length > MAX_LINE_BYTES) throw usageError(`a line has more than ${MAX_LINE_BYTES} bytes`);
+  }
+  if (rest.length > 0) yield [rest];
+}
+
+/** The returned function gives the message of a line, if it has one. The line itself wins over the options. */
+function createLineReader(form: LineForm, warn: (text: string) => void): (line: Buffer) => Posted[] {
+  const headers = new Map<string, (string | null)[]>();
+  for (const [name, value] of form.header) headers.set(name, [...(headers.get(name) ?? []), value]);
+  const warned = new Set<string>();
+  let number = 0;
+  const readDelimited = (line: Buffer): Posted | null => {
+    const parts = partsOf(line, form);
+    const harm = parts === null ? null : harmIn(parts, form);
+    if (harm !== null && !warned.has(harm)) warn(`line ${number} ${harm}`);
+    if (harm !== null) warned.add(harm);
+    return parts === null ? null : messageOf(parts, form);
+  };
+  return (line) => {
+    number += 1;
+    const own = form.readsJson ? readJson(line, number) : readDelimited(line);
+    if (own === null) return [];
+    const hasOwnKey = (own['key'] ?? own['keyBase64'] ?? null) !== null;
+    const key = hasOwnKey ? own['key'] : form.key;
+    // Messages without a key stay together, as with other producers, and so they keep their order.
+    const partition = form.partition ?? (hasOwnKey || key !== undefined ? undefined : 0);
+    const all = headers.size === 0 ? {} : { headers: { ...Object.fromEntries(headers), ...(own['headers'] ?? {}) } };
+    return [{ partition, ...own, key, ...all }];
+  };
+}
+
+/** Where a schema asks for JSON, a mark and the rest of a line end are dropped. Null: the line is no message. */
+function partsOf(line: Buffer, form: LineForm): Parts | null {
+  const { keyDelimiter, subject, keySubject } = form;
+  const bytes = line.toString('latin1');
+  const unmarked = (subject ?? keySubject) === undefined ? bytes : bytes.replace(UTF8_MARK, '');
+  const text = subject === undefined ? unmarked : unmarked.replace(/\r$/, '');
+  const end = keyDelimiter === undefined ? -1 : text.indexOf(keyDelimiter.toString('latin1'));
+  if (keyDelimiter === undefined || end === -1)
+    return BLANK.test(text) && skipsBlank(form) ? null : { key: null, value: text };
+  return { key: text.slice(0, end), value: text.slice(end + keyDelimiter.length) };
+}
+
+/** A blank line cannot be JSON, but it can be a tombstone if it needs no key of its own. */
+function skipsBlank({ keyDelimiter, key, tombstone, subject, keySubject }: LineForm): boolean {
+  if (keyDelimiter !== undefined && key === undefined) return (subject ?? keySubject) !== undefined;
+  return subject !== undefined && tombstone !== true;
+}
+
+/** What the bytes of a text file do to a key or a tombstone. Null: nothing. */
+function harmIn({ key, value }: Parts, form: LineForm): string | null {
+  const isKeyed = form.keyDelimiter !== undefined && form.key === undefined;
+  if (key === null && isKeyed && BLANK.test(value)) return 'is empty, and becomes a message without a key';
+  const harm = key === null ? null : harmToKey(key, value, form);
+  if (harm !== null) return harm;
+  return form.tombstone === true ? harmToTombstone(value) : null;
+}
+
+function harmToKey(key: string, value: string, { keySubject, delimiter }: LineForm): string | null {
+  if (ANY_MARK.test(key)) return 'begins with a byte-order mark, which stays in its key; save UTF-8 without one';
+  if (/^[\r\n]|\r$/.test(key) && keySubject === undefined) {
+    return "has a line end in its key; -D names what ends a message, such as -D ';\\n'";
+  }
+  const hasMoreLines = delimiter === undefined && /\r[^\r]+\r$/.test(value);
+  return hasMoreLines ? "contains more lines, which end with a carriage return; -D '\\r' reads their keys" : null;
+}
+
+function harmToTombstone(value: string): string | null {
+  if (value === '\r') return "ends with CRLF, so its value is \\r and no tombstone; -D '\\r\\n' reads such lines";
+  if (value !== '' && BLANK.test(value)) return 'has only spaces or line ends as its value, so it is no tombstone';
+  const isMarked = ANY_MARK.test(value) && BLANK.test(value.replace(ANY_MARK, '').replaceAll('\0', ''));
+  return isMarked ? 'has a byte-order mark as its value, so it is no tombstone; save UTF-8 without one' : null;
+}
+
+function messageOf({ key, value }: Parts, { tombstone }: LineForm): Posted {
+  const field = (bytes: string, name: string, encodedName: string): Posted =>
+    bytes === '' && tombstone === true
+      ? { [name]: null }
+      : { [encodedName]: Buffer.from(bytes, 'latin1').toString('base64') };
+  return { ...(key === null ? {} : field(key, 'key', 'keyBase64')), ...field(value, 'value', 'base64') };
+}
+
+/** Null: the line is blank. */
+function readJson(line: Buffer, number: number): Posted | null {
+  const text = new TextDecoder().decode(line).trim();
+  if (text === '') return null;
+  try {
+    if (isUtf8(line) && text.startsWith('{')) {
+      const { topic: _topic, ...message } = parseMessages(text) as Posted;
+      return message;
+    }
+  } catch {
+    // The message below says what is expected.
+  }
+  throw usageError(`line ${number} must be a message in JSON, such as {"key":"a","value":"first"}`);
+}
