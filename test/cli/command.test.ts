@@ -153,7 +153,7 @@ test('up -o json prints status, brokers and topics once, and stays up', async ()
   };
   assert.match(state.url, /^http:\/\/127\.0\.0\.1:\d+$/);
   assert.is(state.status.nodes.length, 1);
-  assert.is(state.brokers.map((broker) => broker.rack).join(' '), 'rack-1 rack-1 rack-2');
+  assert.is(state.brokers.map((broker) => broker.rack).join(' '), 'rack-1 rack-2 rack-3');
   assert.is(state.topics.length, 12);
 });
 

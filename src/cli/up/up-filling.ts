@@ -58,9 +58,10 @@ async function readFilling(path: string | null, brokerOffset: number): Promise<F
 
 /** Brokers that the settings describe have only the rack that these name. */
 function requestedBrokers(count: number, { ids, settings }: UpConfig, { hasSample }: ClusterDefaults): NewBroker[] {
-  // The pairs of the sample would put three brokers in two racks, and two of three leaders on one broker.
+  // With fewer or more brokers, the pairs of `up` would fill the racks unevenly, and so would the leaders.
+  const isPaired = hasSample && count > 3 && (count < 8 || count % 6 === 0);
   if (ids.length === 0 && settings[0]?.['broker.rack'] === undefined)
-    return localBrokers(count).map((broker, at) => (hasSample ? broker : { ...broker, rack: `rack-${(at % 3) + 1}` }));
+    return localBrokers(count).map((broker, at) => (isPaired ? broker : { ...broker, rack: `rack-${(at % 3) + 1}` }));
   return Array.from({ length: count }, (_, index) => {
     const id = ids[index] ?? Math.max(0, ...ids) + index - ids.length + 1;
     return { id, addr: addressOf(id) };
