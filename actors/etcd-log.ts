@@ -18,9 +18,10 @@ import { serveActor, type ActorContext } from '../src/runtime/serve.js';
 import type { ActorOutcome, ActorTask } from '../src/runtime/task.js';
 
 export default function etcdLog(task: ActorTask): Promise<ActorOutcome> {
-  return serveActor<EtcdLogConfigMessage>(task, async (context) => {
-    return new EtcdLogShell(context, await EtcdClient.open(context.config.access));
-  });
+  return serveActor<EtcdLogConfigMessage>(
+    task,
+    (context) => new EtcdLogShell(context, new EtcdClient(context.config.access, context.config.tls)),
+  );
 }
 
 class EtcdLogShell implements EtcdLogControl {

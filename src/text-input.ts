@@ -24,7 +24,7 @@ export function withoutMark(text: string): string {
 
 /** Returns the first line, since files and secret stores often end a secret with a newline that is not part of it. */
 export function secretIn(text: string): string {
-  return withoutMark(text).split(/\r?\n/, 1)[0] ?? '';
+  return withoutMark(text).split(/[\r\n]/, 1)[0] ?? '';
 }
 
 /** The origin of a URL. A port that was typed is kept, even if it is the default of the scheme. */

@@ -3,12 +3,12 @@
  * which is read only when needed, since other users can see the command line.
  */
 
-import { decodeText, originOf, secretIn } from '../text-input.js';
-import { readFile } from 'node:fs/promises';
+import { originOf, secretIn } from '../text-input.js';
 import { InvalidArgumentError, Option, type Command } from 'commander';
 import type { EtcdPlace } from '../index.js';
 import { ClusterError } from '../errors.js';
 import { CommandError, ExitCode, usageError } from './errors.js';
+import { readBytes, readTextFile } from './input/text-file.js';
 import { withScheme } from './options.js';
 
 /** As commander returns them. Undefined: not given. */
@@ -104,13 +104,15 @@ function checkTogether(options: ParsedEtcdOptions, endpoints: readonly string[])
   }
 }
 
-/** Reads the password, if one is needed, from the first line of its file. Rejects with a usage `CommandError`. */
+/**
+ * Reads the password, if one is needed, from the first line of its file, and keeps the certificates for the library,
+ * which reports those that cannot be read. Rejects with a usage `CommandError`.
+ */
 export async function readLocation({ location, passwordFile }: EtcdTarget): Promise<EtcdPlace> {
+  const { caFile, certFile, keyFile } = location;
+  await Promise.allSettled([caFile, certFile, keyFile].flatMap((path) => (path === undefined ? [] : readBytes(path))));
   if (passwordFile === null) return location;
-  const bytes = await readFile(passwordFile).catch((error: unknown) => {
-    throw usageError(`cannot read ${passwordFile}: ${(error as NodeJS.ErrnoException).code ?? String(error)}`);
-  });
-  const password = secretIn(decodeText(bytes));
+  const password = secretIn(await readTextFile(passwordFile));
   if (password === '') throw usageError(`${passwordFile}: the first line must contain the password, but it is empty`);
   return { ...location, password };
 }

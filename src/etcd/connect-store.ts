@@ -14,6 +14,7 @@ import type { ClusterMetrics } from '../cluster/metrics/metrics.js';
 import type { MetadataHealth } from '../metadata/queries/health.js';
 import { openHostLogger } from '../runtime/logger.js';
 import { resolveConnectOptions, type ConnectOptions, type ResolvedConnectOptions } from './connect-options.js';
+import { readCredentials } from './etcd-access.js';
 import { EtcdHost, ONLY_NODE } from './etcd-host.js';
 import { judgeStore, type EtcdStatus } from './etcd-status.js';
 
@@ -51,7 +52,7 @@ export async function connectStore(options: ConnectOptions): Promise<ConnectedSt
 
 async function connectBy(deadline: StartDeadline, resolved: ResolvedConnectOptions): Promise<ConnectedStore> {
   checkDeadline(deadline);
-  const host = new EtcdHost(resolved, await openHostLogger(resolved.logger));
+  const host = new EtcdHost(resolved, await readCredentials(resolved.access), await openHostLogger(resolved.logger));
   try {
     await host.ready(deadline);
   } catch (error) {

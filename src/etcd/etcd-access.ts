@@ -2,6 +2,8 @@
 import { readFile } from 'node:fs/promises';
 import { must } from '../assert.js';
 import { invalid } from '../errors.js';
+import { keptFiles } from '../kept-files.js';
+import { causeOf } from '../system-errors.js';
 import { decodeText } from '../text-input.js';
 import type { GrpcTls } from './grpc-connection.js';
 
@@ -29,11 +31,11 @@ export async function readCredentials({ caFile, certFile, keyFile }: EtcdAccess)
   };
 }
 
-async function readPem(path: string | null): Promise<Buffer | undefined> {
+async function readPem(path: string | null): Promise<string | undefined> {
   if (path === null) return undefined;
   try {
-    return Buffer.from(decodeText(await readFile(path)));
+    return decodeText(keptFiles.get(path) ?? (await readFile(path)));
   } catch (error) {
-    throw invalid(`${path} cannot be read: ${(error as Error).message}`);
+    throw invalid(`${path} cannot be read: ${causeOf(error)}`);
   }
 }

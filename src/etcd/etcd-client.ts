@@ -47,7 +47,7 @@ export class EtcdClient {
     return new EtcdClient(access, await readCredentials(access));
   }
 
-  private constructor(access: EtcdAccess, tls: GrpcTls | null) {
+  constructor(access: EtcdAccess, tls: GrpcTls | null) {
     this.#access = access;
     this.#tls = tls;
     this.#connection = this.#connect();

@@ -21,6 +21,7 @@ import type { ResolvedConnectOptions } from './connect-options.js';
 import type { EtcdLogControl } from './etcd-messages.js';
 import type { EtcdReport } from './etcd-status.js';
 import { noMembers } from './log/layout.js';
+import type { GrpcTls } from './grpc-connection.js';
 
 /** The router numbers its nodes. Here there is only this one. */
 export const ONLY_NODE = 1;
@@ -40,7 +41,7 @@ export class EtcdHost {
   #end: ActorEnd | null = null;
   #closing: Promise<void> | null = null;
 
-  constructor(options: ResolvedConnectOptions, logger: HostLogger | null) {
+  constructor(options: ResolvedConnectOptions, tls: GrpcTls | null, logger: HostLogger | null) {
     const { access, proposalTimeoutMs, brokerSessionTimeoutMs, snapshotEntries } = options;
     const { controllerTimeoutMs, trailingEntries } = options;
     this.#options = options;
@@ -68,7 +69,11 @@ export class EtcdHost {
       kind: 'etcd-log',
       life: nextLife(),
       labels: { writer },
-      config: { access, log: { writer, controllerTimeoutMs, trailingEntries, firstRules: sealRules(NEWEST_RULES) } },
+      config: {
+        access,
+        tls,
+        log: { writer, controllerTimeoutMs, trailingEntries, firstRules: sealRules(NEWEST_RULES) },
+      },
       ports: { host: hostLog.port2, store: logStore.port1 },
     });
     this.router.news.on('leadership', () => this.#changes.announce());

@@ -2,11 +2,14 @@
 import type { EngineControl } from '../consensus/engine.js';
 import type { EtcdAccess } from './etcd-access.js';
 import type { MemberStatus } from './etcd-protocol.js';
+import type { GrpcTls } from './grpc-connection.js';
 import type { EtcdLogConfig, EtcdLogStatus } from './log/inputs.js';
 import type { KvFailure } from './log/kv.js';
 
 export interface EtcdLogConfigMessage {
   readonly access: EtcdAccess;
+  /** The content of the files in `access`. */
+  readonly tls: GrpcTls | null;
   readonly log: EtcdLogConfig;
 }
 

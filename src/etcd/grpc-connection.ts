@@ -27,9 +27,9 @@ export class GrpcError extends Error {
 
 /** The values are in PEM format. */
 export interface GrpcTls {
-  readonly ca: Buffer;
-  readonly cert?: Buffer;
-  readonly key?: Buffer;
+  readonly ca: Buffer | string;
+  readonly cert?: Buffer | string;
+  readonly key?: Buffer | string;
 }
 
 export type GrpcMetadata = Readonly<Record<string, string>>;

@@ -3,15 +3,15 @@
  * and finds how to connect: TLS, certificates, user name and password. It knows the names of the Java client and those
  * of librdkafka. Other properties have no effect.
  */
-import { readFile } from 'node:fs/promises';
 import type { Credentials } from '../../kafka/client/authentication.js';
 import type { TlsOptions } from '../../kafka/client/connection.js';
 import { jaasOptions } from '../../kafka/client/jaas-config.js';
 import type { Security } from '../../kafka/client/network.js';
 import { strictPem } from '../../kafka/client/pem-text.js';
-import { usageError } from '../errors.js';
+import { describeError, usageError } from '../errors.js';
 import { expandHome } from '../options.js';
 import { readProperties, type Properties } from './properties-file.js';
+import { readBytes } from './text-file.js';
 
 const PROTOCOLS: Readonly<Record<string, { readonly tls: boolean; readonly sasl: boolean }>> = {
   PLAINTEXT: { tls: false, sasl: false },
@@ -32,6 +32,11 @@ const PEM_SOURCES = {
 export async function readClientSecurity(path: string | null): Promise<Security> {
   if (path === null) return { tls: null, credentials: null };
   const properties = await readProperties(expandHome(path));
+  // Otherwise the messages would travel without the protection that the file asks for.
+  const misspelt = [...properties.keys()].find((name) => /^security[._-]?protocol$/i.test(name));
+  if (misspelt !== undefined && !properties.has('security.protocol')) {
+    throw usageError(`${path}: ${misspelt} must be written security.protocol`);
+  }
   const given = properties.get('security.protocol') ?? 'PLAINTEXT';
   const protocol = PROTOCOLS[given.toUpperCase()];
   if (protocol === undefined) {
@@ -69,12 +74,12 @@ async function readPem(properties: Properties, names: readonly string[]): Promis
   throw usageError(`${name}: ${value} must be in the format PEM; keytool -exportcert -rfc and openssl write it`);
 }
 
-/** Java's key stores are not text, so nothing is decoded. Without its zero bytes, PEM in UTF-16 is ASCII too. */
+/** Java's key stores are not text, so nothing is decoded. */
 async function readAscii(name: string, path: string): Promise<string> {
-  const text = await readFile(expandHome(path), 'latin1').catch((error: unknown) => {
-    throw usageError(`${name}: cannot read ${path}: ${String((error as NodeJS.ErrnoException).code)}`);
+  const bytes = await readBytes(expandHome(path)).catch((error: unknown) => {
+    throw usageError(`${name}: ${describeError(error)}`);
   });
-  return text.replaceAll('\0', '');
+  return bytes.toString('latin1');
 }
 
 function credentialsIn(properties: Properties, path: string): Credentials {

@@ -2,14 +2,25 @@
  * Turns the environment of a Kafka container into the settings of a broker, as the images of Apache, Confluent, Bitnami
  * and wurstmeister do when they start.
  */
+import { existsSync } from 'node:fs';
 import { namedTopic, TOPIC_FORM, type NamedTopic } from '../up/broker-config-options.js';
-import { usageError } from '../errors.js';
+import { describeError, usageError } from '../errors.js';
+import { loginsInJaasFile, loginsOfBitnami, settingFor } from './image-users.js';
+import { propertyValue } from './properties-file.js';
 import { readTextFile } from './text-file.js';
 
 type Settings = Map<string, string>;
 
+/** `typed`: the names of the settings from `--set`, which count before all that is derived here. */
+interface Completion {
+  readonly environment: NodeJS.ProcessEnv;
+  readonly typed: ReadonlySet<string>;
+  readonly warn: (line: string) => void;
+}
+
 /** These are read by name, or come from the links that Kubernetes and Docker make to a service called kafka. */
-const NO_SETTINGS = /^KAFKA_(CREATE_TOPICS|CLIENT_(USERS|PASSWORDS)$|SERVICE_|PORT_\d|\d+_)/;
+const NO_SETTINGS =
+  /^KAFKA_(CREATE_TOPICS|(CLIENT_(USERS|PASSWORDS)|(INTER_)?BROKER_(USER|PASSWORD)|MOUNTED_CONF_DIR)$|SERVICE_|PORT_\d|\d+_)/;
 /** Bitnami's own names for settings. */
 const RENAMED: readonly (readonly [RegExp, string])[] = [
   [/^kraft\.cluster\.id$/, 'cluster.id'],
@@ -17,34 +28,87 @@ const RENAMED: readonly (readonly [RegExp, string])[] = [
   [/^tls\.(.+)\.client\.auth$/, 'listener.name.$1.ssl.client.auth'],
   [/^tls\.truststore\.file$/, 'ssl.truststore.location'],
   [/^certificate\.password$/, 'ssl.key.password'],
+  [/^logs\.dirs$/, 'log.dirs'],
+  [/^segment\.bytes$/, 'log.segment.bytes'],
+  [/^max\.message\.bytes$/, 'message.max.bytes'],
+  [/^listener\.name\.sasl\.(ssl|plaintext)\./, 'listener.name.sasl_$1.'],
 ];
+/** Bitnami's image copies these over their twins with `KAFKA_CFG_`. Settings without an effect here are left out. */
+const BEFORE_CFG =
+  /^KAFKA_((ADVERTISED_)?LISTENERS|(BROKER|NODE)_ID|CONTROLLER_QUORUM_VOTERS|PROCESS_ROLES|DEFAULT_REPLICATION_FACTOR|(DELETE_TOPIC|AUTO_CREATE_TOPICS)_ENABLE|INTER_BROKER_LISTENER_NAME|LISTENER_SECURITY_PROTOCOL_MAP|LOG_(DIRS|FLUSH_INTERVAL_(MESSAGES|MS)|RETENTION_(BYTES|HOURS)|SEGMENT_BYTES)|MESSAGE_MAX_BYTES|NUM_PARTITIONS|SOCKET_REQUEST_MAX_BYTES)$/;
+const OLD_NAMES = /^KAFKA_(LOGS_DIRS|SEGMENT_BYTES|MAX_MESSAGE_BYTES)$/;
+/** With `_FILE` after them, these variables name a file whose content replaces their value in Bitnami's image. */
+const FROM_FILE =
+  /^(KAFKA_((KRAFT_)?CLUSTER_ID|CFG_SASL_ENABLED_MECHANISMS|(HEAP_)?OPTS|(INTER_BROKER|CONTROLLER|ZOOKEEPER)_(USER|PASSWORD)|CERTIFICATE_PASSWORD|TLS_(TRUSTSTORE_FILE|TYPE|CLIENT_AUTH)|CLIENT_(USERS|PASSWORDS|LISTENER_NAME)|MOUNTED_CONF_DIR))_FILE$/;
 /** Where the images of Apache and Confluent look for the files that variables name. */
 const SECRETS = '/etc/kafka/secrets';
 const BITNAMI_CERTIFICATES = '/opt/bitnami/kafka/config/certs';
 
-/** `KAFKA_CFG_X` counts before `KAFKA_X`. In a name, `_` stands for a dot, `__` for `_`, and `___` for `-`. */
-export function settingsIn(environment: NodeJS.ProcessEnv): Settings {
-  const settings: Settings = new Map();
-  const { CLUSTER_ID: clusterId = '' } = environment;
-  if (clusterId !== '') settings.set('cluster.id', clusterId);
-  for (const pattern of [/^KAFKA_(?!CFG_)(.+)/, /^KAFKA_CFG_(.+)/]) {
-    for (const [variable, value = ''] of Object.entries(environment)) {
-      const written = pattern.exec(variable)?.[1];
-      if (written === undefined || value.trim() === '' || NO_SETTINGS.test(variable) || value.startsWith('tcp://'))
-        continue;
-      const name = written.toLowerCase().replace(/_{1,3}/g, ({ length }) => '._-'.charAt(length - 1));
-      settings.set(
-        RENAMED.reduce((each, [from, to]) => each.replace(from, to), name),
-        value.trim(),
-      );
+/** Replaces Bitnami's `_FILE` variables by what they stand for. Like the image, it goes on if a file is missing. */
+export async function withFileVariables(
+  environment: NodeJS.ProcessEnv,
+  warn: (line: string) => void,
+): Promise<NodeJS.ProcessEnv> {
+  const read = Object.fromEntries(Object.entries(environment).filter(([name]) => !FROM_FILE.test(name)));
+  for (const [name, path = ''] of Object.entries(environment)) {
+    const variable = FROM_FILE.exec(name)?.[1];
+    if (variable === undefined || path.trim() === '') continue;
+    try {
+      read[variable] = (await readTextFile(path.trim())).trim();
+    } catch (error) {
+      warn(`${name} is ignored: ${describeError(error)}`);
     }
   }
+  return read;
+}
+
+/**
+ * In a name, `_` stands for a dot, `__` for `_`, and `___` for `-`. The images write each value unchanged into a
+ * properties file, so its escapes count.
+ */
+export function settingsIn(environment: NodeJS.ProcessEnv): Settings {
+  const isBitnami = Object.keys(environment).some((variable) => variable.startsWith('KAFKA_CFG_'));
+  const settings: Settings = new Map();
+  const variables = Object.entries(environment).sort(([a], [b]) => rankOf(a, isBitnami) - rankOf(b, isBitnami));
+  for (const [variable, value = ''] of variables) {
+    const written = /^(?:KAFKA_(?:CFG_)?|(?=CLUSTER_ID$))(.+)/.exec(variable)?.[1];
+    if (written === undefined || value.trim() === '' || NO_SETTINGS.test(variable) || value.startsWith('tcp://'))
+      continue;
+    const name = written.toLowerCase().replace(/_{1,3}/g, ({ length }) => '._-'.charAt(length - 1));
+    settings.set(
+      RENAMED.reduce((each, [from, to]) => each.replace(from, to), name),
+      variable === 'KAFKA_OPTS' ? value.trim() : propertyValue(value),
+    );
+  }
+  chooseSecrets(settings);
   return settings;
 }
 
+/** Of two variables for one setting, that with the higher rank counts. */
+function rankOf(variable: string, isBitnami: boolean): number {
+  // Only the images of Apache and Confluent know this one.
+  if (variable === 'CLUSTER_ID') return isBitnami ? 0 : 5;
+  if (variable === 'KAFKA_KRAFT_CLUSTER_ID') return 1;
+  if (BEFORE_CFG.test(variable)) return 5;
+  if (OLD_NAMES.test(variable)) return 4;
+  return variable.startsWith('KAFKA_CFG_') ? 3 : 2;
+}
+
+/** The images of Apache and Confluent prefer the files in their folder only if an advertised name ends with SSL. */
+function chooseSecrets(settings: Settings): void {
+  const prefersFiles = settings.get('advertised.listeners')?.includes('SSL://') === true;
+  for (const store of ['keystore', 'truststore']) {
+    const [file, location] = [take(settings, `ssl.${store}.filename`), `ssl.${store}.location`];
+    if (file !== undefined && (prefersFiles || !settings.has(location))) settings.set(location, `${SECRETS}/${file}`);
+  }
+  for (const secret of prefersFiles ? [] : ['key', 'keystore']) {
+    if (settings.has(`ssl.${secret}.password`)) settings.delete(`ssl.${secret}.credentials`);
+  }
+}
+
 /** Adds what the images derive from other settings and from files. Rejects with a usage `CommandError`. */
-export async function completeLikeImages(settings: Settings, environment: NodeJS.ProcessEnv): Promise<void> {
-  addListeners(settings, environment);
+export async function completeLikeImages(settings: Settings, completion: Completion): Promise<void> {
+  addListeners(settings, completion.environment);
   const protocols = ['listeners', 'listener.security.protocol.map'].map((name) => settings.get(name) ?? '');
   const names = Array.from((protocols[0] ?? '').matchAll(/([\w.-]+):\/\//g), ([, name = '']) => name.toUpperCase());
   const mapped = new Map(
@@ -53,9 +117,9 @@ export async function completeLikeImages(settings: Settings, environment: NodeJS
       protocol,
     ]),
   );
-  const used = names.map((name) => mapped.get(name) ?? name);
-  if (used.some((protocol) => protocol.endsWith('SSL'))) await addCertificates(settings);
-  if (used.some((protocol) => protocol.startsWith('SASL'))) await addUsers(settings, environment);
+  if (names.some((name) => (mapped.get(name) ?? name).endsWith('SSL'))) await addCertificates(settings, completion);
+  const withSasl = names.filter((name) => (mapped.get(name) ?? name).startsWith('SASL'));
+  if (withSasl.length > 0) await addUsers(settings, withSasl, completion);
 }
 
 /** A container's clients are outside of it, so the images listen on all interfaces. */
@@ -72,53 +136,44 @@ function addListeners(settings: Settings, environment: NodeJS.ProcessEnv): void 
   }
 }
 
-async function addCertificates(settings: Settings): Promise<void> {
-  for (const store of ['keystore', 'truststore']) {
-    const file = take(settings, `ssl.${store}.filename`);
-    if (file !== undefined) addDefault(settings, `ssl.${store}.location`, `${SECRETS}/${file}`);
-  }
+async function addCertificates(settings: Settings, { environment, typed }: Completion): Promise<void> {
   for (const secret of ['key', 'keystore']) {
-    const file = take(settings, `ssl.${secret}.credentials`);
-    if (file !== undefined) settings.set(`ssl.${secret}.password`, (await readTextFile(`${SECRETS}/${file}`)).trim());
+    const [file, password] = [take(settings, `ssl.${secret}.credentials`), `ssl.${secret}.password`];
+    if (file === undefined || typed.has(password)) continue;
+    settings.set(password, propertyValue(await readTextFile(`${SECRETS}/${file}`)));
   }
   const type = take(settings, 'tls.type')?.toLowerCase();
   if (type === undefined) return;
+  const mounted = `${environment['KAFKA_MOUNTED_CONF_DIR'] ?? '/bitnami/kafka/config'}/certs`;
+  const pathOf = (file: string): string =>
+    `${existsSync(`${mounted}/${file}`) ? mounted : BITNAMI_CERTIFICATES}/${file}`;
   addDefault(settings, 'ssl.client.auth', 'required');
-  addDefault(settings, 'ssl.truststore.location', `${BITNAMI_CERTIFICATES}/kafka.truststore.${type}`);
+  addDefault(settings, 'ssl.truststore.location', pathOf(`kafka.truststore.${type}`));
   if (settings.has('ssl.keystore.location') || settings.has('ssl.keystore.key')) return;
-  if (type !== 'pem') settings.set('ssl.keystore.location', `${BITNAMI_CERTIFICATES}/kafka.keystore.jks`);
+  if (type !== 'pem') settings.set('ssl.keystore.location', pathOf('kafka.keystore.jks'));
   else {
-    settings.set('ssl.keystore.key', await readTextFile(`${BITNAMI_CERTIFICATES}/kafka.keystore.key`));
-    settings.set('ssl.keystore.certificate.chain', await readTextFile(`${BITNAMI_CERTIFICATES}/kafka.keystore.pem`));
+    settings.set('ssl.keystore.key', await readTextFile(pathOf('kafka.keystore.key')));
+    settings.set('ssl.keystore.certificate.chain', await readTextFile(pathOf('kafka.keystore.pem')));
   }
 }
 
-const QUOTED = /"(?:\\.|[^"\\])*"/.source;
-const JAAS_COMMENT = new RegExp(`(${QUOTED})|//.*|/\\*[^]*?\\*/`, 'g');
-const JAAS_SECTION = new RegExp(`(?<![\\w.-])(?:([\\w.-]+)\\.)?KafkaServer\\s*\\{((?:${QUOTED}|[^"}])*)\\}`, 'g');
-
-/** The users are in a JAAS file that `KAFKA_OPTS` names, or in Bitnami's two lists. */
-async function addUsers(settings: Settings, environment: NodeJS.ProcessEnv): Promise<void> {
-  const path = /-Djava\.security\.auth\.login\.config==?["']?([^\s"']+)/.exec(settings.get('opts') ?? '')?.[1];
-  if (path !== undefined) {
-    settings.delete('opts');
-    for (const [, listener, section = ''] of (await readTextFile(path))
-      .replace(JAAS_COMMENT, '$1')
-      .matchAll(JAAS_SECTION)) {
-      addDefault(settings, `${listener === undefined ? '' : `listener.name.${listener}.`}sasl.jaas.config`, section);
-    }
+/** `listeners`: the names of those with SASL. Of two passwords for one user, the one that is added later counts. */
+async function addUsers(settings: Settings, listeners: readonly string[], completion: Completion): Promise<void> {
+  const add = (name: string, options: string): void => {
+    if (options !== '' && !completion.typed.has(name)) settings.set(name, `${settings.get(name) ?? ''}\n${options}`);
+  };
+  const inFile = await loginsInJaasFile(settings.get('opts') ?? '');
+  if (inFile !== null) settings.delete('opts');
+  for (const [name, options] of inFile ?? []) add(name, options);
+  const { shared, betweenBrokers } = loginsOfBitnami(completion.environment, settings, completion.warn);
+  add(settingFor(), shared);
+  const internal = (settings.get('inter.broker.listener.name') ?? 'INTERNAL').toUpperCase();
+  const own = listeners.includes(internal) ? betweenBrokers : '';
+  if (own !== '') {
+    addDefault(settings, settingFor(internal), settings.get(settingFor()) ?? '');
+    add(settingFor(internal), own);
   }
-  const listOf = (variable: string): string[] => (environment[variable] ?? '').split(/[,;\s]+/).filter(Boolean);
-  const [users, passwords] = [listOf('KAFKA_CLIENT_USERS'), listOf('KAFKA_CLIENT_PASSWORDS')];
-  if (users.length !== passwords.length)
-    throw usageError('KAFKA_CLIENT_PASSWORDS must have a password for each of KAFKA_CLIENT_USERS');
-  if (users.length === 0) return;
-  addDefault(
-    settings,
-    'sasl.jaas.config',
-    users.map((user, index) => `user_${user}=${JSON.stringify(passwords[index])}`).join(' '),
-  );
-  addDefault(settings, 'sasl.enabled.mechanisms', 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512');
+  if (shared + own !== '') addDefault(settings, 'sasl.enabled.mechanisms', 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512');
 }
 
 /** Throws a usage `CommandError`. */

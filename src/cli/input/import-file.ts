@@ -4,11 +4,11 @@
  * names, counts and values are acceptable.
  */
 
-import { readFile } from 'node:fs/promises';
 import { ClusterError, detectFormat, readKafkaTopics, readKcatMetadata, readReassignment } from '../../index.js';
 import type { KcatMetadata, KcatTopic, NewBroker, NewPartition, Reassignment, TopicConfig } from '../../index.js';
 import { decodeText } from '../../text-input.js';
 import { usageError } from '../errors.js';
+import { readBytes } from './text-file.js';
 
 export type ImportFile = FillingFile | ReassignmentFile;
 
@@ -42,13 +42,6 @@ export interface WantedTopic {
   source?: string;
 }
 
-const UNREADABLE: Readonly<Record<string, string>> = {
-  ENOENT: 'no such file',
-  EACCES: 'permission denied',
-  EISDIR: 'it is a directory',
-  ERR_ENCODING_INVALID_ENCODED_DATA: 'not text in UTF-8 or UTF-16',
-};
-
 /**
  * `brokerOffset`: added to every broker id in the file. Rejects with a usage `CommandError` that begins with the file
  * and the line.
@@ -78,11 +71,11 @@ export async function readImportFile(path: string, brokerOffset: number): Promis
 }
 
 async function readText(path: string): Promise<string> {
+  const bytes = await readBytes(path);
   try {
-    return decodeText(await readFile(path));
-  } catch (error) {
-    const code = error instanceof Error && 'code' in error ? String(error.code) : '';
-    throw usageError(`cannot read ${path}: ${UNREADABLE[code] ?? code}`);
+    return decodeText(bytes).replace(/\r(?!\n)/g, '\n');
+  } catch {
+    throw usageError(`cannot read ${path}: not text in UTF-8 or UTF-16`);
   }
 }
 

@@ -19,6 +19,12 @@ export function parseProperties(text: string): Properties {
   return properties;
 }
 
+/** Reads a text as the value of one property. A line break without a backslash, which would end the value, stays. */
+export function propertyValue(text: string): string {
+  const joined = text.replace(/\\(?:(?:\r\n?|\n)[ \t\f]*|$|(.))/gs, (escape, next?: string) => (next ? escape : ''));
+  return unescaped(joined).trim();
+}
+
 /** A line continues after an odd number of backslashes. A comment never continues, and never is a continuation. */
 function* logicalLines(text: string): Generator<string> {
   let begun = '';

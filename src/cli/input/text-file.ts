@@ -1,13 +1,52 @@
-/** Reads a text file that an option names. */
-import { readFile } from 'node:fs/promises';
+/** Reads the files and pipes that options and settings name, each of them only once. */
+import { createReadStream } from 'node:fs';
+import { stat } from 'node:fs/promises';
+import { keptFiles } from '../../kept-files.js';
+import { causeOf } from '../../system-errors.js';
 import { decodeText } from '../../text-input.js';
 import { usageError } from '../errors.js';
 
+/** Node has no longer strings. */
+const MAX_MIB = 500;
+
+/** By device and inode, since one pipe has several names, such as /dev/stdin and /dev/fd/0. */
+const pipes = new Map<string, Promise<Buffer>>();
+
+/** Returns the same bytes whenever it is asked for the same path. Rejects with a usage `CommandError`. */
+export async function readBytes(path: string): Promise<Buffer> {
+  try {
+    const bytes = keptFiles.get(path) ?? (await readNew(path));
+    keptFiles.set(path, bytes);
+    return bytes;
+  } catch (error) {
+    throw usageError(`cannot read ${path}: ${causeOf(error)}`);
+  }
+}
+
+async function readNew(path: string): Promise<Buffer> {
+  const found = await stat(path, { bigint: true });
+  if (found.isFile()) return readToEnd(path);
+  const identity = `${found.dev}:${found.ino}`;
+  // Node gives its children sockets instead of pipes, and Linux cannot open those by name.
+  const descriptor = /^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path.replace('/stdin', '/fd/0'))?.[1];
+  const reading = pipes.get(identity) ?? readToEnd(path, found.isSocket() ? descriptor : undefined);
+  pipes.set(identity, reading);
+  return reading;
+}
+
+async function readToEnd(path: string, descriptor?: string): Promise<Buffer> {
+  const stream = createReadStream(path, descriptor === undefined ? {} : { fd: Number(descriptor), autoClose: false });
+  const chunks: Buffer[] = [];
+  for await (const chunk of stream) {
+    chunks.push(chunk as Buffer);
+    if (stream.bytesRead > MAX_MIB * 2 ** 20) throw new Error(`it has more than ${MAX_MIB} MiB`);
+  }
+  return Buffer.concat(chunks);
+}
+
 /** Takes UTF-8, UTF-16 and Latin-1, which Java and older editors write. Rejects with a usage `CommandError`. */
 export async function readTextFile(path: string): Promise<string> {
-  const bytes = await readFile(path).catch((error: unknown) => {
-    throw usageError(`cannot read ${path}: ${String((error as NodeJS.ErrnoException).code)}`);
-  });
+  const bytes = await readBytes(path);
   try {
     return decodeText(bytes);
   } catch {

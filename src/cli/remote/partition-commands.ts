@@ -2,10 +2,11 @@
 
 import { readFileSync } from 'node:fs';
 import { Argument, Option, type Command } from 'commander';
-import { ClusterError, messageOf } from '../../errors.js';
+import { ClusterError } from '../../errors.js';
 import { readReassignment } from '../../metadata/formats/reassignment.js';
 import { partitionId } from '../../metadata/model.js';
 import type { PartitionInfo } from '../../index.js';
+import { causeOf } from '../../system-errors.js';
 import { decodeText } from '../../text-input.js';
 import { done, rowsOf, type Answer } from './answer.js';
 import { usageError } from '../errors.js';
@@ -140,10 +141,10 @@ function movesOf(name: PartitionName | undefined, replicas: number[] | undefined
 
 function readMoves(file: string): Move[] {
   try {
-    return readReassignment(decodeText(readFileSync(file)));
+    return readReassignment(decodeText(readFileSync(file === '/dev/stdin' ? 0 : file)));
   } catch (error) {
     if (error instanceof ClusterError) throw usageError(`${file}: ${error.message}`);
-    throw usageError(`${file}: cannot be read: ${messageOf(error)}`);
+    throw usageError(`${file}: cannot be read: ${causeOf(error)}`);
   }
 }
 

@@ -4,6 +4,7 @@
  */
 import type { Command } from 'commander';
 import type { ClusterOptions } from '../../index.js';
+import { strictPem } from '../../kafka/client/pem-text.js';
 import { usageError } from '../errors.js';
 import { readTextFile } from '../input/text-file.js';
 import { readUsers } from '../input/users-file.js';
@@ -27,7 +28,7 @@ export interface SecurityFiles {
   superUsers: string[] | null;
 }
 
-type Security = Pick<Exclude<ClusterOptions['brokers'], number | undefined>, 'tls' | 'sasl' | 'authorization'>;
+export type Security = Pick<Exclude<ClusterOptions['brokers'], number | undefined>, 'tls' | 'sasl' | 'authorization'>;
 type Mechanisms = NonNullable<NonNullable<Security['sasl']>['mechanisms']>;
 
 const MECHANISMS: Mechanisms = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512', 'OAUTHBEARER'];
@@ -88,14 +89,23 @@ function loginsOf(options: ParsedSecurityOptions): Omit<SecurityFiles, 'tls'> {
 }
 
 /** Rejects with a usage `CommandError`, which never contains a password. */
-export async function readSecurity({ tls, saslUsers, mechanisms, superUsers }: SecurityFiles): Promise<Security> {
+export async function readSecurity(
+  { tls, saslUsers, mechanisms, superUsers }: SecurityFiles,
+  warn: (line: string) => void,
+): Promise<Security> {
   const sasl = {
-    ...(saslUsers === null ? {} : { users: await readUsers(saslUsers) }),
+    ...(saslUsers === null ? {} : { users: await readUsers(saslUsers, warn) }),
     ...(mechanisms === undefined ? {} : { mechanisms }),
   };
   return {
-    ...(tls === null ? {} : { tls: { cert: await readTextFile(tls.cert), key: await readTextFile(tls.key) } }),
+    ...(tls === null ? {} : { tls: { cert: await readPem(tls.cert), key: await readPem(tls.key) } }),
     ...(saslUsers === null && mechanisms === undefined ? {} : { sasl }),
     ...(superUsers === null ? {} : { authorization: { superUsers } }),
   };
+}
+
+/** The library refuses what is not PEM. */
+async function readPem(path: string): Promise<string> {
+  const text = await readTextFile(path);
+  return strictPem(text) ?? text;
 }

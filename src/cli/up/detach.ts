@@ -1,6 +1,7 @@
 /**
- * `conclave up --detach`: runs the same command line again in the background, and waits until that process prints its
- * addresses. This file has the parts of both processes.
+ * `conclave up --detach`: runs the request in a background process, and waits until that prints its addresses. The
+ * request goes through stdin, since other users can see the arguments of a process. So does the content of all files,
+ * since that process could not read the pipes of this one. This file has the parts of both processes.
  */
 
 import { spawn, type ChildProcess } from 'node:child_process';
@@ -8,9 +9,12 @@ import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
 import { createInterface } from 'node:readline';
+import { buffer } from 'node:stream/consumers';
+import { deserialize, serialize } from 'node:v8';
 import { must } from '../../assert.js';
 import type { Cluster } from '../../index.js';
 import { MARKS_VARIABLE } from '../run/descendants.js';
+import { keptFiles } from '../../kept-files.js';
 import type { DetachRequest } from './detach-command.js';
 import { describe, listDetached, newFiles, onlyRunning, removeFiles, type DetachedFiles } from './detached-files.js';
 import { CommandError, ExitCode } from '../errors.js';
@@ -18,9 +22,16 @@ import { clientSettings } from '../output/tables.js';
 import { createProgress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
+import { UP_DEFAULTS } from './up-command.js';
+import { readClusterInput, readEtcdInput } from './up-input.js';
 
 /** Set only for the background process. */
 const FILES_VARIABLE = 'CONCLAVE_DETACHED_FILES';
+
+interface Handover {
+  readonly up: DetachRequest['up'];
+  readonly kept: ReadonlyMap<string, Uint8Array>;
+}
 
 /** Returns the exit code. `runUp` runs a cluster in this process until it is interrupted. */
 export async function detach(
@@ -31,9 +42,11 @@ export async function detach(
   const given = terminal.environment[FILES_VARIABLE];
   if (given === undefined) return startInBackground(up, terminal);
   const files = JSON.parse(given) as DetachedFiles;
+  const handed = deserialize(await buffer(process.stdin)) as Handover;
+  for (const [path, bytes] of handed.kept) keptFiles.set(path, Buffer.from(bytes));
   await listenForDown(files);
   try {
-    return await runUp({ ...up, output: 'json' });
+    return await runUp({ ...handed.up, output: 'json' });
   } finally {
     // After a failure, the log stays for the command that reports it.
     if (terminal.interrupt.aborted) removeFiles(files);
@@ -48,16 +61,33 @@ async function listenForDown(files: DetachedFiles): Promise<void> {
   await once(server.listen(files.socket).unref(), 'listening');
 }
 
-async function startInBackground({ output }: DetachRequest['up'], terminal: Terminal): Promise<number> {
+/** Reads the input as the background process will, which then also prints the warnings. */
+async function handoverOf(up: DetachRequest['up'], environment: NodeJS.ProcessEnv): Promise<Handover> {
+  // The sample is in the package, where that process finds it.
+  const defaults = { ...UP_DEFAULTS, hasSample: false };
+  if (up.command === 'up') await readClusterInput(up, environment, defaults, () => undefined);
+  else await readEtcdInput(up, defaults, () => undefined);
+  return { up, kept: keptFiles };
+}
+
+async function startInBackground(up: DetachRequest['up'], terminal: Terminal): Promise<number> {
   const { stdout, stderr, environment } = terminal;
   const files = newFiles();
+  const handover = serialize(await handoverOf(up, environment));
   const log = openSync(files.log, 'a+');
-  const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1)], {
-    env: { ...environment, [MARKS_VARIABLE]: undefined, [FILES_VARIABLE]: JSON.stringify(files) },
-    stdio: ['ignore', 'pipe', log],
+  const child = spawn(process.execPath, [...process.execArgv, ...process.argv.slice(1, 2), 'up', '--detach'], {
+    env: {
+      ...environment,
+      CONCLAVE_TOKEN: undefined,
+      [MARKS_VARIABLE]: undefined,
+      [FILES_VARIABLE]: JSON.stringify(files),
+    },
+    stdio: ['pipe', 'pipe', log],
     detached: true,
   });
   closeSync(log);
+  // If the child ends before it has read this, its exit is reported below.
+  child.stdin?.on('error', () => undefined).end(handover);
   const exited = once(child, 'exit');
   const line = await firstLine(child, terminal);
   if (line === null || terminal.interrupt.aborted) {
@@ -72,7 +102,7 @@ async function startInBackground({ output }: DetachRequest['up'], terminal: Term
   const folder = process.cwd();
   const others = await onlyRunning(listDetached().filter((other) => other.folder === folder));
   describe(files, { url, folder, pid: must(child.pid, 'it has printed a line') });
-  if (output === 'json') stdout.write(`${line}\n`);
+  if (up.output === 'json') stdout.write(`${line}\n`);
   else if (bootstrapServers.length > 0) stdout.write(clientSettings({ bootstrapServers, schemaRegistryUrl }));
   // Lines that begin with a time are events, which stay in the log.
   stderr.write(readFileSync(files.log, 'utf8').replace(/^\d\d:\d\d:.*\n/gm, ''));

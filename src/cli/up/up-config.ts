@@ -5,8 +5,9 @@
 import { isBrokerSetting } from '../../index.js';
 import type { BrokerConfigOptions, NamedTopic } from './broker-config-options.js';
 import { usageError } from '../errors.js';
-import { completeLikeImages, settingsIn, topicsIn } from '../input/image-environment.js';
+import { completeLikeImages, settingsIn, topicsIn, withFileVariables } from '../input/image-environment.js';
 import { readProperties, type Properties } from '../input/properties-file.js';
+import { readBytes } from '../input/text-file.js';
 
 export interface UpConfig {
   /** For `brokers.config`: one for each file, and at least one. */
@@ -52,24 +53,34 @@ export async function readUpConfig(
 
 async function gather(
   { config: paths = [], set = [], configFromEnv }: BrokerConfigOptions,
-  environment: NodeJS.ProcessEnv,
+  given: NodeJS.ProcessEnv,
   warn: (line: string) => void,
 ): Promise<Map<string, string>[]> {
-  const files = await Promise.all(paths.map(readSettingsFile));
-  const variables = configFromEnv === true ? settingsIn(environment) : [];
+  const files = await Promise.all(paths.map((path) => readSettingsFile(path, warn)));
+  const environment = configFromEnv === true ? await withFileVariables(given, warn) : {};
+  const variables = settingsIn(environment);
+  const typed = new Set(set.map(([name]) => name));
   const all = (files.length === 0 ? [[]] : files).map((file) => new Map([...file, ...variables, ...set]));
   for (const settings of all) {
     for (const [name, value] of settings) if (value === '' && isBrokerSetting(name)) settings.delete(name);
-    if (configFromEnv === true) await completeLikeImages(settings, environment);
+    if (configFromEnv === true) await completeLikeImages(settings, { environment, typed, warn });
+    await keepStores(settings);
   }
   // Like Kafka, a file or an environment may have settings for other programs. A wrong name that was typed is refused.
-  const unknown = remove(all, (name) => !isBrokerSetting(name) && !set.some(([typed]) => typed === name));
+  const unknown = remove(all, (name) => !isBrokerSetting(name) && !typed.has(name));
   if (unknown.length > 0) warn(`settings that Kafka does not know either are ignored: ${namesText(unknown)}`);
   return all;
 }
 
-async function readSettingsFile(path: string): Promise<Properties> {
+/** The library takes the files from those that are kept. It reports one that cannot be read, if a listener needs it. */
+async function keepStores(settings: Properties): Promise<void> {
+  const paths = [...settings].flatMap(([name, path]) => (/ssl.(key|trust)store.location$/.test(name) ? path : []));
+  await Promise.allSettled(paths.map(readBytes));
+}
+
+async function readSettingsFile(path: string, warn: (line: string) => void): Promise<Properties> {
   const settings = await readProperties(path);
+  if (settings.size === 0) warn(`${path} has no settings, so it changes nothing`);
   if (settings.size === 0 || [...settings.keys()].some(isBrokerSetting)) return settings;
   throw usageError(`${path} has no setting of Kafka's brokers; --config takes a file like server.properties`);
 }

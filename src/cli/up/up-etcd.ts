@@ -17,7 +17,7 @@ import type { Service } from '../../service/service.js';
 import { countsOf, elapsedMs } from './check.js';
 import { engineFacts } from '../output/engine-text.js';
 import { ExitCode, remark } from '../errors.js';
-import { readLocation, withAdvice } from '../etcd-options.js';
+import { withAdvice } from '../etcd-options.js';
 import { Heartbeats } from './heartbeats.js';
 import { writeEvents } from './live-events.js';
 import { logWriter } from '../output/log-lines.js';
@@ -28,8 +28,8 @@ import { checkAddress, serve } from './serving.js';
 import { countsText, factLines, plural, topicTable } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
 import { UP_DEFAULTS, type UpEtcdRequest } from './up-command.js';
-import { fillingOf, hasLocalBrokers, hasOnlySample, type UpFilling } from './up-filling.js';
-import { readUpConfig } from './up-config.js';
+import { hasLocalBrokers, hasOnlySample, type UpFilling } from './up-filling.js';
+import { readEtcdInput } from './up-input.js';
 import { TimeLimit } from '../time-limit.js';
 import { packageVersion } from '../version.js';
 
@@ -48,9 +48,7 @@ interface Run {
 export async function upOnEtcd(options: UpEtcdRequest, onTerminal: Terminal): Promise<number> {
   const stderr = options.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
   const terminal = { ...onTerminal, stderr };
-  const config = await readUpConfig(options.kafka, {}, false, (line) => remark(stderr, line));
-  const requested = await fillingOf(options, UP_DEFAULTS, config, false);
-  const location = await readLocation(options.etcd);
+  const { requested, location } = await readEtcdInput(options, UP_DEFAULTS, (line) => remark(stderr, line));
   await checkAddress(options.listen);
   const limit = new TimeLimit(options.timeoutMs, terminal.interrupt);
   const { wait } = limit;

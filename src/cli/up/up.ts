@@ -16,7 +16,6 @@ import {
   type Wait,
 } from '../../index.js';
 import { printableJson } from '../../printable.js';
-import { readSecurity } from './broker-security.js';
 import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
 import { CommandError, ExitCode, remark, usageError } from '../errors.js';
 import { Heartbeats } from './heartbeats.js';
@@ -47,8 +46,9 @@ import {
   type ClusterRequest,
   type UpRequest,
 } from './up-command.js';
-import { readUpConfig, type UpConfig } from './up-config.js';
-import { fillingOf, hasOnlySample, type UpFilling } from './up-filling.js';
+import type { UpConfig } from './up-config.js';
+import { hasOnlySample, type UpFilling } from './up-filling.js';
+import { readClusterInput } from './up-input.js';
 import { TimeLimit } from '../time-limit.js';
 import { packageVersion } from '../version.js';
 
@@ -153,11 +153,13 @@ async function start<Result>(
   const stderr = request.logLevel === null ? onTerminal.stderr : withPlainText(onTerminal.stderr);
   const terminal = { ...onTerminal, stderr };
   const onWarning = (line: string): void => remark(stderr, line);
-  // Clusters on free ports run side by side, so they cannot share the folder that a file names.
-  const config = await readUpConfig(request.kafka, terminal.environment, setup.defaults.hasFreePorts, onWarning);
+  const { config, requested, security } = await readClusterInput(
+    request,
+    terminal.environment,
+    setup.defaults,
+    onWarning,
+  );
   const options = { ...request, data: request.data ?? config.folder };
-  const requested = await fillingOf(options, setup.defaults, config, true);
-  const security = options.security === null ? {} : await readSecurity(options.security);
   await checkAddress(options.listen);
   const limit = new TimeLimit(options.timeoutMs, terminal.interrupt);
   const { wait } = limit;

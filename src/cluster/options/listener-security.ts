@@ -9,6 +9,7 @@ import type { BrokerTls, Listener } from '../../broker/host-messages.js';
 import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../broker/security/sasl-users.js';
 import { jaasOptions } from '../../kafka/client/jaas-config.js';
 import { strictPem } from '../../kafka/client/pem-text.js';
+import { keptFiles } from '../../kept-files.js';
 import { causeOf } from '../../system-errors.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
 
@@ -146,7 +147,7 @@ function readVersions(own: ListenerSettings): Partial<BrokerTls> {
 function readStore(own: ListenerSettings, name: string): Buffer | undefined {
   const path = own.text(name);
   try {
-    return path === undefined ? undefined : readFileSync(path);
+    return path === undefined ? undefined : (keptFiles.get(path) ?? readFileSync(path));
   } catch (error) {
     throw wrongSetting(own.nameOf(name), `names ${path ?? ''}, which cannot be read: ${causeOf(error)}`);
   }

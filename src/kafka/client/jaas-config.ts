@@ -2,17 +2,30 @@
 
 /** Comments are matched too, so that an option in a comment does not count. */
 const COMMENT_OR_OPTION =
-  /\/\/.*|\/\*[^]*?\*\/|(?<![\w$.@-])([\w$.@-]+)\s*=\s*(?:"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|([^\s;"']+))/g;
+  /\/\/.*|\/\*[^]*?\*\/|(?:(?<![\w$.@\u00a1-\ufefe-])([\w$.@\u00a1-\ufefe-]+)|"(user_[^"\n]*)")\s*=\s*(?:"((?:\\.|[^"\\])*)"|'((?:\\.|[^'\\])*)'|([^\s;"'“”„‘’][^\s;"']*)(?![^\s;]))/g;
 
 const ESCAPED: Readonly<Record<string, string>> = { a: '\x07', b: '\b', f: '\f', n: '\n', r: '\r', t: '\t', v: '\v' };
 
 /** A value is in double quotes, in single quotes, or a single word. The name of the login module is ignored. */
 export function jaasOptions(config: string): Map<string, string> {
   const options = new Map<string, string>();
-  for (const [, name, double, single, word] of config.matchAll(COMMENT_OR_OPTION)) {
+  for (const [, bare, quoted, double, single, word] of config.matchAll(COMMENT_OR_OPTION)) {
+    const name = bare ?? quoted;
     if (name !== undefined) options.set(name, word ?? unescaped(double ?? single ?? ''));
   }
   return options;
+}
+
+/** The first line with a user whom `jaasOptions` overlooks, or whose closing quote is missing. Null: there is none. */
+export function unreadUserLine(config: string): number | null {
+  const rest = config.replace(COMMENT_OR_OPTION, (read) =>
+    /^user_[^"]*"[^"]*\n/.test(read) ? read : read.replace(/[^\r\n]/g, ''),
+  );
+  const lines = config.split(/\r\n|\r|\n/);
+  const isUnread = (left: string, at: number): boolean =>
+    /\buser_|["']/i.test(left) && /\buser_/i.test(lines[at] ?? '');
+  const index = rest.split(/\r\n|\r|\n/).findIndex(isUnread);
+  return index === -1 ? null : index + 1;
 }
 
 function unescaped(quoted: string): string {

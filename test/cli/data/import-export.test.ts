@@ -269,7 +269,7 @@ test('an unreadable file is refused with its reason', async () => {
       (error: unknown) => String(error),
     );
   assert.is(await reasonOf('/no/such/file.yaml'), 'CommandError: cannot read /no/such/file.yaml: no such file');
-  assert.is(await reasonOf('/'), 'CommandError: cannot read /: it is a directory');
+  assert.is(await reasonOf('/'), 'CommandError: cannot read /: it is a folder');
   assert.is(
     await reasonOf(process.execPath),
     `CommandError: cannot read ${process.execPath}: not text in UTF-8 or UTF-16`,

@@ -52,7 +52,7 @@ test('a target that cannot be used is named with what to do', () =>
       web.close();
     }
     const missing = await refusal([...to('127.0.0.1:1'), '--command-config', join(folder, 'none')], 2);
-    assert.match(missing, /^conclave: cannot read .*none: ENOENT\n$/);
+    assert.match(missing, /^conclave: cannot read .*none: no such file\n$/);
   }));
 
 /** What Apache Kafka 2.7.2 answers to ApiVersions: each API with its versions. */

@@ -6,12 +6,14 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { readClientSecurity } from '../../../src/cli/input/client-properties.js';
 import { parseProperties, readProperties } from '../../../src/cli/input/properties-file.js';
+import { keptFiles } from '../../../src/kept-files.js';
 
 const test = suite('properties files');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-properties-'));
 test.after(() => rmSync(folder, { recursive: true }));
 
 function file(name: string, content: string | Uint8Array): string {
+  keptFiles.clear();
   writeFileSync(join(folder, name), content);
   return join(folder, name);
 }
@@ -65,6 +67,11 @@ test('a certificate is found on one line, on continued lines and in files of any
   ];
   for (const text of forms) assert.equal((await read(text)).tls, { ca: pem }, text);
   assert.match(await read(`ssl.truststore.certificates=${pem}`).then(() => '', String), 'a backslash after each line');
+});
+
+test('a protocol under a name in other letters is refused, so that nothing is sent unprotected', async () => {
+  const refusal = await readClientSecurity(file('upper', 'SECURITY_PROTOCOL=SSL')).then(() => '', String);
+  assert.match(refusal, 'SECURITY_PROTOCOL must be written security.protocol');
 });
 
 test.run();

@@ -7,18 +7,23 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
 import { readSecurity, securityFiles } from '../../../src/cli/up/broker-security.js';
+import { keptFiles } from '../../../src/kept-files.js';
 import { makeCertificates, opensslProgram } from '../../support/certificates.js';
 import { startCommand } from '../../support/cli/command.js';
 
 const test = suite('security of the brokers of up');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-security-'));
 const usersFile = join(folder, 'users');
+const ignore = (): void => undefined;
 test.after(() => rmSync(folder, { recursive: true }));
 
 test('a file of users has a name and a password on each line', async () => {
   const read = async (text: string | Uint8Array): Promise<string> => {
+    keptFiles.clear();
     writeFileSync(usersFile, text);
-    return JSON.stringify(await readSecurity({ tls: null, saslUsers: usersFile, superUsers: null }).catch(String));
+    return JSON.stringify(
+      await readSecurity({ tls: null, saslUsers: usersFile, superUsers: null }, ignore).catch(String),
+    );
   };
   const users = { alice: 'a:b = c', bob: ' x' };
   assert.equal(JSON.parse(await read('\ufeffalice:a:b = c\r\n\r\nbob: x\n')), { sasl: { users } });
@@ -26,14 +31,22 @@ test('a file of users has a name and a password on each line', async () => {
   assert.match(await read('alice:one\nalice:hidden'), `${usersFile}:2: the user alice has two lines"`);
   assert.match(await read(''), 'it must name a user');
   assert.match(await read(Uint8Array.of(0xff, 0xff)), `cannot read ${usersFile}: it is not a text`);
-  const missing = readSecurity({ tls: null, saslUsers: join(folder, 'none'), superUsers: null });
-  assert.match(await missing.then(() => '', String), /cannot read .*none: ENOENT/);
+  const missing = readSecurity({ tls: null, saslUsers: join(folder, 'none'), superUsers: null }, ignore);
+  assert.match(await missing.then(() => '', String), /cannot read .*none: no such file/);
+});
+
+test('a certificate may be indented, and have any line ends', async () => {
+  const path = join(folder, 'indented.pem');
+  writeFileSync(path, '  -----BEGIN CERTIFICATE-----\r  AAAA\r  -----END CERTIFICATE-----');
+  const pem = '-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n';
+  const files = { tls: { cert: path, key: path }, saslUsers: null, superUsers: null };
+  assert.equal(await readSecurity(files, ignore), { tls: { cert: pem, key: pem } });
 });
 
 test('only OAUTHBEARER needs no file of users', async () => {
   const files = must(securityFiles({ saslMechanisms: ['OAUTHBEARER'], superUsers: ['alice'] }), 'options');
   const expected = { sasl: { mechanisms: ['OAUTHBEARER'] }, authorization: { superUsers: ['alice'] } };
-  assert.equal(await readSecurity(files), expected);
+  assert.equal(await readSecurity(files, ignore), expected);
   assert.throws(() => securityFiles({ saslMechanisms: ['PLAIN'] }), /requires --sasl-users/);
 });
 

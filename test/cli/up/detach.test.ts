@@ -2,15 +2,17 @@
  * A cluster that scripts manage: `up --detach`, `health` and `down`.
  * @long Each step is a process of its own.
  */
+import { execFileSync, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
-import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { createServer, type AddressInfo } from 'node:net';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runCommand, type CommandResult } from '../../support/cli/command.js';
+import { mainFile, runCommand, type CommandResult } from '../../support/cli/command.js';
 import { eventually } from '../../support/deadline.js';
+import { roundTrip } from '../../support/listeners.js';
 
 const test = suite('up --detach and down');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-'));
@@ -66,6 +68,38 @@ test('down does not guess between two clusters, needs no token, and forgets one 
   process.kill((JSON.parse(readFileSync(join(records, description), 'utf8')) as { pid: number }).pid, 'SIGKILL');
   await eventually(async () => !(await isReady(second)), 'the end of the cluster');
   assert.equal([(await conclave('down')).exitCode, readdirSync(records)], [0, []]);
+});
+
+test('the background process gets what pipes gave, and has no secret in its arguments', async () => {
+  const jaas = 'sasl.jaas.config=a.PlainLoginModule required user_bob="hidden";';
+  const more = `--listen 0 -o json --token hidden --set '${jaas}' --config /dev/stdin --sasl-users <(echo alice:word)`;
+  const started = spawnSync('bash', ['-c', `"$0" "$1" ${UP} ${more}`, process.execPath, mainFile], {
+    input: 'listeners=SASL_PLAINTEXT://127.0.0.1:0\nnum.partitions=2',
+    env: { ...process.env, TMPDIR: folder },
+    encoding: 'utf8',
+    timeout: 120_000,
+  });
+  assert.is(started.status, 0, started.stderr);
+  const { url, bootstrapServers, listeners } = JSON.parse(started.stdout) as {
+    url: string;
+    bootstrapServers: [string];
+    listeners?: [{ protocol: string }];
+  };
+  assert.is(listeners?.[0].protocol, 'SASL_PLAINTEXT');
+  for (const [username, password] of [
+    ['alice', 'word'],
+    ['bob', 'hidden'],
+  ] as const) {
+    await roundTrip(bootstrapServers[0], username, { sasl: { mechanism: 'plain', username, password } });
+  }
+  assert.is((await fetch(`${url}/v1/topics`)).status, 401);
+  const [description = ''] = readdirSync(records).filter((name) => name.endsWith('.json'));
+  const { pid } = JSON.parse(readFileSync(join(records, description), 'utf8')) as { pid: number };
+  const words = existsSync('/proc/self')
+    ? readFileSync(`/proc/${pid}/cmdline`, 'utf8').replaceAll('\0', ' ')
+    : execFileSync('ps', ['-ww', '-o', 'args=', '-p', String(pid)], { encoding: 'utf8' });
+  assert.match(words, /main\.js up --detach\s*$/);
+  assert.is((await conclave('down')).exitCode, 0);
 });
 
 test('a start that fails has the message and the exit code of up', async () => {

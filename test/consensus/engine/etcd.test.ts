@@ -35,7 +35,7 @@ class EtcdGround implements Ground {
       kind: 'etcd-log',
       life: nextLife(),
       labels: {},
-      config: { access, log } satisfies EtcdLogConfigMessage,
+      config: { access, tls: null, log } satisfies EtcdLogConfigMessage,
       ports: { host: host.port2, store: store.port2 },
     });
     this.#first ??= actor;

@@ -1,0 +1,63 @@
+/** Finds the users of a Kafka container: in the JAAS file that `KAFKA_OPTS` names, and in Bitnami's variables. */
+import { usageError } from '../errors.js';
+import { readTextFile } from './text-file.js';
+import { checkJaas } from './users-file.js';
+
+/** The name of a setting, and options of JAAS to add to it. */
+export type Logins = readonly [setting: string, options: string];
+
+const QUOTED = /"(?:\\.|[^"\\])*"/.source;
+const JAAS_COMMENT = new RegExp(`(${QUOTED})|//.*|/\\*[^]*?\\*/`, 'g');
+const JAAS_SECTION = new RegExp(`(?<![\\w.-])(?:([\\w.-]+)\\.)?KafkaServer\\s*\\{((?:${QUOTED}|[^"}])*)\\}`, 'g');
+
+/** Null: these options of the JVM name no file. Rejects with a usage `CommandError`. */
+export async function loginsInJaasFile(javaOptions: string): Promise<Logins[] | null> {
+  const path = [...javaOptions.matchAll(/-Djava\.security\.auth\.login\.config==?["']?([^\s"']+)/g)].at(-1)?.[1];
+  if (path === undefined) return null;
+  const text = await readTextFile(path);
+  checkJaas(text, path);
+  const sections = text.replace(JAAS_COMMENT, '$1').matchAll(JAAS_SECTION);
+  return Array.from(sections, ([, listener, section = '']) => [settingFor(listener), section]);
+}
+
+/**
+ * The user between brokers belongs to their listener. With SCRAM, Kafka stores it for the whole cluster, and the user
+ * of the controllers too. The image's default password is not accepted. Throws a usage `CommandError`.
+ */
+export function loginsOfBitnami(
+  environment: NodeJS.ProcessEnv,
+  settings: ReadonlyMap<string, string>,
+  warn: (line: string) => void,
+): { shared: string; betweenBrokers: string } {
+  const textOf = (variable: string): string => environment[`KAFKA_${variable}`]?.trim() ?? '';
+  const listOf = (older: string, newer: string): string[] =>
+    (textOf(older) || textOf(newer)).split(/[,;\s]+/).filter(Boolean);
+  const [named, passwords] = [listOf('BROKER_USER', 'CLIENT_USERS'), listOf('BROKER_PASSWORD', 'CLIENT_PASSWORDS')];
+  const users = named.length === 0 && passwords.length > 0 ? ['user'] : named;
+  if (users.length !== passwords.length) {
+    throw usageError('KAFKA_CLIENT_PASSWORDS must have a password for each of KAFKA_CLIENT_USERS');
+  }
+  const loginOf = (role: string, defaultUser: string): string => {
+    const [user, password] = [textOf(`${role}_USER`), textOf(`${role}_PASSWORD`)];
+    if (password !== '') return optionOf(user || defaultUser, password);
+    if (user !== '') warn(`KAFKA_${role}_USER cannot log in without KAFKA_${role}_PASSWORD, which has no default here`);
+    return '';
+  };
+  const hasScram = (role: string): boolean => /^SCRAM/i.test(settings.get(`sasl.mechanism.${role}.protocol`) ?? '');
+  const betweenBrokers = loginOf('INTER_BROKER', 'user');
+  const shared = [
+    hasScram('controller') ? loginOf('CONTROLLER', 'controller_user') : '',
+    hasScram('inter.broker') ? betweenBrokers : '',
+    ...users.map((user, index) => optionOf(user, passwords[index] ?? '')),
+  ];
+  return { shared: shared.join(' ').trim(), betweenBrokers };
+}
+
+/** Without a listener, it is the setting for all of them. */
+export function settingFor(listener?: string): string {
+  return `${listener === undefined ? '' : `listener.name.${listener.toLowerCase()}.`}sasl.jaas.config`;
+}
+
+function optionOf(user: string, password: string): string {
+  return [`user_${user}`, password].map((text) => JSON.stringify(text)).join('=');
+}

@@ -1,0 +1,32 @@
+/** Reads everything that the options of `up`, `run` and `drill` name, before anything starts. */
+import type { EtcdPlace } from '../../index.js';
+import { readLocation } from '../etcd-options.js';
+import { readSecurity, type Security } from './broker-security.js';
+import type { ClusterDefaults, ClusterRequest, UpEtcdRequest } from './up-command.js';
+import { readUpConfig, type UpConfig } from './up-config.js';
+import { fillingOf, type UpFilling } from './up-filling.js';
+
+type Warn = (line: string) => void;
+
+/** Rejects with a usage `CommandError`. */
+export async function readClusterInput(
+  request: ClusterRequest,
+  environment: NodeJS.ProcessEnv,
+  defaults: ClusterDefaults,
+  warn: Warn,
+): Promise<{ config: UpConfig; requested: UpFilling; security: Security }> {
+  // Clusters on free ports run side by side, so they cannot share the folder that a file names.
+  const config = await readUpConfig(request.kafka, environment, defaults.hasFreePorts, warn);
+  const requested = await fillingOf(request, defaults, config, true);
+  return { config, requested, security: request.security === null ? {} : await readSecurity(request.security, warn) };
+}
+
+/** Rejects with a usage `CommandError`. */
+export async function readEtcdInput(
+  request: UpEtcdRequest,
+  defaults: ClusterDefaults,
+  warn: Warn,
+): Promise<{ requested: UpFilling; location: EtcdPlace }> {
+  const config = await readUpConfig(request.kafka, {}, false, warn);
+  return { requested: await fillingOf(request, defaults, config, false), location: await readLocation(request.etcd) };
+}

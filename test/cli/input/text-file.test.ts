@@ -1,0 +1,69 @@
+/** Every file and pipe is read once, whoever asks for it later. */
+import { execFileSync } from 'node:child_process';
+import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import { writeFile } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { readLocation } from '../../../src/cli/etcd-options.js';
+import { readImportFile } from '../../../src/cli/input/import-file.js';
+import { readTextFile } from '../../../src/cli/input/text-file.js';
+import { readUpConfig } from '../../../src/cli/up/up-config.js';
+import { BrokerPlans } from '../../../src/cluster/options/broker-plans.js';
+import { SettingReader } from '../../../src/cluster/options/setting-reader.js';
+import { resolveAccess } from '../../../src/etcd/connect-options.js';
+import { readCredentials } from '../../../src/etcd/etcd-access.js';
+import { withDeadline } from '../../support/deadline.js';
+import { makeCertificates, opensslProgram } from '../../support/certificates.js';
+
+const test = suite('files that are read once');
+const folder = mkdtempSync(join(tmpdir(), 'conclave-once-'));
+test.after(() => rmSync(folder, { recursive: true }));
+
+function file(name: string, content: string | Uint8Array): string {
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+
+test('a pipe gives the same text under each of its names, at once and later', async () => {
+  const [pipe, link] = [join(folder, 'pipe'), join(folder, 'link')];
+  execFileSync('mkfifo', [pipe]);
+  symlinkSync(pipe, link);
+  const reading = Promise.all([pipe, link, pipe].map(readTextFile));
+  await writeFile(pipe, 'a=1');
+  assert.equal(await withDeadline('the pipe', 20_000, reading), ['a=1', 'a=1', 'a=1']);
+  assert.is(await withDeadline('the pipe', 20_000, readTextFile(`${folder}/./pipe`)), 'a=1');
+});
+
+test('a file of topics that changes later keeps its first content', async () => {
+  const path = file('topics', 'kind: KafkaTopic\rmetadata:\r  name: orders\r');
+  const first = await readImportFile(path, 0);
+  file('topics', '');
+  assert.equal(await readImportFile(path, 0), first);
+});
+
+test('the library gets the certificates of etcd that the command has read', async () => {
+  const [both, passwordFile] = [file('both.pem', 'first'), file('password', Buffer.from('é\rmore', 'latin1'))];
+  const place = { endpoints: ['https://127.0.0.1:1'], prefix: '/a', caFile: both, certFile: both, keyFile: both };
+  const location = await readLocation({ location: { ...place, username: 'alice' }, passwordFile });
+  rmSync(both);
+  assert.equal(await readCredentials(resolveAccess(location)), { ca: 'first', cert: 'first', key: 'first' });
+  assert.is(location.password, 'é');
+});
+
+test('the library gets the keystore that the command has read, also in UTF-16', async () => {
+  const openssl = opensslProgram('a keystore that is read once');
+  if (openssl === null) return;
+  const certificates = makeCertificates(openssl);
+  const pem = readFileSync(certificates.certFile, 'utf8') + readFileSync(certificates.keyFile, 'utf8');
+  certificates.remove();
+  const store = file('store.pem', Buffer.from(`\ufeff${pem}`, 'utf16le'));
+  const set = Object.entries({ listeners: 'SSL://127.0.0.1:0', 'ssl.keystore.location': store });
+  const { settings } = await readUpConfig({ set }, {}, false, () => undefined);
+  rmSync(store);
+  const plans = new BrokerPlans([new SettingReader(settings[0])], { host: undefined, tls: undefined, sasl: undefined });
+  assert.is(plans.at(0).listeners[0]?.tls?.cert, pem);
+});
+
+test.run();
