@@ -9,6 +9,16 @@ export function printable(text: string): string {
   return text.replace(UNPRINTABLE, (each) => `\\u{${(each.codePointAt(0) ?? 0).toString(16)}}`);
 }
 
+/**
+ * Whether bytes that are valid UTF-8 are still no text, such as a small number from Java's LongSerializer. Texts have
+ * no control characters but tabs, line ends and the escape sequences of coloured logs.
+ */
+export function isBinary(text: string): boolean {
+  return /\p{Cc}/u.test(text.replace(TEXT_CONTROLS, ''));
+}
+
+const TEXT_CONTROLS = new RegExp(`[\\t\\n\\r]|${String.fromCharCode(0x1b)}\\[`, 'g');
+
 /** On one line: a line break, with the blanks around it, becomes a space. */
 export function oneLine(text: string): string {
   return printable(text.trim().replace(/\s*\n\s*/g, ' '));

@@ -51,9 +51,10 @@ test('hex shows the bytes, also those that are no text', () => {
   });
 });
 
-test('the beginning of some bytes is shown on one line', () => {
+test('of many bytes both ends are shown, or the beginning if the end is missing', () => {
   assert.is(hexOf(btoa('\xff<\0'), 10), 'ff 3c 00');
-  assert.is(hexOf(btoa('\xff'.repeat(100_000)), 2), 'ff ff …');
+  assert.is(hexOf(btoa('\xff'.repeat(100_000)), 2, true), 'ff ff …');
+  assert.is(hexOf(btoa(`${'\xff'.repeat(100_000)}*`), 4), 'ff ff … ff 2a');
   assert.is(hexOf('', 2), '');
 });
 
@@ -61,6 +62,8 @@ test('the usual form depends on the value', () => {
   const forms = ['{"a":1}', ' [1]', '17', '{"a"', '<b>'].map((value) => defaultForm({ value }));
   assert.equal(forms, ['json', 'json', 'text', 'text', 'text']);
   assert.is(defaultForm({ value: '\ufffd', base64: '/w==' }), 'hex');
+  const controls = ['\0\0\0*', '\x7f', '\x1b', 'a\r\n\tb', '\x1b[31mred'].map((value) => defaultForm({ value }));
+  assert.equal(controls, ['hex', 'hex', 'hex', 'text', 'text']);
 });
 
 test('headers are read from lines', () => {

@@ -234,6 +234,30 @@ inBrowser('shows keys, headers and values that are no text as hex', async () => 
   });
 });
 
+/** The boxes of hex that reach beyond their cells. */
+const CUT_HEX = `[...document.querySelectorAll('.preview')].filter((box) => box.scrollWidth > box.clientWidth).length`;
+
+inBrowser('shows numbers and UUIDs as hex up to their last byte, even if they are valid UTF-8', async () => {
+  const [long, uuid] = ['00 00 00 00 00 00 00 2a', '12 3e 45 67 e8 9b 12 d3 a4 56 42 66 14 17 40 01'];
+  const bytes = (hex: string): Buffer => Buffer.from(hex.replaceAll(' ', ''), 'hex');
+  await cluster.store().createTopic('longs', { partitions: 1, replicationFactor: 1 });
+  await cluster.topic('longs').send([
+    { key: bytes(long), value: bytes('00 00 00 0a'), headers: { attempt: bytes('00 03') } },
+    { key: bytes(uuid), value: 'a\tb' },
+  ]);
+  await onTopic('longs', async (page) => {
+    await page.setViewportSize({ width: 360, height: 740 });
+    for (const name of [`hex ${long}`, `hex ${uuid}`, 'hex 00 00 00 0a', 'a b'])
+      await page.getByRole('cell', { name, exact: true }).waitFor();
+    assert.is(await page.evaluate(CUT_HEX), 0);
+    await press(page, 'Show offset 0 of partition 0');
+    const message = page.getByRole('region', { name: 'Offset 0 of partition 0' });
+    const fields = (await message.locator('dl').innerText()).replace(/\s+/g, ' ');
+    assert.is(fields, `key hex ${long} header attempt hex 00 03`);
+    assert.match(await message.locator('pre').innerText(), /^000000 {2}00 00 00 0a /);
+  });
+});
+
 const STRANGE = [
   '<img src=x onerror="document.title=1"><script>document.title = 2</script><style>*{display:none}</style>',
   '\u202eesrever \u2066\u0000\u0007\u001b[2J\u0085',

@@ -4,7 +4,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { InvalidArgumentError } from 'commander';
-import { printable } from '../../printable.js';
+import { isBinary, printable } from '../../printable.js';
 import type { ServedMessage } from '../../service/served-messages.js';
 
 const ESCAPED: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', '0': '\0', '\\': '\\' };
@@ -38,18 +38,19 @@ export function parseInputFormat(text: string): Delimiters | 'json' {
 
 export type PrintedMessage = ServedMessage & { readonly topic: string };
 
-/** Null: the message has no such part. */
-type Placeholder = (message: PrintedMessage) => Buffer | null;
+/** Null: the message has no such part. Each key, value or header passes through `show`. */
+type Placeholder = (message: PrintedMessage, show: Show) => Buffer | null;
+type Show = (bytes: Buffer) => Buffer;
 export type OutputFormat = readonly (Buffer | Placeholder)[];
 
-const keyOf: Placeholder = ({ key, keyBase64, decodedKey }) =>
-  decodedKey ? Buffer.from(decodedKey.json) : bytesOf(key, keyBase64);
-const valueOf: Placeholder = ({ value, base64, decoded }) =>
-  decoded ? Buffer.from(decoded.json) : bytesOf(value, base64);
+const keyOf: Placeholder = ({ key, keyBase64, decodedKey }, show) =>
+  decodedKey ? show(Buffer.from(decodedKey.json)) : bytesOf(key, keyBase64, show);
+const valueOf: Placeholder = ({ value, base64, decoded }, show) =>
+  decoded ? show(Buffer.from(decoded.json)) : bytesOf(value, base64, show);
 const textOf =
   (name: 'topic' | 'partition' | 'offset' | 'timestamp'): Placeholder =>
-  (message) =>
-    Buffer.from(String(message[name]));
+  (message, show) =>
+    show(Buffer.from(String(message[name])));
 
 const PLACEHOLDERS: Readonly<Record<string, Placeholder>> = {
   k: keyOf,
@@ -63,19 +64,19 @@ const PLACEHOLDERS: Readonly<Record<string, Placeholder>> = {
   T: textOf('timestamp'),
 };
 
-function bytesOf(text: string | null, base64: string | undefined): Buffer | null {
-  if (base64 !== undefined) return Buffer.from(base64, 'base64');
-  return text === null ? null : Buffer.from(text);
+function bytesOf(text: string | null, base64: string | undefined, show: Show): Buffer | null {
+  if (base64 !== undefined) return show(Buffer.from(base64, 'base64'));
+  return text === null ? null : show(Buffer.from(text));
 }
 
 /** As kcat prints them: `name=value,name=NULL`. */
-function headersOf({ headers, headersBase64 = {} }: PrintedMessage): Buffer {
+function headersOf({ headers, headersBase64 = {} }: PrintedMessage, show: Show): Buffer {
   const encoded = new Map(Object.entries(headersBase64));
   const parts = Object.entries(headers).flatMap(([name, texts]) => {
     const base64 = [encoded.get(name)].flat();
     return [texts].flat().flatMap((text, at) => {
-      const value = base64[at] === null ? null : bytesOf(text, base64[at]);
-      return [Buffer.from(`,${name}=`), value ?? Buffer.from('NULL')];
+      const value = base64[at] === null ? null : bytesOf(text, base64[at], show);
+      return [Buffer.from(','), show(Buffer.from(name)), Buffer.from('='), value ?? Buffer.from('NULL')];
     });
   });
   return Buffer.concat(parts).subarray(1);
@@ -105,14 +106,17 @@ export interface OutputStyle {
 }
 
 export function formatMessage(message: PrintedMessage, format: OutputFormat, style: OutputStyle): Buffer[] {
-  return format.map((part) => {
-    if (typeof part !== 'function') return part;
-    const bytes = part(message) ?? Buffer.from(style.nullText);
-    return style.isTerminal ? Buffer.from(forTerminal(bytes)) : bytes;
-  });
+  const show: Show = style.isTerminal ? (bytes) => Buffer.from(forTerminal(bytes)) : (bytes) => bytes;
+  return format.map((part) =>
+    typeof part === 'function' ? (part(message, show) ?? show(Buffer.from(style.nullText))) : part,
+  );
 }
 
+/** Words within binary data stay readable. A shorter run of letters is likely to be part of a number or a UUID. */
+const WORDS_OR_BYTE = /[\w .,:/@-]{6,}|./gs;
+
 function forTerminal(bytes: Buffer): string {
-  if (isUtf8(bytes)) return bytes.toString().replace(/[^\n\t]+/g, printable);
-  return bytes.toString('latin1').replace(/[^ -~]/g, (each) => `\\x${Buffer.from(each, 'latin1').toString('hex')}`);
+  if (isUtf8(bytes) && !isBinary(bytes.toString())) return bytes.toString().replace(/[^\n\t]+/g, printable);
+  const hex = (byte: string): string => `\\x${Buffer.from(byte, 'latin1').toString('hex')}`;
+  return bytes.toString('latin1').replace(WORDS_OR_BYTE, (part) => (part.length > 1 ? part : hex(part)));
 }

@@ -2,6 +2,7 @@
  * Shows what strangers have written as text that cannot deceive the reader: characters that are invisible, or that
  * change the reading direction, are shown by their numbers.
  */
+import { isBinary } from '../../printable.js';
 import type { ServedMessage } from '../../service/served-messages.js';
 
 export type Form = 'text' | 'json' | 'hex';
@@ -31,20 +32,37 @@ export interface Field {
   /** Undefined: the text is to be shown. */
   readonly base64: string | undefined;
   readonly isEmpty: boolean;
+  /** True: its end may be missing. */
+  readonly isCut: boolean;
 }
 
-export function keyOf({ key, keyBase64, decodedKey }: ServedMessage): Field {
-  return { text: decodedKey?.json ?? key, base64: decodedKey ? undefined : keyBase64, isEmpty: key === '' };
+/** The bytes in Base64 if they are better read as hex. The service sends `base64` only for those that are not UTF-8. */
+export function binaryOf(text: string | null, base64: string | undefined): string | undefined {
+  if (base64 !== undefined || text === null || !isBinary(text)) return base64;
+  return btoa(Array.from(new TextEncoder().encode(text), (byte) => String.fromCharCode(byte)).join(''));
 }
 
-export function valueOf({ value, base64, decoded, valueBytes }: ServedMessage): Field {
-  return { text: decoded?.json ?? value, base64: decoded ? undefined : base64, isEmpty: valueBytes === 0 };
+export function keyOf({ key, keyBase64, decodedKey, cut }: ServedMessage): Field {
+  const base64 = decodedKey ? undefined : binaryOf(key, keyBase64);
+  return { text: decodedKey?.json ?? key, base64, isEmpty: key === '', isCut: cut === true };
+}
+
+export function valueOf({ value, base64, decoded, valueBytes, cut }: ServedMessage): Field {
+  const binary = decoded ? undefined : binaryOf(value, base64);
+  return { text: decoded?.json ?? value, base64: binary, isEmpty: valueBytes === 0, isCut: cut === true };
+}
+
+/** A small number begins with 0, like the wire format of the registry, but has no id of a schema: those begin at 1. */
+export function whyUndecoded(text: string | null, reason: string | undefined): string | undefined {
+  const isNumber =
+    text !== null && text.length <= 8 && (text.length < 5 ? text.startsWith('\0') : text.startsWith('\0'.repeat(5)));
+  return isNumber ? undefined : reason;
 }
 
 /** JSON for decoded values, objects and lists, and hex for bytes that are not text. */
 export function defaultForm({ value, base64, decoded, undecodable }: Value): Form {
   if (decoded !== undefined) return 'json';
-  if (base64 !== undefined || undecodable !== undefined) return 'hex';
+  if (base64 !== undefined || undecodable !== undefined || isBinary(value ?? '')) return 'hex';
   return /^\s*[[{]/.test(value ?? '') && isJson(value ?? '') ? 'json' : 'text';
 }
 
@@ -101,10 +119,12 @@ function bytesOf({ value, base64 }: Value): Uint8Array {
   return Uint8Array.from(atob(base64), (each) => each.charCodeAt(0));
 }
 
-/** The beginning of some bytes, on one line. */
-export function hexOf(base64: string, most: number): string {
+/** At most `most` bytes. The middle of more is left out, since keys often differ in their ends, unless that is missing. */
+export function hexOf(base64: string, most: number, isCut = false): string {
   const bytes = bytesOf({ value: null, base64 });
-  return pairs(bytes.subarray(0, most)) + (bytes.length > most ? ' …' : '');
+  if (bytes.length <= most) return pairs(bytes);
+  if (isCut) return `${pairs(bytes.subarray(0, most))} …`;
+  return `${pairs(bytes.subarray(0, most / 2))} … ${pairs(bytes.subarray(-most / 2))}`;
 }
 
 function pairs(bytes: Uint8Array): string {

@@ -78,6 +78,16 @@ test('a terminal gets no control characters from a message', () => {
   assert.is(Buffer.concat(shown).toString(), '\\xff \\u{1b}[2J');
 });
 
+test('a terminal gets binary keys, values and headers as hex, and a pipe their bytes', () => {
+  const parts = { key: '\0\0\0*', value: 'user-17\0\n', headers: { try: '\0A', by: 'é' } };
+  const message = { topic: 't', partition: 0, offset: 0, timestamp: 0, valueBytes: 9, ...parts };
+  const format = parseOutputFormat('%k %v %h') as OutputFormat;
+  const shown = (isTerminal: boolean): string =>
+    Buffer.concat(formatMessage(message, format, { nullText: '', isTerminal })).toString();
+  assert.is(shown(true), String.raw`\x00\x00\x00\x2a user-17\x00\x0a try=\x00\x41,by=é`);
+  assert.is(shown(false), '\0\0\0* user-17\0\n try=\0A,by=é');
+});
+
 test('options that cannot take effect are refused', () => {
   assert.match(complaintOf('topic consume a -f %v{hex}'), /without modifiers/);
   assert.match(complaintOf('topic consume a -J -K :'), /JSON has every part/);

@@ -1,11 +1,18 @@
-/** The beginning of bytes that are no text. It says that they are bytes, since a text may look the same. */
+/** Bytes that are no text. It says that they are bytes, since a text may look the same. */
 import type { JSX } from 'preact';
 import { hexOf } from '../../state/message-text.js';
 
-export function Hex({ base64, most }: { readonly base64: string; readonly most: number }): JSX.Element {
+interface HexProps {
+  readonly base64: string;
+  readonly most: number;
+  /** True: the end of the bytes may be missing. */
+  readonly isCut?: boolean;
+}
+
+export function Hex({ base64, most, isCut }: HexProps): JSX.Element {
   return (
-    <>
-      <span class="note">hex</span> <code>{hexOf(base64, most)}</code>
-    </>
+    <span class="bytes">
+      <span class="note">hex</span> <code>{hexOf(base64, most, isCut)}</code>
+    </span>
   );
 }

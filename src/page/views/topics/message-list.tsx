@@ -13,6 +13,8 @@ import { Hex } from './hex.js';
 import { MessageView } from './message-view.js';
 
 const PREVIEW_LENGTH = 300;
+/** Hex breaks into lines instead of ending at the edge of its cell. */
+const PREVIEW_BYTES = 48;
 
 export function MessageList({ topic }: { readonly topic: string }): JSX.Element {
   const filters = useQuery();
@@ -42,7 +44,7 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
           <Table
             label="messages"
             rows={rows}
-            columns={columnsOf(isOpen)}
+            columns={columnsOf(isOpen, rows)}
             keyOf={placeOf}
             toneOf={(message) => (isOpen(message) ? 'open' : '')}
             detailOf={(message) => (isOpen(message) ? view(message) : null)}
@@ -64,14 +66,18 @@ function placeOf({ partition, offset }: ServedMessage): string {
   return `${partition}-${offset}`;
 }
 
-function columnsOf(isOpen: (message: ServedMessage) => boolean): Column<ServedMessage>[] {
+function columnsOf(
+  isOpen: (message: ServedMessage) => boolean,
+  rows: readonly ServedMessage[],
+): Column<ServedMessage>[] {
+  const keyShare = rows.some((message) => keyOf(message).base64 !== undefined) ? 45 : 22;
   const nowMs = Date.now();
   return [
     { name: 'offset', cell: (message) => <Opener message={message} isOpen={isOpen(message)} /> },
     { name: 'partition', isWideOnly: true, cell: ({ partition }) => partition },
     { name: 'time', isWideOnly: true, cell: ({ timestamp }) => <span class="soft">{moment(timestamp, nowMs)}</span> },
-    { name: 'key', share: 22, cell: (message) => previewOf(keyOf(message), 'no key') },
-    { name: 'value', share: 78, cell: (message) => previewOf(valueOf(message), 'no value') },
+    { name: 'key', share: keyShare, cell: (message) => previewOf(keyOf(message), 'no key') },
+    { name: 'value', share: 100 - keyShare, cell: (message) => previewOf(valueOf(message), 'no value') },
   ];
 }
 
@@ -91,14 +97,14 @@ function Opener({ message, isOpen }: { readonly message: ServedMessage; readonly
 }
 
 /** `missing`: shown if there is no such field. */
-function previewOf({ text, base64, isEmpty }: Field, missing: string): JSX.Element {
+function previewOf({ text, base64, isEmpty, isCut }: Field, missing: string): JSX.Element {
   if (text === null || isEmpty) return <span class="soft">{text === null ? missing : 'empty'}</span>;
   return (
     <div class="preview">
       {base64 === undefined ? (
         <bdi>{preview(text, PREVIEW_LENGTH)}</bdi>
       ) : (
-        <Hex base64={base64} most={PREVIEW_LENGTH} />
+        <Hex base64={base64} most={PREVIEW_BYTES} isCut={isCut} />
       )}
     </div>
   );

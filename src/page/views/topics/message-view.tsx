@@ -6,7 +6,7 @@ import { CopyButton } from '../../components/copy-button.js';
 import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { changeQuery } from '../../location.js';
-import { keyOf, showValue, defaultForm, valueOf, type Form } from '../../state/message-text.js';
+import { binaryOf, keyOf, showValue, defaultForm, valueOf, whyUndecoded, type Form } from '../../state/message-text.js';
 import { plural, timeInFull, whole } from '../../state/numbers.js';
 import { searchOf } from '../../state/route.js';
 import { formatName } from '../../state/schema-text.js';
@@ -80,7 +80,7 @@ function Fields({ message }: { readonly message: ServedMessage }): JSX.Element {
       <dt>key</dt>
       <dd>
         {key.text === null ? <span class="soft">none</span> : fieldOf(key.text, key.base64)}
-        <Decoding decoded={decodedKey} reason={message.undecodableKey} />
+        <Decoding decoded={decodedKey} reason={whyUndecoded(message.key, message.undecodableKey)} />
       </dd>
       {Object.entries(headers).flatMap(([name, values]) => {
         const base64 = [headersBase64.get(name)].flat();
@@ -89,7 +89,7 @@ function Fields({ message }: { readonly message: ServedMessage }): JSX.Element {
             <dt>
               header <bdi>{name}</bdi>
             </dt>
-            <dd>{fieldOf(each, base64[index] ?? undefined)}</dd>
+            <dd>{fieldOf(each, binaryOf(each, base64[index] ?? undefined))}</dd>
           </Fragment>
         ));
       })}
@@ -141,7 +141,7 @@ function Value({ message }: { readonly message: ServedMessage }): JSX.Element {
             </label>
           ))}
         </div>
-        <Decoding decoded={message.decoded} reason={message.undecodable} />
+        <Decoding decoded={message.decoded} reason={whyUndecoded(message.value, message.undecodable)} />
         {text !== null && base64 === undefined && message.cut !== true && <CopyButton text={text} what="the value" />}
       </div>
       {shown === null ? (
