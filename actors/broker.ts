@@ -8,6 +8,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/assert.js';
 import { APIS } from '../src/broker/apis/handlers.js';
 import { findLogEnd } from '../src/broker/apis/list-offsets.js';
+import { listSettings } from '../src/broker/apis/shared/broker-configs.js';
 import { Broker } from '../src/broker/broker.js';
 import type { ClientInfo } from '../src/broker/clients.js';
 import { ClientWatch } from '../src/broker/connection/client-watch.js';
@@ -19,9 +20,11 @@ import { ServedConnection, type Serving, type Transport } from '../src/broker/co
 import { CopyRecords } from '../src/broker/copy-records.js';
 import { boundTo, cannotListen, type Endpoint } from '../src/broker/endpoints.js';
 import type {
+  Acl,
   BrokerConfig,
   BrokerControl,
   BrokerCounts,
+  BrokerSetting,
   ClientRequest,
   ConsumerActivity,
   CopiedMessage,
@@ -33,6 +36,7 @@ import type {
   NodePorts,
 } from '../src/broker/host-messages.js';
 import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
+import { rulesInWords } from '../src/broker/security/access-rules.js';
 import { SaslUsers } from '../src/broker/security/sasl-users.js';
 import { findScramKeys } from '../src/broker/security/scram-credentials.js';
 import { lockKeeper } from '../src/consensus/storage/lock-file.js';
@@ -229,6 +233,14 @@ class BrokerActor implements BrokerControl {
 
   clients(): readonly ClientInfo[] {
     return this.#watch.describe();
+  }
+
+  settings(id: number): BrokerSetting[] | null {
+    return listSettings(this.#broker, id);
+  }
+
+  acls(): Acl[] {
+    return rulesInWords(this.#broker.image);
   }
 
   exchange(frame: Uint8Array): Promise<Uint8Array> {

@@ -45,7 +45,15 @@ export type { Finding } from './broker/findings.js';
 export type { Rebalance } from './broker/given-reasons.js';
 export { isBrokerSetting } from './cluster/options/setting-reader.js';
 export type { BrokerListener } from './broker/endpoints.js';
-export type { BrokerCounts, CaughtRequest, ClientRequest, CopiedMessage } from './broker/host-messages.js';
+export type {
+  AccessControl,
+  Acl,
+  BrokerCounts,
+  BrokerSetting,
+  CaughtRequest,
+  ClientRequest,
+  CopiedMessage,
+} from './broker/host-messages.js';
 export type {
   BrokerMetrics,
   ClusterMetrics,

@@ -5,6 +5,7 @@ import type { HeldLock } from '../consensus/storage/lock-file.js';
 import type { ClientInfo } from './clients.js';
 import type { Endpoint } from './endpoints.js';
 import type { BrokerOptions } from './shell.js';
+import type { AccessRule } from './security/access-rules.js';
 import type { SaslConfig } from './security/sasl-users.js';
 import type { BrokerTraffic } from './traffic.js';
 
@@ -75,6 +76,32 @@ export interface CopiedMessage {
 export interface BrokerCounts extends BrokerTraffic {
   readonly partitionsLed: number;
   readonly thread: ThreadUsage;
+}
+
+export interface BrokerSetting {
+  /** Kafka's name. */
+  readonly key: string;
+  /** The value in force. Null: it has none. */
+  readonly value: string | null;
+  /** Kafka's name of its origin: set at run time for this broker or for all, set at the start, or Kafka's default. */
+  readonly source:
+    'DYNAMIC_BROKER_CONFIG' | 'DYNAMIC_DEFAULT_BROKER_CONFIG' | 'STATIC_BROKER_CONFIG' | 'DEFAULT_CONFIG';
+  /** True: the brokers here do not need it, and only show it. */
+  readonly isIgnored: boolean;
+}
+
+/** One rule in the words of `kafka-acls`, such as `TOPIC`, `PREFIXED`, `DESCRIBE_CONFIGS` and `ALLOW`. */
+export type Acl = Readonly<Record<keyof AccessRule, string>>;
+
+export interface AccessControl {
+  /** False: authorization is off, so every client may do everything. */
+  readonly isEnabled: boolean;
+  /** Such as `User:admin`. They may do everything. */
+  readonly superUsers: readonly string[];
+  /** Whether everybody may use a resource that no rule mentions. */
+  readonly allowsEveryoneIfNoAclFound: boolean;
+  /** Sorted by resource. */
+  readonly acls: readonly Acl[];
 }
 
 /** What shall happen to some requests of clients. See `RequestFault`. A selector that is null selects all. */
@@ -220,6 +247,9 @@ export interface BrokerControl {
   consumerActivity(): ConsumerActivity;
   /** Its part of each client. */
   clients(): readonly ClientInfo[];
+  /** Those of any broker. Null: the metadata does not have that one. */
+  settings(id: number): BrokerSetting[] | null;
+  acls(): Acl[];
   /**
    * Sets the link to another broker, replacing the previous one. Null: the link is cut. `delayMs` applies to everything
    * sent. `endpoints`: the listeners of that broker.

@@ -5,6 +5,7 @@
 import type { ClientInfo } from '../broker/clients.js';
 import type { BrokerListener } from '../broker/endpoints.js';
 import type { Finding } from '../broker/findings.js';
+import type { AccessControl, BrokerSetting } from '../broker/host-messages.js';
 import type { Rebalance } from '../broker/given-reasons.js';
 import type { ConsumerGroup, GroupOptions } from '../store/consumer-groups.js';
 import type { MetadataStore } from '../store/metadata-store.js';
@@ -105,6 +106,10 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * `{ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: 2 }` refuses the next two writes.
    */
   disturbRequests(fault: RequestFault): Promise<DisturbedRequests>;
+  /** The faults of `disturbRequests` that have not ended, the oldest first. */
+  disturbances(): DisturbedRequests[];
+  /** The access control lists, and what applies besides them. With authorization, a broker must be serving. */
+  acls(): Promise<AccessControl>;
   /**
    * What clients have done since the last reset that Apache Kafka would have refused, once for each rule and client.
    * With `brokers: { strict: true }` it is refused here too, and not listed. With `brokers: { advice: true }` the list
@@ -220,6 +225,8 @@ export interface BrokerHandle {
   readonly listeners: readonly BrokerListener[];
   /** Whether the broker runs, and its counters. Never hangs. */
   metrics(): Promise<BrokerMetrics>;
+  /** What DescribeConfigs shows, sorted by key. There is no secret among them. Any broker must be serving. */
+  settings(): Promise<BrokerSetting[]>;
   /** Like `kill -9`: the broker's connections close, and its log remains. */
   kill(): Promise<void>;
   /** Hands its partitions over to other brokers before it ends. */

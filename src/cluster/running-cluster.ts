@@ -5,6 +5,7 @@
 import type { ClientInfo } from '../broker/clients.js';
 import type { Finding } from '../broker/findings.js';
 import type { Rebalance } from '../broker/given-reasons.js';
+import type { AccessControl } from '../broker/host-messages.js';
 import { ClusterError, invalid } from '../errors.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
 import type { GroupApi } from '../store/group-calls.js';
@@ -232,6 +233,15 @@ export class RunningCluster implements Cluster {
     const disturbed = await disturbances.disturb(fault, (poll, deadline) => this.#until(poll, deadline));
     advisor.noteFault(disturbed);
     return disturbed;
+  }
+
+  disturbances(): DisturbedRequests[] {
+    return this.#host.brokers.disturbances.inForce((poll, deadline) => this.#until(poll, deadline));
+  }
+
+  async acls(options?: unknown): Promise<AccessControl> {
+    readOptions(options);
+    return this.#host.brokers.acls();
   }
 
   async recordRequests(options?: unknown): Promise<RequestRecord> {

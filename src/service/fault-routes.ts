@@ -2,11 +2,17 @@
 import { longWaitOf, readWhole } from './body.js';
 import { withBrokers } from './brokers.js';
 import { invalid } from './error-response.js';
+import { faultsInForce } from './faults-in-force.js';
 import type { Parts } from './parts.js';
 import type { BegunDisturbance } from './served.js';
 import type { App, Context } from './web.js';
 
 export function addFaultRoutes(app: App, parts: Parts): void {
+  const { served } = parts;
+  app.get('/v1/faults', async (context) => {
+    const [status, metrics] = await Promise.all([served.status(), served.metrics({ metadata: false })]);
+    return context.json(faultsInForce(served, status, metrics));
+  });
   addDisturbanceRoutes(app, parts);
   addStateRoutes(app, parts);
 }
@@ -54,7 +60,9 @@ function addDisturbanceRoutes(app: App, { served: { cluster, begun }, limits }: 
     return context.body(null, 204);
   });
   app.delete('/v1/disturbances/:id', (context) => {
-    disturbances.get(idOf(context))?.requests.end();
+    // It may be one that a drill has begun through the library.
+    const inForce = cluster?.disturbances().find(({ id }) => String(id) === context.req.param('id'));
+    (inForce ?? disturbances.get(idOf(context))?.requests)?.end();
     return context.body(null, 204);
   });
 }

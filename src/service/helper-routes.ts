@@ -1,7 +1,7 @@
 /** The routes of the test helpers, besides those for messages. Each is a call of the library with the same options. */
-import type { BrokerLinkHandle, Cluster } from '../index.js';
+import type { BrokerLinkHandle } from '../index.js';
 import { longWaitOf, readWhole, waitOf } from './body.js';
-import { ownCluster, withBrokers } from './brokers.js';
+import { linksOf, ownCluster, withBrokers } from './brokers.js';
 import { invalid, Refusal } from './error-response.js';
 import { addFaultRoutes } from './fault-routes.js';
 import type { Parts } from './parts.js';
@@ -27,6 +27,11 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
   });
   app.get('/v1/findings', (context) => context.json(ownCluster(cluster).findings()));
   app.get('/v1/clients', async (context) => context.json(await ownCluster(cluster).clients()));
+  app.get('/v1/acls', async (context) => context.json(await withBrokers(cluster).acls()));
+  app.get('/v1/brokers/:id/configs', async (context) => {
+    const id = readWhole(context.req.param('id'), 'the id of a broker');
+    return context.json(await ownCluster(cluster).broker(id).settings());
+  });
   app.get('/v1/groups/:id/rebalances', async (context) =>
     context.json(await ownCluster(cluster).rebalances(context.req.param('id'), waitOf(context))),
   );
@@ -97,10 +102,6 @@ function addBrokerLinkRoutes(app: App, { served: { cluster } }: Parts): void {
       return context.json(link.status());
     });
   }
-}
-
-function linksOf(cluster: Cluster): BrokerLinkHandle[] {
-  return cluster.brokerIds.flatMap((a, at, ids) => ids.slice(at + 1).map((b) => cluster.brokerLink(a, b)));
 }
 
 function endOf(context: Context, name: string): number {

@@ -40,6 +40,8 @@ export const serviceLimits = {
   pictureMostMs: 1_000,
   /** The interval at which pictures update the health if nothing else changes. */
   pictureHealthMs: 1_000,
+  /** The faults that a picture names. */
+  pictureFaults: 4,
   /** How long the log entries of a silent node are waited for. */
   silenceMs: 1_000,
   /** The deadline for membership changes, which wait for a new node to catch up. */

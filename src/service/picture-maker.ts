@@ -11,6 +11,7 @@ import type {
   NodeMetrics,
   NodeStatus,
 } from '../index.js';
+import { faultsInForce } from './faults-in-force.js';
 import { latencyBetween } from './latency.js';
 import type { ServiceLimits } from './limits.js';
 import type { BrokerPicture, ClientPicture, LinkPicture, NodePicture, Picture } from './picture.js';
@@ -19,7 +20,7 @@ import { isEtcd, type Served, type ServedStatus } from './served.js';
 interface Sources {
   readonly served: Served;
   readonly options: { readonly version: string; readonly readOnly: boolean };
-  readonly limits: Pick<ServiceLimits, 'pictureHealthMs'>;
+  readonly limits: Pick<ServiceLimits, 'pictureHealthMs' | 'pictureFaults'>;
   readonly startedAtMs: number;
 }
 
@@ -38,10 +39,11 @@ export class PictureMaker {
   }
 
   async make(): Promise<Picture> {
-    const { served, options, startedAtMs } = this.#sources;
+    const { served, options, limits, startedAtMs } = this.#sources;
     const metrics = await served.metrics({ metadata: false });
     const status = await this.#judgement(metrics);
     const { healthy, reasons, metadata } = status;
+    const faults = faultsInForce(served, status, metrics);
     return {
       at: Date.now(),
       version: options.version,
@@ -54,6 +56,7 @@ export class PictureMaker {
       reasons,
       metadata,
       brokers: metrics.brokers.map(brokerPicture),
+      faults: { total: faults.length, texts: faults.slice(0, limits.pictureFaults).map(({ text }) => text) },
       client: this.#clientPicture(metrics),
     };
   }

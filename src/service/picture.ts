@@ -38,6 +38,8 @@ export interface Picture {
   readonly links: readonly LinkPicture[];
   /** The brokers that run in this process or can be restarted. */
   readonly brokers: readonly BrokerPicture[];
+  /** The number of faults in force, and the texts of the first few. */
+  readonly faults: { readonly total: number; readonly texts: readonly string[] };
   readonly client: ClientPicture;
 }
 

@@ -28,6 +28,7 @@ import { readFlag, readWhole, waitOf } from './body.js';
 import { describeBroker } from './brokers.js';
 import { addBrowseRoutes, summaryOf } from './browse-routes.js';
 import { invalid, Refusal } from './error-response.js';
+import { faultsInForce } from './faults-in-force.js';
 import { addHealthRoutes } from './health-routes.js';
 import { topics, type Topic } from './event-streams.js';
 import { addHelperRoutes } from './helper-routes.js';
@@ -71,13 +72,15 @@ function addStatusRoutes(app: App, { served, store, options, longAnswers, starte
   app.get('/v1/status', async (context) => {
     const { version, readOnly } = options;
     const upMs = Math.round(performance.now() - startedAtMs);
-    const [status, { brokers }, groups] = await Promise.all([
+    const [status, metrics, groups] = await Promise.all([
       served.status(),
       served.metrics({ metadata: false }),
       // A local read works without a leader.
       served.consumerGroups({ consistency: 'local', timeoutMs: 1_000 }).catch(() => []),
     ]);
-    return context.json({ version, upMs, readOnly, status, brokers, groups: groups.map(summaryOf) });
+    const [{ brokers }, faults] = [metrics, faultsInForce(served, status, metrics)];
+    const answer = { version, upMs, readOnly, status, brokers, groups: groups.map(summaryOf) };
+    return context.json(faults.length === 0 ? answer : { ...answer, faults });
   });
   app.get('/v1/metadata', (context) => longAnswers.send(context, () => store.metadata(waitOf(context))));
   app.get('/v1/balance', async (context) => {

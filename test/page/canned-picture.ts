@@ -24,6 +24,7 @@ export function picture(changes: Partial<Picture> = {}): Picture {
       { ends: [2, 3], state: 'connected', reconnects: 0, directions: [direction(2, 3), direction(3, 2)] },
     ],
     brokers: [],
+    faults: { total: 0, texts: [] },
     client: {
       ...{ writesPending: 0, readsPending: 0, writesAnswered: 0, readsAnswered: 0 },
       ...{ writeLatency: null, readLatency: null },

@@ -32,6 +32,9 @@ async function onCluster(body: (page: Page) => Promise<void>, expected = /^$/): 
 
 const focused = (page: Page): Promise<string> => page.evaluate<string>('document.activeElement.textContent');
 
+const faultNamed = (page: Page, text: string): Promise<void> =>
+  page.getByRole('list', { name: 'Faults in force' }).getByText(text).waitFor();
+
 async function leaderShown(page: Page): Promise<number> {
   const text = await page.locator('#leader').innerText();
   return Number(/^node (\d+)$/.exec(text)?.[1] ?? 0);
@@ -97,6 +100,7 @@ inBrowser('kills the leader, shows the new one, and restarts the old one', async
     const before = await leaderShown(page);
     await press(page, `Kill node ${before}`);
     await page.getByText('stopped (killed)').first().waitFor();
+    await faultNamed(page, `node ${before} was killed`);
     const after = await eventually(async () => {
       const shown = await leaderShown(page);
       return shown !== 0 && shown !== before ? shown : null;
@@ -120,6 +124,7 @@ inBrowser('cuts one direction of a link, makes both slow and lossy, and heals it
     await page.getByLabel('Drop, %').fill('12.5');
     await press(page, 'Apply to both');
     await page.getByRole('button', { name: /^From node 2 to node 1: 7 ms, 12.5 % lost/ }).waitFor();
+    await faultNamed(page, 'node 1 to node 2 is cut; the link from node 2 to node 1 is faulty: 7 ms, 12.5 % lost');
     await press(page, 'Heal link');
     for (const [from, to] of [
       [1, 2],
@@ -151,6 +156,11 @@ inBrowser('partitions by the keyboard alone, and heals', async () => {
 
 inBrowser('groups nodes by a line drawn round them', async () => {
   await onCluster(async (page) => {
+    // The lists above the ring move it when they arrive.
+    for (const name of ['brokers', 'partitions']) await page.getByRole('table', { name }).waitFor();
+    await page.getByText('No fault is in force.').waitFor();
+    await page.getByText('✓ healthy').waitFor();
+    await page.locator('.ring svg').scrollIntoViewIfNeeded();
     const box = must(await page.locator('.ring svg').boundingBox(), 'the ring');
     const { x, y } = must(placeNodes([1, 2, 3]).get(3), 'a place');
     const at = (dx: number, dy: number): [number, number] => {
@@ -174,6 +184,7 @@ inBrowser('pauses, resumes, and hands leadership over', async () => {
     const [follower] = [1, 2, 3].filter((id) => id !== leader);
     await press(page, `Pause node ${follower}`);
     await page.getByText('paused follower').first().waitFor();
+    await faultNamed(page, `node ${follower} is paused`);
     await press(page, `Resume node ${follower}`);
     await press(page, `Make node ${follower} the leader`);
     await eventually(async () => (await leaderShown(page)) === follower, 'the other leader');

@@ -238,6 +238,10 @@ inBrowser('every view fits a narrow screen with long names, and shows no control
   );
 });
 
+inBrowser('says when authorization is off', async () => {
+  await onPage({ hash: '#/cluster/acls' }, (page) => page.getByText('Authorization is off').waitFor());
+});
+
 inBrowser('read-only: no view has a button that changes something', async () => {
   await onPage({ service: { readOnly: true } }, (page) =>
     visitAll(page, async (route) => {

@@ -5,9 +5,10 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
+import { faultText } from '../../src/link-fault-text.js';
 import { brokerState } from '../../src/page/state/broker-text.js';
 import { assign, cutsOf, groupLists, isSplit, nextGroup, oneGroup } from '../../src/page/state/groups.js';
-import { faultText, shortFaultText } from '../../src/page/state/link-text.js';
+import { shortFaultText } from '../../src/page/state/link-text.js';
 import { logWindow, shareOf } from '../../src/page/state/log-window.js';
 import { leavesNoMajority, roleText } from '../../src/page/state/node-text.js';
 import { compact, duration, niceCeiling } from '../../src/page/state/numbers.js';

@@ -45,6 +45,8 @@ const values = [
 ];
 
 const types = [
+  'AccessControl',
+  'Acl',
   'AddedBroker',
   'ApplyContext',
   'Assignment',
@@ -60,6 +62,7 @@ const types = [
   'BrokerListener',
   'BrokerMetrics',
   'BrokerResources',
+  'BrokerSetting',
   'BrokerStatus',
   'BrowsePage',
   'BrowsedBroker',

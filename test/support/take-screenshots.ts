@@ -55,6 +55,9 @@ const BUSY: Shot[] = [
   ['group', 'groups/billing'],
   ['reset', 'groups/analytics', 'Reset offsets'],
   ['subject', 'schemas/orders.placed-value'],
+  ['broker-settings', 'cluster/settings'],
+  ['acls', 'cluster/acls'],
+  ['disturb', 'cluster', 'Disturb requests'],
 ];
 
 async function fill(cluster: Cluster): Promise<void> {
@@ -136,6 +139,8 @@ async function takeForManual(page: Page, url: string): Promise<void> {
 async function takeWithFaults(cluster: Cluster, page: Page, url: string, folder: string): Promise<void> {
   await cluster.link(1, 2).setFaults({ delayMs: 20, dropRate: 0.05 });
   await cluster.broker(3).kill();
+  await cluster.brokerLink(1, 2).delay(200);
+  await cluster.disturbRequests({ api: 'Produce', topic: 'orders.placed', error: 'NOT_ENOUGH_REPLICAS', count: 5 });
   await takeAll(page, url, join(folder, 'faults'), [...LISTS, ['cluster', 'cluster']]);
   await cluster.reset();
   const create = (_: unknown, id: number): Promise<unknown> =>

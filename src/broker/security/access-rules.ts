@@ -94,6 +94,23 @@ export function accessRulesIn({ settings }: ViewImage): readonly AccessRule[] {
   return rules;
 }
 
+/** With Kafka's names instead of its numbers, sorted by resource. */
+export function rulesInWords(image: ViewImage): Record<keyof AccessRule, string>[] {
+  const rules = accessRulesIn(image).map((rule) => ({
+    ...rule,
+    resourceType: nameIn(ResourceType, rule.resourceType),
+    patternType: nameIn(PatternType, rule.patternType),
+    operation: nameIn(Operation, rule.operation),
+    permissionType: nameIn(Permission, rule.permissionType),
+  }));
+  return rules.sort((one, other) => (Object.values(one).join('\0') < Object.values(other).join('\0') ? -1 : 1));
+}
+
+function nameIn(numbers: Readonly<Record<string, number>>, number: number): string {
+  const name = Object.keys(numbers).find((each) => numbers[each] === number) ?? 'Unknown';
+  return name.replace(/\B[A-Z]/g, '_$&').toUpperCase();
+}
+
 function ruleOf({ values }: ResourceSettings): AccessRule {
   return {
     resourceType: Number(values['resource.type']),

@@ -24,6 +24,8 @@ interface Status {
   /** Older services send neither brokers nor groups. */
   brokers?: BrokerMetrics[];
   groups?: ListedGroup[];
+  /** Absent if none is in force. */
+  faults?: { text: string }[];
 }
 
 /** The leader is a node, or a process if etcd orders the entries. */
@@ -58,7 +60,7 @@ Examples:
 With -o json, each line has the event, its id (the metadata index, or null) and its data.`;
 
 export function clusterCommands(ask: AskRemote): Command[] {
-  const status = readingVerb('status', 'show a summary: health, nodes, brokers, groups').action(
+  const status = readingVerb('status', 'show a summary: health, faults, nodes, brokers, groups').action(
     (options: ParsedRemoteOptions) => {
       ask(options, async (remote) => {
         const answer = (await remote.get('/status')) as Status;
@@ -113,7 +115,7 @@ async function getOnceStarted(remote: Remote, path: string): Promise<unknown> {
 }
 
 function statusAnswer(url: string, answer: Status): Answer {
-  const { version, upMs, readOnly, status, brokers = [], groups = [] } = answer;
+  const { version, upMs, readOnly, status, brokers = [], groups = [], faults = [] } = answer;
   const { metadata } = status;
   const problems = [...status.problems, ...whyNoBrokerServes(status).map(({ detail }) => detail)];
   const brokerProblems = 'engine' in status ? [] : (status.brokerProblems ?? []);
@@ -124,6 +126,7 @@ function statusAnswer(url: string, answer: Status): Answer {
         factLines([
           ['cluster', `${url}, conclave ${version}, up ${upText(upMs)}${readOnly ? ', read-only' : ''}`],
           ['health', status.healthy && problems.length === 0 ? 'healthy' : `unhealthy: ${problems.join('; ')}`],
+          ...faults.map(({ text }, index) => [index === 0 ? 'faults' : '', text] as const),
           ...leadFacts(status),
           ['metadata', metadata === null ? 'unknown' : countsText(metadata)],
           ...(metadata?.problems ?? []).map(({ detail }) => ['', detail] as const),

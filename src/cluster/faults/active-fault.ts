@@ -51,7 +51,7 @@ export class ActiveFault {
       this.#isAnswered = true;
       return true;
     }
-    const { when, hold } = this.#checked;
+    const { when, hold } = this.#checked.given;
     try {
       if (notice.kind === 'asked') return this.left > 0 && Boolean(await when?.(notice.request));
       this.#noticeCount += 1;
@@ -75,6 +75,7 @@ export class ActiveFault {
       until(() => this.#poll(isDone()), callerDeadline(options, WAIT_TIMEOUT_MS, what));
     return {
       id,
+      fault: this.#checked.given,
       get left() {
         return leftOf(counts, Date.now());
       },

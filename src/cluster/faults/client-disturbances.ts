@@ -41,6 +41,10 @@ export class ClientDisturbances {
     return fault.handle(until);
   }
 
+  inForce(until: Until): DisturbedRequests[] {
+    return this.#faults.filter(({ left }) => left > 0).map((fault) => fault.handle(until));
+  }
+
   /** See `ActiveFault.onNotice`. */
   async onNotice(notice: FaultNotice): Promise<boolean> {
     return (await this.#faults.find(({ disturbance }) => disturbance.id === notice.fault)?.onNotice(notice)) ?? false;

@@ -41,6 +41,8 @@ export interface RequestFault {
 export interface DisturbedRequests {
   /** Recorded requests name it as their `fault`. */
   readonly id: number;
+  /** The members with which it was begun. */
+  readonly fault: Readonly<RequestFault>;
   /** How many requests are still to be disturbed. */
   readonly left: number;
   /** How many requests it has disturbed. */

@@ -7,7 +7,9 @@ import { readFlag } from '../../store/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
 import type { RequestFault } from './disturbed-requests.js';
 
-export interface CheckedFault extends Pick<RequestFault, 'when' | 'hold'> {
+export interface CheckedFault {
+  /** A copy of what the caller passed. */
+  readonly given: Readonly<RequestFault>;
   /** Null: all. */
   readonly broker: number | null;
   /** What the brokers get. */
@@ -37,7 +39,6 @@ export async function readFault(given: unknown): Promise<CheckedFault> {
     fault[name] === undefined ? null : integer(fault[name], name, 0, [least, most]);
   const text = (name: keyof RequestFault): string | null => textOption(fault[name], name) ?? null;
   if (fault.topic === '') throw invalid('topic must be the name of a topic');
-  const { when, hold } = fault;
   const disturbance: CheckedFault['disturbance'] = {
     apis: readApis(fault)?.map(findApi) ?? null,
     clientId: text('clientId'),
@@ -46,8 +47,8 @@ export async function readFault(given: unknown): Promise<CheckedFault> {
     topic: text('topic'),
     partition: number('partition', 0, MAX_INT32),
     offset: number('offset', 0, Number.MAX_SAFE_INTEGER),
-    asks: when !== undefined,
-    holds: hold !== undefined,
+    asks: fault.when !== undefined,
+    holds: fault.hold !== undefined,
     delayMs: integer(fault.delayMs, 'delayMs', 0, [0, LONGEST_DELAY_MS]),
     errorCode: fault.error === undefined ? null : findError(fault.error),
     disconnects: readFlag(fault, 'disconnect'),
@@ -57,7 +58,7 @@ export async function readFault(given: unknown): Promise<CheckedFault> {
     counts: createCounts(readCount(fault)),
   };
   for (const api of disturbance.apis ?? []) checkSelectable(api, disturbance);
-  return { broker: number('broker', 0, MAX_INT32), disturbance, ...(when && { when }), ...(hold && { hold }) };
+  return { given: Object.freeze(fault), broker: number('broker', 0, MAX_INT32), disturbance };
 }
 
 function readCount({ durationMs, count = durationMs === undefined ? 1 : Infinity }: RequestFault): number {

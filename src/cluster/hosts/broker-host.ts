@@ -12,8 +12,10 @@ import type { GivenReason } from '../../broker/given-reasons.js';
 import type { Sighting } from '../../broker/sightings.js';
 import { wipeLogs } from '../../broker/log/checkpoints.js';
 import type {
+  Acl,
   BrokerConfig,
   BrokerControl,
+  BrokerSetting,
   ClientRequest,
   Disturbance,
   ConsumerActivity,
@@ -309,6 +311,17 @@ export class BrokerHost {
       ?.call('clients', [], timeoutMs)
       .catch(() => null);
     return clients ?? [];
+  }
+
+  /** Those of any broker. */
+  async settings(id: number): Promise<BrokerSetting[]> {
+    const settings = await this.#running().call('settings', [id], this.#options.callTimeoutMs);
+    if (settings === null) throw new ClusterError('BrokerNotFound', `broker ${id} is not registered`);
+    return settings;
+  }
+
+  acls(): Promise<Acl[]> {
+    return this.#running().call('acls', [], this.#options.callTimeoutMs);
   }
 
   /** Like kill -9. */

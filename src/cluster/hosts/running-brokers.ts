@@ -3,7 +3,7 @@ import { join } from 'node:path';
 import { listClients, type ClientInfo } from '../../broker/clients.js';
 import { Findings, type Finding } from '../../broker/findings.js';
 import { GivenReasons } from '../../broker/given-reasons.js';
-import type { ConsumerActivity, CopiedMessage, NamedPartition } from '../../broker/host-messages.js';
+import type { AccessControl, ConsumerActivity, CopiedMessage, NamedPartition } from '../../broker/host-messages.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
 import { createSharedMemory } from '../../consensus/storage/shared-disk.js';
 import { ClusterError, invalid } from '../../errors.js';
@@ -122,6 +122,22 @@ export class RunningBrokers {
     return listClients((await Promise.all(this.#each((host) => host.clients(ANSWER_TIMEOUT_MS)))).flat());
   }
 
+  async acls(): Promise<AccessControl> {
+    const { authorization } = this.#options.options.brokers.settings;
+    return {
+      isEnabled: authorization !== null,
+      superUsers: [...(authorization?.superUsers ?? [])],
+      allowsEveryoneIfNoAclFound: authorization?.isOpen ?? true,
+      acls: authorization === null ? [] : await this.#anyServing().acls(),
+    };
+  }
+
+  #anyServing(): BrokerHost {
+    const [id] = this.servingIds;
+    if (id === undefined) throw new ClusterError('BrokerNotFound', 'no broker is running; restart or resume one');
+    return this.#hostOf(id);
+  }
+
   add(given?: AddedBroker): Promise<BrokerHandle> {
     return this.#track(this.#add(given));
   }
@@ -229,6 +245,7 @@ export class RunningBrokers {
       stop: () => fault(this.#track(host.stop())),
       restart: (options) => this.#restart(host, options),
       metrics: () => host.metrics(ANSWER_TIMEOUT_MS),
+      settings: async () => (host.isServing ? host : this.#anyServing()).settings(id),
       pause: () => fault(host.pause()),
       resume() {
         host.resume();

@@ -113,9 +113,20 @@ export function report(link: Link): LinkReport {
 
 export function directionsOf(link: Link): DirectionReport[] {
   return link.ends.map((end) => {
-    const { delivered, dropped, queue, kinds, cut, faults } = end.outgoing;
+    const { delivered, dropped, queue, kinds, cut } = end.outgoing;
+    const faults = faultsInForce(end.outgoing);
     return { from: end.id, to: otherEnd(link, end).id, delivered, dropped, queued: queue.length, kinds, cut, faults };
   });
+}
+
+/** Leaves out the faults that happen a number of times, once they are used up. */
+function faultsInForce({ faults, breakAfter, refusals }: End['outgoing']): DirectionReport['faults'] {
+  const { closeAfterMessages, refuseHandshakes, ...lasting } = faults;
+  return {
+    ...lasting,
+    ...(closeAfterMessages !== undefined && breakAfter !== null && { closeAfterMessages }),
+    ...(refuseHandshakes !== undefined && refusals?.remaining !== 0 && { refuseHandshakes }),
+  };
 }
 
 export function endOf(link: Link, id: number): End {

@@ -38,17 +38,23 @@ export function ViewHead({ title, parent, facts = [], children }: ViewHeadProps)
         </h1>
       </div>
       <div class="deeds">{children}</div>
-      <dl class="facts">
-        {facts
-          .filter((fact) => fact !== false)
-          .map(([name, value]) => (
-            <div key={name}>
-              <dt>{name}</dt>
-              <dd>{value}</dd>
-            </div>
-          ))}
-      </dl>
+      <Facts facts={facts} />
     </div>
+  );
+}
+
+export function Facts({ facts }: { readonly facts: readonly (Fact | false)[] }): JSX.Element {
+  return (
+    <dl class="facts">
+      {facts
+        .filter((fact) => fact !== false)
+        .map(([name, value]) => (
+          <div key={name}>
+            <dt>{name}</dt>
+            <dd>{value}</dd>
+          </div>
+        ))}
+    </dl>
   );
 }
 

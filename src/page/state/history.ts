@@ -9,6 +9,9 @@ export interface Step {
   readonly at: number;
   /** Committed entries per second. */
   readonly commits: number;
+  /** Messages per second that Kafka clients write and read, at all brokers together. */
+  readonly messagesIn: number;
+  readonly messagesOut: number;
   /** Null: there was no sample. */
   readonly writeMs: LatencyPicture | null;
 }
@@ -40,6 +43,8 @@ export function addToHistory(history: History, picture: Picture): History {
   const step: Step = {
     at: now.at,
     commits: ((now.commitIndex - began.commitIndex) * 1_000) / elapsedMs,
+    messagesIn: picture.brokers.reduce((sum, { counts }) => sum + (counts?.messagesInPerSecond ?? 0), 0),
+    messagesOut: picture.brokers.reduce((sum, { counts }) => sum + (counts?.messagesOutPerSecond ?? 0), 0),
     writeMs: summary(writes),
   };
   return { steps: [...history.steps, step].slice(-STEPS), began: now, writes: [] };

@@ -8,7 +8,7 @@ export type Query = Readonly<Record<string, string>>;
 
 export interface Route {
   readonly view: View;
-  /** The topic, group or subject. Absent: the view lists them. */
+  /** The topic, group or subject, or a tab of the cluster. Absent: the view lists them. */
   readonly name?: string;
   /** A part of the named thing's view, such as the settings of a topic. */
   readonly tab?: string;

@@ -65,6 +65,6 @@ const RoutedView = memo(function RoutedView(): JSX.Element {
     case 'clients':
       return <ClientsView />;
     case 'cluster':
-      return <ClusterView />;
+      return <ClusterView tab={name} />;
   }
 });

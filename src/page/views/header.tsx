@@ -3,6 +3,7 @@ import type { JSX } from 'preact';
 import type { Picture } from '../../service/picture.js';
 import { Tabs } from '../components/view.js';
 import { useRoute } from '../location.js';
+import { plural, whole } from '../state/numbers.js';
 import type { Connection, PageState } from '../state/page-state.js';
 import { reasonText } from '../state/reason-text.js';
 import { hashOf, type View } from '../state/route.js';
@@ -17,6 +18,12 @@ const VIEWS: Readonly<Record<View, string>> = {
 };
 const TABS = Object.entries(VIEWS).map(([view, name]) => [name, { view: view as View }] as const);
 
+/** In the view of the cluster itself, the link moves to the panel. */
+const TO_FAULTS = {
+  href: hashOf({ view: 'cluster' }),
+  onClick: () => document.querySelector('.panel-faults')?.scrollIntoView(),
+};
+
 export function Header({ state: { picture, connection } }: { readonly state: PageState }): JSX.Element {
   const { view } = useRoute();
   return (
@@ -29,6 +36,7 @@ export function Header({ state: { picture, connection } }: { readonly state: Pag
       <p class="connection" role="status">
         {picture?.readOnly === true && <span class="badge">read-only</span>}
         {picture !== null && connection.kind === 'live' && <Health {...picture} />}
+        {picture !== null && connection.kind === 'live' && <FaultCount {...picture} />}
         <span class={`light ${connection.kind}`}>{connectionText(connection)}</span>
       </p>
     </header>
@@ -36,9 +44,18 @@ export function Header({ state: { picture, connection } }: { readonly state: Pag
 }
 
 /** The nodes may be healthy while brokers are missing, which matters more to a Kafka client. */
-function Health({ healthy, metadata }: Picture): JSX.Element {
+function Health({ healthy, metadata, faults }: Picture): JSX.Element | null {
   if (!healthy) return <span class="bad">! not healthy</span>;
-  return metadata?.problems.length ? <span class="warn">! degraded</span> : <span class="good">✓ healthy</span>;
+  if (metadata?.problems.length) return <span class="warn">! degraded</span>;
+  return faults.total === 0 ? <span class="good">✓ healthy</span> : null;
+}
+
+function FaultCount({ faults: { total } }: Picture): JSX.Element | null {
+  return total === 0 ? null : (
+    <a class="badge warn" {...TO_FAULTS}>
+      {plural(total, 'fault')}
+    </a>
+  );
 }
 
 function connectionText(connection: Connection): string {
@@ -54,9 +71,15 @@ function connectionText(connection: Connection): string {
   }
 }
 
+/** The list of faults names these nodes, and says how they ended. */
+const NAMED_AS_FAULTS = ['stoppedNodes', 'pausedNodes'];
+
 /** What is wrong, a line each. Nothing where nothing is. */
 export function Banner({ state: { picture, connection } }: { readonly state: PageState }): JSX.Element {
-  const reasons = picture === null || picture.healthy ? [] : picture.reasons;
+  const reasons =
+    picture === null || picture.healthy
+      ? []
+      : picture.reasons.filter(({ reason }) => !NAMED_AS_FAULTS.includes(reason));
   const problems = picture?.metadata?.problems ?? [];
   return (
     <div class="banners">
@@ -67,15 +90,37 @@ export function Banner({ state: { picture, connection } }: { readonly state: Pag
           </p>
         )}
       </div>
+      {connection.kind !== 'lost' && picture !== null && <FaultBanner {...picture.faults} />}
       {connection.kind !== 'lost' && reasons.length + problems.length > 0 && (
-        <ul class="banner" aria-label="Problems">
-          {[...reasons, ...problems].map((problem) => (
-            <li key={problem.reason} class="name">
-              {reasonText(problem)}
-            </li>
-          ))}
-        </ul>
+        <div class="banner titled">
+          <strong>Problems</strong>
+          <ul aria-label="Problems">
+            {[...reasons, ...problems].map((problem) => (
+              <li key={problem.reason} class="name">
+                {reasonText(problem)}
+              </li>
+            ))}
+          </ul>
+        </div>
       )}
+    </div>
+  );
+}
+
+function FaultBanner({ total, texts }: Picture['faults']): JSX.Element | null {
+  if (total === 0) return null;
+  return (
+    <div class="banner titled">
+      <strong>{plural(total, 'fault')} in force</strong>
+      <ul aria-label="Faults in force">
+        {texts.map((text, index) => (
+          <li key={index} class="sentence">
+            {text}
+          </li>
+        ))}
+        {total > texts.length && <li class="soft">and {whole(total - texts.length)} more</li>}
+      </ul>
+      <a {...TO_FAULTS}>All faults →</a>
     </div>
   );
 }

@@ -39,6 +39,20 @@ test('offsets are reset, a group is waited for, and a reset empties the cluster'
   assert.equal(await cluster.store().listTopics(), []);
 });
 
+test('the status names the faults in force, also those of a drill, and stays healthy', async () => {
+  const held = await cluster.disturbRequests({ group: 'g', when: () => true, hold: () => undefined, durationMs: 50 });
+  await cluster.brokerLink(1, 2).delay(5);
+  const lines = [
+    'health     healthy',
+    'faults     all requests for group "g" wait for a callback (if a callback selects them, for 50 ms from the first hit)',
+    '           the link between brokers 1 and 2 is slowed by 5 ms',
+  ];
+  assert.equal((await printed('status', '--url', service.url)).split('\n').slice(1, 4), lines);
+  await fetch(`${service.url}/v1/disturbances/${held.id}`, { method: 'DELETE' });
+  await cluster.heal();
+  assert.equal(await (await fetch(`${service.url}/v1/faults`)).json(), []);
+});
+
 test('requests are recorded until the record is stopped', async () => {
   await conclave('request record');
   await ask(cluster.bootstrapServers[0], metadata, { topics: [] });

@@ -2,7 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { LinkLimits } from '../../../src/consensus/transport/limits.js';
-import { nextWakeUp, report } from '../../../src/consensus/transport/link-state.js';
+import { directionsOf, nextWakeUp, report } from '../../../src/consensus/transport/link-state.js';
 import { cut, heal, receive, setFaults } from '../../../src/consensus/transport/link.js';
 import {
   advance,
@@ -48,6 +48,16 @@ connection('a connection that breaks in the middle of a frame reconnects and los
   for (const id of [1, 2]) {
     assert.equal(kindsOf(scene, id).slice(2, 5), ['disconnected', 'dial', 'connected']);
   }
+});
+
+connection('a fault that is used up is no longer reported', () => {
+  const scene = connectedScene();
+  const reported = (): unknown => directionsOf(scene.link)[0]?.faults;
+  setFaults(scene.link, { closeAfterMessages: 1, refuseHandshakes: 1, dropRate: 0 }, null, scene.now);
+  assert.equal(reported(), { closeAfterMessages: 1, refuseHandshakes: 1, dropRate: 0 });
+  send(scene, 1, rounds(1, 2));
+  advance(scene, 10_000);
+  assert.equal(reported(), { dropRate: 0 });
 });
 
 connection('a break counts the messages of both directions, or of one where it was set for one', () => {

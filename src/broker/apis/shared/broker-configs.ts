@@ -3,16 +3,17 @@ import { must } from '../../../assert.js';
 import { settingsKey } from '../../../metadata/model.js';
 import type { Broker } from '../../broker.js';
 import { addressText, advertisedText, type Endpoint } from '../../endpoints.js';
+import type { BrokerSetting } from '../../host-messages.js';
 import { findSetting, isRepeated, SETTINGS, settingsWith, type LimitName } from '../../settings/catalog.js';
 import { defaultsForTopics, Source, synonymOf, TYPES, type DescribedSetting, type Synonym } from './topic-configs.js';
 
-interface BrokerSetting extends Omit<DescribedSetting, 'value'> {
+interface DescribedBrokerSetting extends Omit<DescribedSetting, 'value'> {
   readonly value: string | null;
   readonly synonyms: readonly Synonym[];
 }
 
 /** `id`: '' = only what is set for all brokers. Null: there is no such broker. */
-export function settingsOfBroker(broker: Broker, id: string): BrokerSetting[] | null {
+export function settingsOfBroker(broker: Broker, id: string): DescribedBrokerSetting[] | null {
   const { image, options } = broker;
   if (id !== '' && !image.brokers.has(Number(id))) return null;
   const setFor = (owner: string, name: string): Synonym[] => {
@@ -34,6 +35,21 @@ export function settingsOfBroker(broker: Broker, id: string): BrokerSetting[] | 
     ...unchanged.map(({ name }) => describe(name, synonymsOf(name))).filter(({ value }) => value !== null),
     ...defaultsForTopics(options),
   ];
+}
+
+const SOURCE_NAMES: Readonly<Partial<Record<number, BrokerSetting['source']>>> = {
+  [Source.broker]: 'DYNAMIC_BROKER_CONFIG',
+  [Source.cluster]: 'DYNAMIC_DEFAULT_BROKER_CONFIG',
+  [Source.option]: 'STATIC_BROKER_CONFIG',
+};
+
+/** The same settings for people. */
+export function listSettings(broker: Broker, id: number): BrokerSetting[] | null {
+  const settings = settingsOfBroker(broker, String(id))?.map(({ name: key, value, configSource }) => {
+    const source = SOURCE_NAMES[configSource] ?? 'DEFAULT_CONFIG';
+    return { key, value, source, isIgnored: findSetting(key)?.effect === 'none' };
+  });
+  return settings?.sort((one, other) => (one.key < other.key ? -1 : 1)) ?? null;
 }
 
 /** Every broker has the same options, except for its rack, its folder and its listeners. */
@@ -66,7 +82,7 @@ function synonymsOf(name: string, given?: string | number | boolean): Synonym[] 
 }
 
 /** The first synonym is in force. */
-function describe(name: string, synonyms: readonly Synonym[]): BrokerSetting {
+function describe(name: string, synonyms: readonly Synonym[]): DescribedBrokerSetting {
   const setting = findSetting(name);
   const configType = TYPES[must(setting?.type, 'the type of a setting')];
   const { value = null, source: configSource = Source.default } = synonyms[0] ?? {};

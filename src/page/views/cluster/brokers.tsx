@@ -5,6 +5,7 @@ import type { BrokerPicture } from '../../../service/picture.js';
 import { useAbilities } from '../../abilities.js';
 import { post } from '../../api.js';
 import { useDeed, type Deed } from '../../components/deed.js';
+import { DeedButton } from '../../components/deed-button.js';
 import { Listing } from '../../components/listing.js';
 import { Name } from '../../components/name.js';
 import { useServedPage } from '../../components/paging.js';
@@ -87,22 +88,16 @@ function BrokerDeeds({
 }): JSX.Element {
   return (
     <div class="deeds">
-      {DEEDS[state].map((name) => {
-        const verb = name.toLowerCase();
-        const what = `${verb} ${id}`;
-        return (
-          <button
-            key={name}
-            type="button"
-            class={verb === 'kill' || verb === 'stop' ? 'danger' : ''}
-            aria-label={`${name} broker ${id}`}
-            aria-busy={deed.busy === what}
-            onClick={() => void deed.run(what, () => post(`/v1/brokers/${id}/${verb}`))}
-          >
-            {name}
-          </button>
-        );
-      })}
+      {DEEDS[state].map((name) => (
+        <DeedButton
+          key={name}
+          text={name}
+          label={`${name} broker ${id}`}
+          isDanger={name === 'Kill' || name === 'Stop'}
+          deed={deed}
+          request={() => post(`/v1/brokers/${id}/${name.toLowerCase()}`)}
+        />
+      ))}
     </div>
   );
 }

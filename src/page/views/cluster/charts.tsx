@@ -1,4 +1,4 @@
-/** Operations a second and latencies of the last minute. */
+/** The last minute: the messages of Kafka clients, and the operations and latencies of the metadata. */
 import type { JSX } from 'preact';
 import type { ClientPicture, Picture } from '../../../service/picture.js';
 import { STEPS, type History, type Step } from '../../state/history.js';
@@ -17,6 +17,19 @@ const latencies: readonly Series[] = [
   { name: 'p50', kind: 'first', valueOf: ({ writeMs }) => writeMs?.p50Ms ?? null },
   { name: 'p99', kind: 'second', valueOf: ({ writeMs }) => writeMs?.p99Ms ?? null },
 ];
+
+const messages: readonly Series[] = [
+  { name: 'in', kind: 'first', valueOf: ({ messagesIn }) => messagesIn },
+  { name: 'out', kind: 'second', valueOf: ({ messagesOut }) => messagesOut },
+];
+
+export function Traffic({ history }: { readonly history: History }): JSX.Element {
+  return (
+    <Panel title="Traffic" aside={<span class="note">of Kafka clients, at all brokers</span>}>
+      <Chart title="Messages/s" series={messages} steps={history.steps} format={compact} />
+    </Panel>
+  );
+}
 
 interface ChartsProps {
   readonly history: History;
@@ -82,7 +95,7 @@ function Chart({ title, series, steps, format }: ChartProps): JSX.Element {
           ))}
         </svg>
         <span class="axis top">{format(top)}</span>
-        <span class="axis middle">{format(top / 2)}</span>
+        {(format !== compact || top % 2 === 0) && <span class="axis middle">{format(top / 2)}</span>}
         <span class="axis since">1 min ago</span>
       </div>
     </figure>

@@ -1,44 +1,97 @@
-/** The view of the cluster itself: its brokers, the Raft nodes with their links, its load, and all partitions. */
+/** The view of the cluster itself: its brokers with their traffic, faults and partitions, and then the Raft nodes. */
 import type { JSX } from 'preact';
 import { memo } from 'preact/compat';
 import { useState } from 'preact/hooks';
 import type { Picture } from '../../../service/picture.js';
 import { Panel } from '../../components/panel.js';
 import { OnlyProblems } from '../../components/search.js';
-import { ViewHead } from '../../components/view.js';
+import { Facts, Tabs, ViewHead } from '../../components/view.js';
 import { oneGroup, type Groups } from '../../state/groups.js';
 import type { Selection } from '../../state/link-text.js';
 import { known } from '../../state/numbers.js';
 import { usePageState } from '../../store.js';
 import { Partitions } from '../topics/partitions.js';
+import { Acls } from './acls.js';
+import { BrokerLinks } from './broker-links.js';
+import { BrokerSettings } from './broker-settings.js';
 import { Brokers } from './brokers.js';
-import { Charts } from './charts.js';
+import { Charts, Traffic } from './charts.js';
 import { Engine } from './engine.js';
 import { EventFeed } from './event-feed.js';
+import { Faults } from './faults.js';
 import { GroupEditor } from './group-editor.js';
 import { Links } from './links.js';
 import { Nodes } from './nodes.js';
 import { Ring } from './ring.js';
 
-export function ClusterView(): JSX.Element | null {
-  const { picture, traffic, history, events } = usePageState();
-  const [selection, setSelection] = useState<Selection | null>(null);
-  const [groups, setGroups] = useState<Groups>(oneGroup);
+const TABS = [
+  { tab: undefined, name: 'Brokers and nodes', Content: Running },
+  { tab: 'settings', name: 'Settings', Content: BrokerSettings },
+  { tab: 'acls', name: 'ACLs', Content: Acls },
+] as const;
+const LINKS = TABS.map(({ tab, name }) => [name, { view: 'cluster', ...(tab && { name: tab }) }] as const);
+
+export function ClusterView({ tab }: { readonly tab: string | undefined }): JSX.Element | null {
+  const { picture } = usePageState();
   if (picture === null) return null;
-  const { engine, readOnly, metadata } = picture;
+  const { brokers, metadata } = picture;
+  const hasBrokers = brokers.length > 0;
+  const running = brokers.filter(({ state }) => state === 'running').length;
+  const { name, Content } = TABS.find((each) => hasBrokers && each.tab === tab) ?? TABS[0];
   return (
     <>
       <ViewHead
         title="Cluster"
         facts={[
-          ['Leader', <span id="leader">{leaderText(picture)}</span>],
-          ['Term', picture.term],
+          hasBrokers && ['Brokers', `${running} of ${brokers.length} running`],
           ['Topics', known(metadata?.topics)],
           ['Partitions', known(metadata?.partitions)],
           ['Version', picture.version],
         ]}
       />
+      {hasBrokers && <Tabs label="Parts of the cluster" tabs={LINKS} current={name} />}
+      <Content picture={picture} />
+    </>
+  );
+}
+
+function Running({ picture }: { readonly picture: Picture }): JSX.Element {
+  const { history } = usePageState();
+  const { brokers, engine } = picture;
+  return (
+    <>
       <Brokers />
+      {brokers.length > 0 && (
+        <div class={brokers.length > 1 ? 'halves' : ''}>
+          <Traffic history={history} />
+          {brokers.length > 1 && <BrokerLinks />}
+        </div>
+      )}
+      {engine === null && <Faults picture={picture} />}
+      <AllPartitions />
+      <Metadata picture={picture} />
+    </>
+  );
+}
+
+/** The nodes that agree on the metadata, or etcd in their place. */
+function Metadata({ picture }: { readonly picture: Picture }): JSX.Element {
+  const { traffic, history, events } = usePageState();
+  const [selection, setSelection] = useState<Selection | null>(null);
+  const [groups, setGroups] = useState<Groups>(oneGroup);
+  const { engine, readOnly } = picture;
+  return (
+    <>
+      <div class="view-head part-head">
+        <h2>{engine === null ? 'Raft' : 'etcd'}</h2>
+        <span class="note">keeps the metadata: topics, groups and who leads each partition</span>
+        <Facts
+          facts={[
+            ['Leader', <span id="leader">{leaderText(picture)}</span>],
+            ['Term', picture.term],
+          ]}
+        />
+      </div>
       <div class="columns">
         <div class="column">
           {engine === null ? (
@@ -56,12 +109,11 @@ export function ClusterView(): JSX.Element | null {
           ) : (
             <Engine engine={engine} />
           )}
-          <EventFeed events={events} />
         </div>
         <div class="column">
           {engine === null && <Nodes picture={picture} />}
           <Charts history={history} picture={picture} />
-          <AllPartitions />
+          <EventFeed events={events} />
         </div>
       </div>
     </>

@@ -4,7 +4,8 @@
 import type { JSX } from 'preact';
 import { post } from '../../api.js';
 import type { Picture } from '../../../service/picture.js';
-import { faultText, type Selection } from '../../state/link-text.js';
+import { faultText } from '../../../link-fault-text.js';
+import type { Selection } from '../../state/link-text.js';
 import { compact } from '../../state/numbers.js';
 import { directionKey, type DirectionTraffic } from '../../state/traffic.js';
 import { useDeed } from '../../components/deed.js';

@@ -1,0 +1,27 @@
+/** The faults of one direction of a link between nodes, in the words that the page and the service share. */
+
+interface Faults {
+  readonly delayMs?: number | readonly [number, number];
+  readonly dropRate?: number;
+  readonly duplicateRate?: number;
+  readonly reorderRate?: number;
+  readonly refuseHandshakes?: number;
+  readonly closeAfterMessages?: number;
+}
+
+/** '' if there are no faults. */
+export function faultText({ delayMs = 0, refuseHandshakes = 0, closeAfterMessages, ...rates }: Faults): string {
+  const parts = [
+    [delayMs].flat().some((ms) => ms > 0) && `${[delayMs].flat().join('–')} ms`,
+    share(rates.dropRate, 'lost'),
+    share(rates.duplicateRate, 'twice'),
+    share(rates.reorderRate, 'late'),
+    refuseHandshakes > 0 && 'refuses handshakes',
+    closeAfterMessages !== undefined && 'will break',
+  ];
+  return parts.filter(Boolean).join(', ');
+}
+
+function share(rate: number | undefined, word: string): string | false {
+  return rate !== undefined && rate > 0 && `${Number((rate * 100).toFixed(1))} % ${word}`;
+}

@@ -1,0 +1,74 @@
+/** The links through which brokers copy messages from each other, and how to cut, slow and heal them. */
+import type { JSX } from 'preact';
+import { useState } from 'preact/hooks';
+import type { BrokerLinkStatus } from '../../../index.js';
+import { useAbilities } from '../../abilities.js';
+import { post } from '../../api.js';
+import { DeedButton } from '../../components/deed-button.js';
+import { useDeed, type Deed } from '../../components/deed.js';
+import { Dialog, DialogButton } from '../../components/dialog.js';
+import { NumberField } from '../../components/fields.js';
+import { Listing } from '../../components/listing.js';
+import { usePageOf } from '../../components/paging.js';
+import { FailureNote, Panel } from '../../components/panel.js';
+import { usePolled } from '../../components/polling.js';
+import { whole } from '../../state/numbers.js';
+
+export function BrokerLinks(): JSX.Element {
+  const deed = useDeed();
+  const { value, failure } = usePolled<BrokerLinkStatus[]>('/v1/broker-links');
+  return (
+    <Panel title="Links between brokers" aside={<span class="note">for replication</span>}>
+      <Listing
+        noun="links between brokers"
+        list={usePageOf(value, failure, { term: 'links', size: 6 })}
+        none="There is only one broker."
+        keyOf={({ ends }) => ends.join()}
+        toneOf={({ isCut, delayMs }) => (isCut ? 'bad' : delayMs > 0 ? 'warn' : '')}
+        columns={[
+          { name: 'brokers', cell: ({ ends }) => ends.join(' ↔ ') },
+          { name: 'state', share: 80, cell: stateOf },
+          useAbilities().mayChange && {
+            name: 'actions',
+            kind: 'buttons',
+            cell: (link) => <LinkDeeds link={link} deed={deed} />,
+          },
+        ]}
+      />
+      <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+    </Panel>
+  );
+}
+
+function stateOf({ isCut, delayMs }: BrokerLinkStatus): string {
+  if (isCut) return '! cut';
+  return delayMs > 0 ? `! slowed by ${whole(delayMs)} ms` : 'no fault';
+}
+
+function LinkDeeds({ link, deed }: { readonly link: BrokerLinkStatus; readonly deed: Deed }): JSX.Element {
+  const { ends, isCut, delayMs } = link;
+  const [path, name] = [`/v1/broker-links/${ends.join('/')}`, `the link between brokers ${ends.join(' and ')}`];
+  const [ms, setMs] = useState(String(delayMs || 500));
+  const slow = (onClose: () => void): JSX.Element => (
+    <Dialog
+      title={`Slow ${name}`}
+      verb="Slow"
+      onSubmit={() => post(`${path}/delay`, { ms: Number(ms) })}
+      onClose={onClose}
+    >
+      <p>Everything between the two arrives late, so writes with acks=all take longer.</p>
+      <NumberField name="Delay, ms" least={0} most={60_000} value={ms} onValue={setMs} />
+    </Dialog>
+  );
+  return (
+    <div class="deeds">
+      {(isCut || delayMs > 0) && (
+        <DeedButton text="Heal" label={`Heal ${name}`} deed={deed} request={() => post(`${path}/heal`)} />
+      )}
+      {!isCut && <DialogButton text="Slow" label={`Slow ${name}`} dialog={slow} />}
+      {!isCut && (
+        <DeedButton text="Cut" label={`Cut ${name}`} isDanger deed={deed} request={() => post(`${path}/cut`)} />
+      )}
+    </div>
+  );
+}

@@ -1,0 +1,67 @@
+/** The settings of one broker as DescribeConfigs has them: each with the value in force, and where that comes from. */
+import type { JSX } from 'preact';
+import type { BrokerSetting } from '../../../index.js';
+import type { Picture } from '../../../service/picture.js';
+import { SelectField } from '../../components/fields.js';
+import { Listing } from '../../components/listing.js';
+import { Name } from '../../components/name.js';
+import { usePageOf } from '../../components/paging.js';
+import { usePolled } from '../../components/polling.js';
+import { search, SearchField } from '../../components/search.js';
+import { useQuery } from '../../location.js';
+import { inWords } from '../../state/setting-text.js';
+
+const SOURCES: Readonly<Record<BrokerSetting['source'], string>> = {
+  DYNAMIC_BROKER_CONFIG: 'set for this broker',
+  DYNAMIC_DEFAULT_BROKER_CONFIG: 'set for all brokers',
+  STATIC_BROKER_CONFIG: 'set at the start',
+  DEFAULT_CONFIG: "Kafka's default",
+};
+
+const isDefault = ({ source }: BrokerSetting): boolean => source === 'DEFAULT_CONFIG';
+
+export function BrokerSettings({ picture }: { readonly picture: Picture }): JSX.Element {
+  const { find = '', broker } = useQuery();
+  const ids = picture.brokers.map(({ id }) => String(id));
+  const id = ids.find((each) => each === broker) ?? ids[0] ?? '';
+  const { value: all, failure } = usePolled<BrokerSetting[]>(`/v1/brokers/${id}/configs`);
+  const found = all?.filter(({ key }) => key.includes(find.toLowerCase()));
+  found?.sort((one, other) => Number(isDefault(one)) - Number(isDefault(other)));
+  return (
+    <div class="panel">
+      <div class="toolbar" role="search">
+        <SearchField name="Find settings" />
+        <SelectField
+          name="Broker"
+          value={id}
+          choices={ids.map((each) => [each, each])}
+          onValue={(each) => search('broker', each)}
+        />
+      </div>
+      <Listing
+        noun="settings"
+        list={usePageOf(found, failure, { term: 'page', size: 200 })}
+        none="No setting matches."
+        keyOf={({ key }) => key}
+        columns={[
+          { name: 'setting', share: 40, cell: ({ key }) => <Name text={key} /> },
+          { name: 'value', share: 40, cell: valueOf },
+          {
+            name: 'source',
+            share: 20,
+            cell: (each) => <span class={isDefault(each) ? 'soft' : ''}>{SOURCES[each.source]}</span>,
+          },
+        ]}
+      />
+    </div>
+  );
+}
+
+function valueOf({ key, value, isIgnored }: BrokerSetting): JSX.Element {
+  return (
+    <div class="with-remark">
+      <Name text={value === null || value === '' ? '–' : value} />{' '}
+      <span class="remark">{isIgnored ? 'has no effect here' : inWords(key, value ?? '')}</span>
+    </div>
+  );
+}

@@ -1,0 +1,53 @@
+/** All faults that are in force, each with the button that ends it. */
+import type { JSX } from 'preact';
+import type { FaultInForce } from '../../../service/faults-in-force.js';
+import type { Picture } from '../../../service/picture.js';
+import { post, remove } from '../../api.js';
+import { DeedButton } from '../../components/deed-button.js';
+import { useDeed } from '../../components/deed.js';
+import { DialogButton } from '../../components/dialog.js';
+import { Listing } from '../../components/listing.js';
+import { usePageOf } from '../../components/paging.js';
+import { FailureNote, Panel } from '../../components/panel.js';
+import { usePolled } from '../../components/polling.js';
+import { visibleName } from '../../state/message-text.js';
+import { known } from '../../state/numbers.js';
+import { Disturb } from './disturb.js';
+
+const VERBS = { end: 'End', heal: 'Heal', restart: 'Restart', resume: 'Resume' } as const;
+
+export function Faults({ picture: { readOnly, brokers } }: { readonly picture: Picture }): JSX.Element {
+  const deed = useDeed();
+  const { value, failure } = usePolled<FaultInForce[]>('/v1/faults');
+  const ids = brokers.map(({ id }) => id);
+  const disturb = !readOnly && ids.length > 0 && (
+    <DialogButton text="Disturb requests" dialog={(onClose) => <Disturb brokerIds={ids} onClose={onClose} />} />
+  );
+  return (
+    <Panel title="Faults" aside={disturb}>
+      <Listing
+        noun="faults"
+        list={usePageOf(value, failure, { term: 'faults', size: 10 })}
+        none="No fault is in force."
+        keyOf={({ path }) => path}
+        columns={[
+          { name: 'fault', share: 100, cell: ({ text }) => <span class="sentence">{text}</span> },
+          { name: 'hits', kind: 'number', cell: ({ hits }) => known(hits) },
+          !readOnly && {
+            name: 'actions',
+            kind: 'buttons',
+            cell: ({ text, path, remedy }) => (
+              <DeedButton
+                text={VERBS[remedy]}
+                label={`${VERBS[remedy]}: ${visibleName(text)}`}
+                deed={deed}
+                request={() => (remedy === 'end' ? remove(path) : post(`${path}/${remedy}`))}
+              />
+            ),
+          },
+        ]}
+      />
+      <FailureNote failure={deed.failure} onDismiss={deed.dismiss} />
+    </Panel>
+  );
+}
