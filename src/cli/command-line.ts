@@ -94,15 +94,18 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
     if (!(error instanceof CommanderError)) throw error;
     if (error.exitCode === 0) return undefined; // help or version was requested
     if (error.code === 'commander.help') throw usageError(`${words.join(' ')}: a command is missing; try --help`);
-    const advice = adviseOnHabits(program, words);
-    // A similar name is a worse guess than a known habit.
-    const [problem = ''] = advice.length > 0 ? error.message.split(/\.?(?:\n|$)/) : [error.message];
-    if (isTooSoon(program, words[0]) && advice.length === 0) {
-      advice.push(`it must follow the command: conclave COMMAND ${words[0]} …`);
-    }
-    throw usageError([oneLine(problem).replace(/^error: /, ''), ...advice].join('; '));
+    throw usageError(explain(error, program, words));
   }
   return request;
+}
+
+function explain({ message }: CommanderError, program: Command, words: readonly string[]): string {
+  const problem = message.replace(/^error: /, '');
+  const advice = adviseOnHabits(program, words);
+  // The second line suggests a similar name, which is a worse guess than a known habit.
+  if (advice.length > 0) return oneLine([problem.replace(/\.?(\n.*)?$/s, ''), ...advice].join('; '));
+  const order = isTooSoon(program, words[0]) ? `; it must follow the command: conclave COMMAND ${words[0]} …` : '';
+  return oneLine(problem) + order;
 }
 
 function configure(command: Command, output: Output): void {

@@ -78,7 +78,7 @@ export class Connection {
         connection.#end(lost);
         reject(lost);
       };
-      socket.on('error', (error) => end('unreachable', `cannot be reached: ${causeOf(error)}`, error));
+      socket.on('error', (error: Error) => end('unreachable', `cannot be reached: ${causeOf(error)}`, error));
       socket.on('close', () => end('closed', 'closed the connection'));
       socket.setTimeout(limitMs, () => end('silent', `did not answer within ${limitMs / 1_000} s`));
     });
