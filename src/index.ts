@@ -29,12 +29,20 @@ export type {
 export type {
   GroupWait,
   MessageOptions,
+  MessagePage,
   NewMessage,
+  PageOptions,
   PartitionOffsets,
   SendOptions,
   TopicMessage,
+  TopicOffsets,
   TracedMessage,
 } from './cluster/helpers/topic-messages.js';
+export {
+  effectiveSettingsOf,
+  type EffectiveSetting,
+  type TopicDefaults,
+} from './cluster/helpers/effective-settings.js';
 export type { SchemaRegistryOptions } from './cluster/options/registry-options.js';
 export type { UsedSchema } from './registry/codec.js';
 export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/faults/disturbed-requests.js';
@@ -112,6 +120,7 @@ export {
   kafkaSettingsOf,
   topicConfigOf,
 } from './metadata/settings/kafka-settings.js';
+export { decodeMembers, type DecodedMember } from './metadata/groups/readers.js';
 export {
   assignRange,
   assignUniform,

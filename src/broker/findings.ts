@@ -21,6 +21,8 @@ export interface Exemption extends Pick<Finding, 'rule' | 'clientId'> {
 
 /** Clients that make up a new id for each connection would otherwise fill the memory. */
 const MAX_FINDINGS = 1_000;
+/** The rule of a last finding, which says that others are missing. */
+const TOO_MANY = 'too-many-findings';
 
 export class Findings {
   readonly #known = new Map<string, Finding>();
@@ -32,7 +34,11 @@ export class Findings {
   /** `describe` is called only for a new finding. `subject`: a rule is reported once for each. */
   add(rule: string, clientId: string | null, describe: () => string, subject = clientId): void {
     const key = `${rule} ${subject ?? ''}`;
-    if (this.#known.has(key) || this.#exempt.has(key) || this.#known.size >= MAX_FINDINGS) return;
+    if (this.#known.has(key) || this.#exempt.has(key)) return;
+    if (this.#known.size >= MAX_FINDINGS && rule !== TOO_MANY) {
+      this.add(TOO_MANY, null, () => `only the first ${MAX_FINDINGS} findings are listed; a reset makes room for more`);
+      return;
+    }
     const finding = { rule, clientId, message: describe() };
     this.#known.set(key, finding);
     this.onNew(finding);

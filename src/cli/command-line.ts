@@ -55,7 +55,8 @@ Examples:
   $ conclave run -- pytest          run your tests with a cluster of their own
   $ conclave drill -- pytest        find the faults of Kafka that break a test
   $ conclave up                     start brokers, and print bootstrap.servers
-  $ conclave topic create orders    create a topic, from a second terminal
+  $ conclave topic create orders --replication-factor 3
+                                    create a topic, from a second terminal
   $ conclave broker kill 1          see how your service handles a failover
   $ conclave group list             show the lag of its consumers`;
 

@@ -15,13 +15,17 @@ import type { ClusterEvent } from './events.js';
 import type { LinkFaults } from './faults/link-faults.js';
 import type { BrokerMetrics, ClusterMetrics } from './metrics/metrics.js';
 import type { SchemaRegistryOptions } from './options/registry-options.js';
+import type { TopicDefaults } from './helpers/effective-settings.js';
 import type {
   GroupWait,
   MessageOptions,
+  MessagePage,
+  PageOptions,
   NewMessage,
   PartitionOffsets,
   SendOptions,
   TopicMessage,
+  TopicOffsets,
   TracedMessage,
 } from './helpers/topic-messages.js';
 import type { ClusterStatus, LinkStatus, NodeStatus } from './status.js';
@@ -57,6 +61,8 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * certificate of your own.
    */
   readonly caCertificate: string | undefined;
+  /** What the options and settings of the brokers say about topics. See `effectiveSettingsOf`. */
+  readonly topicDefaults: TopicDefaults;
   /** The address of the schema registry, such as `http://127.0.0.1:8081`. Undefined without one. */
   readonly schemaRegistryUrl: string | undefined;
   /** For a cluster that was started without the option `schemaRegistry`. Resolves with `schemaRegistryUrl`. */
@@ -266,6 +272,11 @@ export interface TopicHelpers {
 
 /** The messages of a topic on brokers in this process. */
 export interface TopicHandle extends TopicHelpers {
+  /** Reads as `messages()` does, and also says whether `limit` or `last` has left messages out, and how to go on. */
+  page(options: PageOptions & { as: 'bytes' }): Promise<MessagePage<Uint8Array | null>>;
+  page<Value = string | null>(options?: PageOptions): Promise<MessagePage<Value>>;
+  /** Returns the `offsets()` with the id of the topic that they belong to. */
+  describeOffsets(options?: Wait & Pick<PageOptions, 'partial'>): Promise<TopicOffsets>;
   /**
    * Writes one message, and resolves with its place and its way there: which broker led the partition, when each
    * replica had the message, and when it was committed.

@@ -31,6 +31,7 @@ import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/di
 import type { ClusterEvent } from './events.js';
 import { gatherMetrics } from './metrics/gather.js';
 import { createLinkHandle, createNodeHandle } from './handles.js';
+import type { TopicDefaults } from './helpers/effective-settings.js';
 import type { ReachedCluster } from './helpers/helper-client.js';
 import { dismiss, enlist } from './hosts/membership.js';
 import type { ClusterMetrics } from './metrics/metrics.js';
@@ -90,6 +91,18 @@ export class RunningCluster implements Cluster {
 
   get caCertificate(): string | undefined {
     return this.#host.brokers.caCertificate;
+  }
+
+  get topicDefaults(): TopicDefaults {
+    const { givenCounts, settings } = this.#host.options.brokers;
+    const { replicationFactor: factor } = givenCounts;
+    return {
+      ...givenCounts,
+      ...(factor !== undefined && {
+        replicationFactor: Math.min(factor, this.#host.brokers.servingIds.length || factor),
+      }),
+      settings: { ...settings.topicDefaults },
+    };
   }
 
   get schemaRegistryUrl(): string | undefined {

@@ -40,18 +40,27 @@ export interface Reading {
   readonly body?: object;
   /** How long the service may take. Default: its own limit of a few seconds. */
   readonly timeoutMs?: number;
+  /** True: the result is a `WithHeaders`. */
+  readonly withHeaders?: boolean;
+}
+
+export interface WithHeaders<Body> {
+  readonly body: Body;
+  readonly headers: Headers;
 }
 
 /** Resolves with what the service answers. */
 export async function read<Value>(
   path: string,
-  { body, timeoutMs }: Reading,
+  { body, timeoutMs, withHeaders = false }: Reading,
   signal: AbortSignal | null = null,
 ): Promise<Value> {
   const init = body === undefined ? { headers: authorization() } : withBody('POST', body);
   const headers = new Headers(init.headers);
   if (timeoutMs !== undefined) headers.set('Conclave-Timeout-Ms', String(timeoutMs));
-  return (await (await ask(path, { ...init, headers, signal })).json()) as Value;
+  const response = await ask(path, { ...init, headers, signal });
+  const value: unknown = await response.json();
+  return (withHeaders ? { body: value, headers: response.headers } : value) as Value;
 }
 
 function withBody(method: string, body: object): RequestInit {

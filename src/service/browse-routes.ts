@@ -3,6 +3,7 @@ import type { BrowsedTopic, BrowsePage, ConsumerGroup, GroupListing } from '../i
 import { readFlag, readWhole } from './body.js';
 import { invalid } from './error-response.js';
 import type { Parts } from './parts.js';
+import { withSettings } from './served-topics.js';
 import type { App, Context } from './web.js';
 
 /** `index`: the page shows the metadata up to this entry of the log. */
@@ -11,6 +12,8 @@ export type ServedPage<Row> = BrowsePage<Row> & { index: number };
 export interface TopicRow extends BrowsedTopic {
   /** As `cluster.countMessages()`. Null: it is not known. */
   messages: number | null;
+  /** Differs from that of an earlier topic of the same name. Absent for topics from before there were ids. */
+  id?: string;
 }
 
 export type GroupRow = Omit<ConsumerGroup, 'offsets' | 'partitions'>;
@@ -38,9 +41,18 @@ export function addBrowseRoutes(app: App, parts: Parts): void {
   });
 }
 
-async function withMessages({ served: { cluster } }: Parts, rows: readonly BrowsedTopic[]): Promise<TopicRow[]> {
-  const counts = await cluster?.countMessages(rows.map(({ name }) => name));
-  return rows.map((row, index) => ({ ...row, messages: counts?.[index] ?? null }));
+async function withMessages({ served: { cluster }, store }: Parts, rows: readonly BrowsedTopic[]): Promise<TopicRow[]> {
+  const names = rows.map(({ name }) => name);
+  const [counts, topics] = await Promise.all([
+    cluster?.countMessages(names),
+    Promise.all(names.map((name) => store.getTopic(name, LOCAL))),
+  ]);
+  return rows.map((row, index) => {
+    const topic = topics[index] && withSettings(topics[index], cluster?.topicDefaults);
+    const least = topic?.settings.find(({ key }) => key === 'min.insync.replicas')?.value ?? row.minInsyncReplicas;
+    const id = topic?.id === undefined ? {} : { id: topic.id };
+    return { ...row, ...id, minInsyncReplicas: Number(least), messages: counts?.[index] ?? null };
+  });
 }
 
 /** Only the groups on the page are described, and only their lag is computed. */

@@ -71,7 +71,10 @@ function addRecordRoutes(app: App, { served: { cluster, begun } }: Parts): void 
   app.get('/v1/requests', async (context) => {
     const advice = 'begin a record with POST /v1/requests, or with: conclave request record';
     if (begun.record === null) throw invalid(`requests are not being recorded; ${advice}`);
-    return context.json((await begun.record.requests(context.req.query('api'))) as object);
+    const { record } = begun;
+    const requests = await record.requests(context.req.query('api'));
+    if (record.isCut) context.header('Conclave-Forgotten', 'true');
+    return context.json(requests as object);
   });
   app.delete('/v1/requests', async (context) => {
     await replace(null);

@@ -1,17 +1,20 @@
 /** The routes that read and write the messages of a topic. */
 import { isUtf8 } from 'node:buffer';
 import { parseJson } from '../exact-json.js';
-import type { MessageOptions, NewMessage, TopicHandle } from '../index.js';
+import type { MessagePage, NewMessage, PageOptions, TopicHandle } from '../index.js';
 import { isObject } from '../objects.js';
-import { longWaitOf, readWhole, waitOf } from './body.js';
+import { longWaitOf, readFlag, readWhole, waitOf } from './body.js';
 import { withBrokers } from './brokers.js';
 import { invalid } from './error-response.js';
 import type { ServiceLimits } from './limits.js';
+import { linkNext } from './next-link.js';
 import type { Parts } from './parts.js';
 import { serveMessages, withJson } from './served-messages.js';
 import type { App, Context } from './web.js';
 
 const DEFAULT_COUNT = 50;
+/** Partitions in a header, whose size clients limit. */
+const MAX_NAMED = 500;
 
 export function addMessageRoutes(app: App, { served: { cluster }, limits }: Parts): void {
   const topicOf = (context: Context): TopicHandle => withBrokers(cluster).topic(context.req.param('name') ?? '');
@@ -19,11 +22,14 @@ export function addMessageRoutes(app: App, { served: { cluster }, limits }: Part
     const selection = withCount(readSelection(context), limits);
     const [topic, options, as] = [topicOf(context), { ...longWaitOf(context), ...selection }, context.req.query('as')];
     if (as !== undefined && as !== 'schema') throw invalid('as must be schema');
-    const found =
-      as === undefined || cluster?.schemaRegistryUrl === undefined
-        ? await topic.messages({ ...options, as: 'bytes' })
-        : (await topic.messages({ ...options, as })).map(withJson);
-    return context.json(serveMessages(found, limits.messagesBytes));
+    const isDecoded = as !== undefined && cluster?.schemaRegistryUrl !== undefined;
+    const page = await topic.page<Uint8Array | null>({ ...options, as: isDecoded ? 'schema' : 'bytes' });
+    describeTopic(context, page);
+    if (page.next !== null) {
+      const count = selection.last === undefined ? { limit: String(selection.limit) } : { last: `${selection.last}` };
+      linkNext(context, { ...count, atLeast: null, cursor: page.next });
+    }
+    return context.json(serveMessages(isDecoded ? page.messages.map(withJson) : page.messages, limits.messagesBytes));
   });
   app.post('/v1/topics/:name/messages', async (context) => {
     const { messages, ...options } = context.var.body;
@@ -41,16 +47,30 @@ export function addMessageRoutes(app: App, { served: { cluster }, limits }: Part
     const traced = topicOf(context).trace(readPosted(message, options), { ...(options as object), ...waitOf(context) });
     return context.json(await traced, 201);
   });
-  app.get('/v1/topics/:name/offsets', async (context) => context.json(await topicOf(context).offsets(waitOf(context))));
+  app.get('/v1/topics/:name/offsets', async (context) => {
+    const partial = readFlag(context, 'partial') ?? false;
+    const found = await topicOf(context).describeOffsets({ ...waitOf(context), partial });
+    describeTopic(context, found);
+    return context.json(found.partitions);
+  });
 }
 
-function readSelection(context: Context): MessageOptions {
-  const selection: MessageOptions = {};
+function describeTopic(
+  context: Context,
+  { topicId, withoutLeader }: Pick<MessagePage, 'topicId' | 'withoutLeader'>,
+): void {
+  context.header('Conclave-Topic-Id', topicId);
+  if (withoutLeader.length > 0) context.header('Conclave-Without-Leader', withoutLeader.slice(0, MAX_NAMED).join());
+}
+
+function readSelection(context: Context): PageOptions {
+  const selection: PageOptions = { partial: readFlag(context, 'partial') ?? false };
   for (const name of ['partition', 'offset', 'time', 'limit', 'last', 'atLeast'] as const) {
     const text = context.req.query(name);
     if (text !== undefined) selection[name] = readWhole(text, name);
   }
-  const { key, keyBase64, contains } = context.req.query();
+  const { key, keyBase64, contains, cursor } = context.req.query();
+  if (cursor !== undefined) selection.cursor = cursor;
   if (contains !== undefined) selection.contains = contains;
   if (key !== undefined && keyBase64 !== undefined) throw invalid('use either key or keyBase64');
   if (key !== undefined) selection.key = key;
@@ -60,7 +80,7 @@ function readSelection(context: Context): MessageOptions {
 }
 
 /** Without a count: as many as allowed after a wait, the first ones from an offset or a time on, or else the newest. */
-function withCount(selection: MessageOptions, { messages: most }: ServiceLimits): MessageOptions {
+function withCount(selection: PageOptions, { messages: most }: ServiceLimits): PageOptions {
   const { limit, last, atLeast, offset, time } = selection;
   if (Math.max(limit ?? 0, last ?? 0, atLeast ?? 0) > most)
     throw invalid(`limit, last and atLeast are at most ${most}`);

@@ -5,9 +5,9 @@
 import { readFile } from 'node:fs/promises';
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
 import {
-  allSettingsOf,
-  changedSettingsOf,
   ClusterError,
+  decodeMembers,
+  effectiveSettingsOf,
   prometheusText,
   type BrokerChange,
   type BrokerHandle,
@@ -22,6 +22,7 @@ import {
   type NewTopic,
   type NodeHandle,
   type PartitionInfo,
+  type TopicInfo,
   type Wait,
 } from '../index.js';
 import { readFlag, readWhole, waitOf } from './body.js';
@@ -35,7 +36,9 @@ import { addHelperRoutes } from './helper-routes.js';
 import type { ServiceLimits } from './limits.js';
 import { addMessageRoutes } from './message-routes.js';
 import { addSchemaRoutes } from './schema-routes.js';
+import { withSettings, type ServedSetting, type ServedTopic } from './served-topics.js';
 import type { Parts } from './parts.js';
+import { linkNext } from './next-link.js';
 import type { App, Context } from './web.js';
 
 export function addRoutes(app: App, parts: Parts): void {
@@ -91,11 +94,17 @@ function addStatusRoutes(app: App, { served, store, options, longAnswers, starte
 
 // ------------------------------------------------------------ topics
 
-function addTopicRoutes(app: App, { store, longAnswers }: Parts): void {
-  app.get('/v1/topics', (context) => longAnswers.send(context, () => store.listTopics(waitOf(context))));
+function addTopicRoutes(app: App, { served: { cluster }, store, longAnswers }: Parts): void {
+  const serve = (topic: TopicInfo): ServedTopic => withSettings(topic, cluster?.topicDefaults);
+  app.get('/v1/topic-defaults', (context) => context.json(cluster?.topicDefaults ?? { settings: {} }));
+  app.get('/v1/topics', (context) =>
+    longAnswers.send(context, async () => (await store.listTopics(waitOf(context))).map(serve)),
+  );
   app.post('/v1/topics', async (context) => {
-    const { name, ...spec } = context.var.body;
-    return context.json(await store.createTopic(name as string, spec as unknown as NewTopic, waitOf(context)), 201);
+    const { name, ...given } = context.var.body;
+    const { partitions = 1, replicationFactor = 1 } = cluster?.topicDefaults ?? {};
+    const spec = { partitions, replicationFactor, ...given } as NewTopic;
+    return context.json(serve(await store.createTopic(name as string, spec, waitOf(context))), 201);
   });
   app.get('/v1/topics/:name', (context) => {
     const name = context.req.param('name');
@@ -103,7 +112,7 @@ function addTopicRoutes(app: App, { store, longAnswers }: Parts): void {
     return longAnswers.send(context, async () => {
       const [topic, partitions] = await Promise.all([store.getTopic(name, wait), store.listPartitions(name, wait)]);
       if (topic === undefined) throw topicNotFound(name);
-      return { topic, partitions };
+      return { topic: serve(topic), partitions };
     });
   });
   app.delete('/v1/topics/:name', async (context) => {
@@ -114,16 +123,15 @@ function addTopicRoutes(app: App, { store, longAnswers }: Parts): void {
     const name = context.req.param('name');
     const topic = await store.getTopic(name, waitOf(context));
     if (topic === undefined) throw topicNotFound(name);
-    const changed = changedSettingsOf(topic.config);
-    const settings = Object.entries(allSettingsOf(topic.config));
-    return context.json(settings.map(([key, value]) => ({ key, value, isSet: key in changed })));
+    const settings = effectiveSettingsOf(topic.config, cluster?.topicDefaults);
+    return context.json(settings.map((setting): ServedSetting => ({ ...setting, isSet: setting.source === 'topic' })));
   });
   app.patch('/v1/topics/:name/configs', async (context) => {
     const { changes, validateOnly } = context.var.body;
     const wait = waitOf(context);
     const options = validateOnly === undefined ? wait : { ...wait, validateOnly: validateOnly as boolean };
     return context.json(
-      await store.alterTopicConfigs(context.req.param('name'), changes as readonly ConfigChange[], options),
+      serve(await store.alterTopicConfigs(context.req.param('name'), changes as readonly ConfigChange[], options)),
     );
   });
   app.post('/v1/topics/:name/partitions', async (context) => {
@@ -231,8 +239,12 @@ function addGroupRoutes(app: App, { served, store: { groups } }: Parts): void {
       served.cluster?.rebalances(id, wait).catch(noneFrom),
     ]);
     if (group === undefined) throw new ClusterError('GroupNotFound', `there is no group ${JSON.stringify(id)}`);
-    const { offsets = [], partitions = [], lag = null } = found ?? {};
-    return context.json({ group, offsets, partitions, lag, rebalances: rebalances?.slice(0, SHOWN_REBALANCES) ?? [] });
+    const { offsets = [], partitions = [], lag = null, waiting = null } = found ?? {};
+    const all = rebalances ?? [];
+    return context.json({
+      ...{ group: { ...group, members: decodeMembers(group) }, offsets, partitions, lag, waiting },
+      ...{ rebalances: all.slice(0, SHOWN_REBALANCES), earlierRebalances: Math.max(0, all.length - SHOWN_REBALANCES) },
+    });
   });
   app.delete('/v1/groups/:id', async (context) => {
     await groups.delete(context.req.param('id'), waitOf(context));
@@ -280,7 +292,7 @@ function addNodeRoutes(app: App, cluster: Cluster, limits: ServiceLimits): void 
     await cluster.removeNode(readWhole(context.req.param('id'), 'the id of a node'), patience);
     return context.body(null, 204);
   });
-  app.get('/v1/log', async (context) => context.json(await lastEntries(cluster, limits, readLimit(context))));
+  app.get('/v1/log', async (context) => context.json(await lastEntries(cluster, limits, context)));
   app.get('/v1/nodes/:id/dump', async (context) => {
     const state = readFlag(context, 'state') ?? true;
     return context.json(await nodeOf(cluster, context).dump({ state }));
@@ -302,24 +314,24 @@ function addNodeRoutes(app: App, cluster: Cluster, limits: ServiceLimits): void 
 
 const DEFAULT_ENTRIES = 20;
 
-function readLimit(context: Context): number {
-  const text = context.req.query('limit');
-  return text === undefined ? DEFAULT_ENTRIES : readWhole(text, 'limit');
-}
-
 /** The same part of the log on every node. Null: the node does not answer. */
 async function lastEntries(
   cluster: Cluster,
   { silenceMs: timeoutMs }: ServiceLimits,
-  limit: number,
+  context: Context,
 ): Promise<{ node: number; entries: LogEntry[] | null }[]> {
-  const { nodes } = await cluster.status();
-  const last = Math.max(...nodes.filter(({ role }) => role !== 'stopped').map(({ lastLogIndex }) => lastLogIndex), 0);
-  const from = Math.max(1, last - limit + 1);
+  const { limit: count = `${DEFAULT_ENTRIES}`, before } = context.req.query();
+  const nodes = (await cluster.status()).nodes;
+  const running = nodes.filter(({ role }) => role !== 'stopped');
+  const end = Math.max(...running.map(({ lastLogIndex }) => lastLogIndex), 0) + 1;
+  const to = before === undefined ? end : Math.min(end, readWhole(before, 'before'));
+  const limit = readWhole(count, 'limit');
+  const from = Math.max(1, to - limit);
+  if (running.some(({ firstLogIndex }) => Math.max(1, firstLogIndex) < from)) linkNext(context, { before: `${from}` });
   return Promise.all(
     nodes.map(async ({ id: node }) => {
       const read = cluster.node(node).entries({ from, limit, timeoutMs });
-      return { node, entries: await read.catch(noneFrom) };
+      return { node, entries: (await read.catch(noneFrom))?.filter(({ index }) => index < to) ?? null };
     }),
   );
 }

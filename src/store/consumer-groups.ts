@@ -15,6 +15,11 @@ export interface ConsumerGroup extends GroupListing {
    * The sum over all partitions with a committed offset. Null if one of them is unknown, and before the first commit.
    */
   lag: number | null;
+  /**
+   * The messages in its partitions without a committed offset. They are not lag, since `auto.offset.reset` decides
+   * whether the group will read them. Null if one of these partitions has no running leader.
+   */
+  waiting: number | null;
   /** Partitions with a committed offset, sorted by topic and number. */
   offsets: GroupOffset[];
   /** All partitions of the topics that it reads, also those without a committed offset. Sorted by topic and number. */
@@ -155,10 +160,10 @@ function withLag({ group, committed, uncommitted }: FoundGroup, { ends, starts }
     .sort((one, other) => compareCodeUnits(one.topic, other.topic) || one.partition - other.partition);
   const { groupId, state, protocolType, type, members } = group;
   const listed = { groupId, state, protocolType, ...(type === undefined ? {} : { type }) };
-  return { ...listed, members: members.length, lag: sumOf(offsets), offsets, partitions };
+  const lag = offsets.length === 0 ? null : sumOf(offsets);
+  return { ...listed, members: members.length, lag, waiting: sumOf(others), offsets, partitions };
 }
 
-function sumOf(offsets: readonly GroupOffset[]): number | null {
-  if (offsets.length === 0) return null;
+function sumOf(offsets: readonly Pick<GroupOffset, 'lag'>[]): number | null {
   return offsets.reduce<number | null>((sum, { lag }) => (sum === null || lag === null ? null : sum + lag), 0);
 }

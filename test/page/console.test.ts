@@ -45,7 +45,7 @@ inBrowser('leads with the address to copy, says what to do next, and then shows 
     await fill('orders');
     await commit('billing', 'orders', 1);
     await row(page, 'orders 3 2').waitFor();
-    await row(page, 'billing empty 0 2').waitFor();
+    await row(page, 'billing empty 0 2 0').waitFor();
     assert.is(await page.getByRole('heading', { name: 'Findings' }).count(), 0);
   });
 });
@@ -103,7 +103,7 @@ inBrowser('changes a setting, refuses a wrong value, and restores the default', 
     await press(page, 'Change retention.ms');
     await page.getByLabel('Restore the default').check();
     await press(page, 'Save');
-    await row(page, /^retention.ms 604800000 7 days Change/).waitFor();
+    await row(page, /^retention.ms 604800000 7 days Kafka's default Change/).waitFor();
     assert.equal(await changed(), {});
   });
 });
@@ -143,7 +143,7 @@ inBrowser('shows the members of a group, why it rebalanced, and its client', asy
   try {
     await onPage({ hash: '#/groups/shipping' }, async (page) => {
       const rebalances = page.getByRole('table', { name: 'rebalances' });
-      await row(page, /^reader-\S+ reader 127.0.0.1 2$/).waitFor();
+      await row(page, /^reader-\S+ reader 127.0.0.1 \S+ 0, 1 2$/).waitFor();
       await row(page, /^orders 0 none 3 3 waiting reader-/).waitFor();
       await rebalances.getByText(/joined/).waitFor();
       await press(page, 'Reset offsets');

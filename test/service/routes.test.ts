@@ -118,8 +118,8 @@ test('topics: create, look, settings, partitions, delete', async () => {
   assert.equal(
     settings.filter(({ key }) => ['retention.ms', 'cleanup.policy', 'message.format.version'].includes(key)),
     [
-      { key: 'retention.ms', value: '2000', isSet: true },
-      { key: 'cleanup.policy', value: 'delete', isSet: false },
+      { key: 'retention.ms', value: '2000', source: 'topic', isSet: true },
+      { key: 'cleanup.policy', value: 'delete', source: 'default', isSet: false },
     ],
   );
   await expectError(404, 'TopicNotFound', 'GET /v1/topics/absent/configs');
@@ -177,7 +177,7 @@ test('metadata and balance', async () => {
 test('groups: list, look, delete', async () => {
   const offsets = [{ topic: 'orders', partition: 1, offset: 7 }];
   await cluster.store().groups.commitOffsets({ groupId: 'billing/eu', offsets });
-  const listed = [{ groupId: 'billing/eu', state: 'Empty', protocolType: '', members: 0, lag: null }];
+  const listed = [{ groupId: 'billing/eu', state: 'Empty', protocolType: '', members: 0, lag: null, waiting: null }];
   assert.equal(await get('/v1/groups'), listed);
   assert.equal((await get<{ groups: unknown }>('/v1/status')).groups, listed);
   const described = await get<{ group: { groupId: string }; offsets: { offset: number }[]; partitions: unknown[] }>(

@@ -6,6 +6,7 @@ import { openValidRecords, type StoredRecord } from '../../kafka/protocol/stored
 import { xxhash32 } from '../../kafka/protocol/xxhash32.js';
 import { wantsResponse } from '../apis/produce.js';
 import type { Broker } from '../broker.js';
+import { MAX_UNTAKEN_REQUESTS } from '../clients.js';
 import type { ArrivedRequest, ClientRequest, DeliveredRange, RecordedBatch } from '../host-messages.js';
 import type { Values } from './dispatch.js';
 import { recordsOf } from './fetch-ends.js';
@@ -19,8 +20,6 @@ import {
   type PartitionEntry,
 } from './partition-entries.js';
 
-/** Older requests are forgotten. */
-const MAX_REQUESTS = 10_000;
 /** For one recording. Later batches have no digests. */
 const MAX_DIGESTS = 250_000;
 
@@ -97,7 +96,7 @@ export class RequestLog implements ConnectionObserver<Call> {
         return { topic, partition, offset: fields['committedOffset'] as number, error: findErrorIn(answered.get(id)) };
       }),
     });
-    if (this.#requests.length > MAX_REQUESTS) this.#requests.shift();
+    if (this.#requests.length > MAX_UNTAKEN_REQUESTS) this.#requests.shift();
   }
 
   /** Returns what was recorded since the last call. `isLast`: the broker ends, and with it all connections. */

@@ -1,7 +1,7 @@
 /** The events of a cluster as text, one line each, as `conclave watch` prints them for people. */
 
 import type { ClusterEvent, ClusterStatus, EtcdStatus, HealthProblem, TopicInfo } from '../../index.js';
-import { kafkaSettingsOf } from '../../metadata/settings/kafka-settings.js';
+import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
 import { printable } from '../../printable.js';
 import { processText } from './engine-text.js';
 
@@ -124,17 +124,20 @@ function deedOf({ before, after }: ChangedRecord): string {
 /** These members change with all others, or mean nothing on their own. */
 const UNTOLD = new Set(['modifiedAt', 'partitionEpoch', 'lastHeartbeat', 'stateSince']);
 
-/** Lists a topic's settings next to its other members. */
+/** Lists a topic's own settings next to its other members. The event does not say which defaults the brokers have. */
 function shownFields(record: Fields): Fields {
   const { config, ...rest } = record;
-  return config === undefined ? rest : { ...rest, ...kafkaSettingsOf(config as TopicInfo['config']) };
+  return config === undefined ? rest : { ...rest, ...changedSettingsOf(config as TopicInfo['config']) };
 }
 
 function differencesText(recordBefore: Fields, recordAfter: Fields): string {
   const [before, after] = [shownFields(recordBefore), shownFields(recordAfter)];
+  // Only the names of settings have dots.
+  const textOf = (fields: Fields, name: string): string =>
+    shown(fields[name] ?? (name.includes('.') ? 'default' : null));
   return Object.keys({ ...before, ...after })
     .filter((name) => !UNTOLD.has(name) && JSON.stringify(before[name]) !== JSON.stringify(after[name]))
-    .map((name) => `${name} ${shown(before[name])} → ${shown(after[name])}`)
+    .map((name) => `${name} ${textOf(before, name)} → ${textOf(after, name)}`)
     .join(', ');
 }
 

@@ -4,7 +4,7 @@ import type { ConsumerGroup, GroupListing } from '../../index.js';
 import { orDash, type Column } from './tables.js';
 
 /** Older services send neither members nor lag. */
-export type ListedGroup = GroupListing & Partial<Pick<ConsumerGroup, 'members' | 'lag'>>;
+export type ListedGroup = GroupListing & Partial<Pick<ConsumerGroup, 'members' | 'lag' | 'waiting'>>;
 
 export const GROUP_COLUMNS: readonly Column<ListedGroup>[] = [
   { heading: 'GROUP', text: ({ groupId }) => groupId },
@@ -12,6 +12,7 @@ export const GROUP_COLUMNS: readonly Column<ListedGroup>[] = [
   { heading: 'PROTOCOL TYPE', text: ({ protocolType }) => orDash(protocolType) },
   { heading: 'MEMBERS', text: ({ members }) => members ?? '-', align: 'right' },
   { heading: 'LAG', text: ({ lag }) => lagText(lag), align: 'right' },
+  { heading: 'WAITING', text: ({ waiting }) => lagText(waiting), align: 'right' },
 ];
 
 /** An unknown lag is shown as a dash. */

@@ -7,7 +7,7 @@ import { printable } from '../../printable.js';
 import type { Colours } from './screen.js';
 import { changedSettingsOf } from '../../metadata/settings/kafka-settings.js';
 import { textWidth } from './text-width.js';
-import type { Cluster, NodeStatus, TopicInfo } from '../../index.js';
+import type { Cluster, EffectiveSetting, NodeStatus, TopicInfo } from '../../index.js';
 
 export interface RecordCounts {
   brokers: number;
@@ -53,23 +53,66 @@ export const ROLE_COLUMN: Column<NodeStatus> = { heading: 'ROLE', text: roleText
 /** Settings that have their own column. */
 const SHOWN = new Set(['retention.ms', 'retention.bytes', 'min.insync.replicas']);
 
-export const TOPIC_COLUMNS: readonly Column<TopicInfo>[] = [
+/** Stored data and older services have no `settings`. Then only the topic's own are known. */
+export type ShownTopic = TopicInfo & { readonly settings?: readonly EffectiveSetting[] };
+
+/** The settings that the topic or the brokers set. */
+export function givenSettings({ settings, config }: ShownTopic): readonly EffectiveSetting[] {
+  return settings ?? Object.entries(changedSettingsOf(config)).map(([key, value]) => ({ key, value, source: 'topic' }));
+}
+
+export function settingsText(settings: readonly EffectiveSetting[]): string {
+  return orDash(settings.map(({ key, value }) => `${key}=${value}`).join(' '));
+}
+
+function amountOf(
+  topic: ShownTopic,
+  name: string,
+  field: 'minInsyncReplicas' | 'retentionMs' | 'retentionBytes',
+): number {
+  const inherited = topic.settings?.find(({ key, source }) => key === name && source !== 'topic');
+  return inherited === undefined ? topic.config[field] : Number(inherited.value);
+}
+
+const TOPIC_COLUMNS: readonly Column<ShownTopic>[] = [
   { heading: 'TOPIC', text: ({ name }) => name },
   { heading: 'PARTITIONS', text: ({ numPartitions }) => numPartitions, align: 'right' },
   { heading: 'REPLICATION', text: ({ replicationFactor }) => replicationFactor, align: 'right' },
-  { heading: 'MIN ISR', text: ({ config }) => config.minInsyncReplicas, align: 'right', wide: true },
-  { heading: 'RETENTION', text: ({ config }) => formatDuration(config.retentionMs), align: 'right', wide: true },
-  { heading: 'MAX BYTES', text: ({ config }) => formatBytes(config.retentionBytes), align: 'right', wide: true },
-  { heading: 'OTHER SETTINGS', text: ({ config }) => otherSettings(config).join(' ') || '-', wide: true },
+  {
+    heading: 'MIN ISR',
+    text: (topic) => amountOf(topic, 'min.insync.replicas', 'minInsyncReplicas'),
+    align: 'right',
+    wide: true,
+  },
+  {
+    heading: 'RETENTION',
+    text: (topic) => formatDuration(amountOf(topic, 'retention.ms', 'retentionMs')),
+    align: 'right',
+    wide: true,
+  },
+  {
+    heading: 'MAX BYTES',
+    text: (topic) => formatBytes(amountOf(topic, 'retention.bytes', 'retentionBytes')),
+    align: 'right',
+    wide: true,
+  },
+  {
+    heading: 'OTHER SETTINGS',
+    text: (topic) => settingsText(givenSettings(topic).filter(({ key }) => !SHOWN.has(key))),
+    wide: true,
+  },
 ];
 
-export function topicTable(topics: readonly TopicInfo[], colours: Colours): string {
-  return listing(TOPIC_COLUMNS, topics, { colours, wide: true, headers: true });
+/** A last column names the settings that come from the brokers, if there are any. */
+export function topicColumns(topics: readonly ShownTopic[]): readonly Column<ShownTopic>[] {
+  const text = ({ settings = [] }: ShownTopic): string =>
+    orDash(settings.flatMap(({ key, source }) => (source === 'topic' ? [] : key)).join());
+  const isNeeded = topics.some((topic) => text(topic) !== '-');
+  return isNeeded ? [...TOPIC_COLUMNS, { heading: 'FROM THE BROKERS', text, wide: true }] : TOPIC_COLUMNS;
 }
 
-function otherSettings(config: TopicInfo['config']): string[] {
-  const settings = Object.entries(changedSettingsOf(config)).filter(([name]) => !SHOWN.has(name));
-  return settings.map(([name, value]) => `${name}=${value}`);
+export function topicTable(topics: readonly ShownTopic[], colours: Colours): string {
+  return listing(topicColumns(topics), topics, { colours, wide: true, headers: true });
 }
 
 /** One line for the headings, and one for each row. */

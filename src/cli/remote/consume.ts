@@ -78,6 +78,8 @@ class Reader {
   readonly #path: string;
   /** By partition. Null: the topic has not been seen yet. */
   #next: Map<number, number> | null = null;
+  /** The topic that those offsets belong to. */
+  #topicId: string | null = null;
   /** By partition: the end at the last look. */
   readonly #ends = new Map<number, number>();
   #left: number;
@@ -102,11 +104,14 @@ class Reader {
 
   /** Yields the messages up to the present ends. */
   async *readOn(): AsyncGenerator<ServedMessage[], void, void> {
-    const all = this.#choose((await this.#remote.get(`${this.#path}/offsets`)) as PartitionOffsets[]);
-    // Ends go back only if the topic was deleted and created again.
-    if (all.some(({ partition, end }) => end < (this.#ends.get(partition) ?? 0))) this.beginAgain();
+    const [offsets, topicId] = await this.#get<PartitionOffsets[]>('/offsets');
+    if (this.#next !== null && topicId !== this.#topicId) this.beginAgain();
+    this.#topicId = topicId;
+    const all = this.#choose(offsets);
     const next = (this.#next ??= new Map(all.map((each) => [each.partition, this.#firstOffset(each)])));
     for (const { partition, start, end } of all) {
+      // The end goes back if the partition has lost its log. New messages then take offsets that were read.
+      if (end < (this.#ends.get(partition) ?? 0)) next.delete(partition);
       this.#ends.set(partition, end);
       for (let from = next.get(partition) ?? start; from < end && !this.isDone; next.set(partition, from)) {
         const page = (await this.#readPage(partition, from)).filter(({ offset }) => offset < end);
@@ -115,6 +120,30 @@ class Reader {
         yield page;
       }
     }
+  }
+
+  /** Returns the response, and the id of the topic that it is about. */
+  async #get<Value>(path: string): Promise<[Value, string | null]> {
+    let topicId: string | null = null;
+    const value = await this.#remote.get(`${this.#path}${path}`, (headers) => {
+      topicId = headers.get('conclave-topic-id');
+    });
+    return [value as Value, topicId];
+  }
+
+  /** Null: the service reads only a limited number of bytes for one request, and these messages have more. */
+  async #getMessages(query: URLSearchParams): Promise<ServedMessage[] | null> {
+    try {
+      const [page, topicId] = await this.#get<ServedMessage[]>(`/messages?${query.toString()}`);
+      if (topicId === this.#topicId) return page;
+    } catch (error) {
+      if (!(error instanceof CommandError)) throw error;
+      if (error.message.includes('select fewer')) return null;
+      // A new topic may have fewer partitions.
+      if (!error.message.includes('has no partition')) throw error;
+    }
+    const { topic } = this.#consumption;
+    throw new CommandError(`TopicNotFound: topic ${topic} was deleted while it was read`, ExitCode.failure);
   }
 
   #choose(all: readonly PartitionOffsets[]): readonly PartitionOffsets[] {
@@ -147,8 +176,7 @@ class Reader {
         limit: `${limit}`,
         ...filter,
       });
-      const page = (await this.#remote.get(`${this.#path}/messages?${query.toString()}`).catch(noneIfTooLarge)) as
-        ServedMessage[] | null;
+      const page = await this.#getMessages(query);
       if (page === null && limit === 1)
         throw new CommandError(`the message at offset ${offset} is too large`, ExitCode.failure);
       if (page !== null && !page.some(({ cut }) => cut)) {
@@ -159,10 +187,4 @@ class Reader {
       this.#pageMessages = Math.ceil((page?.length ?? limit) / 8);
     }
   }
-}
-
-/** The service reads a limited number of bytes for one request. */
-function noneIfTooLarge(error: unknown): null {
-  if (error instanceof CommandError && error.message.includes('select fewer')) return null;
-  throw error;
 }

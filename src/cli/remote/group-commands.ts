@@ -3,17 +3,19 @@
 import type { Command } from 'commander';
 import type {
   CommittedOffset,
+  DecodedMember,
   GroupDescription,
   GroupMemberDescription,
   GroupOffset,
   GroupPartition,
   Rebalance,
 } from '../../index.js';
+import { isBytes, textToBytes } from '../../metadata/groups/bytes-as-text.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
 import { groupHelperVerbs } from './group-helper-commands.js';
 import { GROUP_COLUMNS, lagText, type ListedGroup } from '../output/group-table.js';
 import { segment } from './remote.js';
-import { factLines, formatDuration, formatTime, listing, orDash, type Column } from '../output/tables.js';
+import { factLines, formatDuration, formatTime, listing, orDash, plural, type Column } from '../output/tables.js';
 import { readingVerb, noun, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const EXAMPLES = [
@@ -30,38 +32,41 @@ type Offset = Omit<CommittedOffset, 'committedAt'> & Partial<Pick<GroupOffset, '
 type Partition = Pick<GroupPartition, 'topic' | 'partition' | 'offset' | 'metadata'> &
   Partial<Pick<GroupPartition, 'endOffset' | 'unread'>>;
 
+type Member = GroupMemberDescription & Partial<DecodedMember>;
+
 interface Described {
-  group: GroupDescription;
+  group: Omit<GroupDescription, 'members'> & { members: Member[] };
   offsets: Offset[];
   /** Older services send only those with a committed offset. */
   partitions?: Partition[];
   lag?: number | null;
+  waiting?: number | null;
   rebalances?: Rebalance[];
+  earlierRebalances?: number;
 }
 
-function memberColumns(topics: GroupDescription['subscribed']): readonly Column<GroupMemberDescription>[] {
-  return MEMBER_COLUMNS.map((column) =>
-    column.heading === 'ASSIGNMENT' ? { ...column, text: (member) => orDash(assignmentOf(member, topics)) } : column,
-  );
+/** Such as `orders: 0, 1; bills: 2`. */
+function assignmentOf({ partitions, assignment }: Member): string {
+  if (partitions === undefined || partitions === null) return undecoded(assignment);
+  const read = Object.entries(partitions).filter(([, numbers]) => numbers.length > 0);
+  return read.map(([topic, numbers]) => `${topic}: ${numbers.toSorted((a, b) => a - b).join(', ')}`).join('; ');
 }
 
-/** Members of the consumer protocol have partitions by the ids of their topics: `orders: 0, 1`. */
-function assignmentOf(
-  { assignment, consumer }: GroupMemberDescription,
-  topics: GroupDescription['subscribed'],
-): string {
-  if (consumer === undefined) return assignment;
-  const partitionsOf = (topicId: string): readonly number[] => consumer.assigned[topicId] ?? [];
-  const read = (topics ?? []).filter(({ topicId }) => partitionsOf(topicId).length > 0);
-  return read.map(({ name, topicId }) => `${name}: ${partitionsOf(topicId).join(', ')}`).join('; ');
+function subscriptionOf({ topics, consumer, metadata }: Member): string {
+  const pattern = consumer?.pattern === undefined ? [] : [`/${consumer.pattern}/`];
+  return topics?.concat(pattern).join() ?? undecoded(metadata);
 }
 
-const MEMBER_COLUMNS: readonly Column<GroupMemberDescription>[] = [
+function undecoded(data: string): string {
+  return isBytes(data) ? `${plural(textToBytes(data).length, 'byte')} in the client's own format` : data;
+}
+
+const MEMBER_COLUMNS: readonly Column<Member>[] = [
   { heading: 'MEMBER', text: ({ memberId }) => memberId },
   { heading: 'SESSION', text: ({ sessionTimeoutMs }) => formatDuration(sessionTimeoutMs), align: 'right' },
   { heading: 'REBALANCE', text: ({ rebalanceTimeoutMs }) => formatDuration(rebalanceTimeoutMs), align: 'right' },
-  { heading: 'ASSIGNMENT', text: ({ assignment }) => orDash(assignment) },
-  { heading: 'METADATA', text: ({ metadata }) => orDash(metadata), wide: true },
+  { heading: 'ASSIGNMENT', text: (member) => orDash(assignmentOf(member)) },
+  { heading: 'SUBSCRIPTION', text: (member) => orDash(subscriptionOf(member)), wide: true },
 ];
 
 const PARTITION_COLUMNS: readonly Column<Partition>[] = [
@@ -69,7 +74,8 @@ const PARTITION_COLUMNS: readonly Column<Partition>[] = [
   { heading: 'PARTITION', text: ({ partition }) => partition, align: 'right' },
   { heading: 'OFFSET', text: ({ offset }) => offset ?? '-', align: 'right' },
   { heading: 'END', text: ({ endOffset }) => endOffset ?? '-', align: 'right' },
-  { heading: 'LAG', text: ({ unread }) => lagText(unread), align: 'right' },
+  { heading: 'LAG', text: ({ offset, unread }) => lagText(offset === null ? null : unread), align: 'right' },
+  { heading: 'WAITING', text: ({ offset, unread }) => lagText(offset === null ? unread : null), align: 'right' },
   { heading: 'METADATA', text: ({ metadata }) => orDash(metadata), wide: true },
 ];
 
@@ -83,6 +89,17 @@ const REBALANCE_COLUMNS: readonly Column<Rebalance>[] = [
     align: 'right',
   },
   { heading: 'CAUSE', text: causeOf },
+  {
+    heading: 'OTHER CAUSES',
+    text: ({ causes }) =>
+      orDash(
+        causes
+          .slice(1)
+          .map(({ message }) => message)
+          .join(' '),
+      ),
+    wide: true,
+  },
 ];
 
 function causeOf({ causes: [{ message, clientReason }, ...others] }: Rebalance): string {
@@ -101,7 +118,12 @@ export function groupCommands(ask: AskRemote): Command {
     readingVerb('describe <id>', 'show a group with its members, offsets, lag and last rebalances').action(
       (id: string, options: ParsedRemoteOptions) => {
         const path = `/groups/${segment(id)}`;
-        ask(options, async (remote) => description((await remote.get(path)) as Described));
+        ask(options, async (remote) => {
+          const described = (await remote.get(path)) as Described;
+          if (options.output !== 'wide' || (described.earlierRebalances ?? 0) === 0) return description(described);
+          const rebalances = (await remote.get(`${path}/rebalances`)) as Rebalance[];
+          return description({ ...described, rebalances, earlierRebalances: 0 });
+        });
       },
     ),
   );
@@ -121,7 +143,7 @@ export function groupCommands(ask: AskRemote): Command {
 }
 
 function description(described: Described): Answer {
-  const { group, offsets, lag, rebalances = [] } = described;
+  const { group, offsets, lag, waiting, rebalances = [], earlierRebalances: earlier = 0 } = described;
   const partitions = described.partitions ?? offsets.map((each) => ({ ...each, unread: each.lag ?? null }));
   return {
     json: described,
@@ -134,10 +156,12 @@ function description(described: Described): Answer {
           ['protocol', [group.protocolType, group.protocol].filter((each) => each !== '').join(', ') || '-'],
           ['leader', orDash(group.leader)],
           ['lag', lagText(lag)],
+          ['waiting', lagText(waiting)],
         ]),
-        group.members.length === 0 ? 'no members' : listing(memberColumns(group.subscribed), group.members, style),
+        group.members.length === 0 ? 'no members' : listing(MEMBER_COLUMNS, group.members, style),
         partitions.length === 0 ? 'no offsets' : listing(PARTITION_COLUMNS, partitions, style),
         rebalances.length === 0 ? '' : listing(REBALANCE_COLUMNS, rebalances, style),
+        earlier === 0 ? '' : `-o wide also shows ${plural(earlier, 'earlier rebalance')}.`,
       ),
   };
 }

@@ -1,6 +1,7 @@
 /** The commands for tests that concern the whole cluster: `reset`, `clients`, `findings`, `request` and `transaction`. */
 import type { Command } from 'commander';
 import type { ClientError, ClientInfo, ClientRequest, Finding } from '../../index.js';
+import { remark } from '../errors.js';
 import { formatTime, listing, orDash, type Column } from '../output/tables.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
 import { disturbanceVerbs } from './disturb-commands.js';
@@ -16,6 +17,9 @@ const EXAMPLES = [
   'request wait 1                           until disturbance 1 has hit a request',
   'request heal                             end all disturbances',
 ];
+
+const FORGOTTEN =
+  'the record has reached its limit, and lacks older requests; begin a new one: conclave request record';
 
 const FINDING_COLUMNS: readonly Column<Finding>[] = [
   { heading: 'RULE', text: ({ rule }) => rule },
@@ -66,9 +70,12 @@ function recordVerbs(ask: AskRemote): Command[] {
       .option('--api <name>', "only those with Kafka's name, such as Produce")
       .action((options: ParsedRemoteOptions & { api?: string }) => {
         const query = options.api === undefined ? '' : `?api=${encodeURIComponent(options.api)}`;
-        ask(options, async (remote) =>
-          rowsOf((await remote.get(`/requests${query}`)) as ClientRequest[], REQUEST_COLUMNS),
-        );
+        ask(options, async (remote, _, takeOver) => {
+          const requests = await remote.get(`/requests${query}`, (headers) => {
+            if (headers.has('conclave-forgotten')) remark(takeOver().stderr, FORGOTTEN);
+          });
+          return rowsOf(requests as ClientRequest[], REQUEST_COLUMNS);
+        });
       }),
     verb('stop', 'end the record, and forget it').action(change('DELETE', 'requests are no longer recorded')),
   ];

@@ -11,7 +11,8 @@ import { formatDuration } from '../output/tables.js';
 
 export interface Remote {
   readonly url: string;
-  get(path: string): Promise<unknown>;
+  /** `onHeaders` is called only if the request has succeeded. */
+  get(path: string, onHeaders?: (headers: Headers) => void): Promise<unknown>;
   /** Returns the answer. Undefined if it has no body. */
   send(method: 'POST' | 'PATCH' | 'DELETE', path: string, body?: unknown): Promise<unknown>;
   /** Yields the pieces of a stream until the server or the time limit ends it. */
@@ -70,8 +71,11 @@ class Client implements Remote {
     this.#limitAtMs = target.timeoutMs === null ? null : performance.now() + target.timeoutMs;
   }
 
-  async get(path: string): Promise<unknown> {
-    return this.#valueOf(await this.#fetch({ method: 'GET', path }));
+  async get(path: string, onHeaders?: (headers: Headers) => void): Promise<unknown> {
+    const answered = await this.#fetch({ method: 'GET', path });
+    const value = await this.#valueOf(answered);
+    onHeaders?.(answered.response.headers);
+    return value;
   }
 
   async send(method: string, path: string, body?: unknown): Promise<unknown> {

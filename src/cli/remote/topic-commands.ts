@@ -3,14 +3,23 @@
 import { Option, type Command } from 'commander';
 import { ClusterError } from '../../errors.js';
 import type { ConfigChange, NewTopic, PartitionInfo, Strategy, TopicInfo } from '../../index.js';
-import { changedSettingsOf, topicConfigOf } from '../../metadata/settings/kafka-settings.js';
+import { topicConfigOf } from '../../metadata/settings/kafka-settings.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
 import { CommandError, usageError } from '../errors.js';
 import { messageVerbs } from './message-commands.js';
 import { countUpTo } from '../options.js';
 import { PARTITION_COLUMNS } from '../output/partition-table.js';
 import { segment, type Remote } from './remote.js';
-import { factLines, formatTime, listing, orDash, plural, TOPIC_COLUMNS } from '../output/tables.js';
+import {
+  factLines,
+  formatTime,
+  givenSettings,
+  listing,
+  plural,
+  settingsText,
+  topicColumns,
+  type ShownTopic,
+} from '../output/tables.js';
 import { readingVerb, noun, repeatable, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 
 const MAX_PARTITIONS = 1_000_000;
@@ -28,13 +37,13 @@ const EXAMPLES = [
 ];
 
 interface Described {
-  topic: TopicInfo;
+  topic: ShownTopic;
   partitions: PartitionInfo[];
 }
 
 interface CreateOptions extends ParsedRemoteOptions {
-  partitions: number;
-  replicationFactor: number;
+  partitions?: number;
+  replicationFactor?: number;
   config: ConfigChange[];
   strategy?: Strategy;
 }
@@ -50,7 +59,10 @@ export function topicCommands(ask: AskRemote): Command {
   const topic = noun('topic', 'manage topics, their settings and messages', EXAMPLES);
   topic.addCommand(
     readingVerb('list', 'list the topics by name').action((options: ParsedRemoteOptions) => {
-      ask(options, async (remote) => rowsOf((await remote.get('/topics')) as TopicInfo[], TOPIC_COLUMNS));
+      ask(options, async (remote) => {
+        const topics = (await remote.get('/topics')) as ShownTopic[];
+        return rowsOf(topics, topicColumns(topics));
+      });
     }),
   );
   topic.addCommand(
@@ -79,11 +91,16 @@ export function topicCommands(ask: AskRemote): Command {
 
 function createVerb(ask: AskRemote): Command {
   return verb('create <name>', 'create a topic')
-    .addOption(new Option('--partitions <count>', 'partitions').argParser(countUpTo(MAX_PARTITIONS)).default(1))
     .addOption(
-      new Option('--replication-factor <count>', 'replicas of each partition')
-        .argParser(countUpTo(MAX_REPLICATION))
-        .default(1),
+      new Option('--partitions <count>', 'partitions (default: num.partitions if set, or 1)').argParser(
+        countUpTo(MAX_PARTITIONS),
+      ),
+    )
+    .addOption(
+      new Option(
+        '--replication-factor <count>',
+        'replicas of each partition (default: default.replication.factor if set, or 1)',
+      ).argParser(countUpTo(MAX_REPLICATION)),
     )
     .addOption(configOption("KEY=VALUE, with Kafka's name of the setting"))
     .addOption(
@@ -96,9 +113,9 @@ function createVerb(ask: AskRemote): Command {
     .action((name: string, options: CreateOptions) => {
       const { partitions, replicationFactor, strategy } = options;
       const config = configOf(options.config);
-      const spec: NewTopic = {
-        partitions,
-        replicationFactor,
+      const spec: Partial<NewTopic> = {
+        ...(partitions === undefined ? {} : { partitions }),
+        ...(replicationFactor === undefined ? {} : { replicationFactor }),
         ...config,
         ...(strategy === undefined ? {} : { strategy }),
       };
@@ -143,9 +160,10 @@ function alterVerb(ask: AskRemote): Command {
       ask(options, async (remote) => {
         if (changes.length === 0) return raise(remote, path, total ?? 0);
         const body = { changes, ...(validateOnly === undefined ? {} : { validateOnly }) };
-        const topic = (await remote.send('PATCH', `${path}/configs`, body)) as TopicInfo;
+        const topic = (await remote.send('PATCH', `${path}/configs`, body)) as ShownTopic;
         if (total !== undefined) return raise(remote, path, total, '; its settings are changed');
-        return done(topic, `topic ${name}${validateOnly === true ? ' would have' : ':'} ${settingsOf(topic)}`);
+        const settings = settingFacts(topic).map(([source, text], at) => (at === 0 ? text : `${source}: ${text}`));
+        return done(topic, `topic ${name}${validateOnly === true ? ' would have' : ':'} ${settings.join('; ')}`);
       });
     });
 }
@@ -198,17 +216,25 @@ function description({ topic, partitions }: Described): Answer {
           ['partitions', String(topic.numPartitions)],
           ['replication', String(topic.replicationFactor)],
           ['created', formatTime(topic.createdAt)],
-          ['settings', settingsOf(topic)],
+          ...settingFacts(topic),
         ]),
         listing(PARTITION_COLUMNS, partitions, style),
       ),
   };
 }
 
-/** The settings that differ from their defaults, as in `kafka-topics --describe`. */
-function settingsOf({ config }: TopicInfo): string {
-  const changed = Object.entries(changedSettingsOf(config)).map(([key, value]) => `${key}=${value}`);
-  return orDash(changed.join(' '));
+const SOURCES = [
+  ['topic', 'settings'],
+  ['cluster', 'cluster default'],
+  ['broker', 'from the brokers'],
+] as const;
+
+/** The settings that do not have Kafka's defaults, by their source. Those of the topic always have a line. */
+function settingFacts(topic: ShownTopic): (readonly [name: string, text: string])[] {
+  return SOURCES.flatMap(([source, name]) => {
+    const settings = givenSettings(topic).filter((setting) => setting.source === source);
+    return settings.length > 0 || source === 'topic' ? [[name, settingsText(settings)] as const] : [];
+  });
 }
 
 function shapeOf({ numPartitions, replicationFactor }: TopicInfo): string {

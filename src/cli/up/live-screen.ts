@@ -87,11 +87,13 @@ function brokerLines(brokers: readonly BrokerMetrics[], colours: Colours): strin
   return listing(RUNNING_BROKER_COLUMNS, brokers, { colours, wide: false, headers: true }).split('\n');
 }
 
-/** The groups with the largest lag. */
+/** The groups with the most unread messages. */
 function groupLines(groups: LiveState['groups'], colours: Colours): string[] {
   if (groups.length === 0) return [];
-  const shown = [...groups].sort((one, other) => (other.lag ?? -1) - (one.lag ?? -1)).slice(0, MAX_GROUPS);
-  return listing(GROUP_COLUMNS, shown, { colours, wide: false, headers: true }).split('\n');
+  const unread = ({ lag, waiting }: LiveState['groups'][number]): number => (lag ?? -1) + (waiting ?? 0);
+  const shown = [...groups].sort((one, other) => unread(other) - unread(one)).slice(0, MAX_GROUPS);
+  const more = groups.length > shown.length ? [`and ${groups.length - shown.length} more: conclave group list`] : [];
+  return [...listing(GROUP_COLUMNS, shown, { colours, wide: false, headers: true }).split('\n'), ...more];
 }
 
 function titleLine({ status, upMs }: LiveState, colours: Colours): string {
@@ -130,7 +132,9 @@ function factLines({ status, operationsPerSecond, writesPending, brokers, groups
           `brokers     ${metadata.brokers}: ${count('fencedBrokers')} fenced${trafficText(brokers)}`,
           `partitions  ${metadata.partitions}: ${partitions}; ${plural(metadata.topics, 'topic')}`,
         ]),
-    ...(groups.length === 0 ? [] : [`groups      ${groups.length}: lag ${lagText(lagOf(groups))}`]),
+    ...(groups.length === 0
+      ? []
+      : [`groups      ${groups.length}: lag ${sumText(groups, 'lag')}, ${sumText(groups, 'waiting')} waiting`]),
     `links       ${links.length}: ${connected} connected`,
   ];
 }
@@ -143,9 +147,10 @@ function trafficText(brokers: readonly BrokerMetrics[]): string {
   return `; messages ${sum('messagesInPerSecond')}/s in, ${sum('messagesOutPerSecond')}/s out`;
 }
 
-/** Null: the lag of a group is unknown. */
-function lagOf(groups: LiveState['groups']): number | null {
-  return groups.reduce<number | null>((sum, { lag }) => (sum === null || lag === null ? null : sum + lag), 0);
+/** A dash if the figure of a group is unknown. */
+function sumText(groups: LiveState['groups'], figure: 'lag' | 'waiting'): string {
+  const counts = groups.map((group) => group[figure]);
+  return lagText(counts.reduce((sum, count) => (sum === null || count === null ? null : sum + count), 0));
 }
 
 function troubleLines({ problems, metadata, brokerProblems = [] }: ClusterStatus, colours: Colours): string[] {

@@ -16,6 +16,7 @@ import {
   type Wait,
 } from '../../index.js';
 import { printableJson } from '../../printable.js';
+import { withSettings } from '../../service/served-topics.js';
 import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
 import { CommandError, ExitCode, remark, usageError } from '../errors.js';
 import { Heartbeats } from './heartbeats.js';
@@ -54,8 +55,6 @@ import { packageVersion } from '../version.js';
 
 const DEFAULT_NODES = 3;
 const REGISTRY_PORT = 8081;
-/** The settings of brokers that give the defaults for columns of the table of topics. */
-const TOPIC_DEFAULT = /^(min\.insync\.replicas|log\.retention\.(ms|minutes|hours|bytes))$/;
 const LISTENER_COLUMNS: readonly Column<BrokerListener & { broker: number }>[] = [
   { heading: 'BROKER', text: ({ broker }) => broker, align: 'right' },
   { heading: 'LISTENER', text: ({ name }) => name },
@@ -340,7 +339,7 @@ async function printState(
   const { bootstrapServers, schemaRegistryUrl } = cluster;
   run.progress.begin('Reading the state');
   const status = await settledStatus(cluster, run.wait);
-  const topics = await store.listTopics(run.wait);
+  const topics = (await store.listTopics(run.wait)).map((topic) => withSettings(topic, cluster.topicDefaults));
   const brokers = await store.listBrokers(run.wait);
   run.progress.stop();
   const ids = run.config.namesPorts ? cluster.brokerIds : [];
@@ -357,12 +356,6 @@ async function printState(
   if (listeners.length > 0)
     stdout.write(`${listing(LISTENER_COLUMNS, listeners, { colours, wide: false, headers: true })}\n\n`);
   stdout.write(`${nodeTable(status.nodes, colours)}\n\n${topicTable(topics, colours)}\n`);
-  const defaults = Object.keys(run.config.settings[0] ?? {}).filter((name) => TOPIC_DEFAULT.test(name));
-  if (topics.length > 0 && defaults.length > 0) {
-    stdout.write(
-      `\nWhere a topic has no setting of its own, these hold instead of the table: ${defaults.join(', ')}\n`,
-    );
-  }
 }
 
 /** Followers learn of commits with the next heartbeat. A first table in which they lag behind would be confusing. */

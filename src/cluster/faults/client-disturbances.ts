@@ -1,4 +1,5 @@
 /** Disturbs and records the requests of Kafka clients at all brokers of this process, also at those started later. */
+import { MAX_UNTAKEN_REQUESTS } from '../../broker/clients.js';
 import type { ClientRequest, Disturbance, FaultNotice } from '../../broker/host-messages.js';
 import { ClusterError } from '../../errors.js';
 import { ActiveFault, type Until } from './active-fault.js';
@@ -23,6 +24,7 @@ export class ClientDisturbances {
   #ends = 0;
   /** What each running record has collected. */
   readonly #records = new Set<ClientRequest[]>();
+  readonly #cutRecords = new WeakSet<ClientRequest[]>();
 
   constructor(brokers: () => readonly DisturbedBroker[]) {
     this.#brokers = brokers;
@@ -61,7 +63,11 @@ export class ClientDisturbances {
     await Promise.all(this.#brokers().map((broker) => this.collect(broker, false)));
     this.#records.add(own);
     await this.#applyAll();
+    const cut = this.#cutRecords;
     return {
+      get isCut() {
+        return cut.has(own);
+      },
       requests: async (api) => {
         if (api !== undefined) (await import('../../broker/connection/known-faults.js')).findApi(api);
         await Promise.all(this.#brokers().map((broker) => this.collect(broker, false)));
@@ -81,7 +87,8 @@ export class ClientDisturbances {
     const taken = await broker.takeRecord(isLast);
     for (const record of this.#records) {
       record.push(...taken);
-      record.splice(0, Math.max(0, record.length - MAX_RECORDED));
+      const forgotten = record.splice(0, Math.max(0, record.length - MAX_RECORDED));
+      if (forgotten.length > 0 || taken.length >= MAX_UNTAKEN_REQUESTS) this.#cutRecords.add(record);
     }
   }
 

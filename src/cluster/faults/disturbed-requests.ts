@@ -61,5 +61,7 @@ export interface DisturbedRequests {
 export interface RequestRecord {
   /** The requests that were answered or lost their connection since the recording began, in the order of their arrival. */
   requests(api?: string): Promise<ClientRequest[]>;
+  /** True once `requests()` has found the record at its limit, so that it lacks older requests. */
+  readonly isCut: boolean;
   stop(): Promise<void>;
 }

@@ -1,6 +1,7 @@
 /** `waitForGroup()` and `waitForConsumers()`, for any cluster. Loaded by the first call. */
 import { invalid } from '../../errors.js';
-import type { KafkaClient } from '../../kafka/client/client.js';
+import type { FoundTopic, KafkaClient } from '../../kafka/client/client.js';
+import { unlessGone } from '../../kafka/client/collecting.js';
 import { findEnd, findStart, readPartition } from '../../kafka/client/reading.js';
 import { MAX_GROUP_MEMBERS } from '../../metadata/limits.js';
 import { partitionId } from '../../metadata/model.js';
@@ -9,7 +10,7 @@ import { readOptions } from '../../store/options.js';
 import { integer } from '../../store/start-options.js';
 import { callerDeadline } from '../../store/waiting.js';
 import type { ConsumersWait } from '../cluster.js';
-import { waitWithClient, type GroupFacts, type ReachedCluster } from './helper-client.js';
+import { waitWithClient, type GroupFacts, type PositionWatch, type ReachedCluster } from './helper-client.js';
 import { topicNotFound } from './topic-calls.js';
 import type { GroupWait } from './topic-messages.js';
 
@@ -32,34 +33,40 @@ export async function waitForGroup(
     if (missing !== undefined) throw topicNotFound(missing);
     const group = await cluster.describeGroup(client, groupId);
     if (group === null) return 'there is no such group';
+    const withOffsets = wanted === undefined ? await cluster.readOffsets(client, groupId) : [];
+    const names = new Set(wanted ?? [...group.topics, ...withOffsets.map(({ topic }) => topic)]);
+    if (names.size === 0) return 'it has no topics yet';
+    const topics = new Map<string, FoundTopic | null>();
+    for (const topic of names) topics.set(topic, await client.findTopic(topic));
+    // The offsets are read after the ids, so that those of a deleted topic cannot count for a new one.
     const offsets = await cluster.readOffsets(client, groupId);
-    const topics = new Set(wanted ?? [...group.topics, ...offsets.map(({ topic }) => topic)]);
-    if (topics.size === 0) return 'it has no topics yet';
     const committed = new Map(offsets.map(({ topic, partition, offset }) => [partitionId(topic, partition), offset]));
-    for (const topic of topics) {
-      const unread = await findUnread(client, topic, committed);
-      if (unread !== null) return `${unread}${whyUnread(group, topic)}`;
+    for (const [topic, found] of topics) {
+      if (found === null) continue;
+      const unread = await unlessGone(client, topic, found.id, () => findUnread(client, topic, found, committed));
+      if (unread === null) return `topic ${topic} was deleted`;
+      if (unread !== '') return `${unread}${whyUnread(group, topic)}`;
     }
     return null;
   });
 }
 
-/** Null: the group has read all of the topic. */
+/** Returns '' if the group has read all of the topic. */
 async function findUnread(
   client: KafkaClient,
   topic: string,
+  { id: topicId, leaders }: FoundTopic,
   committed: ReadonlyMap<string, number>,
-): Promise<string | null> {
-  const count = (await client.countPartitions(topic)) ?? 0;
-  for (let partition = 0; partition < count; partition += 1) {
-    const topicPartition = { topic, partition };
+): Promise<string> {
+  for (const partition of leaders.keys()) {
+    const topicPartition = { topic, partition, topicId };
     const from = Math.max(committed.get(partitionId(topic, partition)) ?? 0, await findStart(client, topicPartition));
     // The outcomes of transactions have offsets too, which not every client commits.
     for await (const messages of readPartition(client, topicPartition, from, await findEnd(client, topicPartition))) {
       if (messages.length > 0) return `partition ${partition} of topic ${topic} has messages from offset ${from} on`;
     }
   }
-  return null;
+  return '';
 }
 
 function whyUnread({ members, topics }: GroupFacts, topic: string): string {
@@ -80,19 +87,23 @@ export async function waitForConsumers(
   const members = integer(given['members'], 'members', 1, [1, MAX_GROUP_MEMBERS]);
   const what = `position of the consumers of group ${groupId}`;
   const deadline = callerDeadline(options, Math.max(CONSUMERS_TIMEOUT_MS, cluster.timeoutMs), what, names);
-  const findWithoutPosition = await cluster.watchPositions(groupId);
+  let watch: { readonly topicIds: string; readonly findMissing: PositionWatch } | undefined;
   let checkSubscribed: ((group: GroupFacts | null) => void) | undefined;
   await waitWithClient(cluster, deadline, async (client) => {
     checkSubscribed ??= watchSubscription(groupId, members, await findMissing(client, topics ?? []));
     const group = await cluster.describeGroup(client, groupId);
     checkSubscribed(group);
     // Some clients join only once their topics exist.
-    const partitions = await listPartitions(client, topics ?? group?.topics ?? []);
+    const listed = await listPartitions(client, topics ?? group?.topics ?? []);
     if (group === null) return 'there is no such group';
     if (group.members.length < members) return `it has ${group.members.length} of ${members} members`;
     if (!group.isStable) return 'it is rebalancing';
-    if (typeof partitions === 'string') return partitions;
-    return partitions.length === 0 ? 'it has no topics yet' : findWithoutPosition(client, group, partitions);
+    if (typeof listed === 'string') return listed;
+    const { partitions, topicIds } = listed;
+    if (partitions.length === 0) return 'it has no topics yet';
+    // A position in a deleted topic says nothing about a new one of the same name.
+    if (watch?.topicIds !== topicIds) watch = { topicIds, findMissing: await cluster.watchPositions(groupId) };
+    return watch.findMissing(client, group, partitions);
   });
 }
 
@@ -108,21 +119,25 @@ function watchSubscription(
     const unread = isComplete ? newTopics.find((topic) => !group.topics.has(topic)) : undefined;
     if (group === null || unread === undefined) sinceMs = performance.now();
     else if (performance.now() - sinceMs > SUBSCRIPTION_TIMEOUT_MS) {
-      const read = [...group.topics].sort().slice(0, 10).join(', ');
+      const read = [...group.topics].sort().slice(0, 10).join(', ') + (group.topics.size > 10 ? ' and others' : '');
       throw invalid(`topic ${unread} did not exist, and group ${groupId} does not subscribe to it, but to ${read}`);
     }
   };
 }
 
 /** Returns their ids, and creates the topics that do not exist. A text says which one the brokers do not create. */
-async function listPartitions(client: KafkaClient, topics: Iterable<string>): Promise<string[] | string> {
-  const ids: string[] = [];
+async function listPartitions(
+  client: KafkaClient,
+  topics: Iterable<string>,
+): Promise<{ partitions: string[]; topicIds: string } | string> {
+  const listed = { partitions: [] as string[], topicIds: '' };
   for (const topic of topics) {
-    const count = await client.countPartitions(topic, true);
-    if (count === null) return `there is no topic ${topic}, and auto.create.topics.enable is false`;
-    for (let partition = 0; partition < count; partition += 1) ids.push(partitionId(topic, partition));
+    const found = await client.findTopic(topic, true);
+    if (found === null) return `there is no topic ${topic}, and auto.create.topics.enable is false`;
+    listed.topicIds += found.id;
+    for (const partition of found.leaders.keys()) listed.partitions.push(partitionId(topic, partition));
   }
-  return ids;
+  return listed;
 }
 
 async function findMissing(client: KafkaClient, topics: readonly string[]): Promise<string[]> {

@@ -2,7 +2,7 @@
 import { must } from '../../assert.js';
 import { ClusterError } from '../../errors.js';
 import type { KafkaClient } from '../../kafka/client/client.js';
-import { collectMessages, type Selection } from '../../kafka/client/collecting.js';
+import { collectMessages, nullWithoutLeader, unlessGone, type Selection } from '../../kafka/client/collecting.js';
 import { findEnd, findStart } from '../../kafka/client/reading.js';
 import { choosePartitions, sendMessages, type Sending, type SentMessage } from '../../kafka/client/sending.js';
 import type { Encoding } from '../../registry/codec.js';
@@ -12,11 +12,13 @@ import type { PlainMessage } from './new-messages.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
 import type { SchemaMessages } from './schema-messages.js';
 import {
+  cursorText,
   shownMessage,
   textOf,
+  type MessagePage,
   type PartitionOffsets,
   type readSelection,
-  type TopicMessage,
+  type TopicOffsets,
   type TracedMessage,
 } from './topic-messages.js';
 
@@ -77,15 +79,21 @@ async function place(
 
 export async function read(
   call: TopicCall,
-  { selection, as, contains }: ReturnType<typeof readSelection>,
-): Promise<TopicMessage<unknown>[]> {
+  { selection, as, contains, partial }: ReturnType<typeof readSelection>,
+): Promise<MessagePage<unknown>> {
   const { cluster, topic, deadline } = call;
   const schemas = as === 'schema' ? await loadSchemas(call) : null;
   const wanted = contains === '' ? selection : { ...selection, isWanted: containing(contains.toLowerCase(), schemas) };
-  const found = await withClient(cluster, deadline, 'Timeout', (client) => collectMessages(client, topic, wanted));
+  const found = await withClient(cluster, deadline, 'Timeout', (client) => {
+    client.waitsForLeaders = !partial;
+    return collectMessages(client, topic, wanted);
+  });
   if (found === null) throw topicNotFound(topic);
-  if (as === 'schema') return must(schemas, 'schemas').decodeAll(found);
-  return found.map((message) => shownMessage(message, as));
+  const messages =
+    as === 'schema'
+      ? await must(schemas, 'schemas').decodeAll(found.messages)
+      : found.messages.map((message) => shownMessage(message, as));
+  return { ...found, messages, next: found.next && cursorText(found.next) };
 }
 
 function containing(text: string, schemas: SchemaMessages | null): NonNullable<Selection['isWanted']> {
@@ -97,19 +105,36 @@ function containing(text: string, schemas: SchemaMessages | null): NonNullable<S
   };
 }
 
-export function offsets({ cluster, topic, deadline }: TopicCall): Promise<PartitionOffsets[]> {
-  return withClient(cluster, deadline, 'Timeout', (client) => findOffsets(client, topic));
+export function offsets({ cluster, topic, deadline }: TopicCall, partial = false): Promise<TopicOffsets> {
+  return withClient(cluster, deadline, 'Timeout', (client) => {
+    client.waitsForLeaders = !partial;
+    return findTopicOffsets(client, topic);
+  });
 }
 
 /** Rejects with `TopicNotFound`. */
 export async function findOffsets(client: KafkaClient, topic: string): Promise<PartitionOffsets[]> {
-  const count = await client.countPartitions(topic);
-  if (count === null) throw topicNotFound(topic);
-  const find = async (_: unknown, partition: number): Promise<PartitionOffsets> => {
-    const start = await findStart(client, { topic, partition });
-    return { partition, start, end: await findEnd(client, { topic, partition }) };
-  };
-  return Promise.all(Array.from({ length: count }, find));
+  return (await findTopicOffsets(client, topic)).partitions;
+}
+
+async function findTopicOffsets(client: KafkaClient, topic: string): Promise<TopicOffsets> {
+  for (;;) {
+    const found = await client.findTopic(topic);
+    if (found === null) throw topicNotFound(topic);
+    const find = async (partition: number): Promise<PartitionOffsets> => {
+      const topicPartition = { topic, partition, topicId: found.id };
+      return { partition, start: await findStart(client, topicPartition), end: await findEnd(client, topicPartition) };
+    };
+    const numbers = [...found.leaders.keys()];
+    const all = await unlessGone(client, topic, found.id, () =>
+      Promise.all(numbers.map((partition) => find(partition).catch(nullWithoutLeader))),
+    );
+    if (all !== null) {
+      const withoutLeader = numbers.filter((partition) => all[partition] === null);
+      return { topicId: found.id, partitions: all.filter((each) => each !== null), withoutLeader };
+    }
+    await client.pause(`topic ${topic} was deleted`);
+  }
 }
 
 export function topicNotFound(topic: string, more = ''): ClusterError {

@@ -3,7 +3,7 @@
  * since the caller may change them afterwards.
  */
 import { invalid } from '../../errors.js';
-import { readOptions, type Wait } from '../../store/options.js';
+import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, textOption } from '../../store/start-options.js';
 import { callerDeadline } from '../../store/waiting.js';
 import type { TopicHelpers, TopicHandle } from '../cluster.js';
@@ -12,9 +12,12 @@ import { readMessages } from './new-messages.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
 import type { PlainSending, TopicCall } from './topic-calls.js';
 import {
+  PAGING,
   readSelection,
   SELECTION,
   type MessageOptions,
+  type MessagePage,
+  type PageOptions,
   type SendOptions,
   type TopicMessage,
 } from './topic-messages.js';
@@ -36,23 +39,39 @@ export function createTopic(cluster: ReachedCluster, name: string, more: readonl
       return sending.messages.length === 0 ? [] : (await import('./topic-calls.js')).send(callOptions, sending);
     },
     async messages<Value>(options?: MessageOptions): Promise<TopicMessage<Value>[]> {
-      const reading = readSelection(options);
-      const { atLeast } = reading.selection;
-      const wanted = atLeast === 0 ? 'answer about' : `${atLeast} messages in`;
-      const callOptions = call(options, `${wanted} topic ${name}`, SELECTION);
-      return (await (await import('./topic-calls.js')).read(callOptions, reading)) as TopicMessage<Value>[];
+      return (await readPage<Value>(cluster, name, options, false)).messages;
     },
     async offsets(options) {
       const callOptions = call(options, `answer about topic ${name}`);
-      return (await import('./topic-calls.js')).offsets(callOptions);
+      return (await (await import('./topic-calls.js')).offsets(callOptions)).partitions;
     },
   };
+}
+
+async function readPage<Value>(
+  cluster: ReachedCluster,
+  topic: string,
+  options: PageOptions | undefined,
+  isPaged: boolean,
+): Promise<MessagePage<Value>> {
+  const names = isPaged ? PAGING : SELECTION;
+  const { selection, ...form } = readSelection(options, names);
+  const wanted = selection.atLeast === 0 ? 'answer about' : `${selection.atLeast} messages in`;
+  const deadline = callerDeadline(options, cluster.timeoutMs, `${wanted} topic ${topic}`, names);
+  const reading = { ...form, selection: { ...selection, looksAhead: isPaged } };
+  return (await (await import('./topic-calls.js')).read({ cluster, topic, deadline }, reading)) as MessagePage<Value>;
 }
 
 /** Adds what only brokers in this process can tell. */
 export function withTrace(topic: TopicHelpers, cluster: ReachedCluster, brokers: RunningBrokers): TopicHandle {
   return {
     ...topic,
+    page: <Value>(options?: PageOptions) => readPage<Value>(cluster, topic.name, options, true),
+    async describeOffsets(options) {
+      const partial = readFlag(readOptions(options, ['partial']), 'partial');
+      const deadline = callerDeadline(options, cluster.timeoutMs, `answer about topic ${topic.name}`, ['partial']);
+      return (await import('./topic-calls.js')).offsets({ cluster, topic: topic.name, deadline }, partial);
+    },
     async trace(message, options) {
       const deadline = callerDeadline(options, cluster.timeoutMs, 'acknowledgement', SENDING);
       const sending = readSending([message], options);

@@ -4,10 +4,11 @@ import { types } from 'node:util';
 import type { CopiedMessage } from '../../broker/host-messages.js';
 import { invalid } from '../../errors.js';
 import { parseJson } from '../../exact-json.js';
-import type { Selection } from '../../kafka/client/collecting.js';
+import type { Cursor, Selection } from '../../kafka/client/collecting.js';
 import type { ReadMessage } from '../../kafka/client/reading.js';
+import { isTopicId } from '../../metadata/topic-id.js';
 import type { UsedSchema } from '../../registry/codec.js';
-import { readOptions, type Wait } from '../../store/options.js';
+import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer } from '../../store/start-options.js';
 
 export interface NewMessage<Key = string | Uint8Array> {
@@ -101,6 +102,27 @@ export interface MessageOptions extends Wait {
   as?: 'text' | 'json' | 'bytes' | 'schema';
 }
 
+export interface PageOptions extends MessageOptions {
+  /** The `next` of the previous page, which was read with the same options. A new topic of the same name ignores it. */
+  cursor?: string;
+  /** Leaves out the partitions without a running leader, instead of waiting for one. Default: false. */
+  partial?: boolean;
+}
+
+export interface MessagePage<Value = string | null> {
+  /** Differs from that of an earlier topic of the same name. */
+  topicId: string;
+  messages: TopicMessage<Value>[];
+  /** The `cursor` for later messages, or with `last` for earlier ones. Null: there are no more. */
+  next: string | null;
+  /** The partitions that `partial` has left out. */
+  withoutLeader: number[];
+}
+
+export interface TopicOffsets extends Pick<MessagePage, 'topicId' | 'withoutLeader'> {
+  partitions: PartitionOffsets[];
+}
+
 export interface GroupWait extends Wait {
   /** Default: the topics to which its members subscribe, and those with a committed offset. */
   topics?: readonly string[];
@@ -118,15 +140,20 @@ export const SELECTION: readonly (keyof MessageOptions)[] = [
   'atLeast',
   'as',
 ];
+export const PAGING: readonly (keyof PageOptions)[] = [...SELECTION, 'cursor', 'partial'];
 const ANY_NUMBER = [0, Number.MAX_SAFE_INTEGER] as const;
 export const PARTITIONS = [0, 2 ** 31 - 1] as const;
 
-export function readSelection(options: unknown): {
+export function readSelection(
+  options: unknown,
+  names: readonly string[],
+): {
   readonly selection: Selection;
   readonly as: NonNullable<MessageOptions['as']>;
   readonly contains: string;
+  readonly partial: boolean;
 } {
-  const given: MessageOptions = readOptions(options, SELECTION);
+  const given: PageOptions = readOptions(options, names);
   const { key, time } = given;
   if (key !== undefined && !isField(key)) throw invalid('key must be a text or bytes');
   if (given.limit !== undefined && given.last !== undefined) throw invalid('use either limit or last');
@@ -140,10 +167,25 @@ export function readSelection(options: unknown): {
     limit: number('limit'),
     last: number('last'),
     atLeast: integer(given.atLeast, 'atLeast', 0, ANY_NUMBER),
+    cursor: readCursor(given.cursor),
   };
   const most = selection.limit ?? selection.last ?? Infinity;
   if (selection.atLeast > most) throw invalid(`atLeast is ${selection.atLeast}, but limit or last allows only ${most}`);
-  return { selection, ...readForm(given) };
+  return { selection, ...readForm(given), partial: readFlag(given, 'partial') };
+}
+
+/** The id of the topic, and then `.PARTITION-OFFSET` for each partition. It needs no escapes in a URL. */
+export function cursorText({ topicId, offsets }: Cursor): string {
+  return [topicId, ...Array.from(offsets, (place) => place.join('-'))].join('.');
+}
+
+function readCursor(text: unknown): Cursor | null {
+  if (text === undefined) return null;
+  const [topicId = '', ...places] = typeof text === 'string' ? text.split('.') : [];
+  if (!isTopicId(topicId) || !places.every((place) => /^\d{1,10}-\d{1,16}$/.test(place))) {
+    throw invalid('cursor must be the one that the previous page has returned');
+  }
+  return { topicId, offsets: new Map(places.map((place) => place.split('-').map(Number) as [number, number])) };
 }
 
 function readForm({ as = 'text', contains = '' }: MessageOptions): Required<Pick<MessageOptions, 'as' | 'contains'>> {

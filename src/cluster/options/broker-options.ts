@@ -100,6 +100,8 @@ export interface ResolvedBrokerOptions {
   readonly plans: BrokerPlans;
   /** Every broker receives them unchanged. */
   readonly settings: Omit<RunningOptions, OwnToBroker> & { readonly clusterId?: string };
+  /** Only the counts for new topics that the user has set. */
+  readonly givenCounts: { readonly partitions?: number; readonly replicationFactor?: number };
   /** The defaults that Kafka's settings give to these options of the cluster. */
   readonly dataDir: string | undefined;
   readonly sessionTimeoutMs: number | undefined;
@@ -146,12 +148,20 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
   const { settings, sessionTimeoutMs } = must(shared[0], 'settings');
   if (!shared.every((each) => isDeepStrictEqual(each, shared[0]))) throw differenceOf(configs);
   const givenTexts = { ...shownTexts(first), ...securityTexts(settings.authorization !== null, plans.at(0)) };
+  const isGiven = (option: keyof BrokerOptions, name: string): boolean =>
+    options[option] !== undefined || configs.some(({ texts }) => texts.has(name));
   const folder = folderOf(first, dataDir);
   const warnings = [...leftOver(configs), ...plans.warnings];
   return {
     initial,
     plans,
     settings: { ...settings, givenTexts, initialIds: initial.map(({ id }) => id) },
+    givenCounts: {
+      ...(isGiven('defaultPartitions', 'num.partitions') && { partitions: settings.defaultPartitions }),
+      ...(isGiven('defaultReplicationFactor', 'default.replication.factor') && {
+        replicationFactor: settings.defaultReplicationFactor,
+      }),
+    },
     dataDir: folder,
     sessionTimeoutMs,
     onWarning: onWarning as (message: string) => void,

@@ -60,6 +60,11 @@ export class MissingTopic extends KafkaError {
   }
 }
 
+/** Only from a client that does not wait for leaders. */
+export class MissingLeader extends Error {
+  override readonly name = 'MissingLeader';
+}
+
 /** In the answers of brokers. */
 const NO_LEADER = -1;
 const BROKER_RESOURCE = 4;
@@ -87,12 +92,24 @@ const PASSING: ReadonlySet<number> = new Set([
 export interface TopicPartition {
   readonly topic: string;
   readonly partition: number;
+  /** With it, a request rejects with `MissingTopic` once a new topic is known to have this name. */
+  readonly topicId?: string;
+}
+
+export interface FoundTopic {
+  /** Differs from that of an earlier topic of the same name. */
+  readonly id: string;
+  /** By the number of the partition. */
+  readonly leaders: readonly number[];
 }
 
 export class KafkaClient {
+  /** False: a request about a partition without a running leader rejects with `MissingLeader`. */
+  waitsForLeaders = true;
   readonly #transport: Transport;
-  /** The leaders of each topic's partitions, by number. */
-  readonly #leaders = new Map<string, readonly number[]>();
+  readonly #topics = new Map<string, FoundTopic>();
+  /** The brokers that have responded about a partition. */
+  readonly #responders = new Set<number>();
 
   constructor(transport: Transport) {
     this.#transport = transport;
@@ -128,14 +145,36 @@ export class KafkaClient {
    * create none.
    */
   async countPartitions(topic: string, creates = false): Promise<number | null> {
+    return (await this.findTopic(topic, creates))?.leaders.length ?? null;
+  }
+
+  /** As `countPartitions`. */
+  async findTopic(topic: string, creates = false): Promise<FoundTopic | null> {
     for (let attempt = 1; ; attempt += 1) {
       const found = await this.#findLeaders(topic, creates);
-      if (typeof found !== 'string') return found?.length ?? null;
+      if (typeof found !== 'string') return found;
       // Kafka gives this answer also while it creates the topic.
       const isUnknown = found.endsWith('UNKNOWN_TOPIC_OR_PARTITION');
       if (isUnknown && attempt % CREATION_ATTEMPTS === 0 && (await this.#createsNoTopics())) return null;
       await this.#transport.pause(found);
     }
+  }
+
+  /**
+   * Whether the topic was deleted since it had this id. Call this after reading: requests name a topic, and not its id.
+   * It asks the brokers that have responded, since the others may not know of the change yet.
+   */
+  async isGone(topic: string, id: string): Promise<boolean> {
+    const asked = this.#responders.size === 0 ? [null] : [...this.#responders];
+    this.#responders.clear();
+    const found = await Promise.all(asked.map((broker) => this.#findLeaders(topic, false, broker)));
+    if (found.some((each) => typeof each !== 'string' && each?.id !== id)) return true;
+    return found.some((each) => typeof each === 'string') && (await this.findTopic(topic))?.id !== id;
+  }
+
+  /** The next request about the topic looks it up again. */
+  forget(topic: string): void {
+    this.#topics.delete(topic);
   }
 
   /** False also if the broker does not tell. */
@@ -154,28 +193,32 @@ export class KafkaClient {
    * `KafkaError` for all others.
    */
   async askLeader<Answer extends { readonly errorCode: number; readonly errorMessage?: string | null }>(
-    { topic, partition }: TopicPartition,
+    topicPartition: TopicPartition,
     ask: (leader: number) => Promise<Answer | undefined>,
   ): Promise<Answer> {
+    const { topic, partition } = topicPartition;
     for (;;) {
-      const leader = await this.#findLeader(topic, partition);
+      const leader = await this.#findLeader(topicPartition);
       const answer = leader === NO_LEADER ? undefined : await ask(leader).catch(() => undefined);
       const code = answer?.errorCode ?? ErrorCode.LEADER_NOT_AVAILABLE;
-      if (answer !== undefined && code === ErrorCode.NONE) return answer;
       const reason = `partition ${partition} of topic ${topic}: ${errorName(code)}`;
+      if (answer !== undefined) this.#responders.add(leader);
+      else if (!this.waitsForLeaders) throw new MissingLeader(reason);
+      if (answer?.errorCode === ErrorCode.NONE) return answer;
       if (!PASSING.has(code)) {
         const detail = answer?.errorMessage ?? '';
         throw new KafkaError(errorName(code), detail === '' ? reason : `${reason}: ${detail}`);
       }
-      this.#leaders.delete(topic);
+      this.forget(topic);
       await this.#transport.pause(reason);
     }
   }
 
-  async #findLeader(topic: string, partition: number): Promise<number> {
-    const leaders = this.#leaders.get(topic) ?? (await this.#findLeaders(topic, false));
-    if (leaders === null) throw new MissingTopic(topic);
-    return typeof leaders === 'string' ? NO_LEADER : (leaders[partition] ?? NO_LEADER);
+  async #findLeader({ topic, partition, topicId }: TopicPartition): Promise<number> {
+    const found = this.#topics.get(topic) ?? (await this.#findLeaders(topic, false));
+    if (typeof found === 'string') return NO_LEADER;
+    if (found === null || found.id !== (topicId ?? found.id)) throw new MissingTopic(topic);
+    return found.leaders[partition] ?? NO_LEADER;
   }
 
   /** `keyType`: 0 for a group, 1 for a transactional id. `broker` null: asks any. */
@@ -215,10 +258,14 @@ export class KafkaClient {
   }
 
   /** Returns a text if the answer may be another one later. */
-  async #findLeaders(topic: string, creates: boolean): Promise<readonly number[] | string | null> {
+  async #findLeaders(
+    topic: string,
+    creates: boolean,
+    broker: number | null = null,
+  ): Promise<FoundTopic | string | null> {
     const topics = [{ topicId: NO_UUID, name: topic }];
     const request = { topics, allowAutoTopicCreation: creates };
-    const answer = await this.ask(null, metadata, request).catch(() => null);
+    const answer = await this.ask(broker, metadata, request).catch(() => null);
     if (answer === null) return 'no broker answers';
     this.#transport.learn?.(answer.brokers);
     const found = answer.topics[0];
@@ -228,7 +275,7 @@ export class KafkaClient {
     if (code !== ErrorCode.NONE) throw new KafkaError(errorName(code), `topic ${topic}: ${errorName(code)}`);
     const leaders: number[] = [];
     for (const { partitionIndex, leaderId } of found.partitions) leaders[partitionIndex] = leaderId;
-    this.#leaders.set(topic, leaders);
-    return leaders;
+    this.#topics.set(topic, { id: found.topicId, leaders });
+    return { id: found.topicId, leaders };
   }
 }

@@ -1,6 +1,12 @@
 /** Collects the messages of a topic that match a selection, and waits until there are enough. */
-import type { KafkaClient, TopicPartition } from './client.js';
-import { KafkaError } from './client.js';
+import {
+  KafkaError,
+  MissingLeader,
+  MissingTopic,
+  type FoundTopic,
+  type KafkaClient,
+  type TopicPartition,
+} from './client.js';
 import { findEnd, findOffset, findStart, readPartition, type ReadMessage } from './reading.js';
 
 export interface Selection {
@@ -18,35 +24,129 @@ export interface Selection {
   readonly last: number | null;
   /** Waits until there are so many. */
   readonly atLeast: number;
+  /** Reads one message more than `limit` or `last`, to find out whether there are more. */
+  readonly looksAhead?: boolean;
+  readonly cursor?: Cursor | null;
+}
+
+/** Where earlier reads have stopped. It does not apply to another topic of the same name. */
+export interface Cursor {
+  readonly topicId: string;
+  /** By partition: the first offset to read. With `last`, the offset before which to read. */
+  readonly offsets: ReadonlyMap<number, number>;
+}
+
+export interface Collected {
+  readonly topicId: string;
+  /** Sorted by partition and offset. */
+  readonly messages: ReadMessage[];
+  /** Null: no message that was read has been left out. */
+  readonly next: Cursor | null;
+  /** The partitions that a client which does not wait for leaders has left out. */
+  readonly withoutLeader: number[];
 }
 
 /** Beyond this, the caller has to select fewer messages. */
 const MAX_BYTES = 256 * 1024 * 1024;
 
-/** Null: there is no such topic. The messages are sorted by partition and offset. */
+/** Null: there is no such topic. If a new topic takes the name meanwhile, the result has only messages of that one. */
 export async function collectMessages(
   client: KafkaClient,
   topic: string,
   selection: Selection,
-): Promise<ReadMessage[] | null> {
-  const { partition, atLeast } = selection;
-  let count = await client.countPartitions(topic, atLeast > 0);
-  // The code under test may be about to create it.
-  for (; count === null && atLeast > 0; count = await client.countPartitions(topic)) {
-    await client.pause(`there is no topic ${topic}`);
+): Promise<Collected | null> {
+  const { atLeast } = selection;
+  let reader: TopicReader | null = null;
+  for (let creates = atLeast > 0; ; creates = false) {
+    const found = await client.findTopic(topic, creates);
+    if (found === null && atLeast === 0) return null;
+    // The code under test may be about to create the topic.
+    let missing = `there is no topic ${topic}`;
+    if (found !== null) {
+      const current: TopicReader =
+        reader?.topicId === found.id ? reader : new TopicReader(client, topic, found.id, selection);
+      reader = current;
+      const collected = await unlessGone(client, topic, found.id, () => current.readOn(found));
+      if (collected !== null && collected.messages.length >= atLeast) return collected;
+      if (collected === null) reader = null;
+      else missing = `${collected.messages.length} of ${atLeast} messages are there`;
+    }
+    await client.pause(missing);
   }
-  if (count === null) return null;
-  if (partition !== null && partition >= count) {
-    throw new KafkaError('UNKNOWN_TOPIC_OR_PARTITION', `topic ${topic} has no partition ${partition}, only ${count}`);
+}
+
+/** Null: the topic was deleted meanwhile, so the result or the error of `read` may be about another topic. */
+export async function unlessGone<Result>(
+  client: KafkaClient,
+  topic: string,
+  id: string,
+  read: () => Promise<Result>,
+): Promise<Result | null> {
+  try {
+    const result = await read();
+    return (await client.isGone(topic, id)) ? null : result;
+  } catch (error) {
+    if (error instanceof MissingTopic || (error instanceof KafkaError && (await client.isGone(topic, id)))) return null;
+    throw error;
   }
-  const numbers = partition === null ? Array.from({ length: count }, (_, number) => number) : [partition];
-  const room = { bytes: MAX_BYTES };
-  const readers = numbers.map((number) => new Reader(client, { topic, partition: number }, selection, room));
-  for (;;) {
-    await Promise.all(readers.map((reader) => reader.readOn()));
-    const found = choose(readers, selection);
-    if (found.length >= atLeast) return found;
-    await client.pause(`${found.length} of ${atLeast} messages are there`);
+}
+
+/** For `catch`. */
+export function nullWithoutLeader(error: unknown): null {
+  if (error instanceof MissingLeader) return null;
+  throw error;
+}
+
+class TopicReader {
+  readonly topicId: string;
+  readonly #client: KafkaClient;
+  readonly #topic: string;
+  readonly #selection: Selection;
+  readonly #bounds: Cursor['offsets'];
+  readonly #readers: Reader[] = [];
+  readonly #room = { bytes: MAX_BYTES };
+
+  constructor(client: KafkaClient, topic: string, topicId: string, selection: Selection) {
+    this.topicId = topicId;
+    this.#client = client;
+    this.#topic = topic;
+    this.#selection = selection;
+    this.#bounds = selection.cursor?.topicId === topicId ? selection.cursor.offsets : new Map();
+  }
+
+  /** Reads what has been added since the last call, also in new partitions. */
+  async readOn({ leaders: { length: count } }: FoundTopic): Promise<Collected> {
+    const { partition, last } = this.#selection;
+    if (partition !== null && partition >= count) {
+      throw new KafkaError(
+        'UNKNOWN_TOPIC_OR_PARTITION',
+        `topic ${this.#topic} has no partition ${partition}, only ${count}`,
+      );
+    }
+    const numbers = partition === null ? Array.from({ length: count }, (_, number) => number) : [partition];
+    const readers = numbers.map((number) => (this.#readers[number] ??= this.#createReader(number)));
+    const outcomes = await Promise.all(readers.map((reader) => reader.readOn().catch(nullWithoutLeader)));
+    // A reader that has lost its leader halfway may have a gap.
+    const complete = readers.filter((_, index) => outcomes[index] !== null);
+    const messages = choose(complete, this.#selection);
+    const hasMore = complete.reduce((sum, reader) => sum + reader.messages.length, 0) > messages.length;
+    const offsets = new Map(this.#bounds);
+    if (last === null) for (const message of messages) offsets.set(message.partition, message.offset + 1);
+    else for (const message of messages.toReversed()) offsets.set(message.partition, message.offset);
+    const { topicId } = this;
+    const withoutLeader = numbers.filter((_, index) => outcomes[index] === null);
+    return { topicId, messages, next: hasMore ? { topicId, offsets } : null, withoutLeader };
+  }
+
+  #createReader(partition: number): Reader {
+    const { limit, last, offset, looksAhead } = this.#selection;
+    const [bound, ahead] = [this.#bounds.get(partition), looksAhead === true ? 1 : 0];
+    const range =
+      last === null
+        ? { offset: Math.max(offset ?? 0, bound ?? 0), limit: limit === null ? null : limit + ahead, before: Infinity }
+        : { last: last + ahead, before: bound ?? Infinity };
+    const topicPartition = { topic: this.#topic, partition, topicId: this.topicId };
+    return new Reader(this.#client, topicPartition, { ...this.#selection, ...range }, this.#room);
   }
 }
 
@@ -65,15 +165,19 @@ function choose(readers: readonly Reader[], { limit, last }: Selection): ReadMes
   return messages.sort((one, other) => one.partition - other.partition || one.offset - other.offset);
 }
 
+/** `before`: only offsets below this one. */
+type Range = Selection & { readonly before: number };
+
 class Reader {
   messages: ReadMessage[] = [];
   readonly #client: KafkaClient;
   readonly #topicPartition: TopicPartition;
-  readonly #selection: Selection;
+  readonly #selection: Range;
   readonly #room: { bytes: number };
   #next: number | null = null;
+  #end = 0;
 
-  constructor(client: KafkaClient, topicPartition: TopicPartition, selection: Selection, room: { bytes: number }) {
+  constructor(client: KafkaClient, topicPartition: TopicPartition, selection: Range, room: { bytes: number }) {
     this.#client = client;
     this.#topicPartition = topicPartition;
     this.#selection = selection;
@@ -82,12 +186,15 @@ class Reader {
 
   /** Reads what has been added since the last call. */
   async readOn(): Promise<void> {
-    const { last, limit } = this.#selection;
-    const end = await findEnd(this.#client, this.#topicPartition);
+    const { last, limit, before } = this.#selection;
+    const end = Math.min(before, await findEnd(this.#client, this.#topicPartition));
     if (last !== null) {
       await this.#readBack(end, last);
       return;
     }
+    // The end goes back if the partition has lost its log. New messages then take offsets that were read.
+    if (end < this.#end) [this.messages, this.#next] = [[], null];
+    this.#end = end;
     this.#next ??= await this.#findFirst(end);
     for await (const messages of readPartition(this.#client, this.#topicPartition, this.#next, end)) {
       this.messages.push(...(await this.#matching(messages, (limit ?? Infinity) - this.messages.length)));

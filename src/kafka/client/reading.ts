@@ -96,6 +96,8 @@ export async function* readBatches(
 ): AsyncGenerator<ReadBatch[], void, void> {
   for (let next = from, bytes = FIRST_FETCHED_BYTES; next < end; bytes = Math.min(4 * bytes, MAX_FETCHED_BYTES)) {
     const { records, abortedTransactions } = await fetchFrom(client, topicPartition, next, { bytes });
+    // There should be messages before the end, unless a new and shorter topic has taken the name.
+    if ((records?.length ?? 0) === 0) client.forget(topicPartition.topic);
     const aborted = new AbortedTransactions(abortedTransactions ?? []);
     const read: ReadBatch[] = [];
     for (const batch of batchesIn(records ?? new Uint8Array(0))) {
@@ -128,10 +130,11 @@ export async function* readUncommitted(
 
 async function fetchFrom(
   client: KafkaClient,
-  { topic, partition }: TopicPartition,
+  topicPartition: TopicPartition,
   fetchOffset: number,
   { bytes = MAX_FETCHED_BYTES, isolationLevel = READ_COMMITTED },
 ) {
+  const { topic, partition } = topicPartition;
   const partitions = [{ partition, fetchOffset, partitionMaxBytes: bytes }];
   const request = {
     maxWaitMs: MAX_WAIT_MS,
@@ -140,7 +143,7 @@ async function fetchFrom(
     topics: [{ topic, topicId: NO_UUID, partitions }],
     forgottenTopicsData: [],
   };
-  return client.askLeader({ topic, partition }, async (leader) => {
+  return client.askLeader(topicPartition, async (leader) => {
     const answer = await client.ask(leader, fetch, request);
     return answer.responses[0]?.partitions[0];
   });

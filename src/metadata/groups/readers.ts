@@ -1,14 +1,41 @@
 /** Tells which members of a group read which partitions. */
 import { NEWEST_RULES } from '../../rules.js';
 import { partitionId } from '../model.js';
-import { readAssignment } from './consumer-data.js';
-import type { GroupDescription } from './queries.js';
+import type { Assignment } from './assignors.js';
+import { isBytes } from './bytes-as-text.js';
+import { readAssignment, topicsInBytes, topicsInJson } from './consumer-data.js';
+import type { GroupDescription, GroupMemberDescription } from './queries.js';
 import { topicsIn } from './classic/server-assignment.js';
 
 export interface ReadPartition {
   readonly topic: string;
   readonly partition: number;
   readonly memberId: string;
+}
+
+export interface DecodedMember extends GroupMemberDescription {
+  /** The topics that it subscribes to by name. Null: only its client understands its metadata. */
+  topics: readonly string[] | null;
+  /** The partitions that it reads, by the names of topics. Null: only its client understands its assignment. */
+  partitions: Assignment | null;
+}
+
+/** The members of a group, with their subscriptions and assignments in one form for all protocols. */
+export function decodeMembers({ members, protocolType, subscribed = [] }: GroupDescription): DecodedMember[] {
+  const names = new Map(subscribed.map(({ name, topicId }) => [topicId, name]));
+  return members.map((member) => {
+    const { consumer, metadata, assignment } = member;
+    if (consumer !== undefined) {
+      const assigned = Object.entries(consumer.assigned).map(
+        ([id, numbers]) => [names.get(id) ?? id, numbers] as const,
+      );
+      return { ...member, topics: consumer.topics, partitions: Object.fromEntries(assigned) };
+    }
+    // The workers of Kafka Connect, for example, send bytes in another format.
+    if (protocolType !== 'consumer' && isBytes(metadata)) return { ...member, topics: null, partitions: null };
+    const topics = topicsInJson(metadata) ?? topicsInBytes(metadata);
+    return { ...member, topics, partitions: readAssignment(assignment, { ignoresUserData: true }) };
+  });
 }
 
 /** The topics to which any member subscribes. They need not exist. */

@@ -26,16 +26,38 @@ export interface MessageQuery {
 }
 
 export function messageQuery(query: Query): MessageQuery {
-  const { contains = '', key = '', partition = '' } = query;
+  const { contains = '', key = '', partition = '', page: cursor = '' } = query;
   const count = Math.min(MAX_COUNT, readCount(query['count'], DEFAULT_COUNT));
   const start = startOf(query);
   const filters = { contains, key, partition, ...start };
   return {
-    search: searchOf({ ...filters, [start === null ? 'last' : 'limit']: String(count), as: 'schema' }),
+    search: searchOf({
+      ...filters,
+      [start === null ? 'last' : 'limit']: String(count),
+      cursor,
+      as: 'schema',
+      partial: 'true',
+    }),
     timeoutMs: contains + key === '' ? LIST_MS : SEARCH_MS,
     count,
     isNewestFirst: start === null,
-    isFiltered: searchOf(filters) !== '',
+    isFiltered: searchOf({ ...filters, cursor }) !== '',
+  };
+}
+
+/** What the headers of the response say about the list. */
+export interface ListEnd {
+  readonly hasMore: boolean;
+  /** For the term `page`. */
+  readonly cursor: string | undefined;
+  readonly withoutLeader: readonly string[];
+}
+
+export function listEndOf(headers: { get(name: string): string | null }): ListEnd {
+  return {
+    hasMore: headers.get('Conclave-More') !== null,
+    cursor: /[?&]cursor=([\w.-]+)/.exec(headers.get('Link') ?? '')?.[1],
+    withoutLeader: headers.get('Conclave-Without-Leader')?.split(',') ?? [],
   };
 }
 

@@ -89,7 +89,7 @@ test('the changes of a record, with the partitions of a topic in one line', () =
   const config = defaultTopicConfig();
   assert.equal(
     changed({ kind: 'topic', key: 'orders', before: { config }, after: { config: { ...config, retentionMs: 5 } } }),
-    ['#9 topic orders changed: retention.ms 604800000 → 5'],
+    ['#9 topic orders changed: retention.ms default → 5'],
   );
   const created = [0, 1, 2].map((number) => ({ kind: 'partition', key: `orders:${number}`, after: partition }));
   assert.equal(changed({ kind: 'topic', key: 'orders', after: {} }, ...created), [

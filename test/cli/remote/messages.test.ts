@@ -66,7 +66,15 @@ test('--follow waits for the topic, goes on after a reset, and ends with Ctrl-C'
   await cluster.reset();
   await cluster.topic('late').send({ key: 'a', value: 3 });
   await following.waitForOutput('a message of the new topic', (stdout) => stdout.endsWith('a:3\n'));
+  // While the command is held up, a longer topic takes the name, so no end offset goes back.
+  following.child.kill('SIGSTOP');
+  await cluster.store().deleteTopic('late');
+  await cluster.store().createTopic('late', { partitions: 3, replicationFactor: 1 });
+  await cluster.topic('late').send([4, 5].map((value) => ({ key: 'a', value })));
+  following.child.kill('SIGCONT');
+  await following.waitForOutput('the last message', (stdout) => stdout.endsWith('a:5\n'));
   following.child.kill('SIGINT');
+  assert.is((await following.ended).stdout, 'a:1\na:2\na:3\na:4\na:5\n');
   assert.is((await following.ended).exitCode, 130);
 });
 

@@ -29,7 +29,7 @@ const asked: readonly (readonly [words: string, ...sent: unknown[]])[] = [
   ['health', 'GET /health'],
   ['topic list', 'GET /topics'],
   ['topic describe orders', 'GET /topics/orders'],
-  ['topic create orders', 'POST /topics', { name: 'orders', partitions: 1, replicationFactor: 1 }],
+  ['topic create orders', 'POST /topics', { name: 'orders' }],
   [
     'topic create orders --partitions 12 --replication-factor 3 --config retention.ms=5 --config preallocate=true',
     'POST /topics',

@@ -80,9 +80,9 @@ test('brokers, groups and links', async () => {
   assert.match(shown, /^replicas {5}2\nleaders {6}1$/m);
   assert.match(shown, /^state {8}running\nin {11}1200 messages, 120\/s\nout {10}2400 messages, 240\/s$/m);
   assert.equal(await lines('group list'), [
-    'GROUP     STATE    PROTOCOL TYPE   MEMBERS   LAG',
-    'billing   Stable   consumer              1     8',
-    'new       Empty    -                     0     -',
+    'GROUP     STATE    PROTOCOL TYPE   MEMBERS   LAG   WAITING',
+    'billing   Stable   consumer              1     8        15',
+    'new       Empty    -                     0     -         0',
   ]);
   assert.equal(await lines('group describe billing'), [
     'group        billing',
@@ -91,13 +91,14 @@ test('brokers, groups and links', async () => {
     'protocol     consumer, range',
     'leader       m-1',
     'lag          8',
+    'waiting      15',
     '',
     'MEMBER   SESSION   REBALANCE   ASSIGNMENT',
-    'm-1          10s          1m   {"partitions":{"orders":[0,1]}}',
+    'm-1          10s          1m   orders: 0, 1',
     '',
-    'TOPIC    PARTITION   OFFSET   END   LAG',
-    'orders           0       42    50     8',
-    'orders           1        -    20    15',
+    'TOPIC    PARTITION   OFFSET   END   LAG   WAITING',
+    'orders           0       42    50     8         -',
+    'orders           1        -    20     -        15',
   ]);
   assert.equal(await lines('link list -o wide'), [
     'LINK   STATE       DELIVERED   DROPPED   RECONNECTS   LAST ERROR',
@@ -125,9 +126,9 @@ test('the overview of the cluster, and its health with exit code 10', async () =
     '1        127.0.0.1:9092   running       1    120     240',
     '2        127.0.0.1:9093   killed        -      -       -',
     '',
-    'GROUP     STATE    PROTOCOL TYPE   MEMBERS   LAG',
-    'billing   Stable   consumer              1     8',
-    'new       Empty    -                     0     -',
+    'GROUP     STATE    PROTOCOL TYPE   MEMBERS   LAG   WAITING',
+    'billing   Stable   consumer              1     8        15',
+    'new       Empty    -                     0     -         0',
   ]);
   const health = await runVerb('health');
   assert.is(health.shown, 'unhealthy, node 1 leads\n! link 2-3 is cut\n! 1 partition has no leader: orders:1');

@@ -94,26 +94,35 @@ const BROKERS: LiveState['brokers'] = [1, 2, 3].map((id) => ({
   counts: id === 3 ? null : cannedCounts,
 }));
 const GROUPS: LiveState['groups'] = Array.from({ length: 7 }, (_, lag) => ({
-  ...{ groupId: `group-${lag}`, state: 'Stable', protocolType: 'consumer', members: 2, lag },
+  ...{
+    groupId: `group-${lag}`,
+    state: 'Stable',
+    protocolType: 'consumer',
+    members: 2,
+    lag,
+    waiting: lag === 0 ? 40 : 0,
+  },
 }));
 
 test('running brokers and the groups with the most lag have tables if there is room', () => {
   const known = { brokers: BROKERS, groups: GROUPS, events: NEWS };
   const large = linesAt({ columns: 80, rows: 40 }, known);
-  assert.equal(large.slice(7, 14), [
+  assert.equal(large.slice(7, 15), [
     'BROKER   ADDRESS          STATE     LEADS   IN/S   OUT/S',
     '1        127.0.0.1:9092   running       1    120     240',
     '2        127.0.0.1:9093   running       1    120     240',
     '3        127.0.0.1:9094   killed        -      -       -',
     '',
-    'GROUP     STATE    PROTOCOL TYPE   MEMBERS   LAG',
-    'group-6   Stable   consumer              2     6',
+    'GROUP     STATE    PROTOCOL TYPE   MEMBERS   LAG   WAITING',
+    'group-0   Stable   consumer              2     0        40',
+    'group-6   Stable   consumer              2     6         0',
   ]);
   assert.is(large.filter((line) => line.startsWith('group-')).length, 5);
+  assert.ok(large.includes('and 2 more: conclave group list'));
   const usual = linesAt({ columns: 80, rows: 22 }, known);
   for (const line of [
     'brokers     6: 0 fenced; messages 239/s in, 480/s out',
-    'groups      7: lag 21',
+    'groups      7: lag 21, 40 waiting',
     '3        127.0.0.1:9094   killed        -      -       -',
   ]) {
     assert.ok(usual.includes(line), line);

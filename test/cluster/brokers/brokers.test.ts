@@ -197,7 +197,14 @@ test('written and read messages are counted, and the lag of a group is the numbe
     await send(5);
     const [group] = await cluster.consumerGroups();
     const { offsets, partitions: _, ...readers } = must(group, 'a group');
-    assert.equal(readers, { groupId: 'readers', state: 'Empty', protocolType: 'consumer', members: 0, lag: 5 });
+    assert.equal(readers, {
+      groupId: 'readers',
+      state: 'Empty',
+      protocolType: 'consumer',
+      members: 0,
+      lag: 5,
+      waiting: 0,
+    });
     assert.equal(
       offsets.map(({ topic, partition, offset, endOffset, lag }) => [topic, partition, offset, endOffset, lag]),
       [['orders', 0, 20, 25, 5]],

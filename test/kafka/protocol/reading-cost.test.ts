@@ -41,7 +41,7 @@ function clientOf(count: number, size: number): KafkaClient {
 }
 
 const offsetsOf = async (client: KafkaClient, selection: Partial<Selection>): Promise<unknown> =>
-  (await collectMessages(client, 't', { ...ALL, ...selection }))?.map(({ offset }) => offset);
+  (await collectMessages(client, 't', { ...ALL, ...selection }))?.messages.map(({ offset }) => offset);
 
 const repeated = (act: () => unknown) => async (): Promise<void> => {
   for (let time = 0; time < 30; time += 1) await act();

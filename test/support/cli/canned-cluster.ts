@@ -1,4 +1,5 @@
 /** The answers of a cluster of three nodes over HTTP, by method and path below /v1, for tests without a cluster. */
+import { decodeMembers } from '../../../src/metadata/groups/readers.js';
 import { defaultTopicConfig } from '../../../src/index.js';
 import type {
   BalanceReport,
@@ -84,8 +85,8 @@ const toldBrokers = [
   { ...brokers[2], state: 'record', counts: null },
 ];
 const listedGroups: Omit<ConsumerGroup, 'offsets' | 'partitions'>[] = [
-  { groupId: 'billing', state: 'Stable', protocolType: 'consumer', members: 1, lag: 8 },
-  { groupId: 'new', state: 'Empty', protocolType: '', members: 0, lag: null },
+  { groupId: 'billing', state: 'Stable', protocolType: 'consumer', members: 1, lag: 8, waiting: 15 },
+  { groupId: 'new', state: 'Empty', protocolType: '', members: 0, lag: null, waiting: 0 },
 ];
 const group: GroupDescription = {
   ...{ groupId: 'billing', state: 'Stable', protocolType: 'consumer', generation: 3, leader: 'm-1', protocol: 'range' },
@@ -152,13 +153,14 @@ export const cannedAnswers: Readonly<Record<string, unknown>> = {
   'POST /brokers/2/restart': brokers[1],
   'GET /groups': listedGroups,
   'GET /groups/billing': {
-    group,
+    group: { ...group, members: decodeMembers(group) },
     offsets: [{ topic: 'orders', partition: 0, offset: 42, metadata: '', endOffset: 50, lag: 8 }],
     partitions: [
       { topic: 'orders', partition: 0, offset: 42, metadata: '', endOffset: 50, unread: 8 },
       { topic: 'orders', partition: 1, offset: null, metadata: '', endOffset: 20, unread: 15 },
     ],
     lag: 8,
+    waiting: 15,
   },
   'DELETE /groups/billing': undefined,
   'POST /topics/orders/empty': undefined,

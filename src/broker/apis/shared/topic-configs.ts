@@ -1,4 +1,5 @@
 /** All settings of a topic in the form that clients expect, with the source of each value. */
+import { must } from '../../../assert.js';
 import { changedSettingsOf } from '../../../metadata/settings/kafka-settings.js';
 import type { TopicConfig } from '../../../metadata/model.js';
 import { TOPIC_SETTINGS, type TopicSetting } from '../../../metadata/settings/topic-settings.js';
@@ -47,9 +48,14 @@ export const TOPIC_NAMES = new Map(
 );
 const BROKER_SYNONYMS = new Map(Array.from(TOPIC_SETTINGS.keys(), (name) => [name, synonymsOfTopic(name)]));
 
-export function settingsOf(config: Readonly<TopicConfig>, defaults: Defaults): DescribedSetting[] {
+/** `onlyGiven`: only those that the topic or a setting of the brokers gives a value. */
+export function settingsOf(config: Readonly<TopicConfig>, defaults: Defaults, onlyGiven = false): DescribedSetting[] {
   const changed = changedSettingsOf(config);
-  const present = [...TOPIC_SETTINGS].filter(([name, { isFormer }]) => isFormer !== true || name in changed);
+  const present = onlyGiven
+    ? Object.keys({ ...changed, ...defaults.topicDefaults }).map(
+        (name) => [name, must(TOPIC_SETTINGS.get(name), 'a setting')] as const,
+      )
+    : [...TOPIC_SETTINGS].filter(([name, { isFormer }]) => isFormer !== true || name in changed);
   return present.map(([name, setting]) => ({
     name,
     value: asInJava(setting, changed[name] ?? defaults.topicDefaults?.[name] ?? setting.default),

@@ -1,6 +1,6 @@
 /** The view of one consumer group: its offsets and lag, its members, and its rebalances. */
 import type { JSX } from 'preact';
-import type { GroupDescription, GroupPartition } from '../../../index.js';
+import type { DecodedMember, GroupDescription, GroupPartition } from '../../../index.js';
 import { useAbilities } from '../../abilities.js';
 import { pathOf, remove } from '../../api.js';
 import { ConfirmedButton } from '../../components/confirmed-button.js';
@@ -18,9 +18,10 @@ import { Rebalances } from './rebalances.js';
 import { ResetOffsets } from './reset-offsets.js';
 
 interface ServedGroup {
-  readonly group: GroupDescription;
+  readonly group: Omit<GroupDescription, 'members'> & { readonly members: readonly DecodedMember[] };
   readonly partitions: readonly GroupPartition[];
   readonly lag: number | null;
+  readonly waiting: number | null;
 }
 
 const PARENT = ['Groups', { view: 'groups' }] as const;
@@ -48,10 +49,11 @@ export function GroupView({ groupId }: { readonly groupId: string }): JSX.Elemen
   );
 }
 
-function factsOf({ group, lag }: ServedGroup): ([string, JSX.Element | string] | false)[] {
+function factsOf({ group, lag, waiting }: ServedGroup): ([string, JSX.Element | string] | false)[] {
   return [
     ['State', <GroupState state={group.state} />],
     ['Lag', known(lag)],
+    ['Waiting', known(waiting)],
     ['Members', whole(group.members.length)],
     ['Generation', whole(group.generation)],
     group.protocol !== '' && ['Assignor', <Name text={group.protocol} />],
@@ -118,6 +120,24 @@ function unreadOf({ offset, unread }: GroupPartition): JSX.Element {
   return offset === null && unread !== null ? <span class="soft">{whole(unread)} waiting</span> : <Lag lag={unread} />;
 }
 
+/** Its subscription, and the partitions that it has of each topic. */
+function readsOf({ topics, partitions, consumer }: DecodedMember): JSX.Element | JSX.Element[] {
+  if (partitions === null) return <span class="soft">known only to the client</span>;
+  const assigned = new Map(Object.entries(partitions));
+  const lines = Array.from(new Set([...(topics ?? []), ...assigned.keys()]), (name) => (
+    <div key={name} class="with-remark">
+      <Name text={name} to={{ view: 'topics', name }} />{' '}
+      <span class="remark">
+        {assigned
+          .get(name)
+          ?.toSorted((a, b) => a - b)
+          .join(', ') ?? 'no partition'}
+      </span>
+    </div>
+  ));
+  return consumer?.pattern === undefined ? lines : [...lines, <Name key="" text={`/${consumer.pattern}/`} />];
+}
+
 function Members({ group: { members }, partitions }: ServedGroup): JSX.Element {
   const counts = new Map<string | undefined, number>();
   for (const { member } of partitions) counts.set(member, (counts.get(member) ?? 0) + 1);
@@ -129,10 +149,11 @@ function Members({ group: { members }, partitions }: ServedGroup): JSX.Element {
         none="No consumer is in the group now."
         keyOf={({ memberId }) => memberId}
         columns={[
-          { name: 'member', share: 45, cell: ({ memberId }) => <Name text={memberId} /> },
+          { name: 'member', share: 35, cell: ({ memberId }) => <Name text={memberId} /> },
           {
             name: 'client',
-            share: 25,
+            share: 20,
+            isWideOnly: true,
             cell: ({ client }) =>
               client === undefined ? (
                 '–'
@@ -141,6 +162,7 @@ function Members({ group: { members }, partitions }: ServedGroup): JSX.Element {
               ),
           },
           { name: 'host', share: 15, isWideOnly: true, cell: ({ client }) => client?.host.replace(/^\//, '') ?? '–' },
+          { name: 'reads', share: 30, cell: readsOf },
           { name: 'partitions', kind: 'number', cell: ({ memberId }) => whole(counts.get(memberId) ?? 0) },
         ]}
       />

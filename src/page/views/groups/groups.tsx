@@ -10,6 +10,7 @@ import { useQuery } from '../../location.js';
 import { known, plural, whole } from '../../state/numbers.js';
 
 const NO_GROUPS = 'There are no groups yet. One appears when a consumer joins it or commits an offset.';
+const WAITING = 'Messages in partitions in which the group has committed no offset';
 
 export function GroupsView(): JSX.Element {
   const { find = '' } = useQuery();
@@ -40,6 +41,15 @@ export function GroupList({ list, none = NO_GROUPS }: { list: Paged<GroupRow>; n
         { name: 'state', cell: ({ state }) => <GroupState state={state} /> },
         { name: 'members', kind: 'number', isWideOnly: true, cell: ({ members }) => whole(members) },
         { name: 'lag', kind: 'number', cell: ({ lag }) => <Lag lag={lag} /> },
+        {
+          name: 'waiting',
+          kind: 'number',
+          cell: ({ waiting }) => (
+            <span title={WAITING}>
+              <Lag lag={waiting} />
+            </span>
+          ),
+        },
       ]}
     />
   );

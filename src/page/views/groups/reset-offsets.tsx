@@ -66,13 +66,14 @@ export function ResetOffsets({ groupId, topics, members, onClose }: ResetOffsets
 }
 
 function Preview({ moved, isCurrent }: { moved: readonly MovedOffset[]; isCurrent: boolean }): JSX.Element {
+  const [rows, setRows] = useState(PREVIEW_ROWS);
   const changed = moved.filter(({ previous, offset }) => previous !== offset).length;
   return (
     <>
       <div class="reset-preview" aria-busy={!isCurrent}>
         <Table
           label="preview"
-          rows={moved.slice(0, PREVIEW_ROWS)}
+          rows={moved.slice(0, rows)}
           keyOf={({ topic, partition }) => `${topic}:${partition}`}
           columns={[
             { name: 'topic', share: 50, cell: ({ topic }) => <Name text={topic} /> },
@@ -84,8 +85,13 @@ function Preview({ moved, isCurrent }: { moved: readonly MovedOffset[]; isCurren
       </div>
       <p class="note" role="status">
         {whole(changed)} of {plural(moved.length, 'offset')} will change.
-        {moved.length > PREVIEW_ROWS && ` The first ${PREVIEW_ROWS} are shown.`}
+        {moved.length > rows && ` The first ${whole(rows)} are shown.`}
       </p>
+      {moved.length > rows && (
+        <button type="button" onClick={() => setRows(4 * rows)}>
+          Show more
+        </button>
+      )}
     </>
   );
 }

@@ -1,12 +1,12 @@
 /** Lists the messages that the search finds, and shows one completely below its row. */
 import type { JSX } from 'preact';
 import type { ServedMessage } from '../../../service/served-messages.js';
-import { pathOf } from '../../api.js';
+import { pathOf, type WithHeaders } from '../../api.js';
 import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { Table, type Column } from '../../components/table.js';
-import { changeQuery, useQuery } from '../../location.js';
-import { MAX_COUNT, messageQuery, type MessageQuery } from '../../state/message-query.js';
+import { changeQuery, go, useQuery, withQuery } from '../../location.js';
+import { listEndOf, MAX_COUNT, messageQuery, type ListEnd, type MessageQuery } from '../../state/message-query.js';
 import { keyOf, preview, valueOf, type Field } from '../../state/message-text.js';
 import { moment, plural, whole } from '../../state/numbers.js';
 import { Hex } from './hex.js';
@@ -15,6 +15,7 @@ import { MessageView } from './message-view.js';
 const PREVIEW_LENGTH = 300;
 /** Hex breaks into lines instead of ending at the edge of its cell. */
 const PREVIEW_BYTES = 48;
+const NAMED_PARTITIONS = 20;
 
 export function MessageList({ topic }: { readonly topic: string }): JSX.Element {
   const filters = useQuery();
@@ -24,35 +25,56 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
   // New rows would push the open message away while it is read.
   const isPaused = follow === 'false' || open !== '';
   const { search, timeoutMs } = query;
-  const { value, failure, isCurrent } = usePolled<ServedMessage[]>(`${path}${search}`, { isPaused, timeoutMs });
+  const { value, failure, isCurrent } = usePolled<WithHeaders<ServedMessage[]>>(`${path}${search}`, {
+    isPaused,
+    timeoutMs,
+    withHeaders: true,
+  });
   const isOpen = (message: ServedMessage): boolean => placeOf(message) === open;
   const view = (listed?: ServedMessage): JSX.Element => (
     <MessageView key={open} path={path} place={open} listed={listed} />
   );
   if (value === null)
     return failure === null ? <p class="none loading">Loading…</p> : <FailureNote failure={failure} />;
-  const rows = inOrder(value, query);
+  const rows = inOrder(value.body, query);
+  const end = listEndOf(value.headers);
   return (
     <div class="stack message-list" aria-busy={!isCurrent}>
       {!isCurrent && <p class="searching loading">Searching…</p>}
       <FailureNote failure={failure} />
+      <WithoutLeader partitions={end.withoutLeader} />
       {open !== '' && !rows.some(isOpen) && view()}
       {rows.length === 0 ? (
-        <p class="none">{query.isFiltered ? 'No message matches.' : 'This topic has no messages.'}</p>
+        <p class="none">{noneText(query, end)}</p>
       ) : (
-        <>
-          <Table
-            label="messages"
-            rows={rows}
-            columns={columnsOf(isOpen, rows)}
-            keyOf={placeOf}
-            toneOf={(message) => (isOpen(message) ? 'open' : '')}
-            detailOf={(message) => (isOpen(message) ? view(message) : null)}
-          />
-          <Foot query={query} shown={rows.length} isHeld={open !== '' && follow !== 'false'} />
-        </>
+        <Table
+          label="messages"
+          rows={rows}
+          columns={columnsOf(isOpen, rows)}
+          keyOf={placeOf}
+          toneOf={(message) => (isOpen(message) ? 'open' : '')}
+          detailOf={(message) => (isOpen(message) ? view(message) : null)}
+        />
       )}
+      <Foot query={query} end={end} shown={rows.length} />
     </div>
+  );
+}
+
+function noneText({ isFiltered }: MessageQuery, { withoutLeader }: ListEnd): string {
+  if (withoutLeader.length > 0) return 'No message can be shown now.';
+  return isFiltered ? 'No message matches.' : 'This topic has no messages.';
+}
+
+function WithoutLeader({ partitions }: { readonly partitions: readonly string[] }): JSX.Element | null {
+  if (partitions.length === 0) return null;
+  const names = `${partitions.slice(0, NAMED_PARTITIONS).join(', ')}${partitions.length > NAMED_PARTITIONS ? ' and others' : ''}`;
+  return (
+    <p class="banner" role="status">
+      {partitions.length === 1
+        ? `Partition ${names} has no leader, so its messages are missing here.`
+        : `Partitions ${names} have no leader, so their messages are missing here.`}
+    </p>
   );
 }
 
@@ -112,23 +134,35 @@ function previewOf({ text, base64, isEmpty, isCut }: Field, missing: string): JS
 
 interface FootProps {
   readonly query: MessageQuery;
+  readonly end: ListEnd;
   readonly shown: number;
-  readonly isHeld: boolean;
 }
 
-function Foot({ query: { count, isNewestFirst }, shown, isHeld }: FootProps): JSX.Element {
-  const mayBeMore = shown >= count;
-  const text = mayBeMore
-    ? `The ${isNewestFirst ? 'newest' : 'first'} ${plural(shown, 'message')}`
-    : plural(shown, 'message');
+function Foot({ query: { count, isNewestFirst }, end: { hasMore, cursor }, shown }: FootProps): JSX.Element | null {
+  const { open = '', follow, page = '' } = useQuery();
+  if (shown === 0 && page === '') return null;
+  const [first, further] = isNewestFirst ? ['newest', 'Older'] : ['first', 'Later'];
+  const whichOnes = hasMore && page === '' ? `The ${first} ` : '';
   return (
     <div class="pages">
       <span class="note">
-        {text}.{isHeld && ' The list stands still while a message is open.'}
+        {whichOnes}
+        {plural(shown, 'message')}.{hasMore && ' There are more.'}
+        {open !== '' && follow !== 'false' && ' The list stands still while a message is open.'}
       </span>
-      {mayBeMore && count < MAX_COUNT && (
+      {page !== '' && (
+        <button type="button" onClick={() => go(withQuery({ page: '', open: '' }))}>
+          Back to the {first}
+        </button>
+      )}
+      {hasMore && count < MAX_COUNT && (
         <button type="button" onClick={() => changeQuery({ count: String(Math.min(MAX_COUNT, count * 4)) })}>
           Show more
+        </button>
+      )}
+      {cursor !== undefined && (
+        <button type="button" onClick={() => go(withQuery({ page: cursor, open: '' }))}>
+          {further} messages
         </button>
       )}
     </div>

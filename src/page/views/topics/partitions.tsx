@@ -23,14 +23,14 @@ export function Partitions({ topic, size }: PartitionsProps): JSX.Element {
   const wanted = { topic: topic ?? '', onlyProblems };
   const list = useServedPage<BrowsedPartition>('/v1/browse/partitions', wanted, { term: 'page', size });
   const hasOffsets = useAbilities().brokers > 0 && topic !== null;
-  // This fails while a partition has no leader, which the table says anyway.
-  const offsets = usePolled<PartitionOffsets[]>(hasOffsets ? `${pathOf('topics', topic)}/offsets` : null);
+  const offsets = usePolled<PartitionOffsets[]>(hasOffsets ? `${pathOf('topics', topic)}/offsets?partial=true` : null);
   const offset = (side: 'start' | 'end'): Column<BrowsedPartition> | false =>
     hasOffsets && {
       name: `${side} offset`,
       kind: 'number',
       isWideOnly: side === 'start',
-      cell: ({ partition }) => known(offsets.failure === null ? offsets.value?.[partition]?.[side] : null),
+      cell: ({ partition }) =>
+        known(offsets.failure === null ? offsets.value?.find((each) => each.partition === partition)?.[side] : null),
     };
   return (
     <Listing

@@ -2,6 +2,7 @@
 import type { JSX } from 'preact';
 import { useState } from 'preact/hooks';
 import type { ConfigChange } from '../../../index.js';
+import type { ServedSetting as Setting } from '../../../service/served-topics.js';
 import { useAbilities } from '../../abilities.js';
 import { patch, pathOf } from '../../api.js';
 import { Dialog, DialogButton } from '../../components/dialog.js';
@@ -14,12 +15,12 @@ import { SearchField } from '../../components/search.js';
 import { useQuery } from '../../location.js';
 import { inWords, DEFAULT_SETTINGS } from '../../state/setting-text.js';
 
-interface Setting {
-  readonly key: string;
-  readonly value: string;
-  /** False: it has Kafka's default. */
-  readonly isSet: boolean;
-}
+const SOURCES: Readonly<Record<Setting['source'], string>> = {
+  topic: 'this topic',
+  cluster: 'cluster default',
+  broker: 'the brokers',
+  default: "Kafka's default",
+};
 
 export function Settings({ topic }: { readonly topic: string }): JSX.Element {
   const { find = '' } = useQuery();
@@ -30,7 +31,7 @@ export function Settings({ topic }: { readonly topic: string }): JSX.Element {
     <div class="panel">
       <div class="toolbar" role="search">
         <SearchField name="Find settings" />
-        <span class="note">The defaults are Kafka's. A setting of the brokers may replace one.</span>
+        <span class="note">These values are in force.</span>
       </div>
       <Listing
         noun="settings"
@@ -38,8 +39,14 @@ export function Settings({ topic }: { readonly topic: string }): JSX.Element {
         none="No setting matches."
         keyOf={({ key }) => key}
         columns={[
-          { name: 'setting', share: 55, cell: ({ key }) => <Name text={key} /> },
-          { name: 'value', share: 45, cell: (setting) => <Value setting={setting} /> },
+          { name: 'setting', share: 45, cell: ({ key }) => <Name text={key} /> },
+          { name: 'value', share: 35, cell: (setting) => <Value setting={setting} /> },
+          {
+            name: 'source',
+            share: 20,
+            isWideOnly: true,
+            cell: ({ source }) => <span class={source === 'default' ? 'soft' : ''}>{SOURCES[source]}</span>,
+          },
           useAbilities().mayChange && {
             name: 'actions',
             kind: 'buttons',
@@ -57,15 +64,16 @@ export function Settings({ topic }: { readonly topic: string }): JSX.Element {
   );
 }
 
-/** Those that were set come first, then the usual ones. */
+/** Those of the topic come first, then those of the brokers, and then the usual ones. */
 function byUse(one: Setting, other: Setting): number {
-  const rank = ({ key, isSet }: Setting): number => (isSet ? 0 : DEFAULT_SETTINGS.has(key) ? 1 : 2);
+  const rank = ({ key, isSet, source }: Setting): number =>
+    isSet ? 0 : source === 'broker' ? 1 : DEFAULT_SETTINGS.has(key) ? 2 : 3;
   return rank(one) - rank(other) || one.key.localeCompare(other.key, 'en');
 }
 
-function Value({ setting: { key, value, isSet } }: { readonly setting: Setting }): JSX.Element {
+function Value({ setting: { key, value, isSet, source } }: { readonly setting: Setting }): JSX.Element {
   return (
-    <div class={isSet ? 'with-remark' : 'with-remark soft'}>
+    <div class={source === 'default' ? 'with-remark soft' : 'with-remark'}>
       <Name text={value === '' ? '–' : value} /> <span class="remark">{inWords(key, value)}</span>{' '}
       {isSet && <span class="badge accent">set</span>}
     </div>

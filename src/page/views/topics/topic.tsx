@@ -1,5 +1,6 @@
 /** The view of one topic: its figures, what can be done to it, and the tabs. */
 import type { JSX } from 'preact';
+import { useEffect, useRef, useState } from 'preact/hooks';
 import type { BrowsePage } from '../../../index.js';
 import type { GroupRow, TopicRow } from '../../../service/browse-routes.js';
 import { useAbilities } from '../../abilities.js';
@@ -10,7 +11,7 @@ import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { OnlyProblems } from '../../components/search.js';
 import { Tabs, ViewHead } from '../../components/view.js';
-import { go } from '../../location.js';
+import { changeQuery, go } from '../../location.js';
 import { known, whole } from '../../state/numbers.js';
 import { problemsText } from '../../state/reason-text.js';
 import { searchOf } from '../../state/route.js';
@@ -36,6 +37,7 @@ export function TopicView({ topic, tab }: TopicProps & { readonly tab: string | 
   const { mayChange, brokers } = useAbilities();
   const { value, failure } = usePolled<BrowsePage<TopicRow>>(`/v1/browse/topics${searchOf({ topic })}`);
   const row = value?.rows[0];
+  const isReplaced = useIsReplaced(row?.id);
   const tabs = brokers > 0 ? TABS : TABS.slice(1);
   const current = tabs.find((each) => each.tab === tab) ?? TABS[brokers > 0 ? 0 : 1];
   return (
@@ -47,16 +49,36 @@ export function TopicView({ topic, tab }: TopicProps & { readonly tab: string | 
       {value?.total === 0 && <p class="panel none">There is no such topic. It appears here once it is created.</p>}
       {row !== undefined && (
         <>
+          {isReplaced && (
+            <p class="banner" role="status">
+              This is a new topic. The earlier one of this name was deleted.
+            </p>
+          )}
           <Tabs
             label="Parts of the topic"
             tabs={tabs.map((each) => [each.name, { view: 'topics', name: topic, tab: each.tab }])}
             current={current.name}
           />
-          <current.Content topic={topic} />
+          <current.Content key={row.id} topic={topic} />
         </>
       )}
     </>
   );
+}
+
+/** Offsets in the URL belong to the former topic. They would hide the first messages of the new one, so they go. */
+function useIsReplaced(id: string | undefined): boolean {
+  const known = useRef(id);
+  const [isReplaced, setReplaced] = useState(false);
+  useEffect(() => {
+    if (id === undefined) return;
+    if (id !== (known.current ?? id)) {
+      changeQuery({ offset: '', open: '', page: '' });
+      setReplaced(true);
+    }
+    known.current = id;
+  }, [id]);
+  return isReplaced;
 }
 
 function factsOf(row: TopicRow, hasMessages: boolean): ([string, JSX.Element | string] | false)[] {

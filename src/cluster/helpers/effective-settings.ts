@@ -1,0 +1,39 @@
+/** The settings that are in force for a topic, as the brokers apply them and as DescribeConfigs reports them. */
+import { settingsOf, Source } from '../../broker/apis/shared/topic-configs.js';
+import type { TopicConfig } from '../../metadata/model.js';
+import { readFlag, readOptions } from '../../store/options.js';
+
+/** What the user has set on the brokers for all topics. */
+export interface TopicDefaults {
+  /** `num.partitions`. */
+  readonly partitions?: number;
+  /** `default.replication.factor`, limited by the number of brokers that serve. */
+  readonly replicationFactor?: number;
+  /** Under the names that topics have for them, such as `retention.ms`. */
+  readonly settings: Readonly<Record<string, string>>;
+}
+
+export interface EffectiveSetting {
+  key: string;
+  value: string;
+  /** 'cluster' is Kafka's dynamic default of all brokers, and 'broker' is its static setting of a broker. */
+  source: 'topic' | 'cluster' | 'broker' | 'default';
+}
+
+const SOURCES: Readonly<Record<number, EffectiveSetting['source']>> = {
+  [Source.topic]: 'topic',
+  [Source.cluster]: 'cluster',
+  [Source.option]: 'broker',
+};
+
+/** `defaults`: `cluster.topicDefaults`. `onlyGiven`: leaves out the settings that nobody has set. */
+export function effectiveSettingsOf(
+  config: Readonly<TopicConfig>,
+  defaults?: TopicDefaults,
+  options?: { onlyGiven?: boolean },
+): EffectiveSetting[] {
+  const onlyGiven = readFlag(readOptions(options, ['onlyGiven']), 'onlyGiven');
+  return settingsOf(config, { topicDefaults: defaults?.settings ?? {} }, onlyGiven).map(
+    ({ name: key, value, configSource }) => ({ key, value, source: SOURCES[configSource] ?? 'default' }),
+  );
+}

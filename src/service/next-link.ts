@@ -1,0 +1,17 @@
+/** Marks a response whose list is not complete. Released responses are bare lists, so headers carry this. */
+import type { Context } from './web.js';
+
+/** Clients refuse a response whose headers have more than about 16 KiB. */
+const MAX_LINK_LENGTH = 12_000;
+
+/** `changes`: what the query of the next request has instead. Null removes a parameter. */
+export function linkNext(context: Context, changes: Readonly<Record<string, string | null>>): void {
+  const { pathname, searchParams } = new URL(context.req.url);
+  for (const [name, value] of Object.entries(changes)) {
+    if (value === null) searchParams.delete(name);
+    else searchParams.set(name, value);
+  }
+  const link = `<${pathname}?${searchParams.toString()}>; rel="next"`;
+  context.header('Conclave-More', 'true');
+  if (link.length <= MAX_LINK_LENGTH) context.header('Link', link);
+}
