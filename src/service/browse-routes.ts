@@ -3,7 +3,6 @@ import type { BrowsedTopic, BrowsePage, ConsumerGroup, GroupListing } from '../i
 import { readFlag, readWhole } from './body.js';
 import { invalid } from './error-response.js';
 import type { Parts } from './parts.js';
-import { withSettings } from './served-topics.js';
 import type { App, Context } from './web.js';
 
 /** `index`: the page shows the metadata up to this entry of the log. */
@@ -35,7 +34,8 @@ export function addBrowseRoutes(app: App, parts: Parts): void {
   app.get('/v1/browse/:of', async (context) => {
     const [of, wanted] = [context.req.param('of'), readWanted(context)];
     if (of === 'groups') return context.json(await browseGroups(parts, wanted));
-    const { index, value } = await parts.store.query({ type: 'browse', of, ...wanted }, LOCAL);
+    const defaultMinIsr = Number(parts.served.cluster?.topicDefaults.settings['min.insync.replicas'] ?? 1);
+    const { index, value } = await parts.store.query({ type: 'browse', of, ...wanted, defaultMinIsr }, LOCAL);
     const page = { index, ...(value as BrowsePage<BrowsedTopic>) };
     return context.json(of === 'topics' ? { ...page, rows: await withMessages(parts, page.rows) } : page);
   });
@@ -48,10 +48,8 @@ async function withMessages({ served: { cluster }, store }: Parts, rows: readonl
     Promise.all(names.map((name) => store.getTopic(name, LOCAL))),
   ]);
   return rows.map((row, index) => {
-    const topic = topics[index] && withSettings(topics[index], cluster?.topicDefaults);
-    const least = topic?.settings.find(({ key }) => key === 'min.insync.replicas')?.value ?? row.minInsyncReplicas;
-    const id = topic?.id === undefined ? {} : { id: topic.id };
-    return { ...row, ...id, minInsyncReplicas: Number(least), messages: counts?.[index] ?? null };
+    const id = topics[index]?.id;
+    return { ...row, ...(id === undefined ? {} : { id }), messages: counts?.[index] ?? null };
   });
 }
 

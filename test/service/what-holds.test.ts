@@ -226,6 +226,7 @@ test('a wait reads partitions that are added meanwhile', async () => {
 test('a partial read names the partition without a leader, and has the others', async () => {
   await cluster.store().createTopic('split', { partitions: 2, replicationFactor: 1, assignment: [[1], [2]] });
   await cluster.topic('split').send([0, 1].map((partition) => ({ value: 'a', partition })));
+  await cluster.store().createTopic('copied', { partitions: 1, replicationFactor: 2 });
   await cluster.broker(2).kill();
   for (const list of ['messages', 'offsets']) {
     const { body, headers } = await ask(service, `GET /v1/topics/split/${list}?partial=true`);
@@ -236,6 +237,14 @@ test('a partial read names the partition without a leader, and has the others', 
   }
   const whole = await ask(service, 'GET /v1/topics/split/messages', { headers: { 'Conclave-Timeout-Ms': 100 } });
   assert.is(whole.status, 504);
+});
+
+test("the health counts with the brokers' min.insync.replicas, but with no more than a topic has replicas", async () => {
+  const below = async (): Promise<readonly string[]> =>
+    (await cluster.status()).metadata?.problems.find(({ reason }) => reason === 'underMinIsrPartitions')?.names ?? [];
+  await eventually(async () => (await below()).includes('split:1'), 'the loss of broker 2');
+  assert.equal((await below()).filter((name) => /^(copied|split)/.test(name)).sort(), ['copied:0', 'split:1']);
+  assert.match((await ask(service, 'GET /v1/browse/partitions?topic=copied')).text, 'underMinIsrPartitions');
 });
 
 test.run();

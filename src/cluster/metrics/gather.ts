@@ -23,6 +23,8 @@ export interface StatusSources {
   readonly registry: { readonly problems: readonly string[] };
   /** Null: the state machine is the user's own. */
   readonly metadata: MetadataCalls | null;
+  /** The `min.insync.replicas` of the brokers. */
+  readonly defaultMinIsr: number;
 }
 
 export async function gatherStatus(sources: StatusSources): Promise<ClusterStatus> {
@@ -54,18 +56,19 @@ async function brokersOf(sources: StatusSources): Promise<NonNullable<ClusterSta
 }
 
 function metadataHealth(sources: StatusSources): Promise<MetadataHealth | null> {
-  return askLeader(sources, 'health');
+  return askLeader(sources, 'health', { defaultMinIsr: sources.defaultMinIsr });
 }
 
 /** Asks the leader, unless it is known not to answer. If it ends in the meantime, any other node is asked. */
 async function askLeader<Value>(
   { router, nodes, metadata }: StatusSources,
   type: 'health' | 'list_brokers',
+  members: object = {},
 ): Promise<Value | null> {
   const leader = router.leader();
   if (metadata === null || leader === null || nodes.get(leader.id)?.paused === true) return null;
   const options = { consistency: 'local', timeoutMs: STATUS_TIMEOUT_MS };
-  return metadata.read<Value>(type, () => ({}), options).catch(() => null);
+  return metadata.read<Value>(type, () => members, options).catch(() => null);
 }
 
 export async function gatherMetrics(sources: StatusSources, withMetadata: boolean): Promise<ClusterMetrics> {

@@ -4,7 +4,7 @@
  */
 import type { OperationAnswer } from '../answer.js';
 import { browse } from './browse.js';
-import { healthOf } from './health.js';
+import { healthOf, readDefaultMinIsr } from './health.js';
 import type { Image, TopicRecord } from '../image.js';
 import { findTopic, listBrokers, listPartitionsOf, nameOfTopic } from '../image.js';
 import { InputReader } from '../input-reader.js';
@@ -48,7 +48,7 @@ function stepsOf(image: Image, type: unknown, request: unknown): Steps | null {
     case 'list_reassignments':
       return withoutAnswer(stepsToReassignments(image));
     case 'health':
-      return answered(healthOf(image));
+      return answered(healthOf(image, readDefaultMinIsr(new InputReader(request, 'query.'))));
     case 'balance':
       return answered(balanceOf(image));
     case 'browse':

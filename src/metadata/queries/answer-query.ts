@@ -11,7 +11,7 @@ import { dryRun } from '../apply.js';
 import { answerGroupQuery, GROUP_QUERY_TYPES } from '../groups/answer-group-query.js';
 import type { GroupQueryType } from '../groups/queries.js';
 import type { RebalanceHistory } from '../groups/rebalance-history.js';
-import { healthOf } from './health.js';
+import { healthOf, readDefaultMinIsr } from './health.js';
 import type { Image } from '../image.js';
 import { findBroker, findPartition, findTopic, listBrokers, listPartitionsOf, listTopicRecords } from '../image.js';
 import { InputReader } from '../input-reader.js';
@@ -108,7 +108,7 @@ function answerKnown({ image, replicas }: State, type: RecordQueryType, input: I
     case 'metadata':
       return { value: toClusterMetadata(image) };
     case 'health':
-      return { value: atOnce(healthOf(image)) };
+      return { value: atOnce(healthOf(image, readDefaultMinIsr(input))) };
     case 'allocate_partitions':
       return allocatePartitions(image, input);
     case 'balance':

@@ -4,15 +4,15 @@
  */
 import type { OperationAnswer } from '../answer.js';
 import { malformed } from '../answer.js';
-import { partitionCounts, partitionProblems } from './health.js';
-import type { PartitionCounts, PartitionReason } from './health.js';
+import { inheritedMinIsr, minIsrOf, partitionCounts, partitionProblems, readDefaultMinIsr } from './health.js';
+import type { HealthMembers, PartitionCounts, PartitionReason } from './health.js';
 import type { Image, TopicRecord } from '../image.js';
 import { findTopic, listBrokers, listPartitionsOf, nameOfTopic } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { sorted, type LongWork } from '../long-work.js';
 import type { BrokerInfo, PartitionInfo } from '../model.js';
 
-export interface BrowseMembers {
+export interface BrowseMembers extends HealthMembers {
   of: 'brokers' | 'topics' | 'partitions';
   /** Part of a topic's name, or of a broker's id or address. Default: everything. */
   find?: string;
@@ -58,6 +58,7 @@ interface Wanted {
   readonly onlyProblems: boolean;
   readonly offset: number;
   readonly limit: number;
+  readonly defaultMinIsr: number;
 }
 
 export function* browse(image: Image, input: InputReader): LongWork<OperationAnswer> {
@@ -91,6 +92,7 @@ function readWanted(input: InputReader): Wanted {
   const text = (name: string): string => (input.has(name) ? input.text(name, 'a text', () => true) : '');
   return {
     find: text('find'),
+    defaultMinIsr: readDefaultMinIsr(input),
     topic: input.has('topic') ? text('topic') : null,
     onlyProblems: input.flag('onlyProblems'),
     offset: input.has('offset') ? input.integer('offset', 0, Number.MAX_SAFE_INTEGER) : 0,
@@ -113,20 +115,27 @@ function* browseTopics(records: readonly TopicRecord[], wanted: Wanted): LongWor
   const rows: BrowsedTopic[] = [];
   for (const record of records) {
     const isOnPage = total >= offset && rows.length < limit;
-    const counts = onlyProblems || isOnPage ? yield* partitionCounts(record) : null;
+    const counts = onlyProblems || isOnPage ? yield* partitionCounts(record, wanted.defaultMinIsr) : null;
     if (onlyProblems && counts !== null && !hasProblems(counts)) continue;
     total += 1;
     if (!isOnPage || counts === null) continue;
     const { name, replicationFactor, config } = record.info;
+    const minInsyncReplicas = inheritedMinIsr(record.info, wanted.defaultMinIsr) ?? config.minInsyncReplicas;
     const { partitions, problems } = counts;
-    rows.push({ name, partitions, replicationFactor, minInsyncReplicas: config.minInsyncReplicas, problems });
+    rows.push({
+      name,
+      partitions,
+      replicationFactor,
+      minInsyncReplicas,
+      problems,
+    });
   }
   return { total, rows };
 }
 
 function* browsePartitions(records: readonly TopicRecord[], wanted: Wanted): LongWork<BrowsePage<BrowsedPartition>> {
   const found = new Found(wanted);
-  for (const record of records) found.take(record, yield* partitionCounts(record));
+  for (const record of records) found.take(record, yield* partitionCounts(record, wanted.defaultMinIsr));
   return { total: found.total, rows: found.rows };
 }
 
@@ -148,14 +157,15 @@ class Found {
     const { onlyProblems, offset, limit } = this.#wanted;
     const isClean = !hasProblems(counts);
     if (onlyProblems && isClean) return;
+    const minIsr = minIsrOf(record.info, this.#wanted.defaultMinIsr);
     const isOnPage = this.total + counts.partitions > offset && this.rows.length < limit;
     if (!onlyProblems && !isOnPage) this.total += counts.partitions;
-    else for (const partition of listPartitionsOf(record)) this.#takeOne(record, partition);
+    else for (const partition of listPartitionsOf(record)) this.#takeOne(partition, minIsr);
   }
 
-  #takeOne({ info: { config } }: TopicRecord, partition: PartitionInfo): void {
+  #takeOne(partition: PartitionInfo, minIsr: number): void {
     const { onlyProblems, offset, limit } = this.#wanted;
-    const problems = partitionProblems(partition, config.minInsyncReplicas);
+    const problems = partitionProblems(partition, minIsr);
     if (onlyProblems && problems.length === 0) return;
     this.total += 1;
     if (this.total > offset && this.rows.length < limit) this.rows.push(rowOf(partition, problems));

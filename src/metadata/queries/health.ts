@@ -8,7 +8,9 @@ import type { Chunk, Image, TopicRecord } from '../image.js';
 import type { LongWork } from '../long-work.js';
 import { compareCodeUnits } from '../code-units.js';
 import { PARTITIONS_PER_CHUNK } from '../image.js';
-import type { BrokerInfo, PartitionInfo } from '../model.js';
+import type { InputReader } from '../input-reader.js';
+import { changedSettingsOf } from '../settings/kafka-settings.js';
+import type { BrokerInfo, PartitionInfo, TopicInfo } from '../model.js';
 import { partitionId } from '../model.js';
 
 /**
@@ -85,14 +87,38 @@ class Tally {
 }
 
 const brokerTallies = new WeakMap<object, Tally>();
-const topicTallies = new WeakMap<object, Tally>();
+/** Only for the default of `min.insync.replicas` that was last asked for. The brokers of a cluster have one. */
+let topicTallies = { defaultMinIsr: 1, known: new WeakMap<object, Tally>() };
 /** Includes the setting, which may change while the chunk stays the same. */
 const chunkTallies = new WeakMap<Chunk, { readonly minInsyncReplicas: number; readonly tally: Tally }>();
 
-export function* healthOf(image: Image): LongWork<MetadataHealth> {
+export interface HealthMembers {
+  /** The brokers' `min.insync.replicas`, for topics without their own. Default: 1. */
+  defaultMinIsr?: number;
+}
+
+export function readDefaultMinIsr(input: InputReader): number {
+  return input.has('defaultMinIsr') ? input.integer('defaultMinIsr', 1, Number.MAX_SAFE_INTEGER) : 1;
+}
+
+/** Null: the topic has its own setting, or the default is Kafka's. */
+export function inheritedMinIsr({ config }: Readonly<TopicInfo>, defaultMinIsr: number): number | null {
+  return defaultMinIsr === 1 || 'min.insync.replicas' in changedSettingsOf(config) ? null : defaultMinIsr;
+}
+
+/** Brokers never demand more in-sync replicas than a partition has, so their default cannot either. */
+export function minIsrOf(info: Readonly<TopicInfo>, defaultMinIsr: number): number {
+  const inherited = inheritedMinIsr(info, defaultMinIsr);
+  return inherited === null ? info.config.minInsyncReplicas : Math.min(inherited, info.replicationFactor);
+}
+
+export function* healthOf(image: Image, defaultMinIsr = 1): LongWork<MetadataHealth> {
+  if (topicTallies.defaultMinIsr !== defaultMinIsr) topicTallies = { defaultMinIsr, known: new WeakMap() };
+  const { known } = topicTallies;
+  const count = (tally: Tally, record: TopicRecord): LongWork<void> => tallyTopic(tally, record, defaultMinIsr);
   const all = new Tally();
   for (const bucket of image.brokers) yield* addBucket(all, bucket, brokerTallies, tallyBroker);
-  for (const bucket of image.topics) yield* addBucket(all, bucket, topicTallies, tallyTopic);
+  for (const bucket of image.topics) yield* addBucket(all, bucket, known, count);
   const { brokers, topics, partitions } = all;
   return {
     brokers,
@@ -129,8 +155,8 @@ function* tallyBroker(tally: Tally, broker: Readonly<BrokerInfo>): LongWork<void
   if (isFenced(broker)) tally.find('fencedBrokers', String(broker.id));
 }
 
-function* tallyTopic(tally: Tally, { info, chunks }: TopicRecord): LongWork<void> {
-  const { minInsyncReplicas } = info.config;
+function* tallyTopic(tally: Tally, { info, chunks }: TopicRecord, defaultMinIsr: number): LongWork<void> {
+  const minInsyncReplicas = minIsrOf(info, defaultMinIsr);
   tally.topics += 1;
   for (const chunk of chunks) {
     // An incomplete chunk is quicker to count than to look up.
@@ -181,9 +207,9 @@ export interface PartitionCounts {
   problems: Partial<Record<PartitionReason, number>>;
 }
 
-export function* partitionCounts(record: TopicRecord): LongWork<PartitionCounts> {
+export function* partitionCounts(record: TopicRecord, defaultMinIsr: number): LongWork<PartitionCounts> {
   const tally = new Tally();
-  yield* tallyTopic(tally, record);
+  yield* tallyTopic(tally, record, defaultMinIsr);
   const problems: PartitionCounts['problems'] = {};
   for (const reason of PARTITION_REASONS) if (tally.count(reason) > 0) problems[reason] = tally.count(reason);
   return { partitions: tally.partitions, problems };

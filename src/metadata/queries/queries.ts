@@ -5,7 +5,7 @@
 import type { BrowseMembers, BrowsePage } from './browse.js';
 import type { ConsumerHeartbeat } from '../groups/operations.js';
 import type { GroupHeartbeat, GroupQueryMembers, GroupQueryValue } from '../groups/queries.js';
-import type { MetadataHealth } from './health.js';
+import type { HealthMembers, MetadataHealth } from './health.js';
 import type {
   BrokerHeartbeat,
   BrokerInfo,
@@ -27,7 +27,7 @@ export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers
   list_partitions: { topic: string };
   list_reassignments: object;
   metadata: object;
-  health: object;
+  health: HealthMembers;
   /**
    * Where partitions `0..partitions-1` of such a topic would be placed now by an operation with this seed (default: 0).
    * Writes nothing. The topic need not exist, but its settings count if it does.
