@@ -129,7 +129,7 @@ async function movesWithPassword(target: Cluster, data: string, folder: string):
   assert.match(await refusal(words), /it may require TLS or a password: see --command-config\n$/);
   assert.match(
     await refusal(configured('no-ca', 'security.protocol=SSL')),
-    /UNABLE_TO_VERIFY_LEAF_SIGNATURE; check .*TLS in --command-config/,
+    /unable to verify the first certificate.*; check .*TLS in --command-config/,
   );
   assert.match(await refusal(configured('no-password', tls[1] ?? '', 'security.protocol=SSL')), /requires a user name/);
   const wrong = await refusal(configured('wrong', ...tls, ...login('SCRAM-SHA-256', 'other')));
