@@ -62,7 +62,9 @@ interface ChartProps {
 
 function Chart({ title, series, steps, format }: ChartProps): JSX.Element {
   const values = steps.flatMap((step) => series.map(({ valueOf }) => valueOf(step) ?? 0));
-  const top = niceCeiling(Math.max(0, ...values));
+  // Rates are shown as whole numbers, so their axis must not have fractions.
+  const isWhole = format === compact;
+  const top = niceCeiling(Math.max(isWhole ? 2 : 0, ...values));
   const last = steps.at(-1);
   const texts = series.map(
     ({ name, valueOf }) => `${name} ${shown(last === undefined ? null : valueOf(last), format)}`,
@@ -95,7 +97,7 @@ function Chart({ title, series, steps, format }: ChartProps): JSX.Element {
           ))}
         </svg>
         <span class="axis top">{format(top)}</span>
-        {(format !== compact || top % 2 === 0) && <span class="axis middle">{format(top / 2)}</span>}
+        {(!isWhole || top % 2 === 0) && <span class="axis middle">{format(top / 2)}</span>}
         <span class="axis since">1 min ago</span>
       </div>
     </figure>

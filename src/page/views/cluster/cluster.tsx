@@ -104,7 +104,6 @@ function Metadata({ picture }: { readonly picture: Picture }): JSX.Element {
                 onGroups={readOnly ? null : setGroups}
               />
               <Links picture={picture} traffic={traffic} selection={selection} onSelect={setSelection} />
-              {!readOnly && <GroupEditor picture={picture} groups={groups} onGroups={setGroups} />}
             </>
           ) : (
             <Engine engine={engine} />
@@ -112,6 +111,7 @@ function Metadata({ picture }: { readonly picture: Picture }): JSX.Element {
         </div>
         <div class="column">
           {engine === null && <Nodes picture={picture} />}
+          {engine === null && !readOnly && <GroupEditor picture={picture} groups={groups} onGroups={setGroups} />}
           <Charts history={history} picture={picture} />
           <EventFeed events={events} />
         </div>
