@@ -13,7 +13,7 @@ import { inWords } from '../../state/setting-text.js';
 
 const SOURCES: Readonly<Record<BrokerSetting['source'], string>> = {
   DYNAMIC_BROKER_CONFIG: 'set for this broker',
-  DYNAMIC_DEFAULT_BROKER_CONFIG: 'set for all brokers',
+  DYNAMIC_DEFAULT_BROKER_CONFIG: 'cluster default',
   STATIC_BROKER_CONFIG: 'set at the start',
   DEFAULT_CONFIG: "Kafka's default",
 };
