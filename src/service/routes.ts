@@ -124,7 +124,9 @@ function addTopicRoutes(app: App, { served: { cluster }, store, longAnswers }: P
     const topic = await store.getTopic(name, waitOf(context));
     if (topic === undefined) throw topicNotFound(name);
     const settings = effectiveSettingsOf(topic.config, cluster?.topicDefaults);
-    return context.json(settings.map((setting): ServedSetting => ({ ...setting, isSet: setting.source === 'topic' })));
+    return context.json(
+      settings.map((setting): ServedSetting => ({ ...setting, isSet: setting.source === 'DYNAMIC_TOPIC_CONFIG' })),
+    );
   });
   app.patch('/v1/topics/:name/configs', async (context) => {
     const { changes, validateOnly } = context.var.body;

@@ -118,8 +118,8 @@ test('topics: create, look, settings, partitions, delete', async () => {
   assert.equal(
     settings.filter(({ key }) => ['retention.ms', 'cleanup.policy', 'message.format.version'].includes(key)),
     [
-      { key: 'retention.ms', value: '2000', source: 'topic', isSet: true },
-      { key: 'cleanup.policy', value: 'delete', source: 'default', isSet: false },
+      { key: 'retention.ms', value: '2000', source: 'DYNAMIC_TOPIC_CONFIG', isSet: true },
+      { key: 'cleanup.policy', value: 'delete', source: 'DEFAULT_CONFIG', isSet: false },
     ],
   );
   await expectError(404, 'TopicNotFound', 'GET /v1/topics/absent/configs');

@@ -69,7 +69,12 @@ test('every setting has the value and the source that DescribeConfigs reports', 
   await admin.connect();
   const asked = { resources: [{ type: 2, name: 'visits' }], includeSynonyms: false };
   const { resources } = await admin.describeConfigs(asked).finally(() => admin.disconnect());
-  const sources: Record<number, string> = { 1: 'topic', 3: 'cluster', 4: 'broker', 5: 'default' };
+  const sources: Record<number, string> = {
+    1: 'DYNAMIC_TOPIC_CONFIG',
+    3: 'DYNAMIC_DEFAULT_BROKER_CONFIG',
+    4: 'STATIC_BROKER_CONFIG',
+    5: 'DEFAULT_CONFIG',
+  };
   const served = (await ask(service, 'GET /v1/topics/visits/configs')).body as ServedSetting[];
   assert.equal(
     served.map(({ key, value, source }) => [key, value, source]),

@@ -58,7 +58,10 @@ export type ShownTopic = TopicInfo & { readonly settings?: readonly EffectiveSet
 
 /** The settings that the topic or the brokers set. */
 export function givenSettings({ settings, config }: ShownTopic): readonly EffectiveSetting[] {
-  return settings ?? Object.entries(changedSettingsOf(config)).map(([key, value]) => ({ key, value, source: 'topic' }));
+  return (
+    settings ??
+    Object.entries(changedSettingsOf(config)).map(([key, value]) => ({ key, value, source: 'DYNAMIC_TOPIC_CONFIG' }))
+  );
 }
 
 export function settingsText(settings: readonly EffectiveSetting[]): string {
@@ -70,7 +73,7 @@ function amountOf(
   name: string,
   field: 'minInsyncReplicas' | 'retentionMs' | 'retentionBytes',
 ): number {
-  const inherited = topic.settings?.find(({ key, source }) => key === name && source !== 'topic');
+  const inherited = topic.settings?.find(({ key, source }) => key === name && source !== 'DYNAMIC_TOPIC_CONFIG');
   return inherited === undefined ? topic.config[field] : Number(inherited.value);
 }
 
@@ -106,7 +109,7 @@ const TOPIC_COLUMNS: readonly Column<ShownTopic>[] = [
 /** A last column names the settings that come from the brokers, if there are any. */
 export function topicColumns(topics: readonly ShownTopic[]): readonly Column<ShownTopic>[] {
   const text = ({ settings = [] }: ShownTopic): string =>
-    orDash(settings.flatMap(({ key, source }) => (source === 'topic' ? [] : key)).join());
+    orDash(settings.flatMap(({ key, source }) => (source === 'DYNAMIC_TOPIC_CONFIG' ? [] : key)).join());
   const isNeeded = topics.some((topic) => text(topic) !== '-');
   return isNeeded ? [...TOPIC_COLUMNS, { heading: 'FROM THE BROKERS', text, wide: true }] : TOPIC_COLUMNS;
 }

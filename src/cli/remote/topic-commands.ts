@@ -224,16 +224,16 @@ function description({ topic, partitions }: Described): Answer {
 }
 
 const SOURCES = [
-  ['topic', 'settings'],
-  ['cluster', 'cluster default'],
-  ['broker', 'from the brokers'],
+  ['DYNAMIC_TOPIC_CONFIG', 'settings'],
+  ['DYNAMIC_DEFAULT_BROKER_CONFIG', 'cluster default'],
+  ['STATIC_BROKER_CONFIG', 'from the brokers'],
 ] as const;
 
 /** The settings that do not have Kafka's defaults, by their source. Those of the topic always have a line. */
 function settingFacts(topic: ShownTopic): (readonly [name: string, text: string])[] {
   return SOURCES.flatMap(([source, name]) => {
     const settings = givenSettings(topic).filter((setting) => setting.source === source);
-    return settings.length > 0 || source === 'topic' ? [[name, settingsText(settings)] as const] : [];
+    return settings.length > 0 || source === 'DYNAMIC_TOPIC_CONFIG' ? [[name, settingsText(settings)] as const] : [];
   });
 }
 

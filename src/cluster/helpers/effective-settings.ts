@@ -16,14 +16,14 @@ export interface TopicDefaults {
 export interface EffectiveSetting {
   key: string;
   value: string;
-  /** 'cluster' is Kafka's dynamic default of all brokers, and 'broker' is its static setting of a broker. */
-  source: 'topic' | 'cluster' | 'broker' | 'default';
+  /** Kafka's name of its origin: the topic, the whole cluster, a setting of the brokers, or Kafka's default. */
+  source: 'DYNAMIC_TOPIC_CONFIG' | 'DYNAMIC_DEFAULT_BROKER_CONFIG' | 'STATIC_BROKER_CONFIG' | 'DEFAULT_CONFIG';
 }
 
 const SOURCES: Readonly<Record<number, EffectiveSetting['source']>> = {
-  [Source.topic]: 'topic',
-  [Source.cluster]: 'cluster',
-  [Source.option]: 'broker',
+  [Source.topic]: 'DYNAMIC_TOPIC_CONFIG',
+  [Source.cluster]: 'DYNAMIC_DEFAULT_BROKER_CONFIG',
+  [Source.option]: 'STATIC_BROKER_CONFIG',
 };
 
 /** `defaults`: `cluster.topicDefaults`. `onlyGiven`: leaves out the settings that nobody has set. */
@@ -34,6 +34,6 @@ export function effectiveSettingsOf(
 ): EffectiveSetting[] {
   const onlyGiven = readFlag(readOptions(options, ['onlyGiven']), 'onlyGiven');
   return settingsOf(config, { topicDefaults: defaults?.settings ?? {} }, onlyGiven).map(
-    ({ name: key, value, configSource }) => ({ key, value, source: SOURCES[configSource] ?? 'default' }),
+    ({ name: key, value, configSource }) => ({ key, value, source: SOURCES[configSource] ?? 'DEFAULT_CONFIG' }),
   );
 }

@@ -87,7 +87,7 @@ export async function waitForConsumers(
   const members = integer(given['members'], 'members', 1, [1, MAX_GROUP_MEMBERS]);
   const what = `position of the consumers of group ${groupId}`;
   const deadline = callerDeadline(options, Math.max(CONSUMERS_TIMEOUT_MS, cluster.timeoutMs), what, names);
-  let watch: { readonly topicIds: string; readonly findMissing: PositionWatch } | undefined;
+  const watchFor = watchByTopics(cluster, groupId);
   let checkSubscribed: ((group: GroupFacts | null) => void) | undefined;
   await waitWithClient(cluster, deadline, async (client) => {
     checkSubscribed ??= watchSubscription(groupId, members, await findMissing(client, topics ?? []));
@@ -101,10 +101,17 @@ export async function waitForConsumers(
     if (typeof listed === 'string') return listed;
     const { partitions, topicIds } = listed;
     if (partitions.length === 0) return 'it has no topics yet';
-    // A position in a deleted topic says nothing about a new one of the same name.
-    if (watch?.topicIds !== topicIds) watch = { topicIds, findMissing: await cluster.watchPositions(groupId) };
-    return watch.findMissing(client, group, partitions);
+    return (await watchFor(topicIds))(client, group, partitions);
   });
+}
+
+/** Other topic ids get a new watch, since a position in a deleted topic says nothing about a new one of that name. */
+function watchByTopics(cluster: ReachedCluster, groupId: string): (topicIds: string) => Promise<PositionWatch> {
+  let known: { readonly topicIds: string; readonly watch: Promise<PositionWatch> } | undefined;
+  return (topicIds) => {
+    if (known?.topicIds !== topicIds) known = { topicIds, watch: cluster.watchPositions(groupId) };
+    return known.watch;
+  };
 }
 
 /** A name is misspelt if its topic did not exist, and the complete group keeps reading only others. */

@@ -148,26 +148,32 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
   const { settings, sessionTimeoutMs } = must(shared[0], 'settings');
   if (!shared.every((each) => isDeepStrictEqual(each, shared[0]))) throw differenceOf(configs);
   const givenTexts = { ...shownTexts(first), ...securityTexts(settings.authorization !== null, plans.at(0)) };
-  const isGiven = (option: keyof BrokerOptions, name: string): boolean =>
-    options[option] !== undefined || configs.some(({ texts }) => texts.has(name));
   const folder = folderOf(first, dataDir);
   const warnings = [...leftOver(configs), ...plans.warnings];
   return {
     initial,
     plans,
     settings: { ...settings, givenTexts, initialIds: initial.map(({ id }) => id) },
-    givenCounts: {
-      ...(isGiven('defaultPartitions', 'num.partitions') && { partitions: settings.defaultPartitions }),
-      ...(isGiven('defaultReplicationFactor', 'default.replication.factor') && {
-        replicationFactor: settings.defaultReplicationFactor,
-      }),
-    },
+    givenCounts: givenCountsOf(options, configs, settings),
     dataDir: folder,
     sessionTimeoutMs,
     onWarning: onWarning as (message: string) => void,
     warn() {
       for (const warning of warnings) (onWarning as (message: string) => void)(warning);
     },
+  };
+}
+
+function givenCountsOf(
+  options: GivenOptions,
+  configs: readonly SettingReader[],
+  { defaultPartitions: partitions, defaultReplicationFactor: replicationFactor }: ResolvedBrokerOptions['settings'],
+): ResolvedBrokerOptions['givenCounts'] {
+  const isGiven = (option: keyof BrokerOptions, name: string): boolean =>
+    options[option] !== undefined || configs.some(({ texts }) => texts.has(name));
+  return {
+    ...(isGiven('defaultPartitions', 'num.partitions') && { partitions }),
+    ...(isGiven('defaultReplicationFactor', 'default.replication.factor') && { replicationFactor }),
   };
 }
 

@@ -103,6 +103,10 @@ export interface FoundTopic {
   readonly leaders: readonly number[];
 }
 
+function refusal(code: number, reason: string, detail: string | null | undefined): KafkaError {
+  return new KafkaError(errorName(code), (detail ?? '') === '' ? reason : `${reason}: ${detail}`);
+}
+
 export class KafkaClient {
   /** False: a request about a partition without a running leader rejects with `MissingLeader`. */
   waitsForLeaders = true;
@@ -205,10 +209,7 @@ export class KafkaClient {
       if (answer !== undefined) this.#responders.add(leader);
       else if (!this.waitsForLeaders) throw new MissingLeader(reason);
       if (answer?.errorCode === ErrorCode.NONE) return answer;
-      if (!PASSING.has(code)) {
-        const detail = answer?.errorMessage ?? '';
-        throw new KafkaError(errorName(code), detail === '' ? reason : `${reason}: ${detail}`);
-      }
+      if (!PASSING.has(code)) throw refusal(code, reason, answer?.errorMessage);
       this.forget(topic);
       await this.#transport.pause(reason);
     }

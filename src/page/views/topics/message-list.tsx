@@ -138,18 +138,25 @@ interface FootProps {
   readonly shown: number;
 }
 
-function Foot({ query: { count, isNewestFirst }, end: { hasMore, cursor }, shown }: FootProps): JSX.Element | null {
+function Count({ query: { isNewestFirst }, end: { hasMore }, shown }: FootProps): JSX.Element {
   const { open = '', follow, page = '' } = useQuery();
-  if (shown === 0 && page === '') return null;
+  return (
+    <span class="note">
+      {hasMore && page === '' && `The ${isNewestFirst ? 'newest' : 'first'} `}
+      {plural(shown, 'message')}.{hasMore && ' There are more.'}
+      {open !== '' && follow !== 'false' && ' The list stands still while a message is open.'}
+    </span>
+  );
+}
+
+function Foot(props: FootProps): JSX.Element | null {
+  const [{ count, isNewestFirst }, { hasMore, cursor }] = [props.query, props.end];
+  const { page = '' } = useQuery();
+  if (props.shown === 0 && page === '') return null;
   const [first, further] = isNewestFirst ? ['newest', 'Older'] : ['first', 'Later'];
-  const whichOnes = hasMore && page === '' ? `The ${first} ` : '';
   return (
     <div class="pages">
-      <span class="note">
-        {whichOnes}
-        {plural(shown, 'message')}.{hasMore && ' There are more.'}
-        {open !== '' && follow !== 'false' && ' The list stands still while a message is open.'}
-      </span>
+      <Count {...props} />
       {page !== '' && (
         <button type="button" onClick={() => go(withQuery({ page: '', open: '' }))}>
           Back to the {first}

@@ -16,10 +16,10 @@ import { useQuery } from '../../location.js';
 import { inWords, DEFAULT_SETTINGS } from '../../state/setting-text.js';
 
 const SOURCES: Readonly<Record<Setting['source'], string>> = {
-  topic: 'this topic',
-  cluster: 'cluster default',
-  broker: 'the brokers',
-  default: "Kafka's default",
+  DYNAMIC_TOPIC_CONFIG: 'this topic',
+  DYNAMIC_DEFAULT_BROKER_CONFIG: 'cluster default',
+  STATIC_BROKER_CONFIG: 'the brokers',
+  DEFAULT_CONFIG: "Kafka's default",
 };
 
 export function Settings({ topic }: { readonly topic: string }): JSX.Element {
@@ -45,7 +45,7 @@ export function Settings({ topic }: { readonly topic: string }): JSX.Element {
             name: 'source',
             share: 20,
             isWideOnly: true,
-            cell: ({ source }) => <span class={source === 'default' ? 'soft' : ''}>{SOURCES[source]}</span>,
+            cell: ({ source }) => <span class={source === 'DEFAULT_CONFIG' ? 'soft' : ''}>{SOURCES[source]}</span>,
           },
           useAbilities().mayChange && {
             name: 'actions',
@@ -67,13 +67,13 @@ export function Settings({ topic }: { readonly topic: string }): JSX.Element {
 /** Those of the topic come first, then those of the brokers, and then the usual ones. */
 function byUse(one: Setting, other: Setting): number {
   const rank = ({ key, isSet, source }: Setting): number =>
-    isSet ? 0 : source === 'broker' ? 1 : DEFAULT_SETTINGS.has(key) ? 2 : 3;
+    isSet ? 0 : source === 'STATIC_BROKER_CONFIG' ? 1 : DEFAULT_SETTINGS.has(key) ? 2 : 3;
   return rank(one) - rank(other) || one.key.localeCompare(other.key, 'en');
 }
 
 function Value({ setting: { key, value, isSet, source } }: { readonly setting: Setting }): JSX.Element {
   return (
-    <div class={source === 'default' ? 'with-remark soft' : 'with-remark'}>
+    <div class={source === 'DEFAULT_CONFIG' ? 'with-remark soft' : 'with-remark'}>
       <Name text={value === '' ? '–' : value} /> <span class="remark">{inWords(key, value)}</span>{' '}
       {isSet && <span class="badge accent">set</span>}
     </div>

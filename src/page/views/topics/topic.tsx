@@ -37,7 +37,6 @@ export function TopicView({ topic, tab }: TopicProps & { readonly tab: string | 
   const { mayChange, brokers } = useAbilities();
   const { value, failure } = usePolled<BrowsePage<TopicRow>>(`/v1/browse/topics${searchOf({ topic })}`);
   const row = value?.rows[0];
-  const isReplaced = useIsReplaced(row?.id);
   const tabs = brokers > 0 ? TABS : TABS.slice(1);
   const current = tabs.find((each) => each.tab === tab) ?? TABS[brokers > 0 ? 0 : 1];
   return (
@@ -46,14 +45,10 @@ export function TopicView({ topic, tab }: TopicProps & { readonly tab: string | 
         {mayChange && row !== undefined && <TopicDeeds topic={topic} />}
       </ViewHead>
       <FailureNote failure={failure} />
+      <Replacement row={row} />
       {value?.total === 0 && <p class="panel none">There is no such topic. It appears here once it is created.</p>}
       {row !== undefined && (
         <>
-          {isReplaced && (
-            <p class="banner" role="status">
-              This is a new topic. The earlier one of this name was deleted.
-            </p>
-          )}
           <Tabs
             label="Parts of the topic"
             tabs={tabs.map((each) => [each.name, { view: 'topics', name: topic, tab: each.tab }])}
@@ -66,8 +61,9 @@ export function TopicView({ topic, tab }: TopicProps & { readonly tab: string | 
   );
 }
 
-/** Offsets in the URL belong to the former topic. They would hide the first messages of the new one, so they go. */
-function useIsReplaced(id: string | undefined): boolean {
+/** Says that a new topic has the name. Offsets in the URL would hide its first messages, so they are removed. */
+function Replacement({ row }: { readonly row: TopicRow | undefined }): JSX.Element | null {
+  const id = row?.id;
   const known = useRef(id);
   const [isReplaced, setReplaced] = useState(false);
   useEffect(() => {
@@ -78,7 +74,12 @@ function useIsReplaced(id: string | undefined): boolean {
     }
     known.current = id;
   }, [id]);
-  return isReplaced;
+  if (!isReplaced || row === undefined) return null;
+  return (
+    <p class="banner" role="status">
+      This is a new topic. The earlier one of this name was deleted.
+    </p>
+  );
 }
 
 function factsOf(row: TopicRow, hasMessages: boolean): ([string, JSX.Element | string] | false)[] {
