@@ -1,8 +1,10 @@
-/** Names every fault that is in force, for the page and for `conclave status`. */
+/** Names every fault that is in force, for the page and the command. */
 import type {
   BrokerLinkStatus,
   BrokerMetrics,
+  Cluster,
   ClusterMetrics,
+  ClusterStatus,
   DisturbedRequests,
   LinkMetrics,
   NodeStatus,
@@ -25,16 +27,26 @@ export interface FaultInForce {
 
 export function faultsInForce({ cluster }: Served, status: ServedStatus, metrics: ClusterMetrics): FaultInForce[] {
   if (cluster === null || isEtcd(status)) return [];
-  // A broker that has ended and was unregistered has left the cluster.
-  const isMember = (id: number): boolean => status.brokers?.started.includes(id) ?? false;
-  const brokerLinks = linksOf(cluster).map((link) => link.status());
   return [
-    ...metrics.brokers.filter(({ broker }) => isMember(broker)).flatMap(ofBroker),
+    ...metrics.brokers.filter(({ broker }) => isMember(status, broker)).flatMap(ofBroker),
     ...status.nodes.flatMap(ofNode),
-    ...cluster.disturbances().map(ofRequests),
-    ...brokerLinks.filter(({ ends }) => ends.every(isMember)).flatMap(ofBrokerLink),
+    ...faultsBesideHealth(cluster, status),
     ...metrics.links.flatMap(ofLink),
   ];
+}
+
+/** The faults of requests and of links between brokers, under which a cluster counts as healthy. */
+export function faultsBesideHealth(cluster: Cluster, status: ClusterStatus): FaultInForce[] {
+  const links = linksOf(cluster).map((link) => link.status());
+  return [
+    ...cluster.disturbances().map(ofRequests),
+    ...links.filter(({ ends }) => ends.every((id) => isMember(status, id))).flatMap(ofBrokerLink),
+  ];
+}
+
+/** A broker that has ended and was unregistered has left the cluster. */
+function isMember({ brokers }: ClusterStatus, id: number): boolean {
+  return brokers?.started.includes(id) ?? false;
 }
 
 function ofBroker({ broker: id, state }: BrokerMetrics): FaultInForce[] {

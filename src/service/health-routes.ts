@@ -1,6 +1,7 @@
 /** The health checks. Unlike `healthy` in the library, they also fail if brokers were started and none serves. */
 import { whyBrokersLack, whyNoBrokerServes } from '../broker-health.js';
 import { invalid } from './error-response.js';
+import { faultsBesideHealth } from './faults-in-force.js';
 import type { Parts } from './parts.js';
 import { isEtcd, type ServedStatus } from './served.js';
 import type { App } from './web.js';
@@ -15,7 +16,9 @@ export function addHealthRoutes(app: App, { served }: Parts): void {
   app.get('/v1/health', async (context) => {
     const brokers = context.req.query('brokers') ?? 'false';
     if (brokers !== 'true' && brokers !== 'false') throw invalid('brokers must be true or false');
-    return context.json(healthOf(await served.status(), brokers === 'true'));
+    const status = await served.status();
+    const faults = served.cluster === null || isEtcd(status) ? [] : faultsBesideHealth(served.cluster, status);
+    return context.json({ ...healthOf(status, brokers === 'true'), ...(faults.length > 0 && { faults }) });
   });
 }
 

@@ -29,7 +29,8 @@ interface Status {
 }
 
 /** The leader is a node, or a process if etcd orders the entries. */
-type Health = Pick<ClusterStatus, 'healthy' | 'metadata' | 'brokerProblems'> & { reasons: readonly HealthProblem[] } & (
+type Health = Pick<ClusterStatus, 'healthy' | 'metadata' | 'brokerProblems'> &
+  Pick<Status, 'faults'> & { reasons: readonly HealthProblem[] } & (
     Pick<ClusterStatus, 'leader'> | (Pick<EtcdStatus, 'engine' | 'controller' | 'writer'> & ReportedRefusals)
   );
 
@@ -152,7 +153,7 @@ function leaderName(answer: Health): string | null {
 }
 
 function healthAnswer(answer: Health): Answer {
-  const { healthy, reasons, metadata, brokerProblems = [] } = answer;
+  const { healthy, reasons, metadata, brokerProblems = [], faults = [] } = answer;
   const refused = ('engine' in answer && answer.refused) || [];
   const details = new Set([...reasons, ...refused, ...(metadata?.problems ?? [])].map(({ detail }) => detail));
   return {
@@ -163,7 +164,9 @@ function healthAnswer(answer: Health): Answer {
       const by = leader === null ? 'no leader' : `${leader} leads`;
       return [
         `${colour(healthy ? 'healthy' : 'unhealthy')}, ${by}`,
-        ...[...details, ...brokerProblems].map((line) => printable(`! ${line}`)),
+        ...[...details, ...brokerProblems, ...faults.map(({ text }) => `fault: ${text}`)].map((line) =>
+          printable(`! ${line}`),
+        ),
       ].join('\n');
     },
     exitCode: healthy ? ExitCode.ok : ExitCode.unhealthy,

@@ -21,6 +21,8 @@ export interface LiveState {
   /** The brokers that run in this process or can be restarted. */
   brokers: readonly BrokerMetrics[];
   groups: readonly Omit<ConsumerGroup, 'offsets' | 'partitions'>[];
+  /** Those that the status does not name. */
+  faults: readonly string[];
   /** The newest comes last. */
   events: readonly LiveEvent[];
 }
@@ -66,7 +68,7 @@ interface Upper {
 /** The tables of brokers and groups appear if they leave space for events, even if there is none for blank lines. */
 function upperPart(state: LiveState, nodes: readonly string[], rows: number, colours: Colours): Upper {
   const title = [titleLine(state, colours)];
-  const troubles = troubleLines(state.status, colours);
+  const troubles = troubleLines(state, colours);
   const facts = factLines(state);
   const tables = [brokerLines(state.brokers, colours), groupLines(state.groups, colours)].filter(
     ({ length }) => length > 0,
@@ -153,11 +155,13 @@ function sumText(groups: LiveState['groups'], figure: 'lag' | 'waiting'): string
   return lagText(counts.reduce((sum, count) => (sum === null || count === null ? null : sum + count), 0));
 }
 
-function troubleLines({ problems, metadata, brokerProblems = [] }: ClusterStatus, colours: Colours): string[] {
+function troubleLines({ status, faults }: LiveState, colours: Colours): string[] {
+  const { problems, metadata, brokerProblems = [] } = status;
   return [
     ...problems.map((problem) => colours.red(printable(`! ${problem}`))),
     ...(metadata?.problems ?? []).map(({ detail }) => colours.yellow(printable(`! ${detail}`))),
     ...brokerProblems.map((line) => colours.yellow(printable(`! ${line}`))),
+    ...faults.map((line) => colours.yellow(printable(`! fault: ${line}`))),
   ];
 }
 

@@ -5,6 +5,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster, MetadataStore } from '../../index.js';
+import { faultsBesideHealth } from '../../service/faults-in-force.js';
 import { clusterLine } from '../output/event-lines.js';
 import { followEvents, writeEvents, type ShownEvent } from './live-events.js';
 import { screenLines, type LiveEvent, type LiveState } from './live-screen.js';
@@ -100,7 +101,7 @@ async function pause(durationMs: number, signal: AbortSignal): Promise<void> {
   await delay(durationMs, undefined, { signal }).catch(() => undefined);
 }
 
-/** Counts the operations between two looks. */
+/** Counts the operations between two polls. */
 function createPoll({ cluster, url }: ShownCluster): () => Promise<Omit<LiveState, 'events'>> {
   const startedAtMs = performance.now();
   let before: { appliedIndex: number; atMs: number } | undefined;
@@ -117,6 +118,7 @@ function createPoll({ cluster, url }: ShownCluster): () => Promise<Omit<LiveStat
       before === undefined ? null : (Math.max(0, appliedIndex - before.appliedIndex) * 1_000) / (atMs - before.atMs);
     before = { appliedIndex, atMs };
     const { writesPending } = client;
-    return { url, status, upMs: atMs - startedAtMs, operationsPerSecond, writesPending, brokers, groups };
+    const faults = faultsBesideHealth(cluster, status).map(({ text }) => text);
+    return { url, status, upMs: atMs - startedAtMs, operationsPerSecond, writesPending, brokers, groups, faults };
   };
 }

@@ -48,6 +48,10 @@ test('the status names the faults in force, also those of a drill, and stays hea
     '           the link between brokers 1 and 2 is slowed by 5 ms',
   ];
   assert.equal((await printed('status', '--url', service.url)).split('\n').slice(1, 4), lines);
+  assert.match(
+    await printed('health', '--url', service.url),
+    /^healthy, .*\n! fault: all requests .*\n! fault: the link/,
+  );
   await fetch(`${service.url}/v1/disturbances/${held.id}`, { method: 'DELETE' });
   await cluster.heal();
   assert.equal(await (await fetch(`${service.url}/v1/faults`)).json(), []);

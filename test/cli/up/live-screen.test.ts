@@ -57,7 +57,7 @@ function ill(): ClusterStatus {
 function live(changes: Partial<LiveState> = {}): LiveState {
   const url = 'http://127.0.0.1:7400';
   const figures = { upMs: 3_723_000, operationsPerSecond: 119.6, writesPending: 1 };
-  return { url, status: status(), ...figures, brokers: [], groups: [], events: [], ...changes };
+  return { url, status: status(), ...figures, brokers: [], groups: [], faults: [], events: [], ...changes };
 }
 
 function linesAt(size: ScreenSize, changes: Partial<LiveState> = {}): string[] {
@@ -65,6 +65,11 @@ function linesAt(size: ScreenSize, changes: Partial<LiveState> = {}): string[] {
 }
 
 const NEWS = Array.from({ length: 300 }, (_, number) => ({ at: 0, text: `event ${number}` }));
+
+test('a healthy cluster names the faults of its requests', () => {
+  const lines = linesAt({ columns: 80, rows: 24 }, { faults: ['Produce requests wait 5 ms'] });
+  assert.ok(lines.includes('! fault: Produce requests wait 5 ms'), lines.join('\n'));
+});
 
 test('80x24: health, nodes, figures, events, and how to continue', () => {
   const lines = linesAt({ columns: 80, rows: 24 }, { events: NEWS.slice(0, 2) });
