@@ -192,7 +192,7 @@ test('a reader that closes the pipe causes no error, and any other failed write 
   const closed = await inShell(`topic list -o json | head -c 5`, at(service));
   assert.is(closed, '[{"na');
   const full = await inShell(`topic list -o json > /dev/full; echo $?`, at(service));
-  assert.match(full, /^conclave: .*no space left.*\n1\n$/);
+  assert.match(full, /^conclave: .*storage is full.*\n1\n$/);
 });
 
 /** Both outputs of `conclave` with arguments that a shell parses. */
