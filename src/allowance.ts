@@ -28,12 +28,10 @@ export class Allowance {
     this.#arm();
   }
 
-  /** Below 0 once the time is used up. */
-  get remainingMs(): number {
-    const passedMs = performance.now() - this.#countedAt;
-    if (passedMs < TICK_MS) return this.#remainingMs - passedMs;
-    this.#count();
-    return this.#remainingMs;
+  /** When the time is used up if the process runs from now on, on the clock of `performance.now()`. */
+  get endsAt(): number {
+    if (performance.now() - this.#countedAt >= TICK_MS) this.#count();
+    return this.#countedAt + this.#remainingMs;
   }
 
   /** Begins again with this limit. */

@@ -56,7 +56,7 @@ export class StartDeadline implements Deadline {
   }
 
   get at(): number {
-    return performance.now() + this.#allowance.remainingMs;
+    return this.#allowance.endsAt;
   }
 
   /** Extends the deadline after progress that cannot repeat for ever. An election, for instance, does not count. */
@@ -81,7 +81,7 @@ export async function patiently<T>(limitMs: number, attempt: (timeoutMs: number)
       try {
         return await attempt(timeoutMs);
       } catch (error) {
-        timeoutMs = Math.floor(allowance.remainingMs);
+        timeoutMs = Math.floor(allowance.endsAt - performance.now());
         const isLate = error instanceof ClusterError && LATE.includes(error.code);
         if (!isLate || timeoutMs < SHORTEST_ATTEMPT_MS) throw error;
       }
