@@ -12,6 +12,7 @@ const COPIED = [
   'src/random.js',
   'src/consensus/raft',
   'src/simulation',
+  'test/consensus/raft/support/state-copy.js',
   'test/exploration',
 ];
 const compiled = fileURLToPath(new URL('../../', import.meta.url));

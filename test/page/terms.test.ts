@@ -30,10 +30,13 @@ test('a URL that somebody has edited still leads to a view', () => {
 });
 
 test('only the terms of the chosen start reach the service, and no more messages than it allows', () => {
-  assert.is(messageQuery({ offset: '5', count: 'x' }).search, '?last=50&as=schema');
-  assert.is(messageQuery({ from: 'offset', offset: '5', count: '5000' }).search, '?offset=5&limit=1000&as=schema');
-  assert.is(messageQuery({ from: 'time', time: '1960-01-01T00:00' }).search, '?time=0&limit=50&as=schema');
-  assert.is(messageQuery({ from: 'time', offset: '5' }).search, '?limit=50&as=schema');
+  assert.is(messageQuery({ offset: '5', count: 'x' }).search, '?last=50&as=schema&partial=true');
+  assert.is(
+    messageQuery({ from: 'offset', offset: '5', count: '5000' }).search,
+    '?offset=5&limit=1000&as=schema&partial=true',
+  );
+  assert.is(messageQuery({ from: 'time', time: '1960-01-01T00:00' }).search, '?time=0&limit=50&as=schema&partial=true');
+  assert.is(messageQuery({ from: 'time', offset: '5' }).search, '?limit=50&as=schema&partial=true');
 });
 
 test('a search that may read the whole topic gets more time', () => {
