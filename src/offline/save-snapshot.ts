@@ -5,7 +5,7 @@ import { presentFolder } from '../consensus/storage/data-folder.js';
 import type { Disk } from '../consensus/storage/disk.js';
 import { newestSnapshot, verifySnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
 import { ClusterError, invalid } from '../errors.js';
-import { causeOf } from '../system-errors.js';
+import { causeOf, codeOf } from '../system-errors.js';
 import { absolutePath } from './absolute-path.js';
 import { readStoredCluster, type StoredCluster } from './stored-cluster.js';
 
@@ -45,7 +45,7 @@ function save(cluster: StoredCluster, target: string): SaveReport {
     disk.syncFolder(dirname(target));
   } catch (error) {
     fs.rmSync(temporary, { force: true });
-    const cause = (error as NodeJS.ErrnoException).code ?? String(error);
+    const cause = codeOf(error) ?? String(error);
     throw new ClusterError('StorageFailed', `could not write ${target}: ${causeOf(error)}`, { file: target, cause });
   }
   return { node, index: found.description.index };

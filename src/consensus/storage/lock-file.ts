@@ -7,7 +7,7 @@ import fs from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
 import { ClusterError } from '../../errors.js';
-import { causeOf } from '../../system-errors.js';
+import { causeOf, codeOf } from '../../system-errors.js';
 import { isRunning, ownIdentity, type ProcessIdentity } from './process-lookup.js';
 
 /** Plain data, since it is posted to the threads that write. */
@@ -55,7 +55,7 @@ export function readText(path: string): string | null {
   try {
     return fs.readFileSync(path, 'utf8');
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
+    if (codeOf(error) === 'ENOENT') return null;
     throw error;
   }
 }
@@ -96,7 +96,7 @@ export function keepLock({ path, token }: HeldLock): string {
     }
   } catch (error) {
     if (error instanceof ClusterError) throw error;
-    const cause = (error as NodeJS.ErrnoException).code ?? String(error);
+    const cause = codeOf(error) ?? String(error);
     if (cause === 'ENOENT') throw lost(path, 'its lock file is gone, so another process may have used it');
     throw new ClusterError('StorageFailed', `could not renew ${path}: ${causeOf(error)}`, { file: path, cause });
   }
