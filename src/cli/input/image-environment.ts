@@ -84,7 +84,7 @@ export function settingsIn(environment: NodeJS.ProcessEnv): Settings {
   return settings;
 }
 
-/** Of two variables for one setting, that with the higher rank counts. */
+/** If two variables name the same setting, the one with the higher rank wins. */
 function rankOf(variable: string, isBitnami: boolean): number {
   // Only the images of Apache and Confluent know this one.
   if (variable === 'CLUSTER_ID') return isBitnami ? 0 : 5;
@@ -157,7 +157,7 @@ async function addCertificates(settings: Settings, { environment, typed }: Compl
   }
 }
 
-/** `listeners`: the names of those with SASL. Of two passwords for one user, the one that is added later counts. */
+/** `listeners`: the names of those with SASL. If a user has two passwords, the one added later wins. */
 async function addUsers(settings: Settings, listeners: readonly string[], completion: Completion): Promise<void> {
   const add = (name: string, options: string): void => {
     if (options !== '' && !completion.typed.has(name)) settings.set(name, `${settings.get(name) ?? ''}\n${options}`);

@@ -55,7 +55,10 @@ async function endWithCluster(child: Child, cluster: Cluster, signal: AbortSigna
   child.kill('SIGKILL');
 }
 
-/** Empty unless it has ended, or half of the nodes or all brokers have failed. A kill or a stop is part of a test, and not a failure. */
+/**
+ * Empty unless the cluster has ended, or half of its nodes or all of its brokers have failed. A kill or a stop is part
+ * of a test, and not a failure.
+ */
 async function causesOfDeath(cluster: Cluster): Promise<string[]> {
   const { nodes, problems } = await cluster.status();
   if (problems.length === 0) return [];

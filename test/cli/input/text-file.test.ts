@@ -1,4 +1,4 @@
-/** Every file and pipe is read once, whoever asks for it later. */
+/** Every file and pipe is read once, and later readers get the same content. */
 import { execFileSync } from 'node:child_process';
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
