@@ -7,7 +7,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { RegistryError } from '../src/registry/errors.js';
 import type { RegistryConfig, RegistryControl } from '../src/registry/host-messages.js';
 import { serveRequest, type HttpOptions } from '../src/registry/http.js';
-import type { Members } from '../src/registry/records.js';
+import type { Change, Members } from '../src/registry/records.js';
 import { Registry } from '../src/registry/registry.js';
 import { ExchangePorts } from '../src/runtime/exchange-ports.js';
 import { serveActor, type ActorContext } from '../src/runtime/serve.js';
@@ -51,6 +51,14 @@ class RegistryActor implements RegistryControl {
 
   open(timeoutMs: number): Promise<string | null> {
     return this.#registry.open(timeoutMs).then(() => null, messageOf);
+  }
+
+  describe(): Promise<Change[]> {
+    return this.#registry.describe();
+  }
+
+  expectReset(baseline: readonly Change[]): void {
+    this.#registry.expectReset(baseline);
   }
 
   async listen(): Promise<number | string> {

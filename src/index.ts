@@ -12,6 +12,7 @@ export {
 } from './cluster/helpers/connect-kafka.js';
 export type {
   AddedBroker,
+  Baseline,
   BrokerHandle,
   BrokerLinkHandle,
   BrokerLinkStatus,

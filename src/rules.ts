@@ -80,6 +80,7 @@ export const RULES = {
   kafkaTransactionEnds: 11,
   kafkaTransactionLimits: 11,
   memberOperations: 11,
+  resetBaseline: 11,
 } as const;
 
 export type RuleName = keyof typeof RULES;

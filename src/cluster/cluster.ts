@@ -171,6 +171,13 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * applied the changes. Rejects if a majority of the nodes has lost its logs.
    */
   reset(): Promise<void>;
+  /**
+   * Makes the present topics, schemas, users, ACLs, quotas and settings the state to which `reset()` returns. Messages,
+   * groups and transactions are never part of it. With an earlier result it makes that the baseline again, and with
+   * null it removes the baseline. Nothing changes before the next reset.
+   */
+  setBaseline(earlier?: Baseline): Promise<Baseline>;
+  setBaseline(earlier: Baseline | null): Promise<Baseline | null>;
   /** Adds a node as a learner, and resolves once it is promoted to a voter. */
   addNode(options?: Wait): Promise<NodeHandle>;
   removeNode(id: number, options?: Wait): Promise<void>;
@@ -359,4 +366,9 @@ export interface LinkHandle {
   /** Replaces the faults that were set before. */
   setFaults(faults: LinkFaults, options?: { from?: number }): Promise<void>;
   status(): Promise<LinkStatus>;
+}
+
+/** A state to which resets can return. It is only good for `setBaseline`. */
+export interface Baseline {
+  readonly [Symbol.toStringTag]: 'Baseline';
 }

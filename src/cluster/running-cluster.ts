@@ -17,6 +17,7 @@ import { callerDeadline, deadlineIn, remainingMs, type Deadline } from '../store
 import type { ClusterHost } from './hosts/cluster-host.js';
 import type {
   AddedBroker,
+  Baseline,
   BrokerHandle,
   BrokerLinkHandle,
   Cluster,
@@ -31,6 +32,7 @@ import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/di
 import type { ClusterEvent } from './events.js';
 import { gatherMetrics } from './metrics/gather.js';
 import { createLinkHandle, createNodeHandle } from './handles.js';
+import { contentOf, takeBaseline, type BaselineContent } from './helpers/baseline.js';
 import type { TopicDefaults } from './helpers/effective-settings.js';
 import type { ReachedCluster } from './helpers/helper-client.js';
 import { dismiss, enlist } from './hosts/membership.js';
@@ -50,8 +52,9 @@ export class RunningCluster implements Cluster {
   readonly #reached: ReachedCluster;
   /** Only one membership change at a time is allowed. */
   #changingMembers = false;
-  /** Resets run one after the other. Never rejects. */
-  #lastReset: Promise<void> = Promise.resolve();
+  /** Resets and changes of the baseline run one after the other. Never rejects. */
+  #lastTurn: Promise<unknown> = Promise.resolve();
+  #baseline: BaselineContent | null = null;
 
   constructor(host: ClusterHost) {
     this.#host = host;
@@ -131,10 +134,25 @@ export class RunningCluster implements Cluster {
   /** A declared parameter would make Jest wait for a callback if this is given to it as a hook. */
   async reset(...more: unknown[]): Promise<void> {
     if (more[0]?.constructor === Object) readOptions(more[0]);
+    await this.#inTurn(() => resetCluster(this, this.#host, this.#baseline));
+  }
+
+  setBaseline(earlier?: Baseline): Promise<Baseline>;
+  setBaseline(earlier: Baseline | null): Promise<Baseline | null>;
+  async setBaseline(earlier?: Baseline | null): Promise<Baseline | null> {
+    return this.#inTurn(async () => {
+      this.#checkRuns();
+      const baseline = earlier === undefined ? await takeBaseline(this.#host, this.store()) : earlier;
+      this.#baseline = baseline === null ? null : contentOf(baseline);
+      return baseline;
+    });
+  }
+
+  #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
     this.#checkMetadata();
-    const reset = this.#lastReset.then(() => resetCluster(this, this.#host));
-    this.#lastReset = reset.catch(() => undefined);
-    await reset;
+    const done = this.#lastTurn.then(work);
+    this.#lastTurn = done.catch(() => undefined);
+    return done;
   }
 
   store(options?: { node?: number }): MetadataStore {

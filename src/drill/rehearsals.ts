@@ -1,6 +1,6 @@
 /** Runs the user's test once, with or without a fault, on a cluster that is as it was at its start. */
 import type { Finding } from '../broker/findings.js';
-import type { Cluster } from '../cluster/cluster.js';
+import type { Baseline, Cluster } from '../cluster/cluster.js';
 import { ClusterError } from '../errors.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { Date } from '../real-time.js';
@@ -43,6 +43,7 @@ export class Rehearsals {
   #isReusable = false;
   /** The topics with which the cluster starts. */
   #topics: readonly TopicInfo[] = [];
+  #baseline: Baseline | null = null;
   brokers = 0;
 
   constructor(start: () => Promise<Rig>, signal: AbortSignal) {
@@ -118,35 +119,27 @@ export class Rehearsals {
 
   async #prepare(): Promise<Rig> {
     // The test may have stopped the cluster, or changed its members.
-    if (this.#isReusable && this.#rig?.cluster.brokerIds.length === this.brokers) {
-      const rig = this.#rig;
-      if (
-        await this.#reset(rig.cluster).then(
-          () => true,
-          () => false,
-        )
-      )
-        return rig;
-    }
+    const used = this.#isReusable ? this.#rig : null;
+    if (used?.cluster.brokerIds.length === this.brokers && (await this.#reset(used.cluster))) return used;
     await this.stop();
     const rig = (this.#rig = await this.#start());
     this.brokers = rig.cluster.brokerIds.length;
     const store = rig.cluster.store();
     this.#topics = await store.listTopics().finally(() => store.close());
+    this.#baseline = await rig.cluster.setBaseline();
+    await rig.cluster.setBaseline(null);
     return rig;
   }
 
-  async #reset(cluster: Cluster): Promise<void> {
-    await cluster.reset();
-    const store = cluster.store();
+  /** Each test begins without a baseline, so its own reset deletes all topics. False: the cluster is unusable. */
+  async #reset(cluster: Cluster): Promise<boolean> {
     try {
-      // A schema registry has created its topic again.
-      const present = new Set((await store.listTopics()).map(({ name }) => name));
-      for (const { name, numPartitions: partitions, replicationFactor, config } of this.#topics) {
-        if (!present.has(name)) await store.createTopic(name, { partitions, replicationFactor, config });
-      }
-    } finally {
-      await store.close();
+      await cluster.setBaseline(this.#baseline);
+      await cluster.reset();
+      await cluster.setBaseline(null);
+      return true;
+    } catch {
+      return false;
     }
   }
 }

@@ -4,12 +4,14 @@
  */
 import { has } from '../rules.js';
 import { malformed, type OperationAnswer } from './answer.js';
+import { readBaseline, type MetadataBaseline } from './baseline.js';
 import { compareCodeUnits } from './code-units.js';
 import { listGroups, removeGroup } from './groups/group-image.js';
 import { removeBroker, removeTopic } from './image-draft.js';
 import { eachTopicRecord, listBrokers, listPartitionsOf, type ImageDraft, type TopicRecord } from './image.js';
 import type { InputReader } from './input-reader.js';
 import { MAX_BROKER_ID, MAX_BROKERS_PER_OPERATION } from './limits.js';
+import type { OperationContext } from './operation-handler.js';
 import { clearSettings } from './settings/resource-settings.js';
 import { eachTransaction } from './transactions/transaction-image.js';
 
@@ -17,12 +19,22 @@ import { eachTransaction } from './transactions/transaction-image.js';
 export interface ResetMetadata {
   /** The brokers that stay registered. Default: all. */
   brokers?: readonly { brokerId: number }[];
+  /** What exists afterwards, as the query `baseline` returns it. No client sees a state without it. */
+  baseline?: MetadataBaseline;
 }
 
-export function resetMetadata(draft: ImageDraft, input: InputReader): OperationAnswer {
+export function resetMetadata(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const readId = (broker: InputReader): number => broker.integer('brokerId', 1, MAX_BROKER_ID);
   const kept = input.has('brokers') ? new Set(input.readers('brokers', MAX_BROKERS_PER_OPERATION).map(readId)) : null;
+  const hasBaseline = has(draft.rules, 'resetBaseline') && input.has('baseline');
+  const restore = hasBaseline ? readBaseline(input.nested('baseline'), draft, context) : null;
   if (input.problem !== undefined) return malformed(input.problem);
+  empty(draft, kept);
+  restore?.();
+  return { value: null };
+}
+
+function empty(draft: ImageDraft, kept: ReadonlySet<number> | null): void {
   for (const { transactionalId } of [...eachTransaction(draft)]) draft.changedTransactions.set(transactionalId, null);
   for (const group of listGroups(draft)) removeGroup(draft, group);
   // Watchers must see the same order on every node.
@@ -32,7 +44,7 @@ export function resetMetadata(draft: ImageDraft, input: InputReader): OperationA
     removeTopic(draft, topic);
   }
   for (const broker of listBrokers(draft)) if (kept?.has(broker.id) === false) removeBroker(draft, broker);
-  return clearSettings(draft);
+  clearSettings(draft);
 }
 
 /** librdkafka ignores a partition whose leader epoch has fallen, even in a new topic of the same name. */

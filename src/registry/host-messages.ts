@@ -2,6 +2,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { AskRegistry } from './codec.js';
 import type { Listening } from './http.js';
+import type { Change } from './records.js';
 
 export interface RegistryConfig extends Listening {
   /** 0: any free one. */
@@ -15,6 +16,10 @@ export interface RegistryControl {
   attachBroker(id: number, port: MessagePort): void;
   /** Creates and reads the topic. Resolves with the reason if that fails, and otherwise with null. */
   open(timeoutMs: number): Promise<string | null>;
+  /** The records that make the present subjects and settings. */
+  describe(): Promise<Change[]>;
+  /** Until the next `open` has succeeded, a new topic begins with these records. */
+  expectReset(baseline: readonly Change[]): void;
   /** Resolves with the port, or with the system's code of the error. */
   listen(): Promise<number | string>;
   readonly get: AskRegistry;

@@ -2,7 +2,7 @@
 import { KafkaClient, KafkaError, MissingTopic, type Transport } from '../kafka/client/client.js';
 import type { Outcome } from './call.js';
 import { RegistryError } from './errors.js';
-import { SCHEMAS_TOPIC } from './records.js';
+import { SCHEMAS_TOPIC, type Change } from './records.js';
 import { decide, type RegistryRequest } from './routes.js';
 import { RegistryState } from './state.js';
 import { SchemasTopic } from './topic.js';
@@ -32,17 +32,23 @@ export class Registry {
   }
 
   /** Creates and reads the topic, at the start and after a reset. Rejects with a `RegistryError`. */
-  open(timeoutMs: number): Promise<void> {
-    return this.#inTurn(timeoutMs, (client) => this.#topic.prepare(client));
+  async open(timeoutMs: number): Promise<void> {
+    await this.#inTurn(timeoutMs, (client) => this.#topic.prepare(client));
+    this.#topic.baseline = [];
+  }
+
+  expectReset(baseline: readonly Change[]): void {
+    this.#topic.baseline = baseline;
+  }
+
+  async describe(): Promise<Change[]> {
+    await this.#catchUp();
+    return this.#state.describe();
   }
 
   /** Resolves with the JSON of the response. Rejects with a `RegistryError`. */
   async respond(request: RegistryRequest): Promise<string> {
-    this.#refresh ??= this.#inTurn(REFRESH_MS, (client) => {
-      this.#refresh = null;
-      return this.#topic.read(client);
-    }).catch(() => undefined);
-    await Promise.race([this.#refresh, this.#shell.sleep(REFRESH_MS)]);
+    await this.#catchUp();
     const { revision } = this.#state;
     const first = decide(this.#state, request);
     if (first.changes.length === 0) return first.json;
@@ -52,6 +58,14 @@ export class Registry {
       await this.#topic.write(client, changes);
       return json;
     });
+  }
+
+  #catchUp(): Promise<unknown> {
+    this.#refresh ??= this.#inTurn(REFRESH_MS, (client) => {
+      this.#refresh = null;
+      return this.#topic.read(client);
+    }).catch(() => undefined);
+    return Promise.race([this.#refresh, this.#shell.sleep(REFRESH_MS)]);
   }
 
   /** The time includes the wait for earlier work. */

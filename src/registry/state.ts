@@ -94,6 +94,14 @@ export class RegistryState {
     return parsed;
   }
 
+  /** The records that make the present subjects and settings. */
+  describe(): Change[] {
+    const settings = (['CONFIG', 'MODE'] as const).flatMap((keytype) =>
+      Array.from(this.settings[keytype], ([subject, value]) => ({ keytype, subject, value })),
+    );
+    return [...[...this.#byKey.values()].filter(({ subject }) => subject !== RETIRED).map(storing), ...settings];
+  }
+
   /** Forgets all subjects and settings. Each id keeps its schema, since clients have cached it. */
   retire(): void {
     const retire = (reference: Reference): Reference => {

@@ -14,6 +14,8 @@ const MAX_REPLICAS = 3;
 
 /** Its calls must not overlap. */
 export class SchemasTopic {
+  /** What the state begins with when the topic is replaced. */
+  baseline: readonly Change[] = [];
   readonly #state: RegistryState;
   /** The id and the start of the topic that was read. Null: there was none. */
   #identity: string | null = null;
@@ -22,6 +24,8 @@ export class SchemasTopic {
   #isSettled = false;
   /** False: the topic may lack the schemas from before a reset. */
   #hasRetired = true;
+  /** The baseline while it is in the state, but perhaps not in the topic. */
+  #unwritten: readonly Change[] = [];
 
   constructor(state: RegistryState) {
     this.#state = state;
@@ -35,6 +39,8 @@ export class SchemasTopic {
     const identity = topicId === undefined ? null : `${topicId} ${start}`;
     if (identity !== this.#identity) {
       this.#state.retire();
+      this.#unwritten = this.baseline;
+      for (const change of this.baseline) this.#state.apply(change);
       this.#identity = identity;
       this.#next = start;
       this.#isSettled = false;
@@ -59,7 +65,7 @@ export class SchemasTopic {
       if (attempt > 0) await client.pause(`topic ${SCHEMAS_TOPIC} has no partition`);
       await create(client);
     }
-    if (this.#isSettled && this.#hasRetired) return;
+    if (this.#isSettled && this.#hasRetired && this.#unwritten.length === 0) return;
     // A client may have created the topic, with a retention that would delete schemas.
     await alterSettings(client, SCHEMAS_TOPIC, COMPACTED);
     // Once this is committed, so is everything before it.
@@ -67,8 +73,10 @@ export class SchemasTopic {
     await this.read(client);
     const retired = this.#hasRetired ? [] : this.#state.versions(RETIRED, true);
     // An imported topic may use the same ids.
-    const free = retired.filter(({ id }) => this.#state.withId(id).length === 1);
-    await this.write(client, free.map(storing));
+    const restored = new Set(this.#unwritten.map((change) => change.keytype === 'SCHEMA' && change.value?.id));
+    const free = retired.filter(({ id }) => restored.has(id) || this.#state.withId(id).length === 1);
+    await this.write(client, [...free.map(storing), ...this.#unwritten]);
+    this.#unwritten = [];
     this.#hasRetired = true;
   }
 

@@ -318,7 +318,10 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     changes: shape<OperationData['alter_settings']['changes'][number]>({ setting: null, value: null }),
   }),
   clear_settings: shape<OperationData['clear_settings']>({}),
-  reset_metadata: shape<OperationData['reset_metadata']>({ brokers: shape<{ brokerId: number }>({ brokerId: null }) }),
+  reset_metadata: shape<OperationData['reset_metadata']>({
+    brokers: shape<{ brokerId: number }>({ brokerId: null }),
+    baseline: null,
+  }),
   init_producer: shape<OperationData['init_producer']>({
     transactionalId: null,
     timeoutMs: null,
@@ -387,6 +390,7 @@ export const QUERIES: { readonly [Type in keyof Asked]: Shape } = {
     placementSeed: null,
   }),
   balance: query<Asked['balance']>({}),
+  baseline: query<Asked['baseline']>({}),
   browse: query<Asked['browse']>({
     of: null,
     find: null,

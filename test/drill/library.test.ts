@@ -56,6 +56,21 @@ test('it finds a duplicate in a test that resets the cluster and makes up its na
   );
 });
 
+test('a baseline that a test sets is gone in the next run', async () => {
+  const found: number[] = [];
+  const drilled: DrilledTest = async (cluster) => {
+    found.push((await cluster.store().listTopics()).length);
+    await cluster.topic('left').send('over', PATIENT);
+    await cluster.reset();
+    found.push((await cluster.store().listTopics()).length);
+    await send(cluster, 'orders');
+    await cluster.setBaseline();
+  };
+  await drill(drilled, { ...PATIENT, only: 'ack-lost', cluster: { brokers: 1 } });
+  assert.ok(found.length >= 4);
+  assert.equal(new Set(found), new Set([0]));
+});
+
 test('a topic with one replica gets followers, so that acks=1 loses its message and acks=all does not', async () => {
   const outcomeWith = async (acks: number): Promise<string[]> => {
     const drilled: DrilledTest = async (cluster) => {

@@ -34,6 +34,41 @@ test('it removes everything but the named brokers, and fences members and produc
   assert.is(metadata.reject('consumer_group_heartbeat', { ...member, memberEpoch: 1 }), 'UnknownMember');
 });
 
+test('a baseline brings back topics with new ids and in their places, and all settings but moved coordinators', () => {
+  const metadata = createTester(3);
+  const config = { retentionMs: 5, minInsyncReplicas: 1, extra: { 'cleanup.policy': 'compact' } };
+  const orders = { name: 'orders', partitions: 2, replicationFactor: 1 };
+  metadata.accept('create_topic', { ...orders, config, assignment: [[3], [3]], firstLeaderEpoch: 0 });
+  const changes = [{ setting: 'broker', value: '1' }];
+  for (const kind of ['user', 'coordinator'] as const) metadata.accept('alter_settings', { kind, name: 'a', changes });
+  const before = metadata.ask('get_topic', { name: 'orders' });
+  const partitions = metadata.ask('list_partitions', { topic: 'orders' });
+  const baseline = metadata.ask('baseline', {});
+  metadata.accept('add_partitions', { topic: 'orders', total: 3 });
+  metadata.accept('update_topic', { name: 'orders', config: { segmentMs: 9 } });
+  metadata.accept('clear_settings', {});
+  metadata.accept('reset_metadata', { baseline });
+  const after = metadata.ask('get_topic', { name: 'orders' });
+  assert.is.not(after?.id, before?.id);
+  assert.equal({ ...after, id: before?.id }, before);
+  const epochs = metadata.ask('list_partitions', { topic: 'orders' }).map((each) => ({ ...each, leaderEpoch: 0 }));
+  assert.equal(epochs, partitions);
+  assert.equal([...metadata.machine.image().settings.keys()], ['user:a']);
+});
+
+test('a baseline moves the replicas of unregistered brokers, and a malformed one changes nothing', () => {
+  const metadata = createTester(3);
+  metadata.accept('create_topic', { name: 'a.b', partitions: 2, replicationFactor: 3 });
+  const baseline = metadata.ask('baseline', {});
+  for (const wrong of [{ name: 'a_b' }, { name: '' }, { name: 'c', config: { segmentMs: -1 } }]) {
+    const topics = baseline.topics.flatMap((topic) => [topic, { ...topic, ...wrong }]);
+    assert.is(metadata.reject('reset_metadata', { baseline: { topics, settings: [] } }), 'InvalidArgument');
+  }
+  metadata.accept('reset_metadata', { baseline, brokers: [{ brokerId: 1 }, { brokerId: 3 }] });
+  const places = metadata.ask('list_partitions', { topic: 'a.b' }).map(({ replicas }) => replicas.join());
+  assert.equal([places, metadata.ask('get_topic', { name: 'a.b' })?.replicationFactor], [['1,3', '3,1'], 2]);
+});
+
 test('entries under older rules keep their results', () => {
   const machine = createMetadataMachine();
   const apply = (type: string, data: object): string =>
@@ -42,6 +77,8 @@ test('entries under older rules keep their results', () => {
   machine.useRules(9);
   assert.match(apply('reset_metadata', {}), 'UnknownOperation');
   assert.match(apply('consumer_group_heartbeat', { groupId: 'g', memberId: 'm', memberEpoch: 1 }), 'GroupNotFound');
+  machine.useRules(10);
+  assert.not.match(apply('reset_metadata', { baseline: 'anything' }), 'error');
 });
 
 test.run();

@@ -1,4 +1,4 @@
-/** The commands for tests that concern the whole cluster: `reset`, `clients`, `findings`, `request` and `transaction`. */
+/** The commands for tests that concern the whole cluster: `reset`, `baseline`, `clients`, `findings`, `request` and `transaction`. */
 import type { Command } from 'commander';
 import type { ClientError, ClientInfo, ClientRequest, Finding } from '../../index.js';
 import { remark } from '../errors.js';
@@ -46,6 +46,14 @@ export function helperCommands(ask: AskRemote): Command[] {
       });
     },
   );
+  const baseline = verb('baseline', 'make resets return to the present topics, schemas, users and ACLs').action(
+    (options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => {
+        await remote.send('POST', '/baseline');
+        return done({ baseline: true }, 'baseline set');
+      });
+    },
+  );
   const findings = readingVerb(
     'findings',
     'list what clients did that Apache Kafka would refuse, and the advice',
@@ -54,7 +62,7 @@ export function helperCommands(ask: AskRemote): Command[] {
   });
   const request = noun('request', 'record, refuse and delay the requests of Kafka clients', EXAMPLES);
   for (const command of [...recordVerbs(ask), ...disturbanceVerbs(ask)]) request.addCommand(command);
-  return [transactionCommands(ask), request, clientsCommand(ask), findings, reset];
+  return [transactionCommands(ask), request, clientsCommand(ask), findings, reset, baseline];
 }
 
 function recordVerbs(ask: AskRemote): Command[] {

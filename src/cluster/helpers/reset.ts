@@ -4,12 +4,17 @@ import { ClusterError } from '../../errors.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { Cluster, NodeHandle } from '../cluster.js';
 import type { NodeHost } from '../hosts/node-host.js';
+import type { BaselineContent } from './baseline.js';
 
 /** No further attempt begins after this time. */
 const RETRY_TIMEOUT_MS = 60_000;
 
 /** Every step can be repeated. An attempt may fail because of an election, or a call that the last test left running. */
-export async function resetCluster(cluster: Cluster, host: ClusterHost): Promise<void> {
+export async function resetCluster(
+  cluster: Cluster,
+  host: ClusterHost,
+  baseline: BaselineContent | null,
+): Promise<void> {
   const deadline = deadlineIn(RETRY_TIMEOUT_MS, null, 'reset');
   for (;;) {
     try {
@@ -20,8 +25,7 @@ export async function resetCluster(cluster: Cluster, host: ClusterHost): Promise
       for (const { id, refusal } of host.nodes.values()) {
         if (refusal?.code === 'CorruptLog') await cluster.node(id).restart({ wipe: true });
       }
-      await host.brokers.reset();
-      await host.registry.reset();
+      await host.registry.resetWith(() => host.brokers.reset(baseline?.metadata), baseline?.schemas ?? []);
       await cluster.waitForHealthy();
       return;
     } catch (error) {

@@ -4,6 +4,7 @@ import { addressText, cannotListen } from '../../broker/endpoints.js';
 import { ClusterError, invalid } from '../../errors.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import type { RegistryConfig, RegistryControl } from '../../registry/host-messages.js';
+import type { Change } from '../../registry/records.js';
 import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
@@ -80,9 +81,23 @@ export class RegistryHost {
     return port2;
   }
 
-  /** Its topic has been deleted with all others. */
-  async reset(): Promise<void> {
-    if (this.#address !== null) await (this.#actor === null ? this.spawn(this.#address)() : open(this.#actor));
+  /** `deleteTopics` also deletes its topic. It gets the baseline first, so that no client misses one of those schemas. */
+  async resetWith(deleteTopics: () => Promise<void>, baseline: readonly Change[]): Promise<void> {
+    const announce = (): void => void this.#actor?.call('expectReset', [baseline], MAX_DELAY_MS).catch(() => undefined);
+    announce();
+    await deleteTopics();
+    if (this.#address === null) return;
+    if (this.#actor !== null) return open(this.#actor);
+    const listen = this.spawn(this.#address);
+    announce();
+    await listen();
+  }
+
+  /** The records that make its present subjects and settings. */
+  async describe(): Promise<readonly Change[]> {
+    if (this.#address === null) return [];
+    if (this.#actor === null) throw invalid(this.problems[0] ?? `${NAME} has ended`);
+    return this.#actor.call('describe', [], MAX_DELAY_MS);
   }
 
   /** Without sockets, so that a test's mock of `fetch` does not get in the way. */

@@ -7,6 +7,7 @@ import type { AccessControl, ConsumerActivity, CopiedMessage, NamedPartition } f
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
 import { createSharedMemory } from '../../consensus/storage/shared-disk.js';
 import { ClusterError, invalid } from '../../errors.js';
+import type { MetadataBaseline } from '../../metadata/baseline.js';
 import { MAX_BROKER_ID } from '../../metadata/limits.js';
 import type { ActorSystem } from '../../runtime/actor-system.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
@@ -255,22 +256,22 @@ export class RunningBrokers {
   }
 
   /** Brings every broker back, empties the metadata, and waits until all brokers know that. Needs a quorum. */
-  async reset(): Promise<void> {
+  async reset(baseline?: MetadataBaseline): Promise<void> {
     this.disturbances.end();
     for (const host of this.#hosts.values()) host.resume();
     await Promise.allSettled(this.#transitions);
     const hosts = [...this.#hosts.values()];
     const restored = await Promise.all(hosts.map((host) => host.restoreRegistration()));
     const broken = hosts.filter((_, index) => restored[index] !== true);
-    // Without topics a broker starts at once, whatever state its files were in.
-    if (broken.length > 0) await this.#resetMetadata();
+    // Without the old topics a broker starts at once, whatever state its files were in.
+    if (broken.length > 0) await this.#resetMetadata(baseline);
     const replace = async (host: BrokerHost): Promise<void> => {
       await host.kill();
       await this.#restart(host, { wipe: true });
     };
     await Promise.all(broken.map((host) => this.#track(replace(host))));
     await Promise.all(hosts.map((host) => host.prepareReset()));
-    const { index } = await this.#resetMetadata();
+    const { index } = await this.#resetMetadata(baseline);
     await Promise.all(hosts.map((host) => host.completeReset(index)));
     for (const host of hosts) host.takeFindings();
     this.#findings.reset();
@@ -282,9 +283,9 @@ export class RunningBrokers {
    * A broker that is only a record would get replicas of the next topics, which no client could reach. Where no broker
    * runs, the records are the members of the cluster, and stay.
    */
-  #resetMetadata(): Promise<{ index: number }> {
+  #resetMetadata(baseline?: MetadataBaseline): Promise<{ index: number }> {
     const data = this.#hosts.size === 0 ? {} : { brokers: this.ids.map((brokerId) => ({ brokerId })) };
-    return this.#options.store.propose({ type: 'reset_metadata', data });
+    return this.#options.store.propose({ type: 'reset_metadata', data: { ...data, ...(baseline && { baseline }) } });
   }
 
   #track<Result>(transition: Promise<Result>): Promise<Result> {

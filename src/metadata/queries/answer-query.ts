@@ -6,6 +6,7 @@ import { unreachable } from '../../assert.js';
 import type { NotYet } from '../../consensus/state-machine/state-machine.js';
 import type { OperationAnswer } from '../answer.js';
 import { malformed, rejected } from '../answer.js';
+import { baselineOf } from '../baseline.js';
 import { browse } from './browse.js';
 import { dryRun } from '../apply.js';
 import { answerGroupQuery, GROUP_QUERY_TYPES } from '../groups/answer-group-query.js';
@@ -43,6 +44,7 @@ const QUERY_TYPES: readonly RecordQueryType[] = [
   'health',
   'allocate_partitions',
   'balance',
+  'baseline',
   'browse',
   'validate',
 ];
@@ -113,6 +115,8 @@ function answerKnown({ image, replicas }: State, type: RecordQueryType, input: I
       return allocatePartitions(image, input);
     case 'balance':
       return { value: atOnce(balanceOf(image)) };
+    case 'baseline':
+      return { value: baselineOf(image) };
     case 'browse':
       return atOnce(browse(image, input));
     case 'validate':

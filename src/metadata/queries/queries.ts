@@ -2,6 +2,7 @@
  * All queries that the metadata answers, with the types of their members and answers. `answer-query.ts` answers them
  * from an image.
  */
+import type { MetadataBaseline } from '../baseline.js';
 import type { BrowseMembers, BrowsePage } from './browse.js';
 import type { ConsumerHeartbeat } from '../groups/operations.js';
 import type { GroupHeartbeat, GroupQueryMembers, GroupQueryValue } from '../groups/queries.js';
@@ -41,6 +42,8 @@ export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers
   };
   /** How evenly replicas, leaders and disks are spread over brokers and racks. */
   balance: object;
+  /** The topics and settings, in the form in which `reset_metadata` restores them. */
+  baseline: object;
   /** One page of the matching brokers, topics or partitions. */
   browse: BrowseMembers;
   /** The result that the operation would have now, including errors. Writes nothing. */
@@ -82,6 +85,7 @@ export interface QueryValue extends GroupQueryValue, TransactionQueryValue {
   /** As `create_topic` would create them, but with times of 0. */
   allocate_partitions: PartitionInfo[];
   balance: BalanceReport;
+  baseline: MetadataBaseline;
   browse: BrowsePage;
   /** The operation's answer. */
   validate: unknown;

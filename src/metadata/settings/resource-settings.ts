@@ -82,13 +82,23 @@ function replaceSettings(
 export function putStoredSettings(draft: ImageDraft, records: readonly unknown[]): void {
   for (const record of records) {
     const input = new InputReader(record);
-    const resource = readResource(input);
-    const stored = input.nested('values');
-    const values = Object.fromEntries(stored.names().map((name) => [name, readValue(stored, name)]));
+    const resource = readSettings(input);
     assert(input.problem === undefined, `settings of the snapshot are none: ${input.problem ?? ''}`);
     assert(findSettings(draft, settingsKey(resource)) === undefined, 'a resource has one record of settings');
-    replaceSettings(draft, undefined, { ...resource, values });
+    putSettings(draft, resource);
   }
+}
+
+/** Replaces all settings of the resource. */
+export function putSettings(draft: ImageDraft, resource: ResourceSettings): void {
+  const isEmpty = Object.keys(resource.values).length === 0;
+  replaceSettings(draft, findSettings(draft, settingsKey(resource)), isEmpty ? undefined : resource);
+}
+
+export function readSettings(input: InputReader): ResourceSettings {
+  const resource = readResource(input);
+  const stored = input.nested('values');
+  return { ...resource, values: Object.fromEntries(stored.names().map((name) => [name, readValue(stored, name)])) };
 }
 
 function readResource(input: InputReader): Pick<ResourceSettings, 'kind' | 'name'> {

@@ -1,0 +1,43 @@
+/** `cluster.setBaseline()`: takes the state to which resets return, and hides it behind an opaque value. */
+import { invalid } from '../../errors.js';
+import type { MetadataBaseline } from '../../metadata/baseline.js';
+import type { Change } from '../../registry/records.js';
+import { clientLimits } from '../../store/limits.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
+import { patiently } from '../../store/waiting.js';
+import type { Baseline } from '../cluster.js';
+import type { ClusterHost } from '../hosts/cluster-host.js';
+
+export interface BaselineContent {
+  readonly metadata: MetadataBaseline;
+  readonly schemas: readonly Change[];
+}
+
+/** The rest of the operation names the brokers. */
+const MAX_BYTES = clientLimits.maxOperationBytes - 8 * 1024;
+
+const contents = new WeakMap<Baseline, BaselineContent>();
+
+export async function takeBaseline(host: ClusterHost, store: MetadataStore): Promise<Baseline> {
+  const ask = (timeoutMs: number): Promise<{ value: unknown }> => store.query({ type: 'baseline' }, { timeoutMs });
+  const { value } = await patiently(host.options.proposalTimeoutMs, ask).finally(() => store.close());
+  const baseline: Baseline = Object.freeze({ [Symbol.toStringTag]: 'Baseline' as const });
+  contents.set(baseline, { metadata: fitted(value as MetadataBaseline), schemas: await host.registry.describe() });
+  return baseline;
+}
+
+export function contentOf(baseline: Baseline): BaselineContent {
+  const content = contents.get(baseline);
+  if (content === undefined) throw invalid('setBaseline takes nothing, null, or the result of an earlier call');
+  return content;
+}
+
+/** A reset is one entry of the log. The places of replicas are the only part that it can do without. */
+function fitted(whole: MetadataBaseline): MetadataBaseline {
+  const fits = (baseline: MetadataBaseline): boolean => Buffer.byteLength(JSON.stringify(baseline)) <= MAX_BYTES;
+  if (fits(whole)) return whole;
+  const unplaced = { ...whole, topics: whole.topics.map(({ replicas: _, ...topic }) => topic) };
+  if (fits(unplaced)) return unplaced;
+  const counts = `${whole.topics.length} topics and ${whole.settings.length} users, ACLs and other settings`;
+  throw invalid(`a baseline holds at most 1 MiB, which is too little for ${counts}; delete some of them first`);
+}

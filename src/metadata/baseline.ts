@@ -1,0 +1,107 @@
+/** The topics and settings that `reset_metadata` puts back: how they are taken from an image, read and restored. */
+import { beginOn } from './broker-states.js';
+import { addTopic } from './image-draft.js';
+import { collisionKey, findPartition, listBrokers, listTopicRecords } from './image.js';
+import type { Image, ImageDraft, TopicRecord } from './image.js';
+import type { InputReader } from './input-reader.js';
+import { MAX_BROKER_ID, MAX_REPLICAS_PER_OPERATION } from './limits.js';
+import { defaultTopicConfig, type ResourceSettings, type TopicConfig } from './model.js';
+import type { OperationContext } from './operation-handler.js';
+import { checkRegistered } from './partitions/assignment.js';
+import { newPartition } from './partitions/partition.js';
+import { putSettings, readSettings } from './settings/resource-settings.js';
+import { mergeConfig } from './settings/topic-config.js';
+import { conflictIn } from './settings/topic-config-rules.js';
+import { makeTopicId } from './topic-id.js';
+import { readFirstLeaderEpoch, readTopicName, readTopicShape } from './topic-operations.js';
+
+export interface MetadataBaseline {
+  readonly topics: readonly BaselineTopic[];
+  readonly settings: readonly ResourceSettings[];
+}
+
+interface BaselineTopic {
+  readonly name: string;
+  readonly partitions: number;
+  readonly replicationFactor: number;
+  /** Only what differs from the defaults, since every reset writes it into the log. */
+  readonly config: Partial<TopicConfig>;
+  /** By partition. An empty list: the partition does not exist. Absent: the brokers take turns. */
+  readonly replicas?: readonly (readonly number[])[];
+  readonly firstLeaderEpoch?: number;
+}
+
+/** A moved coordinator is a fault, which a reset must end. */
+export function baselineOf(image: Image): MetadataBaseline {
+  const settings = [...image.settings.values()].filter(({ kind }) => kind !== 'coordinator');
+  return { topics: listTopicRecords(image).map(describeTopic), settings };
+}
+
+function describeTopic(record: TopicRecord): BaselineTopic {
+  const { name, numPartitions: partitions, replicationFactor, config } = record.info;
+  const defaults = new Map(Object.entries(defaultTopicConfig()));
+  const set = Object.entries(config).filter(([key, to]) => JSON.stringify(to) !== JSON.stringify(defaults.get(key)));
+  const replicas = Array.from({ length: partitions }, (_, number) => {
+    // A reassignment in progress counts as not begun.
+    const { replicas = [], addingReplicas = [] } = findPartition(record, number) ?? {};
+    return replicas.filter((id) => !addingReplicas.includes(id));
+  });
+  const epoch = findPartition(record, 0)?.leaderEpoch === 0 && { firstLeaderEpoch: 0 };
+  return { name, partitions, replicationFactor, config: Object.fromEntries(set), replicas, ...epoch };
+}
+
+/** Checks all of it. The result puts it into the draft once that is empty, and cannot fail. */
+export function readBaseline(input: InputReader, draft: ImageDraft, context: OperationContext): () => void {
+  const settings = input.readers('settings', Infinity).map(readSettings);
+  const topics = input.readers('topics', Infinity).map((topic) => {
+    const config = mergeConfig(defaultTopicConfig(), topic.nested('config'), draft.rules);
+    const conflict = conflictIn(config);
+    if (conflict !== undefined) topic.complain(conflict);
+    const { partitions, replicationFactor } = readTopicShape(topic);
+    const ids = { from: 1, to: MAX_BROKER_ID };
+    const replicas = topic.has('replicas') ? topic.integerLists('replicas', ids, partitions) : [];
+    const firstLeaderEpoch = readFirstLeaderEpoch(topic, draft);
+    return { name: readTopicName(topic, 'name'), partitions, replicationFactor, config, replicas, firstLeaderEpoch };
+  });
+  if (new Set(topics.map(({ name }) => collisionKey(name))).size < topics.length) input.complain('topics collide');
+  if (topics.reduce((sum, topic) => sum + topic.partitions * topic.replicationFactor, 0) > MAX_REPLICAS_PER_OPERATION) {
+    input.complain(`more than ${MAX_REPLICAS_PER_OPERATION} replicas in one operation`);
+  }
+  return () => {
+    const brokers = listBrokers(draft).map(({ id }) => id);
+    for (const [turn, topic] of topics.entries()) restoreTopic(draft, topic, place(topic, brokers, turn), context);
+    for (const resource of settings) putSettings(draft, resource);
+  };
+}
+
+/** A partition keeps its brokers, even fenced ones. If one is no longer registered, the others take turns. */
+function place(
+  { partitions, replicationFactor, replicas }: BaselineTopic,
+  brokers: number[],
+  turn: number,
+): number[][] {
+  return Array.from({ length: partitions }, (_, partition) => {
+    const kept = replicas?.[partition];
+    if (kept && (kept.length === 0 || !checkRegistered(kept, (id) => brokers.includes(id)))) return [...kept];
+    const first = (turn + partition) % brokers.length;
+    return [...brokers.slice(first), ...brokers.slice(0, first)].slice(0, replicationFactor);
+  });
+}
+
+function restoreTopic(
+  draft: ImageDraft,
+  topic: Required<BaselineTopic> & { config: TopicConfig },
+  places: readonly number[][],
+  { index, timestamp }: OperationContext,
+): void {
+  const { name, config } = topic;
+  const epoch = Math.max(topic.firstLeaderEpoch, draft.resetEpoch);
+  const partitions = places
+    .map((replicas, partition) => ({ topic: name, partition, replicas, ...beginOn(draft, replicas) }))
+    .filter(({ replicas }) => replicas.length > 0)
+    .map((beginning) => newPartition(beginning, timestamp, epoch));
+  const replicationFactor = partitions[0]?.replicas.length ?? topic.replicationFactor;
+  // The new id makes the brokers discard the messages of the deleted topic.
+  const info = { name, id: makeTopicId(name, index), numPartitions: places.length, replicationFactor, config };
+  addTopic(draft, { ...info, createdAt: timestamp, modifiedAt: timestamp }, partitions);
+}
