@@ -12,7 +12,10 @@ import { dirname, join, relative } from 'node:path';
 import { bundleLibrary, bundleThreads } from './bundles.js';
 
 /** A change of these changes every part. */
-const commonSources = () => [...filesBelow('src/build'), 'tsconfig.json', 'package.json', 'package-lock.json'];
+const commonSources = () => [
+  ...filesBelow('src/build').filter((path) => /\.js(on)?$/.test(path)),
+  ...['tsconfig.json', 'package.json', 'package-lock.json'],
+];
 
 const isPage = (path) => /^(dist\/)?src\/page\//.test(path);
 

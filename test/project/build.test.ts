@@ -35,7 +35,7 @@ const test = suite('build');
 
 test.before(() => {
   for (const path of ['src/build', 'src/page/vite.config.ts', 'package-lock.json', 'tsconfig.json']) {
-    cpSync(join(root, path), inFolder(path), { recursive: true });
+    cpSync(join(root, path), inFolder(path), { recursive: true, filter: (source) => !source.endsWith('package') });
   }
   symlinkSync(join(root, 'node_modules'), inFolder('node_modules'));
   write('package.json', '{ "name": "small", "type": "module" }');

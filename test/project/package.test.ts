@@ -16,13 +16,14 @@ const documents = ['CHANGELOG.md', 'LICENSE', 'README.md', 'package.json'];
 /** Sources that the built files read. */
 const readSources = ['src/cli/sample-topics.yaml', 'bench/kafka/Loads.java'];
 
-/** The pages of the manual beside the code, with their pictures, and the recipes. */
+/** The pages of the manual beside the code, with their pictures, the recipes, and the sources of the Go module. */
 const isManual = (path: string): boolean =>
-  /^(src|actors|bench|test)\/.*\.(md|svg|png)$|^test\/recipes\/([\w.-]+\.js$|\w+\/)/.test(path);
+  /^(src|actors|bench|test)\/.*\.(md|svg|png)$|^src\/launchers\/go\/|^test\/recipes\/([\w.-]+\.js$|\w+\/)/.test(path);
 
 /** Files that are neither documents nor programs, nor types of a program. */
 function surplusIn(files: readonly string[]): string[] {
-  const isBuilt = (path: string): boolean => /^dist\/(?!test\/|actors\/)/.test(path);
+  const isBuilt = (path: string): boolean =>
+    /^dist\/(?!test\/|actors\/|packages\/|src\/(build|launchers)\/)/.test(path);
   const isKept = (path: string): boolean => !/\.(map|tsbuildinfo)$|(^|\/)\./.test(path);
   const isTyped = (path: string): boolean =>
     !/\.[cm]?ts$/.test(path) || /^dist\/(commonjs\/)?src\/.*\.d\.ts$/.test(path);

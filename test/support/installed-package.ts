@@ -1,15 +1,17 @@
 /**
- * The package as a user gets it: packed from the built files, and installed by npm into an empty folder. Packing does
- * not build, since the tests themselves run from the files that a build would replace.
+ * The packages as a user gets them: packed once in a run of the tests, and installed by npm into an empty folder.
+ * Packing does not build, since the tests themselves run from the files that a build would replace.
  */
 import { execFile } from 'node:child_process';
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdir } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
+import { eventually } from './deadline.js';
 import { repositoryRoot } from './repository.js';
-import { CERTIFICATES } from './test-process.js';
+import { CERTIFICATES, makePackagesFolder, PACKAGES } from './test-process.js';
 
 export interface InstalledPackage {
   /** The folder has its own package.json and node_modules. */
@@ -25,6 +27,7 @@ export interface Output {
   stderr: string;
 }
 
+const PACKER = 'dist/src/build/package/main.js';
 const TIMEOUT_MS = 300_000;
 const limits = { killSignal: 'SIGKILL', maxBuffer: 1 << 26 } as const;
 /** What the tests build with Go or Maven runs for seconds, so optimising it would cost more than it saves. */
@@ -53,18 +56,52 @@ export async function runProgram(
   }
 }
 
+/**
+ * Resolves to the path of a package that `npm run package` has written. Whichever test file asks first packs it, and the
+ * others of the same run wait for that.
+ */
+export async function packed(name: string): Promise<string> {
+  const folder = join((process.env[PACKAGES] ??= makePackagesFolder()), name);
+  const [written, failed] = [`${folder}.written`, `${folder}.failed`];
+  const isFirst = await mkdir(folder).then(
+    () => true,
+    () => false,
+  );
+  if (isFirst) {
+    try {
+      await runProgram(fileURLToPath(repositoryRoot), process.execPath, [PACKER, '--out', folder, name]);
+      writeFileSync(written, '');
+    } catch (error) {
+      writeFileSync(failed, '');
+      throw error;
+    }
+  }
+  await eventually(() => existsSync(written) || existsSync(failed), `the ${name} is packed`, TIMEOUT_MS);
+  if (existsSync(failed))
+    throw new Error(`The ${name} could not be packed: the test that first asked for it says why.`);
+  return join(folder, ...readdirSync(folder));
+}
+
+/** The portable packages. A test that needs only one is quicker with `packed`. */
+export async function packages(): Promise<{ tarball: string; wheel: string; jar: string }> {
+  const [tarball, wheel, jar] = await Promise.all([packed('tarball'), packed('wheel'), packed('jar')]);
+  return { tarball, wheel, jar };
+}
+
+/** The paths of the files below a folder, in order. */
+export function listFiles(folder: string): string[] {
+  const files = readdirSync(folder, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
+  return files.map(({ parentPath, name }) => relative(folder, join(parentPath, name))).sort();
+}
+
 export async function installPackage(): Promise<InstalledPackage> {
-  const root = fileURLToPath(repositoryRoot);
+  const tarball = await packed('tarball');
   const folder = mkdtempSync(join(tmpdir(), 'conclave-package-'));
   const remove = (): void => rmSync(folder, { recursive: true, force: true });
   try {
-    const packing = ['pack', '--ignore-scripts', '--json', '--pack-destination', folder];
-    const { stdout } = await runProgram(root, 'npm', packing);
-    const [packed] = JSON.parse(stdout) as [{ filename: string; files: { path: string }[] }];
-    const tarball = join(folder, packed.filename);
     writeFileSync(join(folder, 'package.json'), '{ "private": true }');
     await runProgram(folder, 'npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', tarball]);
-    return { folder, tarball, files: packed.files.map(({ path }) => path), remove };
+    return { folder, tarball, files: listFiles(join(folder, 'node_modules/conclave')), remove };
   } catch (error) {
     remove();
     throw error;

@@ -3,9 +3,10 @@
  * never from the exit code alone: uvu exits 0 when a file forgets `run()`, and when a `before` hook throws.
  */
 import { spawn } from 'node:child_process';
-import { existsSync, readFileSync } from 'node:fs';
+import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { SourceMap, type SourceMapPayload } from 'node:module';
-import { resolve } from 'node:path';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
 import { fileURLToPath } from 'node:url';
 
 export interface TestReport {
@@ -37,6 +38,16 @@ interface Ending {
 
 /** The variable that keeps what `NODE_EXTRA_CA_CERTS` was. */
 export const CERTIFICATES = 'CONCLAVE_TEST_CERTIFICATES';
+
+/** The variable that names the folder in which the test files of one run share their packages. */
+export const PACKAGES = 'CONCLAVE_TEST_PACKAGES';
+
+/** The folder is removed when this process ends. */
+export function makePackagesFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-packages-'));
+  process.once('exit', () => rmSync(folder, { recursive: true, force: true }));
+  return folder;
+}
 
 const launcher = fileURLToPath(new URL('./launch.js', import.meta.url));
 const liveGroups = new Set<number>();
@@ -74,6 +85,7 @@ function inTypeScript(output: string): string {
 }
 
 function execute(file: string, watchdog: AbortSignal): Promise<{ output: string; ending: Ending }> {
+  process.env[PACKAGES] ??= makePackagesFolder();
   // Node reads additional certificates at each start, which takes it three times as long. `runProgram` returns them.
   const { FORCE_COLOR: _, NODE_EXTRA_CA_CERTS: certificates, ...environment } = process.env;
   if (certificates !== undefined) environment[CERTIFICATES] = certificates;

@@ -1,0 +1,65 @@
+/** Files in memory, and zip files of them. A file is deflated once, however many packages hold it. */
+import { readdirSync, readFileSync } from 'node:fs';
+import { join, relative, sep } from 'node:path';
+import { promisify } from 'node:util';
+import { crc32, deflateRaw } from 'node:zlib';
+import { Zip, type ZipInputFile } from 'fflate';
+
+export interface Content {
+  readonly bytes: Buffer;
+  readonly isExecutable?: boolean;
+  /** Deflating it again would gain nothing. */
+  readonly isCompressed?: boolean;
+}
+
+/** The keys are relative paths with forward slashes. */
+export type Files = Readonly<Record<string, Content>>;
+
+const [DEFLATE, UNIX] = [8, 3];
+/** With one date for all files, the same sources give the same bytes. */
+const MODIFIED = new Date(2000, 0, 1);
+const deflated = new WeakMap<Content, Promise<Buffer>>();
+
+export const text = (...lines: string[]): Content => ({ bytes: Buffer.from(`${lines.join('\n')}\n`) });
+export const read = (path: string): Content => ({ bytes: readFileSync(path) });
+
+/** The files below a folder, by their paths in it. */
+export function readFolder(folder: string, isWanted: (path: string) => boolean = () => true): Files {
+  const paths = readdirSync(folder, { recursive: true, withFileTypes: true })
+    .filter((entry) => entry.isFile())
+    .map(({ parentPath, name }) => relative(folder, join(parentPath, name)).replaceAll(sep, '/'));
+  return Object.fromEntries(
+    paths
+      .filter(isWanted)
+      .sort()
+      .map((path) => [path, read(join(folder, path))]),
+  );
+}
+
+export function below(folder: string, files: Files): Files {
+  return Object.fromEntries(Object.entries(files).map(([path, content]) => [`${folder}/${path}`, content]));
+}
+
+function deflate(content: Content): Promise<Buffer> {
+  const known = deflated.get(content) ?? promisify(deflateRaw)(content.bytes, content.isCompressed ? { level: 0 } : {});
+  deflated.set(content, known);
+  return known;
+}
+
+export async function zip(files: Files): Promise<Buffer> {
+  const chunks: Uint8Array[] = [];
+  const archive = new Zip((error, chunk) => {
+    if (error !== null) throw error;
+    chunks.push(chunk);
+  });
+  for (const [filename, content] of Object.entries(files)) {
+    const { bytes, isExecutable = false } = content;
+    const attrs = (isExecutable ? 0o100755 : 0o100644) << 16;
+    const place = { filename, attrs, os: UNIX, mtime: MODIFIED };
+    const entry: ZipInputFile = { ...place, size: bytes.length, crc: crc32(bytes), compression: DEFLATE };
+    archive.add(entry);
+    entry.ondata?.(null, (await deflate(content)) as Buffer<ArrayBuffer>, true);
+  }
+  archive.end();
+  return Buffer.concat(chunks);
+}

@@ -1,0 +1,54 @@
+/** The runtime: the built program with the packages that it loads. It is the same in each wheel, jar and archive. */
+import { readFileSync } from 'node:fs';
+import { below, read, readFolder, text, type Files } from './files.js';
+
+interface Manifest {
+  readonly version: string;
+  readonly description: string;
+  readonly license: string;
+  readonly files: readonly string[];
+}
+
+interface Lock {
+  readonly packages: Readonly<Record<string, { dev?: boolean; optional?: boolean }>>;
+}
+
+const SOURCES = ['LICENSE', 'src/cli/sample-topics.yaml', 'bench/kafka/Loads.java'];
+const PROGRAM = /\.([cm]?js|json)$/;
+const LICENCE = /(^|\/)(licen[cs]e|notice|copying)[^/]*$/i;
+const NOT_LOADED = /(^|\/)(node_modules|tests?|docs|examples?|benchmarks?|\.[^/]+)\//;
+
+/** The package.json that users get. Without scripts, no package manager has anything to run or to ask about. */
+export function readManifest(): Manifest {
+  const all = JSON.parse(readFileSync('package.json', 'utf8')) as Manifest & Record<string, unknown>;
+  const { scripts: _scripts, devDependencies: _tools, overrides: _overrides, ...manifest } = all;
+  return manifest;
+}
+
+export function readRuntime(): Files {
+  const manifest = readManifest();
+  const isLeftOut = (path: string): boolean =>
+    /\.(d\.ts|map)$/.test(path) || manifest.files.some((pattern) => `!${path}`.startsWith(`${pattern}/`));
+  const built = manifest.files
+    .filter((pattern) => pattern.startsWith('dist/'))
+    .map((folder) =>
+      below(
+        folder,
+        readFolder(folder, (path) => !isLeftOut(`${folder}/${path}`)),
+      ),
+    );
+  return {
+    'package.json': text(JSON.stringify(manifest, null, 2)),
+    ...Object.fromEntries(SOURCES.map((path) => [path, read(path)])),
+    ...Object.fromEntries([...built, ...readDependencies()].flatMap((files) => Object.entries(files))),
+  };
+}
+
+/** The optional packages are native modules. */
+function readDependencies(): Files[] {
+  const { packages } = JSON.parse(readFileSync('package-lock.json', 'utf8')) as Lock;
+  const isWanted = (path: string): boolean => (PROGRAM.test(path) || LICENCE.test(path)) && !NOT_LOADED.test(path);
+  return Object.entries(packages)
+    .filter(([folder, { dev, optional }]) => folder !== '' && !dev && !optional)
+    .map(([folder]) => below(folder, readFolder(folder, isWanted)));
+}
