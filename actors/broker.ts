@@ -128,6 +128,7 @@ class BrokerActor implements BrokerControl {
     this.#broker.findings.onNew = (finding) => host.postMessage(finding);
     this.#broker.findings.onExemption = (exemption) => host.postMessage(exemption);
     this.#broker.sightings.onNew = (sighting) => host.postMessage(sighting);
+    this.#watch.onFirst = (notice) => host.postMessage(notice);
     this.#serving = {
       broker: this.#broker,
       guard: this.#guard,

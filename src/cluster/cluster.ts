@@ -127,6 +127,8 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * errors. A dead or paused broker contributes nothing. `reset()` forgets everything but the open connections.
    */
   clients(): Promise<ClientInfo[]>;
+  /** Whether a Kafka client has ever connected, even before a reset or to a broker that has died since. */
+  hasHadClients(): boolean;
   /**
    * Makes another broker the coordinator of a group or a transactional id, and resolves with its id once all running
    * brokers know that. The others then respond with NOT_COORDINATOR, even without `strict`. Default: the next running

@@ -223,6 +223,10 @@ export class RunningCluster implements Cluster {
     return this.#host.brokers.clients();
   }
 
+  hasHadClients(): boolean {
+    return this.#host.brokers.hasHadClients();
+  }
+
   async moveCoordinator(target: unknown, brokerId?: number): Promise<number> {
     if (brokerId !== undefined) this.broker(brokerId);
     this.#host.brokers.advisor.noteFault();

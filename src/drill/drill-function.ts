@@ -32,6 +32,7 @@ export async function drillFunction(test: DrilledTest, given: unknown = {}): Pro
       };
     },
     replayOf: (id: string) => `drill(test, { ...options, only: ${inspect(id)} })`,
+    addressAdvice: 'give it cluster.bootstrapServers',
     onePartition: isDefault ? 'the option cluster: { brokers: { defaultPartitions: 1 } }' : null,
   };
   try {

@@ -14,6 +14,8 @@ import { seconds } from './words.js';
 export interface Venue {
   start(): Promise<Rig>;
   replayOf(id: string): string;
+  /** How to lead a client to the brokers. */
+  readonly addressAdvice: string;
   /** How to give topics one partition. Null: the user has chosen their number. */
   readonly onePartition: string | null;
 }
@@ -104,13 +106,13 @@ async function quietRun(
   throw new ClusterError('InvalidArgument', problem, { output: trial.output });
 }
 
-function problemOf({ end, traffic }: Trial, step: number, { onePartition }: Venue): string | null {
+function problemOf({ end, traffic }: Trial, step: number, { onePartition, addressAdvice }: Venue): string | null {
   const { requests, topics, startedAt, endedAt } = traffic;
-  const unconnected = 'no Kafka client connected to the brokers of the drill';
+  const unconnected = `no Kafka client connected to the brokers of the drill; if the test has one, ${addressAdvice}`;
   if (end === 'passed') {
     return requests.length > 0
       ? null
-      : `${unconnected}: the service must use their addresses, and the result must not come from a cache, as with go test without -count=1`;
+      : `${unconnected}; its result must not come from a cache, as with go test without -count=1`;
   }
   const broke = `the test ${end === 'failed' ? 'failed' : `did not end within ${seconds(endedAt - startedAt)}`} without any fault`;
   if (requests.length === 0) return `${broke}, and ${unconnected}`;

@@ -48,6 +48,7 @@ test('a drill that cannot be run has another exit code than 0 and 1', async () =
     [['--data', 'folder', '--', 'true'], 2, /remove --data/],
     [[], 2, /drill needs a command/],
     [['--brokers', '1', '--', 'sh', '-c', 'echo broken; exit 1'], 3, /\| broken\n.*failed without any fault/],
+    [['--brokers', '1', '--', 'true'], 3, /no Kafka client connected.*--env.*--port/],
     [['--brokers', '1', '--', 'no-such-program'], 127, /command not found/],
   ];
   for (const [words, code, message] of cases) {

@@ -60,10 +60,10 @@ test('a baseline that a test sets is gone in the next run', async () => {
   const found: number[] = [];
   const drilled: DrilledTest = async (cluster) => {
     found.push((await cluster.store().listTopics()).length);
-    await cluster.topic('left').send('over', PATIENT);
+    await send(cluster, 'orders');
     await cluster.reset();
     found.push((await cluster.store().listTopics()).length);
-    await send(cluster, 'orders');
+    await cluster.topic('left').send('over', PATIENT);
     await cluster.setBaseline();
   };
   await drill(drilled, { ...PATIENT, only: 'ack-lost', cluster: { brokers: 1 } });

@@ -53,6 +53,7 @@ const types = [
   'ApplyContext',
   'Assignment',
   'BalanceReport',
+  'Baseline',
   'BrokerBalance',
   'BrokerChange',
   'BrokerCounts',

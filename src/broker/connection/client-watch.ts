@@ -37,7 +37,14 @@ const NO_SUBJECT = { topic: null, partition: null, group: null };
 
 type Origin = Pick<Connection, 'host' | 'session'> & { readonly entrance: { readonly listener: string } };
 
+/** Tells the host that this life of a broker has had a client. */
+export interface FirstClient {
+  readonly kind: 'firstClient';
+}
+
 export class ClientWatch implements ConnectionObserver {
+  /** Is called once, at the first request or refusal. */
+  onFirst: ((notice: FirstClient) => void) | null = null;
   readonly #broker: Broker;
   readonly #open = new Map<Origin, WatchedConnection>();
   /** The closed connections of each client, beginning with the client that left first. */
@@ -52,6 +59,7 @@ export class ClientWatch implements ConnectionObserver {
   }
 
   received(request: ReceivedRequest, connection: Origin): void {
+    this.#noteClient();
     this.#open.get(connection)?.received(request);
   }
 
@@ -60,7 +68,13 @@ export class ClientWatch implements ConnectionObserver {
   }
 
   refused(connection: Origin, reason: string, loginError?: number): void {
+    this.#noteClient();
     this.#open.get(connection)?.refused(reason, loginError);
+  }
+
+  #noteClient(): void {
+    this.onFirst?.({ kind: 'firstClient' });
+    this.onFirst = null;
   }
 
   closed(origin: Origin): void {

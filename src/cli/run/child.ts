@@ -4,6 +4,7 @@ import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process'
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import spawnCommand from 'cross-spawn';
 import { causeOf } from '../../system-errors.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { endDescendants, MARKS_VARIABLE, send } from './descendants.js';
@@ -42,7 +43,8 @@ export function startChild([program, ...words]: readonly [string, ...string[]], 
   const guard = startGuard(mark);
   let child: ChildProcess;
   try {
-    child = spawn(program, words, { env, stdio, detached: hasOwnGroup });
+    // On Windows, Node itself neither finds nor starts .cmd and .bat files, such as npm and mvn.
+    child = spawnCommand(program, words, { env, stdio, detached: hasOwnGroup });
   } catch (error) {
     guard.kill('SIGKILL');
     throw cannotRun(program, error as NodeJS.ErrnoException);

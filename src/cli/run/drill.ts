@@ -13,7 +13,7 @@ import { GRACE_MS, startChild } from './child.js';
 import type { DrillRequest } from './drill-command.js';
 import { CommandError, describeError, ExitCode, exitCodeOf } from '../errors.js';
 import { createProgress, type Progress } from '../output/progress.js';
-import { RUN_DEFAULTS } from './run-command.js';
+import { ADDRESS_ADVICE, RUN_DEFAULTS } from './run-command.js';
 import { variablesFor } from './run.js';
 import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
@@ -106,6 +106,7 @@ function venueOf(request: DrillRequest, terminal: Terminal): Venue {
       const program = terminal.environment['npm_command'] === 'exec' ? ['npx', 'conclave'] : ['conclave'];
       return [...program, 'drill', ...request.kept, '--only', id, '--', ...request.words].map(quoted).join(' ');
     },
+    addressAdvice: ADDRESS_ADVICE,
     onePartition: isDefault ? '--set num.partitions=1' : null,
   };
 }

@@ -1,6 +1,7 @@
 /** `conclave run`: its options and its help. Turns words into a request. */
 
-import { Command, InvalidArgumentError, Option } from 'commander';
+import { Command, Option } from 'commander';
+import { parseVariables } from './address-templates.js';
 import { usageError } from '../errors.js';
 import {
   addClusterOptions,
@@ -23,22 +24,31 @@ export interface TestCommand {
   cluster: ClusterRequest;
   /** The program and its arguments. */
   words: readonly [string, ...string[]];
-  /** The variables that get the addresses of the brokers, beside KAFKA_BOOTSTRAP_SERVERS. */
+  /** The variables beside KAFKA_BOOTSTRAP_SERVERS, each as `NAME` or `NAME=TEMPLATE`. */
   variables: readonly string[];
 }
 
 export const RUN_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, hasFreePorts: true, hasAdvice: true };
+
+export const ADDRESS_ADVICE = 'name its variable with --env, or its fixed port with --port';
 
 const RUN_HELP = `
 Examples:
   $ conclave run -- pytest
   $ conclave run --strict -- go test -count=1 ./...
   $ conclave run --env SPRING_KAFKA_BOOTSTRAP_SERVERS -- mvn test
+  $ conclave run --env 'BROKER_URL=kafka://{address}' -- pytest
+  $ conclave run --port 9092 -- npm test
   $ conclave run -- sh -c 'kcat -L -b $KAFKA_BOOTSTRAP_SERVERS'
 
 The command finds the brokers in KAFKA_BOOTSTRAP_SERVERS, the HTTP service in
 CONCLAVE_URL, and a --schema-registry in SCHEMA_REGISTRY_URL. It has stdin and stdout
 to itself, and gets the signals. The cluster stops when the command has ended.
+
+Placeholders of --env NAME=TEMPLATE:
+  {servers}                  the addresses of all brokers, separated by commas
+  {address}, {host}, {port}  those of the first broker
+  {registry}                 the URL of the --schema-registry
 
 Exit codes:
   that of the command, or 128 plus the number of the signal that ended it
@@ -57,7 +67,10 @@ export function runCommand(ask: (request: RunRequest) => void): Command {
 /** Takes the user's command, its `own` options, and those of a cluster. `testCommandOf` reads the values. */
 export function commandWithCluster(name: string, own: readonly Option[]): Command {
   const command = new Command(name).usage('[options] -- <command...>').argument('[command...]');
-  const env = new Option('--env <name>', 'another variable for the addresses of the brokers; may be repeated');
+  const env = new Option(
+    '--env <name>',
+    "another variable for the brokers, also as 'NAME=kafka://{address}'; may be repeated",
+  );
   for (const option of [...own, env.argParser(parseVariables)]) command.addOption(option);
   return addClusterOptions(command, RUN_DEFAULTS);
 }
@@ -65,14 +78,9 @@ export function commandWithCluster(name: string, own: readonly Option[]): Comman
 /** Throws a usage `CommandError`. */
 export function testCommandOf(name: string, [program = '', ...rest]: string[], options: ParsedRunOptions): TestCommand {
   if (program === '') throw usageError(`${name} needs a command, as in: conclave ${name} -- pytest`);
-  return { cluster: clusterRequest(options), words: [program, ...rest], variables: options.env ?? [] };
-}
-
-function parseVariables(text: string, before: string[] = []): string[] {
-  const names = text.split(',');
-  if (!names.every((name) => /^[a-z_][\w.-]*$/i.test(name))) {
-    throw new InvalidArgumentError('It must be the name of a variable without a value, such as KAFKA_BROKERS.');
+  const [cluster, variables] = [clusterRequest(options), options.env ?? []];
+  if (!cluster.schemaRegistry && variables.some((entry) => entry.includes('{registry}'))) {
+    throw usageError('{registry} in --env needs --schema-registry');
   }
-  if (names.includes('CONCLAVE_URL')) throw new InvalidArgumentError('That variable has the URL of the HTTP service.');
-  return [...before, ...names];
+  return { cluster, words: [program, ...rest], variables };
 }

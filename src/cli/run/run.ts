@@ -4,15 +4,18 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { ClusterError } from '../../errors.js';
 import type { Cluster } from '../../index.js';
+import { fillVariables } from './address-templates.js';
 import { GRACE_MS, startChild, type Child, type ChildEnd } from './child.js';
 import { ExitCode, remark } from '../errors.js';
 import { endBy, type Interrupts } from '../interrupts.js';
-import { RUN_DEFAULTS, type RunRequest, type TestCommand } from './run-command.js';
+import { ADDRESS_ADVICE, RUN_DEFAULTS, type RunRequest, type TestCommand } from './run-command.js';
 import { relaySignals } from './signal-relay.js';
 import type { Terminal } from '../output/terminal.js';
 import { startServed, type ServedCluster } from '../up/up.js';
 
 const CHECK_INTERVAL_MS = 1_000;
+/** Many suites skip their Kafka tests when they find no broker. Other commands need only the HTTP service. */
+const NO_CLIENT = `no Kafka client connected; if the command has one, ${ADDRESS_ADVICE}`;
 
 /** Returns the exit code of the command. An interrupt during the start rejects with the error of the interrupted call. */
 export async function run(request: RunRequest, terminal: Terminal, interrupts: Interrupts): Promise<number> {
@@ -37,6 +40,7 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
     const causes = await causesOfDeath(served.cluster);
     hasDied = causes.length > 0;
     if (hasDied) remark(terminal.stderr, `the cluster died while the command ran: ${causes.join('; ')}`);
+    else if (end.signal === null && !served.cluster.hasHadClients()) remark(terminal.stderr, NO_CLIENT);
   } finally {
     finished.abort();
     await served.stop();
@@ -81,11 +85,10 @@ export function variablesFor(
   { cluster, url }: ServedCluster,
   { variables, cluster: { token } }: TestCommand,
 ): NodeJS.ProcessEnv {
-  const servers = cluster.bootstrapServers.join();
   return {
-    ...Object.fromEntries(['KAFKA_BOOTSTRAP_SERVERS', ...variables].map((name) => [name, servers])),
     CONCLAVE_URL: url,
     ...(cluster.schemaRegistryUrl === undefined ? {} : { SCHEMA_REGISTRY_URL: cluster.schemaRegistryUrl }),
+    ...fillVariables(['KAFKA_BOOTSTRAP_SERVERS', ...variables], cluster),
     ...(token === null ? {} : { CONCLAVE_TOKEN: token }),
   };
 }

@@ -41,7 +41,7 @@ export function addBrokerConfigOptions(command: Command): Command {
       repeatable(parseTopic),
     )
     .option('--empty', 'create no sample topics')
-    .option('--port <port>', 'port of the first broker; the others take the next ones; 0: any free ones', parsePort)
+    .option('--port <port>', 'port of the first broker; the others take the next free ones; 0: any', parsePort)
     .option(
       '--config <properties>',
       "Kafka's server.properties for one broker (may be repeated for more)",

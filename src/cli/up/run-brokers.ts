@@ -41,7 +41,8 @@ function counted(number: number): string {
 
 /**
  * The ports of the brokers. `byId` and `inOrder` count from 9092, and a broker whose port is in use takes the next free
- * one after them all. A number is the port of the first broker. It must be free, as must those of `configured`.
+ * one after them all. So do those that count from a number, but the first broker must get that port, and each one
+ * its port of `configured`.
  */
 export type Ports = 'byId' | 'inOrder' | 'free' | 'configured' | number;
 
@@ -55,8 +56,8 @@ export async function runBrokers(
   const wanted = brokers.map(({ id }, index) => first && first + (isById ? id - 1 : index));
   let next = Math.max(...wanted) + 1;
   if (next - 1 > MAX_PORT) throw usageError(`--port ${first} leaves no ports for ${brokers.length} brokers`);
-  const mayMove = ports === 'byId' || ports === 'inOrder';
   const run = async ({ id, rack = '' }: OwnBroker, index: number): Promise<void> => {
+    const mayMove = ports === 'byId' || ports === 'inOrder' || (typeof ports === 'number' && ports > 0 && index > 0);
     for (let port = wanted[index] ?? 0; ; port = next++) {
       try {
         await cluster.addBroker({ id, ...(rack !== '' && { rack }), ...(ports !== 'configured' && { port }) });

@@ -6,6 +6,7 @@ import { randomUUID } from 'node:crypto';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { must } from '../../assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../../broker/endpoints.js';
+import type { FirstClient } from '../../broker/connection/client-watch.js';
 import type { ClientInfo } from '../../broker/clients.js';
 import type { Exemption, Finding } from '../../broker/findings.js';
 import type { GivenReason } from '../../broker/given-reasons.js';
@@ -49,7 +50,7 @@ type HostedBrokerConfig = Omit<BrokerConfig, 'options'> & {
 };
 
 /** What a broker posts by itself. */
-type BrokerNotice = Finding | Exemption | Sighting | GivenReason | FaultNotice;
+type BrokerNotice = Finding | Exemption | Sighting | GivenReason | FirstClient | FaultNotice;
 
 export interface BrokerHostOptions {
   readonly system: ActorSystem;
@@ -64,7 +65,7 @@ export interface BrokerHostOptions {
   readonly connectRegistry: (id: number) => MessagePort | undefined;
   readonly faultsTo: (id: number) => BrokerLinkFaults;
   readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'onNotice' | 'loseBroker'>;
-  readonly found: (found: Finding | Exemption | Sighting | GivenReason) => void;
+  readonly found: (found: Exclude<BrokerNotice, FaultNotice>) => void;
 }
 
 export class BrokerHost {

@@ -53,6 +53,7 @@ export class RunningBrokers {
   readonly disturbances = new ClientDisturbances(() => [...this.#hosts.values()]);
   /** The starts and stops in progress. */
   readonly #transitions = new Set<Promise<unknown>>();
+  #hasHadClients = false;
   readonly #options: RunningBrokersOptions;
 
   constructor(options: RunningBrokersOptions) {
@@ -107,6 +108,11 @@ export class RunningBrokers {
     for (const host of this.#hosts.values()) host.takeFindings();
     this.advisor.conclude();
     return this.#findings.list();
+  }
+
+  hasHadClients(): boolean {
+    for (const host of this.#hosts.values()) host.takeFindings();
+    return this.#hasHadClients;
   }
 
   givenReasons(): GivenReasons {
@@ -330,6 +336,7 @@ export class RunningBrokers {
         if (!('kind' in found)) this.#findings.add(found.rule, found.clientId, () => found.message);
         else if (found.kind === 'exemption') this.#findings.exempt(found.rule, found.clientId);
         else if (found.kind === 'reason') this.#reasons.add(found);
+        else if (found.kind === 'firstClient') this.#hasHadClients = true;
         else this.advisor.see(found);
       },
       connectRegistry: this.#options.connectRegistry,

@@ -11,6 +11,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../../bench/peers/availability.js';
+import { fillVariables } from '../../../src/cli/run/address-templates.js';
 import { startChild } from '../../../src/cli/run/child.js';
 import { parseCommandLine } from '../../../src/cli/command-line.js';
 import { describeError, exitCodeOf } from '../../../src/cli/errors.js';
@@ -39,8 +40,27 @@ test('the words after the program are its own, and mistakes are refused', () => 
     assert.equal([words, variables, cluster.strict], [['go', '--strict', '-V', '--', 'x'], ['A', 'b.c', 'D'], false]);
   }
   assert.throws(() => parse('run --strict --'), /run needs a command/);
-  assert.throws(() => parse('run --env A=1 -- go'), /name of a variable without a value/);
+  assert.throws(() => parse('run --env =1 -- go'), /must be NAME or NAME=TEMPLATE/);
+  assert.throws(() => parse('run --env CONCLAVE_URL={host} -- go'), /URL of the HTTP service/);
+  assert.throws(() => parse('run --env A={hots} -- go'), /\{hots\} is not one of \{servers\}, \{address\}, \{host\}/);
+  assert.throws(() => parse('run --env A={registry} -- go'), /needs --schema-registry/);
   assert.throws(() => parse('run --strcit -- go'), /Did you mean --strict/);
+});
+
+test('a template gets all addresses, or the address, host or port of the first broker', () => {
+  const templates = [
+    'A,B=kafka://{address}',
+    'C={host},{port}=$&',
+    'D={"servers":"{servers}"}',
+    'E={registry}',
+    'F=',
+    'G',
+  ];
+  const { variables } = parse(`run --schema-registry --env ${templates.join(' --env ')} -- go`);
+  assert.equal(fillVariables(variables, { bootstrapServers: ['[::1]:1', '[::1]:2'], schemaRegistryUrl: 'http://r' }), {
+    ...{ A: 'kafka://[::1]:1', B: 'kafka://[::1]:1', C: '::1,1=$&', D: '{"servers":"[::1]:1,[::1]:2"}' },
+    ...{ E: 'http://r', F: '', G: '[::1]:1,[::1]:2' },
+  });
 });
 
 test('two runs side by side get empty clusters of three brokers, and end with the code of the command', async () => {
@@ -54,7 +74,8 @@ test('two runs side by side get empty clusters of three brokers, and end with th
   const ports = new Set<string>();
   for (const { exitCode, stdout, stderr } of await Promise.all([runCommand(words), runCommand(words)])) {
     const { servers, also, topics } = JSON.parse(stdout) as { servers: string; also: string; topics: unknown };
-    assert.equal([exitCode, stderr, also, topics], [7, '', servers, []]);
+    assert.equal([exitCode, also, topics], [7, servers, []]);
+    assert.match(stderr, /^conclave: no Kafka client connected; .*--env.*--port\n$/);
     for (const address of servers.split(',')) ports.add(address);
   }
   assert.is(ports.size, 6);
@@ -70,6 +91,7 @@ test('at the end, it prints the findings', async () => {
   const { exitCode, stderr } = await runCommand(['run', '--nodes', '1', '--', ...node(code)]);
   assert.is(exitCode, 0, stderr);
   assert.match(stderr, /^conclave: .*shop.*acks=1/m);
+  assert.not.match(stderr, 'no Kafka client');
 });
 
 test('the command has stdin, and what it leaves running is ended', async () => {

@@ -36,7 +36,8 @@ test('each has the port of its number, or the next free one; in a check, which r
   assert.equal(await portsOf('byId'), [9092, 9094, 9095]);
   assert.equal(await portsOf('free'), [0, 0, 0]);
   assert.equal(await portsOf(7000), [7000, 7001, 7002]);
-  assert.is(await portsOf(9092).catch(() => 'refused'), 'refused', 'a port that was named is not replaced');
+  assert.equal(await portsOf(9092), [9092, 9094, 9095]);
+  assert.is(await portsOf(9093).catch(() => 'refused'), 'refused', 'a port that was named is not replaced');
 });
 
 test.run();

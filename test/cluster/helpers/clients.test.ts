@@ -5,8 +5,18 @@ import { Kafka, logLevel, type KafkaConfig } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type ClientError, type ClientInfo, type Cluster } from '../../../src/index.js';
+import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
-import { apiVersions, ask, batchOf, createTopics, joinGroup, NO_UUID, produce } from '../../support/kafka-client.js';
+import {
+  apiVersions,
+  ask,
+  batchOf,
+  createTopics,
+  joinGroup,
+  metadata,
+  NO_UUID,
+  produce,
+} from '../../support/kafka-client.js';
 
 const test = suite('clients');
 
@@ -134,5 +144,15 @@ test('a failed login is listed beside the user who has logged in', async () => {
     await secured.stop();
   }
 });
+
+test('that there has been a client outlasts a reset and its broker, and helpers do not count', () =>
+  withCluster('ever', { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 }, async (cluster) => {
+    await cluster.topic('orders').send('first');
+    assert.is(cluster.hasHadClients(), false);
+    await ask(cluster.broker(1).address, metadata, { topics: null, allowAutoTopicCreation: false });
+    await cluster.broker(1).kill();
+    await cluster.reset();
+    assert.equal([cluster.hasHadClients(), await cluster.clients()], [true, []]);
+  }));
 
 test.run();
