@@ -56,21 +56,6 @@ test('it finds a duplicate in a test that resets the cluster and makes up its na
   );
 });
 
-test('a baseline that a test sets is gone in the next run', async () => {
-  const found: number[] = [];
-  const drilled: DrilledTest = async (cluster) => {
-    found.push((await cluster.store().listTopics()).length);
-    await send(cluster, 'orders');
-    await cluster.reset();
-    found.push((await cluster.store().listTopics()).length);
-    await cluster.topic('left').send('over', PATIENT);
-    await cluster.setBaseline();
-  };
-  await drill(drilled, { ...PATIENT, only: 'ack-lost', cluster: { brokers: 1 } });
-  assert.ok(found.length >= 4);
-  assert.equal(new Set(found), new Set([0]));
-});
-
 test('a topic with one replica gets followers, so that acks=1 loses its message and acks=all does not', async () => {
   const outcomeWith = async (acks: number): Promise<string[]> => {
     const drilled: DrilledTest = async (cluster) => {
@@ -119,7 +104,10 @@ test('a drill that cannot be run says why', async () => {
   assert.match(await refusalOf(onlyHelpers), /^InvalidArgument: no Kafka client connected/);
   const needsOnePartition: DrilledTest = async (cluster) => {
     await send(cluster, 'orders');
-    assert.is((await cluster.store().listPartitions('orders')).length, 1, 'one partition');
+    const { length } = await cluster.store().listPartitions('orders');
+    // The client counts although a reset follows.
+    await cluster.reset();
+    assert.is(length, 1, 'one partition');
   };
   assert.match(await refusalOf(needsOnePartition), /failed without any fault.*defaultPartitions: 1[^]*one partition/);
   assert.match(await refusalOf(() => new Promise(() => undefined), { timeoutMs: 1 }), /did not end within/);

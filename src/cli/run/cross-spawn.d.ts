@@ -1,4 +1,6 @@
 /** The package has no types of its own. Its function takes the arguments of Node's. */
 declare module 'cross-spawn' {
-  export { spawn as default } from 'node:child_process';
+  import type { ChildProcess, SpawnOptions } from 'node:child_process';
+
+  export default function spawn(program: string, words: readonly string[], options: SpawnOptions): ChildProcess;
 }

@@ -57,17 +57,20 @@ export async function runBrokers(
   let next = Math.max(...wanted) + 1;
   if (next - 1 > MAX_PORT) throw usageError(`--port ${first} leaves no ports for ${brokers.length} brokers`);
   const run = async ({ id, rack = '' }: OwnBroker, index: number): Promise<void> => {
-    const mayMove = ports === 'byId' || ports === 'inOrder' || (typeof ports === 'number' && ports > 0 && index > 0);
     for (let port = wanted[index] ?? 0; ; port = next++) {
       try {
         await cluster.addBroker({ id, ...(rack !== '' && { rack }), ...(ports !== 'configured' && { port }) });
         return;
       } catch (error) {
-        if (!isPortInUse(error) || !mayMove || next > MAX_PORT) throw error;
+        if (!isPortInUse(error) || !mayMove(ports, index) || next > MAX_PORT) throw error;
       }
     }
   };
   await Promise.all(brokers.map(run));
+}
+
+function mayMove(ports: Ports, index: number): boolean {
+  return typeof ports === 'number' ? ports > 0 && index > 0 : ports === 'byId' || ports === 'inOrder';
 }
 
 export function isPortInUse(error: unknown): boolean {

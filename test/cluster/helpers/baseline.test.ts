@@ -6,6 +6,10 @@ import kafkajs from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Baseline, Cluster } from '../../../src/index.js';
+import {
+  alterUserScramCredentials,
+  describeUserScramCredentials,
+} from '../../../src/kafka/protocol/schemas/security.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { ask, metadata, NO_UUID } from '../../support/kafka-client.js';
@@ -52,6 +56,20 @@ shared('a topic that was deleted, grown or changed comes back as it was, and emp
   await cluster.reset();
   assert.equal(await observe(), before);
   assert.equal([await cluster.topic('written').messages(), await store.groups.list()], [[], []]);
+});
+
+shared('a user that was deleted comes back, and a later one goes', async (cluster) => {
+  const { address } = cluster.broker(1);
+  const keys = { mechanism: 1, iterations: 4_096, salt: Buffer.from('salt'), saltedPassword: Buffer.alloc(32) };
+  await ask(address, alterUserScramCredentials, { deletions: [], upsertions: [{ name: 'alice', ...keys }] });
+  await cluster.setBaseline();
+  const changes = { deletions: [{ name: 'alice', mechanism: 1 }], upsertions: [{ name: 'bob', ...keys }] };
+  await ask(address, alterUserScramCredentials, changes);
+  const users = async (): Promise<string[]> =>
+    (await ask(address, describeUserScramCredentials, { users: null })).results.map(({ user }) => user);
+  assert.equal(await users(), ['bob']);
+  await cluster.reset();
+  assert.equal(await users(), ['alice']);
 });
 
 shared('an earlier baseline and none take effect at the next reset', async (cluster) => {

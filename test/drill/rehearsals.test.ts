@@ -1,0 +1,32 @@
+/** The state of the cluster at the start of each run of a drill. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { Rehearsals } from '../../src/drill/rehearsals.js';
+import { withCluster } from '../support/clusters.js';
+
+const test = suite('rehearsals');
+
+test('each run begins with the first topics, which its own reset deletes, and without the baseline of the last', () =>
+  withCluster('runs', { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 }, async (cluster) => {
+    const seen: string[] = [];
+    const look = async (): Promise<number> =>
+      seen.push((await cluster.store().listTopics()).map(({ name }) => name).join());
+    const rig = {
+      cluster,
+      stop: () => Promise.resolve(),
+      async test() {
+        await look();
+        await cluster.reset();
+        await look();
+        await cluster.topic('left').send('over');
+        await cluster.setBaseline();
+        return { hasPassed: true, output: '', at: Date.now() };
+      },
+    };
+    await cluster.topic('given').send('first');
+    const rehearsals = new Rehearsals(() => Promise.resolve(rig), new AbortController().signal);
+    for (let run = 0; run < 2; run += 1) await rehearsals.run({ timeoutMs: 120_000, patienceMs: Infinity }, null);
+    assert.equal(seen, ['given', '', 'given', '']);
+  }));
+
+test.run();
