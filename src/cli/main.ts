@@ -1,6 +1,19 @@
 #!/usr/bin/env node
-/** Starts the `conclave` command from its bundle, which loads several times faster than its hundreds of modules. */
-import { loadLibrary } from '../runtime/load-library.js';
+/**
+ * Starts the `conclave` command from its bundle, which loads several times faster than its hundreds of modules.
+ * A Node that is too old must be able to read this file, so it has no static import of code and no `await`.
+ */
 import type { main } from './command.js';
 
-process.exitCode = await (loadLibrary('command') as { main: typeof main }).main();
+// No bundle loads without this function.
+if (Reflect.has(process, 'getBuiltinModule')) {
+  // A command that ends without a result has failed.
+  process.exitCode = 1;
+  void import('../runtime/load-library.js')
+    .then(({ loadLibrary }) => (loadLibrary('command') as { main: typeof main }).main())
+    .then((exitCode) => (process.exitCode = exitCode));
+} else {
+  const found = `${process.execPath} is Node ${process.versions.node}`;
+  process.stderr.write(`conclave: it needs Node 20.19, or 22.12 and later, but ${found}\n`);
+  process.exitCode = 1;
+}
