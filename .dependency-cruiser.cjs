@@ -261,7 +261,8 @@ const shape = [
     comment: 'Code that nothing reaches is dead; entry points are reached by URL, by name or by a tool.',
     from: {
       orphan: true,
-      pathNot: '^(actors|test|bench)/|^src/(index|cli/main|simulation/command/(main|worker)|page/vite\\.config)\\.ts$',
+      pathNot:
+        '^(actors|test|bench)/|^src/(index|cli/main|build/(run|verify)|simulation/command/(main|worker)|page/vite\\.config)\\.ts$',
     },
     to: {},
   },

@@ -162,6 +162,10 @@ async function buildAll(parts) {
   return [...new Set(results.filter(({ reason }) => reason).map(({ reason }) => reason.message))];
 }
 
+if (import.meta.dirname === undefined) {
+  process.stderr.write(`The build needs Node 20.19, or 22.12 and later, but this is Node ${process.versions.node}.\n`);
+  process.exit(1);
+}
 process.chdir(join(import.meta.dirname, '../..'));
 const parts = [program, threads, library, page, ...(process.argv.includes('--tests') ? [tests] : [])];
 const changed = parts.filter((part) => !isBuilt(part)).map(({ name }) => name);

@@ -3,7 +3,7 @@
  * install from git must build, and no second build may delay a user.
  * @long npm installs a package many times.
  */
-import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -11,19 +11,24 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import { runProgram } from '../support/installed-package.js';
-import { readProjectFile } from '../support/repository.js';
+import { readProjectFile, repositoryRoot } from '../support/repository.js';
 
 const test = suite('builds by npm');
 const quiet = ['--no-audit', '--no-fund', '--offline'];
-/** Like the real build, it creates only missing output. */
+/** Like the real build, it needs the development packages, and creates only missing output. */
 const BUILD = `
-const fs = require('node:fs');
+import fs from 'node:fs';
+fs.accessSync('node_modules/typescript-native');
 if (!fs.existsSync('dist')) {
   fs.mkdirSync('dist');
   fs.writeFileSync('dist/program', '');
   fs.appendFileSync('builds', 'built\\n');
 }
 `;
+const LOCKED = {
+  compiler: { name: 'typescript-native', version: '1.0.0', dev: true },
+  'node_modules/typescript-native': { resolved: 'compiler', link: true },
+};
 let folder = '';
 let clone = '';
 
@@ -32,11 +37,25 @@ test.before.each(async () => {
   clone = join(folder, 'clone');
   mkdirSync(clone);
   const { scripts } = JSON.parse(must(readProjectFile('package.json'), 'it is there')) as { scripts: object };
-  const manifest = { name: 'built', version: '1.0.0', files: ['dist', 'builds'], scripts };
+  const devDependencies = { 'typescript-native': 'file:compiler' };
+  const manifest = {
+    name: 'built',
+    version: '1.0.0',
+    type: 'module',
+    files: ['dist', 'builds'],
+    scripts,
+    devDependencies,
+  };
+  mkdirSync(join(clone, 'compiler'));
+  writeFileSync(join(clone, 'compiler/package.json'), '{ "name": "typescript-native", "version": "1.0.0" }');
+  cpSync(new URL('src/build/prepare.js', repositoryRoot), join(clone, 'src/build/prepare.js'));
   mkdirSync(join(clone, 'src/build'), { recursive: true });
   writeFileSync(join(clone, 'src/build/build.js'), BUILD);
   writeFileSync(join(clone, 'package.json'), JSON.stringify(manifest));
-  await runProgram(clone, 'npm', ['install', '--package-lock-only', ...quiet]);
+  writeFileSync(
+    join(clone, 'package-lock.json'),
+    JSON.stringify({ lockfileVersion: 3, packages: { '': { devDependencies }, ...LOCKED } }),
+  );
   for (const words of [['init'], ['add', '.'], ['commit', '-m', 'Begin']]) {
     await runProgram(clone, 'git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...words]);
   }
@@ -49,12 +68,12 @@ async function buildsAfterInstall(...words: string[]): Promise<string> {
   mkdirSync(user);
   writeFileSync(join(user, 'package.json'), '{ "private": true }');
   await runProgram(user, 'npm', ['install', ...quiet, ...words]);
-  const installed = join(user, 'node_modules/built');
+  const installed = join(user, words.includes('--global') ? 'lib' : '', 'node_modules/built');
   assert.ok(existsSync(join(installed, 'dist/program')), 'the program is there');
   return readFileSync(join(installed, 'builds'), 'utf8');
 }
 
-for (const words of [[], ['--omit=dev']]) {
+for (const words of [['--omit=dev'], ['--global', '--prefix=.']]) {
   test(`an install from git builds once ${words.join(' ')}`, async () => {
     assert.is(await buildsAfterInstall(`git+${pathToFileURL(clone).href}`, ...words), 'built\n');
   });
@@ -65,7 +84,7 @@ test('an install of a folder builds missing output', async () => {
 });
 
 test('a package file is built once', async () => {
-  await runProgram(clone, 'npm', ['pack']);
+  await runProgram(clone, 'npm', ['pack', ...quiet]);
   assert.is(readFileSync(join(clone, 'builds'), 'utf8'), 'built\n');
 });
 

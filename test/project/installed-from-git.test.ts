@@ -1,14 +1,14 @@
 /**
- * The package after npm has installed it from a git URL: it is built there, and has the same files as a packed one.
- * @proof npm installs all tools of the build in a clone of its own.
+ * The package after npm or pip has installed it from a git URL, and built it on the way.
+ * @proof Each install fetches all tools of the build into a clone of its own.
  */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { runProgram } from '../support/installed-package.js';
+import { listFiles, runProgram } from '../support/installed-package.js';
 import { listTrackedFiles, repositoryRoot } from '../support/repository.js';
 
 /** npm installs the tools of the build in a clone of its own, and builds there. */
@@ -27,31 +27,46 @@ async function makeRepository(path: string, files: readonly string[]): Promise<v
   }
 }
 
+const repository = join(folder, 'repository');
+const url = `git+${pathToFileURL(repository).href}`;
+const npmInstall = ['install', '--prefer-offline', '--no-audit', '--no-fund'];
+
+async function assertIsWhole(installed: string, command: string): Promise<void> {
+  const packing = ['pack', '--ignore-scripts', '--dry-run', '--json'];
+  const packed = await runProgram(fileURLToPath(repositoryRoot), 'npm', packing);
+  const [{ files }] = JSON.parse(packed.stdout) as [{ files: { path: string }[] }];
+  const found = listFiles(installed).filter((path) => !path.startsWith('node_modules/'));
+  assert.equal(found, files.map(({ path }) => path).sort());
+  await runProgram(folder, command, ['up', '--check']);
+}
+
+function addTests(files: readonly string[]): void {
+  test.before(() => makeRepository(repository, files));
+
+  test('npm installs the files of a packed one into a project', async () => {
+    const user = join(folder, 'user');
+    mkdirSync(user);
+    writeFileSync(join(user, 'package.json'), '{ "private": true }');
+    await runProgram(user, 'npm', [...npmInstall, url], INSTALL_TIMEOUT_MS);
+    await assertIsWhole(join(user, 'node_modules/conclave'), join(user, 'node_modules/.bin/conclave'));
+  });
+
+  test('npm installs them globally', async () => {
+    const prefix = join(folder, 'global');
+    await runProgram(folder, 'npm', [...npmInstall, '--global', `--prefix=${prefix}`, url], INSTALL_TIMEOUT_MS);
+    await assertIsWhole(join(prefix, 'lib/node_modules/conclave'), join(prefix, 'bin/conclave'));
+  });
+
+  test('pip installs the command', async () => {
+    await runProgram(folder, 'python3', ['-m', 'venv', 'venv']);
+    const source = `${url}#subdirectory=src/launchers/python`;
+    await runProgram(folder, 'venv/bin/pip', ['install', '--no-index', source], INSTALL_TIMEOUT_MS);
+    await runProgram(folder, 'venv/bin/conclave', ['up', '--check']);
+  });
+}
+
 const tracked = listTrackedFiles();
 if (tracked === undefined) console.log('skipped: an install from git: these files are in no repository of git');
-else test('it contains the program, and its files are those of a packed one', () => installAndCompare(tracked));
-
-async function installAndCompare(files: readonly string[]): Promise<void> {
-  const [repository, user] = [join(folder, 'repository'), join(folder, 'user')];
-  for (const path of [repository, user]) mkdirSync(path);
-  await makeRepository(repository, files);
-  writeFileSync(join(user, 'package.json'), '{ "private": true }');
-  const install = ['install', '--prefer-offline', '--no-audit', '--no-fund', `git+${pathToFileURL(repository).href}`];
-  await runProgram(user, 'npm', install, INSTALL_TIMEOUT_MS);
-
-  const packed = await runProgram(fileURLToPath(repositoryRoot), 'npm', [
-    'pack',
-    '--ignore-scripts',
-    '--dry-run',
-    '--json',
-  ]);
-  const [{ files: inPackage }] = JSON.parse(packed.stdout) as [{ files: { path: string }[] }];
-  const installed = join(user, 'node_modules/conclave');
-  const found = readdirSync(installed, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
-  const paths = found.map(({ parentPath, name }) => join(parentPath, name).slice(installed.length + 1));
-  assert.equal(paths.sort(), inPackage.map(({ path }) => path).sort());
-  const { stdout } = await runProgram(user, process.execPath, ['node_modules/.bin/conclave', '--version']);
-  assert.match(stdout, /^\d+\.\d+\.\d+\n$/);
-}
+else addTests(tracked);
 
 test.run();

@@ -1,0 +1,32 @@
+/** `npm run verify`: every check but the tests. All steps run, two at a time, and the failed ones are named at the end. */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+
+interface Step {
+  /** A program and its arguments, which every shell must read alike. */
+  readonly line: string;
+  readonly folder?: string;
+}
+
+/** The longest comes first, so that the others run beside it. */
+const STEPS: readonly Step[] = [
+  { line: 'node --max-semi-space-size=128 node_modules/eslint/bin/eslint.js --max-warnings 0 .' },
+  { line: 'prettier --check --log-level warn .' },
+  { line: 'node node_modules/typescript-native/bin/tsc -p src/page' },
+  { line: 'depcruise src actors test bench' },
+  { line: 'knip' },
+];
+
+const waiting = STEPS.values();
+const failed: string[] = [];
+
+async function runSteps(): Promise<void> {
+  for (const { line, folder = '.' } of waiting) {
+    const [code] = (await once(spawn(line, { cwd: folder, shell: true, stdio: 'inherit' }), 'exit')) as [number | null];
+    if (code !== 0) failed.push(line);
+  }
+}
+
+await Promise.all([runSteps(), runSteps()]);
+for (const line of failed) process.stderr.write(`Failed: ${line}\n`);
+process.exitCode = failed.length === 0 ? 0 : 1;

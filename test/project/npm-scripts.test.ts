@@ -1,0 +1,57 @@
+/** The scripts of `package.json` run in every shell, and a Node that is too old gets one clear line. */
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { text } from 'node:stream/consumers';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { must } from '../../src/assert.js';
+import { withDeadline } from '../support/deadline.js';
+import { readProjectFile, repositoryRoot } from '../support/repository.js';
+
+const RUNNER = 'dist/src/build/run.js';
+const inRoot = { cwd: repositoryRoot, encoding: 'utf8' } as const;
+
+const test = suite('npm scripts');
+const folder = mkdtempSync(join(tmpdir(), 'conclave-scripts-'));
+const program = join(folder, 'program.js');
+test.after(() => rmSync(folder, { recursive: true, force: true }));
+
+test('each is a chain of programs with plain arguments, which cmd.exe reads as sh does', () => {
+  const { scripts } = JSON.parse(must(readProjectFile('package.json'), 'it is there')) as {
+    scripts: Record<string, string>;
+  };
+  const commands = Object.values(scripts).flatMap((script) => script.split(' && '));
+  assert.equal(
+    commands.filter((command) => !/^(node|prettier|eslint)( [\w./=-]+)+$/.test(command)),
+    [],
+  );
+});
+
+test('a program gets its arguments, and gives its exit code', () => {
+  writeFileSync(program, 'console.log(JSON.stringify(process.argv.slice(1))); process.exitCode = 3;');
+  const { status, stdout } = spawnSync(process.execPath, [RUNNER, program, 'up', '--check'], inRoot);
+  assert.equal([status, JSON.parse(stdout)], [3, [program, 'up', '--check']]);
+});
+
+test('a program gets the SIGTERM that has ended the shell between npm and it', async () => {
+  const waiting =
+    "process.on('SIGTERM', (name) => { console.log(name); process.exit(); }); setInterval(() => {}, 1e6);";
+  writeFileSync(program, `${waiting} console.error('ready');`);
+  const shell = spawn('sh', ['-c', '"$@"; exit', 'sh', process.execPath, RUNNER, program], inRoot);
+  const printed = text(shell.stdout);
+  await once(shell.stderr, 'data');
+  shell.kill('SIGTERM');
+  assert.is(await withDeadline('the end of the program', 60_000, printed), 'SIGTERM\n');
+});
+
+test('the command names the versions that it needs where Node lacks what loads it', () => {
+  const aged = ['--import', 'data:text/javascript,delete process.getBuiltinModule'];
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...aged, 'dist/src/cli/main.js', 'up'], inRoot);
+  const found = `${process.execPath} is Node ${process.versions.node}`;
+  assert.equal([status, stdout, stderr], [1, '', `conclave: it needs Node 20.19, or 22.12 and later, but ${found}\n`]);
+});
+
+test.run();
