@@ -132,6 +132,10 @@ installed('contains the programs, their types and four documents', () => {
   );
 });
 
+installed('has no scripts, so an install runs nothing', () => {
+  assert.not.ok('scripts' in (JSON.parse(readInstalled('package.json')) as object));
+});
+
 installed('lacks nothing that its files load', () => {
   assert.equal(missingFrom(here().files, readInstalled), []);
 });

@@ -24,6 +24,7 @@ export const gate: Gate = async ({ progress, tell }) => {
     run('a part of the suite on Node 22', '../nodes/run.js', '22'),
     run('a killed broker on Deno and Bun', '../run.js', 'runtime/deno-and-bun'),
     run('sixteen starts on a starved machine', '../run.js', 'cluster/hosts/starved'),
-    run('an install from git', '../run.js', 'project/installed-from-git'),
+    run('installs from git', '../run.js', 'project/installed-from-git'),
+    run('the packages that carry Node', '../run.js', 'project/installed-with-node'),
   ];
 };
