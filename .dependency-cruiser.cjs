@@ -262,7 +262,7 @@ const shape = [
     from: {
       orphan: true,
       pathNot:
-        '^(actors|test|bench)/|^src/(index|cli/main|build/(run|verify)|simulation/command/(main|worker)|page/vite\\.config)\\.ts$',
+        '^(actors|test|bench)/|^src/(index|cli/main|build/(run|verify)|simulation/command/(main|worker)|page/vite\\.config)\\.ts$|\\.d\\.ts$',
     },
     to: {},
   },

@@ -4,7 +4,7 @@ import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process'
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { constants } from 'node:os';
-import spawnCommand from 'cross-spawn';
+import { spawn as spawnCommand } from 'cross-spawn';
 import { causeOf } from '../../system-errors.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { endDescendants, MARKS_VARIABLE, send } from './descendants.js';

@@ -2,5 +2,5 @@
 declare module 'cross-spawn' {
   import type { ChildProcess, SpawnOptions } from 'node:child_process';
 
-  export default function spawn(program: string, words: readonly string[], options: SpawnOptions): ChildProcess;
+  export function spawn(program: string, words: readonly string[], options: SpawnOptions): ChildProcess;
 }

@@ -6,13 +6,15 @@ import kafkajs from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Baseline, Cluster } from '../../../src/index.js';
-import {
-  alterUserScramCredentials,
-  describeUserScramCredentials,
-} from '../../../src/kafka/protocol/schemas/security.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
 import { withDataDir } from '../../support/data-dirs.js';
-import { ask, metadata, NO_UUID } from '../../support/kafka-client.js';
+import {
+  alterUserScramCredentials,
+  ask,
+  describeUserScramCredentials,
+  metadata,
+  NO_UUID,
+} from '../../support/kafka-client.js';
 import { askRegistry, register } from '../../support/registry.js';
 
 const { Kafka, logLevel, AclOperationTypes, AclPermissionTypes, AclResourceTypes, ResourcePatternTypes } = kafkajs;
