@@ -15,15 +15,20 @@ function run(line) {
 }
 
 /**
- * In a global install from git, npm links its temporary clone into the global folder by mistake. It would unpack the
- * package through that link, and then delete the clone. Just before it unpacks, it names the clone as `resolved`.
+ * In a global install from git, npm by mistake replaces the package's folder, with the dependencies in it, by a link to
+ * its temporary clone. It would unpack the package through that link, and then delete the clone. Just before it unpacks,
+ * it names the clone as `resolved`.
  */
 function replaceLinkToClone() {
   if (!basename(resolved ?? '').startsWith('git-clone')) return;
   const place = join(prefix, process.platform === 'win32' ? '' : 'lib', 'node_modules', process.env.npm_package_name);
   if (!fs.existsSync(place) || fs.realpathSync(place) !== fs.realpathSync(resolved)) return;
   fs.unlinkSync(place);
-  fs.mkdirSync(place);
+  const { packages } = JSON.parse(fs.readFileSync('package-lock.json', 'utf8'));
+  for (const [path, { dev }] of Object.entries(packages)) {
+    if (path.startsWith('node_modules/') && !dev && fs.existsSync(path))
+      fs.cpSync(path, join(place, path), { recursive: true });
+  }
 }
 
 // pnpm and Yarn install in the clone as a developer would, and then call `prepack`, which passes --always.

@@ -3,7 +3,8 @@
  * install from git must build, and no second build may delay a user.
  * @long npm installs a package many times.
  */
-import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
@@ -37,6 +38,11 @@ test.before.each(async () => {
   clone = join(folder, 'clone');
   mkdirSync(clone);
   const { scripts } = JSON.parse(must(readProjectFile('package.json'), 'it is there')) as { scripts: object };
+  mkdirSync(join(folder, 'package'));
+  writeFileSync(join(folder, 'package/package.json'), '{ "name": "needed", "version": "1.0.0" }');
+  await runProgram(folder, 'tar', ['czf', 'needed.tgz', 'package']);
+  const dependencies = { needed: `file:${join(folder, 'needed.tgz')}` };
+  const needed = { 'node_modules/needed': { version: '1.0.0', resolved: dependencies.needed } };
   const devDependencies = { 'typescript-native': 'file:compiler' };
   const manifest = {
     name: 'built',
@@ -44,6 +50,7 @@ test.before.each(async () => {
     type: 'module',
     files: ['dist', 'builds'],
     scripts,
+    dependencies,
     devDependencies,
   };
   mkdirSync(join(clone, 'compiler'));
@@ -54,7 +61,7 @@ test.before.each(async () => {
   writeFileSync(join(clone, 'package.json'), JSON.stringify(manifest));
   writeFileSync(
     join(clone, 'package-lock.json'),
-    JSON.stringify({ lockfileVersion: 3, packages: { '': { devDependencies }, ...LOCKED } }),
+    JSON.stringify({ lockfileVersion: 3, packages: { '': { dependencies, devDependencies }, ...needed, ...LOCKED } }),
   );
   for (const words of [['init'], ['add', '.'], ['commit', '-m', 'Begin']]) {
     await runProgram(clone, 'git', ['-c', 'user.name=test', '-c', 'user.email=test@localhost', ...words]);
@@ -70,6 +77,7 @@ async function buildsAfterInstall(...words: string[]): Promise<string> {
   await runProgram(user, 'npm', ['install', ...quiet, ...words]);
   const installed = join(user, words.includes('--global') ? 'lib' : '', 'node_modules/built');
   assert.ok(existsSync(join(installed, 'dist/program')), 'the program is there');
+  assert.not.throws(() => createRequire(realpathSync(join(installed, 'builds')))('needed/package.json'));
   return readFileSync(join(installed, 'builds'), 'utf8');
 }
 
