@@ -21,6 +21,11 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
     await cluster.reset();
     return context.body(null, 204);
   });
+  app.post('/v1/baseline', async (context) => {
+    if (cluster === null) throw new Refusal('OtherEngine', 'a store in etcd cannot be reset, so it has no baseline');
+    await cluster.setBaseline();
+    return context.body(null, 204);
+  });
   app.post('/v1/topics/:name/empty', async (context) => {
     await withBrokers(cluster).topic(context.req.param('name')).empty(waitOf(context));
     return context.body(null, 204);
@@ -42,6 +47,10 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
 }
 
 function addWaitRoutes(app: App, { served: { cluster } }: Parts): void {
+  app.post('/v1/health/wait', async (context) => {
+    await ownCluster(cluster).waitForHealthy({ ...context.var.body, ...longWaitOf(context) });
+    return context.body(null, 204);
+  });
   app.post('/v1/groups/:id/wait', async (context) => {
     await withBrokers(cluster).waitForGroup(context.req.param('id'), { ...context.var.body, ...longWaitOf(context) });
     return context.body(null, 204);

@@ -10,8 +10,8 @@ import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
 import type { ServiceLimits } from './limits.js';
 import type { Context } from './web.js';
 
-/** The number of records in one piece. */
-const PIECE = 1_000;
+/** A piece ends with the record that takes it to this length. */
+const PIECE_LENGTH = 256 * 1024;
 
 export class LongAnswers {
   readonly #limits: Pick<ServiceLimits, 'longAnswers' | 'drainMs'>;
@@ -90,11 +90,12 @@ function* joined<Element>(
   textOf: (element: Element) => string,
   close: string,
 ): Generator<string, void, void> {
-  let before = open;
-  for (let first = 0; first < elements.length; first += PIECE) {
-    const some = elements.slice(first, first + PIECE);
-    yield before + some.map(textOf).join(',');
-    before = ',';
+  let piece = open;
+  for (const [at, element] of elements.entries()) {
+    piece += (at === 0 ? '' : ',') + textOf(element);
+    if (piece.length < PIECE_LENGTH) continue;
+    yield piece;
+    piece = '';
   }
-  yield before === open ? open + close : close;
+  yield piece + close;
 }

@@ -10,13 +10,14 @@ import type { ServiceLimits } from './limits.js';
 import { linkNext } from './next-link.js';
 import type { Parts } from './parts.js';
 import { serveMessages, withJson } from './served-messages.js';
+import { wholeMessage } from './whole-messages.js';
 import type { App, Context } from './web.js';
 
 const DEFAULT_COUNT = 50;
 /** Partitions in a header, whose size clients limit. */
 const MAX_NAMED = 500;
 
-export function addMessageRoutes(app: App, { served: { cluster }, limits }: Parts): void {
+export function addMessageRoutes(app: App, { served: { cluster }, limits, longAnswers }: Parts): void {
   const topicOf = (context: Context): TopicHandle => withBrokers(cluster).topic(context.req.param('name') ?? '');
   app.get('/v1/topics/:name/messages', async (context) => {
     const selection = withCount(readSelection(context), limits);
@@ -30,6 +31,14 @@ export function addMessageRoutes(app: App, { served: { cluster }, limits }: Part
       linkNext(context, { ...count, atLeast: null, cursor: page.next });
     }
     return context.json(serveMessages(isDecoded ? page.messages.map(withJson) : page.messages, limits.messagesBytes));
+  });
+  app.post('/v1/topics/:name/read', async (context) => {
+    const { key, as = 'text', ...selection } = context.var.body;
+    // The library refuses a form that it does not know. The caller parses JSON itself.
+    const form = (as === 'text' || as === 'json' ? 'bytes' : as) as 'schema';
+    const options = { ...selection, ...(key !== undefined && { key: readBase64(key, 'key') }), as: form };
+    const messages = await topicOf(context).messages({ ...options, ...longWaitOf(context) });
+    return longAnswers.send(context, () => Promise.resolve(messages.map(wholeMessage)));
   });
   app.post('/v1/topics/:name/messages', async (context) => {
     const { messages, ...options } = context.var.body;

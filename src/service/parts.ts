@@ -5,6 +5,8 @@ import type { ServiceLimits } from './limits.js';
 import type { LongAnswers } from './long-answers.js';
 import type { Served } from './served.js';
 
+export type Lend = (wanted: Readonly<Record<string, unknown>>, returned: AbortSignal) => Promise<object>;
+
 export interface ServiceOptions {
   host: string;
   /** 0: any free port. */
@@ -14,6 +16,8 @@ export interface ServiceOptions {
   readOnly: boolean;
   /** The version of the package. */
   version: string;
+  /** Only `run` and `drill` have it. Resolves with the addresses of a cluster that is the caller's until `returned`. */
+  lend?: Lend | undefined;
 }
 
 export interface Parts {

@@ -25,6 +25,7 @@ import {
   type TopicInfo,
   type Wait,
 } from '../index.js';
+import { openApiDocument } from './api/openapi.js';
 import { readFlag, readWhole, waitOf } from './body.js';
 import { describeBroker } from './brokers.js';
 import { addBrowseRoutes, summaryOf } from './browse-routes.js';
@@ -34,6 +35,7 @@ import { addHealthRoutes } from './health-routes.js';
 import { topics, type Topic } from './event-streams.js';
 import { addHelperRoutes } from './helper-routes.js';
 import type { ServiceLimits } from './limits.js';
+import { addLoanRoutes } from './loan-routes.js';
 import { addMessageRoutes } from './message-routes.js';
 import { addSchemaRoutes } from './schema-routes.js';
 import { withSettings, type ServedSetting, type ServedTopic } from './served-topics.js';
@@ -49,6 +51,7 @@ export function addRoutes(app: App, parts: Parts): void {
   addMessageRoutes(app, parts);
   addSchemaRoutes(app, parts);
   addHelperRoutes(app, parts);
+  addLoanRoutes(app, parts);
   addPartitionRoutes(app, parts);
   addBrokerRoutes(app, parts);
   addRunningBrokerRoutes(app, parts);
@@ -85,6 +88,7 @@ function addStatusRoutes(app: App, { served, store, options, longAnswers, starte
     const answer = { version, upMs, readOnly, status, brokers, groups: groups.map(summaryOf) };
     return context.json(faults.length === 0 ? answer : { ...answer, faults });
   });
+  app.get('/v1/openapi.json', (context) => context.json(openApiDocument(options.version)));
   app.get('/v1/metadata', (context) => longAnswers.send(context, () => store.metadata(waitOf(context))));
   app.get('/v1/balance', async (context) => {
     const { value } = await store.query({ type: 'balance' }, waitOf(context));

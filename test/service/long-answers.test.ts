@@ -22,7 +22,7 @@ test('the text equals that of JSON.stringify, in pieces', () => {
     const pieces = [...jsonPieces(value)];
     assert.is(pieces.join(''), JSON.stringify(value));
   }
-  assert.is([...jsonPieces(many)].length, 4);
+  assert.is([...jsonPieces(Array.from({ length: 7 }, () => 'x'.repeat(100_000)))].length, 3);
 });
 
 test('a client that reads nothing is disconnected, and the number of open answers is limited', async () => {

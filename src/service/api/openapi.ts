@@ -1,0 +1,110 @@
+/** Describes the table of operations in OpenAPI 3.1. */
+import type { ErrorBody } from '../error-response.js';
+import { OPERATIONS, parametersOf, SUBJECTS, type Operation } from './operations.js';
+import { flag, object, record, recordsIn, text, told, whole, type Members, type Shape } from './shape.js';
+
+const FAILURE = record<ErrorBody>('Failure', {
+  error: record<ErrorBody['error']>('Error', { code: text, message: text, retryable: flag, details: object }),
+});
+const TIMEOUT = { 'Conclave-Timeout-Ms': told(whole, 'How long the client waits for the response.') };
+
+const PLAIN = {
+  text: { type: 'string' },
+  whole: { type: 'integer', format: 'int32' },
+  long: { type: 'integer', format: 'int64' },
+  number: { type: 'number' },
+  flag: { type: 'boolean' },
+  bytes: { type: 'string', contentEncoding: 'base64' },
+  any: {},
+};
+
+export function openApiDocument(version: string): object {
+  const paths: Record<string, Record<string, object>> = {};
+  for (const [subject, operations] of Object.entries(SUBJECTS)) {
+    for (const [route, operation] of Object.entries(operations)) {
+      const [method = '', path = ''] = route.split(' ');
+      const operationId = route
+        .toLowerCase()
+        .replace(/ (?:\/v1)?/, '')
+        .replace(/\W+(.)/g, (_, first: string) => first.toUpperCase());
+      (paths[path.replace(/:(\w+)/g, '{$1}')] ??= {})[method.toLowerCase()] = {
+        ...{ operationId, tags: [subject] },
+        ...described(path, operation),
+      };
+    }
+  }
+  const shapes = [...OPERATIONS.values()].flatMap(({ body = {}, gives }) => [
+    ...Object.values(body),
+    ...(typeof gives === 'object' ? [gives] : []),
+  ]);
+  const schemas = recordsIn([...shapes, FAILURE]).map(({ name, members }) => {
+    const required = Object.keys(members).filter((member) => members[member]?.isOptional !== true);
+    return [name, objectOf(members, required)] as const;
+  });
+  return {
+    openapi: '3.1.0',
+    info: { title: 'Conclave', version },
+    // Only a service that was started with a token needs one.
+    security: [{}, { token: [] }],
+    paths,
+    components: {
+      securitySchemes: { token: { type: 'http', scheme: 'bearer' } },
+      schemas: Object.fromEntries(schemas),
+    },
+  };
+}
+
+function described(path: string, operation: Operation): object {
+  const { does, query = {}, body, needs = [], isPassedOn = false, waits = false, gives, status = 200 } = operation;
+  const parameters = (members: Members, place: string): object[] =>
+    Object.entries(members).map(([name, shape]) => {
+      return { name, in: place, required: place === 'path', schema: schemaOf(shape) };
+    });
+  const json = (schema: object): object => ({ 'application/json': { schema } });
+  const content = typeof gives === 'object' ? json(schemaOf(gives)) : { [gives ?? '']: {} };
+  return {
+    summary: `${does.charAt(0).toUpperCase()}${does.slice(1)}.`,
+    parameters: [
+      ...parameters(parametersOf(path), 'path'),
+      ...parameters(query, 'query'),
+      ...parameters(waits ? TIMEOUT : {}, 'header'),
+    ],
+    ...(body && {
+      requestBody: {
+        required: needs.length > 0,
+        content: json({ ...objectOf(body, needs), additionalProperties: isPassedOn }),
+      },
+    }),
+    responses: {
+      ...(gives === undefined ? { 204: { description: 'Done.' } } : { [status]: { description: 'Done.', content } }),
+      default: { description: 'Refused, or failed.', content: json(schemaOf(FAILURE)) },
+    },
+  };
+}
+
+function objectOf(members: Members, required: readonly string[]): object {
+  const properties = Object.entries(members).map(([name, shape]) => [name, schemaOf(shape)] as const);
+  return { type: 'object', properties: Object.fromEntries(properties), required };
+}
+
+function schemaOf(shape: Shape): object {
+  const schema = shape.isNullable === true ? { anyOf: [formOf(shape), { type: 'null' }] } : formOf(shape);
+  return shape.about === undefined ? schema : { ...schema, description: shape.about };
+}
+
+function formOf(shape: Shape): object {
+  switch (shape.kind) {
+    case 'word':
+      return { type: 'string', enum: shape.words };
+    case 'list':
+      return { type: 'array', items: schemaOf(shape.of) };
+    case 'map':
+      return { type: 'object', additionalProperties: schemaOf(shape.of) };
+    case 'either':
+      return { anyOf: shape.choices.map(schemaOf) };
+    case 'record':
+      return { $ref: `#/components/schemas/${shape.name}` };
+    default:
+      return PLAIN[shape.kind];
+  }
+}

@@ -1,0 +1,471 @@
+/**
+ * Every route of the HTTP API in one table. It checks the requests, becomes the OpenAPI document, and the launchers'
+ * calls are generated from it.
+ */
+import type { BrokerChange, NewBroker } from '../../index.js';
+import * as is from './records.js';
+import {
+  any,
+  either,
+  flag,
+  listOf,
+  long,
+  mapOf,
+  object,
+  orZero,
+  record,
+  text,
+  told,
+  whole,
+  word,
+  type Members,
+  type MembersOf,
+  type Shape,
+} from './shape.js';
+
+export interface Operation {
+  /** Continues a sentence that begins with the name of the call. */
+  readonly does: string;
+  readonly query?: Members;
+  readonly body?: Members;
+  /** The members of the query or the body that a call takes by position. */
+  readonly needs?: readonly string[];
+  /** The whole body becomes the argument of a call in the library, which itself refuses unknown members. */
+  readonly isPassedOn?: boolean;
+  /** Callers choose how long they wait, with the header `Conclave-Timeout-Ms`. */
+  readonly waits?: boolean;
+  /** Absent: the response has the status 204. A text: the media type of one that is not JSON. */
+  readonly gives?: Shape | string;
+  readonly status?: 201;
+  /** In the launchers: a method of the cluster such as `reset`, or of a handle such as `topic.empty`. */
+  readonly calls?: readonly (string | Call)[];
+}
+
+export interface Call {
+  readonly name: string;
+  /** Replaces that of the operation. */
+  readonly does?: string;
+  /** Members of the body that the call always sends, and does not take. */
+  readonly sends?: Readonly<Record<string, boolean>>;
+  /** The call takes these members of the body as one argument, `message`. */
+  readonly spreads?: Members;
+  /** Returns only this member of the response. */
+  readonly picks?: string;
+  /** Returns a handle of this kind for the response, or a list of them. */
+  readonly opens?: string;
+}
+
+const some = (name: string, members: Members): Shape => record(name, members);
+const list = listOf(object);
+const page = { find: text, offset: whole, limit: whole };
+const from = told(whole, 'Only the messages from this node.');
+const broker = told(whole, 'Default: the next one that can.');
+const onBroker = some('Moved', { broker: whole });
+const NEW_BROKER: MembersOf<NewBroker> = {
+  ...{ id: whole, addr: text, rack: text, resources: object },
+  ...{ incarnationId: text, logsId: text, takesOver: flag },
+};
+const BROKER_CHANGE: MembersOf<BrokerChange> = {
+  ...{ addr: text, rack: text, status: text, resources: object, lastHeartbeat: long },
+};
+
+/** What can be done to a broker and to a Raft node alike. */
+function deedsOf(noun: 'broker' | 'node'): Record<string, Operation> {
+  const deeds: Record<string, Operation> = {
+    kill: { does: `ends the ${noun} at once, like kill -9` },
+    stop: { does: `ends the ${noun} after it has handed over what it leads` },
+    pause: { does: `makes the ${noun} stand still, with its connections open` },
+    resume: { does: `lets a paused ${noun} go on` },
+    restart: { does: `starts the ${noun} again`, body: { wipe: told(flag, 'It starts without its data.') } },
+  };
+  return Object.fromEntries(
+    Object.entries(deeds).map(([name, deed]) => [
+      `POST /v1/${noun}s/:id/${name}`,
+      { ...deed, gives: object, calls: [`${noun}.${name}`] },
+    ]),
+  );
+}
+
+const ofCluster: Record<string, Operation> = {
+  'GET /livez': { does: 'succeeds while the process runs', gives: 'text/plain' },
+  'GET /readyz': { does: 'succeeds while a Raft node leads and a broker serves', gives: 'text/plain' },
+  'GET /metrics': { does: 'returns the metrics for Prometheus', gives: 'text/plain' },
+  'GET /v1/openapi.json': { does: 'returns this description', gives: object },
+  'GET /v1/health': {
+    does: 'says whether the cluster is healthy, or why not',
+    query: { brokers: flag },
+    gives: object,
+  },
+  'POST /v1/health/wait': {
+    does: 'waits until the Raft nodes and their links are healthy',
+    body: { brokers: told(flag, 'Also until every broker serves and all replicas are in sync.') },
+    waits: true,
+    calls: ['waitForHealthy'],
+  },
+  'GET /v1/status': { does: 'describes the nodes, links, brokers, groups and faults', gives: object },
+  'GET /v1/metadata': { does: 'returns the whole metadata', waits: true, gives: object },
+  'GET /v1/balance': { does: 'says how evenly replicas and leaders are spread', waits: true, gives: object },
+  'GET /v1/browse/:of': {
+    does: 'returns one page of the brokers, topics, partitions or groups',
+    query: { ...page, topic: text, onlyProblems: flag },
+    gives: object,
+  },
+  'GET /v1/events': {
+    does: 'streams the changes of the cluster',
+    query: { fromIndex: long, include: text },
+    gives: 'text/event-stream',
+  },
+  'POST /v1/reset': { does: 'ends all faults, and empties the cluster down to its baseline', calls: ['reset'] },
+  'POST /v1/baseline': {
+    does: 'makes the present topics, schemas, users and ACLs the state to which resets return',
+    calls: ['setBaseline'],
+  },
+  'POST /v1/loans': {
+    does: 'lends a cluster of conclave run or drill to a launcher, until the connection closes',
+    body: { brokers: whole, strict: flag, schemaRegistry: flag, topics: listOf(text), settings: mapOf(text) },
+    gives: 'application/x-ndjson',
+  },
+  'GET /v1/findings': {
+    does: 'lists what clients did that Apache Kafka would have refused',
+    gives: listOf(is.FINDING),
+    calls: ['findings'],
+  },
+  'GET /v1/clients': {
+    does: 'lists the Kafka clients with their errors',
+    gives: listOf(is.CLIENT),
+    calls: ['clients'],
+  },
+  'GET /v1/acls': { does: 'returns the access control lists', gives: is.ACCESS, calls: ['acls'] },
+  'GET /v1/schemas': { does: "returns one page of the registry's subjects", query: page, gives: object },
+  'GET /v1/schemas/:subject': { does: 'describes a subject', query: { version: whole }, gives: object },
+};
+
+const ofTopics: Record<string, Operation> = {
+  'GET /v1/topics': { does: 'lists the topics', waits: true, gives: listOf(is.TOPIC), calls: ['listTopics'] },
+  'POST /v1/topics': {
+    does: "creates a topic, by default with the brokers' numbers of partitions and replicas",
+    body: { name: text, ...is.NEW_TOPIC },
+    needs: ['name'],
+    isPassedOn: true,
+    waits: true,
+    gives: is.TOPIC,
+    status: 201,
+    calls: ['createTopic'],
+  },
+  'GET /v1/topic-defaults': { does: 'returns what the brokers set for all topics', gives: object },
+  'GET /v1/topics/:name': { does: 'describes a topic with its partitions', waits: true, gives: object },
+  'DELETE /v1/topics/:name': { does: 'deletes a topic', waits: true, calls: ['deleteTopic'] },
+  'GET /v1/topics/:name/configs': { does: 'lists the settings in force', waits: true, gives: list },
+  'PATCH /v1/topics/:name/configs': {
+    does: "changes settings under Kafka's names; each change has key, op and value",
+    body: { changes: listOf(mapOf(any)), validateOnly: flag },
+    needs: ['changes'],
+    waits: true,
+    gives: is.TOPIC,
+    calls: ['alterTopicConfigs'],
+  },
+  'POST /v1/topics/:name/partitions': {
+    does: 'adds partitions until the topic has this total',
+    body: { total: whole },
+    needs: ['total'],
+    waits: true,
+    gives: listOf(is.PARTITION),
+    calls: ['addPartitions'],
+  },
+  'GET /v1/partitions': {
+    does: 'lists the partitions with their leaders and replicas',
+    query: { topic: told(text, 'Default: all topics.') },
+    waits: true,
+    gives: listOf(is.PARTITION),
+    calls: ['listPartitions'],
+  },
+  'POST /v1/partitions': {
+    does: 'creates partitions of a topic that was made without them',
+    body: { partitions: list },
+    needs: ['partitions'],
+    waits: true,
+    gives: listOf(is.PARTITION),
+    status: 201,
+  },
+  'GET /v1/reassignments': { does: 'lists the reassignments in progress', waits: true, gives: list },
+  'POST /v1/reassignments': {
+    does: 'begins or cancels reassignments',
+    body: { changes: list },
+    needs: ['changes'],
+    waits: true,
+    gives: list,
+  },
+  'POST /v1/elections': {
+    does: 'elects leaders of partitions',
+    body: { kind: word('preferred', 'unclean'), partitions: list },
+    needs: ['kind'],
+    waits: true,
+    gives: list,
+    calls: ['electLeaders'],
+  },
+};
+
+const ofMessages: Record<string, Operation> = {
+  'POST /v1/topics/:name/messages': {
+    does: 'writes messages, and returns their partitions and offsets once all in-sync replicas have them',
+    body: { messages: listOf(either(some('PostedMessage', is.POSTED_MESSAGE), text)), ...is.SENDING },
+    needs: ['messages'],
+    waits: true,
+    gives: listOf(is.WRITTEN),
+    status: 201,
+    calls: ['topic.send'],
+  },
+  'POST /v1/topics/:name/trace': {
+    does: 'writes one message, and tells when each replica had it',
+    body: { ...is.POSTED_MESSAGE, ...is.SENDING },
+    isPassedOn: true,
+    waits: true,
+    gives: is.TRACED,
+    status: 201,
+    calls: [{ name: 'topic.trace', spreads: is.POSTED_MESSAGE }],
+  },
+  'GET /v1/topics/:name/messages': {
+    does: 'returns one page of messages, by default the newest 50',
+    query: { ...is.SELECTION, key: text, keyBase64: text, as: word('schema'), cursor: text, partial: flag },
+    waits: true,
+    gives: list,
+  },
+  'POST /v1/topics/:name/read': {
+    does: 'returns the messages that consumers can read, uncut and sorted by partition and offset',
+    body: is.SELECTION,
+    waits: true,
+    gives: listOf(is.MESSAGE),
+    calls: ['topic.messages'],
+  },
+  'GET /v1/topics/:name/offsets': {
+    does: 'says where the messages of each partition begin and end',
+    query: { partial: told(flag, 'Leaves out the partitions without a leader, instead of waiting.') },
+    waits: true,
+    gives: listOf(is.OFFSETS),
+    calls: ['topic.offsets'],
+  },
+  'POST /v1/topics/:name/empty': { does: 'deletes all messages of the topic', waits: true, calls: ['topic.empty'] },
+};
+
+const ofGroups: Record<string, Operation> = {
+  'GET /v1/groups': {
+    does: 'lists the consumer groups with their lag',
+    waits: true,
+    gives: listOf(is.GROUP),
+    calls: ['consumerGroups'],
+  },
+  'GET /v1/groups/:id': { does: 'describes a group with its members and offsets', waits: true, gives: object },
+  'DELETE /v1/groups/:id': { does: 'deletes a group', waits: true },
+  'GET /v1/groups/:id/rebalances': {
+    does: 'lists the last rebalances of a group with their causes, the newest first',
+    waits: true,
+    gives: listOf(is.REBALANCE),
+    calls: ['rebalances'],
+  },
+  'POST /v1/groups/:id/wait': {
+    does: 'waits until the group has committed every message of its topics',
+    body: { topics: is.topics },
+    waits: true,
+    calls: ['waitForGroup'],
+  },
+  'POST /v1/groups/:id/wait-for-consumers': {
+    does: 'waits until the consumers of the group get every message that is sent',
+    body: { topics: is.topics, members: told(whole, 'The group must have this many. Default: 1.') },
+    waits: true,
+    calls: ['waitForConsumers'],
+  },
+  'POST /v1/groups/:id/reset-offsets': {
+    does: 'moves the offsets of a group without members',
+    body: is.OFFSET_RESET,
+    waits: true,
+    gives: listOf(is.MOVED_OFFSET),
+    calls: ['resetOffsets'],
+  },
+  'POST /v1/groups/:id/evict': {
+    does: 'removes a member from its group, as the end of its session would, and returns its id',
+    body: { member: told(text, 'A member id, an instance id or a client id. Default: the first member.') },
+    gives: some('Evicted', { memberId: text }),
+    calls: [{ name: 'evictMember', picks: 'memberId' }],
+  },
+  'POST /v1/groups/:id/rebalance': {
+    does: 'makes the group rebalance, and waits until it is stable',
+    waits: true,
+    calls: ['rebalanceGroup'],
+  },
+  'POST /v1/transactions/:id/expire': {
+    does: 'aborts the open transaction and fences its producer, as its timeout would',
+    calls: ['expireTransaction'],
+  },
+  'POST /v1/coordinators': {
+    does: 'gives a group or a transactional id another coordinator, and returns its id',
+    body: { group: text, transactionalId: text, broker },
+    gives: onBroker,
+    calls: [{ name: 'moveCoordinator', picks: 'broker' }],
+  },
+  'POST /v1/leaders': {
+    does: 'makes another in-sync replica the leader of a partition, and returns its id',
+    body: { topic: text, partition: orZero(whole), broker },
+    needs: ['topic', 'partition'],
+    gives: onBroker,
+    calls: [{ name: 'moveLeader', picks: 'broker' }],
+  },
+};
+
+const ofRequests: Record<string, Operation> = {
+  'GET /v1/faults': { does: 'names the faults in force', gives: list },
+  'POST /v1/disturbances': {
+    does: 'refuses or delays the next requests of Kafka clients, or closes their connections',
+    body: is.REQUEST_FAULT,
+    isPassedOn: true,
+    gives: is.DISTURBANCE,
+    status: 201,
+    calls: [{ name: 'disturbRequests', opens: 'disturbedRequests' }],
+  },
+  'GET /v1/disturbances': {
+    does: 'lists the faults of requests that have not ended',
+    gives: listOf(is.DISTURBANCE),
+    calls: [{ name: 'disturbances', opens: 'disturbedRequests' }],
+  },
+  'DELETE /v1/disturbances': { does: 'ends all faults of requests' },
+  'GET /v1/disturbances/:id': {
+    does: 'describes a fault of requests',
+    gives: is.DISTURBANCE,
+    calls: [
+      { name: 'disturbedRequests.hits', does: 'counts the requests that the fault has hit', picks: 'hits' },
+      { name: 'disturbedRequests.left', does: "counts the requests that it may still hit, or is 'all'", picks: 'left' },
+    ],
+  },
+  'POST /v1/disturbances/:id/wait': {
+    does: 'waits for the first request that the fault hits, and returns it',
+    body: { answered: told(flag, 'Also waits until that request is answered, or its connection is closed.') },
+    waits: true,
+    gives: is.CAUGHT,
+    calls: [
+      { name: 'disturbedRequests.fired', sends: { answered: false } },
+      { name: 'disturbedRequests.answered', does: 'also waits for the response', sends: { answered: true } },
+    ],
+  },
+  'DELETE /v1/disturbances/:id': { does: 'ends the fault', calls: ['disturbedRequests.end'] },
+  'POST /v1/requests': {
+    does: 'begins a record of the requests of Kafka clients, in place of an earlier one',
+    calls: [{ name: 'recordRequests', opens: 'requestRecord' }],
+  },
+  'GET /v1/requests': {
+    does: 'lists the recorded requests, in the order of their arrival',
+    query: { api: told(text, "Only those with Kafka's name, such as 'Produce'.") },
+    gives: listOf(is.REQUEST),
+    calls: ['requestRecord.requests'],
+  },
+  'DELETE /v1/requests': { does: 'ends the record', calls: ['requestRecord.stop'] },
+};
+
+const ofBrokers: Record<string, Operation> = {
+  'GET /v1/brokers': { does: 'lists the brokers', waits: true, gives: list },
+  'POST /v1/brokers': {
+    does: 'registers a broker that is only a record',
+    body: NEW_BROKER,
+    needs: ['id', 'addr'],
+    isPassedOn: true,
+    waits: true,
+    gives: object,
+    status: 201,
+  },
+  'POST /v1/brokers/add': {
+    does: 'starts another broker',
+    body: { id: whole, port: whole, rack: text },
+    gives: some('AddedBroker', { id: whole, address: text }),
+    status: 201,
+    calls: [{ name: 'addBroker', opens: 'broker' }],
+  },
+  'GET /v1/brokers/:id': {
+    does: 'describes a broker',
+    gives: some('DescribedBroker', { id: whole, addr: text, rack: text, status: text, state: text }),
+    calls: [{ name: 'broker.address', does: 'returns its host and port, which a restart keeps', picks: 'addr' }],
+  },
+  'PATCH /v1/brokers/:id': {
+    does: 'changes the record of a broker',
+    body: BROKER_CHANGE,
+    isPassedOn: true,
+    waits: true,
+    gives: object,
+  },
+  'DELETE /v1/brokers/:id': { does: 'unregisters a broker', waits: true },
+  'POST /v1/brokers/:id/drain': { does: 'moves its leaderships to other brokers', waits: true, gives: object },
+  'GET /v1/brokers/:id/configs': {
+    does: 'lists the settings of the broker',
+    gives: listOf(is.SETTING),
+    calls: ['broker.settings'],
+  },
+  ...deedsOf('broker'),
+  'GET /v1/broker-links': { does: 'lists the links between brokers', gives: listOf(is.BROKER_LINK) },
+  'POST /v1/broker-links/heal': { does: 'heals all links between brokers', gives: listOf(is.BROKER_LINK) },
+  'POST /v1/broker-links/:a/:b/cut': {
+    does: 'keeps the two brokers from replicating',
+    gives: is.BROKER_LINK,
+    calls: ['brokerLink.cut'],
+  },
+  'POST /v1/broker-links/:a/:b/delay': {
+    does: 'delays the replication between the two brokers',
+    body: { ms: whole },
+    needs: ['ms'],
+    gives: is.BROKER_LINK,
+    calls: ['brokerLink.delay'],
+  },
+  'POST /v1/broker-links/:a/:b/heal': {
+    does: 'removes the cut and the delay',
+    gives: is.BROKER_LINK,
+    calls: ['brokerLink.heal'],
+  },
+};
+
+const ofNodes: Record<string, Operation> = {
+  'GET /v1/nodes': { does: 'lists the Raft nodes', gives: list },
+  'POST /v1/nodes': { does: 'adds a Raft node', gives: object, status: 201 },
+  'DELETE /v1/nodes/:id': { does: 'removes a Raft node' },
+  'GET /v1/nodes/:id/dump': {
+    does: 'returns the state of a node with its hash',
+    query: { state: flag },
+    gives: object,
+  },
+  'POST /v1/nodes/:id/snapshot': { does: 'makes the node take a snapshot', gives: object },
+  'POST /v1/nodes/:id/transfer': { does: 'makes the node the leader', gives: object },
+  ...deedsOf('node'),
+  'GET /v1/log': { does: "returns the end of each node's log", query: { limit: whole, before: long }, gives: list },
+  'GET /v1/links': { does: 'lists the links between nodes', gives: list },
+  'POST /v1/links/:a/:b/cut': { does: 'cuts the link', body: { from }, gives: object, calls: ['link.cut'] },
+  'POST /v1/links/:a/:b/faults': {
+    does: 'replaces the faults of the link',
+    body: { ...is.LINK_FAULTS, from },
+    isPassedOn: true,
+    gives: object,
+    calls: ['link.setFaults'],
+  },
+  'POST /v1/links/:a/:b/heal': { does: 'removes the cuts and faults', gives: object, calls: ['link.heal'] },
+  'POST /v1/partition': {
+    does: 'cuts every link between Raft nodes of different groups',
+    body: { groups: listOf(listOf(whole)) },
+    needs: ['groups'],
+    gives: list,
+    calls: ['partition'],
+  },
+  'POST /v1/heal': { does: 'restores every link of nodes and of brokers', gives: list, calls: ['heal'] },
+};
+
+/** By method and path, and these by subject. */
+export const SUBJECTS: Readonly<Record<string, Readonly<Record<string, Operation>>>> = {
+  cluster: ofCluster,
+  topics: ofTopics,
+  messages: ofMessages,
+  groups: ofGroups,
+  requests: ofRequests,
+  brokers: ofBrokers,
+  nodes: ofNodes,
+};
+
+export const OPERATIONS = new Map(Object.values(SUBJECTS).flatMap((operations) => Object.entries(operations)));
+
+/** The parameters in a path. The ids of groups and transactions are texts, and the others numbers. */
+export function parametersOf(path: string): Members {
+  const isNumbered = /^\/v1\/(brokers|nodes|disturbances|links|broker-links)\//.test(path);
+  return Object.fromEntries(Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => [name, isNumbered ? whole : text]));
+}

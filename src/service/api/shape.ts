@@ -1,0 +1,63 @@
+/** The forms of values in requests and responses. They become JSON Schema, and types in each launcher's language. */
+
+interface Marks {
+  /** The member may be absent. */
+  readonly isOptional?: boolean;
+  readonly isNullable?: boolean;
+  /** 0 or false says something else than an absent member. */
+  readonly isZeroMeant?: boolean;
+  readonly about?: string;
+}
+
+export type Members = Readonly<Record<string, Shape>>;
+
+export interface RecordShape extends Marks {
+  readonly kind: 'record';
+  readonly name: string;
+  readonly members: Members;
+}
+
+export type Shape =
+  | (Marks & { readonly kind: 'text' | 'whole' | 'long' | 'number' | 'flag' | 'bytes' | 'any' })
+  | (Marks & { readonly kind: 'word'; readonly words: readonly string[] })
+  | (Marks & { readonly kind: 'list' | 'map'; readonly of: Shape })
+  | (Marks & { readonly kind: 'either'; readonly choices: readonly Shape[] })
+  | RecordShape;
+
+export const text: Shape = { kind: 'text' };
+/** Fits into 32 bits. */
+export const whole: Shape = { kind: 'whole' };
+export const long: Shape = { kind: 'long' };
+export const number: Shape = { kind: 'number' };
+export const flag: Shape = { kind: 'flag' };
+/** In Base64. */
+export const bytes: Shape = { kind: 'bytes' };
+export const any: Shape = { kind: 'any' };
+
+export const word = (...words: string[]): Shape => ({ kind: 'word', words });
+export const listOf = (of: Shape): Shape => ({ kind: 'list', of });
+export const mapOf = (of: Shape): Shape => ({ kind: 'map', of });
+export const either = (...choices: Shape[]): Shape => ({ kind: 'either', choices });
+export const orNull = (shape: Shape): Shape => ({ ...shape, isNullable: true });
+export const optional = (shape: Shape): Shape => ({ ...shape, isOptional: true });
+export const orZero = (shape: Shape): Shape => ({ ...shape, isZeroMeant: true });
+export const told = (shape: Shape, about: string): Shape => ({ ...shape, about });
+
+/** An object whose members the manual describes. */
+export const object = mapOf(any);
+
+/** The compiler then demands a shape for each member of the type. */
+export type MembersOf<Type> = Readonly<Record<keyof Type, Shape>>;
+
+export function record<Type>(name: string, members: MembersOf<Type>): RecordShape {
+  return { kind: 'record', name, members };
+}
+
+/** The records that these shapes are or contain, each once, and after those that it contains. */
+export function recordsIn(shapes: readonly Shape[]): RecordShape[] {
+  const found = shapes.flatMap((shape) => {
+    if (shape.kind === 'record') return [...recordsIn(Object.values(shape.members)), shape];
+    return recordsIn('of' in shape ? [shape.of] : 'choices' in shape ? shape.choices : []);
+  });
+  return [...new Map(found.map((shape) => [shape.name, shape])).values()];
+}
