@@ -58,6 +58,7 @@ const parts = {
   service: { may: ['index'] },
   page: { types: ['index', 'service'] },
   cli: { may: ['runtime/load-library', 'index', 'drill', 'service', 'kafka', 'metadata'] },
+  launchers: { may: ['service/api'], types: ['cli/launch'] },
   build: {},
 };
 
@@ -79,7 +80,7 @@ function rulesOf([part, { may = [], types = [] }], place) {
 /** The part of the command that works with a cluster, or with the files of one. */
 const withCluster = [
   '^src/cli/up/(up|up-config|up-etcd|up-filling|up-input|detach|live-status|live-events|check|heartbeats|message-check)\\.ts$',
-  '^src/cli/(up/provision|up/run-brokers|run/run|run/drill|input/import-file)\\.ts$',
+  '^src/cli/(up/provision|up/run-brokers|run/run|run/drill|launch/lender|input/import-file)\\.ts$',
   '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
 ];
 

@@ -15,6 +15,7 @@ import { fileCommands, folderCommands, type OfflineRequest } from './data/folder
 import { groupCommands } from './remote/group-commands.js';
 import { adviseOnHabits } from './habits.js';
 import { helperCommands } from './remote/helper-commands.js';
+import { launchCommand, type LaunchRequest } from './launch/launch-command.js';
 import { linkCommands } from './remote/link-commands.js';
 import { migrateCommand } from './data/migrate-command.js';
 import { nodeCommands } from './remote/node-commands.js';
@@ -34,6 +35,7 @@ export type Request =
   | DownRequest
   | RunRequest
   | DrillRequest
+  | LaunchRequest
   | RemoteRequest
   | OfflineRequest
   | ProgramRequest
@@ -78,7 +80,7 @@ export function parseCommandLine(words: readonly string[], output: Output): Requ
     'Use the files of a stopped cluster:': [...folderCommands(ask), migrateCommand(ask)],
     'Use a store on etcd:': [upgradeCommand(ask)],
     'Exchange files with other tools:': fileCommands(ask),
-    'Other commands:': [...programCommands(ask), completionCommand(ask)],
+    'Other commands:': [launchCommand(ask), ...programCommands(ask), completionCommand(ask)],
   };
   for (const [heading, commands] of Object.entries(groups)) {
     for (const command of commands) program.addCommand(command.helpGroup(heading));

@@ -64,6 +64,10 @@ async function answer(request: Request, terminal: Terminal, interrupts: Interrup
       const { drill } = await import('./run/drill.js');
       return drill(request, terminal);
     }
+    case 'launch': {
+      const { launch } = await import('./launch/launch.js');
+      return launch(request, terminal);
+    }
     case 'remote': {
       const { workRemote } = await import('./remote/work-remote.js');
       return workRemote(request, terminal);

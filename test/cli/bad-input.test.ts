@@ -152,6 +152,7 @@ async function run(words: string, { interrupt = new AbortController().signal } =
         case 'completion':
         case 'run':
         case 'drill':
+        case 'launch':
         case 'down':
         case 'up detach':
         case 'up etcd':

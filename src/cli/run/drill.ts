@@ -13,11 +13,10 @@ import { GRACE_MS, startChild } from './child.js';
 import type { DrillRequest } from './drill-command.js';
 import { CommandError, describeError, ExitCode, exitCodeOf } from '../errors.js';
 import { createProgress, type Progress } from '../output/progress.js';
-import { ADDRESS_ADVICE, RUN_DEFAULTS } from './run-command.js';
-import { variablesFor } from './run.js';
+import { ADDRESS_ADVICE } from './run-command.js';
 import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
-import { startServed } from '../up/up.js';
+import { startGiven } from '../launch/lender.js';
 
 const CANNOT_DRILL = 3;
 const KEPT_CHARACTERS = 64 * 1024;
@@ -98,8 +97,12 @@ function venueOf(request: DrillRequest, terminal: Terminal): Venue {
   const stderr = options.logLevel === null ? { write } : terminal.stderr;
   return {
     async start() {
-      const served = await startServed(options, { ...terminal, stderr }, RUN_DEFAULTS);
-      const environment = { ...terminal.environment, ...variablesFor(served, request) };
+      const served = await startGiven(
+        { ...request, cluster: options },
+        { ...terminal, stderr },
+        'a drill watches only one',
+      );
+      const environment = { ...terminal.environment, ...served.variables };
       return { ...served, test: (signal) => runCommand(request, environment, signal) };
     },
     replayOf: (id) => {

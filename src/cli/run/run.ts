@@ -4,14 +4,13 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { isatty } from 'node:tty';
 import { ClusterError } from '../../errors.js';
 import type { Cluster } from '../../index.js';
-import { fillVariables } from './address-templates.js';
 import { GRACE_MS, startChild, type Child, type ChildEnd } from './child.js';
 import { ExitCode, remark } from '../errors.js';
 import { endBy, type Interrupts } from '../interrupts.js';
-import { ADDRESS_ADVICE, RUN_DEFAULTS, type RunRequest, type TestCommand } from './run-command.js';
+import { ADDRESS_ADVICE, type RunRequest } from './run-command.js';
 import { relaySignals } from './signal-relay.js';
 import type { Terminal } from '../output/terminal.js';
-import { startServed, type ServedCluster } from '../up/up.js';
+import { startGiven } from '../launch/lender.js';
 
 const CHECK_INTERVAL_MS = 1_000;
 /** Many suites skip their Kafka tests when they find no broker. Other commands need only the HTTP service. */
@@ -21,13 +20,13 @@ const NO_CLIENT = `no Kafka client connected; if the command has one, ${ADDRESS_
 export async function run(request: RunRequest, terminal: Terminal, interrupts: Interrupts): Promise<number> {
   // A command can use the terminal only from this process group.
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor)) || process.platform === 'win32';
-  const served = await startServed(request.cluster, terminal, RUN_DEFAULTS);
+  const served = await startGiven(request, terminal, null);
   const finished = new AbortController();
   let end: ChildEnd;
   let hasDied: boolean;
   try {
     terminal.interrupt.throwIfAborted();
-    const environment = { ...terminal.environment, ...variablesFor(served, request) };
+    const environment = { ...terminal.environment, ...served.variables };
     const start = (): Child => {
       const child = startChild(request.words, { environment, stdio: 'inherit', hasOwnGroup: !hasTerminal });
       // It rejects when the command has ended first.
@@ -36,11 +35,13 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
     };
     interrupts.ignore();
     end = await relaySignals(start, hasTerminal);
-    for (const { message } of served.cluster.findings()) remark(terminal.stderr, message);
+    const findings = served.all().flatMap((cluster) => cluster.findings().map(({ message }) => message));
+    for (const message of new Set(findings)) remark(terminal.stderr, message);
     const causes = await causesOfDeath(served.cluster);
     hasDied = causes.length > 0;
     if (hasDied) remark(terminal.stderr, `the cluster died while the command ran: ${causes.join('; ')}`);
-    else if (end.signal === null && !served.cluster.hasHadClients()) remark(terminal.stderr, NO_CLIENT);
+    else if (end.signal === null && !served.all().some((cluster) => cluster.hasHadClients()))
+      remark(terminal.stderr, NO_CLIENT);
   } finally {
     finished.abort();
     await served.stop();
@@ -79,16 +80,4 @@ async function causesOfDeath(cluster: Cluster): Promise<string[]> {
   if (failed.length * 2 >= nodes.length) return failed.map(({ id }) => of('node', id));
   const { brokers } = await cluster.metrics();
   return brokers.every(({ state }) => state === 'failed') ? brokers.map(({ broker }) => of('broker', broker)) : [];
-}
-
-export function variablesFor(
-  { cluster, url }: ServedCluster,
-  { variables, cluster: { token } }: TestCommand,
-): NodeJS.ProcessEnv {
-  return {
-    CONCLAVE_URL: url,
-    ...(cluster.schemaRegistryUrl === undefined ? {} : { SCHEMA_REGISTRY_URL: cluster.schemaRegistryUrl }),
-    ...fillVariables(['KAFKA_BOOTSTRAP_SERVERS', ...variables], cluster),
-    ...(token === null ? {} : { CONCLAVE_TOKEN: token }),
-  };
 }

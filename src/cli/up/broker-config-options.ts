@@ -85,7 +85,7 @@ function parsePort(text: string): number {
   throw new InvalidArgumentError('It must be a port from 0 to 65535.');
 }
 
-function parseSetting(text: string): readonly [string, string] {
+export function parseSetting(text: string): readonly [string, string] {
   const [, name, value] = /^\s*([^\s=]+)\s*=(.*)$/s.exec(text) ?? [];
   if (name !== undefined && value !== undefined) return [name, value.trim()];
   throw new InvalidArgumentError('It must be NAME=VALUE, such as num.partitions=3.');

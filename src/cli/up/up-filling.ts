@@ -42,7 +42,7 @@ export async function fillingOf(
   const alive = brokers.length - file.fenced.length;
   const topics = [
     ...(isSample ? file.topics.map((topic) => fitted(topic, alive)) : file.topics),
-    ...config.topics.map((topic) => wantedTopic(topic, config, alive)),
+    ...config.topics.map((topic) => wantedTopic(topic, config.settings[0], alive)),
   ];
   const twice = config.topics.find(({ name }) => topics.filter((topic) => topic.name === name).length > 1);
   if (twice !== undefined) throw usageError(`the topic ${twice.name} is named twice`);
@@ -76,9 +76,10 @@ function fitted(topic: WantedTopic, brokers: number): WantedTopic {
   return { ...topic, replicationFactor: brokers, config: { ...config, ...least } };
 }
 
-function wantedTopic(
+/** `given`: the settings of the brokers. */
+export function wantedTopic(
   { name, partitions, replicas, cleanupPolicy }: NamedTopic,
-  { settings: [given] }: UpConfig,
+  given: Readonly<Record<string, unknown>> | undefined,
   brokers: number,
 ): WantedTopic {
   try {

@@ -16,6 +16,7 @@ import {
   type Wait,
 } from '../../index.js';
 import { printableJson } from '../../printable.js';
+import type { Lend } from '../../service/parts.js';
 import { withSettings } from '../../service/served-topics.js';
 import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
 import { CommandError, ExitCode, remark, usageError } from '../errors.js';
@@ -126,17 +127,18 @@ export async function startServed(
   options: ClusterRequest,
   terminal: Terminal,
   defaults: ClusterDefaults,
+  lend?: Lend,
 ): Promise<ServedCluster> {
   const { result, stop } = await start(options, terminal, { defaults, isCheck: false }, async (run, { cluster }) => ({
     cluster,
-    url: await serveUntilStop(run, cluster, { write: () => true }),
+    url: await serveUntilStop(run, cluster, { write: () => true }, lend),
   }));
   return { ...result, stop };
 }
 
-async function serveUntilStop(run: Run, cluster: Cluster, stderr: Screen): Promise<string> {
+async function serveUntilStop(run: Run, cluster: Cluster, stderr: Screen, lend?: Lend): Promise<string> {
   const listen = run.options.listen ?? (run.defaults.hasFreePorts ? { host: '127.0.0.1', port: 0 } : null);
-  const service = await serve(cluster, { ...run.options, listen, version: packageVersion() }, stderr);
+  const service = await serve(cluster, { ...run.options, listen, version: packageVersion(), lend }, stderr);
   run.endings.unshift(() => service.close());
   return service.url;
 }

@@ -1,0 +1,149 @@
+/** `conclave launch`: its options and its help. Turns words into a request. */
+
+import { Command } from 'commander';
+import { unknownName } from '../../known-names.js';
+import { isObject } from '../../objects.js';
+import { usageError } from '../errors.js';
+import { repeatable } from '../remote/verbs.js';
+import { parseSetting } from '../up/broker-config-options.js';
+import {
+  addClusterOptions,
+  clusterRequest,
+  type ClusterDefaults,
+  type ClusterRequest,
+  type ParsedClusterOptions,
+} from '../up/up-command.js';
+
+export interface LaunchRequest {
+  command: 'launch';
+  /** For a cluster of its own. */
+  cluster: ClusterRequest;
+  /** For a cluster that is given. */
+  wanted: Wanted;
+  /** The flags that only a cluster of its own can follow. */
+  ownFlags: string[];
+}
+
+/** What a launcher passes on from its user, as JSON. */
+export interface LaunchOptions {
+  brokers?: number;
+  strict?: boolean;
+  schemaRegistry?: boolean;
+  topics?: readonly string[];
+  settings?: Readonly<Record<string, string | number | boolean>>;
+  arguments?: readonly string[];
+}
+
+/** Only what a test has asked for, and no default. */
+export interface Wanted {
+  brokers?: number | undefined;
+  strict?: boolean | undefined;
+  schemaRegistry?: boolean;
+  /** Each as `--topic` takes it. */
+  topics?: readonly string[];
+  settings?: Readonly<Record<string, string>>;
+}
+
+interface ParsedLaunchOptions extends ParsedClusterOptions {
+  options?: string;
+  prefer?: (readonly [name: string, value: string])[];
+}
+
+/** `run` and `drill` set it to the URL of their cluster, which launchers may empty. */
+export const GIVEN_VARIABLE = 'CONCLAVE_TEST_CLUSTER';
+export const LAUNCH_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, hasFreePorts: true };
+
+/** A launcher empties its cluster. */
+const REFUSED = ['data', 'durability', 'wipe', 'read-only'];
+/** A given cluster is checked for the first ones, and the others do not change what a test sees. */
+const FOR_ANY = [
+  ...['brokers', 'strict', 'no-strict', 'schema-registry', 'topic', 'set'],
+  ...['prefer', 'empty', 'timeout', 'log-level'],
+];
+
+const LAUNCH_HELP = `
+The launchers for Python, the JVM and Go run this command. It prints the addresses as one
+line of JSON, and ends the cluster when stdin closes. The brokers are strict by default.
+Under conclave run or drill, it borrows the cluster that they give.`;
+
+export function launchCommand(ask: (request: LaunchRequest) => void): Command {
+  const command = addClusterOptions(new Command('launch'), LAUNCH_DEFAULTS)
+    .description('start a cluster for the tests of the parent process, and end it with them')
+    .option('--options <json>', "a launcher's options, instead of flags")
+    .option('--no-strict', 'only report what Apache Kafka refuses')
+    .option('--prefer <name=value>', 'a setting that a given cluster need not have', repeatable(parseSetting))
+    .addHelpText('after', LAUNCH_HELP);
+  const typed: string[] = [];
+  const topics: string[] = [];
+  command.on('option:topic', (text: string) => topics.push(text));
+  for (const option of command.options) {
+    const name = option.name();
+    command.on(`option:${name}`, () => typed.push(name));
+    if (name === 'nodes') option.description = 'Raft nodes (default: 1)';
+    if (REFUSED.includes(name)) option.hideHelp();
+  }
+  return command.action((options: ParsedLaunchOptions) => {
+    if (options.options !== undefined) {
+      if (typed.splice(0).length > 1) throw usageError('--options takes the place of all other flags');
+      command.parse(flagsOf(options.options), { from: 'user' });
+      return;
+    }
+    const refused = typed.find((name) => REFUSED.includes(name));
+    if (refused !== undefined) throw usageError(`a launcher empties its cluster for each test: remove --${refused}`);
+    const { brokers, strict, schemaRegistry, set = [], prefer = [] } = options;
+    const settings = Object.fromEntries(set);
+    const preferred = prefer.filter(([name]) => !Object.hasOwn(settings, name));
+    ask({
+      command: 'launch',
+      cluster: clusterRequest({ nodes: 1, strict: true, ...options, set: [...preferred, ...set] }),
+      wanted: { brokers, strict, schemaRegistry: schemaRegistry !== undefined, topics, settings },
+      ownFlags: typed.filter((name) => !FOR_ANY.includes(name)).map((name) => `--${name}`),
+    });
+  });
+}
+
+function flagsOf(json: string): string[] {
+  const {
+    brokers,
+    strict,
+    schemaRegistry,
+    topics = [],
+    settings = {},
+    arguments: words = [],
+  } = readLaunchOptions(json);
+  return [
+    ...(brokers === undefined ? [] : [`--brokers=${brokers}`]),
+    ...(strict === undefined ? [] : [strict ? '--strict' : '--no-strict']),
+    ...(schemaRegistry === true ? ['--schema-registry'] : []),
+    ...topics.map((topic) => `--topic=${topic}`),
+    ...Object.entries(settings).map(([name, value]) => `--set=${name}=${String(value)}`),
+    ...words,
+  ];
+}
+
+const isFlag = (value: unknown): boolean => typeof value === 'boolean';
+const isTexts = (value: unknown): boolean => Array.isArray(value) && value.every((each) => typeof each === 'string');
+const FORMS: Readonly<Record<keyof LaunchOptions, readonly [string, (value: unknown) => boolean]>> = {
+  brokers: ['a number', Number.isInteger],
+  strict: ['true or false', isFlag],
+  schemaRegistry: ['true or false', isFlag],
+  topics: ['a list of texts', isTexts],
+  settings: ['a map from names to values', isObject],
+  arguments: ['a list of texts', isTexts],
+};
+
+function readLaunchOptions(json: string): LaunchOptions {
+  let given: unknown;
+  try {
+    given = JSON.parse(json);
+  } catch {
+    given = null;
+  }
+  if (!isObject(given)) throw usageError('--options must be a JSON object');
+  for (const [name, value] of Object.entries(given)) {
+    if (!Object.hasOwn(FORMS, name)) throw usageError(unknownName(name, Object.keys(FORMS), 'option'));
+    const [form, fits] = FORMS[name as keyof LaunchOptions];
+    if (!fits(value)) throw usageError(`the option ${name} must be ${form}`);
+  }
+  return given;
+}

@@ -1,0 +1,236 @@
+/**
+ * The clusters that `run` and `drill` give to their command. A launcher borrows one for itself, so that parallel workers
+ * never empty each other's.
+ */
+
+import { EventEmitter, once } from 'node:events';
+import { invalid, messageOf } from '../../errors.js';
+import type { Baseline, Cluster, TopicInfo } from '../../index.js';
+import { isObject } from '../../objects.js';
+import type { Terminal } from '../output/terminal.js';
+import { RUN_DEFAULTS, type TestCommand } from '../run/run-command.js';
+import { fillVariables } from '../run/address-templates.js';
+import { namedTopic, TOPIC_FORM, type NamedTopic } from '../up/broker-config-options.js';
+import type { ClusterRequest } from '../up/up-command.js';
+import { wantedTopic } from '../up/up-filling.js';
+import { startServed, type ServedCluster } from '../up/up.js';
+import { GIVEN_VARIABLE, type Wanted } from './launch-command.js';
+
+/** What a launcher learns about its cluster. */
+export interface Launched {
+  url: string;
+  token: string | null;
+  bootstrapServers: string;
+  schemaRegistryUrl: string | null;
+  caCertificate: string | null;
+  /** It belongs to `run` or `drill`. */
+  isGiven: boolean;
+  /** Those of `conclave run`, for this cluster. */
+  variables: NodeJS.ProcessEnv;
+}
+
+export interface GivenCluster extends ServedCluster {
+  /** For the command. */
+  variables: NodeJS.ProcessEnv;
+  /** This one, and those that were started for parallel workers. */
+  all: () => Cluster[];
+}
+
+type Naming = Pick<TestCommand, 'cluster' | 'variables'>;
+
+interface Stock {
+  readonly served: ServedCluster;
+  /** The state before the command began, or why a launcher cannot use the cluster. */
+  readonly before: Baseline | string;
+  isLent: boolean;
+}
+
+/** The launcher of a worker that has just ended may still be returning its cluster. */
+const RETURN_MS = 2_000;
+const ONE_AT_A_TIME =
+  'run one test process at a time (pytest without -n, go test -p 1 without t.Parallel, Maven with forkCount=1)';
+
+export function launchedOf(served: ServedCluster, naming: Naming, isGiven: boolean): Launched {
+  const { bootstrapServers, schemaRegistryUrl = null, caCertificate = null } = served.cluster;
+  return {
+    ...{ url: served.url, token: naming.cluster.token, bootstrapServers: bootstrapServers.join() },
+    ...{ schemaRegistryUrl, caCertificate, isGiven, variables: variablesFor(served, naming) },
+  };
+}
+
+function variablesFor({ cluster, url }: ServedCluster, { variables, cluster: { token } }: Naming): NodeJS.ProcessEnv {
+  return {
+    CONCLAVE_URL: url,
+    ...(cluster.schemaRegistryUrl === undefined ? {} : { SCHEMA_REGISTRY_URL: cluster.schemaRegistryUrl }),
+    ...fillVariables(['KAFKA_BOOTSTRAP_SERVERS', ...variables], cluster),
+    ...(token === null ? {} : { CONCLAVE_TOKEN: token }),
+  };
+}
+
+/** `whyAlone`: why parallel workers cannot get clusters of their own. Null: they can. */
+export async function startGiven(naming: Naming, terminal: Terminal, whyAlone: string | null): Promise<GivenCluster> {
+  const lender = new Lender(naming, terminal, whyAlone);
+  const { served } = await lender.start(terminal, false);
+  return {
+    ...served,
+    variables: { ...variablesFor(served, naming), [GIVEN_VARIABLE]: served.url },
+    all: () => lender.stocks.map((stock) => stock.served.cluster),
+    stop: () => lender.stop(),
+  };
+}
+
+class Lender {
+  readonly stocks: Stock[] = [];
+  readonly #naming: Naming;
+  readonly #terminal: Terminal;
+  readonly #whyAlone: string | null;
+  readonly #returns = new EventEmitter().setMaxListeners(0);
+  readonly #loans = new Set<Promise<unknown>>();
+
+  constructor(naming: Naming, terminal: Terminal, whyAlone: string | null) {
+    this.#naming = naming;
+    this.#terminal = terminal;
+    this.#whyAlone = whyAlone;
+  }
+
+  async start(terminal: Terminal, isLent: boolean): Promise<Stock> {
+    const options = this.#naming.cluster;
+    const served = await startServed(options, terminal, RUN_DEFAULTS, (wanted, returned) => {
+      const loan = this.#lend(wanted, returned);
+      this.#loans.add(loan);
+      return loan.finally(() => this.#loans.delete(loan));
+    });
+    const before =
+      options.data === null
+        ? await stateOf(served.cluster).catch(messageOf)
+        : 'a launcher empties its cluster for each test, so it does not use one with --data';
+    const stock = { served, before, isLent };
+    this.stocks.push(stock);
+    return stock;
+  }
+
+  async stop(): Promise<void> {
+    do {
+      await Promise.all(this.stocks.splice(0).map(({ served }) => served.stop()));
+      await Promise.allSettled(this.#loans);
+    } while (this.stocks.length > 0);
+  }
+
+  async #lend(wanted: Wanted, returned: AbortSignal): Promise<Launched> {
+    const topics = topicsOf(wanted);
+    const stock = await this.#take();
+    const { cluster } = stock.served;
+    const giveBack = async (): Promise<void> => {
+      // The cluster may have stopped.
+      await cluster.setBaseline(null).catch(() => undefined);
+      stock.isLent = false;
+      this.#returns.emit('return');
+    };
+    try {
+      if (typeof stock.before === 'string') throw invalid(stock.before);
+      await cluster.setBaseline(stock.before);
+      await cluster.reset();
+      await checkOptions(cluster, wanted, this.#naming.cluster);
+      if (wanted.schemaRegistry === true && cluster.schemaRegistryUrl === undefined)
+        await cluster.startSchemaRegistry();
+      await provide(cluster, topics);
+      await cluster.setBaseline();
+      returned.throwIfAborted();
+    } catch (error) {
+      await giveBack();
+      throw error;
+    }
+    returned.addEventListener('abort', () => void giveBack());
+    return launchedOf(stock.served, this.#naming, true);
+  }
+
+  async #take(): Promise<Stock> {
+    const takeFree = (): Stock | undefined => {
+      const stock = this.stocks.find(({ isLent }) => !isLent);
+      return stock && Object.assign(stock, { isLent: true });
+    };
+    try {
+      return takeFree() ?? (await this.#another());
+    } catch (error) {
+      if (this.stocks.every(({ isLent }) => isLent))
+        await once(this.#returns, 'return', { signal: AbortSignal.timeout(RETURN_MS) }).catch(() => undefined);
+      const stock = takeFree();
+      if (stock !== undefined) return stock;
+      throw invalid(`another test is using the cluster, and ${messageOf(error)}; ${ONE_AT_A_TIME}`);
+    }
+  }
+
+  /** The command has the terminal now, and the first start has shown the warnings. */
+  async #another(): Promise<Stock> {
+    if (this.#whyAlone !== null) throw new Error(this.#whyAlone);
+    return this.start({ ...this.#terminal, stderr: { write: () => true } }, true).catch((error: unknown) => {
+      throw new Error(`a second one did not start: ${messageOf(error)}`);
+    });
+  }
+}
+
+/** Until a launcher asks, a reset goes on deleting all topics. */
+async function stateOf(cluster: Cluster): Promise<Baseline> {
+  const state = await cluster.setBaseline();
+  await cluster.setBaseline(null);
+  return state;
+}
+
+function topicsOf({ topics = [] }: Wanted): NamedTopic[] {
+  return [topics].flat().map((text) => {
+    const topic = typeof text === 'string' ? namedTopic(text) : null;
+    if (topic === null) throw invalid(`each topic must be ${TOPIC_FORM}`);
+    return topic;
+  });
+}
+
+async function checkOptions(cluster: Cluster, wanted: Wanted, started: ClusterRequest): Promise<void> {
+  const { brokers = cluster.brokerIds.length, strict = started.strict, settings = {} } = wanted;
+  if (!isObject(settings)) throw invalid('settings must be an object');
+  const [first = 0] = cluster.brokerIds;
+  const shown = Object.keys(settings).length === 0 ? [] : await cluster.broker(first).settings();
+  const holds = ([name, value]: readonly [string, unknown]): boolean =>
+    shown.some((setting) => setting.key === name && (setting.isIgnored || setting.value === value)) ||
+    (started.kafka.set ?? []).some((pair) => pair[0] === name && pair[1] === value);
+  // A value may be a password.
+  const flagOf = ([name, value]: readonly [string, unknown]): string =>
+    `--set ${name}=${/password|jaas|secret|\.key$/.test(name) ? '…' : String(value)}`;
+  const lacking = [
+    ...(brokers === cluster.brokerIds.length ? [] : [`with --brokers ${brokers}`]),
+    ...(strict === started.strict ? [] : [`${strict ? 'with' : 'without'} --strict`]),
+    ...Object.entries(settings).flatMap((setting) => (holds(setting) ? [] : [`with ${flagOf(setting)}`])),
+  ];
+  if (lacking.length > 0) throw unmet(lacking.join(', '));
+}
+
+/** Creates those that are missing. */
+async function provide(cluster: Cluster, topics: readonly NamedTopic[]): Promise<void> {
+  const { partitions: count, replicationFactor: replicas } = cluster.topicDefaults;
+  const settings = { 'num.partitions': count, 'default.replication.factor': replicas };
+  const store = cluster.store();
+  try {
+    for (const topic of topics) {
+      const {
+        name,
+        partitions,
+        replicationFactor = 1,
+        config,
+      } = wantedTopic(topic, settings, cluster.brokerIds.length);
+      const found = await store.getTopic(name);
+      if (found === undefined) await store.createTopic(name, { partitions, replicationFactor, config });
+      else if (!fits(found, topic)) throw unmet(`without its own topic ${name}, which differs`);
+    }
+  } finally {
+    await store.close();
+  }
+}
+
+function fits({ numPartitions, replicationFactor, config }: TopicInfo, topic: NamedTopic): boolean {
+  const policy = config.extra['cleanup.policy'] ?? 'delete';
+  const { partitions = numPartitions, replicas = replicationFactor, cleanupPolicy = policy } = topic;
+  return partitions === numPartitions && replicas === replicationFactor && cleanupPolicy === policy;
+}
+
+function unmet(advice: string): Error {
+  return invalid(`the cluster of conclave run or drill does not meet the options of the test: start it ${advice}`);
+}

@@ -1,0 +1,142 @@
+/**
+ * What `conclave launch` promises every launcher: on a cluster of its own, and on one that `run` or `drill` gives.
+ * @long Each launcher is a process.
+ */
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { createInterface } from 'node:readline';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { parseCommandLine } from '../../src/cli/command-line.js';
+import type { LaunchOptions, LaunchRequest } from '../../src/cli/launch/launch-command.js';
+import { startGiven, type GivenCluster, type Launched } from '../../src/cli/launch/lender.js';
+import type { RunRequest } from '../../src/cli/run/run-command.js';
+import { mainFile } from '../support/cli/command.js';
+import { eventually } from '../support/deadline.js';
+import { ask } from '../support/service.js';
+
+const test = suite('the contract of the launchers');
+
+const parse = (...words: string[]): unknown => parseCommandLine(words, { stdout: () => undefined, columns: 80 });
+
+async function withGiven(flags: string, whyAlone: string | null, body: (given: GivenCluster) => Promise<void>) {
+  const request = parse('run', '--nodes=1', '--brokers=1', ...flags.split(' '), '--', 'tests') as RunRequest;
+  const screen = { write: () => true };
+  const terminal = { stdout: screen, stderr: screen, environment: {}, interrupt: new AbortController().signal };
+  const given = await startGiven(request, terminal, whyAlone);
+  await body(given).finally(() => given.stop());
+}
+
+/** Rejects with what the command said instead of its addresses. */
+async function launch(variables: NodeJS.ProcessEnv, options: LaunchOptions = {}) {
+  const words = [mainFile, 'launch', '--options', JSON.stringify(options)];
+  const child = spawn(process.execPath, words, { env: { ...process.env, ...variables } });
+  const closed = once(child, 'close');
+  let said = '';
+  child.stderr.on('data', (chunk) => (said += String(chunk)));
+  const leave = async (): Promise<unknown> => {
+    child.stdin.end();
+    return (await closed)[0];
+  };
+  for await (const line of createInterface(child.stdout)) return { ...(JSON.parse(line) as Launched), child, leave };
+  await closed;
+  throw new Error(said);
+}
+
+const refusalOf = (...given: Parameters<typeof launch>): Promise<string> =>
+  launch(...given).then(
+    async ({ leave }) => `it was not refused, and ended with ${String(await leave())}`,
+    (error: unknown) => (error as Error).message,
+  );
+
+async function topicsAt(service: { url: string }): Promise<string[]> {
+  const topics = (await ask(service, 'GET /v1/topics')).body as { name: string; numPartitions: number }[];
+  return topics.map(({ name, numPartitions }) => `${name}:${numPartitions}`);
+}
+
+test('the default is three strict brokers and one node, of which a given cluster needs none', () => {
+  const { cluster, wanted } = parse('launch', '--options', '{"arguments":["--prefer=a=1"]}') as LaunchRequest;
+  assert.equal([cluster.brokers, cluster.strict, cluster.nodes, cluster.kafka.set], [null, true, 1, [['a', '1']]]);
+  assert.is(JSON.stringify(wanted), '{"schemaRegistry":false,"topics":[],"settings":{}}');
+  assert.throws(() => parse('launch', '--options', '{"topics":"a"}'), /topics must be a list of texts/);
+  assert.throws(() => parse('launch', '--options', '{"broker":1}'), /no option "broker"/);
+  assert.throws(() => parse('launch', '--options', '{"arguments":["--data=x"]}'), /empties .*: remove --data/);
+});
+
+test('CONCLAVE_URL alone is left alone; an own cluster outlives Ctrl-C, and ends when stdin closes', () =>
+  withGiven('--topic=durable', null, async (durable) => {
+    const own = await launch({ CONCLAVE_URL: durable.url }, { brokers: 1, topics: ['a:2'] });
+    own.child.kill('SIGINT');
+    await ask(own, 'POST /v1/reset');
+    assert.equal([own.isGiven, await topicsAt(own), await topicsAt(durable)], [false, ['a:2'], ['durable:1']]);
+    assert.match(await refusalOf({ CONCLAVE_TEST_CLUSTER: own.url }), 'only conclave run and conclave drill lend');
+    assert.is(await own.leave(), 0);
+  }));
+
+test('the baseline of a given cluster is its state before the command, with the topics of the present launcher', () =>
+  withGiven('--topic=before:2', null, async (given) => {
+    await ask(given, 'POST /v1/reset');
+    assert.equal(await topicsAt(given), [], 'without a launcher, a reset deletes all topics');
+    await given.cluster.topic('early').send('left over');
+    const first = await launch(given.variables, { topics: ['own:3', 'before'], schemaRegistry: true });
+    await ask(first, 'POST /v1/reset');
+    assert.equal([first.url, await topicsAt(first)], [given.url, ['_schemas:1', 'before:2', 'own:3']]);
+    assert.is(first.variables['SCHEMA_REGISTRY_URL'], given.cluster.schemaRegistryUrl);
+    await given.cluster.topic('late').send('left over');
+    await ask(first, 'POST /v1/baseline');
+    first.child.kill('SIGKILL');
+    await first.leave();
+    const second = await launch(given.variables);
+    assert.equal([second.url, await topicsAt(second)], [given.url, ['_schemas:1', 'before:2']]);
+    await second.leave();
+  }));
+
+test('options that a given cluster does not meet are refused with the flags that would', () =>
+  withGiven('--topic=a:2 --set=num.partitions=4', null, async ({ variables }) => {
+    const settings = { 'num.partitions': 4, 'auto.create.topics.enable': true, 'message.max.bytes': 9 };
+    const refusals = [
+      await refusalOf(variables, { brokers: 2, strict: true, settings }),
+      await refusalOf(variables, { topics: ['a:3'] }),
+      await refusalOf(variables, { arguments: ['--nodes=3'] }),
+    ];
+    assert.match(refusals[0] ?? '', /start it with --brokers 2, with --strict, with --set message.max.bytes=9\n$/);
+    assert.match(refusals[1] ?? '', 'without its own topic a');
+    assert.match(refusals[2] ?? '', 'give --nodes to that command');
+  }));
+
+test('under run, a second worker gets a second cluster with the same options, which ends with the first', async () => {
+  let second: Awaited<ReturnType<typeof launch>> | undefined;
+  await withGiven('--topic=a --env=OWN={port}', null, async (given) => {
+    const first = await launch(given.variables);
+    await given.cluster.topic('a').send('mine');
+    second = await launch(given.variables);
+    assert.equal([given.all().length, await topicsAt(second)], [2, ['a:1']]);
+    assert.is(`127.0.0.1:${String(second.variables['OWN'])}`, given.all()[1]?.bootstrapServers.join());
+    assert.is((await given.cluster.topic('a').messages()).length, 1);
+    await first.leave();
+  });
+  await eventually(() => second?.child.exitCode === 0, 'the launcher ends with its cluster');
+});
+
+test('where there can be no second cluster, a second worker is refused and empties nothing', () =>
+  withGiven('--topic=a', 'a drill watches only one', async (given) => {
+    const first = await launch(given.variables);
+    await given.cluster.topic('a').send('mine');
+    assert.match(await refusalOf(given.variables), /a drill watches only one; run one test process at a time/);
+    assert.is((await given.cluster.topic('a').messages()).length, 1);
+    await first.leave();
+  }));
+
+test('a given cluster with a data folder is never emptied', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-given-'));
+  await withGiven(`--data=${folder} --durability=os`, null, async (given) => {
+    await given.cluster.topic('a').send('durable');
+    assert.match(await refusalOf(given.variables), 'does not use one with --data');
+    assert.is((await given.cluster.topic('a').messages()).length, 1);
+  }).finally(() => rmSync(folder, { recursive: true }));
+});
+
+test.run();
