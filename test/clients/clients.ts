@@ -6,7 +6,7 @@ import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { findProgram } from '../../bench/peers/availability.js';
-import { buildWithGo, download, installNode, installWithNpm } from '../support/downloads.js';
+import { buildWithGo, installNode, installWithNpm, installWithPip } from '../support/downloads.js';
 import { runProgram } from '../support/installed-package.js';
 import { findKafkaJars, kafkaTool } from '../support/kafka-jars.js';
 import { repositoryRoot } from '../support/repository.js';
@@ -55,11 +55,8 @@ function fromDebian(module: string, script: string, debianPackage: string): Find
 const PYPI_VERSIONS = { 'confluent-kafka': '2.16.2', 'kafka-python': '3.0.13' };
 
 /** Returns the folder with the current release of this client. */
-export async function installFromPypi(name: keyof typeof PYPI_VERSIONS, extras: string[] = []): Promise<string> {
-  const { stdout } = await runProgram(scripts, 'python3', ['-c', 'import sys; print(sys.implementation.cache_tag)']);
-  const wanted = extras.length === 0 ? name : `${name}[${extras.join()}]`;
-  const command = ['python3', '-m', 'pip', 'install', '--target', '.', `${wanted}==${PYPI_VERSIONS[name]}`] as const;
-  return download([name, ...extras, PYPI_VERSIONS[name], stdout.trim()].join('-'), command);
+export function installFromPypi(name: keyof typeof PYPI_VERSIONS, extras: string[] = []): Promise<string> {
+  return installWithPip(`${name}${extras.length === 0 ? '' : `[${extras.join()}]`}==${PYPI_VERSIONS[name]}`);
 }
 
 /** The command that runs the script of this client with that release. */

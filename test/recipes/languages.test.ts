@@ -1,12 +1,14 @@
 /**
  * The recipes that are projects of their own. Each is copied out of the installed package, and run as its page says.
+ * The launchers' own tests run here too, since they need the same packages.
  * @long npm packs and installs the package, and Python, Go, Maven and Jest run one after the other.
  */
 import { spawn } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { cpSync, readFileSync, symlinkSync } from 'node:fs';
+import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -14,8 +16,16 @@ import { parse } from 'yaml';
 import { findProgram } from '../../bench/peers/availability.js';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { must } from '../../src/assert.js';
-import { download } from '../support/downloads.js';
-import { installPackage, runProgram, type InstalledPackage, type Output } from '../support/installed-package.js';
+import { download, installWithPip } from '../support/downloads.js';
+import {
+  installPackage,
+  packed,
+  runProgram,
+  type InstalledPackage,
+  type Output,
+} from '../support/installed-package.js';
+import { readCodeBlocks } from '../support/pages.js';
+import { repositoryRoot } from '../support/repository.js';
 
 const test = suite('recipes for other languages');
 let place: InstalledPackage | undefined;
@@ -36,6 +46,12 @@ function copyOf(recipe: string): string {
   return folder;
 }
 
+function testsOf(launcher: string): string {
+  const folder = join(here().folder, 'launchers', launcher);
+  cpSync(fileURLToPath(new URL(`test/launchers/${launcher}`, repositoryRoot)), folder, { recursive: true });
+  return folder;
+}
+
 function shell(folder: string, line: string, ...variables: string[]): Promise<Output> {
   return runProgram(folder, 'env', [`PATH=${pathWith()}`, ...variables, 'sh', '-c', line]);
 }
@@ -53,28 +69,46 @@ function lacks(program: string, debianPackage: string): boolean {
   return true;
 }
 
-test('pytest, by the last step of the CI job', async () => {
+test('pytest: the last step of the CI job, the README, the launcher, and two workers under conclave run', async () => {
   if (lacks('python3', 'python3-pip')) return;
-  const folder = copyOf('pytest');
-  const { stdout: tag } = await shell(folder, "python3 -c 'import sys; print(sys.implementation.cache_tag)'");
-  const pip = ['python3', '-m', 'pip', 'install', '--target', tag.trim(), '-r', 'requirements.txt'] as const;
-  const packages = join(await packagesOf(folder, 'requirements.txt', pip), tag.trim());
+  const [folder, own, wheel] = [copyOf('pytest'), testsOf('python'), join(here().folder, 'wheel')];
+  const packages = await installWithPip(...read(folder, 'requirements.txt').trim().split('\n'), 'pytest-xdist==3.9.0');
+  await runProgram(folder, 'python3', ['-m', 'pip', 'install', '--no-index', '--target', wheel, await packed('wheel')]);
+  const variables = [`PYTHONPATH=${wheel}:${packages}`, `PATH=${pathWith(join(wheel, 'bin'), join(packages, 'bin'))}`];
   const job = parse(read(copyOf('ci'), 'github-actions.yaml')) as { jobs: { test: { steps: { run?: string }[] } } };
-  const step = must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command');
-  const { stdout } = await shell(folder, step, `PYTHONPATH=${packages}`, `PATH=${pathWith(join(packages, 'bin'))}`);
-  assert.match(stdout, / 2 passed in /);
+  const readme = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'README.md'));
+  writeFileSync(join(folder, 'test_readme.py'), readme.find(({ language }) => language === 'python')?.code ?? '');
+  for (const [place, line, count] of [
+    [folder, must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command'), 3],
+    [own, 'pytest test_helpers.py', 8],
+    [own, 'conclave run --nodes 1 --brokers 1 -- pytest -n 2 --dist each test_workers.py', 2],
+  ] as const) {
+    assert.match((await shell(place, line, ...variables)).stdout, ` ${count} passed in `);
+  }
 });
 
-test('Go', async () => {
+test('Go: the recipe and the launcher', async () => {
   if (lacks('go', 'golang-go')) return;
-  const { stdout } = await shell(copyOf('go'), 'conclave run --strict -- go test -count=1 ./...');
-  assert.match(stdout, /^ok\s+orders\s+[\d.]+s$/m);
+  const replace = `go mod edit -replace conclave.test/conclavetest=${here().folder}/node_modules/conclave/src/launchers/go`;
+  for (const folder of [copyOf('go'), testsOf('go')]) {
+    assert.match((await shell(folder, `${replace} && go test -count=1 ./...`)).stdout, /^ok\s+\w+\s+[\d.]+s$/m);
+  }
 });
 
-test('Java', async () => {
+test('the JVM: the recipes for JUnit and Spring Boot, the launcher, and two forks', async () => {
   if (lacks('mvn', 'maven')) return;
-  const { stdout } = await shell(copyOf('java'), 'conclave run --strict -- mvn test');
-  assert.match(stdout, 'Tests run: 1, Failures: 0, Errors: 0, Skipped: 0');
+  const install = `org.apache.maven.plugins:maven-install-plugin:3.1.4:install-file -Dfile=${await packed('jar')}`;
+  const variables = [
+    `XDG_CACHE_HOME=${here().folder}/cache`,
+    'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
+  ];
+  for (const [folder, line, count] of [
+    [copyOf('java'), `mvn ${install} && mvn test`, 3],
+    [testsOf('jvm'), 'mvn test -DforkCount=2', 9],
+  ] as const) {
+    const { stdout } = await shell(folder, line, ...variables);
+    assert.match(stdout, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0\\S*$`, 'm'));
+  }
 });
 
 test('NestJS, whose Jest loads the package as CommonJS', async () => {

@@ -53,6 +53,13 @@ export function installWithNpm(...namesAndVersions: readonly string[]): Promise<
   return download(folder, ['npm', 'install', '--prefix', '.', ...flags, ...namesAndVersions]);
 }
 
+/** Returns a folder for PYTHONPATH, with the programs in `bin`. Compiled modules fit only one version of Python. */
+export async function installWithPip(...requirements: readonly string[]): Promise<string> {
+  const { stdout: tag } = await runProgram('.', 'python3', ['-c', 'import sys; print(sys.implementation.cache_tag)']);
+  const folder = [...requirements, tag.trim()].join('+');
+  return download(folder, ['python3', '-m', 'pip', 'install', '--target', '.', ...requirements]);
+}
+
 /** Returns the program of a line such as `24`, or of an exact version. */
 export async function installNode(version: string): Promise<string> {
   const name = `node-${process.platform}-${process.arch}`;

@@ -26,7 +26,7 @@ def build_wheel(
 
 
 def _run(*words: str) -> str:
-    ended = subprocess.run(words, cwd=ROOT, stdout=subprocess.PIPE, encoding="utf-8")
+    ended = subprocess.run(words, check=False, cwd=ROOT, stdout=subprocess.PIPE, encoding="utf-8")
     if ended.returncode != 0:
         raise SystemExit("Conclave could not be built, for the reasons above.")
     return ended.stdout

@@ -10,4 +10,4 @@ jobs:
           python-version: '3.11'
       - run: pip install -r requirements.txt
       - run: pip install ./conclave_kafka-*-manylinux*_x86_64.whl
-      - run: conclave run --strict -- pytest
+      - run: pytest

@@ -1,39 +1,23 @@
-// Go with franz-go: conclave run --strict -- go test -count=1 ./...
+// Go with franz-go. Start gives each test an empty cluster.
 package orders
 
 import (
 	"context"
-	"io"
-	"net/http"
-	"os"
-	"strings"
 	"testing"
 	"time"
 
+	"conclave.test/conclavetest"
 	"github.com/twmb/franz-go/pkg/kgo"
 )
 
-// post calls the HTTP service of the cluster.
-func post(t *testing.T, path, body string) {
-	t.Helper()
-	response, err := http.Post(os.Getenv("CONCLAVE_URL")+path, "application/json", strings.NewReader(body))
-	if err != nil {
+func TestAnOrderIsReadAndCommitted(t *testing.T) {
+	cluster := conclavetest.Start(t)
+	if _, err := cluster.Topic("orders").Send("tea"); err != nil {
 		t.Fatal(err)
 	}
-	defer response.Body.Close()
-	if response.StatusCode >= 300 {
-		reason, _ := io.ReadAll(response.Body)
-		t.Fatalf("%s: %s", path, reason)
-	}
-}
-
-func TestAnOrderIsReadAndCommitted(t *testing.T) {
-	post(t, "/v1/reset", "")
-	post(t, "/v1/topics/orders/messages", `{"messages": [{"value": "tea"}]}`)
 
 	// This consumer stands for the code under test.
-	servers := strings.Split(os.Getenv("KAFKA_BOOTSTRAP_SERVERS"), ",")
-	client, err := kgo.NewClient(kgo.SeedBrokers(servers...), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"))
+	client, err := kgo.NewClient(kgo.SeedBrokers(cluster.BootstrapServers...), kgo.ConsumerGroup("billing"), kgo.ConsumeTopics("orders"))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -48,5 +32,8 @@ func TestAnOrderIsReadAndCommitted(t *testing.T) {
 		t.Fatal(err)
 	}
 
-	post(t, "/v1/groups/billing/wait", "") // until the group has committed every message
+	// Until the group has committed every message.
+	if err := cluster.WaitForGroup("billing"); err != nil {
+		t.Fatal(err)
+	}
 }

@@ -1,0 +1,158 @@
+/** The calls of the launchers, read from the table of operations, in a form that suits any language. */
+import type { LaunchOptions } from '../../cli/launch/launch-command.js';
+import { must } from '../../assert.js';
+import { OPERATIONS, parametersOf, type Call, type Operation } from '../../service/api/operations.js';
+import {
+  any,
+  flag,
+  listOf,
+  mapOf,
+  object,
+  orZero,
+  record,
+  recordsIn,
+  text,
+  told,
+  whole,
+  type Members,
+  type RecordShape,
+  type Shape,
+} from '../../service/api/shape.js';
+
+/** An object whose calls begin with the same path. */
+export interface Handle {
+  /** Also the name of the cluster's method that returns one, unless a call opens it. */
+  readonly name: string;
+  readonly about: string;
+  /** The parameters in its path. */
+  readonly fields: Members;
+  readonly isOpened: boolean;
+  /** The launcher adds methods by hand. */
+  readonly isExtended: boolean;
+  readonly methods: readonly Method[];
+}
+
+export interface Method {
+  readonly name: string;
+  readonly does: string;
+  /** Such as `POST /v1/groups/{}/wait`. */
+  readonly route: string;
+  /** The fields and arguments that fill the gaps of the route. */
+  readonly inPath: readonly string[];
+  readonly inBody: readonly string[];
+  /** The body also has all members of the argument `message`. */
+  readonly isSpread: boolean;
+  /** Taken by position: first those of the path, and then members of the body. */
+  readonly args: Members;
+  /** Taken by name. Null: there are none. */
+  readonly options: RecordShape | null;
+  readonly sends: Readonly<Record<string, boolean>>;
+  /** Null: nothing, or the handles of `opens`. */
+  readonly result: Shape | null;
+  readonly picks: string | null;
+  readonly opens: { readonly handle: string; readonly by: 'id' | 'ids' | null } | null;
+  /** Each launcher puts a method of its own in front, which turns the language's values into bytes. */
+  readonly isWrapped: boolean;
+}
+
+const HANDLES: Readonly<Record<string, readonly [path: string, about: string]>> = {
+  cluster: ['', 'The test helpers of a running cluster.'],
+  topic: ['/v1/topics/:name', 'The messages of a topic.'],
+  broker: ['/v1/brokers/:id', 'A running broker.'],
+  brokerLink: ['/v1/broker-links/:a/:b', 'The link through which two brokers replicate.'],
+  node: ['/v1/nodes/:id', 'A Raft node, which holds the metadata.'],
+  link: ['/v1/links/:a/:b', 'The link between two Raft nodes.'],
+  disturbedRequests: ['/v1/disturbances/:id', 'A fault of requests.'],
+  requestRecord: ['/v1/requests', 'A record of the requests of Kafka clients.'],
+};
+const OPENED = ['cluster', 'disturbedRequests', 'requestRecord'];
+const EXTENDED = ['cluster', 'topic'];
+const WRAPPED = ['topic.send', 'topic.trace'];
+const TIMEOUT = { timeoutMs: told(whole, 'How long the call may wait.') };
+
+const CLUSTER_OPTIONS = record<LaunchOptions>('ClusterOptions', {
+  brokers: told(whole, 'Default: 3.'),
+  strict: told(orZero(flag), 'The brokers refuse what Apache Kafka refuses. Default: true.'),
+  schemaRegistry: flag,
+  topics: told(listOf(text), 'Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]].'),
+  settings: told(mapOf(any), "Of the brokers, under Kafka's names."),
+  arguments: told(listOf(text), 'Further flags of conclave run.'),
+});
+
+export const NOTICE = 'Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT.';
+
+export function listHandles(): Handle[] {
+  const methods = [...OPERATIONS].flatMap(([route, operation]) =>
+    (operation.calls ?? []).map((call) => methodOf(route, operation, typeof call === 'string' ? { name: call } : call)),
+  );
+  return Object.entries(HANDLES).map(([name, [path, about]]) => ({
+    ...{
+      name,
+      about,
+      fields: parametersOf(path),
+      isOpened: OPENED.includes(name),
+      isExtended: EXTENDED.includes(name),
+    },
+    methods: methods.filter(({ handle }) => handle === name),
+  }));
+}
+
+/** The records that the calls return. */
+export function listResults(handles: readonly Handle[]): RecordShape[] {
+  return recordsIn(handles.flatMap(({ methods }) => methods.flatMap(({ result }) => result ?? [])));
+}
+
+export function listOptions(handles: readonly Handle[]): RecordShape[] {
+  const all = handles.flatMap(({ methods }) => methods.flatMap(({ options }) => options ?? []));
+  return [CLUSTER_OPTIONS, ...new Map(all.map((options) => [options.name, options])).values()];
+}
+
+function methodOf(given: string, operation: Operation, call: Call): Method & { handle: string } {
+  const [name = '', handle = 'cluster'] = call.name.split('.').reverse();
+  const { needs = [], query, body } = operation;
+  const { sends = {}, spreads, does = operation.does } = call;
+  const route = given
+    .replace('groups/:id', 'groups/:groupId')
+    .replace('transactions/:id', 'transactions/:transactionalId');
+  const fields = parametersOf(must(HANDLES[handle], `${handle} is a handle`)[0]);
+  const inPath = parametersOf(route.slice(route.indexOf('/')));
+  const members = Object.entries({ ...query, ...body });
+  const args = [
+    ...Object.entries(inPath).filter(([key]) => !(key in fields)),
+    ...members.filter(([key]) => needs.includes(key)),
+    ...(spreads ? [['message', object] as const] : []),
+  ];
+  const named = members.filter(([key]) => !needs.includes(key) && !(key in { ...sends, ...spreads }));
+  return {
+    ...{ handle, name, does, sends, isWrapped: WRAPPED.includes(call.name), route: route.replace(/:\w+/g, '{}') },
+    ...{ args: Object.fromEntries(args), inPath: Object.keys(inPath), inBody: needs, isSpread: spreads !== undefined },
+    options: optionsOf(name, Object.fromEntries(named), operation),
+    ...resultOf(operation, call),
+  };
+}
+
+function optionsOf(call: string, members: Members, { waits = false }: Operation): RecordShape | null {
+  if (Object.keys(members).length === 0) return waits ? record('WaitOptions', TIMEOUT) : null;
+  return record<Members>(`${capital(call)}Options`, { ...members, ...(waits && TIMEOUT) });
+}
+
+/** A response without a described form is of no use to a test, so the call returns nothing. */
+function resultOf({ gives }: Operation, { picks, opens }: Call): Pick<Method, 'result' | 'picks' | 'opens'> {
+  const shape = typeof gives === 'object' ? gives : null;
+  if (opens !== undefined)
+    return { result: null, picks: null, opens: { handle: opens, by: shape && (shape.kind === 'list' ? 'ids' : 'id') } };
+  if (picks !== undefined && shape?.kind === 'record')
+    return { result: { ...must(shape.members[picks], `it has ${picks}`), isOptional: false }, picks, opens: null };
+  return { result: shape !== null && recordsIn([shape]).length > 0 ? shape : null, picks: null, opens: null };
+}
+
+export function capital(name: string): string {
+  return `${name.charAt(0).toUpperCase()}${name.slice(1)}`;
+}
+
+/** The expressions for the gaps of the route, separated by commas. */
+export function pathOf({ inPath, args }: Method, field: Spelling, argument: Spelling): string {
+  return inPath.map((name) => (name in args ? argument(name) : field(name))).join(', ');
+}
+
+type Spelling = (name: string) => string;

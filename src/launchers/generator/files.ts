@@ -1,0 +1,17 @@
+/** The generated file of each launcher. They are committed, since Go and pip install from the sources. */
+import { listHandles } from './calls.js';
+import { goCalls } from './go.js';
+import { javaCalls } from './java.js';
+import { pythonCalls } from './python.js';
+
+export const GO_FILE = 'src/launchers/go/api.go';
+
+/** By path. */
+export function generatedFiles(): Record<string, string> {
+  const handles = listHandles();
+  return {
+    'src/launchers/python/conclave/api.py': pythonCalls(handles),
+    'src/launchers/jvm/src/main/java/conclave/Api.java': javaCalls(handles),
+    [GO_FILE]: goCalls(handles),
+  };
+}

@@ -1,0 +1,122 @@
+/** Writes the calls for Python. */
+import type { Members, RecordShape, Shape } from '../../service/api/shape.js';
+import { capital, listOptions, listResults, NOTICE, pathOf, type Handle, type Method } from './calls.js';
+
+const PLAIN = { text: 'str', whole: 'int', long: 'int', number: 'float', flag: 'bool', bytes: 'bytes', any: 'Any' };
+
+export function pythonCalls(handles: readonly Handle[]): string {
+  const head = `"""${NOTICE}"""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Literal, TypedDict, cast
+
+from .client import Client, load
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack`;
+  const classes = [
+    ...listResults(handles).map(resultClass),
+    ...listOptions(handles).map(optionsClass),
+    ...handles.map((handle) => handleClass(handle, handles)),
+  ];
+  return `${[head, ...classes].join('\n\n\n')}\n`;
+}
+
+function snake(name: string): string {
+  return ['as', 'from'].includes(name) ? `${name}_` : name.replace(/[A-Z]/g, (letter) => `_${letter.toLowerCase()}`);
+}
+
+function typeOf(shape: Shape, isGiven: boolean): string {
+  const orNone = shape.isNullable === true || shape.isOptional === true ? ' | None' : '';
+  const inner = (of: Shape): string => typeOf(of, isGiven);
+  switch (shape.kind) {
+    case 'word':
+      return `Literal[${shape.words.map((word) => `"${word}"`).join(', ')}]${orNone}`;
+    case 'list':
+      return `${isGiven ? 'Sequence' : 'list'}[${inner(shape.of)}]${orNone}`;
+    case 'map':
+      return `${isGiven ? 'Mapping' : 'dict'}[str, ${inner(shape.of)}]${orNone}`;
+    case 'either':
+      return isGiven && shape.choices.some(({ kind }) => kind === 'record')
+        ? 'Any'
+        : shape.choices.map(inner).join(' | ');
+    case 'record':
+      return `${shape.name}${orNone}`;
+    default:
+      return isGiven && shape.kind === 'bytes' ? 'str | bytes' : `${PLAIN[shape.kind]}${orNone}`;
+  }
+}
+
+function membersOf({ name: owner, members }: RecordShape, isGiven: boolean): string[] {
+  return Object.entries(members).flatMap(([name, shape]) => [
+    // The option as_ decides what a value is.
+    `    ${snake(name)}: ${owner === 'Message' && name === 'value' ? 'Any' : typeOf(shape, isGiven)}`,
+    ...(shape.about === undefined ? [] : [`    """${shape.about}"""`]),
+  ]);
+}
+
+function resultClass(shape: RecordShape): string {
+  return ['@dataclass(frozen=True)', `class ${shape.name}:`, ...membersOf(shape, false)].join('\n');
+}
+
+function optionsClass(shape: RecordShape): string {
+  return [`class ${shape.name}(TypedDict, total=False):`, ...membersOf(shape, true)].join('\n');
+}
+
+function parameters(members: Members): string[] {
+  return Object.entries(members).map(([name, shape]) => `${snake(name)}: ${typeOf(shape, true)}`);
+}
+
+function handleClass({ name, about, fields, methods, isExtended }: Handle, all: readonly Handle[]): string {
+  const start = [
+    `def __init__(${['self', 'client: Client', ...parameters(fields)].join(', ')}) -> None:`,
+    '    self._client = client',
+    ...Object.keys(fields).map((field) => `    self.${field} = ${field}`),
+  ];
+  const getters = all
+    .filter((other) => name === 'cluster' && !other.isOpened && !other.isExtended)
+    .map((other) => [
+      `def ${snake(other.name)}(${['self', ...parameters(other.fields)].join(', ')}) -> ${capital(other.name)}:`,
+      `    """${other.about}"""`,
+      `    return ${capital(other.name)}(${['self._client', ...Object.keys(other.fields)].join(', ')})`,
+    ]);
+  const functions = [start, ...getters, ...methods.map(methodLines)];
+  return [
+    `class ${capital(name)}${isExtended ? 'Calls' : ''}:\n    """${about}"""`,
+    ...functions.map((lines) => lines.map((line) => `    ${line}`).join('\n')),
+  ].join('\n\n');
+}
+
+function methodLines(method: Method): string[] {
+  const { name, does, route, args, inBody, options, sends, picks, isWrapped } = method;
+  const taken = ['self', ...parameters(args), ...(options ? [`**options: Unpack[${options.name}]`] : [])];
+  const body = [
+    ...inBody.map((member) => `"${member}": ${snake(member)}`),
+    ...Object.entries(sends).map(([member, value]) => `"${member}": ${capital(String(value))}`),
+    ...(method.isSpread ? ['**message'] : []),
+    ...(options ? ['**options'] : []),
+  ];
+  const path = pathOf(method, (field) => `self.${field}`, snake);
+  const [type, statement] = returned(method, `self._client.call("${route}", [${path}], {${body.join(', ')}})`);
+  return [
+    ...(picks !== null && taken.length === 1 ? ['@property'] : []),
+    `def ${isWrapped ? '_' : ''}${snake(name)}(${taken.join(', ')}) -> ${type}:`,
+    `    """${capital(does)}."""`,
+    `    ${statement}`,
+  ];
+}
+
+function returned({ result, picks, opens }: Method, call: string): [type: string, statement: string] {
+  if (opens !== null) {
+    const type = capital(opens.handle);
+    if (opens.by === 'ids') return [`list[${type}]`, `return [${type}(self._client, each["id"]) for each in ${call}]`];
+    if (opens.by === 'id') return [type, `return ${type}(self._client, ${call}["id"])`];
+    return [type, `${call}\n        return ${type}(self._client)`];
+  }
+  if (result === null) return ['None', call];
+  const type = typeOf(result, false);
+  return [type, picks === null ? `return load(${type}, ${call})` : `return cast('${type}', ${call}["${picks}"])`];
+}

@@ -1,0 +1,893 @@
+// Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT.
+
+package conclavetest
+
+// Finding is a result of a call.
+type Finding struct {
+	Rule     string `json:"rule"`
+	ClientID string `json:"clientId"`
+	Message  string `json:"message"`
+}
+
+// ClientError is a result of a call.
+type ClientError struct {
+	// Milliseconds since 1970.
+	At        int64  `json:"at"`
+	Broker    int    `json:"broker"`
+	Kind      string `json:"kind"`
+	API       string `json:"api"`
+	Error     string `json:"error"`
+	Message   string `json:"message"`
+	Topic     string `json:"topic"`
+	Partition *int   `json:"partition"`
+	Group     string `json:"group"`
+	Count     int    `json:"count"`
+}
+
+// ClientInfo is a result of a call.
+type ClientInfo struct {
+	ClientID    string            `json:"clientId"`
+	Host        string            `json:"host"`
+	Listener    string            `json:"listener"`
+	Principal   string            `json:"principal"`
+	Software    map[string]string `json:"software"`
+	Connections []map[string]int  `json:"connections"`
+	// Milliseconds since 1970.
+	ConnectedAt int64 `json:"connectedAt"`
+	// Milliseconds since 1970.
+	LeftAt      *int64         `json:"leftAt"`
+	LastRequest map[string]any `json:"lastRequest"`
+	Writes      []string       `json:"writes"`
+	Reads       []string       `json:"reads"`
+	Groups      []string       `json:"groups"`
+	Errors      []ClientError  `json:"errors"`
+}
+
+// AccessControl is a result of a call.
+type AccessControl struct {
+	IsEnabled                  bool                `json:"isEnabled"`
+	SuperUsers                 []string            `json:"superUsers"`
+	AllowsEveryoneIfNoAclFound bool                `json:"allowsEveryoneIfNoAclFound"`
+	ACLs                       []map[string]string `json:"acls"`
+}
+
+// TopicInfo is a result of a call.
+type TopicInfo struct {
+	Name              string         `json:"name"`
+	ID                string         `json:"id"`
+	NumPartitions     int            `json:"numPartitions"`
+	ReplicationFactor int            `json:"replicationFactor"`
+	Config            map[string]any `json:"config"`
+	// Milliseconds since 1970.
+	CreatedAt int64 `json:"createdAt"`
+	// Milliseconds since 1970.
+	ModifiedAt int64 `json:"modifiedAt"`
+}
+
+// PartitionInfo is a result of a call.
+type PartitionInfo struct {
+	Topic     string `json:"topic"`
+	Partition int    `json:"partition"`
+	// 0: it has none.
+	Leader           int   `json:"leader"`
+	Replicas         []int `json:"replicas"`
+	ISR              []int `json:"isr"`
+	OfflineReplicas  []int `json:"offlineReplicas"`
+	LeaderEpoch      int   `json:"leaderEpoch"`
+	PartitionEpoch   int   `json:"partitionEpoch"`
+	AddingReplicas   []int `json:"addingReplicas"`
+	RemovingReplicas []int `json:"removingReplicas"`
+	// Milliseconds since 1970.
+	CreatedAt int64 `json:"createdAt"`
+	// Milliseconds since 1970.
+	ModifiedAt int64 `json:"modifiedAt"`
+}
+
+// ConsumerGroup is a result of a call.
+type ConsumerGroup struct {
+	GroupID         string `json:"groupId"`
+	State           string `json:"state"`
+	ProtocolType    string `json:"protocolType"`
+	Type            string `json:"type"`
+	AssignmentEpoch int    `json:"assignmentEpoch"`
+	Members         int    `json:"members"`
+	Lag             *int64 `json:"lag"`
+	// The messages in its partitions without a committed offset.
+	Waiting *int64 `json:"waiting"`
+}
+
+// RebalanceCause is a result of a call.
+type RebalanceCause struct {
+	Kind    string `json:"kind"`
+	Message string `json:"message"`
+	// Milliseconds since 1970.
+	At           int64  `json:"at"`
+	MemberID     string `json:"memberId"`
+	InstanceID   string `json:"instanceId"`
+	ClientID     string `json:"clientId"`
+	ClientReason string `json:"clientReason"`
+}
+
+// Rebalance is a result of a call.
+type Rebalance struct {
+	// Milliseconds since 1970.
+	At         int64            `json:"at"`
+	DurationMs *int64           `json:"durationMs"`
+	Protocol   string           `json:"protocol"`
+	Generation int              `json:"generation"`
+	Members    int              `json:"members"`
+	MemberIDs  []string         `json:"memberIds"`
+	Causes     []RebalanceCause `json:"causes"`
+}
+
+// MovedOffset is a result of a call.
+type MovedOffset struct {
+	Topic     string `json:"topic"`
+	Partition int    `json:"partition"`
+	Previous  *int64 `json:"previous"`
+	Offset    int64  `json:"offset"`
+}
+
+// Written is a result of a call.
+type Written struct {
+	Partition int   `json:"partition"`
+	Offset    int64 `json:"offset"`
+}
+
+// Follower is a result of a call.
+type Follower struct {
+	Broker  int      `json:"broker"`
+	InSync  bool     `json:"inSync"`
+	AfterMs *float64 `json:"afterMs"`
+}
+
+// Copies is a result of a call.
+type Copies struct {
+	Leader           int        `json:"leader"`
+	CommittedAfterMs *float64   `json:"committedAfterMs"`
+	Followers        []Follower `json:"followers"`
+}
+
+// TracedMessage is a result of a call.
+type TracedMessage struct {
+	Partition int     `json:"partition"`
+	Offset    int64   `json:"offset"`
+	Copies    *Copies `json:"copies"`
+}
+
+// Message is a result of a call.
+type Message struct {
+	Partition int   `json:"partition"`
+	Offset    int64 `json:"offset"`
+	// Milliseconds since 1970.
+	Timestamp int64  `json:"timestamp"`
+	Key       string `json:"key"`
+	Value     string `json:"value"`
+	// The last value of each.
+	Headers  map[string]string `json:"headers"`
+	RawKey   []byte            `json:"rawKey"`
+	RawValue []byte            `json:"rawValue"`
+	// All values of each.
+	RawHeaders map[string][][]byte `json:"rawHeaders"`
+	// With 'schema': the JSON of a key that names one.
+	DecodedKey string `json:"decodedKey"`
+	// With 'schema': why the value was not decoded.
+	Undecodable string `json:"undecodable"`
+}
+
+// PartitionOffsets is a result of a call.
+type PartitionOffsets struct {
+	Partition int   `json:"partition"`
+	Start     int64 `json:"start"`
+	End       int64 `json:"end"`
+}
+
+// BrokerSetting is a result of a call.
+type BrokerSetting struct {
+	Key       string `json:"key"`
+	Value     string `json:"value"`
+	Source    string `json:"source"`
+	IsIgnored bool   `json:"isIgnored"`
+}
+
+// BrokerLinkStatus is a result of a call.
+type BrokerLinkStatus struct {
+	Ends    []int `json:"ends"`
+	IsCut   bool  `json:"isCut"`
+	DelayMs int   `json:"delayMs"`
+}
+
+// CaughtPartition is a result of a call.
+type CaughtPartition struct {
+	Topic     string `json:"topic"`
+	Partition int    `json:"partition"`
+	Offset    *int64 `json:"offset"`
+	Count     int    `json:"count"`
+}
+
+// CaughtRequest is a result of a call.
+type CaughtRequest struct {
+	// Milliseconds since 1970.
+	At         int64             `json:"at"`
+	Broker     int               `json:"broker"`
+	API        string            `json:"api"`
+	Version    int               `json:"version"`
+	ClientID   string            `json:"clientId"`
+	Connection string            `json:"connection"`
+	Request    map[string]any    `json:"request"`
+	Partitions []CaughtPartition `json:"partitions"`
+}
+
+// ClientRequest is a result of a call.
+type ClientRequest struct {
+	// Milliseconds since 1970.
+	At         int64          `json:"at"`
+	Broker     int            `json:"broker"`
+	API        string         `json:"api"`
+	Version    int            `json:"version"`
+	ClientID   string         `json:"clientId"`
+	Connection string         `json:"connection"`
+	Request    map[string]any `json:"request"`
+	Answer     map[string]any `json:"answer"`
+	// Milliseconds since 1970.
+	AnsweredAt int64 `json:"answeredAt"`
+	// The id of the fault that hit it.
+	Fault     *int             `json:"fault"`
+	Closed    bool             `json:"closed"`
+	Error     string           `json:"error"`
+	Batches   []map[string]any `json:"batches"`
+	Delivered []map[string]any `json:"delivered"`
+	Commits   []map[string]any `json:"commits"`
+}
+
+// ClusterOptions holds the options of a call.
+type ClusterOptions struct {
+	// Default: 3.
+	Brokers int `json:"brokers,omitempty"`
+	// The brokers refuse what Apache Kafka refuses. Default: true.
+	Strict         *bool `json:"strict,omitempty"`
+	SchemaRegistry bool  `json:"schemaRegistry,omitempty"`
+	// Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]].
+	Topics []string `json:"topics,omitempty"`
+	// Of the brokers, under Kafka's names.
+	Settings map[string]any `json:"settings,omitempty"`
+	// Further flags of conclave run.
+	Arguments []string `json:"arguments,omitempty"`
+}
+
+// WaitForHealthyOptions holds the options of a call.
+type WaitForHealthyOptions struct {
+	// Also until every broker serves and all replicas are in sync.
+	Brokers bool `json:"brokers,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// WaitOptions holds the options of a call.
+type WaitOptions struct {
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// CreateTopicOptions holds the options of a call.
+type CreateTopicOptions struct {
+	Partitions        int `json:"partitions,omitempty"`
+	ReplicationFactor int `json:"replicationFactor,omitempty"`
+	// Such as retentionMs, with Kafka's other settings by their names in the member extra.
+	Config map[string]any `json:"config,omitempty"`
+	// 'auto', 'none', or the replicas of each partition.
+	Assignment       any    `json:"assignment,omitempty"`
+	Strategy         string `json:"strategy,omitempty"`
+	FirstLeaderEpoch *int   `json:"firstLeaderEpoch,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// AlterTopicConfigsOptions holds the options of a call.
+type AlterTopicConfigsOptions struct {
+	ValidateOnly bool `json:"validateOnly,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// ListPartitionsOptions holds the options of a call.
+type ListPartitionsOptions struct {
+	// Default: all topics.
+	Topic string `json:"topic,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// ElectLeadersOptions holds the options of a call.
+type ElectLeadersOptions struct {
+	Partitions []map[string]any `json:"partitions,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// WaitForGroupOptions holds the options of a call.
+type WaitForGroupOptions struct {
+	// Default: those that the group reads.
+	Topics []string `json:"topics,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// WaitForConsumersOptions holds the options of a call.
+type WaitForConsumersOptions struct {
+	// Default: those that the group reads.
+	Topics []string `json:"topics,omitempty"`
+	// The group must have this many. Default: 1.
+	Members int `json:"members,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// ResetOffsetsOptions holds the options of a call.
+type ResetOffsetsOptions struct {
+	To any `json:"to,omitempty"`
+	// To the first message from this time on, in milliseconds since 1970.
+	Time    int64 `json:"time,omitempty"`
+	ShiftBy int64 `json:"shiftBy,omitempty"`
+	// Default: those that the group reads.
+	Topics []string `json:"topics,omitempty"`
+	// Default: all partitions.
+	Partition *int `json:"partition,omitempty"`
+	// Returns the result without changing anything.
+	ValidateOnly bool `json:"validateOnly,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// EvictMemberOptions holds the options of a call.
+type EvictMemberOptions struct {
+	// A member id, an instance id or a client id. Default: the first member.
+	Member string `json:"member,omitempty"`
+}
+
+// MoveCoordinatorOptions holds the options of a call.
+type MoveCoordinatorOptions struct {
+	Group           string `json:"group,omitempty"`
+	TransactionalID string `json:"transactionalId,omitempty"`
+	// Default: the next one that can.
+	Broker int `json:"broker,omitempty"`
+}
+
+// MoveLeaderOptions holds the options of a call.
+type MoveLeaderOptions struct {
+	// Default: the next one that can.
+	Broker int `json:"broker,omitempty"`
+}
+
+// DisturbRequestsOptions holds the options of a call.
+type DisturbRequestsOptions struct {
+	// Kafka's name, such as 'Produce', or a list of them. Default: any.
+	API             any    `json:"api,omitempty"`
+	Broker          int    `json:"broker,omitempty"`
+	ClientID        string `json:"clientId,omitempty"`
+	Group           string `json:"group,omitempty"`
+	TransactionalID string `json:"transactionalId,omitempty"`
+	Topic           string `json:"topic,omitempty"`
+	Partition       *int   `json:"partition,omitempty"`
+	// Only requests that write, ask for or commit this offset, or a later one.
+	Offset int64 `json:"offset,omitempty"`
+	// The request waits for this time.
+	DelayMs int `json:"delayMs,omitempty"`
+	// Kafka's name of an error, such as 'NOT_ENOUGH_REPLICAS', or its number.
+	Error any `json:"error,omitempty"`
+	// Closes the connection instead of responding.
+	Disconnect bool `json:"disconnect,omitempty"`
+	// The request takes effect first, and only its response is disturbed.
+	AfterEffect *bool `json:"afterEffect,omitempty"`
+	// Fetches deliver only the messages before this offset.
+	EndFetchAt *int64 `json:"endFetchAt,omitempty"`
+	// How many requests. Default: 1.
+	Count any `json:"count,omitempty"`
+	// The fault ends this long after its first hit.
+	DurationMs int `json:"durationMs,omitempty"`
+}
+
+// AddBrokerOptions holds the options of a call.
+type AddBrokerOptions struct {
+	ID   int    `json:"id,omitempty"`
+	Port int    `json:"port,omitempty"`
+	Rack string `json:"rack,omitempty"`
+}
+
+// SendOptions holds the options of a call.
+type SendOptions struct {
+	// Whose default chooses the partition of a key. Default: 'java'.
+	Partitioner string `json:"partitioner,omitempty"`
+	// Encodes the values with a schema of this subject in the registry.
+	Subject string `json:"subject,omitempty"`
+	// The version of that subject. Default: the latest.
+	Version int `json:"version,omitempty"`
+	// The message type in a Protobuf schema. Default: the first.
+	MessageType string `json:"messageType,omitempty"`
+	// Encodes the keys with the latest schema of this subject.
+	KeySubject string `json:"keySubject,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// TraceOptions holds the options of a call.
+type TraceOptions struct {
+	// Whose default chooses the partition of a key. Default: 'java'.
+	Partitioner string `json:"partitioner,omitempty"`
+	// Encodes the values with a schema of this subject in the registry.
+	Subject string `json:"subject,omitempty"`
+	// The version of that subject. Default: the latest.
+	Version int `json:"version,omitempty"`
+	// The message type in a Protobuf schema. Default: the first.
+	MessageType string `json:"messageType,omitempty"`
+	// Encodes the keys with the latest schema of this subject.
+	KeySubject string `json:"keySubject,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// MessagesOptions holds the options of a call.
+type MessagesOptions struct {
+	// Default: all partitions.
+	Partition *int `json:"partition,omitempty"`
+	// Only messages from this offset on.
+	Offset int64 `json:"offset,omitempty"`
+	// Only messages from this time on, in milliseconds since 1970.
+	Time int64 `json:"time,omitempty"`
+	// Only messages with this key.
+	Key []byte `json:"key,omitempty"`
+	// Only messages with this text in their key, value or headers, in any case.
+	Contains string `json:"contains,omitempty"`
+	// At most this many of the oldest.
+	Limit int `json:"limit,omitempty"`
+	// At most this many of the newest.
+	Last int `json:"last,omitempty"`
+	// Waits until there are this many.
+	AtLeast int `json:"atLeast,omitempty"`
+	// With 'schema', the registry decodes the values to JSON.
+	As string `json:"as,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// OffsetsOptions holds the options of a call.
+type OffsetsOptions struct {
+	// Leaves out the partitions without a leader, instead of waiting.
+	Partial bool `json:"partial,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// RestartOptions holds the options of a call.
+type RestartOptions struct {
+	// It starts without its data.
+	Wipe bool `json:"wipe,omitempty"`
+}
+
+// CutOptions holds the options of a call.
+type CutOptions struct {
+	// Only the messages from this node.
+	From int `json:"from,omitempty"`
+}
+
+// SetFaultsOptions holds the options of a call.
+type SetFaultsOptions struct {
+	// A time, or the least and the most.
+	DelayMs            any     `json:"delayMs,omitempty"`
+	DropRate           float64 `json:"dropRate,omitempty"`
+	DuplicateRate      float64 `json:"duplicateRate,omitempty"`
+	ReorderRate        float64 `json:"reorderRate,omitempty"`
+	RefuseHandshakes   int     `json:"refuseHandshakes,omitempty"`
+	CloseAfterMessages int     `json:"closeAfterMessages,omitempty"`
+	// Only the messages from this node.
+	From int `json:"from,omitempty"`
+}
+
+// RequestsOptions holds the options of a call.
+type RequestsOptions struct {
+	// Only those with Kafka's name, such as 'Produce'.
+	API string `json:"api,omitempty"`
+}
+
+// Topic stands for the messages of a topic.
+type Topic struct {
+	client *client
+	Name   string
+}
+
+// Topic returns the messages of a topic.
+func (h *Cluster) Topic(name string) Topic {
+	return Topic{h.client, name}
+}
+
+// Broker stands for a running broker.
+type Broker struct {
+	client *client
+	ID     int
+}
+
+// Broker returns a running broker.
+func (h *Cluster) Broker(id int) Broker {
+	return Broker{h.client, id}
+}
+
+// BrokerLink stands for the link through which two brokers replicate.
+type BrokerLink struct {
+	client *client
+	A      int
+	B      int
+}
+
+// BrokerLink returns the link through which two brokers replicate.
+func (h *Cluster) BrokerLink(a int, b int) BrokerLink {
+	return BrokerLink{h.client, a, b}
+}
+
+// Node stands for a Raft node, which holds the metadata.
+type Node struct {
+	client *client
+	ID     int
+}
+
+// Node returns a Raft node, which holds the metadata.
+func (h *Cluster) Node(id int) Node {
+	return Node{h.client, id}
+}
+
+// Link stands for the link between two Raft nodes.
+type Link struct {
+	client *client
+	A      int
+	B      int
+}
+
+// Link returns the link between two Raft nodes.
+func (h *Cluster) Link(a int, b int) Link {
+	return Link{h.client, a, b}
+}
+
+// DisturbedRequests stands for a fault of requests.
+type DisturbedRequests struct {
+	client *client
+	ID     int
+}
+
+// RequestRecord stands for a record of the requests of Kafka clients.
+type RequestRecord struct {
+	client *client
+}
+
+// WaitForHealthy waits until the Raft nodes and their links are healthy.
+func (h *Cluster) WaitForHealthy(options ...WaitForHealthyOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/health/wait", []any{}, members{}, options})
+	return err
+}
+
+// Reset ends all faults, and empties the cluster down to its baseline.
+func (h *Cluster) Reset() error {
+	_, err := call[any](h.client, request{"POST /v1/reset", []any{}, members{}, nil})
+	return err
+}
+
+// SetBaseline makes the present topics, schemas, users and ACLs the state to which resets return.
+func (h *Cluster) SetBaseline() error {
+	_, err := call[any](h.client, request{"POST /v1/baseline", []any{}, members{}, nil})
+	return err
+}
+
+// Findings lists what clients did that Apache Kafka would have refused.
+func (h *Cluster) Findings() ([]Finding, error) {
+	return call[[]Finding](h.client, request{"GET /v1/findings", []any{}, members{}, nil})
+}
+
+// Clients lists the Kafka clients with their errors.
+func (h *Cluster) Clients() ([]ClientInfo, error) {
+	return call[[]ClientInfo](h.client, request{"GET /v1/clients", []any{}, members{}, nil})
+}
+
+// ACLs returns the access control lists.
+func (h *Cluster) ACLs() (AccessControl, error) {
+	return call[AccessControl](h.client, request{"GET /v1/acls", []any{}, members{}, nil})
+}
+
+// ListTopics lists the topics.
+func (h *Cluster) ListTopics(options ...WaitOptions) ([]TopicInfo, error) {
+	return call[[]TopicInfo](h.client, request{"GET /v1/topics", []any{}, members{}, options})
+}
+
+// CreateTopic creates a topic, by default with the brokers' numbers of partitions and replicas.
+func (h *Cluster) CreateTopic(name string, options ...CreateTopicOptions) (TopicInfo, error) {
+	return call[TopicInfo](h.client, request{"POST /v1/topics", []any{}, members{"name": name}, options})
+}
+
+// DeleteTopic deletes a topic.
+func (h *Cluster) DeleteTopic(name string, options ...WaitOptions) error {
+	_, err := call[any](h.client, request{"DELETE /v1/topics/{}", []any{name}, members{}, options})
+	return err
+}
+
+// AlterTopicConfigs changes settings under Kafka's names; each change has key, op and value.
+func (h *Cluster) AlterTopicConfigs(name string, changes []map[string]any, options ...AlterTopicConfigsOptions) (TopicInfo, error) {
+	return call[TopicInfo](h.client, request{"PATCH /v1/topics/{}/configs", []any{name}, members{"changes": changes}, options})
+}
+
+// AddPartitions adds partitions until the topic has this total.
+func (h *Cluster) AddPartitions(name string, total int, options ...WaitOptions) ([]PartitionInfo, error) {
+	return call[[]PartitionInfo](h.client, request{"POST /v1/topics/{}/partitions", []any{name}, members{"total": total}, options})
+}
+
+// ListPartitions lists the partitions with their leaders and replicas.
+func (h *Cluster) ListPartitions(options ...ListPartitionsOptions) ([]PartitionInfo, error) {
+	return call[[]PartitionInfo](h.client, request{"GET /v1/partitions", []any{}, members{}, options})
+}
+
+// ElectLeaders elects leaders of partitions.
+func (h *Cluster) ElectLeaders(kind string, options ...ElectLeadersOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/elections", []any{}, members{"kind": kind}, options})
+	return err
+}
+
+// ConsumerGroups lists the consumer groups with their lag.
+func (h *Cluster) ConsumerGroups(options ...WaitOptions) ([]ConsumerGroup, error) {
+	return call[[]ConsumerGroup](h.client, request{"GET /v1/groups", []any{}, members{}, options})
+}
+
+// Rebalances lists the last rebalances of a group with their causes, the newest first.
+func (h *Cluster) Rebalances(groupID string, options ...WaitOptions) ([]Rebalance, error) {
+	return call[[]Rebalance](h.client, request{"GET /v1/groups/{}/rebalances", []any{groupID}, members{}, options})
+}
+
+// WaitForGroup waits until the group has committed every message of its topics.
+func (h *Cluster) WaitForGroup(groupID string, options ...WaitForGroupOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/groups/{}/wait", []any{groupID}, members{}, options})
+	return err
+}
+
+// WaitForConsumers waits until the consumers of the group get every message that is sent.
+func (h *Cluster) WaitForConsumers(groupID string, options ...WaitForConsumersOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/groups/{}/wait-for-consumers", []any{groupID}, members{}, options})
+	return err
+}
+
+// ResetOffsets moves the offsets of a group without members.
+func (h *Cluster) ResetOffsets(groupID string, options ...ResetOffsetsOptions) ([]MovedOffset, error) {
+	return call[[]MovedOffset](h.client, request{"POST /v1/groups/{}/reset-offsets", []any{groupID}, members{}, options})
+}
+
+// EvictMember removes a member from its group, as the end of its session would, and returns its id.
+func (h *Cluster) EvictMember(groupID string, options ...EvictMemberOptions) (string, error) {
+	got, err := call[struct{ MemberID string }](h.client, request{"POST /v1/groups/{}/evict", []any{groupID}, members{}, options})
+	return got.MemberID, err
+}
+
+// RebalanceGroup makes the group rebalance, and waits until it is stable.
+func (h *Cluster) RebalanceGroup(groupID string, options ...WaitOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/groups/{}/rebalance", []any{groupID}, members{}, options})
+	return err
+}
+
+// ExpireTransaction aborts the open transaction and fences its producer, as its timeout would.
+func (h *Cluster) ExpireTransaction(transactionalID string) error {
+	_, err := call[any](h.client, request{"POST /v1/transactions/{}/expire", []any{transactionalID}, members{}, nil})
+	return err
+}
+
+// MoveCoordinator gives a group or a transactional id another coordinator, and returns its id.
+func (h *Cluster) MoveCoordinator(options ...MoveCoordinatorOptions) (int, error) {
+	got, err := call[struct{ Broker int }](h.client, request{"POST /v1/coordinators", []any{}, members{}, options})
+	return got.Broker, err
+}
+
+// MoveLeader makes another in-sync replica the leader of a partition, and returns its id.
+func (h *Cluster) MoveLeader(topic string, partition int, options ...MoveLeaderOptions) (int, error) {
+	got, err := call[struct{ Broker int }](h.client, request{"POST /v1/leaders", []any{}, members{"topic": topic, "partition": partition}, options})
+	return got.Broker, err
+}
+
+// DisturbRequests refuses or delays the next requests of Kafka clients, or closes their connections.
+func (h *Cluster) DisturbRequests(options ...DisturbRequestsOptions) (DisturbedRequests, error) {
+	got, err := call[struct{ ID int }](h.client, request{"POST /v1/disturbances", []any{}, members{}, options})
+	return DisturbedRequests{h.client, got.ID}, err
+}
+
+// Disturbances lists the faults of requests that have not ended.
+func (h *Cluster) Disturbances() ([]DisturbedRequests, error) {
+	all, err := call[[]DisturbedRequests](h.client, request{"GET /v1/disturbances", []any{}, members{}, nil})
+	for at := range all {
+		all[at].client = h.client
+	}
+	return all, err
+}
+
+// RecordRequests begins a record of the requests of Kafka clients, in place of an earlier one.
+func (h *Cluster) RecordRequests() (RequestRecord, error) {
+	_, err := call[any](h.client, request{"POST /v1/requests", []any{}, members{}, nil})
+	return RequestRecord{h.client}, err
+}
+
+// AddBroker starts another broker.
+func (h *Cluster) AddBroker(options ...AddBrokerOptions) (Broker, error) {
+	got, err := call[struct{ ID int }](h.client, request{"POST /v1/brokers/add", []any{}, members{}, options})
+	return Broker{h.client, got.ID}, err
+}
+
+// Partition cuts every link between Raft nodes of different groups.
+func (h *Cluster) Partition(groups [][]int) error {
+	_, err := call[any](h.client, request{"POST /v1/partition", []any{}, members{"groups": groups}, nil})
+	return err
+}
+
+// Heal restores every link of nodes and of brokers.
+func (h *Cluster) Heal() error {
+	_, err := call[any](h.client, request{"POST /v1/heal", []any{}, members{}, nil})
+	return err
+}
+
+// send writes messages, and returns their partitions and offsets once all in-sync replicas have them.
+func (h Topic) send(messages []any, options ...SendOptions) ([]Written, error) {
+	return call[[]Written](h.client, request{"POST /v1/topics/{}/messages", []any{h.Name}, members{"messages": messages}, options})
+}
+
+// trace writes one message, and tells when each replica had it.
+func (h Topic) trace(message map[string]any, options ...TraceOptions) (TracedMessage, error) {
+	return call[TracedMessage](h.client, request{"POST /v1/topics/{}/trace", []any{h.Name}, message, options})
+}
+
+// Messages returns the messages that consumers can read, uncut and sorted by partition and offset.
+func (h Topic) Messages(options ...MessagesOptions) ([]Message, error) {
+	return call[[]Message](h.client, request{"POST /v1/topics/{}/read", []any{h.Name}, members{}, options})
+}
+
+// Offsets says where the messages of each partition begin and end.
+func (h Topic) Offsets(options ...OffsetsOptions) ([]PartitionOffsets, error) {
+	return call[[]PartitionOffsets](h.client, request{"GET /v1/topics/{}/offsets", []any{h.Name}, members{}, options})
+}
+
+// Empty deletes all messages of the topic.
+func (h Topic) Empty(options ...WaitOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/topics/{}/empty", []any{h.Name}, members{}, options})
+	return err
+}
+
+// Address returns its host and port, which a restart keeps.
+func (h Broker) Address() (string, error) {
+	got, err := call[struct{ Addr string }](h.client, request{"GET /v1/brokers/{}", []any{h.ID}, members{}, nil})
+	return got.Addr, err
+}
+
+// Settings lists the settings of the broker.
+func (h Broker) Settings() ([]BrokerSetting, error) {
+	return call[[]BrokerSetting](h.client, request{"GET /v1/brokers/{}/configs", []any{h.ID}, members{}, nil})
+}
+
+// Kill ends the broker at once, like kill -9.
+func (h Broker) Kill() error {
+	_, err := call[any](h.client, request{"POST /v1/brokers/{}/kill", []any{h.ID}, members{}, nil})
+	return err
+}
+
+// Stop ends the broker after it has handed over what it leads.
+func (h Broker) Stop() error {
+	_, err := call[any](h.client, request{"POST /v1/brokers/{}/stop", []any{h.ID}, members{}, nil})
+	return err
+}
+
+// Pause makes the broker stand still, with its connections open.
+func (h Broker) Pause() error {
+	_, err := call[any](h.client, request{"POST /v1/brokers/{}/pause", []any{h.ID}, members{}, nil})
+	return err
+}
+
+// Resume lets a paused broker go on.
+func (h Broker) Resume() error {
+	_, err := call[any](h.client, request{"POST /v1/brokers/{}/resume", []any{h.ID}, members{}, nil})
+	return err
+}
+
+// Restart starts the broker again.
+func (h Broker) Restart(options ...RestartOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/brokers/{}/restart", []any{h.ID}, members{}, options})
+	return err
+}
+
+// Cut keeps the two brokers from replicating.
+func (h BrokerLink) Cut() (BrokerLinkStatus, error) {
+	return call[BrokerLinkStatus](h.client, request{"POST /v1/broker-links/{}/{}/cut", []any{h.A, h.B}, members{}, nil})
+}
+
+// Delay delays the replication between the two brokers.
+func (h BrokerLink) Delay(ms int) (BrokerLinkStatus, error) {
+	return call[BrokerLinkStatus](h.client, request{"POST /v1/broker-links/{}/{}/delay", []any{h.A, h.B}, members{"ms": ms}, nil})
+}
+
+// Heal removes the cut and the delay.
+func (h BrokerLink) Heal() (BrokerLinkStatus, error) {
+	return call[BrokerLinkStatus](h.client, request{"POST /v1/broker-links/{}/{}/heal", []any{h.A, h.B}, members{}, nil})
+}
+
+// Kill ends the node at once, like kill -9.
+func (h Node) Kill() error {
+	_, err := call[any](h.client, request{"POST /v1/nodes/{}/kill", []any{h.ID}, members{}, nil})
+	return err
+}
+
+// Stop ends the node after it has handed over what it leads.
+func (h Node) Stop() error {
+	_, err := call[any](h.client, request{"POST /v1/nodes/{}/stop", []any{h.ID}, members{}, nil})
+	return err
+}
+
+// Pause makes the node stand still, with its connections open.
+func (h Node) Pause() error {
+	_, err := call[any](h.client, request{"POST /v1/nodes/{}/pause", []any{h.ID}, members{}, nil})
+	return err
+}
+
+// Resume lets a paused node go on.
+func (h Node) Resume() error {
+	_, err := call[any](h.client, request{"POST /v1/nodes/{}/resume", []any{h.ID}, members{}, nil})
+	return err
+}
+
+// Restart starts the node again.
+func (h Node) Restart(options ...RestartOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/nodes/{}/restart", []any{h.ID}, members{}, options})
+	return err
+}
+
+// Cut cuts the link.
+func (h Link) Cut(options ...CutOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/links/{}/{}/cut", []any{h.A, h.B}, members{}, options})
+	return err
+}
+
+// SetFaults replaces the faults of the link.
+func (h Link) SetFaults(options ...SetFaultsOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/links/{}/{}/faults", []any{h.A, h.B}, members{}, options})
+	return err
+}
+
+// Heal removes the cuts and faults.
+func (h Link) Heal() error {
+	_, err := call[any](h.client, request{"POST /v1/links/{}/{}/heal", []any{h.A, h.B}, members{}, nil})
+	return err
+}
+
+// Hits counts the requests that the fault has hit.
+func (h DisturbedRequests) Hits() (int, error) {
+	got, err := call[struct{ Hits int }](h.client, request{"GET /v1/disturbances/{}", []any{h.ID}, members{}, nil})
+	return got.Hits, err
+}
+
+// Left counts the requests that it may still hit, or is 'all'.
+func (h DisturbedRequests) Left() (any, error) {
+	got, err := call[struct{ Left any }](h.client, request{"GET /v1/disturbances/{}", []any{h.ID}, members{}, nil})
+	return got.Left, err
+}
+
+// Fired waits for the first request that the fault hits, and returns it.
+func (h DisturbedRequests) Fired(options ...WaitOptions) (CaughtRequest, error) {
+	return call[CaughtRequest](h.client, request{"POST /v1/disturbances/{}/wait", []any{h.ID}, members{"answered": false}, options})
+}
+
+// Answered also waits for the response.
+func (h DisturbedRequests) Answered(options ...WaitOptions) (CaughtRequest, error) {
+	return call[CaughtRequest](h.client, request{"POST /v1/disturbances/{}/wait", []any{h.ID}, members{"answered": true}, options})
+}
+
+// End ends the fault.
+func (h DisturbedRequests) End() error {
+	_, err := call[any](h.client, request{"DELETE /v1/disturbances/{}", []any{h.ID}, members{}, nil})
+	return err
+}
+
+// Requests lists the recorded requests, in the order of their arrival.
+func (h RequestRecord) Requests(options ...RequestsOptions) ([]ClientRequest, error) {
+	return call[[]ClientRequest](h.client, request{"GET /v1/requests", []any{}, members{}, options})
+}
+
+// Stop ends the record.
+func (h RequestRecord) Stop() error {
+	_, err := call[any](h.client, request{"DELETE /v1/requests", []any{}, members{}, nil})
+	return err
+}

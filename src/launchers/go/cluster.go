@@ -1,0 +1,98 @@
+package conclavetest
+
+import (
+	"bufio"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"strings"
+	"sync"
+)
+
+// Cluster is a running cluster. Several goroutines may use it.
+type Cluster struct {
+	// The addresses for a Kafka client.
+	BootstrapServers []string `json:"-"`
+	// Empty without the option SchemaRegistry.
+	SchemaRegistryURL string
+	CACertificate     string
+	// The address of the HTTP service and the console.
+	URL string
+	// The environment that leads a program to this cluster, such as KAFKA_BOOTSTRAP_SERVERS.
+	Variables map[string]string
+	// It belongs to conclave run or drill.
+	IsGiven bool
+
+	client *client
+	wanted string
+	stop   func()
+}
+
+// Ptr returns a pointer to the value, for the options in which 0 or false has a meaning.
+func Ptr[T any](value T) *T { return &value }
+
+// StartCluster starts a cluster, or borrows that of conclave run or drill. It ends with Stop, or with this process.
+func StartCluster(options ...ClusterOptions) (*Cluster, error) {
+	wanted, err := jsonOf(options)
+	if err != nil {
+		return nil, err
+	}
+	command := exec.Command("conclave", "launch", "--options", wanted)
+	input, err := command.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	pipe, err := command.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	command.Stderr = command.Stdout
+	if err := command.Start(); err != nil {
+		return nil, &Error{"DependencyMissing", fmt.Sprintf("%v: install Conclave, and put its command on PATH", err)}
+	}
+	stop := sync.OnceFunc(func() {
+		_ = input.Close()
+		_ = command.Wait()
+	})
+	output := bufio.NewReader(pipe)
+	said, line := "", ""
+	for !strings.HasPrefix(line, "{") {
+		said += line
+		if line, err = output.ReadString('\n'); err != nil {
+			stop()
+			return nil, &Error{"Stopped", fmt.Sprintf("%s (%v)", strings.TrimSpace(said+line), command.ProcessState)}
+		}
+	}
+	go func() { _, _ = io.Copy(os.Stderr, io.MultiReader(strings.NewReader(said), output)) }()
+	cluster := &Cluster{wanted: wanted, stop: stop}
+	launched := struct {
+		*Cluster
+		Token, BootstrapServers string
+	}{Cluster: cluster}
+	if err := json.Unmarshal([]byte(line), &launched); err != nil {
+		stop()
+		return nil, err
+	}
+	cluster.BootstrapServers = strings.Split(launched.BootstrapServers, ",")
+	cluster.client = &client{cluster.URL, launched.Token}
+	return cluster, nil
+}
+
+// Stop ends the cluster, or returns it to conclave run or drill.
+func (h *Cluster) Stop() { h.stop() }
+
+// Call calls any route of the HTTP service, such as "GET /v1/status", and returns its JSON.
+func (h *Cluster) Call(route string, body map[string]any) (json.RawMessage, error) {
+	return call[json.RawMessage](h.client, request{route, nil, body, nil})
+}
+
+func jsonOf(options []ClusterOptions) (string, error) {
+	given, err := merge(options, nil)
+	if err != nil {
+		return "", err
+	}
+	text, err := json.Marshal(given)
+	return string(text), err
+}

@@ -1,0 +1,3 @@
+module conclave.test/conclavetest
+
+go 1.22

@@ -1,0 +1,44 @@
+package conclave;
+
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Inherited;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.parallel.Execution;
+import org.junit.jupiter.api.parallel.ExecutionMode;
+
+/** Gives the tests of a class a {@link KafkaCluster}: as a parameter, and with Spring as a bean and in properties. */
+@Target(ElementType.TYPE)
+@Retention(RetentionPolicy.RUNTIME)
+@Inherited
+@ExtendWith(ConclaveExtension.class)
+@Execution(ExecutionMode.SAME_THREAD)
+public @interface ConclaveTest {
+  /** These exist in every test. */
+  String[] topics() default {};
+
+  /** Of these topics, and of those that clients create. Default: 2, as with EmbeddedKafka. */
+  int partitions() default 0;
+
+  /** Settings of the brokers, each as NAME=VALUE. */
+  String[] brokerProperties() default {};
+
+  /** Default: 3. */
+  int brokers() default 0;
+
+  /** The brokers refuse what Apache Kafka refuses. */
+  boolean strict() default true;
+
+  boolean schemaRegistry() default false;
+
+  /** Empties the cluster before each test. Listeners then have to join their groups again. */
+  boolean reset() default true;
+
+  /** Gets the addresses too, beside spring.kafka.bootstrap-servers and spring.embedded.kafka.brokers. */
+  String bootstrapServersProperty() default "spring.kafka.bootstrap-servers";
+
+  /** Further flags of conclave run. */
+  String[] arguments() default {};
+}

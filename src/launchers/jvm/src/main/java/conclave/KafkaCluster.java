@@ -1,0 +1,84 @@
+package conclave;
+
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.Consumer;
+
+/** A running cluster. It ends with {@link #close}, or with this JVM. */
+public final class KafkaCluster extends Api.ClusterCalls implements AutoCloseable {
+  record Launched(String url, String token, String bootstrapServers, String schemaRegistryUrl, String caCertificate,
+      boolean isGiven, Map<String, String> variables) {}
+
+  private final Process process;
+  private final Launched launched;
+  /** No test has used it yet. A reset would only make the listeners of the context join again. */
+  volatile boolean isFreshInSpring;
+
+  private KafkaCluster(Process process, Launched launched) {
+    super(new Client(launched.url, launched.token));
+    this.process = process;
+    this.launched = launched;
+  }
+
+  public static KafkaCluster start() { return start(options -> {}); }
+
+  /** Starts a cluster, or borrows that of conclave run or drill, and returns once clients can use it. */
+  public static KafkaCluster start(Consumer<Api.ClusterOptions> options) {
+    try {
+      var words = new ArrayList<>(RuntimeFiles.command());
+      words.addAll(List.of("launch", "--options", Json.write(Options.of(new Api.ClusterOptions(), options, Map.of()))));
+      Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
+      Client.prepare();
+      BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
+      var said = new ArrayList<String>();
+      for (String line; (line = output.readLine()) != null; said.add(line)) {
+        if (!line.startsWith("{")) continue;
+        said.forEach(System.err::println);
+        var relay = new Thread(() -> output.lines().forEach(System.err::println), "conclave output");
+        relay.setDaemon(true);
+        relay.start();
+        return new KafkaCluster(process, Json.load(Launched.class, Json.parse(line)));
+      }
+      throw new ConclaveException("Stopped", said.isEmpty() ? "Conclave has ended" : String.join("\n", said), null);
+    } catch (IOException error) {
+      String advice = "Conclave needs Node.js: in CONCLAVE_NODE, on PATH, or in the jar for this platform";
+      throw new ConclaveException("DependencyMissing", error + "; " + advice, error);
+    }
+  }
+
+  /** The addresses for a Kafka client, separated by commas. */
+  public String bootstrapServers() { return launched.bootstrapServers; }
+
+  /** Null without a registry. */
+  public String schemaRegistryUrl() { return launched.schemaRegistryUrl; }
+
+  public String caCertificate() { return launched.caCertificate; }
+
+  /** Of the HTTP service and the console. */
+  public String url() { return launched.url; }
+
+  /** The environment that leads a program to this cluster, such as KAFKA_BOOTSTRAP_SERVERS. */
+  public Map<String, String> variables() { return launched.variables; }
+
+  /** The messages of a topic. */
+  public Topic topic(String name) { return new Topic(client, name); }
+
+  /** Calls any route of the HTTP service, such as "GET /v1/status", and returns its JSON as maps and lists. */
+  public Object call(String route, Map<String, ?> members) { return client.call(route, List.of(), members); }
+
+  boolean isGiven() { return launched.isGiven; }
+
+  boolean isRunning() { return process.isAlive(); }
+
+  /** Ends the cluster, or returns it to conclave run or drill. */
+  @Override
+  public void close() {
+    // Unlike Process.destroy, this leaves the output open for the thread that reads it.
+    process.toHandle().destroy();
+    process.onExit().join();
+  }
+}

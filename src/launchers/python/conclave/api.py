@@ -1,0 +1,796 @@
+"""Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT."""
+
+from __future__ import annotations
+
+from collections.abc import Mapping, Sequence
+from dataclasses import dataclass
+from typing import TYPE_CHECKING, Any, Literal, TypedDict, cast
+
+from .client import Client, load
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+
+@dataclass(frozen=True)
+class Finding:
+    rule: str
+    client_id: str | None
+    message: str
+
+
+@dataclass(frozen=True)
+class ClientError:
+    at: int
+    """Milliseconds since 1970."""
+    broker: int
+    kind: str
+    api: str | None
+    error: str | None
+    message: str | None
+    topic: str | None
+    partition: int | None
+    group: str | None
+    count: int
+
+
+@dataclass(frozen=True)
+class ClientInfo:
+    client_id: str | None
+    host: str
+    listener: str
+    principal: str | None
+    software: dict[str, str] | None
+    connections: list[dict[str, int]]
+    connected_at: int
+    """Milliseconds since 1970."""
+    left_at: int | None
+    """Milliseconds since 1970."""
+    last_request: dict[str, Any] | None
+    writes: list[str]
+    reads: list[str]
+    groups: list[str]
+    errors: list[ClientError]
+
+
+@dataclass(frozen=True)
+class AccessControl:
+    is_enabled: bool
+    super_users: list[str]
+    allows_everyone_if_no_acl_found: bool
+    acls: list[dict[str, str]]
+
+
+@dataclass(frozen=True)
+class TopicInfo:
+    name: str
+    id: str | None
+    num_partitions: int
+    replication_factor: int
+    config: dict[str, Any]
+    created_at: int
+    """Milliseconds since 1970."""
+    modified_at: int
+    """Milliseconds since 1970."""
+
+
+@dataclass(frozen=True)
+class PartitionInfo:
+    topic: str
+    partition: int
+    leader: int
+    """0: it has none."""
+    replicas: list[int]
+    isr: list[int]
+    offline_replicas: list[int]
+    leader_epoch: int
+    partition_epoch: int
+    adding_replicas: list[int] | None
+    removing_replicas: list[int] | None
+    created_at: int
+    """Milliseconds since 1970."""
+    modified_at: int
+    """Milliseconds since 1970."""
+
+
+@dataclass(frozen=True)
+class ConsumerGroup:
+    group_id: str
+    state: str
+    protocol_type: str
+    type: str | None
+    assignment_epoch: int | None
+    members: int
+    lag: int | None
+    waiting: int | None
+    """The messages in its partitions without a committed offset."""
+
+
+@dataclass(frozen=True)
+class RebalanceCause:
+    kind: str
+    message: str
+    at: int
+    """Milliseconds since 1970."""
+    member_id: str | None
+    instance_id: str | None
+    client_id: str | None
+    client_reason: str | None
+
+
+@dataclass(frozen=True)
+class Rebalance:
+    at: int
+    """Milliseconds since 1970."""
+    duration_ms: int | None
+    protocol: str
+    generation: int
+    members: int
+    member_ids: list[str]
+    causes: list[RebalanceCause]
+
+
+@dataclass(frozen=True)
+class MovedOffset:
+    topic: str
+    partition: int
+    previous: int | None
+    offset: int
+
+
+@dataclass(frozen=True)
+class Written:
+    partition: int
+    offset: int
+
+
+@dataclass(frozen=True)
+class Follower:
+    broker: int
+    in_sync: bool
+    after_ms: float | None
+
+
+@dataclass(frozen=True)
+class Copies:
+    leader: int
+    committed_after_ms: float | None
+    followers: list[Follower]
+
+
+@dataclass(frozen=True)
+class TracedMessage:
+    partition: int
+    offset: int
+    copies: Copies | None
+
+
+@dataclass(frozen=True)
+class Message:
+    partition: int
+    offset: int
+    timestamp: int
+    """Milliseconds since 1970."""
+    key: str | None
+    value: Any
+    headers: dict[str, str]
+    """The last value of each."""
+    raw_key: bytes | None
+    raw_value: bytes | None
+    raw_headers: dict[str, list[bytes | None]]
+    """All values of each."""
+    decoded_key: str | None
+    """With 'schema': the JSON of a key that names one."""
+    undecodable: str | None
+    """With 'schema': why the value was not decoded."""
+
+
+@dataclass(frozen=True)
+class PartitionOffsets:
+    partition: int
+    start: int
+    end: int
+
+
+@dataclass(frozen=True)
+class BrokerSetting:
+    key: str
+    value: str | None
+    source: str
+    is_ignored: bool
+
+
+@dataclass(frozen=True)
+class BrokerLinkStatus:
+    ends: list[int]
+    is_cut: bool
+    delay_ms: int
+
+
+@dataclass(frozen=True)
+class CaughtPartition:
+    topic: str
+    partition: int
+    offset: int | None
+    count: int
+
+
+@dataclass(frozen=True)
+class CaughtRequest:
+    at: int
+    """Milliseconds since 1970."""
+    broker: int
+    api: str
+    version: int
+    client_id: str | None
+    connection: str
+    request: dict[str, Any]
+    partitions: list[CaughtPartition]
+
+
+@dataclass(frozen=True)
+class ClientRequest:
+    at: int
+    """Milliseconds since 1970."""
+    broker: int
+    api: str
+    version: int
+    client_id: str | None
+    connection: str
+    request: dict[str, Any]
+    answer: dict[str, Any] | None
+    answered_at: int
+    """Milliseconds since 1970."""
+    fault: int | None
+    """The id of the fault that hit it."""
+    closed: bool
+    error: str | None
+    batches: list[dict[str, Any]]
+    delivered: list[dict[str, Any]]
+    commits: list[dict[str, Any]]
+
+
+class ClusterOptions(TypedDict, total=False):
+    brokers: int
+    """Default: 3."""
+    strict: bool
+    """The brokers refuse what Apache Kafka refuses. Default: true."""
+    schema_registry: bool
+    topics: Sequence[str]
+    """Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]]."""
+    settings: Mapping[str, Any]
+    """Of the brokers, under Kafka's names."""
+    arguments: Sequence[str]
+    """Further flags of conclave run."""
+
+
+class WaitForHealthyOptions(TypedDict, total=False):
+    brokers: bool
+    """Also until every broker serves and all replicas are in sync."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class WaitOptions(TypedDict, total=False):
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class CreateTopicOptions(TypedDict, total=False):
+    partitions: int
+    replication_factor: int
+    config: Mapping[str, Any]
+    """Such as retentionMs, with Kafka's other settings by their names in the member extra."""
+    assignment: Any
+    """'auto', 'none', or the replicas of each partition."""
+    strategy: str
+    first_leader_epoch: int
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class AlterTopicConfigsOptions(TypedDict, total=False):
+    validate_only: bool
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class ListPartitionsOptions(TypedDict, total=False):
+    topic: str
+    """Default: all topics."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class ElectLeadersOptions(TypedDict, total=False):
+    partitions: Sequence[Mapping[str, Any]]
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class WaitForGroupOptions(TypedDict, total=False):
+    topics: Sequence[str]
+    """Default: those that the group reads."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class WaitForConsumersOptions(TypedDict, total=False):
+    topics: Sequence[str]
+    """Default: those that the group reads."""
+    members: int
+    """The group must have this many. Default: 1."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class ResetOffsetsOptions(TypedDict, total=False):
+    to: Literal["earliest", "latest"] | int
+    time: int
+    """To the first message from this time on, in milliseconds since 1970."""
+    shift_by: int
+    topics: Sequence[str]
+    """Default: those that the group reads."""
+    partition: int
+    """Default: all partitions."""
+    validate_only: bool
+    """Returns the result without changing anything."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class EvictMemberOptions(TypedDict, total=False):
+    member: str
+    """A member id, an instance id or a client id. Default: the first member."""
+
+
+class MoveCoordinatorOptions(TypedDict, total=False):
+    group: str
+    transactional_id: str
+    broker: int
+    """Default: the next one that can."""
+
+
+class MoveLeaderOptions(TypedDict, total=False):
+    broker: int
+    """Default: the next one that can."""
+
+
+class DisturbRequestsOptions(TypedDict, total=False):
+    api: str | Sequence[str]
+    """Kafka's name, such as 'Produce', or a list of them. Default: any."""
+    broker: int
+    client_id: str
+    group: str
+    transactional_id: str
+    topic: str
+    partition: int
+    offset: int
+    """Only requests that write, ask for or commit this offset, or a later one."""
+    delay_ms: int
+    """The request waits for this time."""
+    error: str | int
+    """Kafka's name of an error, such as 'NOT_ENOUGH_REPLICAS', or its number."""
+    disconnect: bool
+    """Closes the connection instead of responding."""
+    after_effect: bool
+    """The request takes effect first, and only its response is disturbed."""
+    end_fetch_at: int
+    """Fetches deliver only the messages before this offset."""
+    count: int | Literal["all"]
+    """How many requests. Default: 1."""
+    duration_ms: int
+    """The fault ends this long after its first hit."""
+
+
+class AddBrokerOptions(TypedDict, total=False):
+    id: int
+    port: int
+    rack: str
+
+
+class SendOptions(TypedDict, total=False):
+    partitioner: Literal["java", "librdkafka"]
+    """Whose default chooses the partition of a key. Default: 'java'."""
+    subject: str
+    """Encodes the values with a schema of this subject in the registry."""
+    version: int
+    """The version of that subject. Default: the latest."""
+    message_type: str
+    """The message type in a Protobuf schema. Default: the first."""
+    key_subject: str
+    """Encodes the keys with the latest schema of this subject."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class TraceOptions(TypedDict, total=False):
+    partitioner: Literal["java", "librdkafka"]
+    """Whose default chooses the partition of a key. Default: 'java'."""
+    subject: str
+    """Encodes the values with a schema of this subject in the registry."""
+    version: int
+    """The version of that subject. Default: the latest."""
+    message_type: str
+    """The message type in a Protobuf schema. Default: the first."""
+    key_subject: str
+    """Encodes the keys with the latest schema of this subject."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class MessagesOptions(TypedDict, total=False):
+    partition: int
+    """Default: all partitions."""
+    offset: int
+    """Only messages from this offset on."""
+    time: int
+    """Only messages from this time on, in milliseconds since 1970."""
+    key: str | bytes
+    """Only messages with this key."""
+    contains: str
+    """Only messages with this text in their key, value or headers, in any case."""
+    limit: int
+    """At most this many of the oldest."""
+    last: int
+    """At most this many of the newest."""
+    at_least: int
+    """Waits until there are this many."""
+    as_: Literal["text", "json", "bytes", "schema"]
+    """With 'schema', the registry decodes the values to JSON."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class OffsetsOptions(TypedDict, total=False):
+    partial: bool
+    """Leaves out the partitions without a leader, instead of waiting."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class RestartOptions(TypedDict, total=False):
+    wipe: bool
+    """It starts without its data."""
+
+
+class CutOptions(TypedDict, total=False):
+    from_: int
+    """Only the messages from this node."""
+
+
+class SetFaultsOptions(TypedDict, total=False):
+    delay_ms: int | Sequence[int]
+    """A time, or the least and the most."""
+    drop_rate: float
+    duplicate_rate: float
+    reorder_rate: float
+    refuse_handshakes: int
+    close_after_messages: int
+    from_: int
+    """Only the messages from this node."""
+
+
+class RequestsOptions(TypedDict, total=False):
+    api: str
+    """Only those with Kafka's name, such as 'Produce'."""
+
+
+class ClusterCalls:
+    """The test helpers of a running cluster."""
+
+    def __init__(self, client: Client) -> None:
+        self._client = client
+
+    def broker(self, id: int) -> Broker:
+        """A running broker."""
+        return Broker(self._client, id)
+
+    def broker_link(self, a: int, b: int) -> BrokerLink:
+        """The link through which two brokers replicate."""
+        return BrokerLink(self._client, a, b)
+
+    def node(self, id: int) -> Node:
+        """A Raft node, which holds the metadata."""
+        return Node(self._client, id)
+
+    def link(self, a: int, b: int) -> Link:
+        """The link between two Raft nodes."""
+        return Link(self._client, a, b)
+
+    def wait_for_healthy(self, **options: Unpack[WaitForHealthyOptions]) -> None:
+        """Waits until the Raft nodes and their links are healthy."""
+        self._client.call("POST /v1/health/wait", [], {**options})
+
+    def reset(self) -> None:
+        """Ends all faults, and empties the cluster down to its baseline."""
+        self._client.call("POST /v1/reset", [], {})
+
+    def set_baseline(self) -> None:
+        """Makes the present topics, schemas, users and ACLs the state to which resets return."""
+        self._client.call("POST /v1/baseline", [], {})
+
+    def findings(self) -> list[Finding]:
+        """Lists what clients did that Apache Kafka would have refused."""
+        return load(list[Finding], self._client.call("GET /v1/findings", [], {}))
+
+    def clients(self) -> list[ClientInfo]:
+        """Lists the Kafka clients with their errors."""
+        return load(list[ClientInfo], self._client.call("GET /v1/clients", [], {}))
+
+    def acls(self) -> AccessControl:
+        """Returns the access control lists."""
+        return load(AccessControl, self._client.call("GET /v1/acls", [], {}))
+
+    def list_topics(self, **options: Unpack[WaitOptions]) -> list[TopicInfo]:
+        """Lists the topics."""
+        return load(list[TopicInfo], self._client.call("GET /v1/topics", [], {**options}))
+
+    def create_topic(self, name: str, **options: Unpack[CreateTopicOptions]) -> TopicInfo:
+        """Creates a topic, by default with the brokers' numbers of partitions and replicas."""
+        return load(TopicInfo, self._client.call("POST /v1/topics", [], {"name": name, **options}))
+
+    def delete_topic(self, name: str, **options: Unpack[WaitOptions]) -> None:
+        """Deletes a topic."""
+        self._client.call("DELETE /v1/topics/{}", [name], {**options})
+
+    def alter_topic_configs(self, name: str, changes: Sequence[Mapping[str, Any]], **options: Unpack[AlterTopicConfigsOptions]) -> TopicInfo:
+        """Changes settings under Kafka's names; each change has key, op and value."""
+        return load(TopicInfo, self._client.call("PATCH /v1/topics/{}/configs", [name], {"changes": changes, **options}))
+
+    def add_partitions(self, name: str, total: int, **options: Unpack[WaitOptions]) -> list[PartitionInfo]:
+        """Adds partitions until the topic has this total."""
+        return load(list[PartitionInfo], self._client.call("POST /v1/topics/{}/partitions", [name], {"total": total, **options}))
+
+    def list_partitions(self, **options: Unpack[ListPartitionsOptions]) -> list[PartitionInfo]:
+        """Lists the partitions with their leaders and replicas."""
+        return load(list[PartitionInfo], self._client.call("GET /v1/partitions", [], {**options}))
+
+    def elect_leaders(self, kind: Literal["preferred", "unclean"], **options: Unpack[ElectLeadersOptions]) -> None:
+        """Elects leaders of partitions."""
+        self._client.call("POST /v1/elections", [], {"kind": kind, **options})
+
+    def consumer_groups(self, **options: Unpack[WaitOptions]) -> list[ConsumerGroup]:
+        """Lists the consumer groups with their lag."""
+        return load(list[ConsumerGroup], self._client.call("GET /v1/groups", [], {**options}))
+
+    def rebalances(self, group_id: str, **options: Unpack[WaitOptions]) -> list[Rebalance]:
+        """Lists the last rebalances of a group with their causes, the newest first."""
+        return load(list[Rebalance], self._client.call("GET /v1/groups/{}/rebalances", [group_id], {**options}))
+
+    def wait_for_group(self, group_id: str, **options: Unpack[WaitForGroupOptions]) -> None:
+        """Waits until the group has committed every message of its topics."""
+        self._client.call("POST /v1/groups/{}/wait", [group_id], {**options})
+
+    def wait_for_consumers(self, group_id: str, **options: Unpack[WaitForConsumersOptions]) -> None:
+        """Waits until the consumers of the group get every message that is sent."""
+        self._client.call("POST /v1/groups/{}/wait-for-consumers", [group_id], {**options})
+
+    def reset_offsets(self, group_id: str, **options: Unpack[ResetOffsetsOptions]) -> list[MovedOffset]:
+        """Moves the offsets of a group without members."""
+        return load(list[MovedOffset], self._client.call("POST /v1/groups/{}/reset-offsets", [group_id], {**options}))
+
+    def evict_member(self, group_id: str, **options: Unpack[EvictMemberOptions]) -> str:
+        """Removes a member from its group, as the end of its session would, and returns its id."""
+        return cast('str', self._client.call("POST /v1/groups/{}/evict", [group_id], {**options})["memberId"])
+
+    def rebalance_group(self, group_id: str, **options: Unpack[WaitOptions]) -> None:
+        """Makes the group rebalance, and waits until it is stable."""
+        self._client.call("POST /v1/groups/{}/rebalance", [group_id], {**options})
+
+    def expire_transaction(self, transactional_id: str) -> None:
+        """Aborts the open transaction and fences its producer, as its timeout would."""
+        self._client.call("POST /v1/transactions/{}/expire", [transactional_id], {})
+
+    def move_coordinator(self, **options: Unpack[MoveCoordinatorOptions]) -> int:
+        """Gives a group or a transactional id another coordinator, and returns its id."""
+        return cast('int', self._client.call("POST /v1/coordinators", [], {**options})["broker"])
+
+    def move_leader(self, topic: str, partition: int, **options: Unpack[MoveLeaderOptions]) -> int:
+        """Makes another in-sync replica the leader of a partition, and returns its id."""
+        return cast('int', self._client.call("POST /v1/leaders", [], {"topic": topic, "partition": partition, **options})["broker"])
+
+    def disturb_requests(self, **options: Unpack[DisturbRequestsOptions]) -> DisturbedRequests:
+        """Refuses or delays the next requests of Kafka clients, or closes their connections."""
+        return DisturbedRequests(self._client, self._client.call("POST /v1/disturbances", [], {**options})["id"])
+
+    def disturbances(self) -> list[DisturbedRequests]:
+        """Lists the faults of requests that have not ended."""
+        return [DisturbedRequests(self._client, each["id"]) for each in self._client.call("GET /v1/disturbances", [], {})]
+
+    def record_requests(self) -> RequestRecord:
+        """Begins a record of the requests of Kafka clients, in place of an earlier one."""
+        self._client.call("POST /v1/requests", [], {})
+        return RequestRecord(self._client)
+
+    def add_broker(self, **options: Unpack[AddBrokerOptions]) -> Broker:
+        """Starts another broker."""
+        return Broker(self._client, self._client.call("POST /v1/brokers/add", [], {**options})["id"])
+
+    def partition(self, groups: Sequence[Sequence[int]]) -> None:
+        """Cuts every link between Raft nodes of different groups."""
+        self._client.call("POST /v1/partition", [], {"groups": groups})
+
+    def heal(self) -> None:
+        """Restores every link of nodes and of brokers."""
+        self._client.call("POST /v1/heal", [], {})
+
+
+class TopicCalls:
+    """The messages of a topic."""
+
+    def __init__(self, client: Client, name: str) -> None:
+        self._client = client
+        self.name = name
+
+    def _send(self, messages: Sequence[Any], **options: Unpack[SendOptions]) -> list[Written]:
+        """Writes messages, and returns their partitions and offsets once all in-sync replicas have them."""
+        return load(list[Written], self._client.call("POST /v1/topics/{}/messages", [self.name], {"messages": messages, **options}))
+
+    def _trace(self, message: Mapping[str, Any], **options: Unpack[TraceOptions]) -> TracedMessage:
+        """Writes one message, and tells when each replica had it."""
+        return load(TracedMessage, self._client.call("POST /v1/topics/{}/trace", [self.name], {**message, **options}))
+
+    def messages(self, **options: Unpack[MessagesOptions]) -> list[Message]:
+        """Returns the messages that consumers can read, uncut and sorted by partition and offset."""
+        return load(list[Message], self._client.call("POST /v1/topics/{}/read", [self.name], {**options}))
+
+    def offsets(self, **options: Unpack[OffsetsOptions]) -> list[PartitionOffsets]:
+        """Says where the messages of each partition begin and end."""
+        return load(list[PartitionOffsets], self._client.call("GET /v1/topics/{}/offsets", [self.name], {**options}))
+
+    def empty(self, **options: Unpack[WaitOptions]) -> None:
+        """Deletes all messages of the topic."""
+        self._client.call("POST /v1/topics/{}/empty", [self.name], {**options})
+
+
+class Broker:
+    """A running broker."""
+
+    def __init__(self, client: Client, id: int) -> None:
+        self._client = client
+        self.id = id
+
+    @property
+    def address(self) -> str:
+        """Returns its host and port, which a restart keeps."""
+        return cast('str', self._client.call("GET /v1/brokers/{}", [self.id], {})["addr"])
+
+    def settings(self) -> list[BrokerSetting]:
+        """Lists the settings of the broker."""
+        return load(list[BrokerSetting], self._client.call("GET /v1/brokers/{}/configs", [self.id], {}))
+
+    def kill(self) -> None:
+        """Ends the broker at once, like kill -9."""
+        self._client.call("POST /v1/brokers/{}/kill", [self.id], {})
+
+    def stop(self) -> None:
+        """Ends the broker after it has handed over what it leads."""
+        self._client.call("POST /v1/brokers/{}/stop", [self.id], {})
+
+    def pause(self) -> None:
+        """Makes the broker stand still, with its connections open."""
+        self._client.call("POST /v1/brokers/{}/pause", [self.id], {})
+
+    def resume(self) -> None:
+        """Lets a paused broker go on."""
+        self._client.call("POST /v1/brokers/{}/resume", [self.id], {})
+
+    def restart(self, **options: Unpack[RestartOptions]) -> None:
+        """Starts the broker again."""
+        self._client.call("POST /v1/brokers/{}/restart", [self.id], {**options})
+
+
+class BrokerLink:
+    """The link through which two brokers replicate."""
+
+    def __init__(self, client: Client, a: int, b: int) -> None:
+        self._client = client
+        self.a = a
+        self.b = b
+
+    def cut(self) -> BrokerLinkStatus:
+        """Keeps the two brokers from replicating."""
+        return load(BrokerLinkStatus, self._client.call("POST /v1/broker-links/{}/{}/cut", [self.a, self.b], {}))
+
+    def delay(self, ms: int) -> BrokerLinkStatus:
+        """Delays the replication between the two brokers."""
+        return load(BrokerLinkStatus, self._client.call("POST /v1/broker-links/{}/{}/delay", [self.a, self.b], {"ms": ms}))
+
+    def heal(self) -> BrokerLinkStatus:
+        """Removes the cut and the delay."""
+        return load(BrokerLinkStatus, self._client.call("POST /v1/broker-links/{}/{}/heal", [self.a, self.b], {}))
+
+
+class Node:
+    """A Raft node, which holds the metadata."""
+
+    def __init__(self, client: Client, id: int) -> None:
+        self._client = client
+        self.id = id
+
+    def kill(self) -> None:
+        """Ends the node at once, like kill -9."""
+        self._client.call("POST /v1/nodes/{}/kill", [self.id], {})
+
+    def stop(self) -> None:
+        """Ends the node after it has handed over what it leads."""
+        self._client.call("POST /v1/nodes/{}/stop", [self.id], {})
+
+    def pause(self) -> None:
+        """Makes the node stand still, with its connections open."""
+        self._client.call("POST /v1/nodes/{}/pause", [self.id], {})
+
+    def resume(self) -> None:
+        """Lets a paused node go on."""
+        self._client.call("POST /v1/nodes/{}/resume", [self.id], {})
+
+    def restart(self, **options: Unpack[RestartOptions]) -> None:
+        """Starts the node again."""
+        self._client.call("POST /v1/nodes/{}/restart", [self.id], {**options})
+
+
+class Link:
+    """The link between two Raft nodes."""
+
+    def __init__(self, client: Client, a: int, b: int) -> None:
+        self._client = client
+        self.a = a
+        self.b = b
+
+    def cut(self, **options: Unpack[CutOptions]) -> None:
+        """Cuts the link."""
+        self._client.call("POST /v1/links/{}/{}/cut", [self.a, self.b], {**options})
+
+    def set_faults(self, **options: Unpack[SetFaultsOptions]) -> None:
+        """Replaces the faults of the link."""
+        self._client.call("POST /v1/links/{}/{}/faults", [self.a, self.b], {**options})
+
+    def heal(self) -> None:
+        """Removes the cuts and faults."""
+        self._client.call("POST /v1/links/{}/{}/heal", [self.a, self.b], {})
+
+
+class DisturbedRequests:
+    """A fault of requests."""
+
+    def __init__(self, client: Client, id: int) -> None:
+        self._client = client
+        self.id = id
+
+    @property
+    def hits(self) -> int:
+        """Counts the requests that the fault has hit."""
+        return cast('int', self._client.call("GET /v1/disturbances/{}", [self.id], {})["hits"])
+
+    @property
+    def left(self) -> int | Literal["all"]:
+        """Counts the requests that it may still hit, or is 'all'."""
+        return cast('int | Literal["all"]', self._client.call("GET /v1/disturbances/{}", [self.id], {})["left"])
+
+    def fired(self, **options: Unpack[WaitOptions]) -> CaughtRequest:
+        """Waits for the first request that the fault hits, and returns it."""
+        return load(CaughtRequest, self._client.call("POST /v1/disturbances/{}/wait", [self.id], {"answered": False, **options}))
+
+    def answered(self, **options: Unpack[WaitOptions]) -> CaughtRequest:
+        """Also waits for the response."""
+        return load(CaughtRequest, self._client.call("POST /v1/disturbances/{}/wait", [self.id], {"answered": True, **options}))
+
+    def end(self) -> None:
+        """Ends the fault."""
+        self._client.call("DELETE /v1/disturbances/{}", [self.id], {})
+
+
+class RequestRecord:
+    """A record of the requests of Kafka clients."""
+
+    def __init__(self, client: Client) -> None:
+        self._client = client
+
+    def requests(self, **options: Unpack[RequestsOptions]) -> list[ClientRequest]:
+        """Lists the recorded requests, in the order of their arrival."""
+        return load(list[ClientRequest], self._client.call("GET /v1/requests", [], {**options}))
+
+    def stop(self) -> None:
+        """Ends the record."""
+        self._client.call("DELETE /v1/requests", [], {})

@@ -1,0 +1,103 @@
+"""Sends the calls to the HTTP service, and turns its responses into results and exceptions."""
+
+from __future__ import annotations
+
+import base64
+import dataclasses
+import functools
+import http.client
+import json
+import re
+import time
+from collections.abc import Callable, Mapping, Sequence
+from types import UnionType
+from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
+from urllib.parse import quote, urlencode, urlsplit
+
+Result = TypeVar("Result")
+
+
+class ConclaveError(Exception):
+    """Conclave has refused a call, or has not started. `code` is one such as "Timeout" or "TopicNotFound"."""
+
+    def __init__(self, message: str, code: str = "Stopped") -> None:
+        super().__init__(message)
+        self.code = code
+
+
+class Client:
+    """Uses a connection for each call, so threads can share it, and no proxy of the environment."""
+
+    def __init__(self, url: str, token: str | None) -> None:
+        self._address = urlsplit(url).netloc
+        self._headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
+
+    def call(self, route: str, gaps: Sequence[object], members: Mapping[str, Any]) -> Any:
+        method, path = route.split(" ", 1)
+        if gaps:
+            path = path.format(*(quote(str(gap), safe="") for gap in gaps))
+        given = {name: value for name, value in members.items() if value is not None}
+        wait = {"Conclave-Timeout-Ms": str(given.pop("timeout_ms"))} if "timeout_ms" in given else {}
+        body = None if method == "GET" else to_json(given)
+        if method == "GET" and given:
+            path += "?" + urlencode({_camel(k): json.dumps(v) if isinstance(v, bool) else v for k, v in given.items()})
+        while True:
+            status, text = self._exchange(method, path, body, self._headers | wait)
+            if status != http.client.TOO_MANY_REQUESTS:
+                break
+            time.sleep(0.1)
+        if status < http.client.BAD_REQUEST:
+            return json.loads(text or "null")
+        error = json.loads(text)["error"]
+        raise ConclaveError(error["message"], error["code"])
+
+    def _exchange(self, method: str, path: str, body: str | None, headers: dict[str, str]) -> tuple[int, bytes]:
+        connection = http.client.HTTPConnection(self._address)
+        try:
+            connection.request(method, path, body, headers)
+            response = connection.getresponse()
+            return response.status, response.read()
+        except (OSError, http.client.HTTPException) as error:
+            raise ConclaveError(f"the cluster does not respond: {error}") from error
+        finally:
+            connection.close()
+
+
+def to_json(members: Mapping[str, Any]) -> str:
+    given = {_camel(name): value for name, value in members.items() if value is not None}
+    return json.dumps(given, default=_plain, allow_nan=False)
+
+
+def _camel(name: str) -> str:
+    return re.sub(r"_(.?)", lambda match: match[1].upper(), name)
+
+
+def _plain(value: object) -> object:
+    if isinstance(value, bytes | bytearray | memoryview):
+        return base64.b64encode(value).decode()
+    if isinstance(value, Mapping):
+        return dict(value)
+    if isinstance(value, Sequence):
+        return list(value)
+    raise TypeError(f"{type(value).__name__} cannot be sent to Conclave")
+
+
+def load(kind: type[Result], data: Any) -> Result:
+    return cast("Result", _loader(cast("Any", kind))(data))
+
+
+@functools.cache
+def _loader(kind: Any) -> Callable[[Any], Any]:
+    origin, inner = get_origin(kind), get_args(kind)
+    if origin is UnionType:
+        first = _loader(inner[0])
+        return lambda data: None if data is None else first(data)
+    if origin in (list, dict):
+        each = _loader(inner[-1])
+        if origin is list:
+            return lambda data: [each(value) for value in data]
+        return lambda data: {name: each(value) for name, value in data.items()}
+    if dataclasses.is_dataclass(kind) and isinstance(kind, type):
+        fields = [(_camel(name), _loader(hint)) for name, hint in get_type_hints(kind).items()]
+        return lambda data: kind(*(field(data.get(name)) for name, field in fields))
+    return base64.b64decode if kind is bytes else lambda data: data

@@ -1,0 +1,7 @@
+module launchers
+
+go 1.24
+
+require conclave.test/conclavetest v0.0.0
+
+replace conclave.test/conclavetest => ../../../src/launchers/go

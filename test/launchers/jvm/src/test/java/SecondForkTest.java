@@ -1,0 +1,2 @@
+// Inherits its test and its annotation.
+class SecondForkTest extends FirstForkTest {}

@@ -1,0 +1,47 @@
+// Spring Boot. The annotation sets spring.kafka.bootstrap-servers.
+package shop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+
+import conclave.Api;
+import conclave.ConclaveTest;
+import conclave.KafkaCluster;
+import java.util.List;
+import org.apache.kafka.clients.admin.NewTopic;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.test.context.SpringBootTest;
+import org.springframework.context.annotation.Bean;
+import org.springframework.kafka.annotation.KafkaListener;
+import org.springframework.messaging.handler.annotation.SendTo;
+
+@SpringBootTest(properties = {"shop.topic=orders", "spring.kafka.consumer.heartbeat-interval=200ms"})
+@ConclaveTest(topics = "${shop.topic}")
+class BillingTest {
+  /** Stands for the code under test. */
+  @SpringBootApplication
+  static class Billing {
+    @Bean
+    NewTopic bills() {
+      return new NewTopic("bills", 5, (short) 3);
+    }
+
+    @KafkaListener(topics = "${shop.topic}", groupId = "billing")
+    @SendTo("bills")
+    String bill(String order) {
+      return "bill for " + order;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"tea", "coffee"})
+  void anOrderIsBilled(String order, KafkaCluster cluster) {
+    cluster.waitForConsumers("billing"); // after a reset, the listener joins again
+    cluster.topic("orders").send(order);
+    cluster.waitForGroup("billing");
+    var bills = cluster.topic("bills").messages(only -> only.atLeast(1));
+    assertEquals(List.of("bill for " + order), bills.stream().map(Api.Message::value).toList());
+    assertEquals(5, cluster.topic("bills").offsets().size());
+  }
+}
