@@ -49,7 +49,9 @@ public class Loads {
       var failure = new AtomicReference<Exception>();
       producer.send(message).get();
       repeat(bulkMessages, 1, Long.MAX_VALUE, number -> {
-        for (int sent = 0; sent < bulkMessages; sent++) producer.send(message, (place, error) -> failure.compareAndSet(null, error));
+        for (int sent = 0; sent < bulkMessages; sent++) {
+          producer.send(message, (place, error) -> failure.compareAndSet(null, error));
+        }
         producer.flush();
       });
       if (failure.get() != null) throw failure.get();
@@ -76,14 +78,15 @@ public class Loads {
       int partitions = consumer.assignment().size();
       repeatForAWhile(number -> {
         producer.send(small(number % partitions));
-        while (consumer.poll(POLL).isEmpty());
+        while (consumer.poll(POLL).isEmpty()) continue;
       });
     }
   }
 
   void commit() throws Exception {
     try (var consumer = consumer(Consumer::seekToEnd)) {
-      repeatForAWhile(number -> consumer.commitSync(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(number))));
+      repeatForAWhile(number ->
+          consumer.commitSync(Map.of(new TopicPartition(topic, 0), new OffsetAndMetadata(number))));
     }
   }
 
@@ -114,7 +117,8 @@ public class Loads {
       times.add((now = System.nanoTime()) - before);
     }
     Collections.sort(times);
-    System.out.println("end " + times.size() * messagesOfStep + " " + 1e9 * messagesOfStep / times.get(times.size() / 2));
+    System.out.println("end " + times.size() * messagesOfStep + " "
+        + 1e9 * messagesOfStep / times.get(times.size() / 2));
   }
 
   ProducerRecord<byte[], byte[]> small(int partition) {
@@ -129,7 +133,8 @@ public class Loads {
 
   /** It has all partitions, is connected to their leaders, and knows its offsets. */
   Consumer<byte[], byte[]> consumer(BiConsumer<Consumer<byte[], byte[]>, Set<TopicPartition>> seek) {
-    var settings = Map.<String, Object>of("bootstrap.servers", bootstrap, "group.id", "bench", "enable.auto.commit", false);
+    var settings = Map.<String, Object>of(
+        "bootstrap.servers", bootstrap, "group.id", "bench", "enable.auto.commit", false);
     var consumer = new KafkaConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
     var numbers = IntStream.range(0, consumer.partitionsFor(topic).size());
     consumer.assign(numbers.mapToObj(number -> new TopicPartition(topic, number)).toList());

@@ -1,4 +1,5 @@
-// Reads lines with a reader and a writer, parted by a tab. Prints the verdict of Apache Avro, and its text of the reader.
+// Reads lines with a reader and a writer, parted by a tab.
+// Prints the verdict of Apache Avro, and its text of the reader.
 import java.io.BufferedReader;
 import java.io.FileReader;
 import org.apache.avro.AvroRuntimeException;

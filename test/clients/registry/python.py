@@ -53,4 +53,6 @@ def read(registry, kind, context, count):
 for line in sys.stdin:
     verb, kind, topic, word = line.split()
     act = write if verb == "write" else read
-    print(act(SchemaRegistryClient({"url": url}), kind, SerializationContext(topic, MessageField.VALUE), word), flush=True)
+    print(
+        act(SchemaRegistryClient({"url": url}), kind, SerializationContext(topic, MessageField.VALUE), word), flush=True
+    )

@@ -10,8 +10,8 @@ import org.apache.kafka.common.errors.UnknownMemberIdException;
 import org.apache.kafka.common.serialization.*;
 
 /**
- * A service that copies payments into a ledger exactly once, and its test. It uses the consumer protocol of Kafka 4. The
- * argument names a bug.
+ * A service that copies payments into a ledger exactly once, and its test. It uses the consumer protocol of Kafka 4.
+ * The argument names a bug.
  */
 public class Ledger {
   static final List<String> PAYMENTS = List.of("a", "b", "c", "d", "e", "f");
@@ -64,16 +64,20 @@ public class Ledger {
 
   public static void main(String[] words) throws Exception {
     try (var admin = Admin.create(settings("test")); var producer = producer(settings("test"))) {
-      admin.createTopics(List.of(new NewTopic("payments", 3, (short) 3), new NewTopic("ledger", 3, (short) 3))).all().get();
+      var topics = List.of(new NewTopic("payments", 3, (short) 3), new NewTopic("ledger", 3, (short) 3));
+      admin.createTopics(topics).all().get();
       for (var payment : PAYMENTS) producer.send(new ProducerRecord<>("payments", payment, payment));
     }
     serve(words.length > 0 ? words[0] : "");
     var entries = new ArrayList<String>();
-    try (var consumer = consumer("test"); var plain = new KafkaConsumer<>(settings("test"), new StringDeserializer(), new StringDeserializer())) {
+    try (var consumer = consumer("test");
+        var plain = new KafkaConsumer<>(settings("test"), new StringDeserializer(), new StringDeserializer())) {
       consumer.assign(List.of(0, 1, 2).stream().map(number -> new TopicPartition("ledger", number)).toList());
       // A commit returns before its markers are written, so the end of what is committed may still rise.
       var ends = plain.endOffsets(consumer.assignment());
-      while (!isAtEnd(consumer, ends)) consumer.poll(Duration.ofMillis(50)).forEach(record -> entries.add(record.value()));
+      while (!isAtEnd(consumer, ends)) {
+        consumer.poll(Duration.ofMillis(50)).forEach(record -> entries.add(record.value()));
+      }
     }
     Collections.sort(entries);
     if (!entries.equals(PAYMENTS)) throw new AssertionError("the ledger has " + entries);

@@ -1,4 +1,5 @@
 """A service in confluent-kafka that reports the steps of a parcel, and its test. The argument names a bug."""
+
 import os
 import sys
 
@@ -23,8 +24,16 @@ def report(parcel, steps):
 
 
 def read(topic):
-    consumer = Consumer({**KAFKA, "client.id": "test", "group.id": "test", "enable.partition.eof": True,
-                         "enable.auto.commit": False, "fetch.wait.max.ms": 50})
+    consumer = Consumer(
+        {
+            **KAFKA,
+            "client.id": "test",
+            "group.id": "test",
+            "enable.partition.eof": True,
+            "enable.auto.commit": False,
+            "fetch.wait.max.ms": 50,
+        }
+    )
     consumer.assign([TopicPartition(topic, partition, 0) for partition in range(3)])
     values, ended = [], set()
     while len(ended) < 3:

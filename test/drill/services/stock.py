@@ -2,6 +2,7 @@
 
 The argument names a bug.
 """
+
 import os
 import sys
 import time
@@ -16,8 +17,17 @@ database = {}
 
 
 def serve(is_done):
-    consumer = Consumer({**KAFKA, "client.id": "stock", "group.id": "stock", "group.protocol": "consumer",
-                         "auto.offset.reset": "earliest", "enable.auto.commit": False, "fetch.wait.max.ms": 50})
+    consumer = Consumer(
+        {
+            **KAFKA,
+            "client.id": "stock",
+            "group.id": "stock",
+            "group.protocol": "consumer",
+            "auto.offset.reset": "earliest",
+            "enable.auto.commit": False,
+            "fetch.wait.max.ms": 50,
+        }
+    )
     pending = []
     last_message_at = time.time()
 

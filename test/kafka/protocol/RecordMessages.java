@@ -1,6 +1,7 @@
 /*
- * Writes `messages.txt` anew: a message of every API and version, as Apache Kafka's own client encodes it, with its values.
- *   java -cp 'FOLDER OF JARS/*' test/kafka/protocol/RecordMessages.java <names of APIs, such as FETCH> > test/kafka/protocol/messages.txt
+ * Writes `messages.txt` anew: a message of every API and version, as Apache Kafka's own client encodes it, with its
+ * values. APIS are names such as FETCH.
+ *   java -cp 'FOLDER OF JARS/*' test/kafka/protocol/RecordMessages.java APIS > test/kafka/protocol/messages.txt
  */
 import java.lang.reflect.Field;
 import java.lang.reflect.ParameterizedType;
