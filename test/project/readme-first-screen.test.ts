@@ -21,9 +21,9 @@ const firstScreen = commandsIn(readme.split('\n').slice(0, SCREEN_LINES).join('\
 const test = suite('the first screen of the README');
 
 for (const command of [
-  'npm ci && mv "$(npm pack --silent)" ~/conclave.tgz',
-  'npm install --global ~/conclave.tgz',
-  'npm install --save-dev ~/conclave.tgz',
+  'npm ci && npm run package -- tarball wheel --out ~/conclave-packages',
+  'npm install --save-dev ~/conclave-packages/conclave-0.1.0.tgz',
+  'pip install ~/conclave-packages/conclave_kafka-0.1.0-py3-none-any.whl',
   'npm ci && npm start -- --check',
   'npm ci && npm test',
 ]) {
@@ -32,8 +32,8 @@ for (const command of [
   });
 }
 
-test("no page installs Conclave by its name, which in npm's registry would be another package", () => {
-  const byName = /\bnpm (install|i|add)( -\S+)* conclave(?![\w./-])/;
+test('no page installs Conclave by its name, which in a registry would be another package', () => {
+  const byName = /\b(npm|pnpm|pip) (install|i|add)( -\S+)* conclave([-_]kafka)?(?![\w./-])|\bgo get conclave/;
   assert.equal(
     readPages()
       .filter(({ text }) => byName.test(text))
