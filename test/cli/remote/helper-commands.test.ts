@@ -39,6 +39,14 @@ test('offsets are reset, a group is waited for, and a reset empties the cluster'
   assert.equal(await cluster.store().listTopics(), []);
 });
 
+test('after baseline, a reset keeps the topics of that moment', async () => {
+  await cluster.topic('kept').send('a');
+  assert.equal(await conclave('baseline'), { baseline: true });
+  await cluster.topic('later').send('a');
+  await cluster.reset().finally(() => cluster.setBaseline(null));
+  assert.equal(await cluster.countMessages(['kept', 'later']), [0, null]);
+});
+
 test('the status names the faults in force, also those of a drill, and stays healthy', async () => {
   const held = await cluster.disturbRequests({ group: 'g', when: () => true, hold: () => undefined, durationMs: 50 });
   await cluster.brokerLink(1, 2).delay(5);
