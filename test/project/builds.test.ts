@@ -77,7 +77,7 @@ async function buildsAfterInstall(...words: string[]): Promise<string> {
   await runProgram(user, 'npm', ['install', ...quiet, ...words]);
   const installed = join(user, words.includes('--global') ? 'lib' : '', 'node_modules/built');
   assert.ok(existsSync(join(installed, 'dist/program')), 'the program is there');
-  assert.not.throws(() => createRequire(realpathSync(join(installed, 'builds')))('needed/package.json'));
+  assert.not.throws(() => createRequire(realpathSync(join(installed, 'builds'))).resolve('needed/package.json'));
   return readFileSync(join(installed, 'builds'), 'utf8');
 }
 
