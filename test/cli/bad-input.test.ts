@@ -230,9 +230,9 @@ for (const [name, enough] of Object.entries(REMOTE)) {
     const words = `${name} ${enough}`;
     assertTold(
       'nobody',
-      await run(`${words} --url 127.0.0.1:1`),
+      await run(`${words} --url 127.0.0.1:0`),
       1,
-      /^conclave: no cluster at http:\/\/127\.0\.0\.1:1; start one with: conclave up$/m,
+      /^conclave: no cluster at http:\/\/127\.0\.0\.1:0; start one with: conclave up$/m,
     );
     for (const url of ['ftp://x', 'http://', 'http://a b', '::', 'http://u@h']) {
       assertTold(url, await run(`${words} --url ${url.replace(' ', '%%')}`), 2, /--url/);

@@ -126,7 +126,7 @@ class Reader {
   async #get<Value>(path: string): Promise<[Value, string | null]> {
     let topicId: string | null = null;
     const value = await this.#remote.get(`${this.#path}${path}`, (headers) => {
-      topicId = headers.get('conclave-topic-id');
+      topicId = headers['conclave-topic-id']?.toString() ?? null;
     });
     return [value as Value, topicId];
   }

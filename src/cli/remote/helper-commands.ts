@@ -80,7 +80,7 @@ function recordVerbs(ask: AskRemote): Command[] {
         const query = options.api === undefined ? '' : `?api=${encodeURIComponent(options.api)}`;
         ask(options, async (remote, _, takeOver) => {
           const requests = await remote.get(`/requests${query}`, (headers) => {
-            if (headers.has('conclave-forgotten')) remark(takeOver().stderr, FORGOTTEN);
+            if ('conclave-forgotten' in headers) remark(takeOver().stderr, FORGOTTEN);
           });
           return rowsOf(requests as ClientRequest[], REQUEST_COLUMNS);
         });

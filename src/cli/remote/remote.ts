@@ -4,6 +4,8 @@
  * the answer to a change is lost, the line says that the change may have been made.
  */
 
+import type { IncomingHttpHeaders, IncomingMessage, RequestOptions } from 'node:http';
+import { text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
 import { causeOf, codeOf } from '../../system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
@@ -12,7 +14,7 @@ import { formatDuration } from '../output/tables.js';
 export interface Remote {
   readonly url: string;
   /** `onHeaders` is called only if the request has succeeded. */
-  get(path: string, onHeaders?: (headers: Headers) => void): Promise<unknown>;
+  get(path: string, onHeaders?: (headers: IncomingHttpHeaders) => void): Promise<unknown>;
   /** Returns the answer. Undefined if it has no body. */
   send(method: 'POST' | 'PATCH' | 'DELETE', path: string, body?: unknown): Promise<unknown>;
   /** Yields the pieces of a stream until the server or the time limit ends it. */
@@ -35,6 +37,8 @@ export interface RemoteTarget {
 /** The message for a server that is something else. */
 export const NOT_OURS = 'answers, but it is not a Conclave cluster';
 const CALL_TIMEOUT_MS = 60_000;
+/** A stream that has been silent for so long has lost its server. */
+const SILENCE_MS = 300_000;
 /** Time for the answer to arrive. */
 const ANSWER_MS = 200;
 /** Every response of a service has this header. */
@@ -71,62 +75,71 @@ class Client implements Remote {
     this.#limitAtMs = target.timeoutMs === null ? null : performance.now() + target.timeoutMs;
   }
 
-  async get(path: string, onHeaders?: (headers: Headers) => void): Promise<unknown> {
-    const answered = await this.#fetch({ method: 'GET', path });
+  async get(path: string, onHeaders?: (headers: IncomingHttpHeaders) => void): Promise<unknown> {
+    const answered = await this.#ask({ method: 'GET', path });
     const value = await this.#valueOf(answered);
     onHeaders?.(answered.response.headers);
     return value;
   }
 
   async send(method: string, path: string, body?: unknown): Promise<unknown> {
-    return this.#valueOf(await this.#fetch({ method, path, body }));
+    return this.#valueOf(await this.#ask({ method, path, body }));
   }
 
   async *stream(path: string): AsyncGenerator<Uint8Array, void, void> {
-    const { response, explained } = await this.#fetch({ method: 'GET', path, endless: true });
-    const kind = response.headers.get('content-type') ?? '';
-    if (!response.ok || response.body === null || !kind.startsWith('text/event-stream')) {
+    const { response, explained } = await this.#ask({ method: 'GET', path, endless: true });
+    if (!isOk(response) || response.headers['content-type']?.startsWith('text/event-stream') !== true) {
       await this.#valueOf({ response, explained });
       throw new CommandError(`${this.url} ${NOT_OURS}: it sent no event stream`, ExitCode.failure);
     }
-    const reader = response.body.getReader();
-    for (;;) {
-      const read = (await explained(reader.read())) as { done: boolean; value: Uint8Array };
-      if (read.done) return;
-      yield read.value;
+    const pieces: AsyncIterator<Uint8Array> = response[Symbol.asyncIterator]();
+    response.setTimeout(SILENCE_MS, () => response.destroy());
+    try {
+      for (;;) {
+        const read = await explained(pieces.next());
+        if (read.done === true) return;
+        yield read.value;
+      }
+    } finally {
+      response.destroy();
     }
   }
 
   /** Resolves once the headers have arrived. `explained` is for the rest. */
-  async #fetch({ method, path, body, endless = false }: Call): Promise<Answered> {
+  async #ask({ method, path, body, endless = false }: Call): Promise<Answered> {
     const { url, token, interrupt, timeoutMs } = this.#target;
     const limit = this.#limit ?? (endless ? null : AbortSignal.timeout(CALL_TIMEOUT_MS));
     const explained = async <T>(promise: Promise<T>): Promise<T> => {
       try {
-        return await unlessAbandoned(promise);
+        return await promise;
       } catch (error) {
         if (limit?.aborted !== true) throw unreachable(url, method, error, this.#hasAnswered);
         throw timedOut(timeoutMs, `${method} ${path}`);
       }
     };
-    const response = await explained(
-      fetch(`${url}/v1${path}`, {
-        method,
-        headers: {
-          accept: endless ? 'text/event-stream' : 'application/json',
-          ...(body === undefined ? {} : { 'content-type': 'application/json' }),
-          ...(token === null ? {} : { authorization: `Bearer ${token}` }),
-          ...(endless ? {} : this.#patience()),
-        },
-        ...(body === undefined ? {} : { body: JSON.stringify(body) }),
-        redirect: 'manual',
-        signal: limit === null ? interrupt : AbortSignal.any([interrupt, limit]),
-      }),
-    );
+    const text = body === undefined ? undefined : JSON.stringify(body);
+    const headers = {
+      accept: endless ? 'text/event-stream' : 'application/json',
+      ...(text === undefined ? {} : { 'content-type': 'application/json', 'content-length': Buffer.byteLength(text) }),
+      ...(token === null ? {} : { authorization: `Bearer ${token}` }),
+      ...(endless ? {} : this.#patience()),
+    };
+    const signal = limit === null ? interrupt : AbortSignal.any([interrupt, limit]);
+    const response = await explained(sendRequest(`${url}/v1${path}`, { method, headers, signal }, text));
     this.#hasAnswered = true;
-    const version = response.headers.get(VERSION_HEADER);
-    if (version !== null) this.demandVersion(version);
+    this.#checkVersion(response);
     return { response, explained };
+  }
+
+  #checkVersion(response: IncomingMessage): void {
+    const version = response.headers[VERSION_HEADER];
+    try {
+      if (typeof version === 'string') this.demandVersion(version);
+    } catch (error) {
+      // An unread response would keep the process alive.
+      response.destroy();
+      throw error;
+    }
   }
 
   /** The service gets slightly less time, so that it can still report what it was waiting for. */
@@ -137,13 +150,13 @@ class Client implements Remote {
   }
 
   async #valueOf({ response, explained }: Answered): Promise<unknown> {
-    const text = await explained(response.text());
-    if (response.ok && text === '') return undefined;
+    const text = await explained(readText(response));
+    if (isOk(response) && text === '') return undefined;
     const value = parsed(text);
-    if (value !== undefined && response.ok) return value;
+    if (value !== undefined && isOk(response)) return value;
     const refused = refusalIn(value);
     if (refused !== undefined) throw refused;
-    throw new CommandError(`${this.#target.url} ${NOT_OURS}: status ${response.status}`, ExitCode.failure);
+    throw new CommandError(`${this.#target.url} ${NOT_OURS}: status ${response.statusCode ?? 0}`, ExitCode.failure);
   }
 
   async pause(durationMs: number, reason = 'waiting'): Promise<void> {
@@ -171,29 +184,26 @@ interface Call {
 }
 
 interface Answered {
-  response: Response;
+  response: IncomingMessage;
   /** Turns network errors into errors of one line. */
   explained: <T>(promise: Promise<T>) => Promise<T>;
 }
 
-const abandonments = new Set<() => void>();
-process.on('beforeExit', () => {
-  for (const abandon of abandonments) abandon();
-});
-
-/**
- * Node's first `fetch` never settles if the other side closes the connection at once. The process would then end
- * without a word, since it has nothing left to wait for.
- */
-function unlessAbandoned<T>(promise: Promise<T>): Promise<T> {
+/** Node's `fetch` compiles its parser in each process, which takes longer than all the rest of a command. */
+async function sendRequest(url: string, options: RequestOptions, body?: string): Promise<IncomingMessage> {
+  const { protocol, port } = new URL(url);
+  const { request } = await (protocol === 'https:' ? import('node:https') : import('node:http'));
   return new Promise((resolve, reject) => {
-    const abandon = (): void => {
-      abandonments.delete(abandon);
-      setImmediate(reject, Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' }));
-    };
-    abandonments.add(abandon);
-    void promise.then(resolve, reject).finally(() => abandonments.delete(abandon));
+    // Node would take port 0 of a URL for no port, and connect to port 80.
+    request(url, { ...options, port }, resolve)
+      .on('error', reject)
+      .on('close', () => reject(Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' })))
+      .end(body);
   });
+}
+
+function isOk({ statusCode = 0 }: IncomingMessage): boolean {
+  return statusCode >= 200 && statusCode < 300;
 }
 
 function timedOut(timeoutMs: number | null, what: string): CommandError {
@@ -231,11 +241,17 @@ function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {
 }
 
 /** After these errors the request has certainly reached no one. */
-const NOBODY_THERE = new Set(['ECONNREFUSED', 'ENOTFOUND', 'EAI_AGAIN', 'EHOSTUNREACH', 'ENETUNREACH']);
+const NOBODY_THERE = new Set([
+  'ECONNREFUSED',
+  'EADDRNOTAVAIL',
+  'ENOTFOUND',
+  'EAI_AGAIN',
+  'EHOSTUNREACH',
+  'ENETUNREACH',
+]);
 
 /** `isKnown`: a cluster has answered at this address before. */
-function unreachable(url: string, method: string, error: unknown, isKnown: boolean): CommandError {
-  const cause = error instanceof Error && error.cause instanceof Error ? error.cause : error;
+function unreachable(url: string, method: string, cause: unknown, isKnown: boolean): CommandError {
   const code = codeOf(cause);
   const advice = '--url takes the HTTP address that conclave up prints, not that of a Kafka broker';
   if (code?.startsWith('HPE_') === true) {

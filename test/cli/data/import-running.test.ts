@@ -44,9 +44,9 @@ async function inAndOut(cluster: Cluster, url: string, folder: string): Promise<
   const stranger = await runCommand(['export', '--format', 'kcat'], { CONCLAVE_URL: url });
   assert.equal([stranger.exitCode, stranger.stdout], [1, '']);
   assert.match(stranger.stderr, /^conclave: Unauthorized: .* --token or CONCLAVE_TOKEN\n$/);
-  const nobody = await runCommand(['import', yaml, '--url', '127.0.0.1:1']);
+  const nobody = await runCommand(['import', yaml, '--url', '127.0.0.1:0']);
   assert.equal([nobody.exitCode, nobody.stdout], [1, '']);
-  assert.is(nobody.stderr, 'conclave: no cluster at http://127.0.0.1:1; start one with: conclave up\n');
+  assert.is(nobody.stderr, 'conclave: no cluster at http://127.0.0.1:0; start one with: conclave up\n');
   const both = await runCommand(['import', folder, yaml, '--url', url]);
   assert.is(both.exitCode, 2);
   assert.match(both.stderr, /^conclave: use either a folder or --url: .*\n$/);

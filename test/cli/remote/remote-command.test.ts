@@ -15,7 +15,8 @@ import { assertFailure } from '../command-runs.js';
 
 const test = suite('remote command');
 
-const NOBODY = { CONCLAVE_URL: 'http://127.0.0.1:1' };
+/** No program can listen on port 0. */
+const NOBODY = { CONCLAVE_URL: 'http://127.0.0.1:0' };
 
 function at({ url }: FakeService): Readonly<Record<string, string>> {
   return { CONCLAVE_URL: url };
@@ -41,7 +42,7 @@ test('colours appear only on a terminal or on request', async () => {
 
 test('without a cluster: exit code 1, and a line that says how to start one', async () => {
   for (const words of ['status', 'health', 'topic create orders', 'watch']) {
-    const told = /^conclave: no cluster at http:\/\/127\.0\.0\.1:1; start one with: conclave up$/m;
+    const told = /^conclave: no cluster at http:\/\/127\.0\.0\.1:0; start one with: conclave up$/m;
     assertFailure(await runCommand(words.split(' '), NOBODY), 1, told);
   }
   assertFailure(await runCommand(['status', '--url', 'no.such.host.invalid']), 1, /no cluster at .*invalid/);
