@@ -11,6 +11,12 @@ export async function writeTopics(folder: string, name: string, ...lines: readon
   return file;
 }
 
+/** Words for `up` where its six brokers and sample topics are not the subject. */
+export async function smallCluster(folder: string): Promise<string[]> {
+  const topic = ['kind: KafkaTopic', 'metadata: {name: small}', 'spec: {partitions: 3, replicas: 3}'];
+  return ['--brokers', '3', '--topics', await writeTopics(folder, 'small', ...topic)];
+}
+
 export function assertFailure(result: CommandResult, exitCode: number, line: RegExp): void {
   assert.is(result.exitCode, exitCode, result.stderr);
   assert.match(result.stderr, line);

@@ -9,7 +9,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommand, startCommand } from '../support/cli/command.js';
 import { MANY_TOPICS } from '../support/many-topics.js';
-import { assertFailure, summaryOf, writeTopics } from './command-runs.js';
+import { assertFailure, smallCluster, summaryOf, writeTopics } from './command-runs.js';
 
 const test = suite('command');
 
@@ -47,7 +47,7 @@ test('a refused topic: one line with its name, code and reason, exit 1', async (
     'spec: {replicas: 7}',
   );
   assertFailure(
-    await runCommand(['up', '--topics', file]),
+    await runCommand(['up', '--nodes', '1', '--topics', file]),
     1,
     /^conclave: topic "greedy" refused: NotEnoughBrokers: .+$/m,
   );
@@ -62,6 +62,8 @@ test('several refused topics: one line, with the number of the others', async ()
   ]);
   const result = await runCommand([
     'up',
+    '--nodes',
+    '1',
     '--brokers',
     '2',
     '--topics',
@@ -79,7 +81,15 @@ test('a time-out: one line, exit 124', async () => {
 });
 
 test('--log-level: lines of JSON on stderr, and the data alone on stdout', async () => {
-  const result = await runCommand(['up', '--check', '-o', 'json', '--log-level', 'info']);
+  const result = await runCommand([
+    'up',
+    '--check',
+    '-o',
+    'json',
+    '--log-level',
+    'info',
+    ...(await smallCluster(folder)),
+  ]);
   assert.is(result.exitCode, 0, result.stderr);
   assert.is(result.stdout.split('\n').length, 2, 'one line');
   const lines = result.stderr.trimEnd().split('\n');
@@ -122,7 +132,11 @@ for (const [signal, code] of [
 ] as const) {
   test(`up stays up until ${signal}, which stops it cleanly with exit ${code}`, async () => {
     // Newer versions of Node print a warning if both variables are set, whatever they run.
-    const command = startCommand(['up'], { FORCE_COLOR: '1', NO_COLOR: '1', NODE_NO_WARNINGS: '1' });
+    const command = startCommand(['up', ...(await smallCluster(folder))], {
+      FORCE_COLOR: '1',
+      NO_COLOR: '1',
+      NODE_NO_WARNINGS: '1',
+    });
     await command.waitForOutput(
       'the live status',
       (stdout, stderr) => stdout.includes('TOPIC') && stderr.includes('leads'),

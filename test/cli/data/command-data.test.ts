@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { runCommand, startCommand } from '../../support/cli/command.js';
-import { assertFailure, summaryOf, writeTopics, type Summary } from '../command-runs.js';
+import { assertFailure, smallCluster, summaryOf, writeTopics, type Summary } from '../command-runs.js';
 
 const test = suite('command on data folders');
 
@@ -48,7 +48,7 @@ test('--data: a cluster with topics of its own gets no sample, and keeps them as
     'metadata: {name: own}',
     `spec: {partitions: ${partitions}, replicas: 1}`,
   ];
-  const words = ['up', '--data', data, '--durability', 'os', '--check', '-o', 'json'];
+  const words = ['up', '--data', data, '--durability', 'os', '--brokers', '3', '--check', '-o', 'json'];
   const first = summaryOf(await runCommand([...words, '--topics', await writeTopics(folder, 'own', ...topic(2))]));
   assert.equal([first.topics, first.partitions], [1, 2]);
   const second = await runCommand(words);
@@ -60,7 +60,7 @@ test('--data: a cluster with topics of its own gets no sample, and keeps them as
 
 test('--wipe: a node that refuses its files is reported, and filled again from the others', async () => {
   const data = dataFolder('wiped');
-  summaryOf(await runCommand(['up', '--data', data, '--check', '-o', 'json']));
+  summaryOf(await runCommand(['up', '--data', data, '--check', '-o', 'json', ...(await smallCluster(folder))]));
   await writeFile(join(data, 'node-2', 'identity.json'), 'nothing');
   const told =
     /^conclave: node 2 is stopped: .*identity.json is damaged.*; --wipe 2 restores it from the other nodes$/m;
@@ -72,7 +72,7 @@ test('--wipe: a node that refuses its files is reported, and filled again from t
 
 test('--check refuses a stored cluster that is too small', async () => {
   const data = dataFolder('small');
-  const command = startCommand(['up', '--data', data, '--nodes', '1']);
+  const command = startCommand(['up', '--data', data, '--nodes', '1', ...(await smallCluster(folder))]);
   await command.waitForOutput('the live status', (_, stderr) => stderr.includes('leads'));
   command.child.kill('SIGTERM');
   await command.ended;

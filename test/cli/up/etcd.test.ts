@@ -15,6 +15,7 @@ import type { EtcdCluster } from '../../support/etcd/etcd-cluster.js';
 import { MANY_TOPICS as TOPICS_FILE } from '../../support/many-topics.js';
 import { ask, type Answer } from '../../support/service.js';
 import { onEtcd } from '../../support/etcd/stores-in-etcd.js';
+import { smallCluster } from '../command-runs.js';
 
 const test = suite('conclave on etcd');
 const withEtcd = onEtcd(test, 'the command on etcd', { size: 1 });
@@ -59,6 +60,9 @@ async function withTwo(
     await Promise.allSettled(commands.map(({ ended }) => ended));
   }
 }
+
+const withTwoSmall = (etcd: EtcdCluster, prefix: string, body: (one: Up, other: Up) => Promise<void>): Promise<void> =>
+  withDataDir(async (folder) => withTwo(etcd, prefix, body, await smallCluster(folder)));
 
 const on = ({ url }: Up, words: string): Promise<CommandResult> => runCommand([...words.split(' '), '--url', url]);
 
@@ -137,7 +141,7 @@ withEtcd('status, health, metrics and readiness; nodes and links are absent', (e
 );
 
 withEtcd('when the leading process is stopped, the other leads and the brokers stay alive', (etcd) =>
-  withTwo(etcd, '/stopped', async (one, other) => {
+  withTwoSmall(etcd, '/stopped', async (one, other) => {
     const { writer, controller } = await statusOf(one);
     const [first, second] = writer === controller ? [one, other] : [other, one];
     first.command.child.kill('SIGINT');
@@ -161,7 +165,7 @@ withEtcd('when the leading process is stopped, the other leads and the brokers s
 );
 
 withEtcd('a killed etcd is reported, and the report ends once etcd runs again', (etcd) =>
-  withTwo(etcd, '/killed', async (one, other) => {
+  withTwoSmall(etcd, '/killed', async (one, other) => {
     const ready = (): Promise<Answer> => ask(one, 'GET /readyz');
     await must(etcd.members[0], 'the only one').kill();
     await eventually(async () => (await ready()).status === 503, 'it is not ready');
@@ -218,7 +222,7 @@ async function moved(words: readonly string[]): Promise<MigrateReport> {
 
 async function thereAndBack(etcd: EtcdCluster, path: string, from: string, to: string): Promise<void> {
   // Its brokers change the state until they end, so the printed state may be older than the one in the folder.
-  const filling = await runCommand(['up', '--check', '--topics', path, '--data', from, '-o', 'json']);
+  const filling = await runCommand(['up', '--check', '--brokers', '3', '--topics', path, '--data', from, '-o', 'json']);
   assert.is(filling.exitCode, 0, filling.stderr);
   const there = await moved(['--data', from, '--to', 'etcd', ...wordsFor(etcd, '/real')]);
   const back = await moved(['--from', 'etcd', '--data', to, ...wordsFor(etcd, '/real')]);
