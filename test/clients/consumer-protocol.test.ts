@@ -28,7 +28,7 @@ test("Apache Kafka's consumers share a topic without losing or repeating a messa
     console.log(`skipped: Apache Kafka's consumer: ${jars}`);
     return;
   }
-  const options = { brokers: 3, proposalTimeoutMs: 30_000 };
+  const options = { nodes: 1, brokers: 3, proposalTimeoutMs: 30_000 };
   await withCluster(
     'consumer protocol',
     options,

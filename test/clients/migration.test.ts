@@ -24,7 +24,7 @@ test("a group of Apache Kafka's consumers is upgraded and downgraded while it re
     console.log(`skipped: Apache Kafka's consumer: ${jars}`);
     return;
   }
-  const options = { brokers: 2, proposalTimeoutMs: 30_000 };
+  const options = { nodes: 1, brokers: 2, proposalTimeoutMs: 30_000 };
   await withCluster(
     'change of protocol',
     options,

@@ -54,7 +54,7 @@ for (const [name, find] of Object.entries(CONFIGURED_CLIENTS)) {
       else await tryClient(cluster, client, 'secured');
     };
     try {
-      await withCluster(name, { brokers, proposalTimeoutMs: 30_000 }, tryWithSettings);
+      await withCluster(name, { nodes: 1, brokers, proposalTimeoutMs: 30_000 }, tryWithSettings);
     } finally {
       rmSync(folder, { recursive: true });
     }

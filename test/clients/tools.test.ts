@@ -227,7 +227,7 @@ test('kafka-configs creates a user who can log in at every broker, also after a 
     const jaas = `sasl.jaas.config=${SCRAM_MODULE} required username="admin" password="secret";`;
     writeFileSync(settingsFile, ['security.protocol=SASL_PLAINTEXT', 'sasl.mechanism=SCRAM-SHA-512', jaas].join('\n'));
     const brokers = { count: 2, sasl: { users: { admin: 'secret' } } };
-    const options = { brokers, dataDir: join(dataDir, 'cluster'), proposalTimeoutMs: 30_000 };
+    const options = { nodes: 1, brokers, dataDir: join(dataDir, 'cluster'), proposalTimeoutMs: 30_000 };
     const run = async (cluster: Cluster, command: string, wanted: RegExp): Promise<void> => {
       const more = ['--command-config', settingsFile];
       const printed = await runnerOf(tools, cluster.bootstrapServers, dataDir, more)(command);

@@ -10,7 +10,7 @@ let cluster: Cluster;
 let kafka: Kafka;
 
 test.before(async () => {
-  cluster = await startCluster({ brokers: 3, proposalTimeoutMs: 30_000 });
+  cluster = await startCluster({ nodes: 1, brokers: 3, proposalTimeoutMs: 30_000 });
   kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING, retry: { retries: 20 } });
 });
 test.before.each(() => cluster.reset());

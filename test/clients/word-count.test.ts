@@ -9,6 +9,7 @@ import { fileURLToPath } from 'node:url';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { SHORT_RUN } from '../../bench/kafka/jars.js';
 import { must } from '../../src/assert.js';
 import { withCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
@@ -33,10 +34,10 @@ test('every word counts once, whichever broker is killed', async () => {
     return null;
   });
   if (jars === null) return;
-  await withCluster('counting', { brokers: 3, proposalTimeoutMs: 30_000 }, async (cluster) => {
+  await withCluster('counting', { nodes: 1, brokers: 3, proposalTimeoutMs: 30_000 }, async (cluster) => {
     const store = cluster.store();
     for (const name of ['lines', 'counts']) await store.createTopic(name, { partitions: 2, replicationFactor: 3 });
-    const flags = ['-Xmx256m', '-XX:TieredStopAtLevel=1', '-Dorg.slf4j.simpleLogger.defaultLogLevel=error'];
+    const flags = [...SHORT_RUN, '-Dorg.slf4j.simpleLogger.defaultLogLevel=error'];
     const words: Words = ['java', ...flags, '-cp', `${jars}/*`, source, cluster.bootstrapServers.join(), folder];
     const application = startLines(words);
     await application.haveCome(1);

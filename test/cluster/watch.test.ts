@@ -163,7 +163,7 @@ test('after a restart, changes before the snapshot are Compacted, and later ones
 test('a consumer that never reads ends as SlowConsumer, within its memory limit', () =>
   withCluster(
     'never reads',
-    {},
+    { nodes: 1 },
     async (cluster) => {
       const store = cluster.store();
       await registerBrokers(store, 3);
@@ -189,7 +189,7 @@ test('a consumer that never reads ends as SlowConsumer, within its memory limit'
   ));
 
 test('a stop of the cluster ends a watch without an error', async () => {
-  const ends = await withCluster('stopped', {}, async (cluster) => {
+  const ends = await withCluster('stopped', { nodes: 1 }, async (cluster) => {
     const store = cluster.store();
     await registerBrokers(store, 1);
     const ending = [endOf(store.watch()), endOf(store.watch({ fromIndex: 0 }))];

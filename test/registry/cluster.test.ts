@@ -14,7 +14,7 @@ import { eventually } from '../support/deadline.js';
 import { askRegistry, register } from '../support/registry.js';
 import { countWorkerThreads } from '../support/threads.js';
 
-const OPTIONS = { brokers: 3, schemaRegistry: true, proposalTimeoutMs: 60_000 } as const;
+const OPTIONS = { nodes: 1, brokers: 3, schemaRegistry: true, proposalTimeoutMs: 60_000 } as const;
 const fixed = (size: number): object => ({ type: 'fixed', name: 'F', size });
 const schemaOf = async (cluster: Cluster, id: number): Promise<unknown> =>
   JSON.parse(((await askRegistry(cluster, `GET /schemas/ids/${id}`)) as { schema: string }).schema);
@@ -97,7 +97,7 @@ test('a reset ends the subjects but not the ids, even after a restart', async ()
 });
 
 test('it follows what others do to its topic', async () => {
-  await withCluster('topic', { ...OPTIONS, nodes: 1, brokers: 1 }, async (cluster) => {
+  await withCluster('topic', { ...OPTIONS, brokers: 1 }, async (cluster) => {
     await register(cluster, 'a', fixed(1));
     const topic = cluster.topic('_schemas');
     const dump = await topic.messages();
@@ -118,7 +118,7 @@ test('it follows what others do to its topic', async () => {
 test('a write ends in time if its topic has no partition', async () => {
   await withCluster(
     'unplaced',
-    { ...OPTIONS, nodes: 1, brokers: 1, proposalTimeoutMs: 2_000 },
+    { ...OPTIONS, brokers: 1, proposalTimeoutMs: 2_000 },
     async (cluster) => {
       const [store, wait] = [cluster.store(), { timeoutMs: 60_000 }];
       await store.deleteTopic('_schemas', wait);
@@ -130,7 +130,7 @@ test('a write ends in time if its topic has no partition', async () => {
 });
 
 test('it takes a schema while the thread of its host is blocked', async () => {
-  await withCluster('blocked', { ...OPTIONS, nodes: 1, brokers: 1 }, async (cluster) => {
+  await withCluster('blocked', { ...OPTIONS, brokers: 1 }, async (cluster) => {
     const posted = `{ method: 'POST', body: new Blob([JSON.stringify({ schema: '"int"' })]) }`;
     execFileSync(process.execPath, ['-e', `fetch('${cluster.schemaRegistryUrl}/subjects/a/versions', ${posted})`], {
       timeout: 60_000,
@@ -141,7 +141,7 @@ test('it takes a schema while the thread of its host is blocked', async () => {
 
 test('migrate moves its schemas, which a registry of the target then serves', async () => {
   await withDataDir(async (dataDir) => {
-    await withCluster('source', { ...OPTIONS, nodes: 1, brokers: 1, dataDir }, async (source) => {
+    await withCluster('source', { ...OPTIONS, brokers: 1, dataDir }, async (source) => {
       await register(source, 'sizes', fixed(1));
       await source.topic('orders').send({ value: Uint8Array.of(7) }, { subject: 'sizes' });
     });
@@ -172,7 +172,7 @@ function statusOf(url: string | undefined, headers: Record<string, string>, body
 }
 
 test('web pages, foreign names and malformed bodies are refused', async () => {
-  await withCluster('guards', { ...OPTIONS, nodes: 1, brokers: 1 }, async ({ schemaRegistryUrl: url }) => {
+  await withCluster('guards', { ...OPTIONS, brokers: 1 }, async ({ schemaRegistryUrl: url }) => {
     const foreign = [
       { Origin: 'https://a.example' },
       { 'Sec-Fetch-Site': 'same-site' },
@@ -204,7 +204,7 @@ test('on another address it warns, and takes the names of containers', async () 
 
 test('passwords and access lists of the brokers do not keep it out', async () => {
   const brokers = { count: 1, strict: true, sasl: { users: { a: 'secret' } }, authorization: { superUsers: ['a'] } };
-  await withCluster('secured', { ...OPTIONS, nodes: 1, brokers }, async (cluster) => {
+  await withCluster('secured', { ...OPTIONS, brokers }, async (cluster) => {
     assert.is(await register(cluster, 'a', fixed(1)), 1);
     assert.equal(cluster.findings(), []);
   });

@@ -109,7 +109,7 @@ test("each writes and reads every format, across a broker's end and a restart", 
   };
   const written: Written = new Map();
   await withDataDir(async (dataDir) => {
-    const options = { brokers: 3, schemaRegistry: true, dataDir, proposalTimeoutMs: 30_000 };
+    const options = { nodes: 1, brokers: 3, schemaRegistry: true, dataDir, proposalTimeoutMs: 30_000 };
     await withCluster('first', options, async (cluster) => {
       const clients = start(cluster);
       await writeAll(cluster, clients, written, 'first');

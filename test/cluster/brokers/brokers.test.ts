@@ -302,7 +302,7 @@ test('a taken port is named in the error, and the record of its broker does not 
   }));
 
 test('without the option no broker runs, and a wrong value is refused', async () => {
-  await withCluster('none', {}, async (cluster) => {
+  await withCluster('none', { nodes: 1 }, async (cluster) => {
     assert.equal([cluster.brokerIds, cluster.bootstrapServers], [[], []]);
     assert.throws(() => cluster.broker(1), /start the cluster with the option brokers/);
   });
