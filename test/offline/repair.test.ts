@@ -3,7 +3,8 @@
  * are listed.
  * @long It repairs a folder with every kind of damage.
  */
-import { cpSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -18,8 +19,21 @@ const test = suite('repair');
 const TOPICS = 40;
 const MAX_ATTEMPTS = 5;
 
-/** A stopped cluster with topics t-0, t-1, …, whose logs end at the same index. Returns that index. */
+const originals = mkdtempSync(join(tmpdir(), 'conclave-repair-'));
+/** By `snapshotEntries`. */
+const lastIndexes = new Map<number, number>();
+test.after(() => rmSync(originals, { recursive: true }));
+
+/** A copy of a stopped cluster with topics t-0, t-1, …, whose logs end at the same index. Returns that index. */
 async function filled(dataDir: string, snapshotEntries = 10_000): Promise<number> {
+  const original = join(originals, String(snapshotEntries));
+  const last = lastIndexes.get(snapshotEntries) ?? (await fillEqually(original, snapshotEntries));
+  lastIndexes.set(snapshotEntries, last);
+  cpSync(original, dataDir, { recursive: true });
+  return last;
+}
+
+async function fillEqually(dataDir: string, snapshotEntries: number): Promise<number> {
   for (let attempt = 0; attempt < MAX_ATTEMPTS; attempt += 1) {
     const last = await fillOnce(dataDir, snapshotEntries);
     if ([1, 2, 3].every((id) => survivingLog(dataDir, id).end?.index === last)) return last;

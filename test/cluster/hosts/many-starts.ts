@@ -5,16 +5,18 @@ import { eventually, withDeadline } from '../../support/deadline.js';
 import { countOpenHandles, countWorkerThreads } from '../../support/threads.js';
 
 const STARTS_AT_ONCE = 3;
+/** The handles that are open after these starts are the measure for the others. */
+const FIRST_STARTS = 10;
 const START_TIMEOUT_MS = 120_000;
 export const STOP_TIMEOUT_MS = 60_000;
 
 /** Rejects when a start or stop does not end in time, or when threads or handles are left at the end. */
 export async function manyStarts(count: number): Promise<void> {
-  await startAndStop(10);
+  await startAndStop(FIRST_STARTS);
   await eventually(() => countWorkerThreads() === 0, 'no thread left');
   // Some threads that have ended are still closing their handles.
   const handles = countOpenHandles() ?? 0;
-  await startAndStop(count);
+  await startAndStop(count - FIRST_STARTS);
   await eventually(() => countWorkerThreads() === 0, 'no thread left');
   await eventually(() => (countOpenHandles() ?? 0) <= handles, 'no more handles than in the beginning');
 }
