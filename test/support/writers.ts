@@ -1,5 +1,6 @@
 /** Clients that change the leaders of a topic's partitions until they are stopped. Each has its own partition. */
 import { ClusterError, type MetadataStore, type PartitionInfo } from '../../src/index.js';
+import { eventually } from './deadline.js';
 
 export interface Writers {
   /** Writes acknowledged so far. */
@@ -46,5 +47,5 @@ export async function changeLeadersUntilStopped(
 
 export async function writesGoOn(writers: Writers, count = 50): Promise<void> {
   const before = writers.written;
-  while (writers.written < before + count) await new Promise((resolve) => setImmediate(resolve));
+  await eventually(() => writers.written >= before + count, `${count} more writes`);
 }

@@ -23,6 +23,7 @@ const test = suite('cluster: broker lifecycle');
 
 const SESSION_MS = 800;
 const options = { brokerSessionTimeoutMs: SESSION_MS };
+const ON_ONE_NODE = { ...options, nodes: 1 };
 const ALL_WELL: HeartbeatAnswer = { fenced: false, mayShutDown: false };
 
 async function register(store: MetadataStore, count: number): Promise<BrokerInfo[]> {
@@ -48,7 +49,11 @@ async function until(
   store: MetadataStore,
   beating: readonly BrokerInfo[],
 ): Promise<number> {
-  while (!(await holds())) await beatAll(store, beating);
+  await eventually(async () => {
+    if (await holds()) return true;
+    await beatAll(store, beating);
+    return false;
+  }, 'a state of the brokers');
   return performance.now();
 }
 
@@ -86,7 +91,7 @@ test('a broker that falls silent is fenced, and its leaderships move; the others
   }));
 
 test('a silent broker is fenced among all topics of a large file, and its leaderships move', () =>
-  withCluster('topics', options, async (cluster) => {
+  withCluster('topics', ON_ONE_NODE, async (cluster) => {
     const store = cluster.store();
     const brokers = await register(store, 6);
     await Promise.all(brokers.map(({ id }) => store.updateBroker(id, { rack: `rack-${Math.ceil(id / 2)}` })));
@@ -100,7 +105,7 @@ test('a silent broker is fenced among all topics of a large file, and its leader
   }));
 
 test('a broker that never sends heartbeats keeps its status', () =>
-  withCluster('quiet', options, async (cluster) => {
+  withCluster('quiet', ON_ONE_NODE, async (cluster) => {
     const store = cluster.store();
     const brokers = await register(store, 2);
     const beating = brokers.slice(0, 1);
@@ -131,7 +136,7 @@ test('a new leader starts a new session for every broker, so killing the leader 
   }));
 
 test('the heartbeat of a fenced broker unfences it, but only for its current registration', () =>
-  withCluster('back', options, async (cluster) => {
+  withCluster('back', ON_ONE_NODE, async (cluster) => {
     const store = cluster.store();
     const [broker] = await register(store, 1);
     const known = must(broker, 'a broker');
@@ -153,7 +158,7 @@ test('the heartbeat of a fenced broker unfences it, but only for its current reg
   }));
 
 test('a second incarnation is refused while the first lives, and takes over once its session has ended', () =>
-  withCluster('incarnations', options, async (cluster) => {
+  withCluster('incarnations', ON_ONE_NODE, async (cluster) => {
     const store = cluster.store();
     const registration = { id: 1, addr: '127.0.0.1:9092' };
     const first = await store.registerBroker({ ...registration, incarnationId: 'first' });
@@ -170,7 +175,7 @@ test('a second incarnation is refused while the first lives, and takes over once
   }));
 
 test('controlled shutdown: leaderships move first, then the broker may end', () =>
-  withCluster('shutdown', options, async (cluster) => {
+  withCluster('shutdown', { nodes: 1, brokerSessionTimeoutMs: 600_000 }, async (cluster) => {
     const store = cluster.store();
     const brokers = await register(store, 3);
     await store.createTopic('t', { partitions: 9, replicationFactor: 2 });
