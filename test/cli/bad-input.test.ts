@@ -96,6 +96,7 @@ const REMOTE: Readonly<Record<string, string>> = {
   clients: '',
   findings: '',
   reset: '',
+  baseline: '',
 };
 
 /** Arguments that name a folder or file that does not exist. */
