@@ -1,7 +1,7 @@
 /**
  * Simulated clusters of 1 to 7 nodes, as in the swarm: some here, and thousands in `npm run proof`. Every property
  * holds after every event of every seed.
- * @long It simulates 300 clusters.
+ * @long It simulates a hundred clusters.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -12,23 +12,36 @@ import { simulateSeed } from '../../src/simulation/seed.js';
 import { counts, type SimulationResult } from '../../src/simulation/simulation.js';
 import { addResult, checksRun, createTotals } from '../../src/simulation/totals.js';
 
-const SEEDS = 300;
+const SEEDS = 100;
+/** Further seeds run only while a kind of fault or an invariant is missing. This one has the rarest fault. */
+const RARE_SEED = 218;
+const MOST_SEEDS = 500;
 const SAMPLE_STRIDE = 15;
 
 const test = suite('simulation');
 const results: SimulationResult[] = [];
 const totals = createTotals();
 
+function run(seed: number): void {
+  const result = simulateSeed({ seed });
+  assert.is(result.failure, undefined, `${result.failure?.message ?? ''}\nreplay: ${replayCommand(seed)}`);
+  assert.ok(counts(result), `seed ${seed}: ${result.committed} commits`);
+  results.push(result);
+  addResult(totals, result);
+}
+
+const isComplete = (): boolean =>
+  FAULT_KINDS.every((kind) => totals.faults[kind] > 0) && INVARIANTS.every((name) => totals.checks[name] > 0);
+
 test('all seeds commit entries and violate no property', () => {
-  for (let seed = 1; seed <= SEEDS; seed += 1) {
-    const result = simulateSeed({ seed });
-    assert.is(result.failure, undefined, `${result.failure?.message ?? ''}\nreplay: ${replayCommand(seed)}`);
-    assert.ok(counts(result), `seed ${seed}: ${result.committed} commits`);
-    results.push(result);
-    addResult(totals, result);
+  run(RARE_SEED);
+  for (let seed = 1; seed <= SEEDS || (seed <= MOST_SEEDS && !isComplete()); seed += 1) {
+    if (seed !== RARE_SEED) run(seed);
   }
   const { events, commits, faults } = totals;
-  console.log(`${events} events, ${commits} commits, ${checksRun(totals)} checks, faults ${JSON.stringify(faults)}`);
+  console.log(
+    `${results.length} seeds, ${events} events, ${commits} commits, ${checksRun(totals)} checks, faults ${JSON.stringify(faults)}`,
+  );
 });
 
 test('every size of cluster and every kind of fault occurs', () => {
@@ -49,16 +62,16 @@ test('every invariant is checked', () => {
 test('in every seed a majority recovers while other nodes stay broken, and commits', () => {
   for (const { seed, majority } of results) assert.ok(majority !== null, `seed ${seed}`);
   const among = results.filter(({ nodes, majority }) => (majority?.size ?? nodes) < nodes);
-  assert.ok(among.length > SEEDS / 3, `${among.length} seeds with nodes that stay broken`);
+  assert.ok(among.length > results.length / 3, `${among.length} seeds with nodes that stay broken`);
 });
 
 test('the simulation includes reads, membership changes, leadership transfers and snapshot transfers', () => {
   const total = (count: (result: SimulationResult) => number): number =>
     results.reduce((sum, result) => sum + count(result), 0);
-  assert.ok(total((result) => result.readsConfirmed) > SEEDS, 'reads confirmed');
-  assert.ok(total((result) => result.changesMade) > SEEDS / 10, 'membership changes');
-  assert.ok(total((result) => result.transfersMade) > SEEDS / 20, 'leadership transfers');
-  assert.ok(total((result) => result.snapshotsInstalled) > SEEDS / 20, 'snapshots installed');
+  assert.ok(total((result) => result.readsConfirmed) > results.length, 'reads confirmed');
+  assert.ok(total((result) => result.changesMade) > results.length / 10, 'membership changes');
+  assert.ok(total((result) => result.transfersMade) > results.length / 20, 'leadership transfers');
+  assert.ok(total((result) => result.snapshotsInstalled) > results.length / 20, 'snapshots installed');
 });
 
 test('the same seed gives the same trace, and another seed another', () => {
