@@ -50,7 +50,9 @@ export async function search({
     case 'control plane':
       return searchSeeds(await controlPlane(nodes), seeds);
     case 'every disk call':
-      return crashEverywhere(durability, maximumSeeds);
+      return (
+        (await crashEverywhere(durability, maximumSeeds, recordedSeed)) ?? crashEverywhere(durability, maximumSeeds)
+      );
     case 'stability':
       return searchSeeds((await import('./stability.js')).disturb, seeds);
     case 'exactly once':
@@ -116,8 +118,12 @@ function throwFailure(failure: SimulationFailure | undefined): void {
   if (failure !== undefined) throw Object.assign(new Error(failure.message), { check: failure.check });
 }
 
-async function crashEverywhere(durability: FileDurability = 'fsync', maximumCalls: number): Promise<Found | null> {
+async function crashEverywhere(
+  durability: FileDurability = 'fsync',
+  maximumCalls: number,
+  firstCall = 1,
+): Promise<Found | null> {
   const { crashAtEveryCall } = await import('../disk/every-disk-call.js');
-  const { calls, failure } = crashAtEveryCall(1, durability);
+  const { calls, failure } = crashAtEveryCall(1, durability, firstCall);
   return failure === null || calls > maximumCalls ? null : { seeds: calls, check: 'recovery', message: failure };
 }

@@ -39,10 +39,11 @@ const SECOND_SURVIVALS: readonly (readonly [string, Survival])[] = [
   ['half', (position) => position % 2 === 0],
 ];
 
-export function crashAtEveryCall(seed: number, durability: FileDurability = 'fsync'): CrashReport {
+/** `firstCall`: the node does not crash at the calls before this one. */
+export function crashAtEveryCall(seed: number, durability: FileDurability = 'fsync', firstCall = 1): CrashReport {
   const prover = new Prover(durability);
   try {
-    prover.run(planSteps(seed));
+    prover.run(planSteps(seed), firstCall);
   } catch (error) {
     const failure = error instanceof Error ? error.message : String(error);
     return { calls: prover.calls, crashes: prover.crashes, failure };
@@ -61,12 +62,13 @@ class Prover {
     this.#durability = durability;
   }
 
-  run(steps: readonly StorageStep[]): void {
+  run(steps: readonly StorageStep[], firstCall: number): void {
     const disk = diskOfNewNode();
     const { storage } = recoverNode(disk, this.#durability);
     steps.forEach((step, position) => {
       atEachChange(disk, (call) => {
         this.calls += 1;
+        if (this.calls < firstCall) return;
         const where = `crash at ${call.operation} ${call.path} in operation ${position} (${step.operation.kind})`;
         this.#crashAt({ disk, step, where });
       });
