@@ -293,9 +293,10 @@ export interface TopicHandle extends TopicHelpers {
   trace(message: string | Uint8Array | NewMessage, options?: SendOptions): Promise<TracedMessage>;
   /**
    * Deletes all messages, also those of a compacted topic. The topic, its settings and the offsets of groups stay, and
-   * the next message of each partition gets the next offset. Rejects with `TopicNotFound`.
+   * the next message of each partition gets the next offset. With `partition` it deletes only those of that one, and with
+   * `before` only those before this offset, as retention does. Rejects with `TopicNotFound`.
    */
-  empty(options?: Wait): Promise<void>;
+  empty(options?: Wait & { partition?: number; before?: number }): Promise<void>;
 }
 
 /** Faults apply to both directions. Clients still reach both brokers. */

@@ -27,7 +27,9 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
     return context.body(null, 204);
   });
   app.post('/v1/topics/:name/empty', async (context) => {
-    await withBrokers(cluster).topic(context.req.param('name')).empty(waitOf(context));
+    await withBrokers(cluster)
+      .topic(context.req.param('name'))
+      .empty({ ...context.var.body, ...waitOf(context) });
     return context.body(null, 204);
   });
   app.get('/v1/findings', (context) => context.json(ownCluster(cluster).findings()));

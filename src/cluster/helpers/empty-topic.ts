@@ -1,14 +1,23 @@
 /** `topic.empty()`: deletes the messages of every partition with DeleteRecords. Loaded by the first call. */
+import { ClusterError } from '../../errors.js';
 import { emptyPartition } from '../../kafka/client/deleting.js';
 import { withClient } from './helper-client.js';
 import { topicNotFound, type TopicCall } from './topic-calls.js';
 
 const PARTITIONS_AT_ONCE = 100;
 
-export function emptyTopic({ cluster, topic, deadline }: TopicCall): Promise<void> {
+export function emptyTopic(
+  { cluster, topic, deadline }: TopicCall,
+  only: number | undefined,
+  before: number | undefined,
+): Promise<void> {
   return withClient(cluster, deadline, 'OutcomeUnknown', async (client) => {
     const count = await client.countPartitions(topic);
     if (count === null) throw topicNotFound(topic);
+    if (only !== undefined) {
+      if (only >= count) throw new ClusterError('PartitionNotFound', `topic ${topic} has no partition ${only}`);
+      return emptyPartition(client, { topic, partition: only }, before);
+    }
     for (let from = 0; from < count; from += PARTITIONS_AT_ONCE) {
       const length = Math.min(PARTITIONS_AT_ONCE, count - from);
       await Promise.all(Array.from({ length }, (_, at) => emptyPartition(client, { topic, partition: from + at })));

@@ -78,8 +78,19 @@ export function withTrace(topic: TopicHelpers, cluster: ReachedCluster, brokers:
       return (await import('./topic-calls.js')).trace({ cluster, topic: topic.name, deadline }, sending, brokers);
     },
     async empty(options) {
-      const deadline = callerDeadline(options, cluster.timeoutMs, `deletion of the messages of topic ${topic.name}`);
-      return (await import('./empty-topic.js')).emptyTopic({ cluster, topic: topic.name, deadline });
+      const names = ['partition', 'before'];
+      const deadline = callerDeadline(
+        options,
+        cluster.timeoutMs,
+        `deletion of the messages of topic ${topic.name}`,
+        names,
+      );
+      const given = readOptions(options, names);
+      const [partition, before] = names.map((name) =>
+        given[name] === undefined ? undefined : integer(given[name], name, 0, [0, Number.MAX_SAFE_INTEGER]),
+      );
+      if (before !== undefined && partition === undefined) throw invalid('before needs the option partition');
+      return (await import('./empty-topic.js')).emptyTopic({ cluster, topic: topic.name, deadline }, partition, before);
     },
   };
 }

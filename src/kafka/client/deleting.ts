@@ -7,9 +7,9 @@ const ALL = -1;
 /** How long the leader waits for its followers. The client then asks again. */
 const FOLLOWERS_TIMEOUT_MS = 5_000;
 
-export async function emptyPartition(client: KafkaClient, topicPartition: TopicPartition): Promise<void> {
+export async function emptyPartition(client: KafkaClient, topicPartition: TopicPartition, before = ALL): Promise<void> {
   const topics = [
-    { name: topicPartition.topic, partitions: [{ partitionIndex: topicPartition.partition, offset: ALL }] },
+    { name: topicPartition.topic, partitions: [{ partitionIndex: topicPartition.partition, offset: before }] },
   ];
   await client.askLeader(topicPartition, async (leader) => {
     const answer = await client.ask(leader, deleteRecords, { topics, timeoutMs: FOLLOWERS_TIMEOUT_MS });

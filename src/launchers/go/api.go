@@ -458,6 +458,16 @@ type OffsetsOptions struct {
 	TimeoutMs int `json:"timeoutMs,omitempty"`
 }
 
+// EmptyOptions holds the options of a call.
+type EmptyOptions struct {
+	// Only those of this partition.
+	Partition *int `json:"partition,omitempty"`
+	// With partition: only those before this offset.
+	Before *int64 `json:"before,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
 // RestartOptions holds the options of a call.
 type RestartOptions struct {
 	// It starts without its data.
@@ -744,7 +754,7 @@ func (h Topic) Offsets(options ...OffsetsOptions) ([]PartitionOffsets, error) {
 }
 
 // Empty deletes all messages of the topic.
-func (h Topic) Empty(options ...WaitOptions) error {
+func (h Topic) Empty(options ...EmptyOptions) error {
 	_, err := call[any](h.client, request{"POST /v1/topics/{}/empty", []any{h.Name}, members{}, options})
 	return err
 }

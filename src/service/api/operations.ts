@@ -244,7 +244,15 @@ const ofMessages: Record<string, Operation> = {
     gives: listOf(is.OFFSETS),
     calls: ['topic.offsets'],
   },
-  'POST /v1/topics/:name/empty': { does: 'deletes all messages of the topic', waits: true, calls: ['topic.empty'] },
+  'POST /v1/topics/:name/empty': {
+    does: 'deletes all messages of the topic',
+    body: {
+      partition: told(orZero(whole), 'Only those of this partition.'),
+      before: told(orZero(long), 'With partition: only those before this offset.'),
+    },
+    waits: true,
+    calls: ['topic.empty'],
+  },
 };
 
 const ofGroups: Record<string, Operation> = {

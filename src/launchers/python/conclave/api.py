@@ -449,6 +449,15 @@ class OffsetsOptions(TypedDict, total=False):
     """How long the call may wait."""
 
 
+class EmptyOptions(TypedDict, total=False):
+    partition: int
+    """Only those of this partition."""
+    before: int
+    """With partition: only those before this offset."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
 class RestartOptions(TypedDict, total=False):
     wipe: bool
     """It starts without its data."""
@@ -639,7 +648,7 @@ class TopicCalls:
         """Says where the messages of each partition begin and end."""
         return load(list[PartitionOffsets], self._client.call("GET /v1/topics/{}/offsets", [self.name], {**options}))
 
-    def empty(self, **options: Unpack[WaitOptions]) -> None:
+    def empty(self, **options: Unpack[EmptyOptions]) -> None:
         """Deletes all messages of the topic."""
         self._client.call("POST /v1/topics/{}/empty", [self.name], {**options})
 

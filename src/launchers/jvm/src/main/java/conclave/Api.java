@@ -316,6 +316,15 @@ public final class Api {
     public OffsetsOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }
 
+  public static final class EmptyOptions extends Options {
+    /** Only those of this partition. */
+    public EmptyOptions partition(int value) { set("partition", value); return this; }
+    /** With partition: only those before this offset. */
+    public EmptyOptions before(long value) { set("before", value); return this; }
+    /** How long the call may wait. */
+    public EmptyOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
+  }
+
   public static final class RestartOptions extends Options {
     /** It starts without its data. */
     public RestartOptions wipe(boolean value) { set("wipe", value); return this; }
@@ -662,8 +671,8 @@ public final class Api {
     }
 
     /** Deletes all messages of the topic. */
-    public void empty(Consumer<WaitOptions> options) {
-      client.call("POST /v1/topics/{}/empty", List.of(name), Options.of(new WaitOptions(), options, Map.of()));
+    public void empty(Consumer<EmptyOptions> options) {
+      client.call("POST /v1/topics/{}/empty", List.of(name), Options.of(new EmptyOptions(), options, Map.of()));
     }
   }
 
