@@ -80,7 +80,7 @@ function rulesOf([part, { may = [], types = [] }], place) {
 /** The part of the command that works with a cluster, or with the files of one. */
 const withCluster = [
   '^src/cli/up/(up|up-config|up-etcd|up-filling|up-input|detach|live-status|live-events|check|heartbeats|message-check)\\.ts$',
-  '^src/cli/(up/provision|up/run-brokers|run/run|run/drill|launch/lender|input/import-file)\\.ts$',
+  '^src/cli/(up/provision|up/run-brokers|run/run|run/drill|run/drill-venue|run/known-failures|launch/lender|input/import-file)\\.ts$',
   '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
 ];
 

@@ -8,17 +8,16 @@ import { ClusterError, invalid } from '../errors.js';
 import { refuseUnknown } from '../known-names.js';
 import { Date } from '../real-time.js';
 import { excerptOf } from './excerpt.js';
+import { OPTION_NAMES } from './options.js';
 import type { TestEnd } from './rehearsals.js';
-import { reportText } from './report-text.js';
+import { planText, reportText } from './report-text.js';
 import type { DrilledTest, DrillOptions, DrillReport } from './report.js';
 import { runDrill } from './run-drill.js';
-
-const OPTIONS = ['client', 'only', 'skip', 'timeoutMs', 'outageMs', 'signal', 'onProgress', 'cluster'];
 
 export async function drillFunction(test: DrilledTest, given: unknown = {}): Promise<DrillReport & { text: string }> {
   if (typeof test !== 'function') throw invalid('drill takes a test first, such as async (cluster) => { … }');
   if (typeof given !== 'object' || given === null) throw invalid('options must be an object');
-  refuseUnknown(given, OPTIONS, 'option');
+  refuseUnknown(given, [...OPTION_NAMES, 'cluster'], 'option');
   const { cluster: own = {}, ...callOptions } = given as DrillOptions;
   const { options, isDefault } = clusterOptionsOf(own);
   const crashes = new Crashes();
@@ -37,7 +36,7 @@ export async function drillFunction(test: DrilledTest, given: unknown = {}): Pro
   };
   try {
     const report = await runDrill(venue, callOptions);
-    return { ...report, text: reportText(report) };
+    return { ...report, text: callOptions.plan === true ? planText(report) : reportText(report) };
   } catch (error) {
     const output = error instanceof ClusterError ? error.details['output'] : undefined;
     if (typeof output !== 'string' || output === '') throw error;

@@ -15,3 +15,9 @@ export function excerptOf(text: string, side: 'start' | 'end'): string {
     .map((line) => (line.length > MAX_LINE_LENGTH ? `${line.slice(0, MAX_LINE_LENGTH)}…` : line))
     .join('\n');
 }
+
+/** Whether an excerpt shows all of it. */
+export function isWhole(text: string): boolean {
+  const lines = text.split('\n').filter((line) => line.trim() !== '');
+  return lines.length <= MAX_LINES && lines.every(({ length }) => length <= MAX_LINE_LENGTH);
+}

@@ -3,13 +3,14 @@ import type { CaughtRequest } from '../broker/host-messages.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from '../cluster/faults/disturbed-requests.js';
 import type { MetadataStore } from '../store/metadata-store.js';
+import type { Moment } from './moments.js';
 import type { Site, Spot } from './sites.js';
 import type { Aftermath, Hit } from './traffic.js';
 
 export interface Fault {
   readonly name: string;
   readonly site: Site;
-  /** It runs only if `only` names it. */
+  /** It runs only with `all`, or if `only` names it. */
   readonly isOptional?: true;
   /** It strikes the partition with the most messages, if that is the same in each run. */
   readonly choosesPartition?: true;
@@ -17,6 +18,10 @@ export interface Fault {
   readonly permitsNothing?: true;
   /** It needs a second broker. */
   readonly needsBrokers?: true;
+  /** About how much longer it makes a run, with the defaults of clients. */
+  readonly takesMs?: number | 'outage';
+  /** It chooses its moment within a request. Default: those moments that fall on requests of their own. */
+  moments?(spot: Spot): Moment[];
   /** Why Kafka could not bring this fault here. Null: it could. */
   obstacle?(spot: Spot): string | null;
   /** One sentence. The words come with their nouns, as in "client billing" and "topic bills". */
@@ -53,6 +58,7 @@ export interface Stage {
 
 export interface Scene extends Stage {
   readonly spot: Spot;
+  readonly moment: Moment;
   readonly outageMs: number;
   /** The offsets of the tombstones that the fault has written, by partition. */
   readonly tombstones: Map<number, number>;

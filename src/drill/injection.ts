@@ -7,6 +7,7 @@ import { Date } from '../real-time.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import type { Caught, Scene, Sprung, Stage, Trap } from './fault.js';
+import { createMeter, thresholdOf, type Moment } from './moments.js';
 import { labelOf } from './names.js';
 import { labellerFor, type Namings, type Step } from './plan.js';
 import type { Spot } from './sites.js';
@@ -25,6 +26,7 @@ export class Injection implements Scene {
   readonly store: MetadataStore;
   readonly record: RequestRecord;
   readonly spot: Spot;
+  readonly moment: Moment;
   readonly outageMs: number;
   readonly wait: Scene['wait'];
   readonly tombstones = new Map<number, number>();
@@ -46,6 +48,7 @@ export class Injection implements Scene {
     this.store = store;
     this.record = record;
     this.spot = assignment.step.spot;
+    this.moment = assignment.step.place.moment;
     this.outageMs = assignment.outageMs;
     this.wait = { signal: this.#ended.signal, timeoutMs: MAX_DELAY_MS };
     this.#assignment = assignment;
@@ -132,6 +135,7 @@ export class Injection implements Scene {
     const { namings, step } = this.#assignment;
     const { client, subject, partition, offset } = step.place;
     const { site } = step.fault;
+    const isDue = this.#timer();
     return {
       api: site.api,
       // Known names spare the other requests the way through this thread.
@@ -142,10 +146,19 @@ export class Injection implements Scene {
       ...effects,
       when: (request) => {
         const caught = this.#caught(request);
-        return caught !== null && (when?.(caught) ?? true);
+        return caught !== null && isDue(caught) && (when?.(caught) ?? true);
       },
       ...(hold !== undefined && { hold: (request) => hold(this.#caught(request) ?? { ...request, subject }) }),
     };
+  }
+
+  /** The returned function takes each request at the place, and says whether the moment has come. */
+  #timer(): (request: Caught) => boolean {
+    const { fault, spot } = this.#assignment.step;
+    const threshold = fault.moments === undefined ? thresholdOf(fault.site, spot, this.moment) : 0;
+    const meter = createMeter(fault.site);
+    return ({ partitions, subject }) =>
+      meter(partitions.filter(({ topic }) => fault.site.subject !== 'topic' || topic === subject)) >= threshold;
   }
 
   /** Null: the request is not at the place. */

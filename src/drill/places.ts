@@ -1,6 +1,7 @@
-/** Where a fault strikes, and the text that names it: `FAULT[:CLIENT[:SUBJECT[/PARTITION[@OFFSET]]]]`. */
+/** Where a fault strikes, and the text that names it: `FAULT[:CLIENT[:SUBJECT[/PARTITION][@OFFSET]]]`. `@middle` and `@last` are moments. */
 import { invalid } from '../errors.js';
 import { unknownName } from '../known-names.js';
+import { LATER_MOMENTS, type Moment } from './moments.js';
 import { fits } from './names.js';
 
 export interface Place {
@@ -12,6 +13,7 @@ export interface Place {
   readonly partition: number | null;
   /** Null: the first message. */
   readonly offset: number | null;
+  readonly moment: Moment;
 }
 
 /** A value of `only` or `skip`. Its three names may contain `*`. */
@@ -20,10 +22,11 @@ export interface Choice extends Place {
   readonly text: string;
 }
 
-const FORM = /^([^:]+)(?::([^:]*)(?::([^:/@]*)(?:\/(\d{1,9}))?(?:@(\d{1,15}))?)?)?$/;
+const FORM = /^([^:]+)(?::([^:]*)(?::([^:/@]*)(?:\/(\d{1,9}))?(?:@(?:(\d{1,15})|(middle|last)))?)?)?$/;
 
-export function idOf(fault: string, { client, subject, partition, offset }: Place): string {
-  const position = `${partition === null ? '' : `/${partition}`}${offset === null ? '' : `@${offset}`}`;
+export function idOf(fault: string, { client, subject, partition, offset, moment }: Place): string {
+  const at = moment === 'first' ? offset : moment;
+  const position = `${partition === null ? '' : `/${partition}`}${at === null ? '' : `@${at}`}`;
   return `${fault}:${escaped(client)}:${escaped(subject)}${position}`;
 }
 
@@ -33,7 +36,7 @@ function escaped(name: string): string {
 
 /** Throws `InvalidArgument`. `known`: the names of all faults. */
 export function readChoice(text: string, known: readonly string[]): Choice {
-  const [, fault, client = '*', subject = '*', partition, offset] = FORM.exec(text) ?? [];
+  const [, fault, client = '*', subject = '*', partition, offset, later] = FORM.exec(text) ?? [];
   const wrongForm = (): Error =>
     invalid(
       `${JSON.stringify(text)} must be FAULT[:CLIENT[:TOPIC[/PARTITION[@OFFSET]]]], as in ack-lost:billing:bills`,
@@ -41,9 +44,10 @@ export function readChoice(text: string, known: readonly string[]): Choice {
   if (fault === undefined) throw wrongForm();
   if (!known.some((name) => fits(fault, name))) throw invalid(unknownName(fault, known, 'fault'));
   const number = (digits?: string): number | null => (digits === undefined ? null : Number(digits));
+  const moment = LATER_MOMENTS.find((each) => each === later) ?? 'first';
   try {
     const names = { fault, client: decodeURIComponent(client), subject: decodeURIComponent(subject) };
-    return { ...names, partition: number(partition), offset: number(offset), text };
+    return { ...names, partition: number(partition), offset: number(offset), moment, text };
   } catch {
     throw wrongForm();
   }
@@ -51,9 +55,16 @@ export function readChoice(text: string, known: readonly string[]): Choice {
 
 /** Whether the choice is this very place, as in the command that repeats a failure. */
 export function isExactly(choice: Choice, fault: string, place: Place): boolean {
-  return choice.fault === fault && choice.client === place.client && choice.subject === place.subject;
+  return (
+    choice.fault === fault &&
+    choice.client === place.client &&
+    choice.subject === place.subject &&
+    choice.moment === place.moment
+  );
 }
 
+/** A choice without a moment covers all. */
 export function covers(choice: Choice, fault: string, place: Place): boolean {
+  if (choice.moment !== 'first' && choice.moment !== place.moment) return false;
   return fits(choice.fault, fault) && fits(choice.client, place.client) && fits(choice.subject, place.subject);
 }

@@ -1,6 +1,7 @@
 /** Finds the places of all faults in the records of the quiet runs, and keeps those that the user has chosen. */
 import { invalid } from '../errors.js';
 import type { Fault } from './fault.js';
+import { laterMomentsAt } from './moments.js';
 import { createLabeller, fits, labelOf, learnNaming, type Naming } from './names.js';
 import { covers, idOf, isExactly, type Choice, type Place } from './places.js';
 import type { Site, Spot, Visit } from './sites.js';
@@ -13,6 +14,8 @@ export interface Selection {
   readonly clients: readonly string[];
   readonly only: readonly Choice[];
   readonly skip: readonly Choice[];
+  /** Also optional faults, and later moments. */
+  readonly isAll: boolean;
 }
 
 export interface Step {
@@ -33,6 +36,10 @@ export interface Plan {
   readonly namings: Namings;
   readonly steps: readonly Step[];
   readonly gaps: readonly Gap[];
+  /** The steps at the first moment that the selection leaves out. */
+  readonly unchosen: readonly Step[];
+  /** The ids of all places that the test has, of any client. */
+  readonly places: readonly string[];
 }
 
 interface Found {
@@ -49,13 +56,14 @@ export function planDrill(faults: readonly Fault[], quiet: QuietRuns, selection:
   const isDrilled = clientFilter(quiet, namings.client, selection.clients);
   const found = new Map<Site, Found[]>();
   for (const { site } of faults) {
-    if (!found.has(site)) found.set(site, findPlaces(site, quiet, namings).filter(isDrilled));
+    if (!found.has(site)) found.set(site, findPlaces(site, quiet, namings));
   }
-  if ([...found.values()].every((places) => places.length === 0)) {
+  if ([...found.values()].every((places) => !places.some(isDrilled))) {
     const who = selection.clients.length === 0 ? "the test's clients" : 'the chosen clients';
     throw invalid(`${who} connect, but neither write nor read a message, so there is nothing to drill`);
   }
-  const parts = faults.map((fault) => placeFault(fault, found.get(fault.site) ?? [], brokers));
+  const everywhere = faults.flatMap((fault) => placeFault(fault, found.get(fault.site) ?? [], brokers).steps);
+  const parts = faults.map((fault) => placeFault(fault, found.get(fault.site)?.filter(isDrilled) ?? [], brokers));
   const steps = chosen(
     parts.flatMap((part) => part.steps),
     selection,
@@ -64,7 +72,11 @@ export function planDrill(faults: readonly Fault[], quiet: QuietRuns, selection:
     reason !== null && isWanted(fault, selection) ? [{ fault: fault.name, reason }] : [],
   );
   if (steps.length + gaps.length === 0) throw invalid('every fault is skipped, so there is nothing to drill');
-  return { namings, steps, gaps };
+  const openId = ({ fault, place }: Step): string =>
+    idOf(fault.name, { ...place, partition: null, offset: null, moment: 'first' });
+  const tried = new Set(steps.map(openId));
+  const unchosen = everywhere.filter((step) => step.place.moment === 'first' && !tried.has(openId(step)));
+  return { namings, steps, gaps, unchosen, places: everywhere.map(openId) };
 }
 
 function namingsOf([first, second]: QuietRuns): Namings {
@@ -108,7 +120,7 @@ function findPlaces(site: Site, quiet: QuietRuns, namings: Namings): Found[] {
     const own = new Map<string, { place: Place; visits: Visit[] }>();
     for (const visit of site.visits(traffic)) {
       const client = labelOf(namings.client, visit.request.clientId ?? '');
-      const place = { client, subject: label(visit.subject), partition: null, offset: null };
+      const place = { client, subject: label(visit.subject), partition: null, offset: null, moment: 'first' } as const;
       const entry = own.get(idOf('', place)) ?? { place, visits: [] };
       own.set(idOf('', place), entry);
       entry.visits.push(visit);
@@ -120,11 +132,12 @@ function findPlaces(site: Site, quiet: QuietRuns, namings: Namings): Found[] {
   return [...found.values()];
 }
 
-function spotOf(site: Site, visits: readonly Visit[], { topics, keys }: Traffic): Spot {
+function spotOf(site: Site, visits: readonly Visit[], traffic: Traffic): Spot {
+  const { topics, keys } = traffic;
   const messages = new Map<number | null, number>();
   for (const visit of visits) messages.set(visit.partition, (messages.get(visit.partition) ?? 0) + visit.messages);
   const topic = site.subject === 'topic' ? topics.findLast(({ name }) => name === visits[0]?.subject) : undefined;
-  return { visits, messages, topic, keys: keys.get(topic?.name ?? '') ?? [] };
+  return { visits, traffic, messages, topic, keys: keys.get(topic?.name ?? '') ?? [] };
 }
 
 function placeFault(
@@ -136,9 +149,11 @@ function placeFault(
     fault.needsBrokers === true && brokers < 2 ? 'the cluster has only one broker' : (fault.obstacle?.(spot) ?? null);
   const steps = found
     .filter((each) => obstacleAt(each) === null)
-    .map(({ place, spots }) => {
+    .flatMap(({ place, spots }) => {
+      const [spot] = spots;
       const partition = fault.choosesPartition === true ? busiestPartition(spots) : null;
-      return { fault, place: { ...place, partition }, spot: spots[0], isReplay: false };
+      const later = (fault.moments?.(spot) ?? laterMomentsAt(fault.site, spot)).map((moment) => ({ ...place, moment }));
+      return [{ ...place, partition }, ...later].map((each) => ({ fault, place: each, spot, isReplay: false }));
     });
   const [first] = found;
   const reason = first === undefined ? fault.site.absence : obstacleAt(first);
@@ -152,20 +167,24 @@ function busiestPartition([one, other]: Found['spots']): number | null {
   return isStable && counts.length > 1 ? (counts[0]?.[0] ?? null) : null;
 }
 
-function chosen(all: readonly Step[], { only, skip }: Selection): Step[] {
+function chosen(all: readonly Step[], { only, skip, isAll }: Selection): Step[] {
   const named = only.flatMap((choice) => {
     const exact = all.filter(({ fault, place }) => isExactly(choice, fault.name, place));
-    const meant = exact.length > 0 ? exact : all.filter((step) => isChosen(choice, step));
+    const meant = exact.length > 0 ? exact : all.filter((step) => isChosen(choice, step, isAll));
     if (meant.length === 0 && !isGeneral(choice)) throw noSuchPlace(choice, all);
     return meant.map((step) => movedTo(choice, { ...step, isReplay: exact.length > 0 }));
   });
-  const wanted = only.length > 0 ? named : all.filter(({ fault }) => fault.isOptional !== true);
+  const isUsual = ({ fault, place }: Step): boolean => fault.isOptional !== true && place.moment === 'first';
+  const wanted = only.length > 0 ? named : all.filter((step) => isAll || isUsual(step));
   const kept = wanted.filter(({ fault, place }) => !skip.some((choice) => covers(choice, fault.name, place)));
-  return [...new Map(kept.map((step) => [idOf(step.fault.name, step.place), step])).values()];
+  // The later moments come after all first ones.
+  const ordered = kept.toSorted((a, b) => Number(a.place.moment !== 'first') - Number(b.place.moment !== 'first'));
+  return [...new Map(ordered.map((step) => [idOf(step.fault.name, step.place), step])).values()];
 }
 
-function isChosen(choice: Choice, { fault, place }: Step): boolean {
-  return covers(choice, fault.name, place) && (fault.isOptional !== true || choice.fault === fault.name);
+function isChosen(choice: Choice, { fault, place }: Step, isAll: boolean): boolean {
+  const isNamed = (fault.isOptional !== true || choice.fault === fault.name) && place.moment === choice.moment;
+  return covers(choice, fault.name, place) && (isAll || isNamed);
 }
 
 function movedTo({ partition, offset, text }: Choice, step: Step): Step {
@@ -180,9 +199,9 @@ function isGeneral({ client, subject }: Choice): boolean {
   return client === '*' && subject === '*';
 }
 
-function isWanted({ name, isOptional }: Fault, { only, skip }: Selection): boolean {
+function isWanted({ name, isOptional }: Fault, { only, skip, isAll }: Selection): boolean {
   if (skip.some((choice) => isGeneral(choice) && fits(choice.fault, name))) return false;
-  if (isOptional === true) return only.some(({ fault }) => fault === name);
+  if (isOptional === true && !isAll) return only.some(({ fault }) => fault === name);
   return only.length === 0 || only.some((choice) => isGeneral(choice) && fits(choice.fault, name));
 }
 

@@ -4,8 +4,10 @@ import type { Baseline, Cluster } from '../cluster/cluster.js';
 import { ClusterError } from '../errors.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { Date } from '../real-time.js';
+import type { WakingClock } from './clock.js';
 import type { Stage } from './fault.js';
 import { Injection, type Assignment } from './injection.js';
+import { idOfStep } from './schedule.js';
 import { sleep } from './sleep.js';
 import { TopicWatch } from './topic-watch.js';
 import { hasOpenTransaction, isCompacted, lastProgressAt, type Traffic } from './traffic.js';
@@ -14,14 +16,16 @@ import type { Trial } from './verdict.js';
 /** A running cluster, and the test that uses it. */
 export interface Rig {
   readonly cluster: Cluster;
-  /** Once the signal is aborted, it ends the test and resolves soon. */
-  test(signal: AbortSignal): Promise<TestEnd>;
+  /** Once the signal is aborted, it ends the test and resolves soon. `id`: that of the place, or `quiet`. */
+  test(signal: AbortSignal, id: string): Promise<TestEnd>;
   stop(): Promise<void>;
 }
 
 export interface TestEnd {
   readonly hasPassed: boolean;
   readonly output: string;
+  /** Has all of the output. */
+  readonly outputFile?: string | undefined;
   /** When the test itself ended, before the clean-up after it. */
   readonly at: number;
 }
@@ -34,11 +38,14 @@ export interface Limits {
 
 const POLL_INTERVAL_MS = 500;
 const LAST_COMMIT = { looks: 10, everyMs: 50 };
+/** How often a run is repeated because the machine has slept. */
+const WAKINGS = 2;
 const MAX_KEYS = 1_000;
 
 export class Rehearsals {
   readonly #start: () => Promise<Rig>;
   readonly #signal: AbortSignal;
+  readonly #clock: WakingClock;
   #rig: Rig | null = null;
   #isReusable = false;
   /** The topics with which the cluster starts. */
@@ -46,13 +53,22 @@ export class Rehearsals {
   #baseline: Baseline | null = null;
   brokers = 0;
 
-  constructor(start: () => Promise<Rig>, signal: AbortSignal) {
+  constructor(start: () => Promise<Rig>, signal: AbortSignal, clock: WakingClock) {
+    this.#clock = clock;
     this.#start = start;
     this.#signal = signal;
   }
 
-  /** Rejects with `Aborted` once the drill's signal is aborted. */
+  /** A run through which the machine slept proves nothing. Rejects with `Aborted` once the drill's signal is aborted. */
   async run(limits: Limits, assignment: Assignment | null): Promise<Trial & { findings: Finding[] }> {
+    for (let left = WAKINGS; ; left -= 1) {
+      const { sleeps } = this.#clock;
+      const trial = await this.#runOnce(limits, assignment);
+      if (left === 0 || this.#clock.sleeps === sleeps) return trial;
+    }
+  }
+
+  async #runOnce(limits: Limits, assignment: Assignment | null): Promise<Trial & { findings: Finding[] }> {
     this.#checkGoesOn();
     const rig = await this.#prepare();
     const { cluster } = rig;
@@ -62,7 +78,10 @@ export class Rehearsals {
     try {
       await injection?.begin();
       this.#checkGoesOn();
-      const { end, output, ...times } = await this.#test(rig, (ended) => untilOverdue(stage, injection, limits, ended));
+      const id = assignment === null ? 'quiet' : idOfStep(assignment.step);
+      const overdue = (ended: AbortSignal): Promise<void> =>
+        untilOverdue(stage, injection, { ...limits, clock: this.#clock }, ended);
+      const { end, output, outputFile, ...times } = await this.#test(rig, id, overdue);
       // The fault's last steps may still be under way, but they have come too late.
       const { hit = null, trouble = null } = injection ?? {};
       await injection?.end();
@@ -72,7 +91,7 @@ export class Rehearsals {
       const traffic = { requests, topics: watch.topics, keys, ...times };
       // A test that breaks may leave clients behind. They do not find the next cluster.
       this.#isReusable = end === 'passed';
-      return { end, output, traffic, findings: cluster.findings(), hit, trouble };
+      return { end, output, outputFile, traffic, findings: cluster.findings(), hit, trouble };
     } finally {
       await injection?.end();
       await Promise.allSettled([stage.record.stop(), stage.store.close()]);
@@ -81,17 +100,18 @@ export class Rehearsals {
 
   async #test(
     rig: Rig,
+    id: string,
     overdue: (ended: AbortSignal) => Promise<void>,
-  ): Promise<Pick<Trial, 'end' | 'output'> & Pick<Traffic, 'startedAt' | 'endedAt'>> {
+  ): Promise<Pick<Trial, 'end' | 'output' | 'outputFile'> & Pick<Traffic, 'startedAt' | 'endedAt'>> {
     const ended = new AbortController();
     const abort = (): void => ended.abort();
     this.#signal.addEventListener('abort', abort);
     overdue(ended.signal).then(abort, () => undefined);
     try {
       const startedAt = Date.now();
-      const { hasPassed, output, at } = await rig.test(ended.signal);
+      const { hasPassed, output, outputFile, at } = await rig.test(ended.signal, id);
       const end = ended.signal.aborted ? 'timed-out' : hasPassed ? 'passed' : 'failed';
-      return { end, output, startedAt, endedAt: at };
+      return { end, output, outputFile, startedAt, endedAt: at };
     } finally {
       abort();
       this.#signal.removeEventListener('abort', abort);
@@ -164,14 +184,16 @@ async function keysIn(cluster: Cluster, topics: readonly TopicInfo[]): Promise<M
 async function untilOverdue(
   { store, record }: Stage,
   injection: Injection | null,
-  { timeoutMs, patienceMs }: Limits,
+  { timeoutMs, patienceMs, clock }: Limits & { clock: WakingClock },
   signal: AbortSignal,
 ): Promise<void> {
   let activeAt = Date.now();
-  const deadline = activeAt + timeoutMs;
+  let { sleeps } = clock;
+  const deadline = clock.elapsedMs + timeoutMs;
   for (;;) {
-    await sleep(Math.max(0, Math.min(POLL_INTERVAL_MS, deadline - Date.now())), signal);
-    if (Date.now() >= deadline) return;
+    await sleep(Math.max(0, Math.min(POLL_INTERVAL_MS, deadline - clock.elapsedMs)), signal);
+    if (clock.elapsedMs >= deadline) return;
+    if (clock.sleeps > sleeps) [sleeps, activeAt] = [clock.sleeps, Date.now()];
     // A broker keeps only its latest requests, so they are collected all the time.
     const requests = await record.requests().catch(() => []);
     if (Date.now() < activeAt + patienceMs) continue;

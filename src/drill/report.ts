@@ -6,13 +6,27 @@ import type { ClusterOptions } from '../cluster/options/options.js';
 export interface CommonDrillOptions {
   /** Only these clients are disturbed. `*` stands for any text. Default: all. */
   client?: string | readonly string[];
-  /** Names of faults, or ids of results, such as `ack-lost:billing:bills`. Default: all faults but `write-denied`. */
+  /** Names of faults, or ids of results, such as `ack-lost:billing:bills`. Default: the usual faults. */
   only?: string | readonly string[];
   skip?: string | readonly string[];
+  /** Also the optional faults, and each fault at a middle and at the last message. */
+  all?: boolean;
   /** The limit for one run of the test. Default: a run ends once its clients have made no progress for a while. */
   timeoutMs?: number;
   /** How long writes fail in the fault `outage`. Default: 4,000. */
   outageMs?: number;
+  /** Runs the test only without faults, to list the places with an estimate. */
+  plan?: boolean;
+  /** The limit for the whole drill. Each kind of fault is tried once before any is tried twice. */
+  budgetMs?: number;
+  /** How many places are tried side by side, each on a cluster of its own. Default: 1. */
+  jobs?: number;
+  /** Such as '2/4': only the second of four parts of the plan. */
+  shard?: string;
+  /** With 'harm', permitted duplicates and delays do not fail the drill. Default: 'any'. */
+  failOn?: 'any' | 'harm';
+  /** Ids of failures that do not fail the drill. */
+  known?: readonly string[];
   /** Ends the drill, which then rejects with `Aborted`. */
   signal?: AbortSignal;
   onProgress?: (progress: DrillProgress) => void;
@@ -37,8 +51,8 @@ export interface DrillProgress {
   readonly result: DrillResult | null;
 }
 
-/** Only `passed` is a pass. With the last two, the drill has learned nothing about the service. */
-export type DrillOutcome = 'failed' | 'timed-out' | 'passed' | 'not-reached' | 'ended-before-recovery';
+/** Only `passed` is a pass. With the last three, the drill has learned nothing about the service. */
+export type DrillOutcome = 'failed' | 'timed-out' | 'passed' | 'not-reached' | 'ended-before-recovery' | 'flaky';
 
 export interface DrillResult {
   readonly fault: string;
@@ -49,12 +63,20 @@ export interface DrillResult {
   readonly description: string;
   /** What the brokers saw, one sentence each. */
   readonly evidence: readonly string[];
+  /** Some of it is harm, duplicates or a delay, and not a mere remark. */
+  readonly hasEvidence: boolean;
   /** The test broke, but the brokers saw only what at-least-once delivery permits. Null: that is not so. */
   readonly permitted: 'duplicates' | 'delay' | null;
-  /** Null unless the fault broke the test. */
+  /** Why a failure does not fail the drill. */
+  readonly excused: 'known' | 'permitted' | null;
+  /** Null unless the fault broke the test, and the evidence points to one. */
   readonly remedy: string | null;
   /** The end of the output of a test that broke, or the error that it threw. Otherwise empty. */
   readonly output: string;
+  /** For the command: the whole output, if that is longer or `--report` keeps it. */
+  readonly outputFile: string | null;
+  /** With `--report`: the trace of a run that broke. */
+  readonly traceFile: string | null;
   /** The command or call that repeats it. Null: the fault has no place. */
   readonly replay: string | null;
   /** How often the test ran with this fault, and how often it broke. */
@@ -65,10 +87,21 @@ export interface DrillResult {
 }
 
 export interface DrillReport {
-  /** No fault broke the test. */
+  /** A fault has struck, and no failure counts. Also true for a mere plan, and for a shard without places. */
   readonly ok: boolean;
+  /** False: the drill was interrupted. */
+  readonly isComplete: boolean;
   readonly results: readonly DrillResult[];
   /** What the brokers noticed without any fault. Findings do not change `ok`. */
   readonly findings: readonly Finding[];
   readonly durationMs: number;
+  /** The places of this drill or shard. Estimates are for runs that pass. */
+  readonly plan: readonly { readonly id: string; readonly description: string; readonly estimateMs: number }[];
+  readonly estimateMs: number;
+  /** The known failures that have passed, or whose place the test no longer has. */
+  readonly gone: readonly string[];
+  /** The places of the plan that the budget or an interrupt has left out. */
+  readonly leftOut: readonly string[];
+  /** What else the drill has not tried, one sentence each. */
+  readonly notTried: readonly string[];
 }

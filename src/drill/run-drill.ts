@@ -1,171 +1,232 @@
 /** The course of a drill: two quiet runs, one run for each fault and place, and the repetitions of failures. */
-import { ClusterError, invalid } from '../errors.js';
-import { performance } from '../real-time.js';
-import { integer, MAX_DELAY_MS, signalOption } from '../store/start-options.js';
+import type { Finding } from '../broker/findings.js';
+import { ClusterError } from '../errors.js';
+import { WakingClock } from './clock.js';
 import { FAULTS } from './faults/list.js';
-import { idOf, readChoice } from './places.js';
-import { planDrill, type Selection, type Step } from './plan.js';
+import { fails, gated, goneOf, hasStruck, isUnproven } from './gate.js';
+import { QUIET_TIMEOUT_MS, readOptions, type Options } from './options.js';
+import { planDrill, type Plan, type Step } from './plan.js';
+import { problemOf, type Advice } from './quiet-runs.js';
 import { Rehearsals, type Limits, type Rig } from './rehearsals.js';
-import type { DrillProgress, DrillReport, DrillResult, CommonDrillOptions } from './report.js';
-import { isBroken, judge, resultOfGap, withRun, type Background, type Trial } from './verdict.js';
-import { seconds } from './words.js';
+import type { CommonDrillOptions, DrillReport, DrillResult } from './report.js';
+import { estimateOf, idOfStep, inRounds, shardOf } from './schedule.js';
+import { sleep } from './sleep.js';
+import { notTried } from './not-tried.js';
+import { descriptionOf, isBroken, judge, resultOfGap, withRun, type Background, type Trial } from './verdict.js';
 
 /** What differs between the command and the library. */
-export interface Venue {
-  start(): Promise<Rig>;
+export interface Venue extends Advice {
+  /** `job` counts from 1. */
+  start(job: number): Promise<Rig>;
   replayOf(id: string): string;
-  /** How to lead a client to the brokers. */
-  readonly addressAdvice: string;
-  /** How to give topics one partition. Null: the user has chosen their number. */
-  readonly onePartition: string | null;
+  /** Gets the report so far: once the plan is made, and after each run. */
+  onReport?(report: DrillReport): void;
+  /** Returns the file with the trace of the first run that broke the test at a place. */
+  traceOf?(result: DrillResult, trial: Trial, background: Background): string | null;
 }
 
-interface Options {
-  readonly selection: Selection;
-  readonly timeoutMs: number | null;
-  readonly outageMs: number;
-  readonly signal: AbortSignal;
-  readonly onProgress: (progress: DrillProgress) => void;
-}
-
-const OUTAGE_MS = 4_000;
-const QUIET_TIMEOUT_MS = 600_000;
 /** Longer than the pauses of clients between two attempts, or between two commits. */
 const PATIENCE_MS = 10_000;
 /** Longer than the session of a member that has died. */
 const TIMEOUT_MS = 60_000;
 const REPEATS = 2;
-/** No repetition begins that would make the drill take longer than this many quiet runs, or than that time. */
-const BUDGET = { runs: 30, ms: 45_000 };
+/** A failure with evidence is not repeated if the drill would then take longer than this many quiet runs, or than that time. */
+const REPEATING = { runs: 30, ms: 45_000 };
 /** Threads and timers are outside the drill's control, so a place that is named is tried this often until it breaks. */
 const REPLAYS = 5;
+const BUDGET_CHECK_MS = 100;
 
 /** Rejects with `InvalidArgument` if the test cannot be drilled. After a quiet run that failed, `details` has its `output`. */
 export async function runDrill(venue: Venue, given: CommonDrillOptions): Promise<DrillReport> {
   const options = readOptions(given);
-  const beganAt = performance.now();
-  const rehearsals = new Rehearsals(() => venue.start(), options.signal);
+  const [clock, ended] = [new WakingClock(), new AbortController()];
+  const signal = AbortSignal.any([options.signal, ended.signal]);
+  const jobs = Array.from(
+    { length: options.jobs },
+    (_, at) => new Rehearsals(() => venue.start(at + 1), signal, clock),
+  );
+  const end = (): void => ended.abort();
+  if (options.budgetMs !== null) untilSpent(options.budgetMs, clock, signal).then(end, end);
   try {
-    const [first, second] = [
-      await quietRun(rehearsals, 1, options, venue),
-      await quietRun(rehearsals, 2, options, venue),
-    ];
-    const { namings, steps, gaps } = planDrill(
-      FAULTS,
-      [first.traffic, second.traffic],
-      options.selection,
-      rehearsals.brokers,
-    );
-    const { outageMs } = options;
-    const durations = [first, second].map(({ traffic }) => traffic.endedAt - traffic.startedAt);
-    const limits = limitsOf(options, Math.max(...durations));
-    const background: Background = { quiet: second.traffic, namings, outageMs, replayOf: (id) => venue.replayOf(id) };
-    const attempt = async (step: Step): Promise<DrillResult> =>
-      judge(step, await rehearsals.run(limits, { step, namings, outageMs }), background);
-    const tried = await tryAll(steps, attempt, options);
-    const endAt = beganAt + Math.max(BUDGET.ms, BUDGET.runs * Math.min(...durations));
-    await repeatFailures(tried, attempt, options, endAt);
-    const results = [...tried.map(({ result }) => result), ...gaps.map(resultOfGap)];
-    const durationMs = Math.round(performance.now() - beganAt);
-    return { ok: !results.some(isBroken), results, findings: second.findings, durationMs };
+    const [first] = jobs as [Rehearsals];
+    const quiet = [await quietRun(first, 1, options, venue), await quietRun(first, 2, options, venue)] as const;
+    const course = new Course({ venue, options, clock, jobs, end }, quiet);
+    venue.onReport?.(course.report(false));
+    if (!options.isPlan) await course.run().catch(unlessSpent);
+    return course.report(true);
+  } catch (error) {
+    unlessSpent(error);
+    throw new ClusterError('InvalidArgument', 'the budget was spent before the two runs without a fault had ended');
   } finally {
-    await rehearsals.stop();
+    end();
+    clock.stop();
+    await Promise.all(jobs.map((job) => job.stop()));
+  }
+
+  function unlessSpent(error: unknown): void {
+    if (!(error instanceof ClusterError && error.code === 'Aborted') || options.signal.aborted) throw error;
   }
 }
 
-function readOptions({ client, only, skip, timeoutMs, outageMs, signal, onProgress }: CommonDrillOptions): Options {
-  const names = FAULTS.map(({ name }) => name);
-  const choices = (given: unknown, option: string): Selection['only'] =>
-    textsIn(given, option).flatMap((text) => text.split(',').map((each) => readChoice(each, names)));
-  if (onProgress !== undefined && typeof onProgress !== 'function') throw invalid('onProgress must be a function');
-  return {
-    selection: { clients: textsIn(client, 'client'), only: choices(only, 'only'), skip: choices(skip, 'skip') },
-    timeoutMs: timeoutMs === undefined ? null : integer(timeoutMs, 'timeoutMs', 0, [1, MAX_DELAY_MS]),
-    outageMs: integer(outageMs, 'outageMs', OUTAGE_MS, [1, QUIET_TIMEOUT_MS]),
-    signal: signalOption(signal) ?? new AbortController().signal,
-    onProgress: onProgress ?? (() => undefined),
-  };
+async function untilSpent(budgetMs: number, clock: WakingClock, signal: AbortSignal): Promise<void> {
+  while (clock.elapsedMs < budgetMs) await sleep(BUDGET_CHECK_MS, signal);
 }
 
-function textsIn(given: unknown = [], option: string): string[] {
-  const list: unknown[] = Array.isArray(given) ? given : [given];
-  if (list.every((each) => typeof each === 'string')) return list;
-  throw invalid(`${option} must be a text or a list of texts`);
-}
+type QuietTrial = Trial & { findings: Finding[] };
 
-async function quietRun(
-  rehearsals: Rehearsals,
-  step: number,
-  options: Options,
-  venue: Venue,
-): ReturnType<Rehearsals['run']> {
+async function quietRun(rehearsals: Rehearsals, step: number, options: Options, venue: Venue): Promise<QuietTrial> {
   options.onProgress({ stage: 'quiet', step, steps: 2, id: null, result: null });
   const trial = await rehearsals.run({ timeoutMs: options.timeoutMs ?? QUIET_TIMEOUT_MS, patienceMs: Infinity }, null);
   const problem = problemOf(trial, step, venue);
   if (problem === null) return trial;
-  throw new ClusterError('InvalidArgument', problem, { output: trial.output });
+  throw new ClusterError('InvalidArgument', problem, { output: trial.output, outputFile: trial.outputFile });
 }
 
-function problemOf({ end, traffic }: Trial, step: number, { onePartition, addressAdvice }: Venue): string | null {
-  const { requests, topics, startedAt, endedAt } = traffic;
-  const unconnected = `no Kafka client connected to the brokers of the drill; if the test has one, ${addressAdvice}`;
-  if (end === 'passed') {
-    return requests.length > 0
-      ? null
-      : `${unconnected}; its result must not come from a cache, as with go test without -count=1`;
+interface Setting {
+  readonly venue: Venue;
+  readonly options: Options;
+  readonly clock: WakingClock;
+  readonly jobs: readonly Rehearsals[];
+  /** Ends the runs of all jobs. */
+  readonly end: () => void;
+}
+
+/** The runs with a fault. */
+class Course {
+  readonly #setting: Setting;
+  readonly #whole: Plan;
+  readonly #plan: Plan;
+  readonly #findings: readonly Finding[];
+  readonly #quietMs: number;
+  readonly #background: Background;
+  readonly #results = new Map<Step, DrillResult>();
+  /** In the order of their first run, from 1. */
+  readonly #numbers = new Map<Step, number>();
+  /** Those that now take any partition. */
+  readonly #widened = new Set<Step>();
+
+  constructor(setting: Setting, [first, second]: readonly [QuietTrial, QuietTrial]) {
+    const { venue, options, jobs } = (this.#setting = setting);
+    this.#whole = planDrill(FAULTS, [first.traffic, second.traffic], options.selection, jobs[0]?.brokers ?? 0);
+    this.#plan = shardOf(this.#whole, options.shard);
+    this.#findings = second.findings;
+    this.#quietMs = Math.max(...[first, second].map(({ traffic }) => traffic.endedAt - traffic.startedAt));
+    const { namings } = this.#plan;
+    this.#background = {
+      quiet: second.traffic,
+      namings,
+      outageMs: options.outageMs,
+      replayOf: (id) => venue.replayOf(id),
+    };
   }
-  const broke = `the test ${end === 'failed' ? 'failed' : `did not end within ${seconds(endedAt - startedAt)}`} without any fault`;
-  if (requests.length === 0) return `${broke}, and ${unconnected}`;
-  const causes = [
-    ...(step > 1
-      ? ['it passed the first time, so it is flaky or must clean up, since only Kafka is reset between runs']
-      : []),
-    ...(onePartition !== null && topics.some(({ numPartitions }) => numPartitions > 1)
-      ? [
-          `a drill creates topics with three partitions, since one hides bugs; if the test needs one, use ${onePartition}`,
-        ]
-      : []),
-  ];
-  return [broke, ...causes].join('; ');
+
+  async run(): Promise<void> {
+    const { options, clock } = this.#setting;
+    const [first, rest] = options.budgetMs === null ? [[], this.#plan.steps] : inRounds(this.#plan.steps);
+    await this.#inJobs(first, (step, job) => this.#begin(step, job));
+    await this.#inJobs(first, (step, job) => this.#settle(step, job));
+    await this.#inJobs(rest, (step, job) => this.#begin(step, job).then(() => this.#settle(step, job)));
+    const failed = [...this.#results].filter(
+      ([step, result]) => isBroken(result) && !isUnproven(result) && !step.isReplay,
+    );
+    const repeats = Array.from({ length: REPEATS }, () => failed.map(([step]) => step)).flat();
+    const endMs = Math.max(REPEATING.ms, REPEATING.runs * this.#quietMs);
+    let count = 0;
+    await this.#inJobs(repeats, async (step, job) => {
+      const { id, durationMs, runs } = this.#results.get(step) as DrillResult;
+      count += 1;
+      if (runs > REPEATS || clock.elapsedMs + durationMs > endMs) return;
+      options.onProgress({ stage: 'repeat', step: count, steps: repeats.length, id, result: null });
+      await this.#attempt(step, job);
+    });
+  }
+
+  /** `isComplete`: no further run will follow. */
+  report(isComplete: boolean): DrillReport {
+    const { options, clock } = this.#setting;
+    const { steps, gaps } = this.#plan;
+    const tried = steps.flatMap((step) => this.#results.get(step) ?? []);
+    const results = gated([...tried, ...gaps.map(resultOfGap)], options);
+    const isIdle = options.isPlan || (steps.length === 0 && this.#whole.steps.length > 0);
+    const open = options.isPlan ? [] : steps.filter((step) => !this.#results.has(step)).map(idOfStep);
+    const plan = steps.map((step) => ({
+      ...{ id: idOfStep(step), description: descriptionOf(step, options.outageMs) },
+      estimateMs: this.#estimateOf(step),
+    }));
+    return {
+      ok: isComplete && !results.some(fails) && (isIdle || hasStruck({ results })),
+      ...{ isComplete, results, findings: this.#findings, durationMs: clock.elapsedMs, plan },
+      estimateMs: Math.round(
+        plan.reduce((total, each) => total + each.estimateMs, 0) / Math.min(options.jobs, plan.length || 1),
+      ),
+      gone: goneOf(options.known, results, this.#whole.places),
+      leftOut: open,
+      notTried: notTried(this.#whole, steps.length, options),
+    };
+  }
+
+  #estimateOf(step: Step): number {
+    return estimateOf(step, this.#quietMs, this.#setting.options.outageMs);
+  }
+
+  /** The first error ends all jobs. */
+  async #inJobs(steps: readonly Step[], work: (step: Step, job: Rehearsals) => Promise<void>): Promise<void> {
+    const [waiting, errors] = [steps.values(), [] as unknown[]];
+    const serve = async (job: Rehearsals): Promise<void> => {
+      for (const step of waiting) await work(step, job);
+    };
+    const fail = (error: unknown): void => {
+      errors.push(error);
+      this.#setting.end();
+    };
+    await Promise.all(this.#setting.jobs.map((job) => serve(job).catch(fail)));
+    if (errors.length > 0) throw errors[0];
+  }
+
+  /** A run that the budget would cut is not begun, but a shorter one may be. The first is begun in any case. */
+  async #begin(step: Step, job: Rehearsals): Promise<void> {
+    const { options, clock } = this.#setting;
+    if (this.#numbers.size > 0 && clock.elapsedMs + this.#estimateOf(step) > (options.budgetMs ?? Infinity)) return;
+    this.#numbers.set(step, this.#numbers.size + 1);
+    this.#tell(step, null);
+    await this.#attempt(step, job);
+  }
+
+  /** Runs a place again until its outcome is clear. */
+  async #settle(step: Step, job: Rehearsals): Promise<void> {
+    let result = this.#results.get(step);
+    if (result === undefined) return;
+    if (result.outcome === 'not-reached') {
+      // The quiet runs may have used the same partitions by chance.
+      if (step.place.offset === null && !step.isReplay) this.#widened.add(step);
+      result = await this.#attempt(step, job);
+    }
+    while (step.isReplay && !isBroken(result) && result.runs < REPLAYS) result = await this.#attempt(step, job);
+    for (let left = REPEATS; left > 0 && isUnproven(result); left -= 1) result = await this.#attempt(step, job);
+    this.#tell(step, gated([result], this.#setting.options)[0] ?? null);
+  }
+
+  #tell(step: Step, result: DrillResult | null): void {
+    const counts = { step: this.#numbers.get(step) ?? 0, steps: this.#plan.steps.length };
+    this.#setting.options.onProgress({ stage: 'fault', ...counts, id: result?.id ?? idOfStep(step), result });
+  }
+
+  async #attempt(planned: Step, job: Rehearsals): Promise<DrillResult> {
+    const { venue, options } = this.#setting;
+    const step = this.#widened.has(planned) ? { ...planned, place: { ...planned.place, partition: null } } : planned;
+    const { namings, outageMs } = this.#background;
+    const trial = await job.run(limitsOf(options, this.#quietMs), { step, namings, outageMs });
+    const [earlier, judged] = [this.#results.get(planned), judge(step, trial, this.#background)];
+    const isFirstBreak = isBroken(judged) && (earlier === undefined || !isBroken(earlier));
+    const traceFile = isFirstBreak ? (venue.traceOf?.(judged, trial, this.#background) ?? null) : null;
+    const result = earlier === undefined ? { ...judged, traceFile } : withRun(earlier, { ...judged, traceFile });
+    this.#results.set(planned, result);
+    venue.onReport?.(this.report(false));
+    return result;
+  }
 }
 
 function limitsOf({ timeoutMs, outageMs }: Options, quietMs: number): Limits {
   if (timeoutMs !== null) return { timeoutMs, patienceMs: Infinity };
   return { timeoutMs: TIMEOUT_MS + outageMs + 3 * quietMs, patienceMs: PATIENCE_MS + quietMs };
-}
-
-type Attempt = (step: Step) => Promise<DrillResult>;
-
-interface Tried {
-  readonly step: Step;
-  result: DrillResult;
-}
-
-async function tryAll(steps: readonly Step[], attempt: Attempt, { onProgress }: Options): Promise<Tried[]> {
-  const tried: Tried[] = [];
-  for (let step of steps) {
-    const progress = { stage: 'fault', step: tried.length + 1, steps: steps.length } as const;
-    onProgress({ ...progress, id: idOf(step.fault.name, step.place), result: null });
-    let result = await attempt(step);
-    if (result.outcome === 'not-reached') {
-      // The quiet runs may have used the same partitions by chance.
-      if (step.place.offset === null && !step.isReplay) step = { ...step, place: { ...step.place, partition: null } };
-      result = withRun(result, await attempt(step));
-    }
-    while (step.isReplay && !isBroken(result) && result.runs < REPLAYS) result = withRun(result, await attempt(step));
-    tried.push({ step, result });
-    onProgress({ ...progress, id: result.id, result });
-  }
-  return tried;
-}
-
-async function repeatFailures(all: readonly Tried[], attempt: Attempt, options: Options, endAt: number): Promise<void> {
-  const failures = all.filter(({ step, result }) => isBroken(result) && !step.isReplay);
-  const repeats = Array.from({ length: REPEATS }, () => failures).flat();
-  for (const [at, tried] of repeats.entries()) {
-    const { id, durationMs } = tried.result;
-    if (performance.now() + durationMs > endAt) continue;
-    options.onProgress({ stage: 'repeat', step: at + 1, steps: repeats.length, id, result: null });
-    tried.result = withRun(tried.result, await attempt(tried.step));
-  }
 }

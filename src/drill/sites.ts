@@ -15,6 +15,8 @@ export interface Visit {
 /** All visits of one client to one subject in a quiet run. */
 export interface Spot {
   readonly visits: readonly Visit[];
+  /** Of that whole run. */
+  readonly traffic: Traffic;
   /** Undefined: the subject is not a topic. */
   readonly topic: TopicInfo | undefined;
   /** Some of its keys, if it is compacted. */
@@ -27,6 +29,8 @@ export interface Site {
   readonly api: readonly string[];
   /** The member of `RequestFault` that selects the subject. */
   readonly subject: 'topic' | 'group' | 'transactionalId';
+  /** What shows how far a client has come. */
+  readonly progress: 'messages' | 'offsets' | 'requests';
   /** Why a fault of this site has no place. */
   readonly absence: string;
   visits(traffic: Traffic): Visit[];
@@ -42,6 +46,7 @@ interface NamedOffset {
 export const WRITES: Site = {
   api: ['Produce'],
   subject: 'topic',
+  progress: 'messages',
   absence: 'no client writes messages',
   visits: (traffic) =>
     writesOf(traffic)
@@ -53,6 +58,7 @@ export const WRITES: Site = {
 export const READS: Site = {
   api: ['Fetch'],
   subject: 'topic',
+  progress: 'offsets',
   absence: 'no client reads messages',
   visits: ({ requests }) =>
     requests.flatMap((request) =>
@@ -80,6 +86,7 @@ export const GROUP_READS: Site = {
 export const COMMITS: Site = {
   api: COMMIT_APIS,
   subject: 'group',
+  progress: 'offsets',
   absence: 'no client commits offsets',
   visits: ({ requests }) =>
     requests
@@ -92,6 +99,7 @@ export const COMMITS: Site = {
 export const TRANSACTION_COMMITS: Site = {
   api: ['EndTxn'],
   subject: 'transactionalId',
+  progress: 'requests',
   absence: 'no client commits a transaction',
   visits: ({ requests }) =>
     requests

@@ -11,6 +11,7 @@ import { seconds } from './words.js';
 export interface Trial {
   readonly end: 'passed' | 'failed' | 'timed-out';
   readonly output: string;
+  readonly outputFile?: string | undefined;
   readonly traffic: Traffic;
   /** Null: the fault did not strike. */
   readonly hit: Hit | null;
@@ -42,25 +43,33 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
   const shown = hasBroken
     ? seen
     : seen.filter(({ kind }) => outcome === 'passed' && ['harm', 'duplicates'].includes(kind));
-  const client = place.client === '' ? 'a client without an id' : `client ${place.client}`;
-  const subject = `${NOUNS[fault.site.subject]} ${place.subject}`;
   return {
     fault: fault.name,
     id,
     outcome,
-    description:
-      outcome === 'not-reached'
-        ? whyNotReached(trial)
-        : fault.describe({ client, subject, outage: seconds(background.outageMs) }),
+    description: outcome === 'not-reached' ? whyNotReached(trial) : descriptionOf(step, background.outageMs),
     evidence: shown.map(({ text }) => text),
+    hasEvidence: shown.some(({ kind }) => kind !== 'note'),
+    excused: null,
     permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen, outcome) : null,
     remedy: hasBroken ? remedyFor(step, seen) : null,
     output: trial.end === 'passed' ? '' : trial.output,
+    outputFile: trial.outputFile ?? null,
+    traceFile: null,
     replay: background.replayOf(id),
     runs: 1,
     failures: hasBroken ? 1 : 0,
     durationMs: Math.round(traffic.endedAt - traffic.startedAt),
   };
+}
+
+export function descriptionOf({ fault, place }: Step, outageMs: number): string {
+  const client = place.client === '' ? 'a client without an id' : `client ${place.client}`;
+  const subject = `${NOUNS[fault.site.subject]} ${place.subject}`;
+  const sentence = fault.describe({ client, subject, outage: seconds(outageMs) });
+  return place.moment === 'first'
+    ? sentence
+    : `${sentence} That was at ${place.moment === 'last' ? 'the last' : 'a middle'} message.`;
 }
 
 function outcomeOf({ fault }: Step, { end, hit, trouble, traffic }: Trial): DrillOutcome {
@@ -95,13 +104,14 @@ function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): Dril
 }
 
 export function resultOfGap({ fault, reason }: Gap): DrillResult {
-  const nothing = { evidence: [], permitted: null, remedy: null, output: '', replay: null };
+  const nothing = { evidence: [], hasEvidence: false, permitted: null, excused: null, remedy: null, replay: null };
   return {
     fault,
     id: fault,
     outcome: 'not-reached',
     description: reason,
     ...nothing,
+    ...{ output: '', outputFile: null, traceFile: null },
     runs: 0,
     failures: 0,
     durationMs: 0,

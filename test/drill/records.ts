@@ -54,13 +54,13 @@ export const QUIET = traffic([
 
 export function plan(
   quiet: QuietRuns,
-  given: { clients?: string[]; only?: string[]; skip?: string[] } = {},
+  given: { clients?: string[]; only?: string[]; skip?: string[]; isAll?: boolean } = {},
   brokers = 3,
 ): Plan {
-  const { clients = [], only = [], skip = [] } = given;
+  const { clients = [], only = [], skip = [], isAll = false } = given;
   const names = FAULTS.map(({ name }) => name);
   const choices = (texts: string[]): ReturnType<typeof readChoice>[] => texts.map((text) => readChoice(text, names));
-  return planDrill(FAULTS, quiet, { clients, only: choices(only), skip: choices(skip) }, brokers);
+  return planDrill(FAULTS, quiet, { clients, only: choices(only), skip: choices(skip), isAll }, brokers);
 }
 
 export function idsOf({ steps }: Plan): string[] {

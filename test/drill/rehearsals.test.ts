@@ -1,6 +1,7 @@
 /** The state of the cluster at the start of each run of a drill. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { WakingClock } from '../../src/drill/clock.js';
 import { Rehearsals } from '../../src/drill/rehearsals.js';
 import { withCluster } from '../support/clusters.js';
 
@@ -24,7 +25,7 @@ test('each run begins with the first topics, which its own reset deletes, and wi
       },
     };
     await cluster.topic('given').send('first');
-    const rehearsals = new Rehearsals(() => Promise.resolve(rig), new AbortController().signal);
+    const rehearsals = new Rehearsals(() => Promise.resolve(rig), new AbortController().signal, new WakingClock());
     for (let run = 0; run < 2; run += 1) await rehearsals.run({ timeoutMs: 120_000, patienceMs: Infinity }, null);
     assert.equal(seen, ['given', '', 'given', '']);
   }));

@@ -124,7 +124,18 @@ test('a test passes only if the fault struck and the client went on', () => {
 test('the text explains a failure, keeps escapes out of the terminal, and claims no more than was shown', () => {
   const failed = { ...judged('outage', [write(10, 'a', REFUSED, HIT)]), output: 'one\n\u001b]0;two' };
   const text = (result: DrillResult): string =>
-    reportText({ ok: true, results: [result], findings: [], durationMs: 1 });
+    reportText({
+      ok: true,
+      results: [result],
+      findings: [],
+      isComplete: true,
+      plan: [{ id: '', description: '', estimateMs: 0 }],
+      estimateMs: 0,
+      gone: [],
+      leftOut: [],
+      notTried: [],
+      durationMs: 1,
+    });
   for (const part of [failed.description, 'never sent again', failed.remedy, '| one', 'again outage:billing:bills']) {
     assert.match(text(failed), part ?? 'none');
   }

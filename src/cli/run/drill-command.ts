@@ -1,29 +1,41 @@
 /** `conclave drill`: its options and its help. Turns words into a request. */
 
 import { Option, type Command } from 'commander';
+import type { CommonDrillOptions } from '../../drill/report.js';
 import { usageError } from '../errors.js';
-import { outputOption, parseDuration, type OutputFormat } from '../options.js';
+import { countUpTo, outputOption, parseDuration, type OutputFormat } from '../options.js';
 import { commandWithCluster, testCommandOf, type ParsedRunOptions, type TestCommand } from './run-command.js';
 import { repeatable } from '../remote/verbs.js';
 
 export interface DrillRequest extends TestCommand {
   command: 'drill';
-  options: { client: string[]; only: string[]; skip: string[]; timeoutMs?: number; outageMs?: number };
+  options: Omit<CommonDrillOptions, 'signal' | 'onProgress' | 'known'>;
+  /** The file of known failures. */
+  known: { path: string; isUpdated: boolean } | null;
+  /** The folder for the results. */
+  report: string | null;
   output: OutputFormat;
   /** The options as they were typed, as far as a replay needs them. */
   kept: readonly string[];
 }
 
-interface ParsedDrillOptions extends ParsedRunOptions {
-  client?: string[];
-  only?: string[];
-  skip?: string[];
+interface ParsedDrillOptions
+  extends
+    ParsedRunOptions,
+    Pick<CommonDrillOptions, 'client' | 'only' | 'skip' | 'all' | 'plan' | 'jobs' | 'shard' | 'failOn'> {
   outage?: number;
+  budget?: number;
+  known?: string;
+  updateKnown?: boolean;
+  report?: string;
   output: OutputFormat;
 }
 
-/** A replay names its place itself, and a report must not contain the token. */
-const NOT_KEPT = ['client', 'only', 'skip', 'output', 'token'];
+/** A replay names its place itself and shows its failure, and a report must not contain the token. */
+const NOT_KEPT = [
+  ...['client', 'only', 'skip', 'all', 'plan', 'budget', 'jobs', 'shard'],
+  ...['fail-on', 'known', 'update-known', 'report', 'output', 'token'],
+];
 /** A drill empties its cluster for each run. */
 const OF_FOLDERS = ['data', 'durability', 'wipe'];
 const START_TIMEOUT_MS = 60_000;
@@ -33,6 +45,7 @@ Examples:
   $ conclave drill -- pytest tests/test_billing.py
   $ conclave drill --client billing --skip outage -- npm test
   $ conclave drill --only ack-lost:billing:bills -- npm test
+  $ conclave drill --budget 10m --fail-on harm --known drill.txt --report reports -- pytest
 
 Faults:
   ack-lost             a write takes effect, and its acknowledgement is lost
@@ -46,27 +59,50 @@ Faults:
   tombstone            a compacted input topic gets a key without a value
   end-txn-lost         a transaction is committed, and the response is lost
   transaction-expired  a transaction expires just before its commit
-  write-denied         a write gets an error that is not retried (only with --only)
+  write-denied         a write gets an error that is not retried (with --all)
+  offset-expired       retention passes the committed offset of a group (with --all)
 
 The command must pass without faults. It finds the brokers as with conclave run, and runs
-some twenty times, so drill one test and not a suite. Only Kafka is reset between runs.
+once for each place, which --plan lists. Only Kafka is reset between runs.
 A passed drill proves nothing beyond its faults.
 
 Exit codes:
-  0  no fault broke the test    2  wrong command line
-  1  a fault broke it           3  the drill could not be run, as with 124, 126 and 127`;
+  0  no failure counts         2  wrong command line
+  1  a fault broke the test    3  no fault struck, or the drill could not be run, as with 124, 126 and 127`;
 
-export function drillCommand(ask: (request: DrillRequest) => void): Command {
+function ownOptions(): Option[] {
   const repeated = repeatable((text) => text);
-  const command = commandWithCluster('drill', [
+  return [
     new Option('--client <id>', 'disturb only this client; * stands for any text; may be repeated').argParser(repeated),
     new Option('--only <fault>', 'inject only this fault, or an id from a report; may be repeated').argParser(repeated),
     new Option('--skip <fault>', 'leave out this fault, or an id from a report; may be repeated').argParser(repeated),
+    new Option('--all', 'also the optional faults, and each fault at a middle and at the last message'),
     new Option('--outage <duration>', 'how long writes fail in the fault outage (default: 4s)').argParser(
       parseDuration,
     ),
+    new Option('--plan', 'only list the places, with an estimate of their time'),
+    new Option('--budget <duration>', 'end after this time; each kind of fault comes once before any twice').argParser(
+      parseDuration,
+    ),
+    new Option('--jobs <count>', 'places to try side by side, each on its own cluster (default: 1)').argParser(
+      countUpTo(32),
+    ),
+    new Option('--shard <index/count>', 'try only this part of the plan, such as 2/4'),
+    new Option('--fail-on <what>', 'harm: permitted duplicates and delays pass (default: any)').choices([
+      'any',
+      'harm',
+    ]),
+    new Option('--known <file>', 'the failures in this file do not fail the drill'),
+    new Option('--update-known', 'write the failures of this drill to the file of --known'),
+    new Option('--report <folder>', 'keep the output of each run, JSON, JUnit XML and a trace of each failure'),
     outputOption(),
-  ]).description('run a passing test again under each fault of Kafka, and report which ones break it');
+  ];
+}
+
+export function drillCommand(ask: (request: DrillRequest) => void): Command {
+  const command = commandWithCluster('drill', ownOptions()).description(
+    'run a passing test again under each fault of Kafka, and report which ones break it',
+  );
   const kept: string[] = [];
   for (const option of command.options) {
     const name = option.name();
@@ -83,13 +119,28 @@ export function drillCommand(ask: (request: DrillRequest) => void): Command {
     const isTyped = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
     const ofFolder = OF_FOLDERS.find(isTyped);
     if (ofFolder !== undefined) throw usageError(`a drill empties its cluster for each run: remove --${ofFolder}`);
-    const { client = [], only = [], skip = [], outage, timeout, output } = options;
-    const drillOptions = {
-      ...{ client, only, skip },
-      ...(isTyped('timeout') && { timeoutMs: timeout }),
-      ...(outage !== undefined && { outageMs: outage }),
-    };
+    const { timeout, output, report = null } = options;
     const test = testCommandOf('drill', words, { nodes: 1, ...options, timeout: Math.max(timeout, START_TIMEOUT_MS) });
-    ask({ command: 'drill', ...test, options: drillOptions, output, kept });
+    const drillOptions = { ...drillOptionsOf(options), ...(isTyped('timeout') && { timeoutMs: timeout }) };
+    ask({ command: 'drill', ...test, options: drillOptions, known: knownOf(options), report, output, kept });
   });
+}
+
+function drillOptionsOf(options: ParsedDrillOptions): DrillRequest['options'] {
+  const { client, only, skip, all, plan, jobs, shard, failOn, outage: outageMs, budget: budgetMs } = options;
+  const ports = [
+    options.port,
+    options.listen?.port,
+    options.schemaRegistry === true ? 0 : options.schemaRegistry?.port,
+  ];
+  if ((jobs ?? 1) > 1 && ports.some(Boolean))
+    throw usageError('the clusters of --jobs cannot share a port: remove one of the two');
+  const given = Object.entries({ client, only, skip, all, plan, jobs, shard, failOn, outageMs, budgetMs });
+  return Object.fromEntries(given.filter(([, value]) => value !== undefined));
+}
+
+function knownOf({ known, updateKnown = false, plan = false }: ParsedDrillOptions): DrillRequest['known'] {
+  if (updateKnown && (known === undefined || plan))
+    throw usageError('--update-known needs --known FILE, and no --plan');
+  return known === undefined ? null : { path: known, isUpdated: updateKnown };
 }

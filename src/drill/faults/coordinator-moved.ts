@@ -18,6 +18,7 @@ const LATE = ['JoinGroup', 'OffsetFetch'];
 export const coordinatorMoved: Fault = {
   name: 'coordinator-moved',
   site: COMMITS,
+  takesMs: 2_000,
   needsBrokers: true,
   describe: ({ client, subject }) =>
     `The coordinator of ${subject} moved just before a commit of ${client}, and the next one loaded the group for half a second.`,

@@ -7,6 +7,7 @@ import { textIn } from '../traffic.js';
 export const evicted: Fault = {
   name: 'evicted',
   site: COMMITS,
+  takesMs: 2_000,
   obstacle: ({ visits }) =>
     visits.some(({ request }) => textIn(request, 'memberId') !== '') ? null : 'no commit names a member of its group',
   describe: ({ client, subject }) =>

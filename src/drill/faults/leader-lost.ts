@@ -10,6 +10,7 @@ const LAST_RESPONSE_MS = 150;
 export const leaderLost: Fault = {
   name: 'leader-lost',
   site: WRITES,
+  takesMs: 1_000,
   choosesPartition: true,
   needsBrokers: true,
   describe: ({ client, subject }) =>

@@ -6,6 +6,7 @@ import { endTxnLost } from './end-txn-lost.js';
 import { evicted } from './evicted.js';
 import { leaderLost } from './leader-lost.js';
 import { leaderMoved } from './leader-moved.js';
+import { offsetExpired } from './offset-expired.js';
 import { outage } from './outage.js';
 import { rebalance } from './rebalance.js';
 import { tombstone } from './tombstone.js';
@@ -21,6 +22,7 @@ export const FAULTS: readonly Fault[] = [
   outage,
   writeDenied,
   evicted,
+  offsetExpired,
   rebalance,
   coordinatorMoved,
   tombstone,

@@ -7,6 +7,7 @@ import { refusalAt } from './refusal.js';
 export const outage: Fault = {
   name: 'outage',
   site: WRITES,
+  takesMs: 'outage',
   describe: ({ client, subject, outage: time }) => `All writes of ${client} to ${subject} failed for ${time}.`,
   remedy:
     'Read the delivery report of every message. When one has failed, send it again or stop, and do not commit the input that led to it.',

@@ -3,8 +3,9 @@
  * partitions. Without the pause, a small test gets all messages at once and has finished before the rebalance.
  */
 import type { Caught, Fault, Scene, Sprung } from '../fault.js';
+import { LATER_MOMENTS, type Moment } from '../moments.js';
 import { hasReadOn } from '../recovery.js';
-import { GROUP_READS } from '../sites.js';
+import { GROUP_READS, type Spot } from '../sites.js';
 
 /** In this time the consumer passes the first message on to the service. */
 const HANDING_MS = 50;
@@ -12,6 +13,9 @@ const HANDING_MS = 50;
 export const rebalance: Fault = {
   name: 'rebalance',
   site: GROUP_READS,
+  takesMs: 5_000,
+  moments: (spot) =>
+    LATER_MOMENTS.filter((moment, at) => countBefore(spot, moment) > countBefore(spot, at === 0 ? 'first' : 'middle')),
   obstacle: ({ messages }) =>
     Math.max(...messages.values()) > 1
       ? null
@@ -42,10 +46,24 @@ export const rebalance: Fault = {
   hasRecovered: hasReadOn,
 };
 
-function pauseAfterFirst({ cluster }: Scene, { clientId, subject, partitions }: Caught): Promise<Sprung['handle']> {
+/** How many messages of a partition are delivered before the pause. */
+function countBefore({ messages }: Spot, moment: Moment): number {
+  const most = Math.max(...messages.values());
+  return { first: 1, middle: Math.floor(most / 2), last: most - 1 }[moment];
+}
+
+function pauseAfterFirst(
+  { cluster, spot, moment }: Scene,
+  { clientId, subject, partitions }: Caught,
+): Promise<Sprung['handle']> {
   const first = Math.min(...partitions.filter(({ topic }) => topic === subject).map(({ offset }) => offset ?? 0));
   const client = clientId === null ? {} : { clientId };
-  return cluster.disturbRequests({ ...client, topic: subject, endFetchAt: first + 1, count: Infinity });
+  return cluster.disturbRequests({
+    ...client,
+    topic: subject,
+    endFetchAt: first + countBefore(spot, moment),
+    count: Infinity,
+  });
 }
 
 /** A Fetch names no group. These are the groups that read the topic and have a member with its client id. */

@@ -24,7 +24,7 @@ export const tombstone: Fault = {
     };
     // The tombstones precede the test's own messages. Otherwise the test could pass before the service crashes.
     let writing: Promise<void> | undefined;
-    scene.onTopic((topic, count) => (writing = write(topic, [...Array(count).keys()])));
+    if (scene.moment === 'first') scene.onTopic((topic, count) => (writing = write(topic, [...Array(count).keys()])));
     await scene.strike({
       async hold({ subject, partitions }) {
         await writing;

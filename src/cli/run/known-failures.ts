@@ -1,0 +1,40 @@
+/** The file of a drill's known failures: an id on each line, and comments on lines that begin with `#`. */
+import { existsSync, writeFileSync } from 'node:fs';
+import { FAULTS } from '../../drill/faults/list.js';
+import { fails } from '../../drill/gate.js';
+import { readChoice } from '../../drill/places.js';
+import type { DrillReport } from '../../drill/report.js';
+import { messageOf } from '../../errors.js';
+import { usageError } from '../errors.js';
+import { readTextFile } from '../input/text-file.js';
+
+const HEADING = '# Failures that conclave drill --known lets pass. Mend them, and then remove their lines.';
+
+export interface KnownFailures {
+  readonly ids: string[];
+  /** Adds the new failures and removes those that are gone. Comments stay. Returns how many it has added. */
+  update(report: DrillReport): number;
+}
+
+/** Rejects with a usage `CommandError`. `mayLack`: the drill is about to write it. */
+export async function readKnownFailures(path: string, mayLack: boolean): Promise<KnownFailures> {
+  if (!mayLack && !existsSync(path)) throw usageError(`there is no file ${path}; --update-known writes it`);
+  const text = existsSync(path) ? await readTextFile(path) : HEADING;
+  const lines = text.trimEnd().split(/\r\n?|\n/);
+  const names = FAULTS.map(({ name }) => name);
+  const ids = lines.flatMap((line, at) => {
+    try {
+      return /^\s*(#|$)/.test(line) ? [] : [readChoice(line.trim(), names).text];
+    } catch (error) {
+      throw usageError(`${path}:${at + 1}: ${messageOf(error)}`);
+    }
+  });
+  return {
+    ids,
+    update({ results, gone }) {
+      const added = results.filter(fails).map(({ id }) => id);
+      writeFileSync(path, `${[...lines.filter((line) => !gone.includes(line.trim())), ...added].join('\n')}\n`);
+      return added.length;
+    },
+  };
+}

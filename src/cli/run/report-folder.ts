@@ -1,0 +1,86 @@
+/** The files that outlast a drill: the whole output of each run, and with `--report` the report and the traces. */
+import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join, resolve } from 'node:path';
+import { causeOf } from '../../system-errors.js';
+import { usageError } from '../errors.js';
+
+/** Only these are deleted when the folder is used again. */
+const OWN_FILE = /^(?:report\.json|junit\.xml|trace\.html|(?:run|trace)-\d+-.*\.(?:log|html))$/;
+const MAX_NAME_LENGTH = 100;
+/** A line is hidden as a whole, unless it is longer than this. */
+const MAX_LINE_LENGTH = 1024 * 1024;
+
+export interface RunLog {
+  readonly path: string;
+  /** Returns the function that takes the text of one stream. Null ends the stream. */
+  stream(): (text: string | null) => void;
+}
+
+export class ReportFolder {
+  /** The user has named it. Otherwise it is a temporary one, which keeps only what a result refers to. */
+  readonly isKept: boolean;
+  readonly path: string;
+  readonly #counts = { run: 0, trace: 0 };
+
+  /** Throws a usage `CommandError`. */
+  constructor(named: string | null) {
+    this.isKept = named !== null;
+    try {
+      this.path = named === null ? mkdtempSync(join(tmpdir(), 'conclave-drill-')) : resolve(named);
+      mkdirSync(this.path, { recursive: true });
+      this.#remove((name) => OWN_FILE.test(name));
+      writeFileSync(join(this.path, '.conclave'), '');
+      rmSync(join(this.path, '.conclave'));
+    } catch (error) {
+      throw usageError(`cannot write to ${named ?? tmpdir()}: ${causeOf(error)}`);
+    }
+  }
+
+  /** A name for a file about this place, which any file system and any store of artifacts takes. */
+  nameFor(kind: 'run' | 'trace', id: string): string {
+    const number = String((this.#counts[kind] += 1)).padStart(3, '0');
+    return `${kind}-${number}-${id.replace(/[^\w.]+/g, '-').slice(0, MAX_NAME_LENGTH)}.${kind === 'run' ? 'log' : 'html'}`;
+  }
+
+  /** The file is whole at every moment, also if the process is killed. Returns its path. */
+  write(name: string, text: string): string {
+    const path = join(this.path, name);
+    writeFileSync(`${path}.new`, text);
+    renameSync(`${path}.new`, path);
+    return path;
+  }
+
+  /** `onText` gets what is written. */
+  openLog(id: string, hide: (text: string) => string, onText: (text: string) => void): RunLog {
+    const path = this.write(this.nameFor('run', id), '');
+    const stream = (): ((text: string | null) => void) => {
+      let rest = '';
+      return (text) => {
+        const all = rest + (text ?? '');
+        const end = text === null || all.length > MAX_LINE_LENGTH ? all.length : all.lastIndexOf('\n') + 1;
+        rest = all.slice(end);
+        if (end === 0) return;
+        const hidden = hide(all.slice(0, end));
+        onText(hidden);
+        try {
+          appendFileSync(path, hidden);
+        } catch {
+          // A full disk must not end the drill, whose report still has the end of the output.
+        }
+      };
+    };
+    return { path, stream };
+  }
+
+  /** `needed`: the paths that the report names. */
+  close(needed: readonly unknown[]): void {
+    if (this.isKept) return;
+    this.#remove((name) => !needed.includes(join(this.path, name)));
+    if (readdirSync(this.path).length === 0) rmSync(this.path, { recursive: true });
+  }
+
+  #remove(isMeant: (name: string) => boolean): void {
+    for (const name of readdirSync(this.path).filter(isMeant)) rmSync(join(this.path, name), { force: true });
+  }
+}

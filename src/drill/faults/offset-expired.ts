@@ -1,0 +1,65 @@
+/**
+ * Retention passes the committed offset of a group, whose member then starts from it. It exposes consumers that are stuck
+ * at OFFSET_OUT_OF_RANGE, or jump to the end. Only a message that the group has finished is deleted, so nothing need be lost.
+ */
+import type { Caught, Fault } from '../fault.js';
+import { hasReadOn } from '../recovery.js';
+import { COMMITS, type Spot } from '../sites.js';
+import { textIn } from '../traffic.js';
+import { evicted } from './evicted.js';
+
+/** A second message remains, after which the consumer commits again. */
+const LEAST_OFFSET = 2;
+
+export const offsetExpired: Fault = {
+  name: 'offset-expired',
+  site: COMMITS,
+  isOptional: true,
+  takesMs: evicted.takesMs ?? 0,
+  obstacle: (spot) => evicted.obstacle?.(spot) ?? (topicsOf(spot).length > 0 ? null : NO_TOPIC),
+  describe: ({ client, subject }) =>
+    `Retention deleted the message at the committed offset of ${subject}, and ${client} had to start from that offset.`,
+  remedy: 'Set auto.offset.reset=earliest, or handle OFFSET_OUT_OF_RANGE by going on from the oldest message.',
+  async inject(scene) {
+    const { cluster, store, spot } = scene;
+    const others = new Set(readByOthers(spot));
+    const partitionsOf = ({ api, partitions }: Caught): Caught['partitions'] =>
+      partitions.filter(
+        ({ topic, offset }) => api === 'OffsetCommit' && (offset ?? 0) >= LEAST_OFFSET && !others.has(topic),
+      );
+    await scene.strike({
+      when: (request) => textIn(request, 'memberId') !== '' && partitionsOf(request).length > 0,
+      async hold(request) {
+        const [{ topic, partition } = { topic: '', partition: 0 }] = partitionsOf(request);
+        const { subject: groupId } = request;
+        const member = {
+          memberId: textIn(request, 'memberId'),
+          generation: Number(request.request['generationIdOrMemberEpoch']),
+        };
+        await store.groups.commitOffsets({ groupId, ...member, offsets: [{ topic, partition, offset: 0 }] });
+        await cluster.topic(topic).empty({ partition, before: 1 });
+        await cluster.evictMember(groupId, member.memberId);
+      },
+    });
+  },
+  hasRecovered: hasReadOn,
+};
+
+const NO_TOPIC = 'no group commits two messages of a partition, outside a transaction, that it alone reads';
+
+function topicsOf(spot: Spot): string[] {
+  const others = readByOthers(spot);
+  const commits = spot.visits.flatMap(({ request }) => (request.api === 'OffsetCommit' ? request.commits : []));
+  return commits
+    .filter(({ topic, offset }) => offset >= LEAST_OFFSET && !others.includes(topic))
+    .map(({ topic }) => topic);
+}
+
+/** The deleted message could be one that another reader still needs. */
+function readByOthers({ visits: [first], traffic }: Spot): string[] {
+  return traffic.requests.flatMap((request) => {
+    if (request.commits.length > 0)
+      return textIn(request, 'groupId') === first?.subject ? [] : request.commits.map(({ topic }) => topic);
+    return request.clientId === first?.request.clientId ? [] : request.delivered.map(({ topic }) => topic);
+  });
+}

@@ -1,0 +1,25 @@
+/** What a drill leaves untried, so that nobody takes a green one for more than it is. */
+import type { Options } from './options.js';
+import type { Plan } from './plan.js';
+import { counted } from './words.js';
+
+/** One sentence each. `own`: how many places of the plan belong to this shard. */
+export function notTried({ steps, unchosen }: Plan, own: number, { selection, shard }: Options): string[] {
+  const namesOf = (isOptional: boolean): string =>
+    [
+      ...new Set(
+        unchosen.filter(({ fault }) => (fault.isOptional === true) === isOptional).map(({ fault }) => fault.name),
+      ),
+    ].join(', ');
+  const [usual, optional] = [namesOf(false), selection.isAll ? '' : namesOf(true)];
+  const sentences = [
+    [own < steps.length, `${counted(steps.length - own, 'place')} of the other ${counted(shard.count - 1, 'shard')}.`],
+    [usual !== '', `Places of ${usual} that the options leave out.`],
+    [
+      !selection.isAll,
+      `${optional === '' ? 'F' : `${optional}, and f`}aults at a middle and at the last message: --all tries them.`,
+    ],
+    [true, 'Several faults at once, and the failure of anything but Kafka.'],
+  ] as const;
+  return sentences.filter(([applies]) => applies).map(([, sentence]) => sentence);
+}

@@ -1,0 +1,69 @@
+/** Checks the options of a drill, and fills in the defaults. */
+import { invalid } from '../errors.js';
+import { readFlag } from '../store/options.js';
+import { integer, MAX_DELAY_MS, signalOption } from '../store/start-options.js';
+import { FAULTS } from './faults/list.js';
+import { readChoice } from './places.js';
+import type { Selection } from './plan.js';
+import type { CommonDrillOptions, DrillProgress } from './report.js';
+
+export interface Options {
+  readonly selection: Selection;
+  readonly timeoutMs: number | null;
+  readonly outageMs: number;
+  readonly isPlan: boolean;
+  readonly budgetMs: number | null;
+  readonly jobs: number;
+  /** Counts from 1. */
+  readonly shard: { readonly index: number; readonly count: number };
+  readonly failOn: 'any' | 'harm';
+  readonly known: readonly string[];
+  readonly signal: AbortSignal;
+  readonly onProgress: (progress: DrillProgress) => void;
+}
+
+export const OPTION_NAMES: readonly (keyof CommonDrillOptions)[] = [
+  ...(['client', 'only', 'skip', 'all', 'timeoutMs', 'outageMs', 'plan', 'budgetMs', 'jobs', 'shard'] as const),
+  ...(['failOn', 'known', 'signal', 'onProgress'] as const),
+];
+export const QUIET_TIMEOUT_MS = 600_000;
+const OUTAGE_MS = 4_000;
+const MAX_JOBS = 32;
+
+/** Throws `InvalidArgument`. */
+export function readOptions(given: CommonDrillOptions): Options {
+  const { onProgress = () => undefined, failOn = 'any' } = given;
+  if (typeof onProgress !== 'function') throw invalid('onProgress must be a function');
+  if (!['any', 'harm'].includes(failOn)) throw invalid("failOn must be 'any' or 'harm'");
+  const names = FAULTS.map(({ name }) => name);
+  const choices = (option: 'only' | 'skip'): Selection['only'] =>
+    textsIn(given[option], option).flatMap((text) => text.split(',').map((each) => readChoice(each, names)));
+  const time = (option: 'timeoutMs' | 'budgetMs'): number | null =>
+    given[option] === undefined ? null : integer(given[option], option, 0, [1, MAX_DELAY_MS]);
+  const [clients, isAll] = [textsIn(given.client, 'client'), readFlag(given, 'all')];
+  return {
+    selection: { clients, only: choices('only'), skip: choices('skip'), isAll },
+    timeoutMs: time('timeoutMs'),
+    outageMs: integer(given.outageMs, 'outageMs', OUTAGE_MS, [1, QUIET_TIMEOUT_MS]),
+    isPlan: readFlag(given, 'plan'),
+    budgetMs: time('budgetMs'),
+    jobs: integer(given.jobs, 'jobs', 1, [1, MAX_JOBS]),
+    shard: readShard(given.shard),
+    known: textsIn(given.known, 'known'),
+    signal: signalOption(given.signal) ?? new AbortController().signal,
+    ...{ failOn, onProgress },
+  };
+}
+
+function textsIn(given: unknown = [], option: string): string[] {
+  const list: unknown[] = Array.isArray(given) ? given : [given];
+  if (list.every((each) => typeof each === 'string')) return list;
+  throw invalid(`${option} must be a text or a list of texts`);
+}
+
+function readShard(text: unknown = '1/1'): Options['shard'] {
+  const [index = 0, count = 0] =
+    typeof text === 'string' && /^\d{1,4}\/\d{1,4}$/.test(text) ? text.split('/').map(Number) : [];
+  if (index < 1 || index > count) throw invalid('shard must be like 2/4, for the second of four');
+  return { index, count };
+}

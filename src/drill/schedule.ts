@@ -1,0 +1,51 @@
+/** Which places of a plan this drill tries, in which order, and how long that takes. */
+import { FAULTS } from './faults/list.js';
+import { LATER_MOMENTS } from './moments.js';
+import type { Options } from './options.js';
+import { idOf } from './places.js';
+import type { Plan, Step } from './plan.js';
+
+/** A reset, the collection of the record, and a client's first retry. */
+const RUN_OVERHEAD_MS = 500;
+
+/**
+ * Each machine makes its own plan, and plans can differ by chance. So the shard of a place follows from its names alone,
+ * and not from its position. The faults of one client and subject go to the shards in turn.
+ */
+export function shardOf(plan: Plan, { index, count }: Options['shard']): Plan {
+  const { steps, gaps } = plan;
+  const turnOf = (fault: string): number => FAULTS.findIndex(({ name }) => name === fault);
+  const isOwn = (turn: number): boolean => turn % count === index - 1;
+  const hashOf = (text: string): number => Buffer.from(text).reduce((hash, byte) => (hash * 31 + byte) % 1_000_003, 0);
+  return {
+    ...plan,
+    steps: steps.filter(({ fault, place: { client, subject, moment } }) =>
+      isOwn(
+        hashOf(`${client}:${subject}`) + FAULTS.indexOf(fault) + LATER_MOMENTS.findIndex((each) => each === moment) + 1,
+      ),
+    ),
+    gaps: gaps.filter(({ fault }) => isOwn(turnOf(fault))),
+  };
+}
+
+/** The first round has one place of each kind of fault. The rest also takes the kinds in turn. */
+export function inRounds(steps: readonly Step[]): [first: Step[], rest: Step[]] {
+  const counts = new Map<string, number>();
+  const ranked = steps.map((step) => {
+    const round = counts.get(step.fault.name) ?? 0;
+    counts.set(step.fault.name, round + 1);
+    return { step, round };
+  });
+  const ordered = ranked.sort((one, other) => one.round - other.round).map(({ step }) => step);
+  return [ordered.slice(0, counts.size), ordered.slice(counts.size)];
+}
+
+/** For a run that passes. */
+export function estimateOf({ fault }: Step, quietMs: number, outageMs: number): number {
+  const { takesMs = 0 } = fault;
+  return Math.round(quietMs + RUN_OVERHEAD_MS + (takesMs === 'outage' ? outageMs : takesMs));
+}
+
+export function idOfStep({ fault, place }: Step): string {
+  return idOf(fault.name, place);
+}
