@@ -155,6 +155,8 @@ export interface ArrivedRequest {
   readonly clientId: string | null;
   /** Identifies the connection in the whole cluster. */
   readonly connection: string;
+  /** The name of the listener at which it arrived. */
+  readonly listener: string;
   /** The request with Kafka's names of its fields. Bytes are replaced by their number. */
   readonly request: Readonly<Record<string, unknown>>;
 }

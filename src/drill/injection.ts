@@ -111,11 +111,12 @@ export class Injection implements Scene {
   }
 
   mark({ request, handle }: Sprung, group: string | null): void {
-    const { broker, clientId, subject } = request;
+    const { broker, clientId, listener, subject } = request;
     // A Fetch may have waited for long.
     const at = request.api === 'Fetch' ? Date.now() : request.at;
     const { tombstones } = this;
-    this.hit = { at, faultId: handle.id, broker, clientId, subject, group, tombstones, overAt: null, killedAt: null };
+    const later = { overAt: null, killedAt: null, ended: [] };
+    this.hit = { at, faultId: handle.id, broker, clientId, listener, subject, group, tombstones, ...later };
   }
 
   markKilled(): void {

@@ -21,6 +21,7 @@ export interface Hit {
   readonly faultId: number;
   readonly broker: number;
   readonly clientId: string | null;
+  readonly listener: string;
   /** The topic, group or transactional id under its name in this run. */
   readonly subject: string;
   /** The group whose member was disturbed. Null: the fault was not about a member. */
@@ -31,6 +32,8 @@ export interface Hit {
   readonly overAt: number | null;
   /** When the broker was killed. What it had written since the hit had reached no follower. */
   readonly killedAt: number | null;
+  /** When an instance of the service was killed, had exited after SIGTERM, or was frozen. Empty for a fault of Kafka. */
+  readonly ended: readonly { readonly at: number; readonly how: 'killed' | 'stopped' | 'frozen' }[];
 }
 
 export interface Aftermath extends Traffic {

@@ -8,7 +8,12 @@ import type { Request } from '../../src/kafka/protocol/frames.js';
 
 export function createDisturbing(broker: Broker) {
   const clients = new DisturbedClients(broker, () => undefined);
-  const connection = { id: 'only', isClosed: false, close: () => undefined };
+  const connection = {
+    id: 'only',
+    entrance: { listener: 'PLAINTEXT', localHost: '' },
+    isClosed: false,
+    close: () => undefined,
+  };
   return {
     async disturb(fault: RequestFault): Promise<void> {
       clients.disturb([{ ...(await readFault(fault)).disturbance, id: 1 }], false);

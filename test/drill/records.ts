@@ -10,7 +10,7 @@ type Batch = ClientRequest['batches'][number];
 export function request(at: number, api: string, more: Partial<ClientRequest> = {}): ClientRequest {
   const arrival = { at, api, broker: 1, version: 1, clientId: 'billing', connection: '1', request: { groupId: 'g' } };
   const answer = { answer: {}, answeredAt: at, fault: null, closed: false, error: null };
-  return { ...arrival, ...answer, batches: [], delivered: [], commits: [], ...more };
+  return { ...arrival, listener: 'PLAINTEXT', ...answer, batches: [], delivered: [], commits: [], ...more };
 }
 
 /** Each letter is a message. */

@@ -24,7 +24,19 @@ function judged(
   const { subject } = step.place;
   const at = requests.find((each) => each.fault === 1)?.at ?? 0;
   const who = { faultId: 1, broker: 1, clientId: 'billing', subject, group: subject === 'g' ? 'g' : null };
-  const hit = more.hit === null ? null : { ...who, at, overAt: at, killedAt: null, tombstones: new Map(), ...more.hit };
+  const hit =
+    more.hit === null
+      ? null
+      : {
+          ...who,
+          listener: 'PLAINTEXT',
+          ended: [],
+          at,
+          overAt: at,
+          killedAt: null,
+          tombstones: new Map(),
+          ...more.hit,
+        };
   const trial = { end: more.end ?? 'failed', output: 'wrong', traffic: traffic(requests, more.at), hit, trouble: null };
   return judge(step, trial, { quiet: QUIET, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
 }

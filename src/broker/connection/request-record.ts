@@ -28,7 +28,7 @@ export interface Call {
   readonly request: Request;
   /** Unix ms. */
   readonly at: number;
-  readonly connection: Pick<Connection, 'id' | 'isClosed' | 'close'>;
+  readonly connection: Pick<Connection, 'id' | 'entrance' | 'isClosed' | 'close'>;
   /** The id of the fault that has hit it. */
   fault: number | null;
   /** The response of its handler, before a fault has changed it. Null: the request has had no effect yet. */
@@ -123,7 +123,7 @@ export class RequestLog implements ConnectionObserver<Call> {
 
 export function describeArrival(broker: Broker, { request, at, connection }: Call): ArrivedRequest {
   const { version, clientId } = request.header;
-  const sender = { version, clientId, connection: connection.id };
+  const sender = { version, clientId, connection: connection.id, listener: connection.entrance.listener };
   return { at, broker: broker.options.id, api: request.api.name, ...sender, request: plain(request.message) as Values };
 }
 

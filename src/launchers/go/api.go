@@ -214,6 +214,7 @@ type CaughtRequest struct {
 	Version    int               `json:"version"`
 	ClientID   string            `json:"clientId"`
 	Connection string            `json:"connection"`
+	Listener   string            `json:"listener"`
 	Request    map[string]any    `json:"request"`
 	Partitions []CaughtPartition `json:"partitions"`
 }
@@ -227,6 +228,7 @@ type ClientRequest struct {
 	Version    int            `json:"version"`
 	ClientID   string         `json:"clientId"`
 	Connection string         `json:"connection"`
+	Listener   string         `json:"listener"`
 	Request    map[string]any `json:"request"`
 	Answer     map[string]any `json:"answer"`
 	// Milliseconds since 1970.

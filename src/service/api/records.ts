@@ -275,6 +275,7 @@ const arrived = {
   version: whole,
   clientId: textOrNull,
   connection: text,
+  listener: text,
   request: object,
 };
 

@@ -224,6 +224,7 @@ class CaughtRequest:
     version: int
     client_id: str | None
     connection: str
+    listener: str
     request: dict[str, Any]
     partitions: list[CaughtPartition]
 
@@ -237,6 +238,7 @@ class ClientRequest:
     version: int
     client_id: str | None
     connection: str
+    listener: str
     request: dict[str, Any]
     answer: dict[str, Any] | None
     answered_at: int
