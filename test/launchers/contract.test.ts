@@ -96,7 +96,7 @@ test('the baseline of a given cluster is its state before the command, with the 
 
 test('options that a given cluster does not meet are refused with the flags that would', () =>
   withGiven('--topic=a:2 --set=num.partitions=4', null, async ({ variables }) => {
-    const settings = { 'num.partitions': 4, 'auto.create.topics.enable': true, 'message.max.bytes': 9 };
+    const settings = { 'num.partitions': 4, 'auto.create.topics.enable': true, 'log.dir': 'x', 'message.max.bytes': 9 };
     const refusals = [
       await refusalOf(variables, { brokers: 2, strict: true, settings }),
       await refusalOf(variables, { topics: ['a:3'] }),
@@ -105,6 +105,13 @@ test('options that a given cluster does not meet are refused with the flags that
     assert.match(refusals[0] ?? '', /start it with --brokers 2, with --strict, with --set message.max.bytes=9\n$/);
     assert.match(refusals[1] ?? '', 'without its own topic a');
     assert.match(refusals[2] ?? '', 'give --nodes to that command');
+  }));
+
+test('on a given cluster, a topic without a number has the partitions that the launcher is told, not its default', () =>
+  withGiven('--set=num.partitions=4', null, async ({ variables }) => {
+    const given = await launch(variables, { topics: ['a'], arguments: ['--prefer=num.partitions=2'] });
+    assert.equal([given.partitions, await topicsAt(given)], [4, ['a:4']]);
+    await given.leave();
   }));
 
 test('under run, a second worker gets a second cluster with the same options, which ends with the first', async () => {

@@ -23,6 +23,8 @@ export interface Launched {
   bootstrapServers: string;
   schemaRegistryUrl: string | null;
   caCertificate: string | null;
+  /** Of a topic that names no number. */
+  partitions: number;
   /** It belongs to `run` or `drill`. */
   isGiven: boolean;
   /** Those of `conclave run`, for this cluster. */
@@ -47,14 +49,17 @@ interface Stock {
 
 /** The launcher of a worker that has just ended may still be returning its cluster. */
 const RETURN_MS = 2_000;
+/** A launcher's own cluster ignores these settings too. */
+const FOLDERS = ['log.dir', 'log.dirs'];
 const ONE_AT_A_TIME =
   'run one test process at a time (pytest without -n, go test -p 1 without t.Parallel, Maven with forkCount=1)';
 
 export function launchedOf(served: ServedCluster, naming: Naming, isGiven: boolean): Launched {
-  const { bootstrapServers, schemaRegistryUrl = null, caCertificate = null } = served.cluster;
+  const { bootstrapServers, schemaRegistryUrl = null, caCertificate = null, topicDefaults } = served.cluster;
+  const { partitions = 1 } = topicDefaults;
   return {
     ...{ url: served.url, token: naming.cluster.token, bootstrapServers: bootstrapServers.join() },
-    ...{ schemaRegistryUrl, caCertificate, isGiven, variables: variablesFor(served, naming) },
+    ...{ schemaRegistryUrl, caCertificate, partitions, isGiven, variables: variablesFor(served, naming) },
   };
 }
 
@@ -190,6 +195,7 @@ async function checkOptions(cluster: Cluster, wanted: Wanted, started: ClusterRe
   const [first = 0] = cluster.brokerIds;
   const shown = Object.keys(settings).length === 0 ? [] : await cluster.broker(first).settings();
   const holds = ([name, value]: readonly [string, unknown]): boolean =>
+    FOLDERS.includes(name) ||
     shown.some((setting) => setting.key === name && (setting.isIgnored || setting.value === value)) ||
     (started.kafka.set ?? []).some((pair) => pair[0] === name && pair[1] === value);
   // A value may be a password.

@@ -90,7 +90,7 @@ class HelpersTest {
     @RepeatedTest(2)
     void eachTestBeginsWithTheBaseline(KafkaCluster own) {
       assertSame(cluster, own);
-      assertEquals(2, cluster.listPartitions().size());
+      assertEquals(List.of(2, 2), List.of(cluster.listPartitions().size(), cluster.getPartitionsPerTopic()));
       assertEquals(List.of(), cluster.topic("kept").messages());
       cluster.topic("kept").send("left over");
       assertEquals(2, cluster.createTopic("other").numPartitions());

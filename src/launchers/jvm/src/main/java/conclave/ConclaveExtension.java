@@ -62,17 +62,14 @@ final class ConclaveExtension implements BeforeEachCallback, ParameterResolver {
   /** First returns a cluster of conclave run or drill that an earlier class has borrowed. */
   static synchronized KafkaCluster start(ConclaveTest test, UnaryOperator<String> resolve) {
     SHARED.values().stream().filter(KafkaCluster::isGiven).forEach(KafkaCluster::close);
-    int partitions = test.partitions() == 0 ? 2 : test.partitions();
-    var words = new ArrayList<>(List.of(test.partitions() == 0 ? "--prefer" : "--set", "num.partitions=" + partitions));
+    var words = new ArrayList<>(List.of("--prefer=num.partitions=2"));
+    if (test.partitions() != 0) words.add("--set=num.partitions=" + test.partitions());
     if (test.brokers() != 0) words.add("--brokers=" + test.brokers());
     if (!test.strict()) words.add("--no-strict");
     if (test.schemaRegistry()) words.add("--schema-registry");
-    for (String topic : Stream.of(test.topics()).map(resolve).toList()) {
-      words.add("--topic=" + (topic.contains(":") ? topic : topic + ":" + partitions));
-    }
-    for (String line : Stream.of(test.brokerProperties()).map(resolve).toList()) {
-      if (!line.isBlank()) words.add("--set=" + line);
-    }
+    for (String topic : test.topics()) words.add("--topic=" + resolve.apply(topic));
+    Stream.of(test.brokerProperties()).map(resolve).filter(line -> !line.isBlank())
+        .forEach(line -> words.add("--set=" + line));
     words.addAll(List.of(test.arguments()));
     return KafkaCluster.start(options -> options.arguments(words.toArray(String[]::new)));
   }

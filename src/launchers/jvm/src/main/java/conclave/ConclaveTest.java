@@ -19,7 +19,7 @@ public @interface ConclaveTest {
   /** These exist in every test. */
   String[] topics() default {};
 
-  /** Of these topics, and of those that clients create. Default: 2, as with EmbeddedKafka. */
+  /** Of these topics, and of those that clients create. Default: 2, or what conclave run or drill has. */
   int partitions() default 0;
 
   /** Settings of the brokers, each as NAME=VALUE. */

@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 /** A running cluster. It ends with {@link #close}, or with this JVM. */
 public final class KafkaCluster extends Api.ClusterCalls implements AutoCloseable {
   record Launched(String url, String token, String bootstrapServers, String schemaRegistryUrl, String caCertificate,
-      boolean isGiven, Map<String, String> variables) {}
+      int partitions, boolean isGiven, Map<String, String> variables) {}
 
   private final Process process;
   private final Launched launched;
@@ -52,6 +52,9 @@ public final class KafkaCluster extends Api.ClusterCalls implements AutoCloseabl
 
   /** The addresses for a Kafka client, separated by commas. */
   public String bootstrapServers() { return launched.bootstrapServers; }
+
+  /** Of a topic that names no number. It has the name that it has in Spring's EmbeddedKafkaBroker. */
+  public int getPartitionsPerTopic() { return launched.partitions; }
 
   /** Null without a registry. */
   public String schemaRegistryUrl() { return launched.schemaRegistryUrl; }

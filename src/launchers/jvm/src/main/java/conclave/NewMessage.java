@@ -2,17 +2,15 @@ package conclave;
 
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
 /** A message to send. Strings and bytes are written as they are, and maps, lists and numbers as JSON. */
-public final class NewMessage {
+public final class NewMessage extends Options {
   private final Map<String, List<byte[]>> headers = new LinkedHashMap<>();
-  final Map<String, Object> members = new HashMap<>(Map.of("headersBase64", headers));
 
-  private NewMessage() { members.put("value", null); }
+  private NewMessage() { with("value", null).with("headersBase64", headers); }
 
   /** Null is a tombstone. */
   public static NewMessage of(Object value) { return new NewMessage().with("base64", bytes(value)); }
@@ -33,7 +31,7 @@ public final class NewMessage {
   static NewMessage from(Object message) { return message instanceof NewMessage whole ? whole : of(message); }
 
   private NewMessage with(String name, Object value) {
-    members.put(name, value);
+    set(name, value);
     return this;
   }
 

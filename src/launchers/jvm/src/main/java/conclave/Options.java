@@ -4,15 +4,15 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** The options of a call, as members of its request. */
+/** The options of a call or a message, as members of a request. */
 abstract class Options {
-  private final Map<String, Object> members = new HashMap<>();
+  final Map<String, Object> members = new HashMap<>();
 
   final void set(String name, Object value) { members.put(name, value); }
 
   static <T extends Options> Map<String, Object> of(T options, Consumer<T> choose, Map<String, ?> arguments) {
     choose.accept(options);
     arguments.forEach(options::set);
-    return ((Options) options).members;
+    return options.members;
   }
 }
