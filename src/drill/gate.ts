@@ -6,7 +6,7 @@ import { isBroken } from './verdict.js';
 type Rules = Pick<Options, 'failOn' | 'known'>;
 
 /** The partition is left out, since the plan chooses it anew each time. */
-export function keyOf(id: string): string {
+function keyOf(id: string): string {
   return id.replace(/\/\d+$/, '');
 }
 

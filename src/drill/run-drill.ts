@@ -2,6 +2,8 @@
 import type { Finding } from '../broker/findings.js';
 import { ClusterError } from '../errors.js';
 import { WakingClock } from './clock.js';
+import { Account } from './evidence/account.js';
+import { earlyCommits } from './evidence/sources.js';
 import { FAULTS } from './faults/list.js';
 import { fails, gated, goneOf, hasStruck, isUnproven } from './gate.js';
 import { QUIET_TIMEOUT_MS, readOptions, type Options } from './options.js';
@@ -109,11 +111,13 @@ class Course {
     const { venue, options, jobs } = (this.#setting = setting);
     this.#whole = planDrill(FAULTS, [first.traffic, second.traffic], options.selection, jobs[0]?.brokers ?? 0);
     this.#plan = shardOf(this.#whole, options.shard);
-    this.#findings = second.findings;
     this.#quietMs = Math.max(...[first, second].map(({ traffic }) => traffic.endedAt - traffic.startedAt));
     const { namings } = this.#plan;
+    const accounts = [new Account(first.traffic, namings), new Account(second.traffic, namings)] as const;
+    this.#findings = [...second.findings, ...earlyCommits(accounts, null)];
     this.#background = {
       quiet: second.traffic,
+      earlier: first.traffic,
       namings,
       outageMs: options.outageMs,
       replayOf: (id) => venue.replayOf(id),

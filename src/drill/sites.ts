@@ -72,15 +72,42 @@ export const READS: Site = {
   subjectsOf: (request) => WRITES.subjectsOf(request),
 };
 
-/** Reads of clients that have joined a group. */
+/** Reads of clients as members of a group. One with the same id may read other topics by assignment. */
 export const GROUP_READS: Site = {
   ...READS,
   absence: 'no member of a group reads messages',
   visits(traffic) {
-    const members = new Set(traffic.requests.filter(isSignOfLife).map(({ clientId }) => clientId));
-    return READS.visits(traffic).filter(({ request }) => members.has(request.clientId));
+    const key = ({ clientId }: ClientRequest, name: string): string => JSON.stringify([clientId, name]);
+    const joined = new Set(
+      traffic.requests.filter(isSignOfLife).map((request) => key(request, textIn(request, 'groupId'))),
+    );
+    const subscribed = new Set(
+      traffic.requests.flatMap((request) =>
+        topicsByGroup(request).flatMap(([group, topic]) =>
+          joined.has(key(request, group)) ? [key(request, topic)] : [],
+        ),
+      ),
+    );
+    return READS.visits(traffic).filter(({ request, subject }) => subscribed.has(key(request, subject)));
   },
 };
+
+interface AskedGroup {
+  readonly groupId?: string;
+  readonly topics?: readonly { readonly name?: string }[] | null;
+  readonly groups?: readonly AskedGroup[];
+  readonly subscribedTopicNames?: readonly string[] | null;
+}
+
+/** The record lacks the subscription in JoinGroup, but a member asks for the offsets of its topics. */
+function topicsByGroup({ api, request, commits }: ClientRequest): (readonly [group: string, topic: string])[] {
+  const asked = request as AskedGroup;
+  return [asked, ...(api === 'OffsetFetch' ? (asked.groups ?? []) : [])].flatMap(({ groupId = '', topics }) => {
+    const fetched = api === 'OffsetFetch' ? (topics ?? []).map(({ name = '' }) => name) : [];
+    const names = [...fetched, ...commits.map(({ topic }) => topic), ...(asked.subscribedTopicNames ?? [])];
+    return names.map((name) => [groupId, name] as const);
+  });
+}
 
 /** Some clients commit the offset 0 before they have read anything. That does not count. */
 export const COMMITS: Site = {

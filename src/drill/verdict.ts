@@ -1,11 +1,11 @@
 /** Turns what happened in one run with a fault into its result. */
-import type { Evidence } from './evidence/comparison.js';
+import { Account } from './evidence/account.js';
+import { SILENCE_MS, type Evidence } from './evidence/comparison.js';
 import { evidenceIn } from './evidence/evidence.js';
 import { idOf } from './places.js';
-import { labellerFor, type Namings, type Gap, type Step } from './plan.js';
+import type { Namings, Gap, Step } from './plan.js';
 import type { DrillOutcome, DrillResult } from './report.js';
-import { WRITES } from './sites.js';
-import type { Hit, Traffic } from './traffic.js';
+import { lastProgressAt, type Hit, type Traffic } from './traffic.js';
 import { seconds } from './words.js';
 
 export interface Trial {
@@ -20,7 +20,9 @@ export interface Trial {
 }
 
 export interface Background {
+  /** The second quiet run, and the first. */
   readonly quiet: Traffic;
+  readonly earlier: Traffic;
   readonly namings: Namings;
   readonly outageMs: number;
   readonly replayOf: (id: string) => string;
@@ -38,7 +40,7 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
   const id = idOf(fault.name, place);
   const outcome = outcomeOf(step, trial);
   const hasBroken = isBroken({ outcome });
-  const seen = hit === null || outcome === 'not-reached' ? [] : evidenceOf({ ...traffic, hit }, background);
+  const seen = hit === null || outcome === 'not-reached' ? [] : evidenceOf(step, { ...trial, hit }, background);
   // Harm is worth knowing even if the test does not check for it.
   const shown = hasBroken
     ? seen
@@ -52,7 +54,7 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
     hasEvidence: shown.some(({ kind }) => kind !== 'note'),
     excused: null,
     permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen, outcome) : null,
-    remedy: hasBroken ? remedyFor(step, seen) : null,
+    remedy: hasBroken ? remedyIn(seen) : null,
     output: trial.end === 'passed' ? '' : trial.output,
     outputFile: trial.outputFile ?? null,
     traceFile: null,
@@ -79,8 +81,9 @@ function outcomeOf({ fault }: Step, { end, hit, trouble, traffic }: Trial): Dril
   return fault.hasRecovered({ ...traffic, hit }) ? 'passed' : 'ended-before-recovery';
 }
 
-function remedyFor({ fault }: Step, evidence: readonly Evidence[]): string {
-  return evidence.find(({ remedy }) => remedy !== undefined)?.remedy ?? fault.remedy;
+/** That of the weightiest evidence. A remedy for duplicates would mislead where messages may be lost. */
+function remedyIn(evidence: readonly Evidence[]): string | null {
+  return evidence.find(({ kind, remedy }) => kind === evidence[0]?.kind && remedy !== undefined)?.remedy ?? null;
 }
 
 function whyNotReached({ end, trouble }: Trial): string {
@@ -89,16 +92,19 @@ function whyNotReached({ end, trouble }: Trial): string {
   return `The test ${end === 'failed' ? 'failed' : 'timed out'} before the fault: it is flaky, or an earlier run has left something behind.`;
 }
 
-function evidenceOf(run: Traffic & { hit: Hit }, { quiet, namings }: Background): Evidence[] {
-  const [label, quietLabel] = [labellerFor(WRITES, namings, run), labellerFor(WRITES, namings, quiet)];
-  const names = new Map(quiet.topics.map(({ name }) => [quietLabel(name), name]));
-  return evidenceIn({ run, quiet, counterpartOf: (topic) => names.get(label(topic)) });
+function evidenceOf({ fault }: Step, { traffic, hit, end }: Trial & { hit: Hit }, background: Background): Evidence[] {
+  const [run, quiet, earlier] = [{ ...traffic, hit }, background.quiet, background.earlier].map(
+    (each) => new Account(each, background.namings),
+  ) as [Account, Account, Account];
+  const activeAt = Math.max(lastProgressAt(traffic.requests), hit.overAt ?? traffic.endedAt);
+  const hasHung = end === 'timed-out' && traffic.endedAt - activeAt > SILENCE_MS;
+  return evidenceIn({ run, quiet, earlier, hit, hasHung, remedy: fault.remedy });
 }
 
 /** Duplicates do not explain a test that hangs. */
 function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): DrillResult['permitted'] {
   const kinds = new Set(evidence.map(({ kind }) => kind));
-  if (kinds.has('harm')) return null;
+  if (kinds.has('harm') || kinds.has('doubt')) return null;
   if (kinds.has('duplicates')) return outcome === 'failed' ? 'duplicates' : null;
   return kinds.has('delay') ? 'delay' : null;
 }

@@ -99,6 +99,56 @@ test('a tombstone comes before the messages of a helper, and an uncaught error o
   assert.match(report.results[0]?.output ?? '', 'no price for item-9');
 });
 
+test('a test that fails once by itself is flaky, and a drill in which nothing strikes is not ok', async () => {
+  const options = { ...PATIENT, only: 'write-refused', cluster: { brokers: 1 } };
+  let runs = 0;
+  const flaky = await drill(async (cluster) => {
+    await send(cluster, 'orders');
+    assert.is.not((runs += 1), 3, 'the printer was not ready');
+  }, options);
+  assert.equal([flaky.ok, outcomesOf(flaky), flaky.results[0]?.runs], [true, ['write-refused:shop-*:orders flaky'], 3]);
+  runs = 0;
+  const missed = await drill((cluster) => send(cluster, (runs += 1) <= 2 ? 'today' : 'tomorrow'), options);
+  assert.equal([missed.ok, outcomesOf(missed)], [false, ['write-refused:shop-*:today not-reached']]);
+});
+
+test('jobs have a cluster each, later moments strike later messages, and a plan or an empty shard runs no fault', async () => {
+  const [clusters, repeated] = [new Set<Cluster>(), [] as string[]];
+  const drilled: DrilledTest = async (cluster) => {
+    clusters.add(cluster);
+    const producer = connect(cluster, 'shop').producer({ createPartitioner: Partitioners.DefaultPartitioner });
+    await producer.connect();
+    for (const value of 'abcde') await producer.send({ topic: 'orders', messages: [{ value }] });
+    await producer.disconnect();
+    const values = (await cluster.topic('orders').messages(PATIENT)).map(({ value }) => String(value));
+    repeated.push(...values.filter((value, at) => values.indexOf(value) !== at));
+  };
+  const options = { ...PATIENT, only: 'ack-lost', all: true, cluster: { brokers: { count: 1, defaultPartitions: 1 } } };
+  const { ok, plan } = await drill(drilled, { ...options, jobs: 2 });
+  assert.equal([ok, clusters.size, repeated.splice(0).sort()], [true, 2, ['a', 'c', 'e']]);
+  const [planned, empty] = [
+    await drill(drilled, { ...options, plan: true }),
+    await drill(drilled, { ...options, shard: '1/9999' }),
+  ];
+  assert.equal(
+    planned.plan.map(({ id }) => id),
+    plan.map(({ id }) => id),
+  );
+  assert.match(planned.text, /\d s {2}ack-lost:shop:orders@middle\n[^]*3 places, in about \d+ s/);
+  assert.equal([planned.ok, empty.ok, empty.plan, repeated], [true, true, [], []]);
+});
+
+test('a budget leaves out what does not fit, and names it', async () => {
+  const options = { only: ['ack-lost', 'outage'], outageMs: 600_000, budgetMs: 300_000, cluster: { brokers: 1 } };
+  const report = await drill((cluster) => send(cluster, 'orders'), { ...PATIENT, ...options });
+  assert.equal(
+    [report.ok, outcomesOf(report), report.leftOut],
+    [true, ['ack-lost:shop-*:orders passed'], ['outage:shop-*:orders']],
+  );
+  assert.match(report.text, /Not tried\n {2}outage:shop-\*:orders \(beyond the budget\)[^]*--all tries them/);
+  assert.match(await refusalOf(() => new Promise(() => undefined), { budgetMs: 1 }), 'the budget was spent');
+});
+
 test('a drill that cannot be run says why', async () => {
   const onlyHelpers: DrilledTest = (cluster) => cluster.topic('orders').send('first', PATIENT);
   assert.match(await refusalOf(onlyHelpers), /^InvalidArgument: no Kafka client connected/);
@@ -110,6 +160,13 @@ test('a drill that cannot be run says why', async () => {
     assert.is(length, 1, 'one partition');
   };
   assert.match(await refusalOf(needsOnePartition), /failed without any fault.*defaultPartitions: 1[^]*one partition/);
+  const choosesItself: DrilledTest = async (cluster) => {
+    const admin = connect(cluster, 'admin').admin();
+    await admin.createTopics({ topics: [{ topic: 'orders', numPartitions: 3 }] }).finally(() => admin.disconnect());
+    await send(cluster, 'orders');
+    throw new Error('no database');
+  };
+  assert.match(await refusalOf(choosesItself), /without any fault\n.*no database/);
   assert.match(await refusalOf(() => new Promise(() => undefined), { timeoutMs: 1 }), /did not end within/);
   assert.match(await refusalOf(onlyHelpers, { clients: [] } as DrillOptions), /the nearest is client/);
   const stop = new AbortController();

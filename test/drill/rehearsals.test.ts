@@ -30,4 +30,19 @@ test('each run begins with the first topics, which its own reset deletes, and wi
     assert.equal(seen, ['given', '', 'given', '']);
   }));
 
+test('a run through which the machine has slept is repeated', () =>
+  withCluster('sleep', { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 }, async (cluster) => {
+    const clock = new WakingClock();
+    let runs = 0;
+    Object.defineProperty(clock, 'sleeps', { get: () => Math.min(runs, 1) });
+    const rig = {
+      cluster,
+      stop: async () => undefined,
+      test: async () => ({ hasPassed: (runs += 1) > 1, output: '', at: Date.now() }),
+    };
+    const rehearsals = new Rehearsals(() => Promise.resolve(rig), new AbortController().signal, clock);
+    const { end } = await rehearsals.run({ timeoutMs: 120_000, patienceMs: Infinity }, null);
+    assert.equal([end, runs], ['passed', 2]);
+  }));
+
 test.run();

@@ -2,8 +2,10 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
+import { Account } from '../../src/drill/evidence/account.js';
+import { earlyCommits } from '../../src/drill/evidence/sources.js';
 import { reportText } from '../../src/drill/report-text.js';
-import type { Hit } from '../../src/drill/traffic.js';
+import type { Hit, Traffic } from '../../src/drill/traffic.js';
 import { judge, type Trial } from '../../src/drill/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
 import { commit, fetch, plan, QUIET, request, traffic, write } from './records.js';
@@ -17,9 +19,10 @@ const WORKED = QUIET.requests.slice(0, 4);
 function judged(
   fault: string,
   requests: ClientRequest[],
-  more: { end?: Trial['end']; at?: number; hit?: Partial<Hit> | null } = {},
+  more: { end?: Trial['end']; at?: number; hit?: Partial<Hit> | null; quiet?: Traffic } = {},
 ): DrillResult {
-  const { steps, namings } = plan([QUIET, QUIET], { only: [fault] });
+  const { quiet = QUIET } = more;
+  const { steps, namings } = plan([quiet, quiet], { only: [fault] });
   const step = must(steps[0], 'step');
   const { subject } = step.place;
   const at = requests.find((each) => each.fault === 1)?.at ?? 0;
@@ -38,7 +41,7 @@ function judged(
           ...more.hit,
         };
   const trial = { end: more.end ?? 'failed', output: 'wrong', traffic: traffic(requests, more.at), hit, trouble: null };
-  return judge(step, trial, { quiet: QUIET, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
+  return judge(step, trial, { quiet, earlier: quiet, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
 }
 
 function assertSeen({ evidence, permitted }: DrillResult, words: string, label: DrillResult['permitted']): void {
@@ -62,14 +65,15 @@ test('what was written in an aborted transaction is no duplicate, and in a commi
   const end = (at: number, committed: boolean): ClientRequest =>
     request(at, 'EndTxn', { request: { transactionalId: 't', committed } });
   const run = (committed: boolean): ClientRequest[] => [
+    ...READ,
     write(10, 'ab', { offset: 0 }, { ...ofTransaction, ...HIT }),
     end(11, committed),
     write(20, 'ab', { offset: 3 }, ofTransaction),
     end(21, true),
   ];
   assert.equal(judged('ack-lost', run(false)).evidence, []);
-  assertSeen(judged('ack-lost', run(false).slice(0, 2)), 'in a transaction that was not committed', null);
-  assert.not.match(judged('ack-lost', run(true).slice(0, 1)).evidence.join(), 'transaction');
+  assertSeen(judged('ack-lost', run(false).slice(0, 4)), 'in a transaction that was not committed', null);
+  assert.not.match(judged('ack-lost', run(true).slice(0, 3)).evidence.join(), 'transaction');
   assertSeen(judged('ack-lost', run(true)), '2 messages were written twice', null);
 });
 
@@ -85,10 +89,13 @@ test('losses and a changed order are not permitted', () => {
   assertSeen(judged('leader-lost', lost, { hit: { killedAt: 50 } }), '1 message was acknowledged and lost', null);
 });
 
-test('a client that is still trying is late, and one that has given up has lost its message', () => {
+test('a client that is still trying is late, and a slow exit alone does not show that it has given up', () => {
   const attempts = [10, 1_000, 3_000].map((at) => write(at, 'a', REFUSED, HIT));
   assertSeen(judged('outage', attempts, { at: 5_000, hit: { overAt: 4_010 } }), 'still trying', 'delay');
-  assertSeen(judged('outage', attempts, { at: 15_000, hit: { overAt: 4_010 } }), 'never sent again', null);
+  const silent = { at: 15_000, hit: { overAt: 4_010 } };
+  assertSeen(judged('outage', attempts, silent), 'does not show whether the client gave up', null);
+  assertSeen(judged('outage', attempts, { ...silent, end: 'timed-out' }), 'never sent again', null);
+  assertSeen(judged('outage', [...READ, ...attempts, commit(4_000, 2)], silent), 'never sent again', null);
 });
 
 test('the evidence distinguishes a consumer that returns, one that leaves, and one that is stuck', () => {
@@ -121,6 +128,57 @@ test('nothing is late once everything is committed, and duplicates do not excuse
   assertSeen(judged('evicted', [...done, fetch(3_001, 0, 2)], { end: 'timed-out' }), 'delivered again', null);
 });
 
+test('the remedy follows from the cause of a duplicate, and there is none without evidence', () => {
+  const remedyOf = (...given: Parameters<typeof judged>): string => judged(...given).remedy ?? 'none';
+  const lostAck = (first: object, second: object): ClientRequest[] => [
+    write(10, 'a', { offset: 0, ...first }, { ...HIT, closed: true }),
+    write(20, 'ab', { offset: 1, ...first, ...second }),
+  ];
+  assert.match(remedyOf('ack-lost', lostAck({}, {})), 'Make the producer idempotent');
+  assert.match(remedyOf('ack-lost', lostAck({ producerId: 7 }, { partition: 1 })), 'Give each message a key');
+  assert.match(remedyOf('ack-lost', lostAck({ producerId: 7 }, {})), 'Leave retries');
+  const again = [
+    ...WORKED,
+    commit(12, 2, 'UNKNOWN_MEMBER_ID'),
+    fetch(30, 0, 2),
+    write(31, 'ab', { offset: 2 }),
+    commit(40, 2),
+  ];
+  assertSeen(judged('evicted', again), 'by client billing, after a commit was refused', 'duplicates');
+  assert.match(remedyOf('evicted', again), 'make the work idempotent');
+  const repeated = [write(10, 'a', { offset: 0 }, HIT), write(99, 'ab', { offset: 0 }, { broker: 2 })];
+  assert.is(remedyOf('leader-lost', repeated, { hit: { killedAt: 50 } }), 'none');
+});
+
+test('two readers get a message once each, also if they share an id', () => {
+  const readers = (ids: string[], to: number): ClientRequest[] =>
+    ids.map((clientId) => ({ ...fetch(20, 0, to), clientId }));
+  for (const ids of [
+    ['shop', 'audit'],
+    ['rdkafka', 'rdkafka'],
+  ]) {
+    const quiet = traffic([...QUIET.requests, ...readers(ids, 2)]);
+    const { evidence } = judged('ack-lost', [...QUIET.requests, ...readers(ids, 3)], { quiet });
+    assert.equal(evidence, []);
+    const twice = judged('ack-lost', [...QUIET.requests, ...readers([...ids, ids[0] ?? ''], 2)], { quiet });
+    assertSeen(twice, `2 messages were delivered again from orders to client ${ids[0] ?? ''}`, 'duplicates');
+  }
+});
+
+test('commits that come before the writes are a finding, unless another client or an earlier test made them', () => {
+  const findingsOf = (...requests: ClientRequest[]): string[] => {
+    const run = traffic(requests);
+    const account = new Account(run, plan([run, run]).namings);
+    return earlyCommits([account, account], null).map(({ rule, clientId }) => `${rule} ${String(clientId)}`);
+  };
+  const [first, second] = [write(6, 'a', { offset: 0 }), write(8, 'b', { offset: 1 })];
+  assert.equal(findingsOf(...READ, commit(5, 1), first, commit(7, 2), second), ['commit-before-write billing']);
+  assert.equal(findingsOf(...READ, commit(5, 2), first, second), ['commit-before-write billing']);
+  assert.equal(findingsOf(...READ, first, commit(7, 1), second, commit(9, 2)), []);
+  assert.equal(findingsOf(...READ, commit(4, 2), request(5, 'LeaveGroup'), first, second), []);
+  assert.equal(findingsOf(...READ, commit(5, 2), { ...first, clientId: 'test' }), []);
+});
+
 test('a test passes only if the fault struck and the client went on', () => {
   const refused = [...WORKED, commit(12, 2, 'UNKNOWN_MEMBER_ID')];
   const outcomes = [
@@ -134,7 +192,10 @@ test('a test passes only if the fault struck and the client went on', () => {
 });
 
 test('the text explains a failure, keeps escapes out of the terminal, and claims no more than was shown', () => {
-  const failed = { ...judged('outage', [write(10, 'a', REFUSED, HIT)]), output: 'one\n\u001b]0;two' };
+  const failed = {
+    ...judged('outage', [write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 })]),
+    output: 'one\n\u001b]0;two',
+  };
   const text = (result: DrillResult): string =>
     reportText({
       ok: true,

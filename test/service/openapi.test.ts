@@ -36,7 +36,8 @@ test.after(async () => {
 test('it lists exactly the routes that are served, each under an id of its own', () => {
   const served: string[] = [];
   const app = new Proxy({}, { get: (_, verb: string) => (path: string) => served.push(`${verb} ${path}`) });
-  addRoutes(app as App, { served: { cluster, begun: {} }, store: {}, options: {}, limits: serviceLimits } as Parts);
+  const parts: unknown = { served: { cluster, begun: {} }, store: {}, options: {}, limits: serviceLimits };
+  addRoutes(app as App, parts as Parts);
   const listed = Object.entries(document.paths).flatMap(([path, verbs]) =>
     Object.keys(verbs).map((verb) => `${verb} ${path.replace(/\{(\w+)\}/g, ':$1')}`),
   );

@@ -1,11 +1,10 @@
 /** `conclave drill`: shows the progress of a drill, and prints and keeps its report. */
 
-import { fails } from '../../drill/gate.js';
+import { hasStruck } from '../../drill/gate.js';
 import { junitXml } from '../../drill/junit.js';
 import { estimateLine, planText, reportText, resultLine } from '../../drill/report-text.js';
 import type { DrillProgress, DrillReport } from '../../drill/report.js';
 import { runDrill } from '../../drill/run-drill.js';
-import { counted } from '../../drill/words.js';
 import { ClusterError } from '../../errors.js';
 import { printable, printableJson } from '../../printable.js';
 import { CommandError, describeError, ExitCode, exitCodeOf, remark } from '../errors.js';
@@ -30,7 +29,7 @@ const NO_REPORT: DrillReport = {
 /** Returns the exit code. After an interrupt it prints the results so far, and rejects. */
 export async function drill(request: DrillRequest, terminal: Terminal): Promise<number> {
   const { stderr, environment, interrupt } = terminal;
-  const known = request.known && (await readKnownFailures(request.known.path, request.known.isUpdated));
+  const known = await readKnownFailures(request.known);
   const input = await readClusterInput(request.cluster, environment, RUN_DEFAULTS, () => undefined);
   const hide = createHider(secretsOf(input, request.cluster.token, environment));
   const folder = new ReportFolder(request.report);
@@ -50,7 +49,7 @@ export async function drill(request: DrillRequest, terminal: Terminal): Promise<
   try {
     keep(folder, NO_REPORT, UNFINISHED);
     const venue = { ...venueOf(request, terminal, { folder, hide }), onReport };
-    onReport(await runDrill(venue, { ...request.options, known: known?.ids ?? [], signal: interrupt, onProgress }));
+    onReport(await runDrill(venue, { ...request.options, known: known.ids, signal: interrupt, onProgress }));
   } catch (error) {
     progress.stop();
     if (interrupt.aborted && state.report !== NO_REPORT) print(state.report, request, terminal);
@@ -63,11 +62,9 @@ export async function drill(request: DrillRequest, terminal: Terminal): Promise<
   progress.stop();
   const { report } = state;
   print(report, request, terminal);
-  const hasFailed = report.results.some(fails);
-  if (!report.ok && !hasFailed) return CANNOT_DRILL;
-  if (known === null || request.known?.isUpdated !== true) return hasFailed ? ExitCode.failure : ExitCode.ok;
-  const added = counted(known.update(report), 'failure');
-  remark(stderr, `${request.known.path}: ${added} added, and ${report.gone.length} removed`);
+  if (!hasStruck(report) && !report.ok) return CANNOT_DRILL;
+  if (request.known?.isUpdated !== true) return report.ok ? ExitCode.ok : ExitCode.failure;
+  remark(stderr, known.update(report));
   return ExitCode.ok;
 }
 

@@ -4,21 +4,25 @@ import { FAULTS } from '../../drill/faults/list.js';
 import { fails } from '../../drill/gate.js';
 import { readChoice } from '../../drill/places.js';
 import type { DrillReport } from '../../drill/report.js';
+import { counted } from '../../drill/words.js';
 import { messageOf } from '../../errors.js';
 import { usageError } from '../errors.js';
 import { readTextFile } from '../input/text-file.js';
+import type { DrillRequest } from './drill-command.js';
 
 const HEADING = '# Failures that conclave drill --known lets pass. Mend them, and then remove their lines.';
 
 export interface KnownFailures {
   readonly ids: string[];
-  /** Adds the new failures and removes those that are gone. Comments stay. Returns how many it has added. */
-  update(report: DrillReport): number;
+  /** Adds the new failures and removes those that are gone. Comments stay. Returns a line that says so. */
+  update(report: DrillReport): string;
 }
 
-/** Rejects with a usage `CommandError`. `mayLack`: the drill is about to write it. */
-export async function readKnownFailures(path: string, mayLack: boolean): Promise<KnownFailures> {
-  if (!mayLack && !existsSync(path)) throw usageError(`there is no file ${path}; --update-known writes it`);
+/** Rejects with a usage `CommandError`. */
+export async function readKnownFailures(file: DrillRequest['known']): Promise<KnownFailures> {
+  if (file === null) return { ids: [], update: () => '' };
+  const { path, isUpdated } = file;
+  if (!isUpdated && !existsSync(path)) throw usageError(`there is no file ${path}; --update-known writes it`);
   const text = existsSync(path) ? await readTextFile(path) : HEADING;
   const lines = text.trimEnd().split(/\r\n?|\n/);
   const names = FAULTS.map(({ name }) => name);
@@ -34,7 +38,7 @@ export async function readKnownFailures(path: string, mayLack: boolean): Promise
     update({ results, gone }) {
       const added = results.filter(fails).map(({ id }) => id);
       writeFileSync(path, `${[...lines.filter((line) => !gone.includes(line.trim())), ...added].join('\n')}\n`);
-      return added.length;
+      return `${path}: ${counted(added.length, 'failure')} added, and ${gone.length} removed`;
     },
   };
 }

@@ -2,7 +2,7 @@
 import type { UpConfig } from '../up/up-config.js';
 import type { Security } from '../up/broker-security.js';
 
-export const HIDDEN = '[hidden]';
+const HIDDEN = '[hidden]';
 
 const SECRET_WORD = String.raw`[\w.-]*(?:passw(?:or)?d|passphrase|secret|token|api[_.-]?key)[\w.-]*`;
 const SECRET_NAME = new RegExp(`^(?:${SECRET_WORD}|.*\\.key)$`, 'i');

@@ -1,44 +1,45 @@
-/** A run with a fault beside a quiet run, and the measures that all kinds of evidence share. */
-import { committedRequests, sum, type Aftermath, type Traffic, type Write } from '../traffic.js';
+/** A run with a fault beside the quiet runs, and what a piece of evidence is. */
+import type { Hit } from '../traffic.js';
+import type { Account } from './account.js';
 
 export interface Evidence {
-  /** At-least-once delivery permits `duplicates` and a `delay`. A `note` speaks neither for nor against the service. */
-  readonly kind: 'harm' | 'duplicates' | 'delay' | 'note';
+  /**
+   * `harm` is proven. At-least-once delivery permits `duplicates` and a `delay`. With a `doubt` the record fits both harm
+   * and an impatient test, and a `note` speaks neither for nor against the service.
+   */
+  readonly kind: 'harm' | 'duplicates' | 'delay' | 'doubt' | 'note';
   readonly text: string;
-  /** Replaces the usual one of the fault. */
-  readonly remedy?: string;
+  /** Only if this evidence shows that the client lacks it. */
+  readonly remedy?: string | undefined;
 }
 
 export interface Comparison {
-  readonly run: Aftermath;
-  readonly quiet: Traffic;
-  /** The topic of the quiet run that corresponds to one of this run. */
-  readonly counterpartOf: (topic: string) => string | undefined;
+  readonly run: Account;
+  readonly quiet: Account;
+  /** Where the two quiet runs differ, the test is not steady enough to compare. */
+  readonly earlier: Account;
+  readonly hit: Hit;
+  /** The drill had to end the test, after it had waited long for progress. */
+  readonly hasHung: boolean;
+  /** That of the fault, for what only it can cause. */
+  readonly remedy: string | undefined;
 }
 
 /** A client that does nothing for this long has stopped. The usual pauses, such as between commits, are 5 s. */
 export const SILENCE_MS = 6_000;
-/** What happens earlier than this before the end is not the test's clean-up. */
-export const CLEAN_UP_MS = 1_500;
+export const NOTICEABLE_MS = 1_000;
 
-export function digestsIn(writes: readonly Write[], topic: string | undefined): string[] {
-  return writes.filter((write) => write.topic === topic).flatMap(({ digests }) => digests);
+export function nameOf(client: string): string {
+  return client === '' ? 'a client without an id' : `client ${client}`;
 }
 
-/** The sum of the offsets that all groups have committed. */
-export function committedIn({ requests }: Traffic, which?: 'refused too'): number {
-  const isCommitted = committedRequests(requests);
-  const offsets = new Map<string, number>();
-  for (const request of requests.filter(isCommitted)) {
-    for (const { topic, partition, offset, error } of request.commits) {
-      if (error === null || which !== undefined)
-        offsets.set(`${String(request.request['groupId'])} ${topic} ${partition}`, offset);
-    }
-  }
-  return sum([...offsets.values()]);
+export function capital(text: string): string {
+  return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }
 
-export function hasCommittedAll({ run, quiet }: Comparison): boolean {
-  const baseline = committedIn(quiet);
-  return baseline > 0 && committedIn(run) >= baseline + run.hit.tombstones.size;
+/** Adds to the list under a key. */
+export function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
 }

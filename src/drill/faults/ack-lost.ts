@@ -10,8 +10,6 @@ export const ackLost: Fault = {
   obstacle: (spot) => (acksAt(spot) === 0 ? 'with acks=0 there is no acknowledgement to lose' : null),
   describe: ({ client, subject }) =>
     `A write of ${client} to ${subject} took effect, but the connection closed before the acknowledgement.`,
-  remedy:
-    'Make the producer idempotent (enable.idempotence=true, or idempotent: true in kafkajs), and leave retries to it instead of sending again yourself. kafkajs repeats a message without a key in another partition, so give each a key.',
   async inject(scene) {
     await scene.strike({ afterEffect: true, disconnect: true });
   },

@@ -22,8 +22,6 @@ export const coordinatorMoved: Fault = {
   needsBrokers: true,
   describe: ({ client, subject }) =>
     `The coordinator of ${subject} moved just before a commit of ${client}, and the next one loaded the group for half a second.`,
-  remedy:
-    'Do not let a failed commit end the consumer. Try it again, or go on: the next commit covers the same messages.',
   async inject(scene) {
     await scene.strike({
       async hold({ subject: group, clientId }) {

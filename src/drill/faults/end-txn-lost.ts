@@ -8,8 +8,6 @@ export const endTxnLost: Fault = {
   site: TRANSACTION_COMMITS,
   describe: ({ client, subject }) =>
     `A transaction of ${client} with the ${subject} was committed, but the connection closed before the response to EndTxn.`,
-  remedy:
-    'A commit that fails or times out may have taken effect. Call commit again instead of repeating the work, or go on from the committed offsets.',
   async inject(scene) {
     await scene.strike({ afterEffect: true, disconnect: true });
   },

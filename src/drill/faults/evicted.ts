@@ -12,8 +12,6 @@ export const evicted: Fault = {
     visits.some(({ request }) => textIn(request, 'memberId') !== '') ? null : 'no commit names a member of its group',
   describe: ({ client, subject }) =>
     `The member of ${client} was removed from ${subject} just before its commit, as after a long pause.`,
-  remedy:
-    'Expect a commit to fail: keep polling, so that the consumer joins again, and make the work idempotent, since its messages are delivered again.',
   async inject(scene) {
     await scene.strike({
       when: (request) => textIn(request, 'memberId') !== '',

@@ -15,7 +15,6 @@ export const leaderLost: Fault = {
   needsBrokers: true,
   describe: ({ client, subject }) =>
     `The leader of a partition of ${subject} was cut off from its followers, took a write of ${client}, and died.`,
-  remedy: 'Write with acks=all, and let the producer retry until the next leader has the message.',
   async inject(scene) {
     const { cluster, wait } = scene;
     const linksOf = (broker: number): ReturnType<typeof cluster.brokerLink>[] =>

@@ -15,8 +15,6 @@ export const leaderMoved: Fault = {
   choosesPartition: true,
   needsBrokers: true,
   describe: ({ client, subject }) => `A partition of ${subject} changed its leader just before a write of ${client}.`,
-  remedy:
-    'Let the producer retry, and check the result of every message. kafkajs can drop messages without an error when one send() spans several brokers, so call it once for each partition.',
   async inject(scene) {
     await scene.strike({
       async hold(request) {

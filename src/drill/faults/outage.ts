@@ -9,8 +9,6 @@ export const outage: Fault = {
   site: WRITES,
   takesMs: 'outage',
   describe: ({ client, subject, outage: time }) => `All writes of ${client} to ${subject} failed for ${time}.`,
-  remedy:
-    'Read the delivery report of every message. When one has failed, send it again or stop, and do not commit the input that led to it.',
   async inject(scene) {
     await scene.strike({ ...refusalAt(scene.spot), count: Infinity, durationMs: scene.outageMs });
     await scene.sleep(scene.outageMs);

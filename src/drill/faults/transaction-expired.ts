@@ -8,8 +8,6 @@ export const transactionExpired: Fault = {
   site: TRANSACTION_COMMITS,
   describe: ({ client, subject }) =>
     `A transaction of ${client} with the ${subject} expired just before its commit, and was aborted.`,
-  remedy:
-    'When a commit fails, abort, or create a new producer if it is fenced. Then move the consumer back to its committed offsets and do the work again.',
   async inject(scene) {
     await scene.strike({ hold: ({ subject }) => scene.cluster.expireTransaction(subject) });
   },

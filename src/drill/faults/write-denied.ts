@@ -5,7 +5,6 @@
 import type { Fault } from '../fault.js';
 import { hasWrittenAgain } from '../recovery.js';
 import { acksAt, WRITES } from '../sites.js';
-import { outage } from './outage.js';
 
 export const writeDenied: Fault = {
   name: 'write-denied',
@@ -15,7 +14,6 @@ export const writeDenied: Fault = {
   obstacle: (spot) => (acksAt(spot) === 0 ? 'with acks=0 the producer learns of no error' : null),
   describe: ({ client, subject }) =>
     `One write of ${client} to ${subject} got TOPIC_AUTHORIZATION_FAILED, which clients do not retry.`,
-  remedy: outage.remedy,
   async inject(scene) {
     await scene.strike({ error: 'TOPIC_AUTHORIZATION_FAILED' });
   },

@@ -13,8 +13,6 @@ export const writeRefused: Fault = {
   choosesPartition: true,
   describe: ({ client, subject }) =>
     `One write of ${client} to ${subject} was refused with a retriable error, and later ones passed.`,
-  remedy:
-    'Let the producer retry, and keep the order with idempotence or with one request in flight. With kafkajs, await each send before the next.',
   async inject(scene) {
     const refusal = refusalAt(scene.spot);
     const when = async (request: Caught): Promise<boolean> =>

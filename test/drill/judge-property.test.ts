@@ -1,0 +1,163 @@
+/** The judge never reports a loss of a correct service, however the test behaves, and it names a loss that was planted. */
+import fc from 'fast-check';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { must } from '../../src/assert.js';
+import type { Traffic } from '../../src/drill/traffic.js';
+import { judge } from '../../src/drill/verdict.js';
+import type { ClientRequest, DrillResult } from '../../src/index.js';
+import { commit, fetch, plan, request, traffic, write } from './records.js';
+
+const LOSS = /never sent again|lost|committed all its input|committed past/;
+const OUTAGE_MS = 4_000;
+const START_MS = 1_000;
+
+const worlds = fc.record({
+  fault: fc.constantFrom('outage', 'write-refused', 'ack-lost', 'evicted'),
+  messages: fc.integer({ min: 2, max: 6 }),
+  /** The message at which the fault strikes. The last is spared, so that a service that drops one has a next. */
+  struck: fc.nat(4),
+  /** It reads its work from a group, or only writes. */
+  isRelay: fc.boolean(),
+  commitsEach: fc.boolean(),
+  /** Its messages have a time or a random id. */
+  varies: fc.boolean(),
+  workMs: fc.integer({ min: 1, max: 900 }),
+  pauseMs: fc.integer({ min: 20, max: 500 }),
+  /** Other groups, which end before the service begins or run beside it. Only the former may share its id. */
+  bystanders: fc.array(
+    fc.record({ isBefore: fc.boolean(), sharesId: fc.boolean(), messages: fc.integer({ min: 1, max: 6 }) }),
+    { maxLength: 3 },
+  ),
+  /** After the fault, the test waits this long and then closes the service. */
+  waitMs: fc.oneof(fc.integer({ min: 1, max: 6_000 }), fc.constant(Infinity)),
+  exitMs: fc.nat(30_000),
+});
+type World = typeof worlds extends fc.Arbitrary<infer Value> ? Value : never;
+
+/** The requests of a service that waits for each write before it goes on, or that `drops` one after its last attempt. */
+function serviceOf(world: World, run: string, drops: boolean): ClientRequest[] {
+  const { messages, isRelay, commitsEach, workMs } = world;
+  const fault = run === 'fault' ? world.fault : null;
+  const requests = isRelay ? [request(START_MS, 'JoinGroup'), fetch(START_MS + 1, 0, messages)] : [];
+  let [now, offset] = [START_MS + 1, 0];
+  const send = (number: number, batch: object, more: object = {}): void => {
+    const digests = [`${number}${world.varies ? run : ''}`];
+    requests.push(write((now += 1), 'x', { digests, ...batch }, more));
+  };
+  for (let number = 0; number < messages; number += 1) {
+    now += workMs;
+    const isStruck = number === world.struck % (messages - 1);
+    if (isStruck && fault === 'ack-lost') send(number, { offset: offset++ }, { fault: 1, closed: true });
+    const isRefused = isStruck && (fault === 'outage' || fault === 'write-refused');
+    for (
+      let [pauseMs, endAt] = [world.pauseMs, now + (fault === 'outage' ? OUTAGE_MS : 1)];
+      isRefused && now < endAt;
+    ) {
+      send(number, { error: 'NOT_ENOUGH_REPLICAS' }, { fault: 1 });
+      now += pauseMs;
+      pauseMs = Math.min(1_000, 2 * pauseMs);
+    }
+    if (!(isRefused && drops)) send(number, { offset: offset++ });
+    if (isStruck && fault === 'evicted') {
+      requests.push(commit((now += 1), number + 1, 'UNKNOWN_MEMBER_ID'), request((now += world.pauseMs), 'JoinGroup'));
+      requests.push(fetch((now += 1), number, messages));
+      send(number, { offset: offset++ });
+    }
+    if (isRelay && (commitsEach || number === messages - 1)) requests.push(commit((now += 1), number + 1));
+  }
+  return requests;
+}
+
+function bystandersOf({ bystanders }: World): ClientRequest[] {
+  return bystanders.flatMap(({ isBefore, sharesId, messages }, number) => {
+    const [topic, clientId] = [`other${number}`, isBefore && sharesId ? 'billing' : `reader${number}`];
+    const own = { clientId, request: { groupId: topic, memberId: 'm' } };
+    const [from, to] = isBefore ? [10, 20] : [START_MS, START_MS + 2_000];
+    return [
+      request(from, 'JoinGroup', own),
+      request(from + 1, 'Fetch', { clientId, delivered: [{ topic, partition: 0, from: 0, to: messages }] }),
+      request(to, 'OffsetCommit', { ...own, commits: [{ topic, partition: 0, offset: messages, error: null }] }),
+      ...(isBefore ? [] : [request(to + 20_000, 'Heartbeat', own)]),
+    ];
+  });
+}
+
+function verdictOn(world: World, drops: boolean): DrillResult {
+  const recordOf = (own: ClientRequest[]): Traffic => {
+    const all = [...own, ...bystandersOf(world)].sort((one, other) => one.at - other.at);
+    const endedAt = must(own.at(-1), 'a request').at + world.exitMs;
+    return traffic(
+      all.filter(({ at }) => at <= Math.max(endedAt, START_MS + 2_000)),
+      endedAt,
+    );
+  };
+  const [earlier, quiet] = [recordOf(serviceOf(world, 'first', false)), recordOf(serviceOf(world, 'second', false))];
+  const whole = serviceOf(world, 'fault', drops);
+  const { at, listener } = must(
+    whole.find(({ fault }) => fault === 1),
+    'the hit',
+  );
+  const seen = whole.filter((each) => each.at <= at + world.waitMs);
+  const closing = world.isRelay && seen.length < whole.length ? [request(at + world.waitMs, 'LeaveGroup')] : [];
+  const { steps, namings } = plan([earlier, quiet], {
+    only: [`${world.fault}:billing:${world.fault === 'evicted' ? 'g' : 'bills'}`],
+  });
+  const step = must(steps[0], 'a step');
+  const hit = {
+    ...{
+      at,
+      listener,
+      faultId: 1,
+      broker: 1,
+      clientId: 'billing',
+      subject: step.place.subject,
+      killedAt: null,
+      ended: [],
+    },
+    ...{
+      group: world.fault === 'evicted' ? 'g' : null,
+      tombstones: new Map(),
+      overAt: at + (world.fault === 'outage' ? OUTAGE_MS : 0),
+    },
+  };
+  const trial = { end: 'failed', output: '', traffic: recordOf([...seen, ...closing]), hit, trouble: null } as const;
+  return judge(step, trial, { quiet, earlier, namings, outageMs: OUTAGE_MS, replayOf: String });
+}
+
+const test = suite('the judge, on generated services');
+
+test('it never reports a loss of a correct one, whatever other groups do and whenever the test gives up or exits', () => {
+  fc.assert(
+    fc.property(worlds, (world) => {
+      const { evidence, remedy } = verdictOn({ ...world, isRelay: world.isRelay || world.fault === 'evicted' }, false);
+      assert.not.match(evidence.join(' '), LOSS);
+      assert.not.match(remedy ?? '', /Check the result|acks=all|Commit a message only/);
+    }),
+    { numRuns: 400 },
+  );
+});
+
+test('a correct one whose test waits for it gets only what at-least-once delivery permits', () => {
+  fc.assert(
+    fc.property(worlds, (world) => {
+      fc.pre(world.fault !== 'write-refused');
+      const { permitted } = verdictOn({ ...world, isRelay: true, waitMs: Infinity }, false);
+      assert.is(permitted, world.fault === 'outage' ? 'delay' : 'duplicates');
+    }),
+    { numRuns: 100 },
+  );
+});
+
+test('it names a message that the service has dropped, with its client and topic', () => {
+  fc.assert(
+    fc.property(worlds, fc.constantFrom('outage', 'write-refused'), (world, fault) => {
+      const { evidence, permitted, remedy } = verdictOn({ ...world, fault, waitMs: Infinity }, true);
+      assert.match(evidence[0] ?? '', 'client billing to topic bills: 1 message was refused and never sent again');
+      assert.equal([permitted, remedy?.startsWith('Check the result of every write')], [null, true]);
+    }),
+    { numRuns: 150 },
+  );
+});
+
+test.run();
