@@ -65,7 +65,11 @@ func StartCluster(options ...ClusterOptions) (*Cluster, error) {
 			return nil, &Error{"Stopped", fmt.Sprintf("%s (%v)", strings.TrimSpace(said+line), command.ProcessState)}
 		}
 	}
-	go func() { _, _ = io.Copy(os.Stderr, io.MultiReader(strings.NewReader(said), output)) }()
+	go func() {
+		// This also keeps the input from the garbage collector, which would close it and end the cluster.
+		defer stop()
+		_, _ = io.Copy(os.Stderr, io.MultiReader(strings.NewReader(said), output))
+	}()
 	cluster := &Cluster{wanted: wanted, stop: stop}
 	launched := struct {
 		*Cluster

@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"reflect"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -107,7 +108,11 @@ func TestTestsAtTheSameTimeHaveTheirOwnClusters(t *testing.T) {
 
 func TestTheClusterEndsWithAKilledParent(t *testing.T) {
 	if os.Getenv("IS_PARENT") != "" {
-		fmt.Println(conclavetest.Start(t, conclavetest.ClusterOptions{Brokers: 1}).BootstrapServers[0])
+		// A program may keep only the address.
+		address := must(conclavetest.StartCluster(conclavetest.ClusterOptions{Brokers: 1})).BootstrapServers[0]
+		runtime.GC()
+		time.Sleep(time.Second)
+		fmt.Println(address)
 		time.Sleep(time.Hour)
 	}
 	parent := exec.Command(os.Args[0], "-test.run", t.Name())
