@@ -191,7 +191,7 @@ const packages = [
   packagesOnlyIn({
     name: 'http-only-in-service',
     packages: ['hono', '@hono/node-server'],
-    in: '^src/service/',
+    in: '^(src|test)/service/',
     comment: 'Who embeds a cluster loads no HTTP.',
   }),
   packagesOnlyIn({

@@ -146,7 +146,8 @@ test('passwords are hidden in output and in commands, and ordinary words stay', 
     secretsOf(input, 'the-token', { DB_PASSWORD: 'from-env', TOKEN_COUNT: '100', HOME: 'home' }),
   );
   assert.is(hide('from-jaas of(key the-token from-env test'), Array(5).fill('[hidden]').join(' '));
-  assert.is(hide('100 tests at home'), '100 tests at home');
+  assert.is(hide('100 tests at home, user_id="5"'), '100 tests at home, user_id="5"');
+  assert.is(hide('PlainLoginModule required user_a="b";'), 'PlainLoginModule required user_a="[hidden]";');
   assert.is(
     hide('{"password": "x y"} amqp://me:x@host sasl.password=x -X sasl.password=$WORD'),
     '{"password": "[hidden]"} amqp://me:[hidden]@host sasl.password=[hidden] -X sasl.password=$WORD',

@@ -1,5 +1,6 @@
 /** The OpenAPI document has every route and no other, and real responses fit its schemas. */
 import { Validator, type Schema } from '@cfworker/json-schema';
+import { Hono } from 'hono';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -34,10 +35,10 @@ test.after(async () => {
 });
 
 test('it lists exactly the routes that are served, each under an id of its own', () => {
-  const served: string[] = [];
-  const app = new Proxy({}, { get: (_, verb: string) => (path: string) => served.push(`${verb} ${path}`) });
+  const app: App = new Hono();
   const parts: unknown = { served: { cluster, begun: {} }, store: {}, options: {}, limits: serviceLimits };
-  addRoutes(app as App, parts as Parts);
+  addRoutes(app, parts as Parts);
+  const served = app.routes.map(({ method, path }) => `${method.toLowerCase()} ${path}`);
   const listed = Object.entries(document.paths).flatMap(([path, verbs]) =>
     Object.keys(verbs).map((verb) => `${verb} ${path.replace(/\{(\w+)\}/g, ':$1')}`),
   );

@@ -4,13 +4,14 @@ import type { Security } from '../up/broker-security.js';
 
 const HIDDEN = '[hidden]';
 
-const SECRET_WORD = String.raw`[\w.-]*(?:passw(?:or)?d|passphrase|secret|token|api[_.-]?key)[\w.-]*`;
+const SECRET_WORD = String.raw`[\w.-]{0,99}(?:passw(?:or)?d|passphrase|secret|token|api[_.-]?key)[\w.-]{0,30}`;
 const SECRET_NAME = new RegExp(`^(?:${SECRET_WORD}|.*\\.key)$`, 'i');
 /** `password=x`, `"password": "x"` and `--password x`. A value such as `$WORD` only names a variable. */
 const ASSIGNED = new RegExp(
-  String.raw`((?<![\w.-])(?:--${SECRET_WORD} +|${SECRET_WORD}(?:=|\\?": *)|user_[\w.-]+=(?=\\?")))(?:(\\?["'])(?!\$).*?\2|(?![$"'\\-])[^\s,;&"']+)`,
+  String.raw`((?<![\w.-])(?:--${SECRET_WORD} +|${SECRET_WORD}(?:=|\\?": *)))(?:(\\?["'])(?!\$).{0,999}?\2|(?![$"'\\-])[^\s,;&"']+)`,
   'gi',
 );
+const IN_JAAS = /(\buser_[\w.-]{1,99}=)(\\?")[^"]{0,999}?\2/g;
 const IN_URL = /(:\/\/[^\s/:@]*:)[^\s/@]+@/g;
 /** Shorter ones would hide ordinary words and numbers. */
 const MIN_LENGTH = 3;
@@ -41,7 +42,8 @@ export function createHider(secrets: readonly string[]): (text: string) => strin
   const patterns = secrets.toSorted((a, b) => b.length - a.length).map((each) => each.replace(/[^\w\s]/g, '\\$&'));
   const known = patterns.length === 0 ? null : new RegExp(`(?<![a-z\\d])(?:${patterns.join('|')})(?![a-z\\d])`, 'g');
   return (text) => {
-    const rest = known === null ? text : text.replace(known, HIDDEN);
+    const named = text.includes('LoginModule') ? text.replace(IN_JAAS, `$1$2${HIDDEN}$2`) : text;
+    const rest = known === null ? named : named.replace(known, HIDDEN);
     return rest.replace(IN_URL, `$1${HIDDEN}@`).replace(ASSIGNED, `$1$2${HIDDEN}$2`);
   };
 }
