@@ -26,7 +26,7 @@ export async function drillFunction(test: DrilledTest, given: unknown = {}): Pro
       const cluster = await startCluster(options);
       return {
         cluster,
-        test: (signal: AbortSignal) => runOnce(test, cluster, signal, crashes),
+        prepare: () => ({ service: null, test: (signal: AbortSignal) => runOnce(test, cluster, signal, crashes) }),
         stop: () => cluster.stop(),
       };
     },

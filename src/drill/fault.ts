@@ -4,7 +4,9 @@ import type { Cluster } from '../cluster/cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from '../cluster/faults/disturbed-requests.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import type { Moment } from './moments.js';
-import type { Site, Spot } from './sites.js';
+import type { Owns } from './service.js';
+import type { Site, Spot, Visit } from './sites.js';
+import type { Supervisor } from './supervisor.js';
 import type { Aftermath, Hit } from './traffic.js';
 
 export interface Fault {
@@ -18,6 +20,8 @@ export interface Fault {
   readonly permitsNothing?: true;
   /** It needs a second broker. */
   readonly needsBrokers?: true;
+  /** It strikes the service, which the drill must have started. */
+  readonly needsService?: true;
   /** About how much longer it makes a run, with the defaults of clients. */
   readonly takesMs?: number | 'outage';
   /** It chooses its moment within a request. Default: those moments that fall on requests of their own. */
@@ -65,13 +69,25 @@ export interface Scene extends Stage {
   readonly tombstones: Map<number, number>;
   /** For calls that wait. They reject once the test has ended. */
   readonly wait: { readonly signal: AbortSignal; readonly timeoutMs: number };
+  /** Null: the drill has no service. */
+  readonly owns: Owns | null;
+  /** Only for faults with `needsService`. */
+  readonly supervisor: Supervisor;
+  /** While it has a reason, the fault counts as not reached, whatever becomes of the test. */
+  unmet: string | null;
+  /** What has happened at the place in this run so far. */
+  visits(): Promise<Visit[]>;
+  /** Sets a trap for any request of the service, and resolves once it has caught one. */
+  intercept(trap: RequestFault): Promise<{ request: CaughtRequest; handle: DisturbedRequests }>;
   /** Sets a trap at the place, and resolves once it has caught a request. */
   watch(trap: Trap): Promise<Sprung>;
   /** Like `watch`, and the caught request is the hit. Resolves once its callback has run. */
   strike(trap: Trap): Promise<Sprung>;
   /** Records the hit, for a fault that does not begin with its trap. */
-  mark(sprung: Sprung, group: Hit['group']): void;
+  mark(sprung: { request: Caught; handle: { id: number } }, group: Hit['group']): void;
   markKilled(): void;
+  /** For a fault that notices only afterwards that it is over. */
+  markOver(at: number): void;
   /** Calls back whenever the topic of the place is created, or at once if it exists. */
   onTopic(act: (name: string, partitions: number) => Promise<void>): void;
   /** Rejects once the test has ended. */

@@ -1,4 +1,5 @@
 /** One fault at work in one run: it sets the fault's traps at its place, and notes when they struck. */
+import { must } from '../assert.js';
 import type { CaughtRequest } from '../broker/host-messages.js';
 import type { Cluster } from '../cluster/cluster.js';
 import type { RequestFault, RequestRecord } from '../cluster/faults/disturbed-requests.js';
@@ -10,8 +11,10 @@ import type { Caught, Scene, Sprung, Stage, Trap } from './fault.js';
 import { createMeter, thresholdOf, type Moment } from './moments.js';
 import { labelOf } from './names.js';
 import { labellerFor, type Namings, type Step } from './plan.js';
-import type { Spot } from './sites.js';
+import type { Owns } from './service.js';
+import type { Spot, Visit } from './sites.js';
 import { sleep } from './sleep.js';
+import type { Supervisor } from './supervisor.js';
 import type { TopicWatch } from './topic-watch.js';
 import type { Hit } from './traffic.js';
 
@@ -30,10 +33,13 @@ export class Injection implements Scene {
   readonly outageMs: number;
   readonly wait: Scene['wait'];
   readonly tombstones = new Map<number, number>();
+  readonly owns: Owns | null;
+  unmet: string | null = null;
   hit: Hit | null = null;
   /** Why the fault could not be completed while the test ran. */
   trouble: string | null = null;
   readonly #assignment: Assignment;
+  readonly #supervisor: Supervisor | null;
   readonly #topics: TopicWatch;
   readonly #label: (subject: string) => string;
   readonly #ended = new AbortController();
@@ -43,7 +49,14 @@ export class Injection implements Scene {
   #onNewTopic: (name: string, partitions: number) => void = () => undefined;
   #onArmed: () => void = () => undefined;
 
-  constructor({ cluster, store, record }: Stage, topics: TopicWatch, assignment: Assignment) {
+  constructor(
+    { cluster, store, record }: Stage,
+    topics: TopicWatch,
+    assignment: Assignment,
+    supervisor: Supervisor | null,
+  ) {
+    this.#supervisor = supervisor;
+    this.owns = supervisor?.owns ?? null;
     this.cluster = cluster;
     this.store = store;
     this.record = record;
@@ -60,11 +73,21 @@ export class Injection implements Scene {
     };
   }
 
+  get supervisor(): Supervisor {
+    return must(this.#supervisor ?? undefined, 'a service');
+  }
+
+  /** What has come of the fault so far. */
+  outcome(): { hit: Hit | null; trouble: string | null } {
+    if (this.unmet !== null) return { hit: null, trouble: this.unmet };
+    return { hit: this.hit && { ...this.hit, ended: [...(this.#supervisor?.ended ?? [])] }, trouble: this.trouble };
+  }
+
   /** Resolves once the test may start. */
   async begin(): Promise<void> {
     const armed = new Promise<void>((resolve) => (this.#onArmed = resolve));
     const injected = this.#assignment.step.fault.inject(this).then(() => {
-      if (this.hit !== null && !this.wait.signal.aborted) this.hit = { ...this.hit, overAt: Date.now() };
+      if (!this.wait.signal.aborted) this.markOver(Date.now());
     });
     const earlier = [...this.#running];
     await Promise.race([armed, this.#track(injected)]);
@@ -78,13 +101,27 @@ export class Injection implements Scene {
   }
 
   async watch(trap: Trap): Promise<Sprung> {
+    const { request, handle } = await this.#set(() => this.#faultOf(trap));
+    return { request: this.#caught(request) ?? { ...request, subject: '' }, handle };
+  }
+
+  intercept({ when, ...rest }: RequestFault): ReturnType<Scene['intercept']> {
+    return this.#set(() => ({ ...rest, when: (each) => this.supervisor.owns(each) && (when?.(each) ?? true) }));
+  }
+
+  async visits(): Promise<Visit[]> {
+    const { fault, spot } = this.#assignment.step;
+    const visits = fault.site.visits({ ...spot.traffic, requests: await this.supervisor.requests() });
+    return visits.filter(({ request, subject }) => this.#isClient(request) && this.#isSubject(subject));
+  }
+
+  async #set(faultOf: () => RequestFault): ReturnType<Scene['intercept']> {
     for (;;) {
-      const handle = await this.cluster.disturbRequests(this.#faultOf(trap));
+      const handle = await this.cluster.disturbRequests(faultOf());
       this.#handles.push(handle);
       this.#onArmed();
       try {
-        const request = await handle.fired(this.wait);
-        return { request: this.#caught(request) ?? { ...request, subject: '' }, handle };
+        return { request: await handle.fired(this.wait), handle };
       } catch (error) {
         // Many tests begin with a reset, which ends the trap. It is then set again.
         if (this.wait.signal.aborted || handle.hits > 0 || handle.left > 0) throw error;
@@ -110,7 +147,7 @@ export class Injection implements Scene {
     return sprung;
   }
 
-  mark({ request, handle }: Sprung, group: string | null): void {
+  mark({ request, handle }: Parameters<Scene['mark']>[0], group: string | null): void {
     const { broker, clientId, listener, subject } = request;
     // A Fetch may have waited for long.
     const at = request.api === 'Fetch' ? Date.now() : request.at;
@@ -121,6 +158,10 @@ export class Injection implements Scene {
 
   markKilled(): void {
     if (this.hit !== null) this.hit = { ...this.hit, killedAt: Date.now() };
+  }
+
+  markOver(at: number): void {
+    if (this.hit?.overAt === null) this.hit = { ...this.hit, overAt: Math.max(at, this.hit.at) };
   }
 
   onTopic(act: (name: string, partitions: number) => Promise<void>): void {
@@ -164,10 +205,14 @@ export class Injection implements Scene {
 
   /** Null: the request is not at the place. */
   #caught(request: CaughtRequest): Caught | null {
+    if (this.owns?.(request) === false) return null;
+    const subject = this.#assignment.step.fault.site.subjectsOf(request).find((name) => this.#isSubject(name));
+    return subject !== undefined && this.#isClient(request) ? { ...request, subject } : null;
+  }
+
+  #isClient({ clientId }: Pick<CaughtRequest, 'clientId'>): boolean {
     const { namings, step } = this.#assignment;
-    const subject = step.fault.site.subjectsOf(request).find((name) => this.#isSubject(name));
-    const isClient = labelOf(namings.client, request.clientId ?? '') === step.place.client;
-    return subject !== undefined && isClient ? { ...request, subject } : null;
+    return labelOf(namings.client, clientId ?? '') === step.place.client;
   }
 
   #isSubject(name: string): boolean {

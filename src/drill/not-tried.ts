@@ -3,6 +3,8 @@ import type { Options } from './options.js';
 import type { Plan } from './plan.js';
 import { counted } from './words.js';
 
+const OF_SERVICE = 'service-killed, service-stopped, service-doubled and service-frozen';
+
 /** One sentence each. `own`: how many places of the plan belong to this shard. */
 export function notTried({ steps, unchosen }: Plan, own: number, { selection, shard }: Options): string[] {
   const namesOf = (isOptional: boolean): string =>
@@ -19,7 +21,8 @@ export function notTried({ steps, unchosen }: Plan, own: number, { selection, sh
       !selection.isAll,
       `${optional === '' ? 'F' : `${optional}, and f`}aults at a middle and at the last message: --all tries them.`,
     ],
-    [true, 'Several faults at once, and the failure of anything but Kafka.'],
+    [selection.owns === undefined, `${OF_SERVICE}: conclave drill --service tries them.`],
+    [true, `Several faults at once, and the failure of anything but Kafka${selection.owns ? ' and the service' : ''}.`],
   ] as const;
   return sentences.filter(([applies]) => applies).map(([, sentence]) => sentence);
 }

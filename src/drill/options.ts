@@ -3,6 +3,7 @@ import { invalid } from '../errors.js';
 import { readFlag } from '../store/options.js';
 import { integer, MAX_DELAY_MS, signalOption } from '../store/start-options.js';
 import { FAULTS } from './faults/list.js';
+import { fits } from './names.js';
 import { readChoice } from './places.js';
 import type { Selection } from './plan.js';
 import type { CommonDrillOptions, DrillProgress } from './report.js';
@@ -31,7 +32,7 @@ const OUTAGE_MS = 4_000;
 const MAX_JOBS = 32;
 
 /** Throws `InvalidArgument`. */
-export function readOptions(given: CommonDrillOptions): Options {
+export function readOptions(given: CommonDrillOptions, owns?: Selection['owns']): Options {
   const { onProgress = () => undefined, failOn = 'any' } = given;
   if (typeof onProgress !== 'function') throw invalid('onProgress must be a function');
   if (!['any', 'harm'].includes(failOn)) throw invalid("failOn must be 'any' or 'harm'");
@@ -41,8 +42,15 @@ export function readOptions(given: CommonDrillOptions): Options {
   const time = (option: 'timeoutMs' | 'budgetMs'): number | null =>
     given[option] === undefined ? null : integer(given[option], option, 0, [1, MAX_DELAY_MS]);
   const [clients, isAll] = [textsIn(given.client, 'client'), readFlag(given, 'all')];
+  const ofService = choices('only').find(({ fault }) =>
+    FAULTS.every((each) => each.needsService ?? !fits(fault, each.name)),
+  );
+  if (ofService !== undefined && owns === undefined)
+    throw invalid(
+      `${ofService.text} needs the command that starts the service, as in conclave drill --service COMMAND`,
+    );
   return {
-    selection: { clients, only: choices('only'), skip: choices('skip'), isAll },
+    selection: { clients, only: choices('only'), skip: choices('skip'), isAll, owns },
     timeoutMs: time('timeoutMs'),
     outageMs: integer(given.outageMs, 'outageMs', OUTAGE_MS, [1, QUIET_TIMEOUT_MS]),
     isPlan: readFlag(given, 'plan'),

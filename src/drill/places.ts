@@ -36,12 +36,14 @@ function escaped(name: string): string {
 
 /** Throws `InvalidArgument`. `known`: the names of all faults. */
 export function readChoice(text: string, known: readonly string[]): Choice {
-  const [, fault, client = '*', subject = '*', partition, offset, later] = FORM.exec(text) ?? [];
+  const [, named, client = '*', subject = '*', partition, offset, later] = FORM.exec(text) ?? [];
   const wrongForm = (): Error =>
     invalid(
       `${JSON.stringify(text)} must be FAULT[:CLIENT[:TOPIC[/PARTITION[@OFFSET]]]], as in ack-lost:billing:bills`,
     );
-  if (fault === undefined) throw wrongForm();
+  if (named === undefined) throw wrongForm();
+  // The fault has three moments, each with a name of its own.
+  const fault = named === 'service-killed' ? `${named}-*` : named;
   if (!known.some((name) => fits(fault, name))) throw invalid(unknownName(fault, known, 'fault'));
   const number = (digits?: string): number | null => (digits === undefined ? null : Number(digits));
   const moment = LATER_MOMENTS.find((each) => each === later) ?? 'first';

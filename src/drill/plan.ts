@@ -4,6 +4,7 @@ import type { Fault } from './fault.js';
 import { laterMomentsAt } from './moments.js';
 import { createLabeller, fits, labelOf, learnNaming, type Naming } from './names.js';
 import { covers, idOf, isExactly, type Choice, type Place } from './places.js';
+import type { Owns } from './service.js';
 import type { Site, Spot, Visit } from './sites.js';
 import { textIn, type Traffic } from './traffic.js';
 
@@ -16,6 +17,8 @@ export interface Selection {
   readonly skip: readonly Choice[];
   /** Also optional faults, and later moments. */
   readonly isAll: boolean;
+  /** Only its requests are places. Absent: the drill has no service. */
+  readonly owns?: Owns | undefined;
 }
 
 export interface Step {
@@ -51,15 +54,17 @@ interface Found {
 const MAX_LISTED = 12;
 
 /** Throws `InvalidArgument` if there is nothing to drill, or if the selection names what the test does not have. */
-export function planDrill(faults: readonly Fault[], quiet: QuietRuns, selection: Selection, brokers: number): Plan {
+export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Selection, brokers: number): Plan {
+  const { owns } = selection;
+  const faults = all.filter(({ needsService }) => needsService !== true || owns !== undefined);
   const namings = namingsOf(quiet);
   const isDrilled = clientFilter(quiet, namings.client, selection.clients);
   const found = new Map<Site, Found[]>();
   for (const { site } of faults) {
-    if (!found.has(site)) found.set(site, findPlaces(site, quiet, namings));
+    if (!found.has(site)) found.set(site, findPlaces(site, quiet, namings, owns));
   }
   if ([...found.values()].every((places) => !places.some(isDrilled))) {
-    const who = selection.clients.length === 0 ? "the test's clients" : 'the chosen clients';
+    const who = selection.clients.length > 0 ? 'the chosen clients' : `the ${owns ? 'service' : 'test'}'s clients`;
     throw invalid(`${who} connect, but neither write nor read a message, so there is nothing to drill`);
   }
   const everywhere = faults.flatMap((fault) => placeFault(fault, found.get(fault.site) ?? [], brokers).steps);
@@ -113,12 +118,13 @@ export function labellerFor(
   return label;
 }
 
-function findPlaces(site: Site, quiet: QuietRuns, namings: Namings): Found[] {
+function findPlaces(site: Site, quiet: QuietRuns, namings: Namings, owns: Owns = () => true): Found[] {
   const found = new Map<string, Found>();
   for (const traffic of quiet) {
     const label = labellerFor(site, namings, traffic);
     const own = new Map<string, { place: Place; visits: Visit[] }>();
-    for (const visit of site.visits(traffic)) {
+    const requests = traffic.requests.filter(owns);
+    for (const visit of site.visits({ ...traffic, requests })) {
       const client = labelOf(namings.client, visit.request.clientId ?? '');
       const place = { client, subject: label(visit.subject), partition: null, offset: null, moment: 'first' } as const;
       const entry = own.get(idOf('', place)) ?? { place, visits: [] };
@@ -126,18 +132,18 @@ function findPlaces(site: Site, quiet: QuietRuns, namings: Namings): Found[] {
       entry.visits.push(visit);
     }
     for (const [key, { place, visits }] of own) {
-      found.set(key, { place, spots: [spotOf(site, visits, traffic), ...(found.get(key)?.spots ?? [])] });
+      found.set(key, { place, spots: [spotOf(site, visits, traffic, requests), ...(found.get(key)?.spots ?? [])] });
     }
   }
   return [...found.values()];
 }
 
-function spotOf(site: Site, visits: readonly Visit[], traffic: Traffic): Spot {
+function spotOf(site: Site, visits: readonly Visit[], traffic: Traffic, own: Spot['own']): Spot {
   const { topics, keys } = traffic;
   const messages = new Map<number | null, number>();
   for (const visit of visits) messages.set(visit.partition, (messages.get(visit.partition) ?? 0) + visit.messages);
   const topic = site.subject === 'topic' ? topics.findLast(({ name }) => name === visits[0]?.subject) : undefined;
-  return { visits, traffic, messages, topic, keys: keys.get(topic?.name ?? '') ?? [] };
+  return { visits, traffic, own, messages, topic, keys: keys.get(topic?.name ?? '') ?? [] };
 }
 
 function placeFault(

@@ -20,6 +20,22 @@ export function hasReadOn({ requests, hit }: Aftermath): boolean {
   );
 }
 
+/** Like `hasReadOn`, but the commit of an instance that is shutting down counts too. */
+export function hasWorkedOn(aftermath: Aftermath): boolean {
+  const { hit } = aftermath;
+  return hasReadOn({ ...aftermath, hit: { ...hit, overAt: hit.at } });
+}
+
+/** The group has committed all that its client was given, so a successor has nothing to do. */
+export function hasNothingLeft({ requests, hit }: Aftermath): boolean {
+  const commits = requests.flatMap((each) => (textIn(each, 'groupId') === hit.group ? each.commits : []));
+  return requests
+    .flatMap((each) => (each.clientId === hit.clientId && each.listener === hit.listener ? each.delivered : []))
+    .every(({ topic, partition, to }) =>
+      commits.some((each) => each.topic === topic && each.partition === partition && each.offset >= to),
+    );
+}
+
 /** The producer has ended a transaction since, or has begun again with a new epoch. */
 export function hasResumedTransactions({ requests, hit }: Aftermath): boolean {
   return requests.some(

@@ -1,14 +1,16 @@
 /** Runs the user's test once, with or without a fault, on a cluster that is as it was at its start. */
 import type { Finding } from '../broker/findings.js';
 import type { Baseline, Cluster } from '../cluster/cluster.js';
-import { ClusterError } from '../errors.js';
+import { ClusterError, invalid } from '../errors.js';
 import type { TopicInfo } from '../metadata/model.js';
 import { Date } from '../real-time.js';
 import type { WakingClock } from './clock.js';
 import type { Stage } from './fault.js';
 import { Injection, type Assignment } from './injection.js';
 import { idOfStep } from './schedule.js';
+import type { Service } from './service.js';
 import { sleep } from './sleep.js';
+import { Supervisor } from './supervisor.js';
 import { TopicWatch } from './topic-watch.js';
 import { hasOpenTransaction, isCompacted, lastProgressAt, type Traffic } from './traffic.js';
 import type { Trial } from './verdict.js';
@@ -16,9 +18,22 @@ import type { Trial } from './verdict.js';
 /** A running cluster, and the test that uses it. */
 export interface Rig {
   readonly cluster: Cluster;
-  /** Once the signal is aborted, it ends the test and resolves soon. `id`: that of the place, or `quiet`. */
-  test(signal: AbortSignal, id: string): Promise<TestEnd>;
+  /** `id`: that of the place, or `quiet`. */
+  prepare(id: string): Run;
   stop(): Promise<void>;
+}
+
+/** One run of the test, of which nothing has started yet. */
+export interface Run {
+  readonly service: Service | null;
+  /** Begins with the start of the service. Once the signal is aborted, it ends the test and resolves soon. */
+  test(signal: AbortSignal): Promise<TestEnd>;
+}
+
+export interface Rehearsed extends Trial {
+  readonly findings: Finding[];
+  /** What the service did by itself, one sentence each. */
+  readonly remarks: readonly string[];
 }
 
 export interface TestEnd {
@@ -60,7 +75,7 @@ export class Rehearsals {
   }
 
   /** A run through which the machine slept proves nothing. Rejects with `Aborted` once the drill's signal is aborted. */
-  async run(limits: Limits, assignment: Assignment | null): Promise<Trial & { findings: Finding[] }> {
+  async run(limits: Limits, assignment: Assignment | null): Promise<Rehearsed> {
     for (let left = WAKINGS; ; left -= 1) {
       const { sleeps } = this.#clock;
       const trial = await this.#runOnce(limits, assignment);
@@ -68,39 +83,45 @@ export class Rehearsals {
     }
   }
 
-  async #runOnce(limits: Limits, assignment: Assignment | null): Promise<Trial & { findings: Finding[] }> {
+  async #runOnce(limits: Limits, assignment: Assignment | null): Promise<Rehearsed> {
     this.#checkGoesOn();
     const rig = await this.#prepare();
     const { cluster } = rig;
     const stage = { cluster, store: cluster.store(), record: await cluster.recordRequests() };
     const watch = new TopicWatch(stage.store, this.#topics);
-    const injection = assignment && new Injection(stage, watch, assignment);
+    const run = rig.prepare(assignment === null ? 'quiet' : idOfStep(assignment.step));
+    const supervisor = assignment && run.service && new Supervisor(stage, run.service);
+    const injection = assignment && new Injection(stage, watch, assignment, supervisor);
     try {
       await injection?.begin();
       this.#checkGoesOn();
-      const id = assignment === null ? 'quiet' : idOfStep(assignment.step);
       const overdue = (ended: AbortSignal): Promise<void> =>
         untilOverdue(stage, injection, { ...limits, clock: this.#clock }, ended);
-      const { end, output, outputFile, ...times } = await this.#test(rig, id, overdue);
+      const { end, output, outputFile, ...times } = await this.#test(run, overdue);
       // The fault's last steps may still be under way, but they have come too late.
-      const { hit = null, trouble = null } = injection ?? {};
-      await injection?.end();
+      const outcome = injection?.outcome() ?? { hit: null, trouble: null };
+      const [remarks, findings] = [[...(supervisor?.remarks ?? [])], cluster.findings()];
+      const problem: unknown = run.service?.failure.reason;
+      await Promise.all([injection?.end(), run.service?.stop()]);
       this.#checkGoesOn();
+      if (typeof problem === 'string') {
+        if (assignment === null) throw invalid(problem, { output, outputFile });
+        remarks.push(`T${problem.slice(1)}.`);
+      }
       const requests = await this.#requestsUntil(times.endedAt, stage);
       const keys = await keysIn(cluster, assignment === null ? watch.topics.filter(isCompacted) : []);
       const traffic = { requests, topics: watch.topics, keys, ...times };
       // A test that breaks may leave clients behind. They do not find the next cluster.
       this.#isReusable = end === 'passed';
-      return { end, output, outputFile, traffic, findings: cluster.findings(), hit, trouble };
+      return { end, output, outputFile, traffic, findings, remarks, ...outcome };
     } finally {
-      await injection?.end();
+      await Promise.all([injection?.end(), run.service?.stop()]);
       await Promise.allSettled([stage.record.stop(), stage.store.close()]);
     }
   }
 
   async #test(
-    rig: Rig,
-    id: string,
+    run: Run,
     overdue: (ended: AbortSignal) => Promise<void>,
   ): Promise<Pick<Trial, 'end' | 'output' | 'outputFile'> & Pick<Traffic, 'startedAt' | 'endedAt'>> {
     const ended = new AbortController();
@@ -109,7 +130,7 @@ export class Rehearsals {
     overdue(ended.signal).then(abort, () => undefined);
     try {
       const startedAt = Date.now();
-      const { hasPassed, output, outputFile, at } = await rig.test(ended.signal, id);
+      const { hasPassed, output, outputFile, at } = await run.test(ended.signal);
       const end = ended.signal.aborted ? 'timed-out' : hasPassed ? 'passed' : 'failed';
       return { end, output, outputFile, startedAt, endedAt: at };
     } finally {

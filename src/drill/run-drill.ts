@@ -9,9 +9,10 @@ import { fails, gated, goneOf, hasStruck, isUnproven } from './gate.js';
 import { QUIET_TIMEOUT_MS, readOptions, type Options } from './options.js';
 import { planDrill, type Plan, type Step } from './plan.js';
 import { problemOf, type Advice } from './quiet-runs.js';
-import { Rehearsals, type Limits, type Rig } from './rehearsals.js';
+import { Rehearsals, type Limits, type Rehearsed, type Rig } from './rehearsals.js';
 import type { CommonDrillOptions, DrillReport, DrillResult } from './report.js';
 import { estimateOf, idOfStep, inRounds, shardOf } from './schedule.js';
+import type { Owns } from './service.js';
 import { sleep } from './sleep.js';
 import { notTried } from './not-tried.js';
 import { descriptionOf, isBroken, judge, resultOfGap, withRun, type Background, type Trial } from './verdict.js';
@@ -21,6 +22,8 @@ export interface Venue extends Advice {
   /** `job` counts from 1. */
   start(job: number): Promise<Rig>;
   replayOf(id: string): string;
+  /** Absent: the rigs have no service. */
+  readonly owns?: Owns | undefined;
   /** Gets the report so far: once the plan is made, and after each run. */
   onReport?(report: DrillReport): void;
   /** Returns the file with the trace of the first run that broke the test at a place. */
@@ -40,7 +43,7 @@ const BUDGET_CHECK_MS = 100;
 
 /** Rejects with `InvalidArgument` if the test cannot be drilled. After a quiet run that failed, `details` has its `output`. */
 export async function runDrill(venue: Venue, given: CommonDrillOptions): Promise<DrillReport> {
-  const options = readOptions(given);
+  const options = readOptions(given, venue.owns);
   const [clock, ended] = [new WakingClock(), new AbortController()];
   const signal = AbortSignal.any([options.signal, ended.signal]);
   const jobs = Array.from(
@@ -220,7 +223,7 @@ class Course {
     const step = this.#widened.has(planned) ? { ...planned, place: { ...planned.place, partition: null } } : planned;
     const { namings, outageMs } = this.#background;
     const trial = await job.run(limitsOf(options, this.#quietMs), { step, namings, outageMs });
-    const [earlier, judged] = [this.#results.get(planned), judge(step, trial, this.#background)];
+    const [earlier, judged] = [this.#results.get(planned), withRemarks(judge(step, trial, this.#background), trial)];
     const isFirstBreak = isBroken(judged) && (earlier === undefined || !isBroken(earlier));
     const traceFile = isFirstBreak ? (venue.traceOf?.(judged, trial, this.#background) ?? null) : null;
     const result = earlier === undefined ? { ...judged, traceFile } : withRun(earlier, { ...judged, traceFile });
@@ -228,6 +231,11 @@ class Course {
     venue.onReport?.(this.report(false));
     return result;
   }
+}
+
+/** What the service did by itself is worth knowing, whatever the outcome. */
+function withRemarks(result: DrillResult, { remarks }: Rehearsed): DrillResult {
+  return { ...result, evidence: [...result.evidence, ...remarks] };
 }
 
 function limitsOf({ timeoutMs, outageMs }: Options, quietMs: number): Limits {

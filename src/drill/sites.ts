@@ -17,6 +17,8 @@ export interface Spot {
   readonly visits: readonly Visit[];
   /** Of that whole run. */
   readonly traffic: Traffic;
+  /** Its requests of the service, or all of them if the drill has no service. */
+  readonly own: readonly ClientRequest[];
   /** Undefined: the subject is not a topic. */
   readonly topic: TopicInfo | undefined;
   /** Some of its keys, if it is compacted. */

@@ -15,10 +15,10 @@ export function addHelperRoutes(app: App, parts: Parts): void {
   addBrokerLinkRoutes(app, parts);
 }
 
-function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
+function addClusterRoutes(app: App, { served: { cluster }, options: { aroundReset } }: Parts): void {
   app.post('/v1/reset', async (context) => {
     if (cluster === null) throw new Refusal('OtherEngine', 'a store in etcd cannot be reset');
-    await cluster.reset();
+    await (aroundReset?.(() => cluster.reset()) ?? cluster.reset());
     return context.body(null, 204);
   });
   app.post('/v1/baseline', async (context) => {

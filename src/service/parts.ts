@@ -5,9 +5,19 @@ import type { ServiceLimits } from './limits.js';
 import type { LongAnswers } from './long-answers.js';
 import type { Served } from './served.js';
 
-export type Lend = (wanted: Readonly<Record<string, unknown>>, returned: AbortSignal) => Promise<object>;
+type Lend = (wanted: Readonly<Record<string, unknown>>, returned: AbortSignal) => Promise<object>;
 
-export interface ServiceOptions {
+export type AroundReset = (reset: () => Promise<void>) => Promise<void>;
+
+/** Only `run` and `drill` have these. */
+export interface Lending {
+  /** Resolves with the addresses of a cluster that is the caller's until `returned`. */
+  lend: Lend;
+  /** Gets each reset that a client asks for, and performs it. */
+  aroundReset: AroundReset;
+}
+
+export interface ServiceOptions extends Partial<Lending> {
   host: string;
   /** 0: any free port. */
   port: number;
@@ -16,8 +26,6 @@ export interface ServiceOptions {
   readOnly: boolean;
   /** The version of the package. */
   version: string;
-  /** Only `run` and `drill` have it. Resolves with the addresses of a cluster that is the caller's until `returned`. */
-  lend?: Lend | undefined;
 }
 
 export interface Parts {

@@ -2,28 +2,28 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { WakingClock } from '../../src/drill/clock.js';
-import { Rehearsals } from '../../src/drill/rehearsals.js';
+import { Rehearsals, type Rig, type Run } from '../../src/drill/rehearsals.js';
 import { withCluster } from '../support/clusters.js';
 
 const test = suite('rehearsals');
+
+function rigOf(cluster: Rig['cluster'], run: Run['test']): Rig {
+  return { cluster, prepare: () => ({ service: null, test: run }), stop: () => Promise.resolve() };
+}
 
 test('each run begins with the first topics, which its own reset deletes, and without the baseline of the last', () =>
   withCluster('runs', { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 }, async (cluster) => {
     const seen: string[] = [];
     const look = async (): Promise<number> =>
       seen.push((await cluster.store().listTopics()).map(({ name }) => name).join());
-    const rig = {
-      cluster,
-      stop: () => Promise.resolve(),
-      async test() {
-        await look();
-        await cluster.reset();
-        await look();
-        await cluster.topic('left').send('over');
-        await cluster.setBaseline();
-        return { hasPassed: true, output: '', at: Date.now() };
-      },
-    };
+    const rig = rigOf(cluster, async () => {
+      await look();
+      await cluster.reset();
+      await look();
+      await cluster.topic('left').send('over');
+      await cluster.setBaseline();
+      return { hasPassed: true, output: '', at: Date.now() };
+    });
     await cluster.topic('given').send('first');
     const rehearsals = new Rehearsals(() => Promise.resolve(rig), new AbortController().signal, new WakingClock());
     for (let run = 0; run < 2; run += 1) await rehearsals.run({ timeoutMs: 120_000, patienceMs: Infinity }, null);
@@ -35,11 +35,7 @@ test('a run through which the machine has slept is repeated', () =>
     const clock = new WakingClock();
     let runs = 0;
     Object.defineProperty(clock, 'sleeps', { get: () => Math.min(runs, 1) });
-    const rig = {
-      cluster,
-      stop: async () => undefined,
-      test: async () => ({ hasPassed: (runs += 1) > 1, output: '', at: Date.now() }),
-    };
+    const rig = rigOf(cluster, async () => ({ hasPassed: (runs += 1) > 1, output: '', at: Date.now() }));
     const rehearsals = new Rehearsals(() => Promise.resolve(rig), new AbortController().signal, clock);
     const { end } = await rehearsals.run({ timeoutMs: 120_000, patienceMs: Infinity }, null);
     assert.equal([end, runs], ['passed', 2]);

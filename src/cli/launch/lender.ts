@@ -7,6 +7,7 @@ import { EventEmitter, once } from 'node:events';
 import { invalid, messageOf } from '../../errors.js';
 import type { Baseline, Cluster, TopicInfo } from '../../index.js';
 import { isObject } from '../../objects.js';
+import type { AroundReset } from '../../service/parts.js';
 import type { Terminal } from '../output/terminal.js';
 import { RUN_DEFAULTS, type TestCommand } from '../run/run-command.js';
 import { fillVariables } from '../run/address-templates.js';
@@ -36,6 +37,8 @@ export interface GivenCluster extends ServedCluster {
   variables: NodeJS.ProcessEnv;
   /** This one, and those that were started for parallel workers. */
   all: () => Cluster[];
+  /** Replaces the function that performs the resets which the command asks for. */
+  wrapResets: (around: AroundReset) => void;
 }
 
 type Naming = Pick<TestCommand, 'cluster' | 'variables'>;
@@ -80,12 +83,14 @@ export async function startGiven(naming: Naming, terminal: Terminal, whyAlone: s
     ...served,
     variables: { ...variablesFor(served, naming), [GIVEN_VARIABLE]: served.url },
     all: () => lender.stocks.map((stock) => stock.served.cluster),
+    wrapResets: (around) => (lender.aroundReset = around),
     stop: () => lender.stop(),
   };
 }
 
 class Lender {
   readonly stocks: Stock[] = [];
+  aroundReset: AroundReset = (reset) => reset();
   readonly #naming: Naming;
   readonly #terminal: Terminal;
   readonly #whyAlone: string | null;
@@ -100,10 +105,13 @@ class Lender {
 
   async start(terminal: Terminal, isLent: boolean): Promise<Stock> {
     const options = this.#naming.cluster;
-    const served = await startServed(options, terminal, RUN_DEFAULTS, (wanted, returned) => {
-      const loan = this.#lend(wanted, returned);
-      this.#loans.add(loan);
-      return loan.finally(() => this.#loans.delete(loan));
+    const served = await startServed(options, terminal, RUN_DEFAULTS, {
+      aroundReset: (reset) => this.aroundReset(reset),
+      lend: (wanted, returned) => {
+        const loan = this.#lend(wanted, returned);
+        this.#loans.add(loan);
+        return loan.finally(() => this.#loans.delete(loan));
+      },
     });
     const before =
       options.data === null
@@ -134,12 +142,14 @@ class Lender {
     try {
       if (typeof stock.before === 'string') throw invalid(stock.before);
       await cluster.setBaseline(stock.before);
-      await cluster.reset();
-      await checkOptions(cluster, wanted, this.#naming.cluster);
-      if (wanted.schemaRegistry === true && cluster.schemaRegistryUrl === undefined)
-        await cluster.startSchemaRegistry();
-      await provide(cluster, topics);
-      await cluster.setBaseline();
+      await this.aroundReset(async () => {
+        await cluster.reset();
+        await checkOptions(cluster, wanted, this.#naming.cluster);
+        if (wanted.schemaRegistry === true && cluster.schemaRegistryUrl === undefined)
+          await cluster.startSchemaRegistry();
+        await provide(cluster, topics);
+        await cluster.setBaseline();
+      });
       returned.throwIfAborted();
     } catch (error) {
       await giveBack();

@@ -4,6 +4,7 @@ import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process'
 import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { constants } from 'node:os';
+import { setTimeout as delay } from 'node:timers/promises';
 import { spawn as spawnCommand } from 'cross-spawn';
 import { causeOf } from '../../system-errors.js';
 import { CommandError, ExitCode } from '../errors.js';
@@ -29,10 +30,17 @@ export interface Child {
   readonly process: ChildProcess;
   readonly ended: Promise<ChildEnd>;
   kill(signal: NodeJS.Signals): void;
+  /** With `hasOwnGroup`: all its processes get SIGTERM once, and then have this time, also if the first ends at once. */
+  endAll(graceMs: number): void;
 }
+
+/** Takes the text of one stream. Null ends it. */
+export type TextSink = (text: string | null) => void;
 
 /** The time between SIGTERM and SIGKILL. */
 export const GRACE_MS = 2_000;
+/** A process that has left the command's group may keep its output open. */
+const LAST_OUTPUT_MS = 200;
 
 /** A command that cannot be started causes a `CommandError`, here or in `ended`. */
 export function startChild([program, ...words]: readonly [string, ...string[]], options: ChildOptions): Child {
@@ -52,10 +60,13 @@ export function startChild([program, ...words]: readonly [string, ...string[]], 
   const target = child.pid === undefined ? null : child.pid * (hasOwnGroup ? -1 : 1);
   if (target !== null) guard.stdin?.write(`${target}\n`);
   let hasEnded = false;
+  let ending: Promise<void> | undefined;
+  const endAll = (graceMs: number): Promise<void> | undefined =>
+    hasOwnGroup && target !== null ? (ending ??= endDescendants(-target, mark, graceMs)) : undefined;
   const waitForEnd = async (): Promise<ChildEnd> => {
     try {
       const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
-      if (hasOwnGroup && target !== null) await endDescendants(-target, mark, GRACE_MS);
+      await endAll(GRACE_MS);
       return { exitCode: code ?? 128 + (signal === null ? 0 : constants.signals[signal]), signal };
     } catch (error) {
       throw cannotRun(program, error as NodeJS.ErrnoException);
@@ -70,7 +81,27 @@ export function startChild([program, ...words]: readonly [string, ...string[]], 
     kill(signal) {
       if (target !== null && !hasEnded) send(target, signal);
     },
+    endAll: (graceMs) => void endAll(graceMs),
   };
+}
+
+/** Like `ended`, but first passes all output of a child with pipes on. Each of its streams gets a sink of its own. */
+export async function followOutput({ process, ended }: Child, createSink: () => TextSink): Promise<ChildEnd> {
+  const streams = [process.stdout, process.stderr].filter((stream) => stream !== null);
+  const sinks = streams.map((stream) => {
+    const sink = createSink();
+    stream.setEncoding('utf8').on('data', sink);
+    return sink;
+  });
+  const closed = once(process, 'close').catch(() => undefined);
+  try {
+    const end = await ended;
+    await Promise.race([closed, delay(LAST_OUTPUT_MS, undefined, { ref: false })]);
+    for (const sink of sinks) sink(null);
+    return end;
+  } finally {
+    for (const stream of streams) stream.destroy();
+  }
 }
 
 /**

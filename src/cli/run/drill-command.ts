@@ -44,6 +44,7 @@ const DRILL_HELP = `
 Examples:
   $ conclave drill -- pytest tests/test_billing.py
   $ conclave drill --client billing --skip outage -- npm test
+  $ conclave drill --service 'python billing.py' -- pytest
   $ conclave drill --only ack-lost:billing:bills -- npm test
   $ conclave drill --budget 10m --fail-on harm --known drill.txt --report reports -- pytest
 
@@ -61,6 +62,13 @@ Faults:
   transaction-expired  a transaction expires just before its commit
   write-denied         a write gets an error that is not retried (with --all)
   offset-expired       retention passes the committed offset of a group (with --all)
+
+Faults of the --service, which the drill starts for each run, and alone disturbs:
+  service-killed       kill -9 and a restart; its three moments are service-killed-after-delivery,
+                       service-killed-before-commit and service-killed-after-commit
+  service-stopped      SIGTERM in the middle of a batch, and a restart
+  service-doubled      a second instance joins during the work
+  service-frozen       it stands still until a second instance has its partitions, and goes on
 
 The command must pass without faults. It finds the brokers as with conclave run, and runs
 once for each place, which --plan lists. Only Kafka is reset between runs.

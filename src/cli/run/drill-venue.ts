@@ -1,21 +1,20 @@
 /** Where `conclave drill` runs the user's command: its clusters, its processes, and the command that repeats a run. */
 
-import { once } from 'node:events';
-import { setTimeout as delay } from 'node:timers/promises';
 import { excerptOf, isWhole } from '../../drill/excerpt.js';
-import type { TestEnd } from '../../drill/rehearsals.js';
+import { fits } from '../../drill/names.js';
+import type { Run, TestEnd } from '../../drill/rehearsals.js';
 import type { Venue } from '../../drill/run-drill.js';
-import { startGiven } from '../launch/lender.js';
+import { SERVICE_LISTENER, type Owns } from '../../drill/service.js';
+import { startGiven, type GivenCluster } from '../launch/lender.js';
 import type { Terminal } from '../output/terminal.js';
-import { GRACE_MS, startChild } from './child.js';
+import { followOutput, GRACE_MS, startChild, type TextSink } from './child.js';
 import type { DrillRequest } from './drill-command.js';
 import type { ReportFolder } from './report-folder.js';
 import { ADDRESS_ADVICE } from './run-command.js';
 import { hiddenIn } from './secrets.js';
+import { serviceOf } from './service-command.js';
 
 const KEPT_CHARACTERS = 64 * 1024;
-/** A process that has left the test's group may keep its output open. */
-const LAST_OUTPUT_MS = 200;
 /** What the drill has read from a pipe is gone, so a replay can only say that a file belongs there. */
 const PIPE = /^\/(?:dev\/(?:stdin|fd\/\d+)|proc\/self\/fd\/\d+)$/;
 
@@ -23,6 +22,8 @@ export interface Keeping {
   readonly folder: ReportFolder;
   /** Replaces the passwords in a text. */
   readonly hide: (text: string) => string;
+  /** The service and the test then share the listener. */
+  readonly hasFixedAddress: boolean;
 }
 
 export function venueOf(request: DrillRequest, terminal: Terminal, keeping: Keeping): Venue {
@@ -41,7 +42,9 @@ export function venueOf(request: DrillRequest, terminal: Terminal, keeping: Keep
     warned.add(text);
   };
   const stderr = options.logLevel === null ? { write } : terminal.stderr;
+  const owns = ownerOf(request, keeping);
   return {
+    owns: request.service === null ? undefined : owns,
     async start(job) {
       const served = await startGiven(
         { ...request, cluster: options },
@@ -49,7 +52,7 @@ export function venueOf(request: DrillRequest, terminal: Terminal, keeping: Keep
         'a drill watches only one',
       );
       const environment = { ...terminal.environment, ...served.variables, CONCLAVE_JOB: String(job) };
-      return { ...served, test: (signal, id) => runCommand(request.words, environment, signal, { ...keeping, id }) };
+      return { ...served, prepare: (id) => runOf(request, served, { ...keeping, environment, owns, id }) };
     },
     replayOf(id) {
       const program = terminal.environment['npm_command'] === 'exec' ? ['npx', 'conclave'] : ['conclave'];
@@ -67,26 +70,58 @@ function quoted(word: string): string {
   return /^[\w%+,./:@-][\w%+,./:=@-]*$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
+function ownerOf({ options: { client = '*' } }: DrillRequest, { hasFixedAddress }: Keeping): Owns {
+  const patterns = [client].flat();
+  return ({ listener, clientId }) =>
+    hasFixedAddress ? patterns.some((pattern) => fits(pattern, clientId ?? '')) : listener === SERVICE_LISTENER;
+}
+
+/** The service and the test write to one log. An excerpt has the end of each, so that neither pushes the other out. */
+function runOf(
+  request: DrillRequest,
+  served: GivenCluster,
+  { folder, hide, id, ...setting }: Keeping & { environment: NodeJS.ProcessEnv; owns: Owns; id: string },
+): Run {
+  const texts = { service: '', test: '' };
+  let writer: keyof typeof texts = 'test';
+  const log = folder.openLog(id, hide, (lines) => (texts[writer] = (texts[writer] + lines).slice(-KEPT_CHARACTERS)));
+  const sinkOf = (own: typeof writer): TextSink => {
+    const sink = log.stream();
+    return (text) => {
+      writer = own;
+      sink(text);
+    };
+  };
+  const connectTimeoutMs = request.cluster.timeoutMs;
+  const service = serviceOf(request, served, { ...setting, connectTimeoutMs, write: sinkOf('service') });
+  return {
+    service,
+    async test(given) {
+      const signal = service === null ? given : AbortSignal.any([given, service.failure]);
+      const end =
+        (await service?.begin(given)) === false
+          ? { hasPassed: false, at: Date.now() }
+          : await runCommand(request.words, setting.environment, signal, () => sinkOf('test'));
+      const parts = [texts.service, texts.test];
+      const isNeeded = folder.isKept || (!end.hasPassed && !parts.every(isWhole));
+      const excerpts = parts.map((text) => excerptOf(text, 'end')).filter((text) => text !== '');
+      return { ...end, output: excerpts.join('\n'), outputFile: isNeeded ? log.path : undefined };
+    },
+  };
+}
+
 async function runCommand(
   words: DrillRequest['words'],
   environment: NodeJS.ProcessEnv,
   signal: AbortSignal,
-  { folder, hide, id }: Keeping & { id: string },
-): Promise<TestEnd> {
-  let [text, at] = ['', 0];
-  const log = folder.openLog(id, hide, (lines) => (text = (text + lines).slice(-KEPT_CHARACTERS)));
+  createSink: () => TextSink,
+): Promise<Pick<TestEnd, 'hasPassed' | 'at'>> {
+  let at = 0;
   const child = startChild(words, {
     environment,
     stdio: ['ignore', 'pipe', 'pipe'],
     hasOwnGroup: process.platform !== 'win32',
   });
-  const streams = [child.process.stdout, child.process.stderr].filter((stream) => stream !== null);
-  const writers = streams.map((stream) => {
-    const writer = log.stream();
-    stream.setEncoding('utf8').on('data', writer);
-    return writer;
-  });
-  const closed = once(child.process, 'close').catch(() => undefined);
   child.process.on('exit', () => (at ||= Date.now()));
   let timer: NodeJS.Timeout | undefined;
   const end = (): void => {
@@ -94,21 +129,13 @@ async function runCommand(
     child.kill('SIGTERM');
     timer = setTimeout(() => child.kill('SIGKILL'), GRACE_MS);
   };
+  if (signal.aborted) end();
   signal.addEventListener('abort', end);
   try {
-    const { exitCode } = await child.ended;
-    await Promise.race([closed, delay(LAST_OUTPUT_MS, undefined, { ref: false })]);
-    for (const writer of writers) writer(null);
-    const isNeeded = folder.isKept || (exitCode !== 0 && !isWhole(text));
-    return {
-      hasPassed: exitCode === 0,
-      output: excerptOf(text, 'end'),
-      outputFile: isNeeded ? log.path : undefined,
-      at,
-    };
+    const { exitCode } = await followOutput(child, createSink);
+    return { hasPassed: exitCode === 0, at };
   } finally {
     signal.removeEventListener('abort', end);
     clearTimeout(timer);
-    for (const stream of streams) stream.destroy();
   }
 }

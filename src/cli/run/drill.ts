@@ -11,6 +11,7 @@ import { CommandError, describeError, ExitCode, exitCodeOf, remark } from '../er
 import { createProgress, type Progress } from '../output/progress.js';
 import { coloursFor } from '../output/screen.js';
 import type { Terminal } from '../output/terminal.js';
+import { hasFixedAddress } from '../up/service-listener.js';
 import { readClusterInput } from '../up/up-input.js';
 import type { DrillRequest } from './drill-command.js';
 import { venueOf } from './drill-venue.js';
@@ -48,7 +49,10 @@ export async function drill(request: DrillRequest, terminal: Terminal): Promise<
   };
   try {
     keep(folder, NO_REPORT, UNFINISHED);
-    const venue = { ...venueOf(request, terminal, { folder, hide }), onReport };
+    const venue = {
+      ...venueOf(request, terminal, { folder, hide, hasFixedAddress: hasFixedAddress(request.cluster, input.config) }),
+      onReport,
+    };
     onReport(await runDrill(venue, { ...request.options, known: known.ids, signal: interrupt, onProgress }));
   } catch (error) {
     progress.stop();

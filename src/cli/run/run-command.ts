@@ -17,6 +17,7 @@ export interface RunRequest extends TestCommand {
 
 export interface ParsedRunOptions extends ParsedClusterOptions {
   env?: string[];
+  service?: string;
 }
 
 /** The user's command, and the cluster that it gets. */
@@ -26,6 +27,8 @@ export interface TestCommand {
   words: readonly [string, ...string[]];
   /** The variables beside KAFKA_BOOTSTRAP_SERVERS, each as `NAME` or `NAME=TEMPLATE`. */
   variables: readonly string[];
+  /** For a shell. Null: the test starts what it needs. */
+  service: string | null;
 }
 
 export const RUN_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, hasFreePorts: true, hasAdvice: true };
@@ -39,11 +42,13 @@ Examples:
   $ conclave run --env SPRING_KAFKA_BOOTSTRAP_SERVERS -- mvn test
   $ conclave run --env 'BROKER_URL=kafka://{address}' -- pytest
   $ conclave run --port 9092 -- npm test
+  $ conclave run --service 'python billing.py' -- pytest
   $ conclave run -- sh -c 'kcat -L -b $KAFKA_BOOTSTRAP_SERVERS'
 
 The command finds the brokers in KAFKA_BOOTSTRAP_SERVERS, the HTTP service in
 CONCLAVE_URL, and a --schema-registry in SCHEMA_REGISTRY_URL. It has stdin and stdout
 to itself, and gets the signals. The cluster stops when the command has ended.
+A --service has the same variables, writes to stderr, and is ended after the command.
 
 Placeholders of --env NAME=TEMPLATE:
   {servers}                  the addresses of all brokers, separated by commas
@@ -53,6 +58,7 @@ Placeholders of --env NAME=TEMPLATE:
 Exit codes:
   that of the command, or 128 plus the number of the signal that ended it
   1, 2, 124  the cluster did not start, as with up
+  1          the service did not connect, or ended before the command
   126, 127   the command cannot be run, or is not found`;
 
 export function runCommand(ask: (request: RunRequest) => void): Command {
@@ -71,7 +77,8 @@ export function commandWithCluster(name: string, own: readonly Option[]): Comman
     '--env <name>',
     "another variable for the brokers, also as 'NAME=kafka://{address}'; may be repeated",
   );
-  for (const option of [...own, env.argParser(parseVariables)]) command.addOption(option);
+  const service = new Option('--service <command>', 'start this with a shell first, and wait until it has connected');
+  for (const option of [...own, service, env.argParser(parseVariables)]) command.addOption(option);
   return addClusterOptions(command, RUN_DEFAULTS);
 }
 
@@ -82,5 +89,14 @@ export function testCommandOf(name: string, [program = '', ...rest]: string[], o
   if (!cluster.schemaRegistry && variables.some((entry) => entry.includes('{registry}'))) {
     throw usageError('{registry} in --env needs --schema-registry');
   }
-  return { cluster, words: [program, ...rest], variables };
+  const { service = null } = options;
+  if (service?.trim() === '') throw usageError("--service needs a command, as in: --service 'python billing.py'");
+  if (service !== null && process.platform === 'win32')
+    throw usageError('--service needs signals, which Windows lacks');
+  return {
+    cluster: { ...cluster, ...(service !== null && { hasService: true }) },
+    words: [program, ...rest],
+    variables,
+    service,
+  };
 }

@@ -2,12 +2,14 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { isatty } from 'node:tty';
+import type { Service } from '../../drill/service.js';
 import { ClusterError } from '../../errors.js';
 import type { Cluster } from '../../index.js';
 import { GRACE_MS, startChild, type Child, type ChildEnd } from './child.js';
-import { ExitCode, remark } from '../errors.js';
+import { CommandError, ExitCode, remark } from '../errors.js';
 import { endBy, type Interrupts } from '../interrupts.js';
 import { ADDRESS_ADVICE, type RunRequest } from './run-command.js';
+import { serviceOf } from './service-command.js';
 import { relaySignals } from './signal-relay.js';
 import type { Terminal } from '../output/terminal.js';
 import { startGiven } from '../launch/lender.js';
@@ -20,17 +22,26 @@ const NO_CLIENT = `no Kafka client connected; if the command has one, ${ADDRESS_
 export async function run(request: RunRequest, terminal: Terminal, interrupts: Interrupts): Promise<number> {
   // A command can use the terminal only from this process group.
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor)) || process.platform === 'win32';
-  const served = await startGiven(request, terminal, null);
+  const served = await startGiven(request, terminal, request.service === null ? null : 'the service uses only one');
+  const environment = { ...terminal.environment, ...served.variables };
+  const write = (lines: string): void => void terminal.stderr.write(lines);
+  const service = serviceOf(request, served, {
+    environment,
+    write,
+    owns: () => true,
+    connectTimeoutMs: request.cluster.timeoutMs,
+  });
   const finished = new AbortController();
   let end: ChildEnd;
   let hasDied: boolean;
   try {
+    await service?.begin(terminal.interrupt);
     terminal.interrupt.throwIfAborted();
-    const environment = { ...terminal.environment, ...served.variables };
+    checkService(service);
     const start = (): Child => {
       const child = startChild(request.words, { environment, stdio: 'inherit', hasOwnGroup: !hasTerminal });
       // It rejects when the command has ended first.
-      endWithCluster(child, served.cluster, finished.signal).catch(() => undefined);
+      endWithCluster(child, served.cluster, service, finished.signal).catch(() => undefined);
       return child;
     };
     interrupts.ignore();
@@ -42,8 +53,10 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
     if (hasDied) remark(terminal.stderr, `the cluster died while the command ran: ${causes.join('; ')}`);
     else if (end.signal === null && !served.all().some((cluster) => cluster.hasHadClients()))
       remark(terminal.stderr, NO_CLIENT);
+    if (!hasDied) checkService(service);
   } finally {
     finished.abort();
+    await service?.stop();
     await served.stop();
   }
   // A shell leaves its loop or script only if Ctrl-C itself has ended the program.
@@ -51,10 +64,19 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
   return hasDied ? ExitCode.failure : end.exitCode;
 }
 
+function checkService(service: Service | null): void {
+  if (service?.failure.aborted === true) throw new CommandError(String(service.failure.reason), ExitCode.failure);
+}
+
 /** Its clients would otherwise go on trying for minutes, or for ever. */
-async function endWithCluster(child: Child, cluster: Cluster, signal: AbortSignal): Promise<void> {
+async function endWithCluster(
+  child: Child,
+  cluster: Cluster,
+  service: Service | null,
+  signal: AbortSignal,
+): Promise<void> {
   do await delay(CHECK_INTERVAL_MS, undefined, { signal });
-  while ((await causesOfDeath(cluster)).length === 0);
+  while (service?.failure.aborted !== true && (await causesOfDeath(cluster)).length === 0);
   child.kill('SIGTERM');
   await delay(GRACE_MS, undefined, { signal });
   child.kill('SIGKILL');

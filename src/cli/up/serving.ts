@@ -3,7 +3,7 @@ import { once } from 'node:events';
 import { createServer, isIP } from 'node:net';
 import { ClusterError } from '../../errors.js';
 import type { Cluster, ConnectedStore } from '../../index.js';
-import type { Lend } from '../../service/parts.js';
+import type { Lending } from '../../service/parts.js';
 import type { Service } from '../../service/service.js';
 import { causeOf, codeOf } from '../../system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
@@ -18,7 +18,7 @@ interface Serving {
   token: string | null;
   readOnly: boolean;
   version: string;
-  lend?: Lend | undefined;
+  lending?: Lending | undefined;
 }
 
 /** Checks the options. Throws a usage `CommandError`. */
@@ -57,9 +57,9 @@ export async function checkAddress(listen: ListenAddress | null): Promise<void> 
 
 /** Starts the service and prints its address. */
 export async function serve(served: Cluster | ConnectedStore, serving: Serving, stderr: Screen): Promise<Service> {
-  const { listen, token, readOnly, version, lend } = serving;
+  const { listen, token, readOnly, version, lending } = serving;
   const address = listen ?? DEFAULT_ADDRESS;
-  const options = { ...address, token, readOnly, version, lend };
+  const options = { ...address, token, readOnly, version, ...lending };
   // Loaded only now, since no other work of the command needs HTTP.
   const { startService } = await import('../../service/service.js');
   try {

@@ -61,6 +61,8 @@ export interface ClusterRequest extends UpWork {
   schemaRegistry: boolean | ListenAddress;
   /** Null: Kafka clients connect without TLS and passwords. */
   security: SecurityFiles | null;
+  /** The brokers get a second listener for it, unless their address is fixed. */
+  hasService?: true;
 }
 
 export interface UpRequest extends ClusterRequest {

@@ -16,7 +16,7 @@ import {
   type Wait,
 } from '../../index.js';
 import { printableJson } from '../../printable.js';
-import type { Lend } from '../../service/parts.js';
+import type { Lending } from '../../service/parts.js';
 import { withSettings } from '../../service/served-topics.js';
 import { checkFailover, countsOf, elapsedMs, pause, type CheckReport } from './check.js';
 import { CommandError, ExitCode, remark, usageError } from '../errors.js';
@@ -29,6 +29,7 @@ import { createProgress, type Progress } from '../output/progress.js';
 import { checkFilling, differencesFrom, fill, isOwn, missingFrom } from './provision.js';
 import { brokersToRun, isPortInUse, runBrokers, type Ports } from './run-brokers.js';
 import { coloursFor, withPlainText, type Screen } from '../output/screen.js';
+import { hasFixedAddress, withServiceListener } from './service-listener.js';
 import { checkAddress, serve } from './serving.js';
 import {
   clientSettings,
@@ -127,18 +128,18 @@ export async function startServed(
   options: ClusterRequest,
   terminal: Terminal,
   defaults: ClusterDefaults,
-  lend?: Lend,
+  lending?: Lending,
 ): Promise<ServedCluster> {
   const { result, stop } = await start(options, terminal, { defaults, isCheck: false }, async (run, { cluster }) => ({
     cluster,
-    url: await serveUntilStop(run, cluster, { write: () => true }, lend),
+    url: await serveUntilStop(run, cluster, { write: () => true }, lending),
   }));
   return { ...result, stop };
 }
 
-async function serveUntilStop(run: Run, cluster: Cluster, stderr: Screen, lend?: Lend): Promise<string> {
+async function serveUntilStop(run: Run, cluster: Cluster, stderr: Screen, lending?: Lending): Promise<string> {
   const listen = run.options.listen ?? (run.defaults.hasFreePorts ? { host: '127.0.0.1', port: 0 } : null);
-  const service = await serve(cluster, { ...run.options, listen, version: packageVersion(), lend }, stderr);
+  const service = await serve(cluster, { ...run.options, listen, version: packageVersion(), lending }, stderr);
   run.endings.unshift(() => service.close());
   return service.url;
 }
@@ -184,7 +185,9 @@ async function start<Result>(
   try {
     const startedAtMs = performance.now();
     const { strict, advice } = options;
-    const brokers = { count: 0, strict, advice, ...security, config: config.settings, onWarning };
+    const hasListener = options.hasService === true && !hasFixedAddress(options, config);
+    const settings = config.settings.map((each) => (hasListener ? withServiceListener(each, security) : each));
+    const brokers = { count: 0, strict, advice, ...security, config: settings, onWarning };
     // The warnings come at once, so the spinner begins after them.
     const starting = startCluster({ ...clusterOptions(options, log, wait), brokers });
     progress.begin(startingText(options));

@@ -9,6 +9,10 @@ import { leaderMoved } from './leader-moved.js';
 import { offsetExpired } from './offset-expired.js';
 import { outage } from './outage.js';
 import { rebalance } from './rebalance.js';
+import { serviceDoubled } from './service-doubled.js';
+import { serviceFrozen } from './service-frozen.js';
+import { killedAfterCommit, killedAfterDelivery, killedBeforeCommit } from './service-killed.js';
+import { serviceStopped } from './service-stopped.js';
 import { tombstone } from './tombstone.js';
 import { transactionExpired } from './transaction-expired.js';
 import { writeDenied } from './write-denied.js';
@@ -28,4 +32,10 @@ export const FAULTS: readonly Fault[] = [
   tombstone,
   endTxnLost,
   transactionExpired,
+  killedAfterDelivery,
+  killedBeforeCommit,
+  killedAfterCommit,
+  serviceStopped,
+  serviceDoubled,
+  serviceFrozen,
 ];

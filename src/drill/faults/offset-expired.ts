@@ -60,6 +60,7 @@ function readByOthers({ visits: [first], traffic }: Spot): string[] {
   return traffic.requests.flatMap((request) => {
     if (request.commits.length > 0)
       return textIn(request, 'groupId') === first?.subject ? [] : request.commits.map(({ topic }) => topic);
-    return request.clientId === first?.request.clientId ? [] : request.delivered.map(({ topic }) => topic);
+    const isOwn = request.clientId === first?.request.clientId && request.listener === first.request.listener;
+    return isOwn ? [] : request.delivered.map(({ topic }) => topic);
   });
 }

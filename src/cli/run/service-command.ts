@@ -1,0 +1,83 @@
+/** Runs the command of `--service` in a shell, with the variables of the test and the addresses of its own listener. */
+
+import { SERVICE_LISTENER, Service, type Owns, type ServiceProcess } from '../../drill/service.js';
+import { excerptOf } from '../../drill/excerpt.js';
+import { messageOf } from '../../errors.js';
+import type { GivenCluster } from '../launch/lender.js';
+import { fillVariables } from './address-templates.js';
+import { followOutput, startChild, type TextSink } from './child.js';
+import { ADDRESS_ADVICE, type TestCommand } from './run-command.js';
+
+/** A longer line is passed on in parts. */
+const MAX_LINE_LENGTH = 1024 * 1024;
+
+interface Surroundings {
+  /** That of the test. */
+  readonly environment: NodeJS.ProcessEnv;
+  readonly owns: Owns;
+  readonly connectTimeoutMs: number;
+  /** Gets whole lines, each of which names its instance. */
+  readonly write: (lines: string) => void;
+}
+
+/** Null: the user has named none. It is started afresh after each reset of the cluster. */
+export function serviceOf(request: TestCommand, given: GivenCluster, surroundings: Surroundings): Service | null {
+  const [{ service: command, variables }, { cluster }] = [request, given];
+  if (command === null) return null;
+  const own = cluster.brokerIds.flatMap((id) =>
+    cluster.broker(id).listeners.flatMap(({ name, address }) => (name === SERVICE_LISTENER ? [address] : [])),
+  );
+  const addresses = { bootstrapServers: own, schemaRegistryUrl: cluster.schemaRegistryUrl };
+  const environment = {
+    ...surroundings.environment,
+    ...(own.length > 0 && fillVariables(['KAFKA_BOOTSTRAP_SERVERS', ...variables], addresses)),
+  };
+  let starts = 0;
+  const launch = (number: number): ServiceProcess => {
+    const mark = (starts += 1) === 1 ? '[service]' : `[service ${starts}]`;
+    const write = (lines: readonly string[]): void =>
+      surroundings.write(lines.map((line) => `${mark} ${line}\n`).join(''));
+    return startProcess(command, { ...environment, CONCLAVE_INSTANCE: String(number) }, write);
+  };
+  const { connectTimeoutMs, owns } = surroundings;
+  const service = new Service({ cluster, launch, owns, connectTimeoutMs, addressAdvice: ADDRESS_ADVICE });
+  given.wrapResets((reset) => service.around(reset));
+  return service;
+}
+
+function startProcess(
+  command: string,
+  environment: NodeJS.ProcessEnv,
+  write: (lines: readonly string[]) => void,
+): ServiceProcess {
+  const child = startChild(['/bin/sh', '-c', command], {
+    environment,
+    stdio: ['ignore', 'pipe', 'pipe'],
+    hasOwnGroup: true,
+  });
+  let last = '';
+  const inLines = (): TextSink => {
+    let rest = '';
+    return (text) => {
+      const lines = (rest + (text ?? '')).split('\n');
+      rest = lines.pop() ?? '';
+      if (rest !== '' && (text === null || rest.length > MAX_LINE_LENGTH)) [lines[lines.length], rest] = [rest, ''];
+      last = lines.findLast(namesError) ?? (namesError(last) ? last : (lines.findLast(Boolean) ?? last));
+      if (lines.length > 0) write(lines);
+    };
+  };
+  return {
+    ended: followOutput(child, inLines).then(
+      ({ exitCode, signal }) => (signal === null ? `exited with ${exitCode}` : `ended with ${signal}`),
+      (error: unknown) => `failed (${messageOf(error)})`,
+    ),
+    lastError: () => excerptOf(last, 'end').trim(),
+    signal: (signal) => child.kill(signal),
+    end: (graceMs) => child.endAll(graceMs),
+  };
+}
+
+/** A stack trace or the version of Node often follows the line that says why a program has ended. */
+function namesError(line: string): boolean {
+  return /^\S.*(?:error|exception|in use)|^(?:error|exception)/i.test(line);
+}

@@ -1,0 +1,105 @@
+/** What the faults of the service share: the moment in which it is at work on a delivery, and the wait for a successor. */
+import { readersOf } from '../../metadata/groups/readers.js';
+import { Date } from '../../real-time.js';
+import type { Scene } from '../fault.js';
+import { createMeter, laterMomentsAt, thresholdOf, type Moment } from '../moments.js';
+import type { Instance } from '../service.js';
+import { WRITES, type Spot, type Visit } from '../sites.js';
+import { memberOf } from '../supervisor.js';
+import { COMMIT_APIS, sum, textIn } from '../traffic.js';
+import { groupsOf } from './delivery.js';
+
+const POLL_INTERVAL_MS = 20;
+
+export interface Work {
+  /** The Fetch with which the work began, or with which it reached the moment. */
+  readonly delivery: Visit;
+  /** The id of the fault that holds a request of the service. 0: none is held. */
+  readonly faultId: number;
+}
+
+/** The steps of the work in a quiet run: what the service wrote after the first delivery, or else the deliveries. */
+function stepsOf(spot: Spot): Spot {
+  const from = spot.visits[0]?.request.answeredAt ?? 0;
+  const writes = WRITES.visits({ ...spot.traffic, requests: spot.own.filter(({ at }) => at >= from) });
+  return writes.length > 0 ? { ...spot, visits: writes } : spot;
+}
+
+export function momentsOfWork(spot: Spot): Moment[] {
+  return laterMomentsAt(WRITES, stepsOf(spot));
+}
+
+/**
+ * Calls `act` while the service's next write after a delivery is held. For a service that writes nothing, that is right
+ * after the delivery, and at the latest while its commit is held. With `disconnect`, the held request has no effect.
+ */
+export async function atWork<Result>(
+  scene: Scene,
+  { since = 0, moment = scene.moment, disconnect = false },
+  act: (work: Work) => Promise<Result>,
+): Promise<Result> {
+  const steps = stepsOf(scene.spot);
+  const [isWriter, due, meter] = [steps !== scene.spot, thresholdOf(WRITES, steps, moment), createMeter(WRITES)];
+  let delivery: Visit | undefined;
+  const findDelivery = async (): Promise<Visit | undefined> => {
+    const visits = delivery === undefined ? (await scene.visits()).filter(({ request }) => request.at >= since) : [];
+    if (isWriter || sum(visits.map(({ messages }) => messages)) >= due) delivery ??= visits.at(-1);
+    return delivery;
+  };
+  const polling = async (): Promise<number> => {
+    while ((await findDelivery()) === undefined) await scene.sleep(POLL_INTERVAL_MS);
+    return 0;
+  };
+  let [isOver, release] = [false, (): void => undefined];
+  const released = new Promise<void>((resolve) => (release = resolve));
+  const holding = scene.intercept({
+    ...{ api: isWriter ? WRITES.api : COMMIT_APIS, hold: () => released, ...(disconnect && { disconnect }) },
+    when: async ({ partitions }) =>
+      (await findDelivery()) !== undefined && !isOver && (!isWriter || meter(partitions) >= due),
+  });
+  try {
+    const faultId = await Promise.race([holding.then(({ handle }) => handle.id), ...(isWriter ? [] : [polling()])]);
+    isOver = true;
+    return await act({ delivery: delivery as Visit, faultId });
+  } finally {
+    release();
+  }
+}
+
+/** Makes the work the hit, and resolves with the group. */
+export async function markWork(scene: Scene, { delivery: { request, subject }, faultId }: Work): Promise<string> {
+  const caught = { ...request, subject, partitions: [] };
+  const [group = ''] = await groupsOf(scene, caught);
+  scene.mark({ request: caught, handle: { id: faultId } }, group);
+  return group;
+}
+
+/**
+ * Call this before a new instance starts. The returned function resolves once that has joined the group, the group is
+ * stable, and its partitions have readers again. Its result is the last time at which that was not yet so.
+ */
+export async function expectMember(scene: Scene, groupId: string): Promise<() => Promise<number>> {
+  const { groups } = scene.store;
+  const before = await groups.describe(groupId);
+  const [known, partitions] = [before?.members.map(({ memberId }) => memberId), before ? readersOf(before).size : 0];
+  const hasJoined = async (): Promise<boolean> => {
+    const group = await groups.describe(groupId);
+    if (group?.state !== 'Stable' || readersOf(group).size < partitions) return false;
+    const added = group.members.map(({ memberId }) => memberId).filter((id) => known?.includes(id) !== true);
+    const requests = added.length === 0 ? [] : await scene.supervisor.requests();
+    return requests.some((each) => textIn(each, 'groupId') === groupId && added.includes(memberOf(each)));
+  };
+  return async () => {
+    for (let [earlier, now] = [Date.now(), Date.now()]; ; [earlier, now] = [now, Date.now()]) {
+      if (await hasJoined()) return earlier;
+      await scene.sleep(POLL_INTERVAL_MS);
+    }
+  };
+}
+
+/** Starts a successor once the instance has ended. The fault is over when that has joined the group of the hit. */
+export async function restart(scene: Scene, group: string, ended: Instance | Promise<Instance>): Promise<void> {
+  const joined = await expectMember(scene, group);
+  await scene.supervisor.replace(await ended);
+  scene.markOver(await joined());
+}

@@ -1,0 +1,46 @@
+/** Delivery pauses until a second instance has joined the group. It exposes state that only one instance has. */
+import type { CaughtRequest } from '../../broker/host-messages.js';
+import type { Fault } from '../fault.js';
+import { hasReadOn } from '../recovery.js';
+import { GROUP_READS } from '../sites.js';
+import { textIn } from '../traffic.js';
+import { momentsOfPause, whilePaused } from './delivery.js';
+import { joinSecond } from './second-instance.js';
+
+/** The fields by which Kafka knows a client to be the successor of another, which it then fences. */
+const IDENTITIES = {
+  groupInstanceId: 'group.instance.id',
+  instanceId: 'group.instance.id',
+  transactionalId: 'transactional.id',
+};
+
+export const serviceDoubled: Fault = {
+  name: 'service-doubled',
+  site: GROUP_READS,
+  needsService: true,
+  takesMs: 5_000,
+  moments: momentsOfPause,
+  describe: ({ client, subject }) =>
+    `A second instance of the service joined the group of ${client} during the work on ${subject}.`,
+  remedy:
+    'When partitions are revoked, finish what is buffered for them before you commit. Keep the state of a partition where the next instance finds it, and not only in memory.',
+  async inject(scene) {
+    await whilePaused(scene, async ([group = '']) => {
+      const known = new Set((await scene.supervisor.requests()).flatMap(identitiesOf));
+      await joinSecond(scene, group, {
+        api: ['InitProducerId'],
+        async admit(request) {
+          const same = identitiesOf(request).find((each) => known.has(each));
+          return same === undefined ? null : `both instances have the ${same}; CONCLAVE_INSTANCE can tell them apart`;
+        },
+      });
+    });
+  },
+  hasRecovered: hasReadOn,
+};
+
+function identitiesOf(request: Pick<CaughtRequest, 'request'>): string[] {
+  return Object.entries(IDENTITIES).flatMap(([field, setting]) =>
+    textIn(request, field) === '' ? [] : [`${setting} ${textIn(request, field)}`],
+  );
+}

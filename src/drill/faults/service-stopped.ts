@@ -1,0 +1,29 @@
+/** The service gets SIGTERM while it is at work, and is restarted. It exposes a shutdown that commits unfinished work. */
+import type { Fault } from '../fault.js';
+import { hasWorkedOn } from '../recovery.js';
+import { GROUP_READS } from '../sites.js';
+import { atWork, markWork, momentsOfWork, restart } from './at-work.js';
+
+/** In this time the service notices the signal. Then the request that was held goes on. */
+const NOTICE_MS = 100;
+
+export const serviceStopped: Fault = {
+  name: 'service-stopped',
+  site: GROUP_READS,
+  needsService: true,
+  takesMs: 2_000,
+  moments: momentsOfWork,
+  describe: ({ client, subject }) =>
+    `The service got SIGTERM while ${client} was at work on messages of ${subject}, and was restarted.`,
+  remedy:
+    'At a shutdown, finish the work and flush the producer before the consumer closes, or commit only what is finished. Closing a consumer with automatic commits commits all that it has handed out.',
+  async inject(scene) {
+    const { group, ended } = await atWork(scene, {}, async (work) => {
+      const stopping = { ended: scene.supervisor.terminate(), group: await markWork(scene, work) };
+      await scene.sleep(NOTICE_MS);
+      return stopping;
+    });
+    await restart(scene, group, ended);
+  },
+  hasRecovered: hasWorkedOn,
+};

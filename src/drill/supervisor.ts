@@ -1,0 +1,109 @@
+/** Does to the service, in a run with a fault, what an orchestrator does in production: ends instances, and replaces them. */
+import type { ClientRequest } from '../broker/host-messages.js';
+import { Date } from '../real-time.js';
+import type { Stage } from './fault.js';
+import type { Instance, Owns, Service } from './service.js';
+import { textIn, type Hit } from './traffic.js';
+import { seconds } from './words.js';
+
+const MAX_RESTARTS = 3;
+/** As long as `docker stop` waits. */
+const GRACE_MS = 10_000;
+
+export class Supervisor {
+  readonly service: Service;
+  readonly ended: Hit['ended'][number][] = [];
+  /** What the service did by itself, one sentence each. */
+  readonly remarks: string[] = [];
+  readonly owns: Owns;
+  readonly #stage: Stage;
+  #crashes = 0;
+
+  constructor(stage: Stage, service: Service) {
+    this.service = service;
+    this.#stage = stage;
+    this.owns = service.owns;
+    service.onExit = (instance, how) => {
+      const isRestarted = (this.#crashes += 1) <= MAX_RESTARTS;
+      const then = isRestarted ? 'was restarted' : `stayed down, after ${MAX_RESTARTS} restarts`;
+      const remark = `The service ${how} by itself, and ${then}.`;
+      if (!this.remarks.includes(remark)) this.remarks.push(remark);
+      // It rejects when the run has ended.
+      if (isRestarted) this.replace(instance).catch(() => undefined);
+    };
+  }
+
+  /** The signal is sent before this returns, as by `terminate` and `freeze`. */
+  kill(): Instance {
+    const instance = this.#take('dismissed');
+    instance.process.signal('SIGKILL');
+    instance.process.end(0);
+    this.ended.push({ at: Date.now(), how: 'killed' });
+    return instance;
+  }
+
+  /** Resolves once it has ended. */
+  async terminate(): Promise<Instance> {
+    const [instance, killAt] = [this.#take('dismissed'), Date.now() + GRACE_MS];
+    instance.process.end(GRACE_MS);
+    await instance.process.ended;
+    const isKilled = Date.now() >= killAt;
+    this.ended.push({ at: Date.now(), how: isKilled ? 'killed' : 'stopped' });
+    if (isKilled) this.remarks.push(`The service still ran ${seconds(GRACE_MS)} after SIGTERM, and was killed.`);
+    return instance;
+  }
+
+  freeze(): Instance {
+    const instance = this.#take('frozen');
+    instance.process.signal('SIGSTOP');
+    this.ended.push({ at: Date.now(), how: 'frozen' });
+    return instance;
+  }
+
+  /** Waits for the end of the instance, does what its timeouts would do, and starts its successor. */
+  async replace(instance: Instance): Promise<void> {
+    await instance.process.ended;
+    await this.evict(instance);
+    const ids = (await this.#requestsOf(instance)).map((request) => textIn(request, 'transactionalId'));
+    // Only an open transaction can expire.
+    await Promise.allSettled([...new Set(ids)].filter(Boolean).map((id) => this.#stage.cluster.expireTransaction(id)));
+    this.service.start(instance.number);
+  }
+
+  /** Removes its members from all groups. Some have left already. */
+  async evict(instance: Instance): Promise<void> {
+    const members = new Map(
+      (await this.#requestsOf(instance)).map((each) => [memberOf(each), textIn(each, 'groupId')]),
+    );
+    members.delete('');
+    await Promise.allSettled(Array.from(members, ([id, group]) => this.#stage.cluster.evictMember(group, id)));
+  }
+
+  /** Those of all instances. */
+  async requests(): Promise<ClientRequest[]> {
+    return (await this.#stage.record.requests()).filter(this.owns);
+  }
+
+  /** A connection is taken to belong to the instance that was the newest at its first request. */
+  async #requestsOf(instance: Instance): Promise<ClientRequest[]> {
+    const { instances } = this.service;
+    const owners = new Map<string, Instance | undefined>();
+    return (await this.requests()).filter(({ connection, at }) => {
+      if (!owners.has(connection))
+        owners.set(
+          connection,
+          instances.findLast(({ startedAt }) => startedAt <= at),
+        );
+      return owners.get(connection) === instance;
+    });
+  }
+
+  #take(state: Instance['state']): Instance {
+    return Object.assign(this.service.start(1), { state });
+  }
+}
+
+/** A new member learns its id from the response. '': the request is not one of a member. */
+export function memberOf(request: ClientRequest): string {
+  return textIn({ request: request.answer ?? {} }, 'memberId') || textIn(request, 'memberId');
+}
