@@ -63,12 +63,13 @@ Faults:
   write-denied         a write gets an error that is not retried (with --all)
   offset-expired       retention passes the committed offset of a group (with --all)
 
-Faults of the --service, which the drill starts for each run, and alone disturbs:
-  service-killed       kill -9 and a restart; its three moments are service-killed-after-delivery,
-                       service-killed-before-commit and service-killed-after-commit
-  service-stopped      SIGTERM in the middle of a batch, and a restart
-  service-doubled      a second instance joins during the work
-  service-frozen       it stands still until a second instance has its partitions, and goes on
+Faults of the --service, which the drill starts for each run. Only its clients are disturbed.
+  service-killed-after-delivery  kill -9 and a restart, after messages have arrived
+  service-killed-before-commit   the same between a write and the commit
+  service-killed-after-commit    the same just after a commit; service-killed names all three
+  service-stopped                SIGTERM in the middle of a batch, and a restart
+  service-doubled                a second instance joins during the work
+  service-frozen                 it stands still until another has its partitions, and goes on
 
 The command must pass without faults. It finds the brokers as with conclave run, and runs
 once for each place, which --plan lists. Only Kafka is reset between runs.
