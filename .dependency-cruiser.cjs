@@ -56,7 +56,7 @@ const parts = {
     types: ['broker', 'consensus', 'messages', 'metrics', 'runtime', 'registry'],
   },
   service: { may: ['index'] },
-  page: { types: ['index', 'service'] },
+  page: { types: ['index', 'service', 'drill/trace'] },
   cli: { may: ['runtime/load-library', 'index', 'drill', 'service', 'kafka', 'metadata'] },
   launchers: { may: ['service/api'], types: ['cli/launch'] },
   build: {},
@@ -80,7 +80,7 @@ function rulesOf([part, { may = [], types = [] }], place) {
 /** The part of the command that works with a cluster, or with the files of one. */
 const withCluster = [
   '^src/cli/up/(up|up-config|up-etcd|up-filling|up-input|detach|live-status|live-events|check|heartbeats|message-check)\\.ts$',
-  '^src/cli/(up/provision|up/run-brokers|run/run|run/drill|run/drill-venue|run/known-failures|launch/lender|input/import-file)\\.ts$',
+  '^src/cli/(up/provision|up/run-brokers|run/run|run/run-trace|run/drill|run/drill-venue|run/known-failures|launch/lender|input/import-file)\\.ts$',
   '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
 ];
 

@@ -59,7 +59,8 @@ const page = {
   written: () => filesBelow('dist/page'),
   async make() {
     const { build } = await import('vite');
-    await build({ configFile: 'src/page/vite.config.ts', logLevel: 'warn' });
+    for (const mode of ['production', 'trace'])
+      await build({ configFile: 'src/page/vite.config.ts', mode, logLevel: 'warn' });
   },
 };
 const tests = {

@@ -110,7 +110,7 @@ export class Rehearsals {
       }
       const requests = await this.#requestsUntil(times.endedAt, stage);
       const keys = await keysIn(cluster, assignment === null ? watch.topics.filter(isCompacted) : []);
-      const traffic = { requests, topics: watch.topics, keys, ...times };
+      const traffic = { requests, isCut: stage.record.isCut, topics: watch.topics, keys, ...times };
       // A test that breaks may leave clients behind. They do not find the next cluster.
       this.#isReusable = end === 'passed';
       return { end, output, outputFile, traffic, findings, remarks, ...outcome };

@@ -5,6 +5,8 @@ import type { TopicInfo } from '../metadata/model.js';
 export interface Traffic {
   /** In the order of their arrival. */
   readonly requests: readonly ClientRequest[];
+  /** The record has lost older requests. */
+  readonly isCut?: boolean;
   /** In the order of their creation, including those that the test has deleted. */
   readonly topics: readonly TopicInfo[];
   /** Some keys of each compacted topic that is left at the end, as Latin-1 text. Only quiet runs have them. */

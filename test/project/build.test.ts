@@ -40,6 +40,7 @@ test.before(() => {
   symlinkSync(join(root, 'node_modules'), inFolder('node_modules'));
   write('package.json', '{ "name": "small", "type": "module" }');
   write('src/page/index.html', '<title>small</title>');
+  write('src/page/trace/main.tsx', "document.title = 'small';\n");
   write('src/page/state/numbers.ts', 'export {};\n');
   write('src/runtime/thread.ts', "export { two } from './two.js';\n");
   write('src/runtime/two.ts', 'export const two = 2;\n');

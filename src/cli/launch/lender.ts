@@ -41,7 +41,10 @@ export interface GivenCluster extends ServedCluster {
   wrapResets: (around: AroundReset) => void;
 }
 
-type Naming = Pick<TestCommand, 'cluster' | 'variables'>;
+type Naming = Pick<TestCommand, 'cluster' | 'variables'> & {
+  /** Gets each cluster before the command does. */
+  readonly onStart?: (cluster: Cluster) => Promise<void>;
+};
 
 interface Stock {
   readonly served: ServedCluster;
@@ -119,6 +122,7 @@ class Lender {
         : 'a launcher empties its cluster for each test, so it does not use one with --data';
     const stock = { served, before, isLent };
     this.stocks.push(stock);
+    await this.#naming.onStart?.(served.cluster);
     return stock;
   }
 

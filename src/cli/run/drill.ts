@@ -4,7 +4,8 @@ import { hasStruck } from '../../drill/gate.js';
 import { junitXml } from '../../drill/junit.js';
 import { estimateLine, planText, reportText, resultLine } from '../../drill/report-text.js';
 import type { DrillProgress, DrillReport } from '../../drill/report.js';
-import { runDrill } from '../../drill/run-drill.js';
+import { runDrill, type Venue } from '../../drill/run-drill.js';
+import { traceOfFailure } from '../../drill/trace/trace.js';
 import { ClusterError } from '../../errors.js';
 import { printable, printableJson } from '../../printable.js';
 import { CommandError, describeError, ExitCode, exitCodeOf, remark } from '../errors.js';
@@ -19,6 +20,7 @@ import { readKnownFailures } from './known-failures.js';
 import { ReportFolder } from './report-folder.js';
 import { RUN_DEFAULTS } from './run-command.js';
 import { createHider, secretsOf } from './secrets.js';
+import { traceFile } from './trace-file.js';
 
 const CANNOT_DRILL = 3;
 const UNFINISHED = 'The drill was interrupted before all faults had run.';
@@ -52,6 +54,7 @@ export async function drill(request: DrillRequest, terminal: Terminal): Promise<
     const venue = {
       ...venueOf(request, terminal, { folder, hide, hasFixedAddress: hasFixedAddress(request.cluster, input.config) }),
       onReport,
+      traceOf: tracer(folder, hide),
     };
     onReport(await runDrill(venue, { ...request.options, known: known.ids, signal: interrupt, onProgress }));
   } catch (error) {
@@ -77,6 +80,14 @@ function keep(folder: ReportFolder, report: DrillReport, problem: string | null)
   if (!folder.isKept) return;
   folder.write('report.json', `${printableJson(report)}\n`);
   folder.write('junit.xml', junitXml(report, problem));
+}
+
+function tracer(folder: ReportFolder, hide: (text: string) => string): NonNullable<Venue['traceOf']> {
+  return (result, trial, background) => {
+    if (!folder.isKept) return null;
+    const name = folder.nameFor('trace', hide(result.id));
+    return folder.write(name, traceFile(traceOfFailure(result, trial, background, hide)));
+  };
 }
 
 function print(report: DrillReport, { output, options }: DrillRequest, { stdout, environment }: Terminal): void {

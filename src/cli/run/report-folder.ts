@@ -23,13 +23,13 @@ export class ReportFolder {
   readonly path: string;
   readonly #counts = { run: 0, trace: 0 };
 
-  /** Throws a usage `CommandError`. */
-  constructor(named: string | null) {
+  /** Deletes the files with the `own` names. Throws a usage `CommandError`. */
+  constructor(named: string | null, own = OWN_FILE) {
     this.isKept = named !== null;
     try {
       this.path = named === null ? mkdtempSync(join(tmpdir(), 'conclave-drill-')) : resolve(named);
       mkdirSync(this.path, { recursive: true });
-      this.#remove((name) => OWN_FILE.test(name));
+      this.#remove((name) => own.test(name));
       writeFileSync(join(this.path, '.conclave'), '');
       rmSync(join(this.path, '.conclave'));
     } catch (error) {

@@ -13,6 +13,8 @@ import {
 
 export interface RunRequest extends TestCommand {
   command: 'run';
+  /** The folder for the trace. Null: nothing is recorded. */
+  report: string | null;
 }
 
 export interface ParsedRunOptions extends ParsedClusterOptions {
@@ -43,6 +45,7 @@ Examples:
   $ conclave run --env 'BROKER_URL=kafka://{address}' -- pytest
   $ conclave run --port 9092 -- npm test
   $ conclave run --service 'python billing.py' -- pytest
+  $ conclave run --report reports -- npm test
   $ conclave run -- sh -c 'kcat -L -b $KAFKA_BOOTSTRAP_SERVERS'
 
 The command finds the brokers in KAFKA_BOOTSTRAP_SERVERS, the HTTP service in
@@ -62,11 +65,15 @@ Exit codes:
   126, 127   the command cannot be run, or is not found`;
 
 export function runCommand(ask: (request: RunRequest) => void): Command {
-  return commandWithCluster('run', [])
+  const report = new Option(
+    '--report <folder>',
+    'if the command fails, write its requests to trace.html in this folder',
+  );
+  return commandWithCluster('run', [report])
     .description('start an empty cluster on free ports, run a command with it, and stop it')
     .addHelpText('after', RUN_HELP)
-    .action((words: string[], options: ParsedRunOptions) => {
-      ask({ command: 'run', ...testCommandOf('run', words, options) });
+    .action((words: string[], options: ParsedRunOptions & { report?: string }) => {
+      ask({ command: 'run', report: options.report ?? null, ...testCommandOf('run', words, options) });
     });
 }
 

@@ -9,6 +9,7 @@ import { GRACE_MS, startChild, type Child, type ChildEnd } from './child.js';
 import { CommandError, ExitCode, remark } from '../errors.js';
 import { endBy, type Interrupts } from '../interrupts.js';
 import { ADDRESS_ADVICE, type RunRequest } from './run-command.js';
+import { beginTrace } from './run-trace.js';
 import { serviceOf } from './service-command.js';
 import { relaySignals } from './signal-relay.js';
 import type { Terminal } from '../output/terminal.js';
@@ -22,7 +23,10 @@ const NO_CLIENT = `no Kafka client connected; if the command has one, ${ADDRESS_
 export async function run(request: RunRequest, terminal: Terminal, interrupts: Interrupts): Promise<number> {
   // A command can use the terminal only from this process group.
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor)) || process.platform === 'win32';
-  const served = await startGiven(request, terminal, request.service === null ? null : 'the service uses only one');
+  const finished = new AbortController();
+  const trace = await beginTrace(request, terminal, finished.signal);
+  const whyAlone = request.service === null ? null : 'the service uses only one';
+  const served = await startGiven({ ...request, onStart: trace.watch }, terminal, whyAlone);
   const environment = { ...terminal.environment, ...served.variables };
   const write = (lines: string): void => void terminal.stderr.write(lines);
   const service = serviceOf(request, served, {
@@ -31,7 +35,6 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
     owns: () => true,
     connectTimeoutMs: request.cluster.timeoutMs,
   });
-  const finished = new AbortController();
   let end: ChildEnd;
   let hasDied: boolean;
   try {
@@ -53,6 +56,7 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
     if (hasDied) remark(terminal.stderr, `the cluster died while the command ran: ${causes.join('; ')}`);
     else if (end.signal === null && !served.all().some((cluster) => cluster.hasHadClients()))
       remark(terminal.stderr, NO_CLIENT);
+    await trace.end(end, hasDied);
     if (!hasDied) checkService(service);
   } finally {
     finished.abort();

@@ -1,0 +1,70 @@
+/** `conclave run --report`: records the requests at all clusters of the command, and keeps them as a trace. */
+import { mkdirSync } from 'node:fs';
+import { setTimeout as delay } from 'node:timers/promises';
+import { traceOfCommand } from '../../drill/trace/trace.js';
+import type { Cluster, RequestRecord } from '../../index.js';
+import { causeOf } from '../../system-errors.js';
+import { remark } from '../errors.js';
+import type { Terminal } from '../output/terminal.js';
+import { readClusterInput } from '../up/up-input.js';
+import type { ChildEnd } from './child.js';
+import { ReportFolder } from './report-folder.js';
+import { RUN_DEFAULTS, type RunRequest } from './run-command.js';
+import { createHider, hiddenIn, secretsOf } from './secrets.js';
+import { traceFile } from './trace-file.js';
+
+const COLLECT_EVERY_MS = 500;
+
+export interface RunTrace {
+  /** Records until the signal is aborted. */
+  readonly watch: (cluster: Cluster) => Promise<void>;
+  /** After a failure it writes the trace, and says where it is or why there is none. */
+  end(end: ChildEnd, hasClusterDied: boolean): Promise<void>;
+}
+
+/** Throws a usage `CommandError` if the folder cannot be written. */
+export async function beginTrace(
+  { cluster: options, words, report: path }: RunRequest,
+  { environment, stderr }: Terminal,
+  signal: AbortSignal,
+): Promise<RunTrace> {
+  if (path === null) return { watch: () => Promise.resolve(), end: () => Promise.resolve() };
+  const input = await readClusterInput(options, environment, RUN_DEFAULTS, () => undefined);
+  const hide = createHider(secretsOf(input, options.token, environment));
+  // The folder may have the reports of the user's own tests.
+  const folder = new ReportFolder(path, /^trace\.html$/);
+  const records: RequestRecord[] = [];
+  let startedAt = 0;
+  return {
+    async watch(cluster) {
+      const record = await cluster.recordRequests();
+      records.push(record);
+      startedAt ||= Date.now();
+      collect(record, signal).catch(() => undefined);
+    },
+    async end({ exitCode, signal: endedBy }, hasClusterDied) {
+      if (exitCode === 0 && !hasClusterDied) return;
+      const times = { startedAt, endedAt: Date.now() };
+      const recordings = await Promise.all(
+        records.map(async (record) => ({ requests: await record.requests(), isCut: record.isCut, ...times })),
+      );
+      const outcome = endedBy === null ? `exit code ${exitCode}` : `ended by ${endedBy}`;
+      try {
+        const trace = traceOfCommand(hiddenIn(words, hide).join(' '), outcome, recordings, hide);
+        // A command such as `mvn clean test` may have deleted it.
+        mkdirSync(folder.path, { recursive: true });
+        remark(stderr, `the trace of the command's requests is in ${folder.write('trace.html', traceFile(trace))}`);
+      } catch (error) {
+        remark(stderr, `cannot write the trace to ${path}: ${causeOf(error)}`);
+      }
+    },
+  };
+}
+
+/** A broker keeps only its latest requests. Rejects once the signal is aborted. */
+async function collect(record: RequestRecord, signal: AbortSignal): Promise<never> {
+  for (;;) {
+    await delay(COLLECT_EVERY_MS, undefined, { signal });
+    await record.requests();
+  }
+}

@@ -1,0 +1,28 @@
+/** Makes one HTML file of a trace and its viewer. Its policy lets it run only that viewer, and load nothing. */
+import { createHash } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { gzipSync } from 'node:zlib';
+import type { Trace } from '../../drill/trace/model.js';
+
+const PAGE_FOLDER = new URL('../../../page/', import.meta.url);
+
+/** The trace is packed and in Base64, so no text in it can end its element. */
+export function traceFile(trace: Trace): string {
+  const read = (name: string): string => readFileSync(new URL(name, PAGE_FOLDER), 'utf8');
+  const [script, style] = [read('trace.js'), read('trace.css')];
+  const allowed = (text: string): string => `'sha256-${createHash('sha256').update(text).digest('base64')}'`;
+  const policy = `default-src 'none'; script-src ${allowed(script)}; style-src ${allowed(style)}; img-src data:; base-uri 'none'; form-action 'none'`;
+  return `<!doctype html>
+<html lang="en">
+<meta charset="utf-8">
+<meta http-equiv="Content-Security-Policy" content="${policy}">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>Conclave trace</title>
+<link rel="icon" href="data:,">
+<style>${style}</style>
+<main id="page">This trace needs JavaScript. If a server forbids that, download the file and open it.</main>
+<script id="trace" type="application/gzip">${gzipSync(JSON.stringify(trace)).toString('base64')}</script>
+<script type="module">${script}</script>
+</html>
+`;
+}

@@ -1,0 +1,175 @@
+/** Turns records of requests into a trace. Every text that a user has chosen passes through `hide`. */
+import type { ClientRequest } from '../../broker/host-messages.js';
+import { createLabeller } from '../names.js';
+import type { DrillResult } from '../report.js';
+import type { Hit, Traffic } from '../traffic.js';
+import type { Background, Trial } from '../verdict.js';
+import { firstDifference } from './difference.js';
+import { bodiesOf, isIdle, kindOf, momentOf, textOf, type Hide } from './events.js';
+import type { Heading, Lane, Mark, Trace, TraceEvent } from './model.js';
+
+/** The requests of one run at one cluster. */
+export type Recording = Pick<Traffic, 'requests' | 'startedAt' | 'endedAt' | 'isCut'>;
+
+interface Source extends Recording {
+  readonly isQuiet: boolean;
+  /** Empty if there is only one. */
+  readonly cluster: string;
+  /** Gives a client the same name in both runs. */
+  readonly label: (clientId: string) => string;
+}
+
+type Sender = Pick<ClientRequest, 'clientId' | 'listener'>;
+
+/** Of JSON. Errors and the requests around the first difference come first. */
+const MAX_BODY_CHARACTERS = 3_000_000;
+const NO_DIFFERENCE =
+  'None but the fault: as many messages were written, delivered and committed, with no other error.';
+const NOT_COMPARED = 'The runs are not compared, since a record was cut.';
+const ENDINGS = { killed: 'Service killed', stopped: 'Service stopped', frozen: 'Service frozen' };
+
+export function traceOfCommand(title: string, outcome: string, recordings: readonly Recording[], hide: Hide): Trace {
+  const sources = recordings.map((recording, at) => {
+    return { ...recording, isQuiet: false, cluster: recordings.length > 1 ? `cluster ${at + 1}` : '', label: String };
+  });
+  const heading = { title, outcome, fault: null, evidence: [], remedy: null, replay: null, output: null };
+  const { trace } = layOut(sources, Infinity, hide);
+  return { ...heading, ...trace, marks: [], difference: null };
+}
+
+export function traceOfFailure(
+  result: DrillResult,
+  { traffic, hit }: Trial,
+  background: Pick<Background, 'quiet' | 'namings'>,
+  hide: Hide,
+): Trace {
+  const { quiet, namings } = background;
+  const sourceOf = (recording: Recording, isQuiet: boolean): Source => {
+    return { ...recording, isQuiet, cluster: '', label: createLabeller(namings.client) };
+  };
+  const [run, usual] = [sourceOf(traffic, false), sourceOf(quiet, true)];
+  const isComparable = hit !== null && traffic.isCut !== true && quiet.isCut !== true;
+  const found = isComparable ? firstDifference({ ...traffic, hit }, quiet, namings) : null;
+  const since = (at: number): number => rounded(at - traffic.startedAt);
+  const { trace, laneOf, eventOf } = layOut([run, usual], since(found?.at ?? hit?.at ?? Infinity), hide);
+  const marks = hit === null ? [] : marksOf(hit, traffic.endedAt, laneOf(run, hit));
+  if (found !== null) {
+    const lane = laneOf(traffic.requests.includes(found.request) ? run : usual, found.request);
+    marks.push({ kind: 'difference', text: 'First difference', from: found.at, to: found.at, lane });
+  }
+  const text = found?.text ?? (isComparable ? NO_DIFFERENCE : NOT_COMPARED);
+  return {
+    ...headingOf(result, hide),
+    ...trace,
+    marks: marks.map((mark) => ({ ...mark, from: since(mark.from), to: since(mark.to) })),
+    difference: { text: hide(text), event: eventOf(found?.request) },
+  };
+}
+
+/** The replay command comes without passwords, and hiding again would change words such as `test`. */
+function headingOf({ id, outcome, description, evidence, remedy, replay, output }: DrillResult, hide: Hide): Heading {
+  const texts = { title: hide(id), fault: hide(description), evidence: evidence.map(hide), output: hide(output) };
+  return { ...texts, outcome: outcome.replace('-', ' '), remedy: remedy && hide(remedy), replay };
+}
+
+function marksOf({ at, overAt, killedAt, broker, ended }: Hit, endedAt: number, lane: number | null): Mark[] {
+  const moment = (text: string, from: number): Mark => ({ kind: 'fault', text, from, to: from, lane: null });
+  return [
+    { kind: 'fault', text: overAt === null ? 'Fault, until the end' : 'Fault', from: at, to: overAt ?? endedAt, lane },
+    ...(killedAt === null ? [] : [moment(`Broker ${broker} killed`, killedAt)]),
+    ...ended.map((end) => moment(ENDINGS[end.how], end.at)),
+  ];
+}
+
+interface Layout {
+  readonly trace: Omit<Trace, keyof Heading | 'marks' | 'difference'>;
+  /** The lane of this client, or of its counterpart, in the first run that has it. */
+  readonly laneOf: (source: Source, sender: Sender) => number | null;
+  readonly eventOf: (request: ClientRequest | undefined) => number;
+}
+
+/** `focus`: the time around which requests keep their bodies. */
+function layOut(sources: readonly Source[], focus: number, hideAny: Hide): Layout {
+  const hidden = new Map<string, string>();
+  const hide: Hide = (text) => hidden.get(text) ?? (hidden.set(text, hideAny(text)).get(text) as string);
+  const groups = groupByClient(sources);
+  const hasListeners = new Set(groups.map(({ requests }) => requests[0].listener)).size > 1;
+  const lanes = groups.map(({ source, requests }): Lane => {
+    const [{ clientId, listener, at }] = requests;
+    const place = [source.cluster, hasListeners ? hide(listener) : ''].filter(Boolean).join(', ');
+    const last = requests.reduce((latest, { answeredAt }) => Math.max(latest, answeredAt), at);
+    const span = { from: rounded(at - source.startedAt), to: rounded(last - source.startedAt) };
+    return {
+      client: hide(clientId ?? ''),
+      place,
+      isQuiet: source.isQuiet,
+      ...span,
+      idle: requests.filter(isIdle).length,
+    };
+  });
+  const shown = groups
+    .flatMap(({ source, requests }, lane) =>
+      requests
+        .filter((request) => !isIdle(request))
+        .map((request) => ({ request, event: eventFor(request, lane, source.startedAt, hide) })),
+    )
+    .sort((one, other) => one.event.at - other.event.at);
+  const durationMs = rounded(Math.max(...sources.map(({ startedAt, endedAt }) => endedAt - startedAt)));
+  addBodies(shown, Math.min(focus, durationMs), hide);
+  const isCut = sources.some((source) => source.isCut === true);
+  return {
+    trace: { startedAt: sources[0]?.startedAt ?? 0, durationMs, isCut, lanes, events: shown.map(({ event }) => event) },
+    laneOf(source, sender) {
+      const lane = groups.findIndex(({ key }) => key === keyOf(source, sender));
+      return lane === -1 ? null : lane;
+    },
+    eventOf: (wanted) => shown.findIndex(({ request }) => request === wanted),
+  };
+}
+
+interface Group {
+  readonly key: string;
+  readonly source: Source;
+  readonly requests: [ClientRequest, ...ClientRequest[]];
+}
+
+function keyOf({ cluster, label }: Source, { listener, clientId }: Sender): string {
+  return `${cluster} ${listener} ${label(clientId ?? '')}`;
+}
+
+function groupByClient(sources: readonly Source[]): Group[] {
+  const groups = new Map<string, Group[]>();
+  for (const source of sources) {
+    for (const request of source.requests) {
+      const key = keyOf(source, request);
+      const known = groups.get(key) ?? [];
+      const own = known.find((group) => group.source === source);
+      if (own === undefined) groups.set(key, [...known, { key, source, requests: [request] }]);
+      else own.requests.push(request);
+    }
+  }
+  return [...groups.values()].flat();
+}
+
+function eventFor(request: ClientRequest, lane: number, startedAt: number, hide: Hide): TraceEvent {
+  const { api, broker, connection, at, answeredAt, fault } = request;
+  const [kind, text, ms] = [kindOf(request), textOf(request, hide), rounded(answeredAt - at)];
+  const event = { at: rounded(momentOf(request) - startedAt), ms, lane, kind, api, broker, connection, text };
+  return fault === null ? event : { ...event, isHit: true };
+}
+
+function addBodies(shown: { request: ClientRequest; event: TraceEvent }[], focus: number, hide: Hide): void {
+  const distance = ({ at, kind }: TraceEvent): number => Math.abs(at - focus) / (kind === 'error' ? 1_000 : 1);
+  let left = MAX_BODY_CHARACTERS;
+  for (const each of shown.toSorted((one, other) => distance(one.event) - distance(other.event))) {
+    const bodies = bodiesOf(each.request, hide);
+    if (bodies === undefined) continue;
+    left -= bodies[0].length + bodies[1].length;
+    if (left < 0) return;
+    each.event = { ...each.event, bodies };
+  }
+}
+
+function rounded(ms: number): number {
+  return Math.round(ms * 10) / 10;
+}

@@ -1,0 +1,115 @@
+/** The texts of a trace: what went wrong, and all about one request. */
+import type { ComponentChildren, JSX } from 'preact';
+import type { Lane, Trace, TraceEvent } from '../../drill/trace/model.js';
+import { CopyButton } from '../components/copy-button.js';
+import { Name } from '../components/name.js';
+import { Panel } from '../components/panel.js';
+import { duration, moment, plural, whole } from '../state/numbers.js';
+import { inSeconds } from '../state/time-window.js';
+import { clientOf } from './timeline.js';
+
+function Terms({ terms }: { readonly terms: Record<string, ComponentChildren> }): JSX.Element {
+  const given = Object.entries(terms).filter(([, value]) => Boolean(value));
+  return (
+    <dl class="terms">
+      {given.flatMap(([name, value]) => [<dt key={name}>{name}</dt>, <dd key={`${name}:`}>{value}</dd>])}
+    </dl>
+  );
+}
+
+export function Summary({ trace, onShow }: { readonly trace: Trace; readonly onShow: () => void }): JSX.Element {
+  const { title, outcome, fault, evidence, remedy, replay, difference } = trace;
+  const terms = {
+    Fault: fault,
+    Evidence: evidence.length > 0 && evidence.map((text) => <p key={text}>{text}</p>),
+    'First difference': difference && (
+      <>
+        {difference.text}{' '}
+        {difference.event >= 0 && (
+          <button type="button" class="link" onClick={onShow}>
+            Zoom to it
+          </button>
+        )}
+      </>
+    ),
+    Remedy: remedy,
+    Replay: replay !== null && (
+      <div class="replay">
+        <code>{replay}</code>
+        <CopyButton text={replay} what="the command" />
+      </div>
+    ),
+  };
+  return (
+    <>
+      <header class="view-head">
+        <h1>
+          <Name text={title} />
+        </h1>
+        <span class="badge bad">{outcome}</span>
+        <span class="note">Conclave trace of {moment(trace.startedAt, 0)}</span>
+      </header>
+      {fault !== null && (
+        <section class="panel" aria-label="Result">
+          <Terms terms={terms} />
+        </section>
+      )}
+      {trace.isCut && (
+        <p class="failure">The record was cut: there were too many requests, so older ones are missing.</p>
+      )}
+    </>
+  );
+}
+
+export function Details({
+  trace,
+  event,
+}: {
+  readonly trace: Trace;
+  readonly event: TraceEvent | undefined;
+}): JSX.Element {
+  if (event === undefined) return <p class="panel none">No request is selected.</p>;
+  const lane = trace.lanes[event.lane] as Lane;
+  const [request, response] = (event.bodies ?? []).map((json) => (
+    <pre key={json}>{JSON.stringify(JSON.parse(json), null, 2)}</pre>
+  ));
+  const terms = {
+    Client: [clientOf(lane), lane.place, lane.isQuiet && 'in the quiet run'].filter(Boolean).join(', '),
+    Content: event.text,
+    Time: `${inSeconds(event.at)}, ${event.api === 'Fetch' ? 'after a wait of' : 'for'} ${duration(event.ms)}`,
+    Broker: `${event.broker}, connection ${event.connection}`,
+  };
+  return (
+    <Panel
+      title="Request"
+      aside={
+        <span>
+          {event.isHit && <span class="badge warn">hit by a fault</span>} {event.api}
+        </span>
+      }
+    >
+      <Terms terms={terms} />
+      {request === undefined ? (
+        <p class="note">
+          A trace has no fields of requests that can carry a password, and a large trace only those near the failure.
+        </p>
+      ) : (
+        <div class="bodies" tabIndex={0}>
+          <div>
+            <h3>Sent</h3>
+            {request}
+          </div>
+          <div>
+            <h3>Response</h3>
+            {response}
+          </div>
+        </div>
+      )}
+    </Panel>
+  );
+}
+
+export function countsOf({ lanes }: Trace, isQuiet: boolean, listed: number): string {
+  const idle = lanes.reduce((total, lane) => total + (lane.isQuiet === isQuiet ? lane.idle : 0), 0);
+  return `${plural(listed, 'request')}, without ${whole(idle)} empty fetches and heartbeats`;
+}

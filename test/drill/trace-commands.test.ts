@@ -1,0 +1,69 @@
+/**
+ * The traces that `conclave run` and `conclave drill` write with `--report`.
+ * @long Each test starts a cluster in a process of its own.
+ */
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { dirname, join } from 'node:path';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { DrillReport } from '../../src/index.js';
+import { runCommand } from '../support/cli/command.js';
+import { traceIn } from './traces.js';
+
+const test = suite('traces of run and drill');
+
+let folder: string;
+test.before.each(() => void (folder = mkdtempSync(join(tmpdir(), 'conclave-trace-'))));
+test.after.each(() => rmSync(folder, { recursive: true }));
+
+/** `code` can call `send(clientId, servers)`, which writes one message. */
+const shop = (code: string): string[] => [
+  ...['--', process.execPath, '-e'],
+  `const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))});
+  async function send(clientId, servers = process.env.KAFKA_BOOTSTRAP_SERVERS) {
+    const producer = new Kafka({ clientId, brokers: servers.split(','), logLevel: 0 }).producer();
+    await producer.connect();
+    await producer.send({ topic: 'orders', messages: [{ value: 'first' }] });
+    await producer.disconnect();
+  }
+  (async () => { ${code} })();`,
+];
+
+test('run keeps the requests from before a reset and after it if a signal ends the command, and none if it passes', async () => {
+  const run = ['run', '--brokers', '1', '--token', 'open-s3same', '--report', folder];
+  const reset = `const headers = { Authorization: 'Bearer open-s3same', 'Content-Type': 'application/json' };
+    if (!(await fetch(process.env.CONCLAVE_URL + '/v1/reset', { method: 'POST', headers, body: '{}' })).ok) process.exit(9);`;
+  writeFileSync(join(folder, 'junit.xml'), "the tests' own");
+  const failed = await runCommand([
+    ...run,
+    ...shop(`await send('early'); ${reset} await send('open-s3same'); process.kill(process.pid);`),
+  ]);
+  assert.equal([failed.exitCode, failed.stdout], [143, ''], failed.stderr);
+  assert.match(failed.stderr, `requests is in ${join(folder, 'trace.html')}`);
+  const trace = traceIn(readFileSync(join(folder, 'trace.html'), 'utf8'));
+  const writes = trace.events.filter(({ kind }) => kind === 'write');
+  assert.equal(
+    writes.map(({ lane, text }) => `${trace.lanes[lane]?.client ?? ''} ${text}`),
+    ['early orders:0 at 0', '[hidden] orders:0 at 0'],
+  );
+  assert.equal([trace.outcome, trace.fault, trace.difference, trace.output], ['ended by SIGTERM', null, null, null]);
+  assert.not.match(JSON.stringify(trace), 's3same');
+
+  const passed = await runCommand([...run, '--', 'true']);
+  assert.equal([passed.exitCode, readdirSync(folder)], [0, ['junit.xml']]);
+});
+
+test('drill keeps a trace of each failure, and its result names the file', async () => {
+  const flags = ['-o', 'json', '--brokers', '1', '--topic', 'orders', '--only', 'write-denied:shop:orders'];
+  const { stdout } = await runCommand(['drill', ...flags, '--report', folder, ...shop("await send('shop')")]);
+  const [result] = (JSON.parse(stdout) as DrillReport).results;
+  assert.is(dirname(result?.traceFile ?? ''), folder);
+  const { difference, events, replay } = traceIn(readFileSync(result?.traceFile ?? '', 'utf8'));
+  assert.is(difference?.text, '0 messages were written to topic orders, against 1 in the quiet run.');
+  assert.match(events.find(({ isHit }) => isHit)?.text ?? '', 'TOPIC_AUTHORIZATION_FAILED');
+  assert.is(replay, result?.replay);
+});
+
+test.run();

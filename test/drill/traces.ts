@@ -1,0 +1,35 @@
+/** Makes traces of records that are made up, and reads those in files. */
+import { gunzipSync } from 'node:zlib';
+import { createHider } from '../../src/cli/run/secrets.js';
+import type { Trace } from '../../src/drill/trace/model.js';
+import { traceOfFailure } from '../../src/drill/trace/trace.js';
+import type { Hit, Traffic } from '../../src/drill/traffic.js';
+import { resultOfGap } from '../../src/drill/verdict.js';
+import type { DrillResult } from '../../src/index.js';
+import { plan, QUIET } from './records.js';
+
+interface Given {
+  readonly quiet?: readonly [Traffic, Traffic];
+  readonly hit?: Partial<Hit>;
+  readonly result?: Partial<DrillResult>;
+  readonly secrets?: readonly string[];
+}
+
+const HIT: Hit = {
+  ...{ at: 5, overAt: 8, killedAt: null, ended: [], faultId: 1, broker: 1, clientId: 'billing' },
+  ...{ listener: 'PLAINTEXT', subject: 'g', group: 'g', tombstones: new Map() },
+};
+
+export function traceOf(run: Traffic, { quiet = [QUIET, QUIET], hit, result, secrets = [] }: Given = {}): Trace {
+  return traceOfFailure(
+    { ...resultOfGap({ fault: 'evicted', reason: 'It was evicted.' }), outcome: 'failed', ...result },
+    { end: 'failed', output: '', trouble: null, traffic: run, hit: { ...HIT, ...hit } },
+    { quiet: quiet[1], namings: plan(quiet).namings },
+    createHider(secrets),
+  );
+}
+
+export function traceIn(html: string): Trace {
+  const packed = /<script id="trace"[^>]*>([^<]*)</.exec(html)?.[1] ?? '';
+  return JSON.parse(gunzipSync(Buffer.from(packed, 'base64')).toString()) as Trace;
+}
