@@ -39,6 +39,8 @@ export interface ServiceSetting {
   readonly cluster: Cluster;
   readonly launch: (number: number) => ServiceProcess;
   readonly owns: Owns;
+  /** False: it shares the listener with the test. */
+  readonly hasListener: boolean;
   readonly connectTimeoutMs: number;
   /** How to lead a client to the brokers. */
   readonly addressAdvice: string;
@@ -47,8 +49,8 @@ export interface ServiceSetting {
 export class Service {
   /** In the order of their start, also those that have ended. */
   readonly instances: Instance[] = [];
-  /** Is called if an instance ends by itself, unless it is a spare. */
-  onExit = (_: Instance, how: string): void =>
+  /** Is called if an instance ends by itself. */
+  onExit: (instance: Instance, how: string, isNeeded: boolean) => void = (_, how) =>
     this.#fail(
       this.connectMs === null
         ? `the service ${how} before it had connected; it must stay in the foreground, and run until it is stopped`
@@ -102,7 +104,7 @@ export class Service {
     void instance.process.ended.then((how) => {
       const { state } = instance;
       instance.state = 'dismissed';
-      if (state === 'needed') this.onExit(instance, how);
+      if (state !== 'dismissed') this.onExit(instance, how, state === 'needed');
     });
     return instance;
   }
@@ -141,13 +143,16 @@ export class Service {
 
   /** A consumer that begins at the end would miss what is written before it fetches. But one without a topic never fetches. */
   async #untilReady(deadline: number, signal: AbortSignal): Promise<boolean> {
-    const { cluster } = this.#setting;
+    const { cluster, hasListener } = this.#setting;
     const store = cluster.store();
     const seen = new Set<string>();
     try {
       for (let activeAt = Date.now(), hasFetched = false; ; await sleep(POLL_INTERVAL_MS, signal)) {
         const [all, groups] = await Promise.all([cluster.clients(), store.groups.list()]);
-        const clients = all.filter((each) => each.leftAt === null && each.lastRequest !== null && this.owns(each));
+        const clients = all.filter(
+          (each) =>
+            each.leftAt === null && each.lastRequest !== null && (!hasListener || each.listener === SERVICE_LISTENER),
+        );
         const before = seen.size;
         for (const { clientId, lastRequest } of clients) seen.add(`${lastRequest?.api} ${clientId}`);
         hasFetched ||= clients.some(({ lastRequest }) => lastRequest?.api === 'Fetch');

@@ -23,13 +23,15 @@ export class Supervisor {
     this.service = service;
     this.#stage = stage;
     this.owns = service.owns;
-    service.onExit = (instance, how) => {
-      const isRestarted = (this.#crashes += 1) <= MAX_RESTARTS;
+    service.onExit = (instance, how, isNeeded) => {
+      const isRestarted = isNeeded && (this.#crashes += 1) <= MAX_RESTARTS;
       const then = isRestarted ? 'was restarted' : `stayed down, after ${MAX_RESTARTS} restarts`;
-      const remark = `The service ${how} by itself, and ${then}.`;
+      const remark = isNeeded
+        ? `The service ${how} by itself, and ${then}.`
+        : `One of the two instances ${how} by itself.`;
       if (!this.remarks.includes(remark)) this.remarks.push(remark);
-      // It rejects when the run has ended.
-      if (isRestarted) this.replace(instance).catch(() => undefined);
+      // They reject when the run has ended.
+      (isRestarted ? this.replace(instance) : this.bury(instance)).catch(() => undefined);
     };
   }
 
@@ -60,23 +62,29 @@ export class Supervisor {
     return instance;
   }
 
-  /** Waits for the end of the instance, does what its timeouts would do, and starts its successor. */
   async replace(instance: Instance): Promise<void> {
-    await instance.process.ended;
-    await this.evict(instance);
-    const ids = (await this.#requestsOf(instance)).map((request) => textIn(request, 'transactionalId'));
-    // Only an open transaction can expire.
-    await Promise.allSettled([...new Set(ids)].filter(Boolean).map((id) => this.#stage.cluster.expireTransaction(id)));
+    await this.bury(instance);
     this.service.start(instance.number);
   }
 
-  /** Removes its members from all groups. Some have left already. */
+  /** Waits for the end of the instance, and does what its timeouts would do: to its members, and to its transactions. */
+  async bury(instance: Instance): Promise<void> {
+    await instance.process.ended;
+    await this.evict(instance);
+    // A transactional id belongs to the instance that was the last to claim it. Only an open transaction can expire.
+    const claims = (await this.#attributed()).filter(({ request }) => request.api === 'InitProducerId');
+    const owners = new Map(claims.map(({ request, owner }) => [textIn(request, 'transactionalId'), owner]));
+    const ids = [...owners].filter(([id, owner]) => id !== '' && owner === instance);
+    await Promise.allSettled(ids.map(([id]) => this.#stage.cluster.expireTransaction(id)));
+  }
+
+  /** Removes the members that it was the first to name from their groups. Some have left already. */
   async evict(instance: Instance): Promise<void> {
-    const members = new Map(
-      (await this.#requestsOf(instance)).map((each) => [memberOf(each), textIn(each, 'groupId')]),
+    const first = new Map((await this.#attributed()).reverse().map((each) => [memberOf(each.request), each]));
+    const own = [...first].filter(([id, { owner }]) => id !== '' && owner === instance);
+    await Promise.allSettled(
+      own.map(([id, { request }]) => this.#stage.cluster.evictMember(textIn(request, 'groupId'), id)),
     );
-    members.delete('');
-    await Promise.allSettled(Array.from(members, ([id, group]) => this.#stage.cluster.evictMember(group, id)));
   }
 
   /** Those of all instances. */
@@ -85,16 +93,13 @@ export class Supervisor {
   }
 
   /** A connection is taken to belong to the instance that was the newest at its first request. */
-  async #requestsOf(instance: Instance): Promise<ClientRequest[]> {
-    const { instances } = this.service;
+  async #attributed(): Promise<{ request: ClientRequest; owner: Instance | undefined }[]> {
     const owners = new Map<string, Instance | undefined>();
-    return (await this.requests()).filter(({ connection, at }) => {
-      if (!owners.has(connection))
-        owners.set(
-          connection,
-          instances.findLast(({ startedAt }) => startedAt <= at),
-        );
-      return owners.get(connection) === instance;
+    return (await this.requests()).map((request) => {
+      const { connection, at } = request;
+      const owner = owners.get(connection) ?? this.service.instances.findLast(({ startedAt }) => startedAt <= at);
+      owners.set(connection, owner);
+      return { request, owner };
     });
   }
 

@@ -1,8 +1,15 @@
-/** D1 to D3: `conclave drill` fails each service with a bug and passes its fix, its replays fail again, and it is quick. */
+/** D1 to D4: `conclave drill` fails each service with a bug and passes its fix, its replays fail again, and it is quick. */
 import { execFile } from 'node:child_process';
 import { availableParallelism } from 'node:os';
 import type { DrillResult } from '../../src/index.js';
-import { drillService, SERVICES, type Service } from '../drill/services/services.js';
+import {
+  drillService,
+  drillStarted,
+  SERVICES,
+  STARTED_SERVICES,
+  type Service,
+  type StartedService,
+} from '../drill/services/services.js';
 import { mainFile } from '../support/cli/command.js';
 import type { Gate, GateOptions } from './gate.js';
 
@@ -67,6 +74,18 @@ async function countFailedReplays({ title, replay }: Drilled, { tell, progress }
   return failed;
 }
 
+/** Returns the lower of two counts: the runs that the bug has failed, and those that the fix has passed. */
+async function countRightRuns(service: StartedService, bug: string, { tell, progress }: GateOptions): Promise<number> {
+  const fault = service.bugs[bug] ?? '';
+  progress(`${fault} on ${service.name}`);
+  const outcomes = (given: string): Promise<(DrillResult | undefined)[]> =>
+    inLanes(Array.from({ length: REPLAYS }, () => async () => (await drillStarted(service, given, fault)).results[0]));
+  const failed = (await outcomes(bug)).filter((result) => result !== undefined && hasBroken(result)).length;
+  const passed = (await outcomes('')).filter((result) => result?.outcome === 'passed').length;
+  tell(`${fault}: ${service.name} ${bug} failed ${failed} of ${REPLAYS} drills, and its fix passed ${passed}`);
+  return Math.min(failed, passed);
+}
+
 export const gate: Gate = async (options) => {
   const drilled = await inLanes(
     SERVICES.flatMap((service) =>
@@ -76,6 +95,11 @@ export const gate: Gate = async (options) => {
   const [fixes, faulty] = [drilled.filter(({ isFix }) => isFix), drilled.filter(({ isFix }) => !isFix)];
   let fewest = REPLAYS;
   for (const each of faulty) fewest = Math.min(fewest, await countFailedReplays(each, options));
+  let fewestRight = REPLAYS;
+  for (const service of STARTED_SERVICES) {
+    for (const bug of Object.keys(service.bugs))
+      fewestRight = Math.min(fewestRight, await countRightRuns(service, bug, options));
+  }
   const right = (all: readonly Drilled[]): string => `${all.filter(({ isRight }) => isRight).length} of ${all.length}`;
   const slowest = Math.max(...drilled.map(({ seconds }) => seconds));
   return [
@@ -96,6 +120,12 @@ export const gate: Gate = async (options) => {
       goal: `the drill of a one-second test takes under ${MAX_DRILL_SECONDS} s`,
       reached: `at most ${slowest} s`,
       passed: slowest < MAX_DRILL_SECONDS,
+    },
+    {
+      gate: 'D4',
+      goal: `with --service, each bug fails and its fix passes in ${MIN_FAILED_REPLAYS} of ${REPLAYS} drills`,
+      reached: `at least ${fewestRight} of ${REPLAYS}`,
+      passed: fewestRight >= MIN_FAILED_REPLAYS,
     },
   ].map((row) => ({ ...row, anchor: 'none states one' }));
 };

@@ -33,7 +33,7 @@ const GATES: readonly GatePlan[] = [
   { name: 'storage', minutes: 4.5 },
   { name: 'threads', minutes: 10 },
   { name: 'swarm', minutes: 20 },
-  { name: 'drills', minutes: 20 },
+  { name: 'drills', minutes: 45 },
   { name: 'platforms', minutes: 10 },
 ];
 

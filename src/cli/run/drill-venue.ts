@@ -5,6 +5,7 @@ import { fits } from '../../drill/names.js';
 import type { Run, TestEnd } from '../../drill/rehearsals.js';
 import type { Venue } from '../../drill/run-drill.js';
 import { SERVICE_LISTENER, type Owns } from '../../drill/service.js';
+import { invalid } from '../../errors.js';
 import { startGiven, type GivenCluster } from '../launch/lender.js';
 import type { Terminal } from '../output/terminal.js';
 import { followOutput, GRACE_MS, startChild, type TextSink } from './child.js';
@@ -93,21 +94,41 @@ function runOf(
     };
   };
   const connectTimeoutMs = request.cluster.timeoutMs;
-  const service = serviceOf(request, served, { ...setting, connectTimeoutMs, write: sinkOf('service') });
+  const service = serviceOf(request, served, { ...setting, hide, connectTimeoutMs, write: sinkOf('service') });
   return {
     service,
     async test(given) {
       const signal = service === null ? given : AbortSignal.any([given, service.failure]);
-      const end =
-        (await service?.begin(given)) === false
-          ? { hasPassed: false, at: Date.now() }
-          : await runCommand(request.words, setting.environment, signal, () => sinkOf('test'));
+      const run = (): ReturnType<typeof runCommand> =>
+        runCommand(request.words, setting.environment, signal, () => sinkOf('test'));
+      const isUnclear = service !== null && setting.hasFixedAddress && request.options.client === undefined;
+      const isReady = (await service?.begin(given)) ?? true;
+      // Its last line may lack a line break until then.
+      if (!isReady) await service?.stop();
+      const end = !isReady
+        ? { hasPassed: false, at: Date.now() }
+        : await (isUnclear && id === 'quiet' ? withoutOtherClients(served, run) : run());
       const parts = [texts.service, texts.test];
       const isNeeded = folder.isKept || (!end.hasPassed && !parts.every(isWhole));
       const excerpts = parts.map((text) => excerptOf(text, 'end')).filter((text) => text !== '');
       return { ...end, output: excerpts.join('\n'), outputFile: isNeeded ? log.path : undefined };
     },
   };
+}
+
+/** At a fixed address and without `--client`, all clients count as the service's. That is wrong if the test brings some. */
+async function withoutOtherClients<End>({ cluster }: GivenCluster, test: () => Promise<End>): Promise<End> {
+  const known = new Set((await cluster.clients()).map(({ clientId }) => clientId));
+  const end = await test();
+  const others = (await cluster.clients()).filter(
+    ({ clientId, writes, reads }) => !known.has(clientId) && writes.length + reads.length > 0,
+  );
+  if (others.length === 0) return end;
+  const listed = (ids: Iterable<string | null>): string =>
+    Array.from(new Set(ids), (id) => JSON.stringify(id)).join(', ');
+  throw invalid(
+    `at a fixed address, only --client can tell the clients of the service from those of the test; before the test there was ${listed(known)}, and then came ${listed(others.map(({ clientId }) => clientId))}`,
+  );
 }
 
 async function runCommand(

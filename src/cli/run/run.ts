@@ -33,6 +33,7 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
     environment,
     write,
     owns: () => true,
+    hide: String,
     connectTimeoutMs: request.cluster.timeoutMs,
   });
   let end: ChildEnd;

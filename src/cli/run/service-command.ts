@@ -15,6 +15,8 @@ interface Surroundings {
   /** That of the test. */
   readonly environment: NodeJS.ProcessEnv;
   readonly owns: Owns;
+  /** Replaces the passwords in a text that a report may quote. */
+  readonly hide: (text: string) => string;
   readonly connectTimeoutMs: number;
   /** Gets whole lines, each of which names its instance. */
   readonly write: (lines: string) => void;
@@ -29,6 +31,8 @@ export function serviceOf(request: TestCommand, given: GivenCluster, surrounding
   );
   const addresses = { bootstrapServers: own, schemaRegistryUrl: cluster.schemaRegistryUrl };
   const environment = {
+    // Python keeps back what it prints to a pipe, and a kill would lose that.
+    PYTHONUNBUFFERED: '1',
     ...surroundings.environment,
     ...(own.length > 0 && fillVariables(['KAFKA_BOOTSTRAP_SERVERS', ...variables], addresses)),
   };
@@ -37,10 +41,18 @@ export function serviceOf(request: TestCommand, given: GivenCluster, surrounding
     const mark = (starts += 1) === 1 ? '[service]' : `[service ${starts}]`;
     const write = (lines: readonly string[]): void =>
       surroundings.write(lines.map((line) => `${mark} ${line}\n`).join(''));
-    return startProcess(command, { ...environment, CONCLAVE_INSTANCE: String(number) }, write);
+    const started = startProcess(command, { ...environment, CONCLAVE_INSTANCE: String(number) }, write);
+    return { ...started, lastError: () => excerptOf(surroundings.hide(started.lastError()), 'end').trim() };
   };
   const { connectTimeoutMs, owns } = surroundings;
-  const service = new Service({ cluster, launch, owns, connectTimeoutMs, addressAdvice: ADDRESS_ADVICE });
+  const service = new Service({
+    cluster,
+    launch,
+    owns,
+    hasListener: own.length > 0,
+    connectTimeoutMs,
+    addressAdvice: ADDRESS_ADVICE,
+  });
   given.wrapResets((reset) => service.around(reset));
   return service;
 }
@@ -71,7 +83,7 @@ function startProcess(
       ({ exitCode, signal }) => (signal === null ? `exited with ${exitCode}` : `ended with ${signal}`),
       (error: unknown) => `failed (${messageOf(error)})`,
     ),
-    lastError: () => excerptOf(last, 'end').trim(),
+    lastError: () => last,
     signal: (signal) => child.kill(signal),
     end: (graceMs) => child.endAll(graceMs),
   };

@@ -32,10 +32,11 @@ export function momentsOfWork(spot: Spot): Moment[] {
 /**
  * Calls `act` while the service's next write after a delivery is held. For a service that writes nothing, that is right
  * after the delivery, and at the latest while its commit is held. With `disconnect`, the held request has no effect.
+ * With `isWritten`, a write takes effect first, and its response is held.
  */
 export async function atWork<Result>(
   scene: Scene,
-  { since = 0, moment = scene.moment, disconnect = false },
+  { since = 0, moment = scene.moment, disconnect = false, isWritten = false },
   act: (work: Work) => Promise<Result>,
 ): Promise<Result> {
   const steps = stepsOf(scene.spot);
@@ -54,6 +55,7 @@ export async function atWork<Result>(
   const released = new Promise<void>((resolve) => (release = resolve));
   const holding = scene.intercept({
     ...{ api: isWriter ? WRITES.api : COMMIT_APIS, hold: () => released, ...(disconnect && { disconnect }) },
+    afterEffect: isWriter && isWritten,
     when: async ({ partitions }) =>
       (await findDelivery()) !== undefined && !isOver && (!isWriter || meter(partitions) >= due),
   });

@@ -1,13 +1,16 @@
 /** Starts a second instance of the service beside the first. One that cannot run twice makes the fault void. */
 import type { CaughtRequest } from '../../broker/host-messages.js';
+import { Date } from '../../real-time.js';
 import type { Scene } from '../fault.js';
+import type { Instance } from '../service.js';
 import { textIn } from '../traffic.js';
 import { seconds } from '../words.js';
 import { expectMember } from './at-work.js';
 
 /** A second instance may take this long to ask to join, and twice what the first one took. */
 const JOINING_MS = 5_000;
-const CANNOT = 'the service cannot run twice';
+/** Some services open their port only after they have joined. */
+const PORT_IN_USE = /already in use|EADDRINUSE/i;
 
 export interface Arrival {
   /** The requests that may come before its first one to the group, and that `admit` must see too. */
@@ -16,42 +19,41 @@ export interface Arrival {
   admit(request: CaughtRequest): Promise<string | null>;
 }
 
-/** Resolves with the time just before it had joined the group, or with null if the fault is void. */
+/** Resolves with the time at which it had joined the group or crashed in the attempt, or with null if the fault is void. */
 export async function joinSecond(scene: Scene, group: string, arrival: Arrival): Promise<number | null> {
   const { service } = scene.supervisor;
-  scene.unmet = 'the test ended before a second instance had joined the group';
+  scene.unmet = 'the test ended before a second instance had asked to join the group';
   const joined = await expectMember(scene, group);
-  const state = { hasAsked: false, isOver: false };
+  let stage = 'starting' as 'starting' | 'admitted' | 'void';
+  const refuse = (reason: string): null => {
+    if (stage !== 'void') [stage, scene.unmet] = ['void', `the service cannot run twice: ${reason}`];
+    second.state = 'dismissed';
+    second.process.signal('SIGKILL');
+    return null;
+  };
   const refused = scene.intercept({
-    ...{ api: ['JoinGroup', 'ConsumerGroupHeartbeat', ...(arrival.api ?? [])], disconnect: true, count: Infinity },
+    ...{ api: ['JoinGroup', 'ConsumerGroupHeartbeat', ...(arrival.api ?? [])], disconnect: true },
     async when(request) {
-      if (state.isOver || !isFirstOfClient(request)) return false;
-      state.hasAsked ||= textIn(request, 'groupId') === group;
-      return (refusal ??= await arrival.admit(request)) !== null;
+      if (stage !== 'starting' || !isFirstOfClient(request)) return false;
+      const reason = await arrival.admit(request);
+      if (reason !== null) refuse(reason);
+      else if (textIn(request, 'groupId') === group && second.state === 'spare')
+        [stage, scene.unmet, second.state] = ['admitted', null, 'needed'];
+      return reason !== null;
     },
   });
-  let refusal: string | null = null;
-  const second = Object.assign(service.start(2), { state: 'spare' });
+  const second: Instance = Object.assign(service.start(2), { state: 'spare' });
+  const ended = second.process.ended.then((how) => {
+    const error = second.process.lastError() || 'no output';
+    return stage === 'admitted' && !PORT_IN_USE.test(error) ? Date.now() : refuse(`a second one ${how} (${error})`);
+  });
   const limitMs = JOINING_MS + 2 * (service.connectMs ?? 0);
-  const joining = joined();
-  const outcome = await Promise.race([
-    joining,
-    refused.then(() => refusal ?? ''),
-    second.process.ended.then((how) => `a second instance ${how} (${second.process.lastError() || 'no output'})`),
-    scene
-      .sleep(limitMs)
-      .then<number | string>(() =>
-        state.hasAsked ? joining : `a second instance did not join group ${group} within ${seconds(limitMs)}`,
-      ),
-  ]);
-  if (typeof outcome === 'string') {
-    scene.unmet = `${CANNOT}, since ${outcome}`;
-    second.process.signal('SIGKILL');
-    await second.process.ended;
-    await scene.supervisor.evict(second);
-  } else [scene.unmet, second.state] = [null, 'needed'];
-  state.isOver = true;
-  return typeof outcome === 'string' ? null : outcome;
+  const late = scene
+    .sleep(limitMs)
+    .then(() => (stage === 'starting' ? refuse(`a second one did not join within ${seconds(limitMs)}`) : ended));
+  const joinedAt = await Promise.race([joined(), ended, late, refused.then(() => null)]);
+  if (joinedAt === null) await scene.supervisor.evict(second);
+  return joinedAt;
 }
 
 /** A member or producer that is there already names its id or epoch. */

@@ -2,6 +2,7 @@
 import { Date } from '../../real-time.js';
 import type { Fault, Scene } from '../fault.js';
 import { hasWorkedOn } from '../recovery.js';
+import type { Instance } from '../service.js';
 import { GROUP_READS } from '../sites.js';
 import { atWork, markWork, momentsOfWork } from './at-work.js';
 import { joinSecond } from './second-instance.js';
@@ -27,34 +28,24 @@ export const serviceFrozen: Fault = {
       zombie: supervisor.freeze(),
       group: await markWork(scene, work),
     }));
-    const thaw = (state: 'spare' | 'needed'): void => {
-      if (zombie.state === 'frozen') zombie.state = state;
-      zombie.process.signal('SIGCONT');
-    };
     // It keeps its partitions until it is clear that a second instance can run.
     const joining = joinSecond(scene, group, { admit: () => supervisor.evict(zombie).then(() => null) });
-    const since = Date.now();
-    const waking = wakerOf(scene, joining, thaw);
-    const atWorkAgain = atWork(scene, { since, moment: 'first' }, waking);
-    await Promise.race([atWorkAgain, joining.then((at) => scene.sleep(at === null ? 0 : IDLE_MS)).then(waking)]);
-    void zombie.process.ended.then((how) => {
-      if (!scene.wait.signal.aborted && scene.unmet === null) supervisor.remarks.push(`The zombie ${how} by itself.`);
-    });
+    let waking: Promise<void> | undefined;
+    const wake = (): Promise<void> => (waking ??= joining.then((joinedAt) => thaw(scene, zombie, joinedAt)));
+    await Promise.race([
+      atWork(scene, { since: Date.now(), moment: 'first', isWritten: true }, wake),
+      joining.then((joinedAt) => scene.sleep(joinedAt === null ? 0 : IDLE_MS)).then(wake),
+    ]);
   },
   hasRecovered: hasWorkedOn,
 };
 
-/** The returned function lets the zombie go on, once only. A zombie that ends needs no successor, since it has one. */
-function wakerOf(
-  scene: Scene,
-  joining: Promise<number | null>,
-  thaw: (state: 'spare' | 'needed') => void,
-): () => Promise<void> {
-  let waking: Promise<void> | undefined;
-  return () =>
-    (waking ??= joining.then(async (joinedAt) => {
-      thaw(joinedAt === null ? 'needed' : 'spare');
-      if (joinedAt !== null) scene.markOver(joinedAt);
-      await scene.sleep(ZOMBIE_MS);
-    }));
+/** `joinedAt`: null if no second instance runs. Otherwise a zombie that ends needs no successor. */
+async function thaw(scene: Scene, zombie: Instance, joinedAt: number | null): Promise<void> {
+  if (zombie.state !== 'frozen') return;
+  zombie.state = joinedAt === null ? 'needed' : 'spare';
+  zombie.process.signal('SIGCONT');
+  if (joinedAt === null) return;
+  scene.markOver(joinedAt);
+  await scene.sleep(ZOMBIE_MS);
 }

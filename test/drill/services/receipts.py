@@ -25,8 +25,14 @@ while any(each.offset < len(ORDERS) for each in consumer.committed(orders)):
     time.sleep(0.1)
 
 consumer.assign([TopicPartition("receipts", 0, 0)])
+# A transaction that is still open may hold further receipts.
+watcher = Consumer({**KAFKA, **settings, "isolation.level": "read_uncommitted"})
 found = []
-while (message := consumer.poll(20)).error() is None:
-    found.append(message.value().decode())
+while True:
+    message = consumer.poll(20)
+    if message.error() is None:
+        found.append(message.value().decode())
+    elif message.offset() == watcher.get_watermark_offsets(TopicPartition("receipts", 0))[1]:
+        break
 expected = [f"order-{partition}-{number}={number}" for partition in PARTITIONS for number in ORDERS]
 assert sorted(found if sys.argv[1:] == ["once"] else set(found)) == expected, found

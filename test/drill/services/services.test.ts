@@ -6,7 +6,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../../src/assert.js';
-import { drillService, SERVICES } from './services.js';
+import { installFromPypi } from '../../clients/clients.js';
+import { drillService, drillStarted, SERVICES, STARTED_SERVICES } from './services.js';
 
 const test = suite('drills of services');
 
@@ -27,5 +28,21 @@ for (const [name, bug] of [
     assert.equal(await Promise.all([outcomes(bug), outcomes()]), [['failed'], ['passed']]);
   });
 }
+
+test('service-stopped breaks the mailer only if it commits what it has not handled', async () => {
+  const isAvailable = await installFromPypi('confluent-kafka').catch((error: unknown) =>
+    console.log(`skipped: mailer: ${String(error)}`),
+  );
+  if (!isAvailable) return;
+  const mailer = must(STARTED_SERVICES[0], 'the mailer');
+  const [broken, fixed] = await Promise.all(
+    ['commits-at-close', ''].map(async (bug) => (await drillStarted(mailer, bug, 'service-stopped')).results),
+  );
+  assert.equal(
+    [broken, fixed].map((results) => results?.map(({ outcome }) => outcome)),
+    [['failed'], ['passed']],
+  );
+  assert.match(broken?.[0]?.output ?? '', /^\[service\] the mailer runs\n[^]*^AssertionError/m);
+});
 
 test.run();

@@ -20,6 +20,11 @@ export interface Service {
   readonly bugs: Readonly<Record<string, string>>;
 }
 
+/** One that the drill starts with `--service`. Its test is `receipts.py`, with these words. */
+export interface StartedService extends Pick<Service, 'name' | 'bugs'> {
+  readonly words: readonly string[];
+}
+
 const folder = fileURLToPath(new URL('test/drill/services/', repositoryRoot));
 const DEADLINE_MS = 850_000;
 
@@ -50,6 +55,33 @@ export const SERVICES: readonly Service[] = [
   { name: 'stock', find: python, bugs: { 'drops-pending': 'rebalance', 'dies-at-commit': 'coordinator-moved' } },
   { name: 'ledger', find: java, bugs: { 'does-not-rewind': 'transaction-expired' } },
 ];
+
+export const STARTED_SERVICES: readonly StartedService[] = [
+  {
+    name: 'mailer',
+    words: [],
+    bugs: {
+      'commits-first': 'service-killed-after-delivery',
+      'commits-unflushed': 'service-killed-after-commit',
+      'commits-at-close': 'service-stopped',
+      'counts-in-memory': 'service-doubled',
+      'trusts-committed': 'offset-expired',
+    },
+  },
+  {
+    name: 'cashier',
+    words: ['once'],
+    bugs: { 'commits-outside': 'service-killed-before-commit', unfenced: 'service-frozen' },
+  },
+];
+
+/** `bug`: '' for the fix. Rejects if confluent-kafka is not available, or if the drill could not be run. */
+export async function drillStarted({ name, words }: StartedService, bug: string, only: string): Promise<DrillReport> {
+  const service = (await python(name)).map((word) => `'${word.replaceAll("'", `'\\''`)}'`).join(' ');
+  const cluster = ['--brokers', '1', '--topic', 'orders:2', '--topic', 'receipts:1'];
+  const flags = [...cluster, '--service', `${service} ${bug}`, '--only', only];
+  return drillService('rdkafka', [...(await python('receipts')), ...words], flags);
+}
 
 /** Runs `conclave drill` on the service's own client. Rejects if the drill could not be run. */
 export async function drillService(

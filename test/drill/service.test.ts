@@ -1,0 +1,135 @@
+/**
+ * `--service` of `conclave run` and `conclave drill`: its listener, its errors, its restarts, and what remains of it.
+ * @long Each test starts a cluster in a process of its own.
+ */
+import { execFile } from 'node:child_process';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { createRequire } from 'node:module';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { promisify } from 'node:util';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { DrillReport } from '../../src/index.js';
+import { mainFile, runCommand, startCommand } from '../support/cli/command.js';
+import { eventually } from '../support/deadline.js';
+
+const test = suite('a service that Conclave starts');
+
+const folder = mkdtempSync(join(tmpdir(), 'conclave-service-'));
+const script = join(folder, 'relay.cjs');
+/** As `service`, it copies `in` to `out`, and dies at an error. As `test`, it sends a message and waits for its commit. */
+writeFileSync(
+  script,
+  `const { Kafka } = require(${JSON.stringify(createRequire(import.meta.url).resolve('kafkajs'))});
+  const { KAFKA_BOOTSTRAP_SERVERS, CONCLAVE_INSTANCE, SASL, TEST_ID } = process.env;
+  const [role, second] = process.argv.slice(2);
+  const sasl = SASL && { mechanism: 'plain', username: 'ann', password: 'her-secret' };
+  const clientId = (role === 'test' && TEST_ID) || 'shared';
+  const kafka = new Kafka({ clientId, brokers: KAFKA_BOOTSTRAP_SERVERS.split(','), logLevel: 0, sasl });
+  const [producer, consumer, admin] = [kafka.producer(), kafka.consumer({ groupId: 'relay', heartbeatInterval: 200, maxWaitTimeInMs: 100 }), kafka.admin()];
+  const send = (topic) => producer.send({ topic, messages: [{ value: 'one' }] });
+  const roles = {
+    async service() {
+      if (CONCLAVE_INSTANCE === '2') await eval(second);
+      console.log('at', KAFKA_BOOTSTRAP_SERVERS);
+      await consumer.subscribe({ topic: 'in', fromBeginning: true });
+      await consumer.run({ eachMessage: () => send('out').catch(() => process.exit(7)) });
+    },
+    async test() {
+      await send('in');
+      while ((await admin.fetchOffsets({ groupId: 'relay', topics: ['in'] }))[0].partitions[0].offset !== '1')
+        await new Promise((resolve) => setTimeout(resolve, 100));
+      process.exit();
+    },
+  };
+  producer.connect().then(roles[role]);`,
+);
+test.after(() => rmSync(folder, { recursive: true }));
+
+const CLUSTER = ['--brokers', '1', '--topic', 'in:1', '--topic', 'out:1', '--timeout', '2m'];
+const TEST = ['--', process.execPath, script, 'test'];
+/** `second`: code with which a second instance begins. */
+const service = (second = ''): string[] => ['--service', `"${process.execPath}" "${script}" service '${second}'`];
+
+/** The states of the instances, such as `T` for one that is frozen. */
+async function instances(): Promise<string[]> {
+  const { stdout } = await promisify(execFile)('ps', ['-Aww', '-o', 'stat=,args=']);
+  return stdout.split('\n').flatMap((line) => (line.includes(`${script} service`) ? [line.trim().charAt(0)] : []));
+}
+
+test('run gives it a listener with the same login, starts it afresh after a reset, and ends it', async () => {
+  const users = join(folder, 'users');
+  writeFileSync(users, 'ann:her-secret\n', { mode: 0o600 });
+  const words = [
+    'sh',
+    '-c',
+    'echo $KAFKA_BOOTSTRAP_SERVERS; ("$0" "$1" baseline && "$0" "$1" reset) >&2 && "$0" "$2" test',
+  ];
+  const { exitCode, stdout, stderr } = await runCommand(
+    ['run', ...CLUSTER, '--sasl-users', users, ...service(), '--', ...words, process.execPath, mainFile, script],
+    { SASL: '1' },
+  );
+  assert.is(exitCode, 0, stderr);
+  const [, address] = /^\[service\] at (\S+)\n[^]*^\[service 2\] at \1$/m.exec(stderr) ?? [];
+  assert.match(`${address ?? stderr} ${stdout}`, /^127\.0\.0\.1:(\d+) 127\.0\.0\.1:(?!\1\n)\d+\n$/);
+  assert.equal(await instances(), []);
+});
+
+test('a drill disturbs only the service, restarts it after a crash, and says why it cannot run twice', async () => {
+  const second = 'throw new Error("locked, password=her-secret")';
+  const flags = ['-o', 'json', '--only', 'write-denied,service-doubled'];
+  const { exitCode, stdout, stderr } = await runCommand(['drill', ...CLUSTER, ...service(second), ...flags, ...TEST]);
+  assert.is(exitCode, 0, stdout + stderr);
+  const [denied, doubled, ...others] = (JSON.parse(stdout) as DrillReport).results;
+  assert.equal(
+    [denied?.id, denied?.outcome, doubled?.outcome, others],
+    ['write-denied:shared:out', 'passed', 'not-reached', []],
+  );
+  assert.is(denied?.evidence.at(-1), 'The service exited with 7 by itself, and was restarted.');
+  assert.match(denied?.replay ?? '', /--service '.*relay\.cjs" service/);
+  assert.match(
+    doubled?.description ?? '',
+    /cannot run twice: a second one exited with 1 \(Error: locked, password=\[hidden\]/,
+  );
+  assert.not.match(stdout, 'her-secret');
+});
+
+test('a service that ends or never connects is an error with its output', async () => {
+  const cases: [string[], number, RegExp][] = [
+    [['run', '--service', 'echo oops; exit 4'], 1, /^\[service\] oops\n.*exited with 4 before it had connected/],
+    [['drill', '--service', 'echo oops; exit 4'], 3, /\| \[service\] oops\n.*exited with 4 before it had connected/],
+    [['drill', '--timeout', '1s', '--service', 'sleep 600'], 3, /did not connect to the brokers within .*--env/],
+    [['drill', '--only', 'service-killed'], 2, /service-killed needs the command that starts the service/],
+    [['run', '--service', ' '], 2, /--service needs a command/],
+  ];
+  for (const [words, code, message] of cases) {
+    const { exitCode, stdout, stderr } = await runCommand([...words, '--brokers', '1', '--', 'echo', 'ran']);
+    assert.equal([exitCode, stdout], [code, ''], stderr);
+    assert.match(stderr, message);
+  }
+});
+
+test('with listeners of the user, a test with a client of its own needs --client', async () => {
+  const words = ['drill', ...CLUSTER, '--set', 'listeners=PLAINTEXT://127.0.0.1:0', ...service(), '--plan'];
+  const unclear = await runCommand([...words, ...TEST], { TEST_ID: 'checker' });
+  assert.is(unclear.exitCode, 3);
+  assert.match(unclear.stderr, /only --client can tell .*"shared", and then came "checker"/);
+  const named = await runCommand([...words, '--client', 'shared', ...TEST], { TEST_ID: 'checker' });
+  assert.match(named.stdout, 'service-killed-before-commit:shared:relay');
+  assert.not.match(named.stdout, 'checker');
+});
+
+for (const signal of ['SIGINT', 'SIGKILL'] as const) {
+  test(`after ${signal} no instance is left, not even a frozen one`, async () => {
+    const second = 'new Promise(() => setInterval(String, 99))';
+    const running = startCommand(['drill', ...CLUSTER, ...service(second), '--only', 'service-frozen', ...TEST]);
+    await eventually(async () => (await instances()).includes('T'), 'a frozen instance', 100_000);
+    running.child.kill(signal);
+    await running.ended;
+    if (signal === 'SIGKILL') await eventually(async () => (await instances()).length === 0, 'their end', 60_000);
+    assert.equal(await instances(), []);
+  });
+}
+
+test.run();
