@@ -65,8 +65,8 @@ export function createLabeller(naming: Naming): (name: string) => string {
   const labels = new Map<string, string>();
   const counts = new Map<string, number>();
   return (name) => {
-    const pattern = labelOf(naming, name);
-    if (pattern !== name && !labels.has(name)) {
+    const pattern = labels.has(name) ? name : labelOf(naming, name);
+    if (pattern !== name) {
       counts.set(pattern, (counts.get(pattern) ?? 0) + 1);
       labels.set(name, `${pattern}#${String(counts.get(pattern))}`);
     }

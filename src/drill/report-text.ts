@@ -91,7 +91,7 @@ function gapLines(results: readonly DrillResult[], paint: Paint): string[] {
 }
 
 function remarks({ outcome, description, evidence }: DrillResult): string[] {
-  if (isBroken({ outcome })) return [];
+  if (isBroken({ outcome }) || outcome === 'flaky') return [];
   const texts = outcome === 'not-reached' ? [description] : evidence.map((text) => `The test accepted this: ${text}`);
   return texts.map((text) => `${' '.repeat(25)}${printable(text)}`);
 }

@@ -50,6 +50,10 @@ export function writesOf({ requests }: Pick<Traffic, 'requests'>): Write[] {
   return requests.flatMap((request) => request.batches.map((batch) => ({ ...batch, request })));
 }
 
+export function isTransactional({ request }: Write): boolean {
+  return textIn(request, 'transactionalId') !== '';
+}
+
 export function isCompacted({ config }: TopicInfo): boolean {
   return config.extra['cleanup.policy']?.includes('compact') === true;
 }
@@ -93,7 +97,7 @@ export function lastingWrites(traffic: Traffic & { readonly hit?: Hit }): Write[
   return writesOf(traffic).filter((write) => {
     if (write.offset === null || isDiscarded(write, traffic.hit) || !isCommitted(write.request)) return false;
     const key = `${write.topic} ${write.partition} ${write.offset} ${write.producerId} ${write.digests[0] ?? ''}`;
-    const isNew = !seen.has(key);
+    const isNew = write.producerId === -1 || !seen.has(key);
     seen.add(key);
     return isNew;
   });
@@ -101,6 +105,7 @@ export function lastingWrites(traffic: Traffic & { readonly hit?: Hit }): Write[
 
 export function isDiscarded({ request }: Write, hit: Hit | undefined): boolean {
   if (hit?.killedAt === undefined || hit.killedAt === null || request.broker !== hit.broker) return false;
+  if (request.request['acks'] === -1 && succeeded(request)) return false;
   return request.fault === hit.faultId || (request.at >= hit.at && request.at <= hit.killedAt);
 }
 

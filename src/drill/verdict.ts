@@ -28,6 +28,8 @@ export interface Background {
   readonly replayOf: (id: string) => string;
 }
 
+/** The quiet runs are sorted once for a whole drill. */
+const accounts = new WeakMap<Background, [Account, Account]>();
 const NOUNS = { topic: 'topic', group: 'group', transactionalId: 'transactional id' } as const;
 
 export function isBroken({ outcome }: Pick<DrillResult, 'outcome'>): boolean {
@@ -42,16 +44,15 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
   const hasBroken = isBroken({ outcome });
   const seen = hit === null || outcome === 'not-reached' ? [] : evidenceOf(step, { ...trial, hit }, background);
   // Harm is worth knowing even if the test does not check for it.
-  const shown = hasBroken
-    ? seen
-    : seen.filter(({ kind }) => outcome === 'passed' && ['harm', 'duplicates'].includes(kind));
+  const accepted = seen.filter(({ kind }) => outcome === 'passed' && ['harm', 'duplicates'].includes(kind));
+  const shown = hasBroken ? seen : accepted;
   return {
     fault: fault.name,
     id,
     outcome,
     description: outcome === 'not-reached' ? whyNotReached(trial) : descriptionOf(step, background.outageMs),
     evidence: shown.map(({ text }) => text),
-    hasEvidence: shown.some(({ kind }) => kind !== 'note'),
+    hasEvidence: !['miss', 'note'].includes(shown[0]?.kind ?? 'note'),
     excused: null,
     permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen, outcome) : null,
     remedy: hasBroken ? remedyIn(seen) : null,
@@ -93,35 +94,27 @@ function whyNotReached({ end, trouble }: Trial): string {
 }
 
 function evidenceOf({ fault }: Step, { traffic, hit, end }: Trial & { hit: Hit }, background: Background): Evidence[] {
-  const [run, quiet, earlier] = [{ ...traffic, hit }, background.quiet, background.earlier].map(
-    (each) => new Account(each, background.namings),
-  ) as [Account, Account, Account];
+  const accountOf = (each: Traffic & { hit?: Hit }): Account => new Account(each, background.namings);
+  const [quiet, earlier] = accounts.get(background) ?? [accountOf(background.quiet), accountOf(background.earlier)];
+  accounts.set(background, [quiet, earlier]);
   const activeAt = Math.max(lastProgressAt(traffic.requests), hit.overAt ?? traffic.endedAt);
   const hasHung = end === 'timed-out' && traffic.endedAt - activeAt > SILENCE_MS;
-  return evidenceIn({ run, quiet, earlier, hit, hasHung, remedy: fault.remedy });
+  return evidenceIn({ run: accountOf({ ...traffic, hit }), quiet, earlier, hit, hasHung, remedy: fault.remedy });
 }
 
 /** Duplicates do not explain a test that hangs. */
 function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): DrillResult['permitted'] {
   const kinds = new Set(evidence.map(({ kind }) => kind));
-  if (kinds.has('harm') || kinds.has('doubt')) return null;
+  if (kinds.has('harm') || kinds.has('doubt') || kinds.has('miss')) return null;
   if (kinds.has('duplicates')) return outcome === 'failed' ? 'duplicates' : null;
   return kinds.has('delay') ? 'delay' : null;
 }
 
 export function resultOfGap({ fault, reason }: Gap): DrillResult {
-  const nothing = { evidence: [], hasEvidence: false, permitted: null, excused: null, remedy: null, replay: null };
-  return {
-    fault,
-    id: fault,
-    outcome: 'not-reached',
-    description: reason,
-    ...nothing,
-    ...{ output: '', outputFile: null, traceFile: null },
-    runs: 0,
-    failures: 0,
-    durationMs: 0,
-  };
+  const ran = { outcome: 'not-reached', runs: 0, failures: 0, durationMs: 0 } as const;
+  const seen = { evidence: [], hasEvidence: false, permitted: null, excused: null, remedy: null };
+  const left = { output: '', outputFile: null, traceFile: null, replay: null };
+  return { fault, id: fault, description: reason, ...ran, ...seen, ...left };
 }
 
 /** Adds a later run. The first that broke the test is described, and otherwise the one that shows most. */

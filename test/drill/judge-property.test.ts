@@ -22,6 +22,18 @@ const worlds = fc.record({
   commitsEach: fc.boolean(),
   /** Its messages have a time or a random id. */
   varies: fc.boolean(),
+  /** The offset of the first message of its input. */
+  start: fc.constantFrom(0, 1_000),
+  /** Its input comes from transactions, whose markers take offsets. A run has this many messages in each. */
+  perTransaction: fc.option(
+    fc.record({
+      first: fc.integer({ min: 1, max: 3 }),
+      second: fc.integer({ min: 1, max: 3 }),
+      fault: fc.integer({ min: 1, max: 3 }),
+    }),
+  ),
+  /** It commits on a timer, so a quiet run ends with this many messages uncommitted. */
+  lag: fc.constantFrom(0, 0, 1),
   workMs: fc.integer({ min: 1, max: 900 }),
   pauseMs: fc.integer({ min: 20, max: 500 }),
   /** Other groups, which end before the service begins or run beside it. Only the former may share its id. */
@@ -35,11 +47,30 @@ const worlds = fc.record({
 });
 type World = typeof worlds extends fc.Arbitrary<infer Value> ? Value : never;
 
+type Run = 'first' | 'second' | 'fault';
+
+function offsetOf({ start, perTransaction }: World, run: Run, number: number): number {
+  return start + number + (perTransaction === null ? 0 : Math.floor(number / perTransaction[run]));
+}
+
+/** The test's own producer writes the input before the service begins. */
+function feederOf(world: World, run: Run): ClientRequest[] {
+  const id = world.perTransaction === null ? {} : { transactionalId: 'feeder' };
+  const own = { clientId: 'feeder', request: { acks: -1, committed: true, ...id } };
+  const writes = Array.from({ length: world.isRelay ? world.messages : 0 }, (_, number) =>
+    write(100 + number, String(number), { topic: 'orders', offset: offsetOf(world, run, number) }, own),
+  );
+  return [...writes, request(200, 'EndTxn', own)];
+}
+
 /** The requests of a service that waits for each write before it goes on, or that `drops` one after its last attempt. */
-function serviceOf(world: World, run: string, drops: boolean): ClientRequest[] {
+function serviceOf(world: World, run: Run, drops: boolean): ClientRequest[] {
   const { messages, isRelay, commitsEach, workMs } = world;
   const fault = run === 'fault' ? world.fault : null;
-  const requests = isRelay ? [request(START_MS, 'JoinGroup'), fetch(START_MS + 1, 0, messages)] : [];
+  const after = (number: number): number => offsetOf(world, run, number) + 1;
+  const requests = isRelay
+    ? [request(START_MS, 'JoinGroup'), fetch(START_MS + 1, world.start, after(messages - 1))]
+    : [];
   let [now, offset] = [START_MS + 1, 0];
   const send = (number: number, batch: object, more: object = {}): void => {
     const digests = [`${number}${world.varies ? run : ''}`];
@@ -60,11 +91,15 @@ function serviceOf(world: World, run: string, drops: boolean): ClientRequest[] {
     }
     if (!(isRefused && drops)) send(number, { offset: offset++ });
     if (isStruck && fault === 'evicted') {
-      requests.push(commit((now += 1), number + 1, 'UNKNOWN_MEMBER_ID'), request((now += world.pauseMs), 'JoinGroup'));
-      requests.push(fetch((now += 1), number, messages));
+      requests.push(
+        commit((now += 1), after(number), 'UNKNOWN_MEMBER_ID'),
+        request((now += world.pauseMs), 'JoinGroup'),
+      );
+      requests.push(fetch((now += 1), after(number) - 1, after(messages - 1)));
       send(number, { offset: offset++ });
     }
-    if (isRelay && (commitsEach || number === messages - 1)) requests.push(commit((now += 1), number + 1));
+    const done = number - (fault === null && number === messages - 1 ? world.lag : 0);
+    if (isRelay && (commitsEach || number === messages - 1)) requests.push(commit((now += 1), after(done)));
   }
   return requests;
 }
@@ -84,15 +119,15 @@ function bystandersOf({ bystanders }: World): ClientRequest[] {
 }
 
 function verdictOn(world: World, drops: boolean): DrillResult {
-  const recordOf = (own: ClientRequest[]): Traffic => {
-    const all = [...own, ...bystandersOf(world)].sort((one, other) => one.at - other.at);
+  const recordOf = (run: Run, own = serviceOf(world, run, false)): Traffic => {
+    const all = [...feederOf(world, run), ...own, ...bystandersOf(world)].sort((one, other) => one.at - other.at);
     const endedAt = must(own.at(-1), 'a request').at + world.exitMs;
     return traffic(
       all.filter(({ at }) => at <= Math.max(endedAt, START_MS + 2_000)),
       endedAt,
     );
   };
-  const [earlier, quiet] = [recordOf(serviceOf(world, 'first', false)), recordOf(serviceOf(world, 'second', false))];
+  const [earlier, quiet] = [recordOf('first'), recordOf('second')];
   const whole = serviceOf(world, 'fault', drops);
   const { at, listener } = must(
     whole.find(({ fault }) => fault === 1),
@@ -121,7 +156,13 @@ function verdictOn(world: World, drops: boolean): DrillResult {
       overAt: at + (world.fault === 'outage' ? OUTAGE_MS : 0),
     },
   };
-  const trial = { end: 'failed', output: '', traffic: recordOf([...seen, ...closing]), hit, trouble: null } as const;
+  const trial = {
+    end: 'failed',
+    output: '',
+    traffic: recordOf('fault', [...seen, ...closing]),
+    hit,
+    trouble: null,
+  } as const;
   return judge(step, trial, { quiet, earlier, namings, outageMs: OUTAGE_MS, replayOf: String });
 }
 
@@ -132,6 +173,8 @@ test('it never reports a loss of a correct one, whatever other groups do and whe
     fc.property(worlds, (world) => {
       const { evidence, remedy } = verdictOn({ ...world, isRelay: world.isRelay || world.fault === 'evicted' }, false);
       assert.not.match(evidence.join(' '), LOSS);
+      for (const [, count] of evidence.join(' ').matchAll(/(\d+) messages? uncommitted/g))
+        assert.ok(Number(count) <= 6);
       assert.not.match(remedy ?? '', /Check the result|acks=all|Commit a message only/);
     }),
     { numRuns: 400 },

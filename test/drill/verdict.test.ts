@@ -19,9 +19,15 @@ const WORKED = QUIET.requests.slice(0, 4);
 function judged(
   fault: string,
   requests: ClientRequest[],
-  more: { end?: Trial['end']; at?: number; hit?: Partial<Hit> | null; quiet?: Traffic } = {},
+  more: {
+    end?: Trial['end'];
+    at?: number;
+    hit?: Partial<Hit> | null;
+    quiet?: Traffic;
+    topics?: Traffic['topics'];
+  } = {},
 ): DrillResult {
-  const { quiet = QUIET } = more;
+  const { quiet = QUIET, topics = quiet.topics } = more;
   const { steps, namings } = plan([quiet, quiet], { only: [fault] });
   const step = must(steps[0], 'step');
   const { subject } = step.place;
@@ -40,8 +46,19 @@ function judged(
           tombstones: new Map(),
           ...more.hit,
         };
-  const trial = { end: more.end ?? 'failed', output: 'wrong', traffic: traffic(requests, more.at), hit, trouble: null };
+  const trial = {
+    end: more.end ?? 'failed',
+    output: 'wrong',
+    traffic: { ...traffic(requests, more.at), topics },
+    hit,
+    trouble: null,
+  };
   return judge(step, trial, { quiet, earlier: quiet, namings, outageMs: 4_000, replayOf: (id) => `again ${id}` });
+}
+
+function compacted(name: string): Traffic['topics'] {
+  const extra = { 'cleanup.policy': 'compact' };
+  return QUIET.topics.map((topic) => (topic.name === name ? { ...topic, config: { ...topic.config, extra } } : topic));
 }
 
 function assertSeen({ evidence, permitted }: DrillResult, words: string, label: DrillResult['permitted']): void {
@@ -52,9 +69,10 @@ function assertSeen({ evidence, permitted }: DrillResult, words: string, label: 
 test('a duplicate is permitted, and the repetition of an idempotent producer is none', () => {
   const run = (offset: number): ClientRequest[] => [
     ...READ,
-    write(10, 'a', { offset: 0 }, { ...HIT, closed: true }),
-    write(20, 'a', { offset }),
+    write(10, 'a', { offset: 0, producerId: 7 }, { ...HIT, closed: true }),
+    write(20, 'a', { offset, producerId: 7 }),
     write(30, 'b', { offset: offset + 1 }),
+    commit(31, 2),
   ];
   assertSeen(judged('ack-lost', run(1)), '1 message was written twice to bills', 'duplicates');
   assert.equal(judged('ack-lost', run(0)).evidence, []);
@@ -70,6 +88,7 @@ test('what was written in an aborted transaction is no duplicate, and in a commi
     end(11, committed),
     write(20, 'ab', { offset: 3 }, ofTransaction),
     end(21, true),
+    commit(22, 2),
   ];
   assert.equal(judged('ack-lost', run(false)).evidence, []);
   assertSeen(judged('ack-lost', run(false).slice(0, 4)), 'in a transaction that was not committed', null);
@@ -177,6 +196,175 @@ test('commits that come before the writes are a finding, unless another client o
   assert.equal(findingsOf(...READ, first, commit(7, 1), second, commit(9, 2)), []);
   assert.equal(findingsOf(...READ, commit(4, 2), request(5, 'LeaveGroup'), first, second), []);
   assert.equal(findingsOf(...READ, commit(5, 2), { ...first, clientId: 'test' }), []);
+  const ofOther = (each: ClientRequest): ClientRequest => ({ ...each, request: { groupId: 'h' } });
+  assert.equal(findingsOf(ofOther(request(1, 'JoinGroup')), ...READ, ofOther(commit(4, 2)), first, commit(9, 2)), []);
+});
+
+test('a refused write is no delay once the test has come to read it', () => {
+  const reader = (at: number, to: number): ClientRequest => {
+    const delivered = to === 0 ? [] : [{ topic: 'bills', partition: 0, from: 0, to }];
+    return request(at, 'Fetch', { clientId: 'test', connection: '2', delivered });
+  };
+  const quiet = traffic([write(10, 'a', { offset: 0 }), reader(20, 1)]);
+  const attempts = [10, 300, 700].map((at) => write(at, 'a', REFUSED, HIT));
+  const after = judged('outage', [...attempts, reader(1_300, 0)], { quiet, at: 1_400 });
+  assertSeen(after, 'not sent again before client test came to read', null);
+  assert.match(after.remedy ?? '', 'Check the result');
+  assertSeen(judged('outage', [reader(5, 0), ...attempts], { quiet, at: 1_400 }), 'still trying', 'delay');
+});
+
+test('a consumer whose record ends at a refused commit is not late, with either protocol', () => {
+  const refused = [...WORKED, commit(12, 2, 'NOT_COORDINATOR')];
+  const died = judged('coordinator-moved', [
+    ...refused,
+    { ...commit(400, 2, 'COORDINATOR_LOAD_IN_PROGRESS'), fault: 2 },
+  ]);
+  assertSeen(died, 'sent nothing more', null);
+  assert.match(died.remedy ?? '', 'keep polling');
+  const beat = (at: number, memberEpoch: number): ClientRequest =>
+    request(at, 'ConsumerGroupHeartbeat', { request: { groupId: 'g', memberEpoch } });
+  assertSeen(judged('coordinator-moved', [...refused, beat(20, 3)]), 'stayed in the group', null);
+  assertSeen(judged('coordinator-moved', [...refused, beat(20, 0)]), 'joined again', 'delay');
+});
+
+test('the loss of one among equal messages is named, and is no delay', () => {
+  const quiet = traffic([0, 1, 2].map((offset) => write(10 + offset, 'a', { offset })));
+  const rest = [write(2_000, 'a', { offset: 0 }, { broker: 2 }), write(2_001, 'a', { offset: 1 }, { broker: 2 })];
+  const taken = write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } });
+  const hit = { killedAt: 50 };
+  assertSeen(judged('leader-lost', [taken, ...rest], { quiet, hit }), '1 message was acknowledged and lost', null);
+  assertSeen(judged('outage', [write(10, 'a', REFUSED, HIT), ...rest], { quiet }), 'wrote 2 messages', null);
+});
+
+test('only an acknowledged write that the fault has held is known to be lost with its leader', () => {
+  const held = write(10, 'a', {}, { ...HIT, closed: true });
+  const seen = (more: Partial<ClientRequest>): string =>
+    judged(
+      'leader-lost',
+      [...READ, held, write(11, 'b', { offset: 0, partition: 1 }, more), write(90, 'a', { offset: 0 }), commit(99, 2)],
+      {
+        hit: { killedAt: 50 },
+      },
+    ).evidence.join();
+  assert.is(seen({}), '');
+  assert.match(seen({ request: { acks: 1 } }), 'taken without acks=all');
+  assert.not.match(seen({ request: { acks: 1 }, closed: true }), 'acknowledged');
+});
+
+test('a message that goes to a dead-letter topic is not called lost', () => {
+  const denied = [...READ, write(10, 'a', { error: 'TOPIC_AUTHORIZATION_FAILED' }, HIT)];
+  const rest = [write(12, 'b', { offset: 0 }), commit(13, 2)];
+  const result = judged('write-denied', [...denied, write(11, 'x', { topic: 'dead', offset: 0 }), ...rest]);
+  assertSeen(result, 'then wrote to topic dead', null);
+  assert.is(result.remedy, null);
+});
+
+test('a message that was sent before the refusal arrived does not show that the client went on', () => {
+  const run = [write(10, 'a', REFUSED, { ...HIT, answeredAt: 160 }), write(11, 'b', { offset: 0 })];
+  assert.not.match(judged('write-refused', run, { at: 170 }).evidence.join(), 'never sent again');
+});
+
+test('too few messages are a loss only if all input is committed, and the output is steady and no table', () => {
+  const remedyOf = (requests: ClientRequest[], quiet = QUIET, topics = quiet.topics): string | null =>
+    judged('evicted', requests, { quiet, topics }).remedy;
+  const short = [...WORKED.slice(0, 3), commit(12, 1, 'UNKNOWN_MEMBER_ID'), request(13, 'JoinGroup')];
+  assert.match(remedyOf([...short, commit(20, 2)]) ?? '', 'Commit a message only');
+  const lagging = traffic([...WORKED, commit(12, 1)]);
+  assert.is(remedyOf([...short, commit(20, 1)], lagging), null);
+  assert.is(remedyOf([...short, commit(20, 2)], QUIET, compacted('bills')), null);
+  assert.is(remedyOf([...short, { ...commit(20, 2), closed: true, answer: null }]), null);
+});
+
+test('duplicates do not excuse missing output of a producer that has another id than its consumer', () => {
+  const apart = (requests: readonly ClientRequest[]): ClientRequest[] =>
+    requests.map((each) => (each.api === 'Produce' ? { ...each, clientId: 'producer-1' } : each));
+  const run = [...WORKED.slice(0, 3), commit(12, 1, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 2)];
+  const result = judged('evicted', apart(run), { quiet: traffic(apart(QUIET.requests)) });
+  assertSeen(result, 'wrote 1 message to topic bills, and 2 without the fault, although group g', null);
+});
+
+test('a transactional service is not blamed for a duplicate in its input', () => {
+  const own = { request: { acks: -1, transactionalId: 't' } };
+  const feed = (at: number, offset: number, more = {}): ClientRequest =>
+    write(at, 'o', { topic: 'orders', offset }, { clientId: 'shop', ...more });
+  const bill = (letters: string): ClientRequest[] => [
+    write(30, letters, { offset: 0 }, own),
+    request(31, 'EndTxn', { request: { transactionalId: 't', committed: true } }),
+  ];
+  const run = [feed(1, 0, { ...HIT, closed: true }), feed(2, 1), ...bill('aa')];
+  assertSeen(judged('ack-lost', run, { quiet: traffic([feed(1, 0), ...bill('a')]) }), 'twice to bills', 'duplicates');
+});
+
+test('a commit past messages that were never delivered is named, unless compaction may have removed them', () => {
+  const run = [request(1, 'JoinGroup'), fetch(2, 0, 1), commit(12, 1, 'UNKNOWN_MEMBER_ID'), commit(20, 2)];
+  const quiet = traffic([...READ, commit(12, 2)]);
+  assertSeen(judged('evicted', run, { quiet }), 'committed past 1 message that it never got', null);
+  assert.not.match(judged('evicted', run, { quiet, topics: compacted('orders') }).evidence.join(), 'committed past');
+});
+
+test('a topic that is made anew has new messages at its old offsets', () => {
+  const round = (at: number, partition: number, more = {}): ClientRequest[] => [
+    write(at, 'a', { partition, offset: 0 }, more),
+    request(at + 1, 'Fetch', { delivered: [{ topic: 'bills', partition, from: 0, to: 1 }] }),
+  ];
+  for (const [usual, now] of [
+    [0, 1],
+    [1, 0],
+  ] as const) {
+    const quiet = traffic([...round(10, 0), ...round(20, usual)]);
+    assert.equal(judged('leader-moved', [...round(10, 0, HIT), ...round(20, now)], { quiet }).evidence, []);
+  }
+});
+
+test('a reader is compared with itself, although a later group with its id is missing from the run', () => {
+  const twice = [...WORKED, fetch(12, 0, 2), commit(13, 2)];
+  const later = {
+    ...commit(30, 1),
+    request: { groupId: 'h' },
+    commits: [{ topic: 'other', partition: 0, offset: 1, error: null }],
+  };
+  const run = twice.map((each, at) => (at === 2 ? { ...each, ...HIT } : each));
+  assert.equal(judged('leader-moved', run, { quiet: traffic([...twice, later]) }).evidence, []);
+});
+
+test('a record that lacks requests or digests proves nothing', () => {
+  const run = [...READ, write(10, 'a', { offset: 0 }, HIT), write(11, 'b', { offset: 1, digests: [] }), commit(12, 2)];
+  assert.equal(judged('leader-moved', run).evidence, []);
+  const short = run.filter(({ at }) => at !== 11);
+  assertSeen(judged('leader-moved', short, { quiet: { ...QUIET, isCut: true } }), 'cannot be compared', null);
+});
+
+test('a hang without a cause in the record still says what the clients last did', () => {
+  const run = [...READ, write(10, 'a', {}, { ...HIT, closed: true }), write(600, 'ab', { offset: 0 })];
+  const { evidence, hasEvidence } = judged('ack-lost', run, { end: 'timed-out', at: 20_600 });
+  assert.equal(evidence, [
+    'No client sent a request in the last 20 s, although the test had not ended.',
+    'The write of client billing to topic bills succeeded 0.6 s after its first attempt.',
+    'Group g left 2 messages uncommitted.',
+  ]);
+  assert.not(hasEvidence);
+});
+
+test('a duplicate elsewhere does not explain a group that waited in vain for a message in the log', () => {
+  const feed = write(3, 'o', { topic: 'orders', offset: 0 });
+  const quiet = traffic([request(1, 'JoinGroup'), write(2, 'a', { offset: 0 }), feed, fetch(4, 0, 1), commit(5, 1)]);
+  const twice = [
+    request(0, 'JoinGroup'),
+    write(1, 'a', { offset: 0 }, { ...HIT, closed: true }),
+    write(2, 'a', { offset: 1 }),
+  ];
+  const leavingAt = (at: number): DrillResult =>
+    judged('ack-lost', [...twice, feed, request(at, 'LeaveGroup')], { quiet, at });
+  assertSeen(leavingAt(100), 'Group g got 0 messages', 'duplicates');
+  const missed = leavingAt(10_000);
+  assertSeen(missed, 'It waited long', null);
+  assert.equal([missed.remedy, missed.hasEvidence], [null, false]);
+});
+
+test('the evidence stays short for a test with many topics', () => {
+  const round = (at: number, offset: number): ClientRequest[] =>
+    Array.from({ length: 50 }, (_, number) => write(at, 'a', { topic: `t${number}`, offset }, offset === 0 ? {} : HIT));
+  assert.is(judged('ack-lost', [...round(1, 0), ...round(2, 1)], { quiet: traffic(round(1, 0)) }).evidence.length, 5);
 });
 
 test('a test passes only if the fault struck and the client went on', () => {
@@ -213,6 +401,7 @@ test('the text explains a failure, keeps escapes out of the terminal, and claims
     assert.match(text(failed), part ?? 'none');
   }
   assert.not.match(text(failed), '\u001b');
+  assert.not.match(text({ ...failed, outcome: 'flaky' }), 'The test accepted');
   const unreached = text(judged('outage', WORKED, { end: 'passed', hit: null }));
   assert.match(unreached, 'this drill shows nothing');
   assert.not.match(unreached, 'passed');

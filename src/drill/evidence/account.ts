@@ -6,18 +6,10 @@ import type { ClientRequest } from '../../broker/host-messages.js';
 import { createLabeller, labelOf } from '../names.js';
 import { labellerFor, type Namings } from '../plan.js';
 import { WRITES } from '../sites.js';
-import {
-  committedRequests,
-  isSignOfLife,
-  lastingWrites,
-  sum,
-  textIn,
-  writesOf,
-  type Hit,
-  type Traffic,
-  type Write,
-} from '../traffic.js';
-import { append } from './comparison.js';
+import { committedRequests, isLeave, isSignOfLife, lastingWrites, textIn, writesOf } from '../traffic.js';
+import type { Hit, Traffic, Write } from '../traffic.js';
+import { add, append } from './comparison.js';
+import { createLocator, type Locate } from './positions.js';
 
 /** Clients with one id are still two if they use different listeners. */
 export interface Party {
@@ -33,10 +25,11 @@ export interface Output extends Party {
   readonly lasting: Write[];
 }
 
+/** `from` and `to` are positions, not offsets. */
 export interface Delivery extends Party {
   readonly at: number;
   readonly topic: string;
-  readonly partition: number;
+  readonly log: number;
   readonly from: number;
   readonly to: number;
 }
@@ -47,9 +40,11 @@ export interface Group {
   readonly requests: ClientRequest[];
   /** The keys of the parties that have joined it or committed for it. */
   readonly parties: Set<string>;
-  /** By topic: the sum of the offsets that it has committed, and the same with the refused commits. */
+  /** By topic: how many messages it has committed, and the same with the refused commits. */
   readonly committed: Map<string, number>;
   readonly attempted: Map<string, number>;
+  /** By topic for which it commits: the deliveries to its members. */
+  readonly input: Map<string, Delivery[]>;
 }
 
 const MEMBER_APIS = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'ConsumerGroupHeartbeat'];
@@ -61,10 +56,19 @@ export function keyOf({ client, listener }: Party): string {
 export class Account {
   readonly traffic: Traffic;
   readonly outputs = new Map<string, Output>();
-  readonly deliveries: Delivery[] = [];
+  /** By topic: the deliveries, how many messages were written, and when the last was. */
+  readonly deliveries = new Map<string, Delivery[]>();
+  readonly sizes = new Map<string, number>();
+  readonly writtenAt = new Map<string, number>();
   readonly groups = new Map<string, Group>();
   readonly topicLabel: (name: string) => string;
   readonly groupLabel: (name: string) => string;
+  /** The requests that got an error, or no response. */
+  readonly failures: ClientRequest[];
+  /** The first Fetch of each connection. */
+  readonly firstFetches: ClientRequest[];
+  readonly isCommitted: (request: ClientRequest) => boolean;
+  readonly locate: Locate;
   readonly #namings: Namings;
 
   constructor(traffic: Traffic & { readonly hit?: Hit }, namings: Namings) {
@@ -72,27 +76,36 @@ export class Account {
     this.#namings = namings;
     this.topicLabel = labellerFor(WRITES, namings, traffic);
     this.groupLabel = createLabeller(namings.group);
+    const [{ requests }, lasting] = [traffic, lastingWrites(traffic)];
+    this.isCommitted = committedRequests(requests);
+    this.failures = requests.filter(({ error, closed }) => error !== null || closed);
+    const fetches = requests.filter(({ api }) => api === 'Fetch').reverse();
+    this.firstFetches = [...new Map(fetches.map((fetch) => [fetch.connection, fetch])).values()];
+    this.locate = createLocator(requests, lasting);
     for (const write of writesOf(traffic)) this.#outputOf(write).attempts.push(write);
-    for (const write of lastingWrites(traffic)) this.#outputOf(write).lasting.push(write);
-    for (const request of traffic.requests.filter(({ closed }) => !closed)) {
-      for (const range of request.delivered)
-        this.deliveries.push({
-          ...this.partyOf(request),
-          ...range,
-          at: request.answeredAt,
-          topic: this.topicLabel(range.topic),
-        });
+    for (const write of lasting) {
+      const output = this.#outputOf(write);
+      output.lasting.push(write);
+      add(this.sizes, output.topic, write.count);
+      this.writtenAt.set(output.topic, write.request.at);
     }
-    this.#addGroups();
+    for (const request of requests.filter(({ closed }) => !closed)) {
+      for (const range of request.delivered) {
+        const [at, topic] = [request.answeredAt, this.topicLabel(range.topic)];
+        const [{ log, position }, end] = [this.locate(range, range.from, at), this.locate(range, range.to, at)];
+        append(this.deliveries, topic, { at, topic, log, from: position, to: end.position, ...this.partyOf(request) });
+      }
+    }
+    const byGroup = new Map<string, ClientRequest[]>();
+    for (const request of requests) {
+      if (request.commits.length > 0 || MEMBER_APIS.includes(request.api))
+        append(byGroup, this.groupLabel(textIn(request, 'groupId')), request);
+    }
+    for (const [name, own] of byGroup) this.groups.set(name, this.#groupOf(name, own));
   }
 
   partyOf({ clientId, listener }: Pick<ClientRequest, 'clientId' | 'listener'>): Party {
     return { client: labelOf(this.#namings.client, clientId ?? ''), listener };
-  }
-
-  /** The deliveries to the members of a group, from the topics for which it commits. */
-  inputOf({ parties, attempted }: Group): Delivery[] {
-    return this.deliveries.filter((delivery) => attempted.has(delivery.topic) && parties.has(keyOf(delivery)));
   }
 
   #outputOf({ request, topic: name }: Write): Output {
@@ -103,31 +116,30 @@ export class Account {
     return output;
   }
 
-  #addGroups(): void {
-    const { requests } = this.traffic;
-    const isCommitted = committedRequests(requests);
-    const byGroup = new Map<string, ClientRequest[]>();
-    for (const request of requests) {
-      if (request.commits.length > 0 || MEMBER_APIS.includes(request.api))
-        append(byGroup, this.groupLabel(textIn(request, 'groupId')), request);
-    }
-    for (const [name, own] of byGroup) {
-      const members = own.filter((request) => request.commits.length > 0 || isSignOfLife(request));
-      const done = own.filter(isCommitted).flatMap(({ commits }) => commits.filter(({ error }) => error === null));
-      this.groups.set(name, {
-        ...{ name, requests: own, parties: new Set(members.map((request) => keyOf(this.partyOf(request)))) },
-        committed: this.#sums(done),
-        attempted: this.#sums(own.flatMap(({ commits }) => commits)),
-      });
-    }
+  #groupOf(name: string, requests: ClientRequest[]): Group {
+    const members = requests.filter((request) => request.commits.length > 0 || isSignOfLife(request));
+    const parties = new Set(members.map((request) => keyOf(this.partyOf(request))));
+    const done = requests.filter((request) => request.answer !== null && this.isCommitted(request));
+    const [committed, attempted] = [this.#counts(done, false), this.#counts(requests, true)];
+    // Another group may use the same client id before or after this one.
+    const [first, last] = [requests[0], requests.at(-1)] as [ClientRequest, ClientRequest];
+    const [from, to] = [first.commits.length > 0 ? 0 : first.at, isLeave(last) ? last.at : Infinity];
+    const isOwn = (each: Delivery): boolean => each.at >= from && each.at <= to && parties.has(keyOf(each));
+    const input = new Map([...attempted].map(([topic]) => [topic, this.deliveries.get(topic)?.filter(isOwn) ?? []]));
+    return { name, requests, parties, committed, attempted, input };
   }
 
-  /** The last offset of each partition counts. */
-  #sums(commits: ClientRequest['commits']): Map<string, number> {
-    const last = new Map(commits.map((commit) => [`${commit.topic} ${commit.partition}`, commit]));
-    const byTopic = new Map<string, number[]>();
-    for (const { topic, offset } of last.values()) append(byTopic, this.topicLabel(topic), offset);
-    return new Map([...byTopic].map(([topic, offsets]) => [topic, sum(offsets)]));
+  /** The last commit for each log counts. */
+  #counts(requests: readonly ClientRequest[], withRefused: boolean): Map<string, number> {
+    const [last, byTopic] = [new Map<number, number>(), new Map<string, number>()];
+    for (const { commits, at } of requests) {
+      for (const commit of commits.filter(({ error }) => withRefused || error === null)) {
+        const { log, position } = this.locate(commit, commit.offset, at);
+        add(byTopic, this.topicLabel(commit.topic), position - (last.get(log) ?? 0));
+        last.set(log, position);
+      }
+    }
+    return byTopic;
   }
 }
 
@@ -135,6 +147,22 @@ export function digestsOf(writes: readonly Write[] = []): string[] {
   return writes.flatMap(({ digests }) => digests);
 }
 
-export function distinctIn(writes: readonly Write[] | undefined): number {
-  return new Set(digestsOf(writes)).size;
+/** How often each message was written. */
+export function tallyOf(writes: readonly Write[] | undefined): Map<string, number> {
+  const tally = new Map<string, number>();
+  for (const digest of digestsOf(writes)) add(tally, digest, 1);
+  return tally;
+}
+
+/** How many messages were delivered at least once, at least twice, and so on. */
+export function depthsOf(deliveries: readonly Delivery[] = []): number[] {
+  const edges = deliveries.flatMap(({ log, from, to }) => [[log, from, 1] as const, [log, to, -1] as const]);
+  const depths: number[] = [];
+  let depth = 0;
+  // Each depth begins where an edge rises to it, and ends where one falls from it.
+  for (const [, position, change] of edges.sort((a, b) => a[0] - b[0] || a[1] - b[1] || b[2] - a[2])) {
+    const level = change > 0 ? depth++ : --depth;
+    depths[level] = (depths[level] ?? 0) - change * position;
+  }
+  return depths.filter(Boolean);
 }

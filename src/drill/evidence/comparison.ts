@@ -5,9 +5,10 @@ import type { Account } from './account.js';
 export interface Evidence {
   /**
    * `harm` is proven. At-least-once delivery permits `duplicates` and a `delay`. With a `doubt` the record fits both harm
-   * and an impatient test, and a `note` speaks neither for nor against the service.
+   * and an impatient test, and a `note` speaks neither for nor against the service. A `miss` can break a test
+   * without any fault, so nothing lighter explains the failure.
    */
-  readonly kind: 'harm' | 'duplicates' | 'delay' | 'doubt' | 'note';
+  readonly kind: 'harm' | 'duplicates' | 'delay' | 'doubt' | 'miss' | 'note';
   readonly text: string;
   /** Only if this evidence shows that the client lacks it. */
   readonly remedy?: string | undefined;
@@ -35,6 +36,10 @@ export function nameOf(client: string): string {
 
 export function capital(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+}
+
+export function add<Key>(counts: Map<Key, number>, key: Key, count: number): void {
+  counts.set(key, (counts.get(key) ?? 0) + count);
 }
 
 /** Adds to the list under a key. */

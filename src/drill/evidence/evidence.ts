@@ -3,35 +3,39 @@
  * harmless delay often end a test with the same message, and only the requests tell them apart. The moment at which the
  * test's process ends proves no harm: a test may give up early, and a build tool may take long to exit.
  */
+import { seconds } from '../words.js';
 import { keyOf, type Account } from './account.js';
-import { nameOf, type Comparison, type Evidence } from './comparison.js';
+import { nameOf, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
 import { ofReads } from './reads.js';
-import { deliveredAgain, writtenTwice } from './repetitions.js';
+import { ofDeliveries, writtenTwice } from './repetitions.js';
 import { ofWrites } from './writes.js';
 
-const ORDER: readonly Evidence['kind'][] = ['harm', 'doubt', 'duplicates', 'delay', 'note'];
+const ORDER: readonly Evidence['kind'][] = ['harm', 'doubt', 'miss', 'duplicates', 'delay', 'note'];
 /** A test may have hundreds of topics. */
-const MAX_NOTES = 5;
+const MAX_OF_KIND = 5;
 
 /** The weightiest comes first. */
 export function evidenceIn(comparison: Comparison): Evidence[] {
-  const all = [ofWrites, writtenTwice, deliveredAgain, ofReads, bystanders].flatMap((find) => find(comparison));
-  return ORDER.flatMap((kind) =>
-    all.filter((each) => each.kind === kind).slice(0, kind === 'note' ? MAX_NOTES : undefined),
-  );
+  if ([comparison.run, comparison.quiet, comparison.earlier].some(({ traffic }) => traffic.isCut))
+    return [{ kind: 'note', text: 'A run made more requests than the record keeps, so the runs cannot be compared.' }];
+  const all = [silence, ofWrites, writtenTwice, ofDeliveries, ofReads, bystanders].flatMap((find) => find(comparison));
+  return ORDER.flatMap((kind) => all.filter((each) => each.kind === kind).slice(0, MAX_OF_KIND));
+}
+
+function silence({ run: { traffic }, hasHung }: Comparison): Evidence[] {
+  const ms = traffic.endedAt - (traffic.requests.at(-1)?.at ?? 0);
+  const text = `No client sent a request in the last ${seconds(ms)}, although the test had not ended.`;
+  return hasHung && ms > SILENCE_MS ? [{ kind: 'note', text }] : [];
 }
 
 /** A real fault reaches other clients too, and those of a test are seldom built for it. */
 function bystanders({ run, quiet, hit }: Comparison): Evidence[] {
-  type Request = Account['traffic']['requests'][number];
-  const errorOf = (account: Account, request: Request): string =>
+  const errorOf = (account: Account, request: Account['failures'][number]): string =>
     `${keyOf(account.partyOf(request))} ${request.api} ${String(request.error)}`;
-  const failed = ({ traffic }: Account): Request[] => traffic.requests.filter(({ error }) => error !== null);
-  const usual = new Set(failed(quiet).map((request) => errorOf(quiet, request)));
+  const usual = new Set(quiet.failures.map((request) => errorOf(quiet, request)));
   const struck = keyOf(run.partyOf(hit));
-  const other = failed(run).findLast(
-    (request) => request.at >= hit.at && keyOf(run.partyOf(request)) !== struck && !usual.has(errorOf(run, request)),
-  );
+  const others = run.failures.filter((each) => each.at >= hit.at && keyOf(run.partyOf(each)) !== struck);
+  const other = others.findLast((each) => each.error !== null && !usual.has(errorOf(run, each)));
   if (other === undefined) return [];
   const text = `The fault also reached ${nameOf(run.partyOf(other).client)}, which got ${String(other.error)} for ${other.api}.`;
   return [{ kind: 'note', text }];

@@ -1,47 +1,70 @@
 /** Which group's input leads to which output. The record shows only times and names, so a tie needs both to fit. */
 import type { Finding } from '../../broker/findings.js';
-import { isCommit, isLeave, succeeded, sum, textIn } from '../traffic.js';
-import { keyOf, type Account, type Group, type Output } from './account.js';
-import { nameOf, NOTICEABLE_MS, type Comparison } from './comparison.js';
+import { isCommit, isLeave, isTransactional, succeeded, sum, type Write } from '../traffic.js';
+import { depthsOf, keyOf, type Account, type Group, type Output } from './account.js';
+import { append, nameOf, NOTICEABLE_MS, type Comparison } from './comparison.js';
+
+/** The returned function finds the groups that were at work when an output began, and do not read it. */
+function createTies({ groups }: Account, slackMs: number): (output: Output) => Group[] {
+  const spans = [...groups.values()].map((group) => {
+    const committedAt = group.requests.findLast(isCommit)?.at ?? -Infinity;
+    const leftAt = group.requests.find((request) => isLeave(request) && request.at >= committedAt)?.at ?? Infinity;
+    const from = Math.min(...[...group.input.values()].map(([first]) => first?.at ?? Infinity));
+    return { group, from, to: Math.max(committedAt, Math.min(leftAt - 1, committedAt + slackMs)) };
+  });
+  return ({ lasting: [first], topic }) => {
+    const at = first?.request.at ?? -Infinity;
+    return spans.flatMap(({ group, from, to }) => (from <= at && at <= to && !group.committed.has(topic) ? group : []));
+  };
+}
 
 /** `service`: the listener of the service, whose clients are one program whatever their ids. */
-function sourcesOf(quiet: Account, output: Output, service: string | null, slackMs: number): Group[] {
-  const writtenAt = output.lasting[0]?.request.at ?? -Infinity;
-  const isOwn = ({ parties }: Group): boolean =>
-    parties.has(keyOf(output)) ||
-    (output.listener === service && [...parties].some((key) => key.startsWith(`${service} `)));
-  return [...quiet.groups.values()].filter((group) => {
-    if (!isOwn(group) || group.committed.has(output.topic)) return false;
-    const readAt = quiet.inputOf(group)[0]?.at ?? Infinity;
-    const committedAt = group.requests.findLast(isCommit)?.at ?? -Infinity;
-    const hasLeft = group.requests.some(
-      (request) => isLeave(request) && request.at >= committedAt && request.at <= writtenAt,
-    );
-    return readAt <= writtenAt && writtenAt <= committedAt + (hasLeft ? 0 : slackMs);
+function isOwn({ parties }: Group, output: Output, service: string | null): boolean {
+  const isOfService = output.listener === service && [...parties].some((key) => key.startsWith(`${service} `));
+  return isOfService || parties.has(keyOf(output));
+}
+
+/** How many more messages the topic has than in the quiet run. */
+function growthOf({ run, quiet, hit }: Comparison, topic: string): number {
+  const tombstones = topic === run.topicLabel(hit.subject) ? hit.tombstones.size : 0;
+  return (run.sizes.get(topic) ?? 0) + tombstones - (quiet.sizes.get(topic) ?? 0);
+}
+
+/** How many more messages than in the quiet run the group has left uncommitted. */
+export function behindOf(comparison: Comparison, name: string, which: 'committed' | 'attempted'): number {
+  const own = comparison.run.groups.get(name)?.[which];
+  const usual = [...(comparison.quiet.groups.get(name)?.committed ?? [])];
+  return sum(usual.map(([topic, count]) => Math.max(0, count + growthOf(comparison, topic) - (own?.get(topic) ?? 0))));
+}
+
+/** It has committed all that it gets without the fault, where a commit at intervals may not, and any copies besides. */
+function hasFinished(comparison: Comparison, { name, input, committed }: Group): boolean {
+  const done = comparison.run.groups.get(name)?.committed;
+  return [...input].every(([topic, deliveries]) => {
+    const usual = Math.max(committed.get(topic) ?? 0, depthsOf(deliveries)[0] ?? 0);
+    return (done?.get(topic) ?? 0) >= usual + Math.max(0, growthOf(comparison, topic));
   });
 }
 
-/** How many messages the group has not committed, compared with the quiet run. */
-export function behindOf({ run, quiet, hit }: Comparison, name: string, which: 'committed' | 'attempted'): number {
-  const own = run.groups.get(name)?.[which];
-  const added = (topic: string): number => (topic === run.topicLabel(hit.subject) ? hit.tombstones.size : 0);
-  const baseline = [...(quiet.groups.get(name)?.committed ?? [])];
-  return sum(baseline.map(([topic, offsets]) => Math.max(0, offsets + added(topic) - (own?.get(topic) ?? 0))));
-}
+/** The groups whose input leads to an output, if all have finished. `isSure`: their names fit, and not only their times. */
+export type Sources = (key: string) => { readonly names: string[]; readonly isSure: boolean };
 
-/** The groups whose input leads to this output, if they have all committed everything. Otherwise empty. */
-export function finishedSourcesOf(comparison: Comparison, key: string): string[] {
-  const { quiet, earlier, hit } = comparison;
-  const isOfService = hit.ended.length > 0;
-  const namesIn = (account: Account): string[] => {
-    const output = account.outputs.get(key);
-    const groups =
-      output && sourcesOf(account, output, isOfService ? hit.listener : null, isOfService ? NOTICEABLE_MS : 0);
-    return (groups ?? []).map(({ name }) => name);
+export function createFinishedSources(comparison: Comparison): Sources {
+  const { run, quiet, earlier, hit } = comparison;
+  const [service, slackMs] = hit.ended.length > 0 ? [hit.listener, NOTICEABLE_MS] : [null, 0];
+  const [tiesOf, earlierTiesOf] = [createTies(quiet, slackMs), createTies(earlier, slackMs)];
+  const struck = hit.group === null ? null : run.groupLabel(hit.group);
+  const finished = new Set([...quiet.groups.values()].filter((group) => hasFinished(comparison, group)));
+  return (key) => {
+    const [output, before] = [quiet.outputs.get(key), earlier.outputs.get(key)];
+    if (output === undefined || before === undefined) return { names: [], isSure: false };
+    const steady = new Set(earlierTiesOf(before).map(({ name }) => name));
+    const tied = tiesOf(output).filter(({ name }) => steady.has(name));
+    const own = tied.filter((group) => isOwn(group, output, service));
+    const groups = own.length > 0 ? own : tied.filter(({ name }) => name === struck);
+    const names = groups.every((group) => finished.has(group)) ? groups.map(({ name }) => name) : [];
+    return { names, isSure: own.length > 0 && names.length > 0 };
   };
-  const before = namesIn(earlier);
-  const names = namesIn(quiet).filter((name) => before.includes(name));
-  return names.every((name) => behindOf(comparison, name, 'committed') === 0) ? names : [];
 }
 
 /** A finding for each client that, in both quiet runs, writes although all its input is already committed. */
@@ -50,36 +73,39 @@ export function earlyCommits(quiet: readonly [Account, Account], service: string
   return second.filter(({ message }) => first.some((finding) => finding.message === message));
 }
 
+/** With two groups of one id at work, the record does not show whose message a write comes from. */
 function earlyCommitsIn(quiet: Account, service: string | null): Finding[] {
-  return [...quiet.outputs.values()].flatMap((output) =>
-    sourcesOf(quiet, output, service, NOTICEABLE_MS)
-      .filter((group) => writesAfterCommit(quiet, group, output))
-      .map(({ name }) => ({
-        rule: 'commit-before-write',
-        clientId: output.lasting[0]?.request.clientId ?? null,
-        message:
-          `the commits of group ${name} come before the writes of ${nameOf(output.client)} to topic ${output.topic}, ` +
-          'so a crash between the two loses a message; commit only once the write is acknowledged',
-      })),
+  const [tiesOf, outputs] = [createTies(quiet, NOTICEABLE_MS), new Map<Group, Output[]>()];
+  for (const output of quiet.outputs.values()) {
+    const [group, other] = tiesOf(output).filter((each) => isOwn(each, output, service));
+    if (group !== undefined && other === undefined) append(outputs, group, output);
+  }
+  return [...outputs].flatMap(([group, own]) =>
+    writtenAfterCommits(quiet, group, own).map(({ client, topic, lasting }) => ({
+      rule: 'commit-before-write',
+      clientId: lasting[0]?.request.clientId ?? null,
+      message:
+        `the commits of group ${group.name} come before the writes of ${nameOf(client)} to topic ${topic}, ` +
+        'so a crash between the two loses a message; commit only once the write is acknowledged',
+    })),
   );
 }
 
-/** Whether a write arrives while every message that was delivered is committed. */
-function writesAfterCommit(quiet: Account, group: Group, { lasting }: Output): boolean {
-  const commits = group.requests.filter((request) => request.api === 'OffsetCommit' && succeeded(request));
-  const marks: { at: number; key?: string; end?: number; offset?: number }[] = [
-    ...quiet.inputOf(group).map(({ at, topic, partition, to }) => ({ at, key: `${topic} ${partition}`, end: to })),
-    ...commits.flatMap(({ answeredAt: at, commits: each }) =>
-      each.map(({ topic, partition, offset }) => ({ at, key: `${quiet.topicLabel(topic)} ${partition}`, offset })),
-    ),
-    ...lasting.flatMap(({ request }) => (textIn(request, 'transactionalId') === '' ? [{ at: request.at }] : [])),
+/** The outputs with a write that arrives while every message that was delivered is committed. */
+function writtenAfterCommits({ locate }: Account, { requests, input }: Group, outputs: readonly Output[]): Output[] {
+  const commits = requests.filter((request) => request.api === 'OffsetCommit' && succeeded(request));
+  const plain = ({ lasting }: Output): Write[] => lasting.filter((write) => !isTransactional(write));
+  const marks: { at: number; log?: number; to?: number; position?: number; output?: Output }[] = [
+    ...[...input.values()].flat(),
+    ...commits.flatMap(({ answeredAt: at, commits: all }) => all.map((c) => ({ at, ...locate(c, c.offset, at) }))),
+    ...outputs.flatMap((output) => plain(output).map(({ request }) => ({ at: request.at, output }))),
   ];
-  const open = new Map<string, number>();
-  for (const { key, end, offset = 0 } of marks.sort((one, other) => one.at - other.at)) {
-    if (key === undefined) {
-      if (open.size === 0) return true;
-    } else if (end !== undefined) open.set(key, end);
-    else if (offset >= (open.get(key) ?? 0)) open.delete(key);
+  const [open, found] = [new Map<number, number>(), new Set<Output>()];
+  for (const { log = 0, to, position = 0, output } of marks.sort((one, other) => one.at - other.at)) {
+    if (output !== undefined) {
+      if (open.size === 0) found.add(output);
+    } else if (to !== undefined) open.set(log, to);
+    else if (position >= (open.get(log) ?? 0)) open.delete(log);
   }
-  return false;
+  return [...found];
 }

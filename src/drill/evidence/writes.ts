@@ -1,9 +1,9 @@
 /** What became of the messages that one client wrote to one topic. */
-import { committedRequests, isDiscarded, textIn, type Write } from '../traffic.js';
+import { isCompacted, isDiscarded, sum, textIn, type Write } from '../traffic.js';
 import { counted, seconds } from '../words.js';
-import { digestsOf, distinctIn, type Output } from './account.js';
+import { digestsOf, keyOf, tallyOf, type Output } from './account.js';
 import { capital, nameOf, NOTICEABLE_MS, type Comparison, type Evidence } from './comparison.js';
-import { finishedSourcesOf } from './sources.js';
+import { createFinishedSources, type Sources } from './sources.js';
 
 const USE_ACKS = 'Write with acks=all, and let the producer retry until the next leader has the message.';
 const READ_REPORTS =
@@ -15,8 +15,10 @@ const REWIND =
 const COMMIT_LATER = 'Commit a message only once its work is done and its output is acknowledged.';
 const KEEP_ORDER =
   'Keep the order with idempotence or with one request in flight. With kafkajs, await each send before the next.';
-/** No client repeats a write after these. */
-const FINAL_ERRORS = ['TOPIC_AUTHORIZATION_FAILED'];
+/** No client repeats a write after this. */
+const FINAL_ERROR = 'TOPIC_AUTHORIZATION_FAILED';
+/** A test may wait only some tenths of a second. */
+const BRIEF_MS = 250;
 /** Longer than the first pause of any client before it repeats a write. */
 const FIRST_PAUSE_MS = 600;
 
@@ -25,23 +27,36 @@ interface Case {
   readonly comparison: Comparison;
   readonly key: string;
   readonly output: Output;
-  readonly stored: ReadonlySet<string>;
-  /** How many different messages both quiet runs had at least. */
-  readonly expected: number;
+  /** How often each message is in the log, and how often it was in both quiet runs, but at least once. */
+  readonly stored: ReadonlyMap<string, number>;
+  readonly usualOf: (digest: string) => number;
+  /** The messages in the log without new duplicates, and the same for each quiet run. */
+  readonly size: number;
+  readonly sizes: readonly number[];
+  readonly sourcesOf: Sources;
+  /** When the last transaction of each id ended. */
+  readonly endedAt: ReadonlyMap<string, number>;
   /** Such as "of client shop to topic orders". */
   readonly whose: string;
 }
 
 export function ofWrites(comparison: Comparison): Evidence[] {
   const { run, quiet, earlier } = comparison;
-  const silent = [...quiet.outputs].map(([key, output]): [string, Output] => [
-    key,
-    { ...output, attempts: [], lasting: [] },
-  ]);
-  return [...new Map<string, Output>([...silent, ...run.outputs])].flatMap(([key, output]) => {
-    const expected = Math.min(...[quiet, earlier].map(({ outputs }) => distinctIn(outputs.get(key)?.lasting)));
+  const ends = run.traffic.requests.filter(({ api }) => api === 'EndTxn' || api === 'InitProducerId');
+  const endedAt = new Map(ends.map((end) => [textIn(end, 'transactionalId'), end.at]));
+  const sourcesOf = createFinishedSources(comparison);
+  return [...new Map([...quiet.outputs, ...run.outputs])].flatMap(([key, known]) => {
+    const output = run.outputs.get(key) ?? { ...known, attempts: [], lasting: [] };
+    // A long record keeps no digests of its later messages.
+    if (output.attempts.some(({ digests, count }) => digests.length < count)) return [];
+    const stored = tallyOf(output.lasting);
+    const before = [quiet, earlier].map(({ outputs }) => tallyOf(outputs.get(key)?.lasting));
+    const usualOf = (digest: string): number => Math.max(1, Math.min(...before.map((tally) => tally.get(digest) ?? 0)));
+    const [size = 0, ...sizes] = [stored, ...before].map((tally) =>
+      sum([...tally].map(([digest, count]) => Math.min(count, usualOf(digest)))),
+    );
     const whose = `of ${nameOf(output.client)} to topic ${output.topic}`;
-    const own = { comparison, key, output, expected, whose, stored: new Set(digestsOf(output.lasting)) };
+    const own = { comparison, key, output, stored, usualOf, size, sizes, sourcesOf, endedAt, whose };
     const gaps = [...lost(own), ...unwritten(own)];
     return [...(gaps.length > 0 ? gaps : [...shortfall(own), ...late(own)]), ...overtaken(own)];
   });
@@ -56,88 +71,68 @@ function acksOf({ request }: Write): unknown {
   return request.request['acks'];
 }
 
+/** Whether the log has the message less often than it should. Tests often send the same one many times. */
+function isShort({ stored, usualOf }: Case, digest: string): boolean {
+  return (stored.get(digest) ?? 0) < usualOf(digest);
+}
+
 function lost(own: Case): Evidence[] {
   const { hit } = own.comparison;
-  const writes = own.output.attempts.filter(
-    (write) => isDiscarded(write, hit) && write.error === null && acksOf(write) !== -1,
-  );
-  const [{ size }, [first]] = [absentIn(writes, own), writes];
-  if (size === 0 || first === undefined) return [];
+  const isTaken = (write: Write): boolean =>
+    acksOf(write) === 0 || (acksOf(write) === 1 && write.error === null && !write.request.closed);
+  const writes = own.output.attempts.filter((write) => isDiscarded(write, hit) && isTaken(write));
+  const [{ length }, [first]] = [digestsOf(writes).filter((digest) => isShort(own, digest)), writes];
+  if (length === 0 || first === undefined) return [];
+  const fact = `Writes ${own.whose}: ${counted(length, 'message', 'was')}`;
+  // Other writes than the one that was held may have reached a follower before the links were cut.
+  if (writes.every(({ request }) => request.fault !== hit.faultId))
+    return [{ kind: 'doubt', text: `${fact} taken without acks=all by the leader that then died.`, remedy: USE_ACKS }];
   const fate =
     acksOf(first) === 0 ? 'sent with acks=0 and lost' : 'acknowledged and lost: with acks=1, no follower had a copy';
-  return [{ kind: 'harm', text: `Writes ${own.whose}: ${counted(size, 'message', 'was')} ${fate}.`, remedy: USE_ACKS }];
+  return [{ kind: 'harm', text: `${fact} ${fate}.`, remedy: USE_ACKS }];
 }
 
 /** Messages that were refused or aborted, and are not in the log. If the topic has enough others, they were made anew. */
 function unwritten(own: Case): Evidence[] {
-  const { output, comparison, stored, expected } = own;
+  const { output, comparison, stored, size, sizes, endedAt } = own;
   const { hit, run } = comparison;
   const isFailed = ({ request, error, offset }: Write): boolean =>
     (request.at >= hit.at || request.fault === hit.faultId) &&
     offset === null &&
     (error !== null || request.closed || request.request['acks'] === 0);
   const isOpen = (write: Write): boolean => write.digests.some((digest) => !stored.has(digest));
-  const aborted = abortedIn(run.traffic.requests, output.attempts).filter(isOpen);
+  // The last commit of a run may be missing from the record, since the test can end before its response.
+  const isAborted = ({ request }: Write): boolean =>
+    !run.isCommitted(request) && request.at <= (endedAt.get(textIn(request, 'transactionalId')) ?? 0);
+  const aborted = output.attempts.filter((write) => write.offset !== null && isAborted(write) && isOpen(write));
   const writes = aborted.length > 0 ? aborted : output.attempts.filter(isFailed).filter(isOpen);
   const [first] = writes;
-  if (first === undefined || stored.size >= expected) return [];
+  if (first === undefined || size >= Math.min(...sizes)) return [];
   const messages = `Writes ${own.whose}: ${counted(absentIn(writes, own).size, 'message', 'was')}`;
-  if (aborted.length > 0) return [afterAbort(own, aborted, `${messages} in a transaction that was not committed`)];
+  if (aborted.length > 0) {
+    const fact = `${messages} in a transaction that was not committed`;
+    const open: Evidence = { kind: 'doubt', text: `${fact}. The record ends before they were written again.` };
+    return [givenUp(own, writes, `${fact},`, REWIND) ?? open];
+  }
   if (acksOf(first) !== 0) return [afterRefusal(own, writes, `${messages} refused`)];
-  return [
-    {
-      kind: 'harm',
-      text: `${messages} refused and never sent again: with acks=0 the client gets no response.`,
-      remedy: USE_ACKS,
-    },
-  ];
-}
-
-/** The last commit of a run may be missing from the record, since the test can end before its response. */
-function abortedIn(requests: readonly Write['request'][], attempts: readonly Write[]): Write[] {
-  if (attempts.every(({ request }) => textIn(request, 'transactionalId') === '')) return [];
-  const isCommitted = committedRequests(requests);
-  const ends = requests.filter(({ api }) => api === 'EndTxn' || api === 'InitProducerId');
-  const endedAt = new Map(ends.map((end) => [textIn(end, 'transactionalId'), end.at]));
-  return attempts.filter(
-    ({ request, offset }) =>
-      offset !== null && !isCommitted(request) && request.at <= (endedAt.get(textIn(request, 'transactionalId')) ?? 0),
-  );
-}
-
-function afterAbort(own: Case, writes: readonly Write[], fact: string): Evidence {
-  const proof = proofOfGivingUp(own, writes);
-  if (proof === null) return { kind: 'doubt', text: `${fact}. The record ends before they were written again.` };
-  return { kind: 'harm', text: `${fact}, and never sent again, ${proof}.`, remedy: REWIND };
+  const text = `${messages} refused and never sent again: with acks=0 the client gets no response.`;
+  return [{ kind: 'harm', text, remedy: USE_ACKS }];
 }
 
 function afterRefusal(own: Case, writes: readonly Write[], fact: string): Evidence {
-  const { endedAt } = own.comparison.run.traffic;
   const [digest = ''] = absentIn(writes, own);
   const times = writes.filter(({ digests }) => digests.includes(digest)).map(({ request }) => request.at);
-  const isFinal = FINAL_ERRORS.includes(writes.at(-1)?.error ?? '');
-  const isPending = !isFinal && endedAt < nextAttemptAfter(times);
-  const proof = isPending && times.length > 1 && !hasMovedOn(own, writes) ? null : proofOfGivingUp(own, writes);
-  if (proof !== null) {
-    const isPartial = writes.some(({ error }) => error === 'NOT_LEADER_OR_FOLLOWER');
-    return {
-      kind: 'harm',
-      text: `${fact} and never sent again, ${proof}.`,
-      remedy: READ_REPORTS + (isPartial ? SEND_SINGLY : ''),
-    };
-  }
+  const isFinal = writes.at(-1)?.error === FINAL_ERROR;
+  const isPartial = writes.some(({ error }) => error === 'NOT_LEADER_OR_FOLLOWER');
+  const shown = givenUp(own, writes, fact, READ_REPORTS + (isPartial ? SEND_SINGLY : ''));
+  if (shown !== null) return shown;
   const attempts = counted(times.length, 'attempt');
-  if (isPending && times.length > 1)
+  if (!isFinal && times.length > 1 && own.comparison.run.traffic.endedAt < nextAttemptAfter(times))
     return { kind: 'delay', text: `${fact}, and the client was still trying when the record ends, after ${attempts}.` };
-  if (isFinal)
-    return {
-      kind: 'doubt',
-      text: `${fact} and never sent again. The client went no further, so it may have stopped on purpose.`,
-    };
-  return {
-    kind: 'doubt',
-    text: `${fact}, with ${attempts}. The record does not show whether the client gave up or the test closed it.`,
-  };
+  const text = isFinal
+    ? `${fact} and never sent again. The record does not show whether the service noticed that.`
+    : `${fact}, with ${attempts}. The record does not show whether the client gave up or the test closed it.`;
+  return { kind: 'doubt', text };
 }
 
 /** The latest time for it. Clients double their pauses up to a limit, and vary them by a fifth. */
@@ -148,59 +143,81 @@ function nextAttemptAfter(times: readonly number[]): number {
   return last + 1.6 * growth * (last - before) + 100;
 }
 
-/** Null: the client may only have been stopped too early. */
-function proofOfGivingUp(own: Case, writes: readonly Write[]): string | null {
-  const groups = finishedSourcesOf(own.comparison, own.key);
-  if (groups.length > 0) return `although group ${groups.join(' and ')} committed all its input as done`;
-  if (hasMovedOn(own, writes)) return 'although the client wrote later messages to the same partition';
-  return own.comparison.hasHung && !isPendingAtEnd(own, writes) ? 'however long the drill waited' : null;
+/** What followed the last attempt. Null: the client may only have been stopped too early. */
+function givenUp(own: Case, writes: readonly Write[], fact: string, remedy: string): Evidence | null {
+  const { run, quiet, hasHung } = own.comparison;
+  const times = [...new Set(writes.map(({ request }) => request.at))];
+  const lastAt = times.at(-1) ?? 0;
+  const detour = detourOf(own, lastAt);
+  if (detour !== '') return { kind: 'doubt', text: `${fact} and never sent again.${detour}` };
+  const harm = (proof: string): Evidence => ({ kind: 'harm', text: `${fact} and never sent again, ${proof}.`, remedy });
+  const { names, isSure } = own.sourcesOf(own.key);
+  if (isSure) return harm(`although ${allCommitted(names)}`);
+  if (hasMovedOn(own, writes)) return harm('although the client wrote later messages to the same partition');
+  if (hasHung && run.traffic.endedAt >= nextAttemptAfter(times)) return harm('however long the drill waited');
+  // A test that comes to look for the messages takes the writing for finished.
+  const readers = new Set(quiet.deliveries.get(own.output.topic)?.map(keyOf));
+  const reader = run.firstFetches.find((fetch) => fetch.at > lastAt && readers.has(keyOf(run.partyOf(fetch))));
+  if (reader === undefined) return null;
+  const text = `${fact} and not sent again before ${nameOf(run.partyOf(reader).client)} came to read them.`;
+  return { kind: 'doubt', text, remedy };
 }
 
-function isPendingAtEnd({ comparison }: Case, writes: readonly Write[]): boolean {
-  return comparison.run.traffic.endedAt < nextAttemptAfter([...new Set(writes.map(({ request }) => request.at))]);
+function allCommitted([name = '', ...others]: readonly string[]): string {
+  return `group ${name} committed all its input as done${others.length > 0 ? ', as did the others at work' : ''}`;
+}
+
+/** A service may rightly put a message that has failed aside, as in a dead-letter topic. Returns a sentence, or nothing. */
+function detourOf({ comparison: { run, quiet }, output }: Case, since: number): string {
+  const found = [...run.outputs].find(
+    ([key, { lasting, client }]) =>
+      !quiet.outputs.has(key) && client === output.client && (lasting.at(-1)?.request.at ?? 0) > since,
+  );
+  return found ? ` The client then wrote to topic ${found[1].topic}, which it does not without the fault.` : '';
 }
 
 /** A new message has followed the last attempt of an absent one into its partition, and is not that one made anew. */
 function hasMovedOn(own: Case, writes: readonly Write[]): boolean {
-  const { output, stored, expected, comparison, key } = own;
+  const { output, size, sizes, comparison, key } = own;
   const absent = absentIn(writes, own);
-  const usual = new Set(digestsOf(comparison.quiet.outputs.get(key)?.lasting));
-  if (![...absent].every((digest) => usual.has(digest)) && stored.size + absent.size < expected) return false;
-  const lastAt = new Map<string, Write>();
-  for (const write of writes) for (const digest of write.digests) if (absent.has(digest)) lastAt.set(digest, write);
-  const firstAt = new Map<string, number>();
-  for (const { digests, request } of output.attempts.toReversed())
-    for (const digest of digests) firstAt.set(digest, request.at);
+  const usual = tallyOf(comparison.quiet.outputs.get(key)?.lasting);
+  if (![...absent].every((digest) => usual.has(digest)) && size + absent.size < Math.min(...sizes)) return false;
+  const byDigest = (all: readonly Write[]): Map<string, Write> =>
+    new Map(all.flatMap((write) => write.digests.map((digest) => [digest, write])));
+  const [lasts, firsts] = [byDigest(writes), byDigest(output.attempts.toReversed())];
   const newest = new Map<number, number>();
-  for (const { partition, digests } of output.lasting) {
-    for (const digest of digests) newest.set(partition, Math.max(newest.get(partition) ?? 0, firstAt.get(digest) ?? 0));
-  }
-  return [...lastAt.values()].some(({ partition, request }) => (newest.get(partition) ?? 0) > request.at);
+  for (const [digest, { partition }] of byDigest(output.lasting))
+    newest.set(partition, Math.max(newest.get(partition) ?? 0, firsts.get(digest)?.request.at ?? 0));
+  const isPassed = ({ partition, request }: Write): boolean => (newest.get(partition) ?? 0) > request.answeredAt;
+  return [...lasts].some(([digest, write]) => absent.has(digest) && isPassed(write));
 }
 
 /** Fewer messages than in the quiet runs, of which the brokers have refused none. */
-function shortfall({ comparison, key, output, stored, expected }: Case): Evidence[] {
-  if (stored.size >= expected) return [];
-  const text = `${capital(nameOf(output.client))} wrote ${counted(stored.size, 'different message')} to topic ${output.topic}, and ${expected} without the fault`;
-  const groups = finishedSourcesOf(comparison, key);
-  if (groups.length === 0) return [{ kind: 'note', text: `${text}.` }];
-  const remedy = comparison.remedy ?? COMMIT_LATER;
-  return [
-    { kind: 'harm', text: `${text}, although group ${groups.join(' and ')} committed all its input as done.`, remedy },
-  ];
+function shortfall(own: Case): Evidence[] {
+  const { comparison, key, output, size, sizes } = own;
+  const { run, hit, remedy = COMMIT_LATER } = comparison;
+  if (size >= Math.min(...sizes)) return [];
+  const fact = `${capital(nameOf(output.client))} wrote ${counted(size, 'message')} to topic ${output.topic}, and ${Math.min(...sizes)} without the fault`;
+  const { names, isSure } = own.sourcesOf(key);
+  if (names.length === 0) return [{ kind: 'note', text: `${fact}.` }];
+  const detour = detourOf(own, hit.at);
+  const text = `${fact}, although ${allCommitted(names)}.${detour}`;
+  // How often a service writes a running total may depend on its timing.
+  const isTable = run.traffic.topics.some((topic) => isCompacted(topic) && run.topicLabel(topic.name) === output.topic);
+  const isProven = isSure && !isTable && sizes[0] === sizes[1] && detour === '';
+  return [isProven ? { kind: 'harm', text, remedy } : { kind: 'doubt', text }];
 }
 
 /** The message that the fault struck is in the log, but came late. */
-function late({ comparison: { hit }, output, whose }: Case): Evidence[] {
-  const struck = output.attempts.find(({ request }) => request.fault === hit.faultId);
-  const [digest] = struck?.digests ?? [];
-  const accepted = output.attempts.find(
-    (write) =>
-      write.digests.includes(digest ?? '') && write.error === null && !write.request.closed && !isDiscarded(write, hit),
-  );
+function late(own: Case): Evidence[] {
+  const [{ output, whose }, { hit }] = [own, own.comparison];
+  const digest = output.attempts.find(({ request }) => request.fault === hit.faultId)?.digests[0];
+  if (digest === undefined || isShort(own, digest)) return [];
+  const later = output.attempts.filter((write) => write.request.at >= hit.at && !isDiscarded(write, hit));
+  const accepted = later.find(({ digests, error, request }) => digests.includes(digest) && !error && !request.closed);
   const lateMs = (accepted?.request.answeredAt ?? 0) - hit.at;
-  if (digest === undefined || lateMs < NOTICEABLE_MS) return [];
-  return [{ kind: 'delay', text: `The write ${whose} succeeded ${seconds(lateMs)} after its first attempt.` }];
+  const text = `The write ${whose} succeeded ${seconds(lateMs)} after its first attempt.`;
+  return lateMs < BRIEF_MS ? [] : [{ kind: lateMs < NOTICEABLE_MS ? 'note' : 'delay', text }];
 }
 
 function overtaken({ comparison: { hit }, output }: Case): Evidence[] {

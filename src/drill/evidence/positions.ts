@@ -1,0 +1,53 @@
+/**
+ * Offsets do not count messages: a log may begin anywhere, transactions leave markers and aborted messages in it, and a
+ * test may delete a topic and begin again at 0. Positions do, so they can be compared between runs.
+ */
+import type { ClientRequest, NamedPartition } from '../../broker/host-messages.js';
+import { isTransactional, type Write } from '../traffic.js';
+import { append } from './comparison.js';
+
+/** `log` stands for one life of one partition. `position`: how many of its messages come before the offset. */
+export type Locate = (where: NamedPartition, offset: number, at: number) => { log: number; position: number };
+
+export function createLocator(requests: readonly ClientRequest[], lasting: readonly Write[]): Locate {
+  const nameOf = ({ topic, partition }: NamedPartition): string => `${topic} ${partition}`;
+  const births = new Map<string, number[]>();
+  for (const write of lasting) if (write.offset === 0) append(births, nameOf(write), write.request.at);
+  const logs = new Map<string, { log: number; start: number; runs: [offset: number, count: number, sum: number][] }>();
+  const logOf = (where: NamedPartition, at: number, offset = Infinity): NonNullable<ReturnType<typeof logs.get>> => {
+    const key = `${nameOf(where)} ${Math.max(
+      0,
+      lastUpTo(births.get(nameOf(where)) ?? [], (bornAt) => bornAt <= at),
+    )}`;
+    const log = logs.get(key) ?? { log: logs.size, start: offset, runs: [] };
+    logs.set(key, Object.assign(log, { start: Math.min(log.start, offset) }));
+    return log;
+  };
+  for (const { delivered, answeredAt } of requests) for (const each of delivered) logOf(each, answeredAt, each.from);
+  const withMarkers = new Set(lasting.filter(isTransactional).map(nameOf));
+  for (const write of lasting.toSorted((one, other) => Number(one.offset) - Number(other.offset))) {
+    const { runs } = logOf(write, write.request.at, Number(write.offset));
+    const [, count = 0, sum = 0] = runs.at(-1) ?? [];
+    if (withMarkers.has(nameOf(write))) runs.push([Number(write.offset), write.count, sum + count]);
+  }
+  return (where, offset, at) => {
+    const { log, start, runs } = logOf(where, at);
+    const [from, count, sum] = runs[
+      Math.max(
+        0,
+        lastUpTo(runs, ([each]) => each <= offset),
+      )
+    ] ?? [start, Infinity, 0];
+    return { log, position: sum + Math.min(count, Math.max(0, offset - from)) };
+  };
+}
+
+/** Bisects a list in which all items that fit come first. -1: none does. */
+function lastUpTo<Item>(items: readonly Item[], fits: (item: Item) => boolean): number {
+  let [low, high] = [0, items.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    [low, high] = fits(items[middle] as Item) ? [middle + 1, high] : [low, middle];
+  }
+  return low - 1;
+}
