@@ -8,6 +8,7 @@ import { traceOf } from './traces.js';
 
 const test = suite('drill: trace');
 
+/** The first request is at 1, so the times of a trace are 1 less than those of its requests. */
 const after = (...more: ClientRequest[]): Traffic => traffic([...QUIET.requests, ...more]);
 const differenceOf = (...given: Parameters<typeof traceOf>): string => traceOf(...given).difference?.text ?? '';
 
@@ -40,9 +41,9 @@ test('each listener and client id has a lane, with that of the quiet run below i
   assert.equal(
     marks.map(({ text, from, to, lane }) => [text, from, to, lane]),
     [
-      ['Fault', 5, 8, 0],
-      ['Broker 1 killed', 6, 6, null],
-      ['Service frozen', 7, 7, null],
+      ['Fault', 4, 7, 0],
+      ['Broker 1 killed', 5, 5, null],
+      ['Service frozen', 6, 6, null],
     ],
   );
 });
@@ -52,7 +53,7 @@ test('the first difference is the earliest deed that the quiet run lacks, and is
     [fetch(20, 1, 2), 'received 1 message of topic orders again, which did not happen in the quiet run.'],
     [
       write(20, 'ab', { offset: 2 }),
-      'wrote 2 messages to topic bills a second time, which did not happen in the quiet run.',
+      'wrote 2 messages to topic bills once too often, which did not happen in the quiet run.',
     ],
     [write(20, 'b', { offset: 1 }), 'sent 1 message to topic bills again, which did not happen in the quiet run.'],
     [write(20, 'c', { offset: 2 }), 'wrote 1 message to topic bills, which makes 3, against 2 in the quiet run.'],
@@ -65,9 +66,23 @@ test('the first difference is the earliest deed that the quiet run lacks, and is
   for (const [extra, text] of cases) {
     const { difference, events, marks } = traceOf(after(commit(13, 2, 'UNKNOWN_MEMBER_ID'), extra, fetch(30, 0, 2)));
     assert.is(difference?.text, `Client billing ${text}`);
-    assert.is(events[difference?.event ?? -1]?.at, 20);
-    assert.equal(marks.at(-1), { kind: 'difference', text: 'First difference', from: 20, to: 20, lane: 0 });
+    assert.is(events[difference?.event ?? -1]?.at, 19);
+    assert.equal(marks.at(-1), { kind: 'difference', text: 'First difference', from: 19, to: 19, lane: 0 });
   }
+});
+
+test('messages that the test always repeats neither hide a duplicate nor take its blame', () => {
+  const ends = (at: number): ClientRequest => write(at, 'zzz', { offset: at }, { clientId: 'test' });
+  const quiet = after(ends(30));
+  const cases = [
+    [after(write(20, 'b', { offset: 2 }), ends(30)), 'billing wrote 1 message'],
+    [after(ends(30), ends(40)), 'test wrote 3 messages'],
+  ] as const;
+  for (const [run, deed] of cases)
+    assert.match(
+      differenceOf(run, { quiet: [quiet, quiet] }),
+      `Client ${deed} to topic bills once too often, which did not`,
+    );
 });
 
 test('if the run only lacks something, the first request that it lacks is shown in the quiet run', () => {
@@ -76,7 +91,7 @@ test('if the run only lacks something, the first request that it lacks is shown 
   const event = events[difference?.event ?? -1];
   assert.equal(
     [event?.at, lanes[event?.lane ?? -1]?.isQuiet, marks.at(-1)?.from, marks.at(-1)?.lane],
-    [11, true, 10, 0],
+    [10, true, 9, 0],
   );
 });
 
@@ -107,7 +122,7 @@ test('random names, partitions, batches, shares of members, times and errors bef
   };
   const quiet = [runOf('17', [6], 5), runOf('42', [5, 1], 5)] as const;
   const { difference, lanes } = traceOf(runOf('93', [1, 2, 3], 100), { quiet });
-  assert.match(difference?.text ?? '', /^None but the fault/);
+  assert.match(difference?.text ?? '', /^None was found/);
   assert.equal(
     lanes.map(({ client }) => client.slice(8)),
     ['930', '420', '931', '421', '932'],
@@ -147,7 +162,7 @@ test('no text has a password, and requests that can carry one have no bodies', (
 test('a large trace keeps the bodies around the first difference', () => {
   const large = (at: number): ClientRequest => request(at, 'Metadata', { request: { name: 'x'.repeat(100_000) } });
   const { events } = traceOf(after(...Array.from({ length: 100 }, (_, at) => large(100 + at)), fetch(180, 0, 2)));
-  const hasBodies = (at: number): boolean => events.find((event) => event.at === at)?.bodies !== undefined;
+  const hasBodies = (at: number): boolean => events.find((event) => event.at === at - 1)?.bodies !== undefined;
   assert.equal([100, 150, 175, 185, 199].map(hasBodies), [false, false, true, true, false]);
 });
 

@@ -44,7 +44,7 @@ async function use(page: Page): Promise<void> {
 
   const lane = page.locator('.lane canvas').first();
   const { width = 0 } = (await lane.boundingBox()) ?? {};
-  await lane.click({ position: { x: width * (500 / 3_030), y: 8 } });
+  await lane.click({ position: { x: width * (515 / 3_035), y: 8 } });
   await selected('0.500 s');
   await page.keyboard.press('ArrowLeft');
   await selected('OffsetCommit');
@@ -52,7 +52,7 @@ async function use(page: Page): Promise<void> {
   await page.getByText('0.2 s', { exact: true }).waitFor();
 
   await page.getByRole('searchbox').fill('bills:0');
-  await page.getByText('2 requests, without').waitFor();
+  await page.getByText('2 of 2,006 requests').waitFor();
   await press(page, 'Show the quiet run');
   await page.getByRole('heading', { name: 'Events of the quiet run' }).waitFor();
   await selected('bills:0 at 1');
@@ -65,7 +65,7 @@ async function use(page: Page): Promise<void> {
       write(600 + offset, '', { topic: HOSTILE, offset, count: 1 }, { clientId: HOSTILE }),
     );
     const result = { id: HOSTILE, evidence: [HOSTILE], output: HOSTILE, replay: HOSTILE };
-    const trace = traceOf(traffic([...QUIET.requests, fetch(500, 0, 2), ...writes], 3_000), { result });
+    const trace = traceOf(traffic([...QUIET.requests, fetch(501, 0, 2), ...writes], 3_000), { result });
     const folder = mkdtempSync(join(tmpdir(), 'conclave-trace-'));
     const browser = await openBrowser(chromium ?? '');
     try {

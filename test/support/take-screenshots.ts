@@ -1,16 +1,20 @@
 /**
- * Takes the two pictures for `src/page/README.md`, of a real cluster with clients: `node
+ * Takes the pictures in `src/page/screenshots`, of a real cluster with clients: `node
  * dist/test/support/take-screenshots.js`. With a folder as its argument, it fills that instead with pictures to look
  * through: each view, light and dark, wide and narrow, of an empty cluster, a busy one, and one with 5,000 topics.
  */
-import { join } from 'node:path';
+import { mkdtempSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { basename, join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
-import { fileURLToPath } from 'node:url';
+import { fileURLToPath, pathToFileURL } from 'node:url';
 import { Kafka, logLevel, Partitioners, type Consumer } from 'kafkajs';
-import type { Page } from 'playwright-core';
+import type { Browser, Page } from 'playwright-core';
 import { must } from '../../src/assert.js';
-import { startCluster, type Cluster } from '../../src/index.js';
+import { startCluster, type Cluster, type DrillReport } from '../../src/index.js';
 import { findChromium, openBrowser, press, withPage } from './browser.js';
+import { runCommand } from './cli/command.js';
+import { repositoryRoot } from './repository.js';
 import { withService } from './service.js';
 
 /** The path is relative to dist/test/support. */
@@ -149,6 +153,21 @@ async function takeWithFaults(cluster: Cluster, page: Page, url: string, folder:
   await takeAll(page, url, join(folder, '5000'), [...LISTS, ['search', 'topics?find=123'], ['cluster', 'cluster']]);
 }
 
+/** The picture for `src/drill/trace.md`, of a real drill. */
+async function takeTrace(browser: Browser): Promise<void> {
+  const reports = mkdtempSync(join(tmpdir(), 'conclave-trace-'));
+  const flags = ['--only', 'ack-lost:orders', '--report', reports, '-o', 'json'];
+  process.chdir(fileURLToPath(new URL('test/drill/services/', repositoryRoot)));
+  const { stdout } = await runCommand(['drill', ...flags, '--', 'node', 'orders.js', 'not-idempotent']);
+  const file = must((JSON.parse(stdout) as DrillReport).results[0]?.traceFile, 'a trace');
+  await withPage(browser, { url: pathToFileURL(reports).href, hash: basename(file) }, async (page) => {
+    await page.setViewportSize({ width: 1280, height: 1020 });
+    await page.getByRole('listbox').waitFor();
+    await page.screenshot({ path: join(MANUAL, 'trace.png') });
+  });
+  rmSync(reports, { recursive: true });
+}
+
 const [folder] = process.argv.slice(2);
 const browser = await openBrowser(must(findChromium(), 'chromium on PATH'));
 const brokers = { count: 3, racks: ['rack-1', 'rack-2', 'rack-3'], advice: true };
@@ -164,4 +183,5 @@ await withService(cluster, { version: '0.1.0', deadlineMs: 900_000 }, ({ url }) 
   }),
 );
 await cluster.stop();
+if (folder === undefined) await takeTrace(browser);
 await browser.close();

@@ -16,7 +16,7 @@ import { traceFile } from './trace-file.js';
 const COLLECT_EVERY_MS = 500;
 
 export interface RunTrace {
-  /** Records until the signal is aborted. */
+  /** Begins to record the requests at a cluster. */
   readonly watch: (cluster: Cluster) => Promise<void>;
   /** After a failure it writes the trace, and says where it is or why there is none. */
   end(end: ChildEnd, hasClusterDied: boolean): Promise<void>;
@@ -34,19 +34,17 @@ export async function beginTrace(
   // The folder may have the reports of the user's own tests.
   const folder = new ReportFolder(path, /^trace\.html$/);
   const records: RequestRecord[] = [];
-  let startedAt = 0;
   return {
     async watch(cluster) {
       const record = await cluster.recordRequests();
       records.push(record);
-      startedAt ||= Date.now();
       collect(record, signal).catch(() => undefined);
     },
     async end({ exitCode, signal: endedBy }, hasClusterDied) {
       if (exitCode === 0 && !hasClusterDied) return;
-      const times = { startedAt, endedAt: Date.now() };
+      const endedAt = Date.now();
       const recordings = await Promise.all(
-        records.map(async (record) => ({ requests: await record.requests(), isCut: record.isCut, ...times })),
+        records.map(async (record) => ({ requests: await record.requests(), isCut: record.isCut, endedAt })),
       );
       const outcome = endedBy === null ? `exit code ${exitCode}` : `ended by ${endedBy}`;
       try {

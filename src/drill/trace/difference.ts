@@ -5,7 +5,16 @@
 import type { ClientRequest } from '../../broker/host-messages.js';
 import { createLabeller, labelOf } from '../names.js';
 import type { Namings } from '../plan.js';
-import { lastingWrites, succeeded, textIn, writesOf, type Aftermath, type Hit, type Traffic } from '../traffic.js';
+import {
+  lastingWrites,
+  succeeded,
+  textIn,
+  writesOf,
+  type Aftermath,
+  type Hit,
+  type Traffic,
+  type Write,
+} from '../traffic.js';
 import { counted } from '../words.js';
 import { errorOf, momentOf } from './events.js';
 
@@ -19,7 +28,7 @@ export interface Difference {
 
 /** What is counted, in the words for a client that does it. `what` is a number of messages. */
 const DEEDS = {
-  doubled: (what: string, name: string) => `wrote ${what} to topic ${name} a second time`,
+  doubled: (what: string, name: string) => `wrote ${what} to topic ${name} once too often`,
   resent: (what: string, name: string) => `sent ${what} to topic ${name} again`,
   redelivered: (what: string, name: string) => `received ${what} of topic ${name} again`,
   written: (what: string, name: string) => `wrote ${what} to topic ${name}`,
@@ -36,7 +45,19 @@ const LACKS: Partial<Record<Deed, string>> = {
   committed: 'committed in',
 };
 
+/** These are counted for each client, and the others for all of them together. */
+const OF_ONE_CLIENT: readonly Deed[] = ['doubled', 'resent', 'redelivered', 'refused'];
+
 type Deed = keyof typeof DEEDS;
+
+interface Run {
+  readonly traffic: Traffic & { readonly hit?: Hit };
+  /** Of topics. */
+  readonly label: (name: string) => string;
+  readonly writes: readonly Write[];
+  /** How often each message was sent, by the label of its topic and its digest. */
+  readonly copies: ReadonlyMap<string, number>;
+}
 
 interface Count {
   readonly deed: Deed;
@@ -55,7 +76,11 @@ interface Tally extends Count {
 }
 
 export function firstDifference(run: Aftermath, quiet: Traffic, namings: Namings): Difference | null {
-  const [ours, theirs] = [talliesOf(run, namings), talliesOf(quiet, namings)];
+  const [faulty, usualRun] = [runOf(run, namings), runOf(quiet, namings)];
+  // Many tests write the same message several times.
+  const usualCopies = (message: string): number =>
+    faulty.copies.has(message) ? (usualRun.copies.get(message) ?? 1) : 1;
+  const [ours, theirs] = [talliesOf(faulty, namings, usualCopies), talliesOf(usualRun, namings, usualCopies)];
   const lastOf = (tallies: Tally[]): Map<string, Tally> => new Map(tallies.map((tally) => [tally.key, tally]));
   const [ourLast, theirLast] = [lastOf(ours), lastOf(theirs)];
   const exceeds = ({ key, total, isRough }: Tally, others: Map<string, Tally>): boolean =>
@@ -85,43 +110,56 @@ function clientOf({ clientId }: ClientRequest): string {
   return clientId === null || clientId === '' ? 'A client without an id' : `Client ${clientId}`;
 }
 
-/** Sorted by time. */
-function talliesOf(traffic: Traffic & { readonly hit?: Hit }, namings: Namings): Tally[] {
-  const [topicLabel, totals] = [createLabeller(namings.topic), new Map<string, number>()];
-  for (const { name } of traffic.topics) topicLabel(name);
+function runOf(traffic: Traffic & { readonly hit?: Hit }, namings: Namings): Run {
+  const label = createLabeller(namings.topic);
+  for (const { name } of traffic.topics) label(name);
+  const [writes, copies] = [writesOf(traffic), new Map<string, number>()];
+  for (const { topic, digests } of writes) for (const digest of digests) add(copies, `${label(topic)} ${digest}`, 1);
+  return { traffic, label, writes, copies };
+}
+
+/** Returns the new total. */
+function add(totals: Map<string, number>, key: string, amount: number): number {
+  const total = (totals.get(key) ?? 0) + amount;
+  totals.set(key, total);
+  return total;
+}
+
+/** Sorted by time. `usualCopies`: how often a message may be written before that is a repetition. */
+function talliesOf(run: Run, namings: Namings, usualCopies: (message: string) => number): Tally[] {
+  const totals = new Map<string, number>();
   // The markers of transactions take offsets too.
   const marked = new Set(
-    writesOf(traffic).flatMap(({ request, topic }) => (textIn(request, 'transactionalId') ? topic : [])),
+    run.writes.filter(({ request }) => textIn(request, 'transactionalId') !== '').map(({ topic }) => topic),
   );
   const labelled = ({ deed, name, request }: Count): string => {
-    if (deed === 'refused') return `${name} ${labelOf(namings.client, request.clientId ?? '')}`;
-    const group = labelOf(namings.group, textIn(request, 'groupId'));
-    return deed === 'joined' ? group : `${topicLabel(name)} ${group}`;
+    const who = OF_ONE_CLIENT.includes(deed)
+      ? labelOf(namings.client, request.clientId ?? '')
+      : labelOf(namings.group, textIn(request, 'groupId'));
+    return deed === 'joined' ? who : `${deed === 'refused' ? name : run.label(name)} ${who}`;
   };
-  return [...writesIn(traffic), ...readsIn(traffic), ...troublesIn(traffic)]
+  return [...writesIn(run, usualCopies), ...readsIn(run.traffic), ...troublesIn(run.traffic)]
     .filter(({ amount }) => amount > 0)
     .sort((one, other) => momentOf(one.request) - momentOf(other.request))
     .map((count) => {
       const { deed, name, request, amount } = count;
       const key = `${deed} ${labelled(count)}`;
-      const total = (totals.get(key) ?? 0) + amount;
-      totals.set(key, total);
       const isRough = deed === 'refused' || (marked.has(name) && (deed === 'delivered' || deed === 'committed'));
-      return { deed, name, request, amount, key, total, isRough };
+      return { deed, name, request, amount, key, total: add(totals, key, amount), isRough };
     });
 }
 
-function* writesIn(traffic: Traffic & { readonly hit?: Hit }): Generator<Count> {
+function* writesIn({ traffic, label, writes }: Run, usualCopies: (message: string) => number): Generator<Count> {
   const lasting = lastingWrites(traffic);
-  for (const [deed, writes] of [
-    ['doubled', lasting],
-    ['resent', writesOf(traffic)],
-  ] as const) {
-    const seen = new Set<string>();
-    for (const { topic, digests, request } of writes) {
-      const before = seen.size;
-      for (const digest of digests) seen.add(`${topic} ${digest}`);
-      yield { deed, name: topic, request, amount: digests.length - (seen.size - before) };
+  for (const deed of ['doubled', 'resent'] as const) {
+    const copies = new Map<string, number>();
+    for (const { topic, digests, request } of deed === 'doubled' ? lasting : writes) {
+      const messages = digests.map((digest) => `${label(topic)} ${digest}`);
+      const repeated = messages.filter((message) => {
+        const copy = add(copies, message, 1);
+        return copy > 1 && copy > usualCopies(message);
+      });
+      yield { deed, name: topic, request, amount: repeated.length };
     }
   }
   for (const { topic, count, request } of lasting) yield { deed: 'written', name: topic, request, amount: count };

@@ -57,7 +57,7 @@ export function textOf(request: ClientRequest, hide: Hide): string {
   const [group, transaction] = [textIn(request, 'groupId'), textIn(request, 'transactionalId')];
   const generation = Number(request.answer?.['generationId'] ?? request.answer?.['memberEpoch'] ?? -1);
   return [
-    request.closed ? 'The connection was closed before the response' : request.error,
+    request.closed ? 'No response: connection closed' : request.error,
     request.api === 'EndTxn' && (request.request['committed'] === true ? 'commit' : 'abort'),
     [...parts.slice(0, MAX_PARTS), ...more].join(', '),
     group !== '' && `group ${hide(group)}`,

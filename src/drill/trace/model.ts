@@ -1,4 +1,4 @@
-/** What a trace file has for its viewer. Types only. Times are milliseconds since the start of their run. */
+/** What a trace file has for its viewer. Types only. Times are milliseconds since the first request of their run. */
 
 export type EventKind = 'delivery' | 'write' | 'commit' | 'rebalance' | 'error' | 'other';
 

@@ -9,9 +9,11 @@ import { bodiesOf, isIdle, kindOf, momentOf, textOf, type Hide } from './events.
 import type { Heading, Lane, Mark, Trace, TraceEvent } from './model.js';
 
 /** The requests of one run at one cluster. */
-export type Recording = Pick<Traffic, 'requests' | 'startedAt' | 'endedAt' | 'isCut'>;
+export type Recording = Pick<Traffic, 'requests' | 'endedAt' | 'isCut'>;
 
 interface Source extends Recording {
+  /** The first request of its run. Programs take different times to start, which would shift two runs apart. */
+  readonly startedAt: number;
   readonly isQuiet: boolean;
   /** Empty if there is only one. */
   readonly cluster: string;
@@ -24,13 +26,20 @@ type Sender = Pick<ClientRequest, 'clientId' | 'listener'>;
 /** Of JSON. Errors and the requests around the first difference come first. */
 const MAX_BODY_CHARACTERS = 3_000_000;
 const NO_DIFFERENCE =
-  'None but the fault: as many messages were written, delivered and committed, with no other error.';
+  'None was found in the numbers of messages, in the joins or in the errors, but for the fault itself.';
 const NOT_COMPARED = 'The runs are not compared, since a record was cut.';
 const ENDINGS = { killed: 'Service killed', stopped: 'Service stopped', frozen: 'Service frozen' };
 
 export function traceOfCommand(title: string, outcome: string, recordings: readonly Recording[], hide: Hide): Trace {
+  const startedAt = Math.min(...recordings.map(startOf));
   const sources = recordings.map((recording, at) => {
-    return { ...recording, isQuiet: false, cluster: recordings.length > 1 ? `cluster ${at + 1}` : '', label: String };
+    return {
+      ...recording,
+      startedAt,
+      isQuiet: false,
+      cluster: recordings.length > 1 ? `cluster ${at + 1}` : '',
+      label: String,
+    };
   });
   const heading = { title, outcome, fault: null, evidence: [], remedy: null, replay: null, output: null };
   const { trace } = layOut(sources, Infinity, hide);
@@ -45,12 +54,12 @@ export function traceOfFailure(
 ): Trace {
   const { quiet, namings } = background;
   const sourceOf = (recording: Recording, isQuiet: boolean): Source => {
-    return { ...recording, isQuiet, cluster: '', label: createLabeller(namings.client) };
+    return { ...recording, startedAt: startOf(recording), isQuiet, cluster: '', label: createLabeller(namings.client) };
   };
   const [run, usual] = [sourceOf(traffic, false), sourceOf(quiet, true)];
   const isComparable = hit !== null && traffic.isCut !== true && quiet.isCut !== true;
   const found = isComparable ? firstDifference({ ...traffic, hit }, quiet, namings) : null;
-  const since = (at: number): number => rounded(at - traffic.startedAt);
+  const since = (at: number): number => rounded(at - run.startedAt);
   const { trace, laneOf, eventOf } = layOut([run, usual], since(found?.at ?? hit?.at ?? Infinity), hide);
   const marks = hit === null ? [] : marksOf(hit, traffic.endedAt, laneOf(run, hit));
   if (found !== null) {
@@ -64,6 +73,10 @@ export function traceOfFailure(
     marks: marks.map((mark) => ({ ...mark, from: since(mark.from), to: since(mark.to) })),
     difference: { text: hide(text), event: eventOf(found?.request) },
   };
+}
+
+function startOf({ requests, endedAt }: Recording): number {
+  return requests[0]?.at ?? endedAt;
 }
 
 /** The replay command comes without passwords, and hiding again would change words such as `test`. */

@@ -91,7 +91,8 @@ export function Details({
       <Terms terms={terms} />
       {request === undefined ? (
         <p class="note">
-          A trace has no fields of requests that can carry a password, and a large trace only those near the failure.
+          The trace has no fields of this request. It has those of writes, reads, groups and transactions, and if it is
+          large, only near the failure.
         </p>
       ) : (
         <div class="bodies" tabIndex={0}>
@@ -109,7 +110,8 @@ export function Details({
   );
 }
 
-export function countsOf({ lanes }: Trace, isQuiet: boolean, listed: number): string {
+export function countsOf({ lanes, events }: Trace, isQuiet: boolean, listed: number): string {
   const idle = lanes.reduce((total, lane) => total + (lane.isQuiet === isQuiet ? lane.idle : 0), 0);
-  return `${plural(listed, 'request')}, without ${whole(idle)} empty fetches and heartbeats`;
+  const all = events.filter(({ lane }) => lanes[lane]?.isQuiet === isQuiet).length;
+  return `${whole(listed)} of ${plural(all, 'request')}. Empty fetches and heartbeats are only counted: ${whole(idle)}.`;
 }

@@ -1,6 +1,6 @@
 /** Draws the events of one client. Each kind has its own height in the lane, so that colour is not all there is to see. */
 import type { JSX } from 'preact';
-import { useEffect, useLayoutEffect, useRef, useState } from 'preact/hooks';
+import { useEffect, useLayoutEffect, useMemo, useRef, useState } from 'preact/hooks';
 import type { EventKind, TraceEvent } from '../../drill/trace/model.js';
 import { shareOf, type Span } from '../state/time-window.js';
 
@@ -16,6 +16,8 @@ export const KINDS: Record<EventKind, { readonly name: string; readonly top: num
   other: { name: 'Other', top: 39, height: 4 },
 };
 
+/** Errors come last, on top of the rest. */
+const PAINTED = ['other', 'rebalance', 'commit', 'write', 'delivery', 'error'] as const;
 const MARK_WIDTH = 3;
 const REACH = 12;
 
@@ -38,32 +40,50 @@ export function LaneCanvas({
       colours.removeEventListener('change', redraw);
     };
   }, []);
-  useLayoutEffect(() => draw(canvas.current as HTMLCanvasElement, events, span), [events, span, look]);
+  const tracks = useMemo(
+    () => PAINTED.map((kind) => ({ kind, events: events.filter((event) => event.kind === kind) })),
+    [events],
+  );
+  useLayoutEffect(() => draw(canvas.current as HTMLCanvasElement, tracks, span), [tracks, span, look]);
   return <canvas ref={canvas} />;
 }
 
-function draw(canvas: HTMLCanvasElement, events: readonly TraceEvent[], span: Span): void {
+function draw(
+  canvas: HTMLCanvasElement,
+  tracks: readonly { kind: EventKind; events: TraceEvent[] }[],
+  span: Span,
+): void {
   const [width, style] = [canvas.clientWidth, getComputedStyle(canvas)];
   [canvas.width, canvas.height] = [width * devicePixelRatio, LANE_HEIGHT * devicePixelRatio];
   const pen = canvas.getContext('2d') as CanvasRenderingContext2D;
   pen.scale(devicePixelRatio, devicePixelRatio);
-  // Errors come last, on top of the rest.
-  for (const kind of ['other', 'rebalance', 'commit', 'write', 'delivery', 'error'] as const) {
+  const scale = width / (span.to - span.from);
+  for (const { kind, events } of tracks) {
     const { top, height } = KINDS[kind];
-    pen.fillStyle = style.getPropertyValue(`--${kind}`);
-    // No pixel is painted twice, however many events share it.
-    let [marked, waited] = [-Infinity, 0];
-    for (const event of events) {
-      if (event.at > span.to) break;
-      if (event.kind !== kind) continue;
-      const x = Math.round(shareOf(span, event.at) * width);
-      const end = event.api === 'Fetch' ? x : Math.min(width, Math.round(shareOf(span, event.at + event.ms) * width));
-      if (end > Math.max(waited, x + MARK_WIDTH)) {
-        pen.fillRect(Math.max(x, waited), top + height / 2 - 1, end - Math.max(x, waited), 2);
-        waited = end;
-      }
-      if (x > marked && x >= 0) pen.fillRect((marked = x) - 1, top, MARK_WIDTH, height);
+    const [marks, waits]: [number[], number[]] = [[], []];
+    for (const { at, ms, api } of events) {
+      if (at > span.to) break;
+      const [x, end] = [(at - span.from) * scale, (at + ms - span.from) * scale];
+      if (x >= 0) cover(marks, Math.round(x) - 1, Math.round(x) - 1 + MARK_WIDTH);
+      if (end > 0 && api !== 'Fetch') cover(waits, Math.max(0, x), Math.min(width, end));
     }
+    pen.fillStyle = style.getPropertyValue(`--${kind}`);
+    paint(pen, marks, top, height);
+    paint(pen, waits, top + height / 2 - 1, 2);
+  }
+}
+
+/** `edges` has the left and the right one of each bar. Bars that touch become one, so there are never more than pixels. */
+function cover(edges: number[], left: number, right: number): void {
+  const last = edges[edges.length - 1] ?? -Infinity;
+  if (left > last + 1) edges.push(left, right);
+  else if (right > last) edges[edges.length - 1] = right;
+}
+
+function paint(pen: CanvasRenderingContext2D, edges: readonly number[], top: number, height: number): void {
+  for (let at = 0; at < edges.length; at += 2) {
+    const [left = 0, right = 0] = edges.slice(at, at + 2);
+    pen.fillRect(left, top, right - left, height);
   }
 }
 

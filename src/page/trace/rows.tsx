@@ -19,7 +19,9 @@ export function Rows<Row>({ rows, rowHeight, most, current, show, ...attributes 
     const element = box.current as HTMLDivElement;
     const [y, room] = [current * rowHeight, element.clientHeight - rowHeight];
     const beyond = y - Math.max(element.scrollTop, Math.min(y, element.scrollTop + room));
-    if (current >= 0) element.scrollTop = Math.abs(beyond) > rowHeight ? y - room / 2 : element.scrollTop + beyond;
+    if (current >= 0)
+      element.scrollTop =
+        Math.abs(beyond) > rowHeight ? y - rowHeight * Math.floor(room / rowHeight / 2) : element.scrollTop + beyond;
     setTop(element.scrollTop);
   }, [current, rows, rowHeight]);
   const first = Math.max(0, Math.min(Math.floor(top / rowHeight) - 2, rows.length - most));

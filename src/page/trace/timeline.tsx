@@ -34,7 +34,7 @@ export function Timeline(props: TimelineProps): JSX.Element {
     return all.filter(({ lane }) => hasQuiet || !lane.isQuiet);
   }, [trace, events, hasQuiet]);
   const gestures = useGestures(props);
-  const ticks = ticksOf(span, innerWidth < 640 ? 3 : 10);
+  const ticks = ticksOf(span, innerWidth < 640 ? 3 : 10).filter(({ at }) => shareOf(span, at) < 0.96);
   const show = ({ lane, index, events: own }: (typeof rows)[number]): JSX.Element => (
     <div key={index} class={`lane ${lane.isQuiet ? 'of-quiet' : ''}`}>
       <div class="lane-name">

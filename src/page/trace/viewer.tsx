@@ -20,14 +20,15 @@ const HINT =
   'Drag to pan, and double-click or Ctrl+scroll to zoom. Keys: ↑ ↓ in the list, ← → in the lane, Shift+← → to pan, + − 0 to zoom.';
 
 export function Viewer({ trace }: { readonly trace: Trace }): JSX.Element {
-  const whole = useMemo(() => ({ from: 0, to: Math.max(1, trace.durationMs) * 1.01 }), [trace]);
+  const whole = useMemo(() => ({ from: -0.005 * trace.durationMs, to: 1.005 * trace.durationMs + 5 }), [trace]);
   const [span, setSpan] = useState<Span>(whole);
   const [selected, setSelected] = useState(() => firstOf(trace));
   const isQuiet = trace.lanes[selected?.lane ?? -1]?.isQuiet === true;
   const [wantsQuiet, setWantsQuiet] = useState(trace.lanes.length <= 8);
-  const { events, filter } = useFilter(trace);
+  const { events, filter } = useFilter(trace, selected?.kind === 'other' || selected === undefined ? [] : ['other']);
   const ofRun = (quiet: boolean): TraceEvent[] => events.filter(({ lane }) => trace.lanes[lane]?.isQuiet === quiet);
   const listed = useMemo(() => ofRun(isQuiet), [events, isQuiet]);
+  const counts = useMemo(() => countsOf(trace, isQuiet, listed.length), [trace, isQuiet, listed]);
   const select = (event: TraceEvent | undefined): void => {
     if (event === undefined) return;
     setSelected(event);
@@ -86,7 +87,7 @@ export function Viewer({ trace }: { readonly trace: Trace }): JSX.Element {
       <div class="halves">
         <Panel title={isQuiet ? 'Events of the quiet run' : 'Events'} aside={other}>
           <EventList {...{ trace, listed, selected, select, onKeyDown }} />
-          <p class="note">{countsOf(trace, isQuiet, listed.length)}</p>
+          <p class="note">{counts}</p>
         </Panel>
         <Details trace={trace} event={selected} />
       </div>
@@ -99,21 +100,29 @@ export function Viewer({ trace }: { readonly trace: Trace }): JSX.Element {
   );
 }
 
+/** What is selected at first: always a request of the run that failed. */
 function firstOf({ events, lanes, difference }: Trace): TraceEvent | undefined {
   const own = events.filter(({ lane }) => lanes[lane]?.isQuiet === false);
-  const struck = difference === null ? undefined : (events[difference.event] ?? own.find(({ isHit }) => isHit));
-  return struck ?? own.findLast(({ kind }) => kind === 'error') ?? own.at(-1);
+  const last = (wanted: (event: TraceEvent) => boolean): TraceEvent | undefined => own.findLast(wanted);
+  const different = events[difference?.event ?? -1];
+  const struck = difference && (last((event) => event === different) ?? own.find(({ isHit }) => isHit));
+  return struck ?? last(({ kind }) => kind === 'error') ?? last(({ kind }) => kind !== 'other') ?? own.at(-1);
 }
 
-/** Returns the events that have all words and a wanted kind, and the controls for that. */
-function useFilter({ events: all, lanes }: Trace): { events: readonly TraceEvent[]; filter: JSX.Element } {
+/** Returns the events that have all words, and a wanted kind or a fault, and the controls for that. */
+function useFilter(
+  { events: all, lanes }: Trace,
+  unwantedAtFirst: readonly EventKind[],
+): { events: readonly TraceEvent[]; filter: JSX.Element } {
   const text = useQuery()['find'] ?? '';
-  const [unwanted, setUnwanted] = useState<readonly EventKind[]>([]);
+  const [unwanted, setUnwanted] = useState(unwantedAtFirst);
   const events = useMemo(() => {
     const words = text.toLowerCase().split(' ').filter(Boolean);
     const lineOf = (event: TraceEvent): string =>
       `${lanes[event.lane]?.client ?? ''} ${event.api} ${event.text}`.toLowerCase();
-    return all.filter((event) => !unwanted.includes(event.kind) && words.every((word) => lineOf(event).includes(word)));
+    return all.filter(
+      (event) => (event.isHit ?? !unwanted.includes(event.kind)) && words.every((word) => lineOf(event).includes(word)),
+    );
   }, [all, lanes, text, unwanted]);
   const choices = (Object.keys(KINDS) as EventKind[]).map((kind) => (
     <span key={kind} class={`kind-${kind}`}>
