@@ -70,9 +70,8 @@ export function descriptionOf({ fault, place }: Step, outageMs: number): string 
   const client = place.client === '' ? 'a client without an id' : `client ${place.client}`;
   const subject = `${NOUNS[fault.site.subject]} ${place.subject}`;
   const sentence = fault.describe({ client, subject, outage: seconds(outageMs) });
-  return place.moment === 'first'
-    ? sentence
-    : `${sentence} That was at ${place.moment === 'last' ? 'the last' : 'a middle'} message.`;
+  if (place.moment === 'first') return sentence;
+  return `${sentence} That was at ${place.moment === 'last' ? 'the last' : 'a middle'} message.`;
 }
 
 function outcomeOf({ fault }: Step, { end, hit, trouble, traffic }: Trial): DrillOutcome {

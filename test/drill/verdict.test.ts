@@ -110,7 +110,7 @@ test('losses and a changed order are not permitted', () => {
 
 test('a client that is still trying is late, and a slow exit alone does not show that it has given up', () => {
   const attempts = [10, 1_000, 3_000].map((at) => write(at, 'a', REFUSED, HIT));
-  assertSeen(judged('outage', attempts, { at: 5_000, hit: { overAt: 4_010 } }), 'still trying', 'delay');
+  assertSeen(judged('outage', attempts, { at: 5_000, hit: { overAt: 4_010 } }), 'still trying 2 s before', 'delay');
   const silent = { at: 15_000, hit: { overAt: 4_010 } };
   assertSeen(judged('outage', attempts, silent), 'does not show whether the client gave up', null);
   assertSeen(judged('outage', attempts, { ...silent, end: 'timed-out' }), 'never sent again', null);
@@ -182,6 +182,12 @@ test('two readers get a message once each, also if they share an id', () => {
     const twice = judged('ack-lost', [...QUIET.requests, ...readers([...ids, ids[0] ?? ''], 2)], { quiet });
     assertSeen(twice, `2 messages were delivered again from orders to client ${ids[0] ?? ''}`, 'duplicates');
   }
+});
+
+test('a further delivery counts although the test itself reads one message twice', () => {
+  const quiet = traffic([...READ, commit(12, 1), fetch(20, 1, 2)]);
+  const run = [...READ, commit(12, 1, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 1)];
+  assertSeen(judged('evicted', run, { quiet }), '1 message was delivered again', 'duplicates');
 });
 
 test('commits that come before the writes are a finding, unless another client or an earlier test made them', () => {

@@ -89,18 +89,16 @@ export class Account {
       add(this.sizes, output.topic, write.count);
       this.writtenAt.set(output.topic, write.request.at);
     }
-    for (const request of requests.filter(({ closed }) => !closed)) {
-      for (const range of request.delivered) {
+    for (const request of requests) {
+      for (const range of request.closed ? [] : request.delivered) {
         const [at, topic] = [request.answeredAt, this.topicLabel(range.topic)];
         const [{ log, position }, end] = [this.locate(range, range.from, at), this.locate(range, range.to, at)];
         append(this.deliveries, topic, { at, topic, log, from: position, to: end.position, ...this.partyOf(request) });
       }
     }
     const byGroup = new Map<string, ClientRequest[]>();
-    for (const request of requests) {
-      if (request.commits.length > 0 || MEMBER_APIS.includes(request.api))
-        append(byGroup, this.groupLabel(textIn(request, 'groupId')), request);
-    }
+    for (const request of requests.filter(({ commits, api }) => commits.length > 0 || MEMBER_APIS.includes(api)))
+      append(byGroup, this.groupLabel(textIn(request, 'groupId')), request);
     for (const [name, own] of byGroup) this.groups.set(name, this.#groupOf(name, own));
   }
 

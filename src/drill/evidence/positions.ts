@@ -15,10 +15,8 @@ export function createLocator(requests: readonly ClientRequest[], lasting: reado
   for (const write of lasting) if (write.offset === 0) append(births, nameOf(write), write.request.at);
   const logs = new Map<string, { log: number; start: number; runs: [offset: number, count: number, sum: number][] }>();
   const logOf = (where: NamedPartition, at: number, offset = Infinity): NonNullable<ReturnType<typeof logs.get>> => {
-    const key = `${nameOf(where)} ${Math.max(
-      0,
-      lastUpTo(births.get(nameOf(where)) ?? [], (bornAt) => bornAt <= at),
-    )}`;
+    const life = lastUpTo(births.get(nameOf(where)) ?? [], (bornAt) => bornAt <= at);
+    const key = `${nameOf(where)} ${life}`;
     const log = logs.get(key) ?? { log: logs.size, start: offset, runs: [] };
     logs.set(key, Object.assign(log, { start: Math.min(log.start, offset) }));
     return log;
@@ -32,22 +30,17 @@ export function createLocator(requests: readonly ClientRequest[], lasting: reado
   }
   return (where, offset, at) => {
     const { log, start, runs } = logOf(where, at);
-    const [from, count, sum] = runs[
-      Math.max(
-        0,
-        lastUpTo(runs, ([each]) => each <= offset),
-      )
-    ] ?? [start, Infinity, 0];
+    const [from, count, sum] = runs[lastUpTo(runs, ([each]) => each <= offset)] ?? [start, Infinity, 0];
     return { log, position: sum + Math.min(count, Math.max(0, offset - from)) };
   };
 }
 
-/** Bisects a list in which all items that fit come first. -1: none does. */
+/** Bisects a list in which all items that fit come first. Returns the index of the last of them, or 0. */
 function lastUpTo<Item>(items: readonly Item[], fits: (item: Item) => boolean): number {
   let [low, high] = [0, items.length];
   while (low < high) {
     const middle = (low + high) >> 1;
     [low, high] = fits(items[middle] as Item) ? [middle + 1, high] : [low, middle];
   }
-  return low - 1;
+  return Math.max(0, low - 1);
 }

@@ -73,29 +73,25 @@ export function ofDeliveries({ run, quiet, earlier, hit }: Comparison): Evidence
     for (const key of new Set([...input.values()].flat().map((each) => `${each.topic} ${keyOf(each)}`)))
       groups.set(key, groups.has(key) && groups.get(key) !== name ? null : name);
   }
-  const reads = new Map<
-    string,
-    { reader: string; group: string | null; topic: string; runs: Map<Account, Delivery[]> }
-  >();
+  const reads = new Map<string, Map<Account, Delivery[]>>();
   for (const account of new Set([run, quiet, earlier])) {
     for (const each of [...account.deliveries.values()].flat()) {
-      const { topic, listener, client } = each;
-      const group = groups.get(`${topic} ${keyOf(each)}`) ?? null;
-      const reader = group === null ? nameOf(client) : `group ${group}`;
-      const read = reads.get(`${topic} ${listener} ${reader}`) ?? { reader, group, topic, runs: new Map() };
-      reads.set(`${topic} ${listener} ${reader}`, read);
-      append(read.runs, account, each);
+      const group = groups.get(`${each.topic} ${keyOf(each)}`) ?? null;
+      const key = JSON.stringify([each.topic, group, group === null ? each.client : '', each.listener]);
+      if (!reads.has(key)) reads.set(key, new Map());
+      append(reads.get(key) as Map<Account, Delivery[]>, account, each);
     }
   }
-  return [...reads.values()].flatMap(({ reader, group, topic, runs }): Evidence[] => {
-    const [depths = [], ...before] = [run, quiet, earlier].map((account) => depthsOf(runs.get(account)));
+  return [...reads].flatMap(([key, runs]): Evidence[] => {
+    const [topic, group, client] = JSON.parse(key) as [string, string | null, string];
+    const reader = group === null ? nameOf(client) : `group ${group}`;
+    const [[got = 0, ...repeats] = [], ...before] = [run, quiet, earlier].map((each) => depthsOf(runs.get(each)));
+    const usual = Math.min(...before.map(([once = 0]) => once));
     // Several readers may share an id. Each then gets every message once, also one that the quiet runs lacked.
-    const readers = Math.max(1, ...before.map(({ length }) => length));
-    const usualRepeats = Math.max(...before.map((each) => sum(each.slice(1))));
-    const count = Math.min(sum(depths.slice(readers)), sum(depths.slice(1)) - usualRepeats);
+    const ofOthers = (Math.max(1, ...before.map(({ length }) => length)) - 1) * Math.max(0, got - usual);
+    const count = sum(repeats) - ofOthers - Math.max(...before.map((each) => sum(each.slice(1))));
     const again = `${counted(count, 'message', 'was')} delivered again from ${topic} to ${reader}.`;
     if (count > 0) return [{ kind: 'duplicates', text: again, remedy: EXPECT_AGAIN }];
-    const [got, usual] = [depths[0] ?? 0, Math.min(...before.map((each) => each[0] ?? 0))];
     const text = `${capital(reader)} got ${counted(got, 'message')} from topic ${topic}, and ${usual} without the fault.`;
     if (got >= usual || (run.sizes.get(topic) ?? 0) < (quiet.sizes.get(topic) ?? 0)) return [];
     const aliveAt = (group === null ? undefined : run.groups.get(group)?.requests.at(-1)?.at) ?? 0;

@@ -46,8 +46,8 @@ function hasFinished(comparison: Comparison, { name, input, committed }: Group):
   });
 }
 
-/** The groups whose input leads to an output, if all have finished. `isSure`: their names fit, and not only their times. */
-export type Sources = (key: string) => { readonly names: string[]; readonly isSure: boolean };
+/** `done` says that the groups whose input leads to an output have finished, or is empty. `isSure`: not only times tie them. */
+export type Sources = (key: string) => { readonly done: string; readonly isSure: boolean };
 
 export function createFinishedSources(comparison: Comparison): Sources {
   const { run, quiet, earlier, hit } = comparison;
@@ -57,13 +57,14 @@ export function createFinishedSources(comparison: Comparison): Sources {
   const finished = new Set([...quiet.groups.values()].filter((group) => hasFinished(comparison, group)));
   return (key) => {
     const [output, before] = [quiet.outputs.get(key), earlier.outputs.get(key)];
-    if (output === undefined || before === undefined) return { names: [], isSure: false };
+    if (output === undefined || before === undefined) return { done: '', isSure: false };
     const steady = new Set(earlierTiesOf(before).map(({ name }) => name));
     const tied = tiesOf(output).filter(({ name }) => steady.has(name));
     const own = tied.filter((group) => isOwn(group, output, service));
     const groups = own.length > 0 ? own : tied.filter(({ name }) => name === struck);
-    const names = groups.every((group) => finished.has(group)) ? groups.map(({ name }) => name) : [];
-    return { names, isSure: own.length > 0 && names.length > 0 };
+    const [first] = groups.every((group) => finished.has(group)) ? groups : [];
+    const done = first ? `group ${first.name} committed all its input as done` : '';
+    return { done, isSure: own.length > 0 && first !== undefined };
   };
 }
 

@@ -126,9 +126,9 @@ function afterRefusal(own: Case, writes: readonly Write[], fact: string): Eviden
   const isPartial = writes.some(({ error }) => error === 'NOT_LEADER_OR_FOLLOWER');
   const shown = givenUp(own, writes, fact, READ_REPORTS + (isPartial ? SEND_SINGLY : ''));
   if (shown !== null) return shown;
-  const attempts = counted(times.length, 'attempt');
-  if (!isFinal && times.length > 1 && own.comparison.run.traffic.endedAt < nextAttemptAfter(times))
-    return { kind: 'delay', text: `${fact}, and the client was still trying when the record ends, after ${attempts}.` };
+  const [attempts, { endedAt }] = [counted(times.length, 'attempt'), own.comparison.run.traffic];
+  const trying = `${fact}, and the client was still trying ${seconds(endedAt - (times.at(-1) ?? 0))} before the record ends, after ${attempts}. If the test's output has an error of that write, that attempt was the last.`;
+  if (!isFinal && times.length > 1 && endedAt < nextAttemptAfter(times)) return { kind: 'delay', text: trying };
   const text = isFinal
     ? `${fact} and never sent again. The record does not show whether the service noticed that.`
     : `${fact}, with ${attempts}. The record does not show whether the client gave up or the test closed it.`;
@@ -151,8 +151,8 @@ function givenUp(own: Case, writes: readonly Write[], fact: string, remedy: stri
   const detour = detourOf(own, lastAt);
   if (detour !== '') return { kind: 'doubt', text: `${fact} and never sent again.${detour}` };
   const harm = (proof: string): Evidence => ({ kind: 'harm', text: `${fact} and never sent again, ${proof}.`, remedy });
-  const { names, isSure } = own.sourcesOf(own.key);
-  if (isSure) return harm(`although ${allCommitted(names)}`);
+  const { done, isSure } = own.sourcesOf(own.key);
+  if (isSure) return harm(`although ${done}`);
   if (hasMovedOn(own, writes)) return harm('although the client wrote later messages to the same partition');
   if (hasHung && run.traffic.endedAt >= nextAttemptAfter(times)) return harm('however long the drill waited');
   // A test that comes to look for the messages takes the writing for finished.
@@ -161,10 +161,6 @@ function givenUp(own: Case, writes: readonly Write[], fact: string, remedy: stri
   if (reader === undefined) return null;
   const text = `${fact} and not sent again before ${nameOf(run.partyOf(reader).client)} came to read them.`;
   return { kind: 'doubt', text, remedy };
-}
-
-function allCommitted([name = '', ...others]: readonly string[]): string {
-  return `group ${name} committed all its input as done${others.length > 0 ? ', as did the others at work' : ''}`;
 }
 
 /** A service may rightly put a message that has failed aside, as in a dead-letter topic. Returns a sentence, or nothing. */
@@ -198,10 +194,10 @@ function shortfall(own: Case): Evidence[] {
   const { run, hit, remedy = COMMIT_LATER } = comparison;
   if (size >= Math.min(...sizes)) return [];
   const fact = `${capital(nameOf(output.client))} wrote ${counted(size, 'message')} to topic ${output.topic}, and ${Math.min(...sizes)} without the fault`;
-  const { names, isSure } = own.sourcesOf(key);
-  if (names.length === 0) return [{ kind: 'note', text: `${fact}.` }];
+  const { done, isSure } = own.sourcesOf(key);
+  if (done === '') return [{ kind: 'note', text: `${fact}.` }];
   const detour = detourOf(own, hit.at);
-  const text = `${fact}, although ${allCommitted(names)}.${detour}`;
+  const text = `${fact}, although ${done}.${detour}`;
   // How often a service writes a running total may depend on its timing.
   const isTable = run.traffic.topics.some((topic) => isCompacted(topic) && run.topicLabel(topic.name) === output.topic);
   const isProven = isSure && !isTable && sizes[0] === sizes[1] && detour === '';
