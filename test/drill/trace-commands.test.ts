@@ -55,6 +55,24 @@ test('run keeps the requests from before a reset and after it if a signal ends t
   assert.equal([passed.exitCode, readdirSync(folder)], [0, ['junit.xml']]);
 });
 
+test('run records the clusters of parallel workers from their first request', async () => {
+  const work = `const asking = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{}' };
+    const loans = [];
+    for (const worker of ['one', 'two']) {
+      loans.push((await fetch(process.env.CONCLAVE_URL + '/v1/loans', asking)).body.getReader());
+      await send(worker, JSON.parse(Buffer.from((await loans.at(-1).read()).value)).bootstrapServers);
+    }
+    process.exit(7);`;
+  const { exitCode, stderr } = await runCommand(['run', '--brokers', '1', '--report', folder, ...shop(work)]);
+  assert.is(exitCode, 7, stderr);
+  const { events, lanes } = traceIn(readFileSync(join(folder, 'trace.html'), 'utf8'));
+  assert.equal(
+    lanes.map(({ client, place }) => `${client}, ${place}`),
+    ['one, cluster 1', 'two, cluster 2'],
+  );
+  assert.is(events.find(({ lane }) => lane === 1)?.api, 'ApiVersions');
+});
+
 test('drill keeps a trace of each failure, and its result names the file', async () => {
   const flags = ['-o', 'json', '--brokers', '1', '--topic', 'orders', '--only', 'write-denied:shop:orders'];
   const { stdout } = await runCommand(['drill', ...flags, '--report', folder, ...shop("await send('shop')")]);

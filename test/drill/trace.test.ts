@@ -1,6 +1,7 @@
 /** From the records of two runs to a trace: its lanes, its first difference, and what it must not have. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { SERVICE_LISTENER } from '../../src/drill/service.js';
 import type { Traffic } from '../../src/drill/traffic.js';
 import type { ClientRequest } from '../../src/index.js';
 import { commit, fetch, QUIET, request, traffic, write } from './records.js';
@@ -48,6 +49,14 @@ test('each listener and client id has a lane, with that of the quiet run below i
   );
 });
 
+test('the lanes of the service are named so, and a single other listener is not named', () => {
+  const { lanes } = traceOf(after(request(20, 'Metadata', { listener: SERVICE_LISTENER })));
+  assert.equal(
+    lanes.map(({ place }) => place),
+    ['', '', 'service'],
+  );
+});
+
 test('the first difference is the earliest deed that the quiet run lacks, and is marked in its lane', () => {
   const cases: [ClientRequest, string][] = [
     [fetch(20, 1, 2), 'received 1 message of topic orders again, which did not happen in the quiet run.'],
@@ -55,8 +64,11 @@ test('the first difference is the earliest deed that the quiet run lacks, and is
       write(20, 'ab', { offset: 2 }),
       'wrote 2 messages to topic bills once too often, which did not happen in the quiet run.',
     ],
-    [write(20, 'b', { offset: 1 }), 'sent 1 message to topic bills again, which did not happen in the quiet run.'],
-    [write(20, 'c', { offset: 2 }), 'wrote 1 message to topic bills, which makes 3, against 2 in the quiet run.'],
+    [write(20, 'b', { offset: null }), 'sent 1 message to topic bills again, which did not happen in the quiet run.'],
+    [
+      write(20, 'c', { offset: 2 }),
+      'wrote 1 message to topic bills, which makes 3 messages, against 2 in the quiet run.',
+    ],
     [request(20, 'SyncGroup'), 'joined group g, which did not happen in the quiet run.'],
     [
       request(20, 'Heartbeat', { error: 'NOT_COORDINATOR' }),
@@ -127,7 +139,10 @@ test('random names, partitions, batches, shares of members, times and errors bef
     lanes.map(({ client }) => client.slice(8)),
     ['930', '420', '931', '421', '932'],
   );
-  assert.match(differenceOf(runOf('93', [1, 2, 4], 100), { quiet }), 'to topic bills-93, which makes 7, against 6');
+  assert.match(
+    differenceOf(runOf('93', [1, 2, 4], 100), { quiet }),
+    'to topic bills-93, which makes 7 messages, against 6',
+  );
 });
 
 test('a record that was cut is not compared', () => {

@@ -16,6 +16,8 @@ const test = suite('page: trace');
 
 const HOSTILE = '<!--<script></script><img src=x onerror=alert(1)>';
 const chromium = findChromium();
+const inBrowser = (name: string, body: () => Promise<void>): void =>
+  chromium === null ? test.skip(name, body) : test(name, body);
 
 test('the window of time keeps the point of a zoom, and stays within the whole', () => {
   const whole = { from: 0, to: 1_000 };
@@ -58,24 +60,21 @@ async function use(page: Page): Promise<void> {
   await selected('bills:0 at 1');
 }
 
-(chromium === null ? test.skip : test)(
-  'hostile names stay text, nothing is loaded, and mouse, keys and filter select',
-  async () => {
-    const writes = Array.from({ length: 2_000 }, (_, offset) =>
-      write(600 + offset, '', { topic: HOSTILE, offset, count: 1 }, { clientId: HOSTILE }),
-    );
-    const result = { id: HOSTILE, evidence: [HOSTILE], output: HOSTILE, replay: HOSTILE };
-    const trace = traceOf(traffic([...QUIET.requests, fetch(501, 0, 2), ...writes], 3_000), { result });
-    const folder = mkdtempSync(join(tmpdir(), 'conclave-trace-'));
-    const browser = await openBrowser(chromium ?? '');
-    try {
-      writeFileSync(join(folder, 'trace.html'), traceFile(trace));
-      await withPage(browser, { url: pathToFileURL(folder).href, hash: 'trace.html' }, use);
-    } finally {
-      await browser.close();
-      rmSync(folder, { recursive: true });
-    }
-  },
-);
+inBrowser('hostile names stay text, nothing is loaded, and mouse, keys and filter select', async () => {
+  const writes = Array.from({ length: 2_000 }, (_, offset) =>
+    write(600 + offset, '', { topic: HOSTILE, offset, count: 1 }, { clientId: HOSTILE }),
+  );
+  const result = { id: HOSTILE, evidence: [HOSTILE], output: HOSTILE, replay: HOSTILE };
+  const trace = traceOf(traffic([...QUIET.requests, fetch(501, 0, 2), ...writes], 3_000), { result });
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-trace-'));
+  const browser = await openBrowser(chromium ?? '');
+  try {
+    writeFileSync(join(folder, 'trace.html'), traceFile(trace));
+    await withPage(browser, { url: pathToFileURL(folder).href, hash: 'trace.html' }, use);
+  } finally {
+    await browser.close();
+    rmSync(folder, { recursive: true });
+  }
+});
 
 test.run();

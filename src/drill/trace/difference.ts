@@ -87,14 +87,7 @@ export function firstDifference(run: Aftermath, quiet: Traffic, namings: Namings
     total > (others.get(key)?.total ?? 0) && !(isRough && others.has(key));
 
   const extra = ours.find((tally) => momentOf(tally.request) >= run.hit.at && exceeds(tally, theirLast));
-  if (extra !== undefined) {
-    const { deed, name, amount, total, request } = extra;
-    const usual = theirLast.get(extra.key)?.total;
-    const contrast =
-      usual === undefined ? 'did not happen in the quiet run' : `makes ${total}, against ${usual} in the quiet run`;
-    const text = `${clientOf(request)} ${DEEDS[deed](counted(amount, 'message'), name)}, which ${contrast}.`;
-    return { text, request, at: momentOf(request) };
-  }
+  if (extra !== undefined) return excessOf(extra, theirLast.get(extra.key)?.total);
   const missing = theirs.find((tally) => tally.deed in LACKS && exceeds(tally, ourLast));
   if (missing === undefined) return null;
   const last = ourLast.get(missing.key);
@@ -104,6 +97,15 @@ export function firstDifference(run: Aftermath, quiet: Traffic, namings: Namings
     request: missing.request,
     at: Math.max(run.hit.at, last === undefined ? 0 : momentOf(last.request)),
   };
+}
+
+function excessOf({ deed, name, amount, total, request }: Tally, usual: number | undefined): Difference {
+  const contrast =
+    usual === undefined
+      ? 'did not happen in the quiet run'
+      : `makes ${counted(total, deed === 'joined' ? 'join' : 'message')}, against ${usual} in the quiet run`;
+  const text = `${clientOf(request)} ${DEEDS[deed](counted(amount, 'message'), name)}, which ${contrast}.`;
+  return { text, request, at: momentOf(request) };
 }
 
 function clientOf({ clientId }: ClientRequest): string {

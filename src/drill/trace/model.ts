@@ -24,7 +24,7 @@ export interface TraceEvent {
 /** One client in one run. */
 export interface Lane {
   readonly client: string;
-  /** Its listener and its cluster, where the trace has several. */
+  /** Its listener and its cluster, where the trace has several. The listener of `--service` is `service`. */
   readonly place: string;
   readonly isQuiet: boolean;
   /** Its first request and its last response. */

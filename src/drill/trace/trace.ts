@@ -2,6 +2,7 @@
 import type { ClientRequest } from '../../broker/host-messages.js';
 import { createLabeller } from '../names.js';
 import type { DrillResult } from '../report.js';
+import { SERVICE_LISTENER } from '../service.js';
 import type { Hit, Traffic } from '../traffic.js';
 import type { Background, Trial } from '../verdict.js';
 import { firstDifference } from './difference.js';
@@ -57,22 +58,25 @@ export function traceOfFailure(
     return { ...recording, startedAt: startOf(recording), isQuiet, cluster: '', label: createLabeller(namings.client) };
   };
   const [run, usual] = [sourceOf(traffic, false), sourceOf(quiet, true)];
-  const isComparable = hit !== null && traffic.isCut !== true && quiet.isCut !== true;
-  const found = isComparable ? firstDifference({ ...traffic, hit }, quiet, namings) : null;
+  const found = hit === null || isCut([run, usual]) ? null : firstDifference({ ...traffic, hit }, quiet, namings);
   const since = (at: number): number => rounded(at - run.startedAt);
-  const { trace, laneOf, eventOf } = layOut([run, usual], since(found?.at ?? hit?.at ?? Infinity), hide);
+  const { trace, laneOf, eventOf } = layOut([run, usual], since((found ?? hit ?? { at: Infinity }).at), hide);
   const marks = hit === null ? [] : marksOf(hit, traffic.endedAt, laneOf(run, hit));
   if (found !== null) {
     const lane = laneOf(traffic.requests.includes(found.request) ? run : usual, found.request);
     marks.push({ kind: 'difference', text: 'First difference', from: found.at, to: found.at, lane });
   }
-  const text = found?.text ?? (isComparable ? NO_DIFFERENCE : NOT_COMPARED);
+  const text = found?.text ?? (trace.isCut ? NOT_COMPARED : NO_DIFFERENCE);
   return {
     ...headingOf(result, hide),
     ...trace,
     marks: marks.map((mark) => ({ ...mark, from: since(mark.from), to: since(mark.to) })),
     difference: { text: hide(text), event: eventOf(found?.request) },
   };
+}
+
+function isCut(recordings: readonly Recording[]): boolean {
+  return recordings.some((recording) => recording.isCut === true);
 }
 
 function startOf({ requests, endedAt }: Recording): number {
@@ -106,10 +110,13 @@ function layOut(sources: readonly Source[], focus: number, hideAny: Hide): Layou
   const hidden = new Map<string, string>();
   const hide: Hide = (text) => hidden.get(text) ?? (hidden.set(text, hideAny(text)).get(text) as string);
   const groups = groupByClient(sources);
-  const hasListeners = new Set(groups.map(({ requests }) => requests[0].listener)).size > 1;
+  const listeners = new Set(groups.map(({ requests }) => requests[0].listener));
+  listeners.delete(SERVICE_LISTENER);
+  const placeOf = (name: string): string =>
+    name === SERVICE_LISTENER ? 'service' : listeners.size > 1 ? hide(name) : '';
   const lanes = groups.map(({ source, requests }): Lane => {
     const [{ clientId, listener, at }] = requests;
-    const place = [source.cluster, hasListeners ? hide(listener) : ''].filter(Boolean).join(', ');
+    const place = [source.cluster, placeOf(listener)].filter(Boolean).join(', ');
     const last = requests.reduce((latest, { answeredAt }) => Math.max(latest, answeredAt), at);
     const span = { from: rounded(at - source.startedAt), to: rounded(last - source.startedAt) };
     return {
@@ -129,9 +136,14 @@ function layOut(sources: readonly Source[], focus: number, hideAny: Hide): Layou
     .sort((one, other) => one.event.at - other.event.at);
   const durationMs = rounded(Math.max(...sources.map(({ startedAt, endedAt }) => endedAt - startedAt)));
   addBodies(shown, Math.min(focus, durationMs), hide);
-  const isCut = sources.some((source) => source.isCut === true);
   return {
-    trace: { startedAt: sources[0]?.startedAt ?? 0, durationMs, isCut, lanes, events: shown.map(({ event }) => event) },
+    trace: {
+      startedAt: sources[0]?.startedAt ?? 0,
+      durationMs,
+      isCut: isCut(sources),
+      lanes,
+      events: shown.map(({ event }) => event),
+    },
     laneOf(source, sender) {
       const lane = groups.findIndex(({ key }) => key === keyOf(source, sender));
       return lane === -1 ? null : lane;

@@ -6,7 +6,7 @@ import { Name } from '../components/name.js';
 import { Panel } from '../components/panel.js';
 import { duration, moment, plural, whole } from '../state/numbers.js';
 import { inSeconds } from '../state/time-window.js';
-import { clientOf } from './timeline.js';
+import { nameOf } from './timeline.js';
 
 function Terms({ terms }: { readonly terms: Record<string, ComponentChildren> }): JSX.Element {
   const given = Object.entries(terms).filter(([, value]) => Boolean(value));
@@ -74,7 +74,7 @@ export function Details({
     <pre key={json}>{JSON.stringify(JSON.parse(json), null, 2)}</pre>
   ));
   const terms = {
-    Client: [clientOf(lane), lane.place, lane.isQuiet && 'in the quiet run'].filter(Boolean).join(', '),
+    Client: `${nameOf(lane)}${lane.isQuiet ? ', in the quiet run' : ''}`,
     Content: event.text,
     Time: `${inSeconds(event.at)}, ${event.api === 'Fetch' ? 'after a wait of' : 'for'} ${duration(event.ms)}`,
     Broker: `${event.broker}, connection ${event.connection}`,

@@ -22,8 +22,12 @@ interface TimelineProps {
 /** A pointer that has moved less has clicked. */
 const DRAG_PIXELS = 4;
 
-export function clientOf({ client }: Lane): string {
+function clientOf({ client }: Lane): string {
   return client === '' ? '(no client id)' : client;
+}
+
+export function nameOf(lane: Lane): string {
+  return lane.place === '' ? clientOf(lane) : `${clientOf(lane)} (${lane.place})`;
 }
 
 export function Timeline(props: TimelineProps): JSX.Element {
@@ -89,7 +93,7 @@ function Flag({ mark, span }: { readonly mark: Mark; readonly span: Span }): JSX
   return (
     <div class={`flag ${mark.kind}`}>
       <i class="band own" style={placed(span, mark)} />
-      <span style={share > 0.7 ? { right: percent(1 - share) } : { left: percent(share) }}>
+      <span style={share > 0.5 ? { right: percent(1 - share) } : { left: percent(share) }}>
         {`${mark.to < span.from ? '← ' : ''}${mark.text}${mark.from > span.to ? ' →' : ''}`}
       </span>
     </div>

@@ -11,7 +11,7 @@ import { inSeconds, moved, nearest, showing, zoomed, type Span } from '../state/
 import { countsOf, Details, Summary } from './facts.js';
 import { KINDS } from './lane.js';
 import { Rows } from './rows.js';
-import { clientOf, Timeline } from './timeline.js';
+import { nameOf, Timeline } from './timeline.js';
 
 const LIST = { rowHeight: 26, most: 14 };
 /** "Zoom to it" shows this many requests on each side. */
@@ -23,10 +23,10 @@ export function Viewer({ trace }: { readonly trace: Trace }): JSX.Element {
   const whole = useMemo(() => ({ from: -0.005 * trace.durationMs, to: 1.005 * trace.durationMs + 5 }), [trace]);
   const [span, setSpan] = useState<Span>(whole);
   const [selected, setSelected] = useState(() => firstOf(trace));
-  const isQuiet = trace.lanes[selected?.lane ?? -1]?.isQuiet === true;
+  const isQuiet = isOfQuiet(trace, selected);
   const [wantsQuiet, setWantsQuiet] = useState(trace.lanes.length <= 8);
-  const { events, filter } = useFilter(trace, selected?.kind === 'other' || selected === undefined ? [] : ['other']);
-  const ofRun = (quiet: boolean): TraceEvent[] => events.filter(({ lane }) => trace.lanes[lane]?.isQuiet === quiet);
+  const { events, filter } = useFilter(trace, selected);
+  const ofRun = (quiet: boolean): TraceEvent[] => events.filter((event) => isOfQuiet(trace, event) === quiet);
   const listed = useMemo(() => ofRun(isQuiet), [events, isQuiet]);
   const counts = useMemo(() => countsOf(trace, isQuiet, listed.length), [trace, isQuiet, listed]);
   const select = (event: TraceEvent | undefined): void => {
@@ -41,19 +41,11 @@ export function Viewer({ trace }: { readonly trace: Trace }): JSX.Element {
   };
   const showDifference = (): void => {
     const index = trace.difference?.event ?? 0;
-    const times = trace.events.slice(Math.max(0, index - NEIGHBOURS), index + NEIGHBOURS).map(({ at }) => at);
-    setSpan(
-      zoomed({ from: Math.min(...times) - 1, to: Math.max(...times) + 1 }, 1.1, trace.events[index]?.at ?? 0, whole),
-    );
+    setSpan(spanAround(trace.events, index, whole));
     select(trace.events[index]);
   };
   const keys = keysOf({ listed, selected, select, whole, setSpan });
-  const onKeyDown = (event: KeyboardEvent): void => {
-    const act = keys[event.shiftKey && event.key.startsWith('Arrow') ? `Shift+${event.key}` : event.key];
-    if (act === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
-    event.preventDefault();
-    act();
-  };
+  const onKeyDown = (event: KeyboardEvent): void => press(event, keys);
   const [isDrill, hasQuiet] = [trace.difference !== null, wantsQuiet || isQuiet];
   const other = isDrill && (
     <button type="button" class="link" onClick={switchRun}>
@@ -67,17 +59,7 @@ export function Viewer({ trace }: { readonly trace: Trace }): JSX.Element {
         <div class="toolbar">
           {filter}
           {isDrill && <Checkbox name="Quiet run" isChecked={hasQuiet} onChange={showQuiet} />}
-          <div class="deeds" onKeyDown={onKeyDown}>
-            <button type="button" aria-label="Zoom out" onClick={keys['-']}>
-              −
-            </button>
-            <button type="button" aria-label="Zoom in" onClick={keys['+']}>
-              +
-            </button>
-            <button type="button" onClick={keys['0']}>
-              Fit
-            </button>
-          </div>
+          <ZoomButtons keys={keys} />
         </div>
         <div onKeyDown={onKeyDown}>
           <Timeline {...{ trace, events, hasQuiet, selected, span, whole }} onSpan={setSpan} onSelect={select} />
@@ -91,13 +73,22 @@ export function Viewer({ trace }: { readonly trace: Trace }): JSX.Element {
         </Panel>
         <Details trace={trace} event={selected} />
       </div>
-      {trace.output !== null && trace.output !== '' && (
+      {Boolean(trace.output) && (
         <Panel title="End of the output">
           <pre>{trace.output}</pre>
         </Panel>
       )}
     </div>
   );
+}
+
+function isOfQuiet({ lanes }: Trace, event: TraceEvent | undefined): boolean {
+  return event !== undefined && lanes[event.lane]?.isQuiet === true;
+}
+
+function spanAround(events: readonly TraceEvent[], index: number, whole: Span): Span {
+  const times = events.slice(Math.max(0, index - NEIGHBOURS), index + NEIGHBOURS).map(({ at }) => at);
+  return zoomed({ from: Math.min(...times) - 1, to: Math.max(...times) + 1 }, 1.1, events[index]?.at ?? 0, whole);
 }
 
 /** What is selected at first: always a request of the run that failed. */
@@ -112,14 +103,14 @@ function firstOf({ events, lanes, difference }: Trace): TraceEvent | undefined {
 /** Returns the events that have all words, and a wanted kind or a fault, and the controls for that. */
 function useFilter(
   { events: all, lanes }: Trace,
-  unwantedAtFirst: readonly EventKind[],
+  first: TraceEvent | undefined,
 ): { events: readonly TraceEvent[]; filter: JSX.Element } {
   const text = useQuery()['find'] ?? '';
-  const [unwanted, setUnwanted] = useState(unwantedAtFirst);
+  const [unwanted, setUnwanted] = useState<readonly EventKind[]>(first?.kind === 'other' ? [] : ['other']);
   const events = useMemo(() => {
     const words = text.toLowerCase().split(' ').filter(Boolean);
     const lineOf = (event: TraceEvent): string =>
-      `${lanes[event.lane]?.client ?? ''} ${event.api} ${event.text}`.toLowerCase();
+      `${nameOf(lanes[event.lane] as Lane)} ${event.api} ${event.text}`.toLowerCase();
     return all.filter(
       (event) => (event.isHit ?? !unwanted.includes(event.kind)) && words.every((word) => lineOf(event).includes(word)),
     );
@@ -176,6 +167,29 @@ function keysOf({
   };
 }
 
+function press(event: KeyboardEvent, keys: Record<string, () => void>): void {
+  const act = keys[event.shiftKey && event.key.startsWith('Arrow') ? `Shift+${event.key}` : event.key];
+  if (act === undefined || event.ctrlKey || event.metaKey || event.altKey) return;
+  event.preventDefault();
+  act();
+}
+
+function ZoomButtons({ keys }: { readonly keys: Record<string, () => void> }): JSX.Element {
+  return (
+    <div class="deeds" onKeyDown={(event) => press(event, keys)}>
+      <button type="button" aria-label="Zoom out" onClick={keys['-']}>
+        −
+      </button>
+      <button type="button" aria-label="Zoom in" onClick={keys['+']}>
+        +
+      </button>
+      <button type="button" onClick={keys['0']}>
+        Fit
+      </button>
+    </div>
+  );
+}
+
 function EventList({
   trace,
   listed,
@@ -195,7 +209,7 @@ function EventList({
       onClick={() => select(event)}
     >
       <span class="soft">{inSeconds(event.at)}</span>
-      <bdi>{visibleName(clientOf(trace.lanes[event.lane] as Lane))}</bdi>
+      <bdi>{visibleName(nameOf(trace.lanes[event.lane] as Lane))}</bdi>
       <span class="api">{event.api}</span>
       <span>
         {event.isHit && <span class="badge warn">fault</span>}
