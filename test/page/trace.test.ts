@@ -53,6 +53,14 @@ async function use(page: Page): Promise<void> {
   await page.keyboard.press('+');
   await page.getByText('0.2 s', { exact: true }).waitFor();
 
+  await lane.dragTo(lane, { sourcePosition: { x: width - 10, y: 8 }, targetPosition: { x: 10, y: 8 } });
+  await page.getByText('← Fault').waitFor();
+  await page.getByText('2.8 s', { exact: true }).waitFor();
+  await page.keyboard.down('Control');
+  await page.mouse.wheel(0, -50);
+  await page.keyboard.up('Control');
+  await page.getByText('2.1 s', { exact: true }).waitFor();
+
   await page.getByRole('searchbox').fill('bills:0');
   await page.getByText('2 of 2,006 requests').waitFor();
   await press(page, 'Show the quiet run');
