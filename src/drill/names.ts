@@ -65,10 +65,10 @@ export function createLabeller(naming: Naming): (name: string) => string {
   const labels = new Map<string, string>();
   const counts = new Map<string, number>();
   return (name) => {
-    const pattern = labels.has(name) ? name : labelOf(naming, name);
-    if (pattern !== name) {
+    if (!labels.has(name)) {
+      const pattern = labelOf(naming, name);
       counts.set(pattern, (counts.get(pattern) ?? 0) + 1);
-      labels.set(name, `${pattern}#${String(counts.get(pattern))}`);
+      labels.set(name, pattern === name ? name : `${pattern}#${String(counts.get(pattern))}`);
     }
     return labels.get(name) ?? name;
   };

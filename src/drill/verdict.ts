@@ -52,7 +52,7 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
     outcome,
     description: outcome === 'not-reached' ? whyNotReached(trial) : descriptionOf(step, background.outageMs),
     evidence: shown.map(({ text }) => text),
-    hasEvidence: !['miss', 'note'].includes(shown[0]?.kind ?? 'note'),
+    hasEvidence: shown.slice(0, 1).some(({ kind }) => kind !== 'miss' && kind !== 'note'),
     excused: null,
     permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen, outcome) : null,
     remedy: hasBroken ? remedyIn(seen) : null,

@@ -76,21 +76,26 @@ function serviceOf(world: World, run: Run, drops: boolean): ClientRequest[] {
     const digests = [`${number}${world.varies ? run : ''}`];
     requests.push(write((now += 1), 'x', { digests, ...batch }, more));
   };
-  for (let number = 0; number < messages; number += 1) {
-    now += workMs;
-    const isStruck = number === world.struck % (messages - 1);
-    if (isStruck && fault === 'ack-lost') send(number, { offset: offset++ }, { fault: 1, closed: true });
-    const isRefused = isStruck && (fault === 'outage' || fault === 'write-refused');
-    for (
-      let [pauseMs, endAt] = [world.pauseMs, now + (fault === 'outage' ? OUTAGE_MS : 1)];
-      isRefused && now < endAt;
-    ) {
+  const refuse = (number: number): void => {
+    for (let [pauseMs, endAt] = [world.pauseMs, now + (fault === 'outage' ? OUTAGE_MS : 1)]; now < endAt;) {
       send(number, { error: 'NOT_ENOUGH_REPLICAS' }, { fault: 1 });
       now += pauseMs;
       pauseMs = Math.min(1_000, 2 * pauseMs);
     }
+  };
+  const finish = (number: number): void => {
+    const isLast = number === messages - 1;
+    const done = number - (fault === null && isLast ? world.lag : 0);
+    if (isRelay && (commitsEach || isLast)) requests.push(commit((now += 1), after(done)));
+  };
+  for (let number = 0; number < messages; number += 1) {
+    now += workMs;
+    const struck = number === world.struck % (messages - 1) ? fault : null;
+    if (struck === 'ack-lost') send(number, { offset: offset++ }, { fault: 1, closed: true });
+    const isRefused = struck === 'outage' || struck === 'write-refused';
+    if (isRefused) refuse(number);
     if (!(isRefused && drops)) send(number, { offset: offset++ });
-    if (isStruck && fault === 'evicted') {
+    if (struck === 'evicted') {
       requests.push(
         commit((now += 1), after(number), 'UNKNOWN_MEMBER_ID'),
         request((now += world.pauseMs), 'JoinGroup'),
@@ -98,8 +103,7 @@ function serviceOf(world: World, run: Run, drops: boolean): ClientRequest[] {
       requests.push(fetch((now += 1), after(number) - 1, after(messages - 1)));
       send(number, { offset: offset++ });
     }
-    const done = number - (fault === null && number === messages - 1 ? world.lag : 0);
-    if (isRelay && (commitsEach || number === messages - 1)) requests.push(commit((now += 1), after(done)));
+    finish(number);
   }
   return requests;
 }

@@ -373,6 +373,32 @@ test('the evidence stays short for a test with many topics', () => {
   assert.is(judged('ack-lost', [...round(1, 0), ...round(2, 1)], { quiet: traffic(round(1, 0)) }).evidence.length, 5);
 });
 
+test('a write that dies with its service was not refused, and the early commit is to blame', () => {
+  const run = [
+    ...READ,
+    commit(5, 1),
+    write(10, 'a', {}, { ...HIT, closed: true }),
+    write(50, 'b', { offset: 0 }),
+    commit(60, 2),
+  ];
+  const result = judged('ack-lost', run, { hit: { ended: [{ at: 20, how: 'killed' }] } });
+  assertSeen(result, 'wrote 1 message to topic bills, and 2 without the fault, although', null);
+  assert.match(result.remedy ?? '', 'Commit a message only');
+  assertSeen(judged('ack-lost', run), '1 message was left unanswered and never sent again', null);
+});
+
+test('a service that commits its offsets in the transaction is not told to do so', () => {
+  const ofTransaction = (at: number, offset: number, memberId: string): ClientRequest[] => [
+    write(at, 'ab', { offset }, { request: { acks: -1, transactionalId: 't' } }),
+    { ...commit(at + 1, 2), api: 'TxnOffsetCommit', request: { transactionalId: 't', groupId: 'g', memberId } },
+    request(at + 2, 'EndTxn', { request: { transactionalId: 't', committed: true } }),
+  ];
+  const remedyOf = (memberId: string): string =>
+    judged('evicted', [...READ, ...ofTransaction(10, 0, 'm'), ...ofTransaction(20, 3, memberId)]).remedy ?? 'none';
+  assert.match(remedyOf(''), 'current group metadata');
+  assert.is(remedyOf('m'), 'none');
+});
+
 test('a test passes only if the fault struck and the client went on', () => {
   const refused = [...WORKED, commit(12, 2, 'UNKNOWN_MEMBER_ID')];
   const outcomes = [

@@ -83,14 +83,11 @@ export class Account {
     this.firstFetches = [...new Map(fetches.map((fetch) => [fetch.connection, fetch])).values()];
     this.locate = createLocator(requests, lasting);
     for (const write of writesOf(traffic)) this.#outputOf(write).attempts.push(write);
-    for (const write of lasting) {
-      const output = this.#outputOf(write);
-      output.lasting.push(write);
-      add(this.sizes, output.topic, write.count);
-      this.writtenAt.set(output.topic, write.request.at);
-    }
+    for (const write of lasting) this.#outputOf(write).lasting.push(write);
+    for (const { topic, count } of lasting) add(this.sizes, this.topicLabel(topic), count);
+    for (const { topic, request } of lasting) this.writtenAt.set(this.topicLabel(topic), request.at);
     for (const request of requests) {
-      for (const range of request.closed ? [] : request.delivered) {
+      for (const range of request.delivered) {
         const [at, topic] = [request.answeredAt, this.topicLabel(range.topic)];
         const [{ log, position }, end] = [this.locate(range, range.from, at), this.locate(range, range.to, at)];
         append(this.deliveries, topic, { at, topic, log, from: position, to: end.position, ...this.partyOf(request) });

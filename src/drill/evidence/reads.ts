@@ -57,28 +57,29 @@ function fateOf(comparison: Comparison, group: Group): Evidence[] {
   const refused = group.requests.findLast((each) => each.fault !== null && isCommit(each) && each.error !== null);
   const later = group.requests.filter(({ at, fault }) => at >= (refused ?? hit).at && fault === null);
   const consumer = `${refused ? `after its commit got ${String(refused.error)}, ` : ''}the consumer of group ${group.name}`;
-  const [kind, fate, remedy] = courseOf(comparison, group, later, refused?.at);
+  const [kind, fate, remedy] = endOf(comparison, later, refused?.at) ?? courseOf(comparison, group, later, refused?.at);
   return [{ kind, text: `${capital(consumer)} ${fate}, with ${counted(behind, 'message')} uncommitted.`, remedy }];
 }
+
+const isActive = (request: ClientRequest): boolean => isSignOfLife(request) || isCommit(request);
 
 type Fate = [Evidence['kind'], string, (string | undefined)?];
 
 /** For a group that is behind. `later`: its requests after the hit, and after the last commit that the fault refused. */
-function courseOf(comparison: Comparison, group: Group, later: ClientRequest[], refusedAt?: number): Fate {
-  const { hit, hasHung } = comparison;
-  const activeAt = later.findLast((request) => isSignOfLife(request) || isCommit(request))?.at;
-  if (activeAt === undefined) {
-    // It also ends there if that was its last commit, or if the test has closed it.
-    const fate = later.some(isLeave) ? 'left the group and never returned' : 'sent nothing more';
-    return [hasHung ? 'harm' : 'doubt', fate, refusedAt === undefined ? undefined : KEEP_POLLING];
-  }
+function endOf({ hit, hasHung }: Comparison, later: ClientRequest[], refusedAt?: number): Fate | null {
+  // It also ends there if that was its last commit, or if the test has closed it.
+  const fate = later.some(isLeave) ? 'left the group and never returned' : 'sent nothing more';
+  if (!later.some(isActive)) return [hasHung ? 'harm' : 'doubt', fate, refusedAt ? KEEP_POLLING : undefined];
   const commits = later.filter(isCommit);
-  const failed = commits.slice(commits.findLastIndex(succeeded) + 1);
-  const { at: failedAt = 0, error = null } = failed.at(-1) ?? {};
-  const inVain = `tried again, but its last ${counted(failed.length, 'commit')} failed, with ${error ?? 'no response'}`;
-  if (failed.length > 1 && failedAt - hit.at > SILENCE_MS) return ['harm', inVain];
+  const [last, ...failed] = commits.slice(commits.findLastIndex(succeeded) + 1).reverse();
+  if (last === undefined || failed.length === 0 || last.at - hit.at <= SILENCE_MS) return null;
+  return ['harm', `tried again, but its last ${failed.length + 1} commits failed, with ${last.error ?? 'no response'}`];
+}
+
+function courseOf(comparison: Comparison, group: Group, later: ClientRequest[], refusedAt?: number): Fate {
+  const activeAt = later.findLast(isActive)?.at ?? 0;
   // Some clients send heartbeats from a thread of their own, even if the service has stopped reading.
-  const hasDoneAll = commits.length === 0 && behindOf(comparison, group.name, 'attempted') === 0;
+  const hasDoneAll = !later.some(isCommit) && behindOf(comparison, group.name, 'attempted') === 0;
   if (!hasDoneAll || refusedAt === undefined) return afterPause(comparison, group, later, activeAt);
   if (later.some(isJoin)) return ['delay', 'joined again, but did not repeat that commit'];
   const kind = activeAt - refusedAt < NOTICEABLE_MS ? 'doubt' : 'delay';
@@ -106,10 +107,10 @@ function outOfRange({ run, hit, remedy }: Comparison): Evidence[] {
   const fetches = ofStruckClient(run, hit).filter(({ api, at }) => api === 'Fetch' && at >= hit.at);
   const first = fetches.findIndex(({ error }) => error === 'OFFSET_OUT_OF_RANGE');
   if (first === -1) return [];
-  const later = fetches.slice(first + 1).filter(({ broker }) => broker === fetches[first]?.broker);
+  const { at, connection, broker } = fetches[first] as ClientRequest;
+  const later = fetches.slice(first + 1).filter((each) => each.broker === broker);
   if (later.some(({ delivered }) => delivered.length > 0)) return [];
   const text = `After OFFSET_OUT_OF_RANGE, ${nameOf(run.partyOf(hit).client)} never got the messages that retention had left.`;
-  const { at = 0, connection } = fetches[first] ?? {};
   const hasWaited = later.some((each) => each.connection === connection && each.at - at > NOTICEABLE_MS);
   return [{ kind: hasWaited ? 'harm' : 'doubt', text, remedy }];
 }

@@ -1,5 +1,5 @@
 /** Messages that one client wrote twice, or that one reader got more or less often than without the fault. */
-import { isCommit, isTransactional, sum, type Write } from '../traffic.js';
+import { isCommit, isTransactional, sum, textIn, type Write } from '../traffic.js';
 import { counted } from '../words.js';
 import { depthsOf, digestsOf, keyOf, tallyOf, type Account, type Delivery, type Output } from './account.js';
 import { append, capital, nameOf, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
@@ -11,6 +11,7 @@ const GIVE_KEYS =
   'Give each message a key: without one, the client repeats it in another partition, where idempotence cannot help.';
 const EXPECT_AGAIN =
   'Messages can be delivered again, so make the work idempotent, or write the output and the offsets in one transaction.';
+const NAME_MEMBER = "Send the offsets of a transaction with the consumer's current group metadata, to fence zombies.";
 const MISSED = 'It waited long for the rest, so it may have begun at the end of the topic after they were written.';
 const COMMIT_AGAIN =
   'A commit that fails or times out may have taken effect. Call commit again instead of repeating the work, or go on from the committed offsets.';
@@ -24,30 +25,32 @@ export function writtenTwice(comparison: Comparison): Evidence[] {
   });
   // A transactional service rightly handles both copies of a message that another client has written twice.
   const hasOtherCause = counts.some(({ output, count }) => count > 0 && !output.lasting.some(isTransactional));
+  const inside = run.traffic.requests.filter(({ api }) => api === 'TxnOffsetCommit');
+  const fencing = inside.some((request) => textIn(request, 'memberId') === '') ? NAME_MEMBER : undefined;
   return counts.flatMap(({ output, usual, count }): Evidence[] => {
-    const [who, { topic }] = [nameOf(output.client), output];
+    const [who, { topic }, isExact] = [nameOf(output.client), output, output.lasting.some(isTransactional)];
     if (count <= 0) {
       // Messages with a time or a random id differ when they are made again.
       const [all = 0, ...before] = [output.lasting, ...usual].map((writes) => digestsOf(writes).length);
       const text = `${capital(who)} wrote ${counted(all, 'message')} to topic ${topic}, and ${Math.max(...before)} without the fault.`;
       return all > Math.max(...before) ? [{ kind: 'note', text }] : [];
     }
-    const [cause, remedy] = causeOf(comparison, output);
+    const [cause, remedy] = causeOf(comparison, output, inside.length > 0 && isExact ? fencing : EXPECT_AGAIN);
     const text = `${counted(count, 'message', 'was')} written twice to ${topic} by ${who}`;
-    if (output.lasting.some(isTransactional) && (remedy !== undefined || !hasOtherCause))
+    if (isExact && (remedy !== undefined || !hasOtherCause))
       return [{ kind: 'harm', text: `${text}, in transactions that were all committed.`, remedy }];
     return [{ kind: 'duplicates', text: `${text}${cause}.`, remedy }];
   });
 }
 
-/** Looks at the first repetition after the fault. Returns the end of a sentence, and the remedy. */
-function causeOf({ run, hit }: Comparison, { lasting }: Output): [string, string | undefined] {
-  const [latest, pairs] = [new Map<string, Write>(), [] as [Write, Write][]];
-  for (const write of lasting) {
+/** Looks at the first repetition after the fault. Returns the end of a sentence, and the remedy. `again`: for repeated work. */
+function causeOf({ run, hit }: Comparison, { lasting }: Output, again?: string): [string, string | undefined] {
+  const latest = new Map<string, Write>();
+  const pairs = lasting.flatMap((write): [Write, Write][] => {
     const before = write.digests.map((digest) => latest.get(digest)).find(Boolean);
-    if (before !== undefined && write.request.at > hit.at) pairs.push([before, write]);
     for (const digest of write.digests) latest.set(digest, write);
-  }
+    return before !== undefined && write.request.at > hit.at ? [[before, write]] : [];
+  });
   const isOfInstance = hit.ended.length > 0;
   const unanswered = pairs.find(([{ request, error }]) => !isOfInstance && (request.closed || error !== null));
   const [first, second] = unanswered ?? pairs[0] ?? [];
@@ -57,7 +60,7 @@ function causeOf({ run, hit }: Comparison, { lasting }: Output): [string, string
   if (unanswered !== undefined) return afterLostResponse(first, second);
   if (!isOfInstance && hit.group === null) return ['', undefined];
   const isAfterRefusal = between.some((request) => isCommit(request) && request.error !== null);
-  return [isAfterRefusal ? ', after a commit was refused' : ', after its group had been disturbed', EXPECT_AGAIN];
+  return [isAfterRefusal ? ', after a commit was refused' : ', after its group had been disturbed', again];
 }
 
 function afterLostResponse(first: Write, second: Write): [string, string] {
@@ -66,15 +69,16 @@ function afterLostResponse(first: Write, second: Write): [string, string] {
   return [', as a new write of an idempotent producer', LEAVE_RETRIES];
 }
 
-export function ofDeliveries({ run, quiet, earlier, hit }: Comparison): Evidence[] {
+export function ofDeliveries(comparison: Comparison): Evidence[] {
+  const accounts = [comparison.run, comparison.quiet, comparison.earlier];
   // The members of a group are one reader, unless their id also reads the topic for another group, in any run.
   const groups = new Map<string, string | null>();
-  for (const { name, input } of [run, quiet, earlier].flatMap((account) => [...account.groups.values()])) {
+  for (const { name, input } of accounts.flatMap((account) => [...account.groups.values()])) {
     for (const key of new Set([...input.values()].flat().map((each) => `${each.topic} ${keyOf(each)}`)))
       groups.set(key, groups.has(key) && groups.get(key) !== name ? null : name);
   }
   const reads = new Map<string, Map<Account, Delivery[]>>();
-  for (const account of new Set([run, quiet, earlier])) {
+  for (const account of accounts) {
     for (const each of [...account.deliveries.values()].flat()) {
       const group = groups.get(`${each.topic} ${keyOf(each)}`) ?? null;
       const key = JSON.stringify([each.topic, group, group === null ? each.client : '', each.listener]);
@@ -85,7 +89,7 @@ export function ofDeliveries({ run, quiet, earlier, hit }: Comparison): Evidence
   return [...reads].flatMap(([key, runs]): Evidence[] => {
     const [topic, group, client] = JSON.parse(key) as [string, string | null, string];
     const reader = group === null ? nameOf(client) : `group ${group}`;
-    const [[got = 0, ...repeats] = [], ...before] = [run, quiet, earlier].map((each) => depthsOf(runs.get(each)));
+    const [[got = 0, ...repeats] = [], ...before] = accounts.map((each) => depthsOf(runs.get(each)));
     const usual = Math.min(...before.map(([once = 0]) => once));
     // Several readers may share an id. Each then gets every message once, also one that the quiet runs lacked.
     const ofOthers = (Math.max(1, ...before.map(({ length }) => length)) - 1) * Math.max(0, got - usual);
@@ -93,9 +97,14 @@ export function ofDeliveries({ run, quiet, earlier, hit }: Comparison): Evidence
     const again = `${counted(count, 'message', 'was')} delivered again from ${topic} to ${reader}.`;
     if (count > 0) return [{ kind: 'duplicates', text: again, remedy: EXPECT_AGAIN }];
     const text = `${capital(reader)} got ${counted(got, 'message')} from topic ${topic}, and ${usual} without the fault.`;
-    if (got >= usual || (run.sizes.get(topic) ?? 0) < (quiet.sizes.get(topic) ?? 0)) return [];
-    const aliveAt = (group === null ? undefined : run.groups.get(group)?.requests.at(-1)?.at) ?? 0;
-    const waitedMs = aliveAt - Math.max(run.writtenAt.get(topic) ?? Infinity, hit.overAt ?? Infinity);
-    return [waitedMs > SILENCE_MS ? { kind: 'miss', text: `${text} ${MISSED}` } : { kind: 'note', text }];
+    return got < usual ? unread(comparison, topic, group, text) : [];
   });
+}
+
+/** Nothing if the messages were not written either. */
+function unread({ run, quiet, hit }: Comparison, topic: string, group: string | null, text: string): Evidence[] {
+  if ((run.sizes.get(topic) ?? 0) < (quiet.sizes.get(topic) ?? 0)) return [];
+  const aliveAt = (group === null ? undefined : run.groups.get(group)?.requests.at(-1)?.at) ?? 0;
+  const waitedMs = aliveAt - Math.max(run.writtenAt.get(topic) ?? Infinity, hit.overAt ?? Infinity);
+  return [waitedMs > SILENCE_MS ? { kind: 'miss', text: `${text} ${MISSED}` } : { kind: 'note', text }];
 }

@@ -70,8 +70,8 @@ export function createFinishedSources(comparison: Comparison): Sources {
 
 /** A finding for each client that, in both quiet runs, writes although all its input is already committed. */
 export function earlyCommits(quiet: readonly [Account, Account], service: string | null): Finding[] {
-  const [first, second] = quiet.map((account) => earlyCommitsIn(account, service)) as [Finding[], Finding[]];
-  return second.filter(({ message }) => first.some((finding) => finding.message === message));
+  const before = new Set(earlyCommitsIn(quiet[0], service).map(({ message }) => message));
+  return earlyCommitsIn(quiet[1], service).filter(({ message }) => before.has(message));
 }
 
 /** With two groups of one id at work, the record does not show whose message a write comes from. */

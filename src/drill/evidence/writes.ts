@@ -27,15 +27,15 @@ interface Case {
   readonly comparison: Comparison;
   readonly key: string;
   readonly output: Output;
-  /** How often each message is in the log, and how often it was in both quiet runs, but at least once. */
+  /** How often each message is in the log. */
   readonly stored: ReadonlyMap<string, number>;
-  readonly usualOf: (digest: string) => number;
+  /** The log has it less often than both quiet runs had. Tests often send the same message many times. */
+  readonly isShort: (digest: string) => boolean;
   /** The messages in the log without new duplicates, and the same for each quiet run. */
   readonly size: number;
   readonly sizes: readonly number[];
   readonly sourcesOf: Sources;
-  /** When the last transaction of each id ended. */
-  readonly endedAt: ReadonlyMap<string, number>;
+  readonly isAborted: (write: Write) => boolean;
   /** Such as "of client shop to topic orders". */
   readonly whose: string;
 }
@@ -44,6 +44,9 @@ export function ofWrites(comparison: Comparison): Evidence[] {
   const { run, quiet, earlier } = comparison;
   const ends = run.traffic.requests.filter(({ api }) => api === 'EndTxn' || api === 'InitProducerId');
   const endedAt = new Map(ends.map((end) => [textIn(end, 'transactionalId'), end.at]));
+  // The last commit of a run may be missing from the record, since the test can end before its response.
+  const isAborted = ({ request }: Write): boolean =>
+    !run.isCommitted(request) && request.at <= (endedAt.get(textIn(request, 'transactionalId')) ?? 0);
   const sourcesOf = createFinishedSources(comparison);
   return [...new Map([...quiet.outputs, ...run.outputs])].flatMap(([key, known]) => {
     const output = run.outputs.get(key) ?? { ...known, attempts: [], lasting: [] };
@@ -55,8 +58,9 @@ export function ofWrites(comparison: Comparison): Evidence[] {
     const [size = 0, ...sizes] = [stored, ...before].map((tally) =>
       sum([...tally].map(([digest, count]) => Math.min(count, usualOf(digest)))),
     );
+    const isShort = (digest: string): boolean => (stored.get(digest) ?? 0) < usualOf(digest);
     const whose = `of ${nameOf(output.client)} to topic ${output.topic}`;
-    const own = { comparison, key, output, stored, usualOf, size, sizes, sourcesOf, endedAt, whose };
+    const own = { comparison, key, output, stored, isShort, size, sizes, sourcesOf, isAborted, whose };
     const gaps = [...lost(own), ...unwritten(own)];
     return [...(gaps.length > 0 ? gaps : [...shortfall(own), ...late(own)]), ...overtaken(own)];
   });
@@ -71,17 +75,12 @@ function acksOf({ request }: Write): unknown {
   return request.request['acks'];
 }
 
-/** Whether the log has the message less often than it should. Tests often send the same one many times. */
-function isShort({ stored, usualOf }: Case, digest: string): boolean {
-  return (stored.get(digest) ?? 0) < usualOf(digest);
-}
-
 function lost(own: Case): Evidence[] {
   const { hit } = own.comparison;
   const isTaken = (write: Write): boolean =>
     acksOf(write) === 0 || (acksOf(write) === 1 && write.error === null && !write.request.closed);
   const writes = own.output.attempts.filter((write) => isDiscarded(write, hit) && isTaken(write));
-  const [{ length }, [first]] = [digestsOf(writes).filter((digest) => isShort(own, digest)), writes];
+  const [{ length }, [first]] = [digestsOf(writes).filter(own.isShort), writes];
   if (length === 0 || first === undefined) return [];
   const fact = `Writes ${own.whose}: ${counted(length, 'message', 'was')}`;
   // Other writes than the one that was held may have reached a follower before the links were cut.
@@ -94,16 +93,12 @@ function lost(own: Case): Evidence[] {
 
 /** Messages that were refused or aborted, and are not in the log. If the topic has enough others, they were made anew. */
 function unwritten(own: Case): Evidence[] {
-  const { output, comparison, stored, size, sizes, endedAt } = own;
-  const { hit, run } = comparison;
+  const [{ output, stored, size, sizes, isAborted }, { hit, remedy = REWIND }] = [own, own.comparison];
   const isFailed = ({ request, error, offset }: Write): boolean =>
     (request.at >= hit.at || request.fault === hit.faultId) &&
     offset === null &&
-    (error !== null || request.closed || request.request['acks'] === 0);
+    (error !== null || (hit.ended.length === 0 && (request.closed || request.request['acks'] === 0)));
   const isOpen = (write: Write): boolean => write.digests.some((digest) => !stored.has(digest));
-  // The last commit of a run may be missing from the record, since the test can end before its response.
-  const isAborted = ({ request }: Write): boolean =>
-    !run.isCommitted(request) && request.at <= (endedAt.get(textIn(request, 'transactionalId')) ?? 0);
   const aborted = output.attempts.filter((write) => write.offset !== null && isAborted(write) && isOpen(write));
   const writes = aborted.length > 0 ? aborted : output.attempts.filter(isFailed).filter(isOpen);
   const [first] = writes;
@@ -112,9 +107,10 @@ function unwritten(own: Case): Evidence[] {
   if (aborted.length > 0) {
     const fact = `${messages} in a transaction that was not committed`;
     const open: Evidence = { kind: 'doubt', text: `${fact}. The record ends before they were written again.` };
-    return [givenUp(own, writes, `${fact},`, REWIND) ?? open];
+    return [givenUp(own, writes, `${fact},`, remedy) ?? open];
   }
-  if (acksOf(first) !== 0) return [afterRefusal(own, writes, `${messages} refused`)];
+  const how = first.error === null ? 'left unanswered' : 'refused';
+  if (acksOf(first) !== 0) return [afterRefusal(own, writes, `${messages} ${how}`)];
   const text = `${messages} refused and never sent again: with acks=0 the client gets no response.`;
   return [{ kind: 'harm', text, remedy: USE_ACKS }];
 }
@@ -174,8 +170,7 @@ function detourOf({ comparison: { run, quiet }, output }: Case, since: number): 
 
 /** A new message has followed the last attempt of an absent one into its partition, and is not that one made anew. */
 function hasMovedOn(own: Case, writes: readonly Write[]): boolean {
-  const { output, size, sizes, comparison, key } = own;
-  const absent = absentIn(writes, own);
+  const [{ output, size, sizes, comparison, key }, absent] = [own, absentIn(writes, own)];
   const usual = tallyOf(comparison.quiet.outputs.get(key)?.lasting);
   if (![...absent].every((digest) => usual.has(digest)) && size + absent.size < Math.min(...sizes)) return false;
   const byDigest = (all: readonly Write[]): Map<string, Write> =>
@@ -190,8 +185,7 @@ function hasMovedOn(own: Case, writes: readonly Write[]): boolean {
 
 /** Fewer messages than in the quiet runs, of which the brokers have refused none. */
 function shortfall(own: Case): Evidence[] {
-  const { comparison, key, output, size, sizes } = own;
-  const { run, hit, remedy = COMMIT_LATER } = comparison;
+  const [{ key, output, size, sizes }, { run, hit, remedy = COMMIT_LATER }] = [own, own.comparison];
   if (size >= Math.min(...sizes)) return [];
   const fact = `${capital(nameOf(output.client))} wrote ${counted(size, 'message')} to topic ${output.topic}, and ${Math.min(...sizes)} without the fault`;
   const { done, isSure } = own.sourcesOf(key);
@@ -208,7 +202,7 @@ function shortfall(own: Case): Evidence[] {
 function late(own: Case): Evidence[] {
   const [{ output, whose }, { hit }] = [own, own.comparison];
   const digest = output.attempts.find(({ request }) => request.fault === hit.faultId)?.digests[0];
-  if (digest === undefined || isShort(own, digest)) return [];
+  if (digest === undefined || own.isShort(digest)) return [];
   const later = output.attempts.filter((write) => write.request.at >= hit.at && !isDiscarded(write, hit));
   const accepted = later.find(({ digests, error, request }) => digests.includes(digest) && !error && !request.closed);
   const lateMs = (accepted?.request.answeredAt ?? 0) - hit.at;
