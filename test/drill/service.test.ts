@@ -49,6 +49,11 @@ test.after(() => rmSync(folder, { recursive: true }));
 
 const CLUSTER = ['--brokers', '1', '--topic', 'in:1', '--topic', 'out:1', '--timeout', '2m'];
 const TEST = ['--', process.execPath, script, 'test'];
+/** It prints its address, and begins with a reset, as a launcher does. */
+const AFTER_RESET = [
+  ...['--', 'sh', '-c', 'echo $KAFKA_BOOTSTRAP_SERVERS; ("$0" "$1" baseline && "$0" "$1" reset) >&2 && "$0" "$2" test'],
+  ...[process.execPath, mainFile, script],
+];
 /** `second`: code with which a second instance begins. */
 const service = (second = ''): string[] => ['--service', `"${process.execPath}" "${script}" service '${second}'`];
 
@@ -61,13 +66,8 @@ async function instances(): Promise<string[]> {
 test('run gives it a listener with the same login, starts it afresh after a reset, and ends it', async () => {
   const users = join(folder, 'users');
   writeFileSync(users, 'ann:her-secret\n', { mode: 0o600 });
-  const words = [
-    'sh',
-    '-c',
-    'echo $KAFKA_BOOTSTRAP_SERVERS; ("$0" "$1" baseline && "$0" "$1" reset) >&2 && "$0" "$2" test',
-  ];
   const { exitCode, stdout, stderr } = await runCommand(
-    ['run', ...CLUSTER, '--sasl-users', users, ...service(), '--', ...words, process.execPath, mainFile, script],
+    ['run', ...CLUSTER, '--sasl-users', users, ...service(), ...AFTER_RESET],
     { SASL: '1' },
   );
   assert.is(exitCode, 0, stderr);
@@ -79,7 +79,13 @@ test('run gives it a listener with the same login, starts it afresh after a rese
 test('a drill disturbs only the service, restarts it after a crash, and says why it cannot run twice', async () => {
   const second = 'throw new Error("locked, password=her-secret")';
   const flags = ['-o', 'json', '--only', 'write-denied,service-doubled'];
-  const { exitCode, stdout, stderr } = await runCommand(['drill', ...CLUSTER, ...service(second), ...flags, ...TEST]);
+  const { exitCode, stdout, stderr } = await runCommand([
+    'drill',
+    ...CLUSTER,
+    ...service(second),
+    ...flags,
+    ...AFTER_RESET,
+  ]);
   assert.is(exitCode, 0, stdout + stderr);
   const [denied, doubled, ...others] = (JSON.parse(stdout) as DrillReport).results;
   assert.equal(

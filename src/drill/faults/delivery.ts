@@ -24,7 +24,11 @@ export async function whilePaused(scene: Scene, act: (groups: string[]) => Promi
   const pause = await (pausing ??= pauseAfterFirst(scene, request));
   handle.end();
   try {
-    const paused = await pause.fired(scene.wait);
+    const paused = await pause.fired(scene.wait).catch((error: unknown) => {
+      if (scene.wait.signal.aborted || pause.left > 0) throw error;
+    });
+    // A service fetches before the test begins, and a reset by the test ends the pause.
+    if (paused === undefined) return await whilePaused(scene, act);
     const groups = await groupsOf(scene, request);
     scene.mark({ request: { ...paused, subject: request.subject }, handle: pause }, groups[0] ?? null);
     await scene.sleep(HANDING_MS);

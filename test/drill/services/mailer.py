@@ -11,7 +11,7 @@ KAFKA = {"bootstrap.servers": os.environ["KAFKA_BOOTSTRAP_SERVERS"]}
 GROUP = {"group.id": "receipts", "auto.offset.reset": "earliest", "enable.auto.commit": False}
 
 consumer = Consumer({**KAFKA, **GROUP, "heartbeat.interval.ms": 200, "fetch.wait.max.ms": 100})
-producer = Producer({**KAFKA, "enable.idempotence": True, "linger.ms": 500})
+producer = Producer({**KAFKA, "enable.idempotence": True, "linger.ms": 5000})
 # By partition: the offset from which its state is valid, and how many orders this instance has seen.
 boundaries, counts = {}, {}
 signals = []
