@@ -11,10 +11,10 @@ import type { Caught, Scene, Sprung, Stage, Trap } from './fault.js';
 import { createMeter, thresholdOf, type Moment } from './moments.js';
 import { labelOf } from './names.js';
 import { labellerFor, type Namings, type Step } from './plan.js';
-import type { Owns } from './service.js';
+import type { Owns, Service } from './service.js';
 import type { Spot, Visit } from './sites.js';
 import { sleep } from './sleep.js';
-import type { Supervisor } from './supervisor.js';
+import { Supervisor } from './supervisor.js';
 import type { TopicWatch } from './topic-watch.js';
 import type { Hit } from './traffic.js';
 
@@ -49,14 +49,9 @@ export class Injection implements Scene {
   #onNewTopic: (name: string, partitions: number) => void = () => undefined;
   #onArmed: () => void = () => undefined;
 
-  constructor(
-    { cluster, store, record }: Stage,
-    topics: TopicWatch,
-    assignment: Assignment,
-    supervisor: Supervisor | null,
-  ) {
-    this.#supervisor = supervisor;
-    this.owns = supervisor?.owns ?? null;
+  constructor({ cluster, store, record }: Stage, topics: TopicWatch, assignment: Assignment, service: Service | null) {
+    this.#supervisor = service && new Supervisor({ cluster, store, record }, service);
+    this.owns = service?.owns ?? null;
     this.cluster = cluster;
     this.store = store;
     this.record = record;
@@ -78,9 +73,10 @@ export class Injection implements Scene {
   }
 
   /** What has come of the fault so far. */
-  outcome(): { hit: Hit | null; trouble: string | null } {
-    if (this.unmet !== null) return { hit: null, trouble: this.unmet };
-    return { hit: this.hit && { ...this.hit, ended: [...(this.#supervisor?.ended ?? [])] }, trouble: this.trouble };
+  outcome(): { hit: Hit | null; trouble: string | null; remarks: string[] } {
+    const { ended = [], remarks = [] } = this.#supervisor ?? {};
+    const hit = this.unmet === null && this.hit !== null ? { ...this.hit, ended: [...ended] } : null;
+    return { hit, trouble: this.unmet ?? this.trouble, remarks: [...remarks] };
   }
 
   /** Resolves once the test may start. */

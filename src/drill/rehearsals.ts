@@ -10,7 +10,6 @@ import { Injection, type Assignment } from './injection.js';
 import { idOfStep } from './schedule.js';
 import type { Service } from './service.js';
 import { sleep } from './sleep.js';
-import { Supervisor } from './supervisor.js';
 import { TopicWatch } from './topic-watch.js';
 import { hasOpenTransaction, isCompacted, lastProgressAt, type Traffic } from './traffic.js';
 import type { Trial } from './verdict.js';
@@ -90,8 +89,8 @@ export class Rehearsals {
     const stage = { cluster, store: cluster.store(), record: await cluster.recordRequests() };
     const watch = new TopicWatch(stage.store, this.#topics);
     const run = rig.prepare(assignment === null ? 'quiet' : idOfStep(assignment.step));
-    const supervisor = assignment && run.service && new Supervisor(stage, run.service);
-    const injection = assignment && new Injection(stage, watch, assignment, supervisor);
+    const injection = assignment && new Injection(stage, watch, assignment, run.service);
+    const finish = (): Promise<unknown> => Promise.all([injection?.end(), run.service?.stop()]);
     try {
       await injection?.begin();
       this.#checkGoesOn();
@@ -99,23 +98,19 @@ export class Rehearsals {
         untilOverdue(stage, injection, { ...limits, clock: this.#clock }, ended);
       const { end, output, outputFile, ...times } = await this.#test(run, overdue);
       // The fault's last steps may still be under way, but they have come too late.
-      const outcome = injection?.outcome() ?? { hit: null, trouble: null };
-      const [remarks, findings] = [[...(supervisor?.remarks ?? [])], cluster.findings()];
-      const problem: unknown = run.service?.failure.reason;
-      await Promise.all([injection?.end(), run.service?.stop()]);
+      const outcome = injection?.outcome() ?? { hit: null, trouble: null, remarks: [] };
+      const findings = cluster.findings();
+      await finish();
       this.#checkGoesOn();
-      if (typeof problem === 'string') {
-        if (assignment === null) throw invalid(problem, { output, outputFile });
-        remarks.push(`T${problem.slice(1)}.`);
-      }
+      if (injection === null) run.service?.check((problem) => invalid(problem, { output, outputFile }));
       const requests = await this.#requestsUntil(times.endedAt, stage);
       const keys = await keysIn(cluster, assignment === null ? watch.topics.filter(isCompacted) : []);
       const traffic = { requests, isCut: stage.record.isCut, topics: watch.topics, keys, ...times };
       // A test that breaks may leave clients behind. They do not find the next cluster.
       this.#isReusable = end === 'passed';
-      return { end, output, outputFile, traffic, findings, remarks, ...outcome };
+      return { end, output, outputFile, traffic, findings, ...outcome };
     } finally {
-      await Promise.all([injection?.end(), run.service?.stop()]);
+      await finish();
       await Promise.allSettled([stage.record.stop(), stage.store.close()]);
     }
   }

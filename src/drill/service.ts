@@ -76,6 +76,11 @@ export class Service {
     return this.#failure.signal;
   }
 
+  /** Throws if it has failed. */
+  check(errorOf: (problem: string) => Error): void {
+    if (this.failure.aborted) throw errorOf(String(this.failure.reason));
+  }
+
   /** Starts the first instance. Resolves with whether it has become ready. */
   async begin(given?: AbortSignal): Promise<boolean> {
     const { connectTimeoutMs, addressAdvice } = this.#setting;
@@ -147,7 +152,7 @@ export class Service {
     const store = cluster.store();
     const seen = new Set<string>();
     try {
-      for (let activeAt = Date.now(), hasFetched = false; ; await sleep(POLL_INTERVAL_MS, signal)) {
+      for (let activeAt = Date.now(), hasFetched = false; ;) {
         const [all, groups] = await Promise.all([cluster.clients(), store.groups.list()]);
         const clients = all.filter(
           (each) =>
@@ -160,6 +165,7 @@ export class Service {
           activeAt = Date.now();
         const readyAt = Math.min(deadline, activeAt + SETTLING_MS[hasFetched ? 'fetching' : 'other']);
         if (Date.now() >= (clients.length > 0 ? readyAt : deadline)) return clients.length > 0;
+        await sleep(POLL_INTERVAL_MS, signal);
       }
     } finally {
       await store.close();

@@ -23,6 +23,7 @@ export class Supervisor {
     this.service = service;
     this.#stage = stage;
     this.owns = service.owns;
+    service.failure.addEventListener('abort', () => this.remarks.push('The service did not connect to the brokers.'));
     service.onExit = (instance, how, isNeeded) => {
       const isRestarted = isNeeded && (this.#crashes += 1) <= MAX_RESTARTS;
       const then = isRestarted ? 'was restarted' : `stayed down, after ${MAX_RESTARTS} restarts`;

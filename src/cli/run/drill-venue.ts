@@ -95,19 +95,22 @@ function runOf(
   };
   const connectTimeoutMs = request.cluster.timeoutMs;
   const service = serviceOf(request, served, { ...setting, hide, connectTimeoutMs, write: sinkOf('service') });
+  const isUnclear = id === 'quiet' && setting.hasFixedAddress && request.options.client === undefined;
+  const runTest = async (given: AbortSignal): ReturnType<typeof runCommand> => {
+    const run = (signal: AbortSignal): ReturnType<typeof runCommand> =>
+      runCommand(request.words, setting.environment, signal, () => sinkOf('test'));
+    if (service === null) return run(given);
+    const signal = AbortSignal.any([given, service.failure]);
+    if (await service.begin(given)) return isUnclear ? withoutOtherClients(served, () => run(signal)) : run(signal);
+    const at = Date.now();
+    // Its last line may lack a line break until then.
+    await service.stop();
+    return { hasPassed: false, at };
+  };
   return {
     service,
-    async test(given) {
-      const signal = service === null ? given : AbortSignal.any([given, service.failure]);
-      const run = (): ReturnType<typeof runCommand> =>
-        runCommand(request.words, setting.environment, signal, () => sinkOf('test'));
-      const isUnclear = service !== null && setting.hasFixedAddress && request.options.client === undefined;
-      const isReady = (await service?.begin(given)) ?? true;
-      // Its last line may lack a line break until then.
-      if (!isReady) await service?.stop();
-      const end = !isReady
-        ? { hasPassed: false, at: Date.now() }
-        : await (isUnclear && id === 'quiet' ? withoutOtherClients(served, run) : run());
+    async test(signal) {
+      const end = await runTest(signal);
       const parts = [texts.service, texts.test];
       const isNeeded = folder.isKept || (!end.hasPassed && !parts.every(isWhole));
       const excerpts = parts.map((text) => excerptOf(text, 'end')).filter((text) => text !== '');

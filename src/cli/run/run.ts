@@ -13,7 +13,7 @@ import { beginTrace } from './run-trace.js';
 import { serviceOf } from './service-command.js';
 import { relaySignals } from './signal-relay.js';
 import type { Terminal } from '../output/terminal.js';
-import { startGiven } from '../launch/lender.js';
+import { startGiven, type GivenCluster } from '../launch/lender.js';
 
 const CHECK_INTERVAL_MS = 1_000;
 /** Many suites skip their Kafka tests when they find no broker. Other commands need only the HTTP service. */
@@ -25,17 +25,7 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
   const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor)) || process.platform === 'win32';
   const finished = new AbortController();
   const trace = await beginTrace(request, terminal, finished.signal);
-  const whyAlone = request.service === null ? null : 'the service uses only one';
-  const served = await startGiven({ ...request, onStart: trace.watch }, terminal, whyAlone);
-  const environment = { ...terminal.environment, ...served.variables };
-  const write = (lines: string): void => void terminal.stderr.write(lines);
-  const service = serviceOf(request, served, {
-    environment,
-    write,
-    owns: () => true,
-    hide: String,
-    connectTimeoutMs: request.cluster.timeoutMs,
-  });
+  const { served, environment, service } = await startBeside({ ...request, onStart: trace.watch }, terminal);
   let end: ChildEnd;
   let hasDied: boolean;
   try {
@@ -69,8 +59,20 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
   return hasDied ? ExitCode.failure : end.exitCode;
 }
 
+/** Starts the cluster. The service is only prepared. */
+async function startBeside(
+  request: Parameters<typeof startGiven>[0] & RunRequest,
+  terminal: Terminal,
+): Promise<{ served: GivenCluster; environment: NodeJS.ProcessEnv; service: Service | null }> {
+  const served = await startGiven(request, terminal, request.service === null ? null : 'the service uses only one');
+  const environment = { ...terminal.environment, ...served.variables };
+  const write = (lines: string): void => void terminal.stderr.write(lines);
+  const setting = { environment, write, owns: () => true, hide: String, connectTimeoutMs: request.cluster.timeoutMs };
+  return { served, environment, service: serviceOf(request, served, setting) };
+}
+
 function checkService(service: Service | null): void {
-  if (service?.failure.aborted === true) throw new CommandError(String(service.failure.reason), ExitCode.failure);
+  service?.check((problem) => new CommandError(problem, ExitCode.failure));
 }
 
 /** Its clients would otherwise go on trying for minutes, or for ever. */

@@ -28,7 +28,10 @@ export async function whilePaused(scene: Scene, act: (groups: string[]) => Promi
       if (scene.wait.signal.aborted || pause.left > 0) throw error;
     });
     // A service fetches before the test begins, and a reset by the test ends the pause.
-    if (paused === undefined) return await whilePaused(scene, act);
+    if (paused === undefined) {
+      await whilePaused(scene, act);
+      return;
+    }
     const groups = await groupsOf(scene, request);
     scene.mark({ request: { ...paused, subject: request.subject }, handle: pause }, groups[0] ?? null);
     await scene.sleep(HANDING_MS);

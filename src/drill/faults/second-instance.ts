@@ -16,7 +16,7 @@ export interface Arrival {
   /** The requests that may come before its first one to the group, and that `admit` must see too. */
   readonly api?: readonly string[];
   /** Is called while such a request, or its first one to the group, waits. Resolves with why it must not come in. */
-  admit(request: CaughtRequest): Promise<string | null>;
+  admit(request: CaughtRequest): string | null | Promise<null>;
 }
 
 /** Resolves with the time at which it had joined the group or crashed in the attempt, or with null if the fault is void. */

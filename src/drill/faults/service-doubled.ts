@@ -29,7 +29,7 @@ export const serviceDoubled: Fault = {
       const known = new Set((await scene.supervisor.requests()).flatMap(identitiesOf));
       await joinSecond(scene, group, {
         api: ['InitProducerId'],
-        async admit(request) {
+        admit(request) {
           const same = identitiesOf(request).find((each) => known.has(each));
           return same === undefined ? null : `both instances have the ${same}; CONCLAVE_INSTANCE can tell them apart`;
         },
