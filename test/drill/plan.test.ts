@@ -66,6 +66,27 @@ test('clients and faults can be chosen and skipped', () => {
   assert.equal(idsOf(plan(both, { only: ['write-denied'], skip: ['*:billing'] })), ['write-denied:test:bills']);
 });
 
+test('with a service, only its requests are places, and service-killed names three faults', () => {
+  const own = QUIET.requests.map((each) => ({ ...each, listener: 'OWN' }));
+  const quiet = twice(traffic([write(0, 'xy', { topic: 'orders', offset: 0 }), ...own]));
+  const ids = (given: Parameters<typeof plan>[1]): string[] =>
+    idsOf(plan(quiet, { ...given, owns: ({ listener }) => listener === 'OWN' }));
+  assert.equal(ids({ only: ['ack-lost'] }), ['ack-lost:billing:bills']);
+  assert.equal(ids({ only: ['service-killed'] }), [
+    'service-killed-after-delivery:billing:orders',
+    'service-killed-before-commit:billing:g',
+    'service-killed-after-commit:billing:g',
+  ]);
+  assert.equal(
+    ids({ skip: ['service-killed'] }).filter((id) => id.startsWith('service')),
+    ['stopped', 'doubled', 'frozen'].map((name) => `service-${name}:billing:orders`),
+  );
+  assert.equal(ids({ only: ['service-stopped'], isAll: true }), [
+    'service-stopped:billing:orders',
+    'service-stopped:billing:orders@last',
+  ]);
+});
+
 test('a drill that would check nothing is refused', () => {
   assert.throws(
     () => plan(twice(QUIET), { clients: ['biling'] }),

@@ -2,6 +2,7 @@
 import { FAULTS } from '../../src/drill/faults/list.js';
 import { idOf, readChoice } from '../../src/drill/places.js';
 import { planDrill, type Plan, type QuietRuns } from '../../src/drill/plan.js';
+import type { Owns } from '../../src/drill/service.js';
 import type { Traffic } from '../../src/drill/traffic.js';
 import { defaultTopicConfig, type ClientRequest } from '../../src/index.js';
 
@@ -54,13 +55,13 @@ export const QUIET = traffic([
 
 export function plan(
   quiet: QuietRuns,
-  given: { clients?: string[]; only?: string[]; skip?: string[]; isAll?: boolean } = {},
+  given: { clients?: string[]; only?: string[]; skip?: string[]; isAll?: boolean; owns?: Owns } = {},
   brokers = 3,
 ): Plan {
-  const { clients = [], only = [], skip = [], isAll = false } = given;
+  const { clients = [], only = [], skip = [], isAll = false, owns } = given;
   const names = FAULTS.map(({ name }) => name);
   const choices = (texts: string[]): ReturnType<typeof readChoice>[] => texts.map((text) => readChoice(text, names));
-  return planDrill(FAULTS, quiet, { clients, only: choices(only), skip: choices(skip), isAll }, brokers);
+  return planDrill(FAULTS, quiet, { clients, only: choices(only), skip: choices(skip), isAll, owns }, brokers);
 }
 
 export function idsOf({ steps }: Plan): string[] {

@@ -26,7 +26,8 @@ export const coordinatorMoved: Fault = {
     await scene.strike({
       async hold({ subject: group, clientId }) {
         const broker = await moveBetweenRequests(scene, group);
-        await beginLoading(scene, { broker, group, ...(clientId !== null && { clientId }) });
+        const client = scene.owns === null ? clientId !== null && { clientId } : { when: scene.owns };
+        await beginLoading(scene, { broker, group, ...client });
       },
     });
   },
