@@ -50,7 +50,7 @@ export class Injection implements Scene {
   #onArmed: () => void = () => undefined;
 
   constructor({ cluster, store, record }: Stage, topics: TopicWatch, assignment: Assignment, service: Service | null) {
-    this.#supervisor = service && new Supervisor({ cluster, store, record }, service);
+    this.#supervisor = service && new Supervisor(cluster, record, service);
     this.owns = service?.owns ?? null;
     this.cluster = cluster;
     this.store = store;

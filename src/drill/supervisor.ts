@@ -1,7 +1,8 @@
 /** Does to the service, in a run with a fault, what an orchestrator does in production: ends instances, and replaces them. */
 import type { ClientRequest } from '../broker/host-messages.js';
+import type { Cluster } from '../cluster/cluster.js';
+import type { RequestRecord } from '../cluster/faults/disturbed-requests.js';
 import { Date } from '../real-time.js';
-import type { Stage } from './fault.js';
 import type { Instance, Owns, Service } from './service.js';
 import { textIn, type Hit } from './traffic.js';
 import { seconds } from './words.js';
@@ -16,12 +17,14 @@ export class Supervisor {
   /** What the service did by itself, one sentence each. */
   readonly remarks: string[] = [];
   readonly owns: Owns;
-  readonly #stage: Stage;
+  readonly #cluster: Cluster;
+  readonly #record: RequestRecord;
   #crashes = 0;
 
-  constructor(stage: Stage, service: Service) {
+  constructor(cluster: Cluster, record: RequestRecord, service: Service) {
     this.service = service;
-    this.#stage = stage;
+    this.#cluster = cluster;
+    this.#record = record;
     this.owns = service.owns;
     service.failure.addEventListener('abort', () => this.remarks.push('The service did not connect to the brokers.'));
     service.onExit = (instance, how, isNeeded) => {
@@ -76,21 +79,19 @@ export class Supervisor {
     const claims = (await this.#attributed()).filter(({ request }) => request.api === 'InitProducerId');
     const owners = new Map(claims.map(({ request, owner }) => [textIn(request, 'transactionalId'), owner]));
     const ids = [...owners].filter(([id, owner]) => id !== '' && owner === instance);
-    await Promise.allSettled(ids.map(([id]) => this.#stage.cluster.expireTransaction(id)));
+    await Promise.allSettled(ids.map(([id]) => this.#cluster.expireTransaction(id)));
   }
 
   /** Removes the members that it was the first to name from their groups. Some have left already. */
   async evict(instance: Instance): Promise<void> {
     const first = new Map((await this.#attributed()).reverse().map((each) => [memberOf(each.request), each]));
     const own = [...first].filter(([id, { owner }]) => id !== '' && owner === instance);
-    await Promise.allSettled(
-      own.map(([id, { request }]) => this.#stage.cluster.evictMember(textIn(request, 'groupId'), id)),
-    );
+    await Promise.allSettled(own.map(([id, { request }]) => this.#cluster.evictMember(textIn(request, 'groupId'), id)));
   }
 
   /** Those of all instances. */
   async requests(): Promise<ClientRequest[]> {
-    return (await this.#stage.record.requests()).filter(this.owns);
+    return (await this.#record.requests()).filter(this.owns);
   }
 
   /** A connection is taken to belong to the instance that was the newest at its first request. */

@@ -4,7 +4,7 @@ import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import { ClusterError } from '../../errors.js';
 import { writeSubscription } from '../../metadata/groups/consumer-data.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
-import { subscriptionOf } from '../../metadata/groups/readers.js';
+import { readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import { GUEST_CLIENT_ID } from '../../metadata/groups/rebalance-causes.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import type { Wait } from '../../store/options.js';
@@ -107,6 +107,11 @@ function addGuest(guests: string[]): string {
 
 function isStable({ state }: GroupDescription): boolean {
   return state === 'Stable';
+}
+
+/** A cooperative group is also stable between two rounds, while the partitions that move have no reader. */
+export function hasSettled(group: GroupDescription, earlier: GroupDescription | undefined): boolean {
+  return isStable(group) && readersOf(group).size >= (earlier === undefined ? 0 : readersOf(earlier).size);
 }
 
 /** Null: the group has lost all its members. */

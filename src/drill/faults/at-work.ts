@@ -1,5 +1,5 @@
 /** What the faults of the service share: the moment in which it is at work on a delivery, and the wait for a successor. */
-import { readersOf } from '../../metadata/groups/readers.js';
+import { hasSettled } from '../../cluster/faults/group-faults.js';
 import { Date } from '../../real-time.js';
 import type { Scene } from '../fault.js';
 import { createMeter, laterMomentsAt, thresholdOf, type Moment } from '../moments.js';
@@ -83,10 +83,10 @@ export async function markWork(scene: Scene, { delivery: { request, subject }, f
 export async function expectMember(scene: Scene, groupId: string): Promise<() => Promise<number>> {
   const { groups } = scene.store;
   const before = await groups.describe(groupId);
-  const [known, partitions] = [before?.members.map(({ memberId }) => memberId), before ? readersOf(before).size : 0];
+  const known = before?.members.map(({ memberId }) => memberId);
   const hasJoined = async (): Promise<boolean> => {
     const group = await groups.describe(groupId);
-    if (group?.state !== 'Stable' || readersOf(group).size < partitions) return false;
+    if (group === undefined || !hasSettled(group, before)) return false;
     const added = group.members.map(({ memberId }) => memberId).filter((id) => known?.includes(id) !== true);
     const requests = added.length === 0 ? [] : await scene.supervisor.requests();
     return requests.some((each) => textIn(each, 'groupId') === groupId && added.includes(memberOf(each)));
