@@ -85,11 +85,6 @@ export function isLeave({ api, request }: ClientRequest): boolean {
   return api === 'LeaveGroup' || (api === 'ConsumerGroupHeartbeat' && Number(request['memberEpoch']) < 0);
 }
 
-/** The requests to the disturbed group after the hit, also those of a member that has returned under another id. */
-export function laterInGroup({ requests, hit }: Aftermath): ClientRequest[] {
-  return requests.filter((request) => request.at >= hit.at && textIn(request, 'groupId') === hit.group);
-}
-
 /** The writes that consumers with `read_committed` get, with a repetition of an idempotent producer only once. */
 export function lastingWrites(traffic: Traffic & { readonly hit?: Hit }): Write[] {
   const isCommitted = committedRequests(traffic.requests);

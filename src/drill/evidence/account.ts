@@ -8,7 +8,6 @@ import { labellerFor, type Namings } from '../plan.js';
 import { WRITES } from '../sites.js';
 import { committedRequests, isLeave, isSignOfLife, lastingWrites, textIn, writesOf } from '../traffic.js';
 import type { Hit, Traffic, Write } from '../traffic.js';
-import { add, append } from './comparison.js';
 import { createLocator, type Locate } from './positions.js';
 
 /** Clients with one id are still two if they use different listeners. */
@@ -160,4 +159,15 @@ export function depthsOf(deliveries: readonly Delivery[] = []): number[] {
     depths[level] = (depths[level] ?? 0) - change * position;
   }
   return depths.filter(Boolean);
+}
+
+export function add<Key>(counts: Map<Key, number>, key: Key, count: number): void {
+  counts.set(key, (counts.get(key) ?? 0) + count);
+}
+
+/** Adds to the list under a key. */
+export function append<Key, Value>(lists: Map<Key, Value[]>, key: Key, value: Value): void {
+  const list = lists.get(key);
+  if (list === undefined) lists.set(key, [value]);
+  else list.push(value);
 }

@@ -4,7 +4,6 @@
  */
 import type { ClientRequest, NamedPartition } from '../../broker/host-messages.js';
 import { isTransactional, type Write } from '../traffic.js';
-import { append } from './comparison.js';
 
 /** `log` stands for one life of one partition. `position`: how many of its messages come before the offset. */
 export type Locate = (where: NamedPartition, offset: number, at: number) => { log: number; position: number };
@@ -12,7 +11,8 @@ export type Locate = (where: NamedPartition, offset: number, at: number) => { lo
 export function createLocator(requests: readonly ClientRequest[], lasting: readonly Write[]): Locate {
   const nameOf = ({ topic, partition }: NamedPartition): string => `${topic} ${partition}`;
   const births = new Map<string, number[]>();
-  for (const write of lasting) if (write.offset === 0) append(births, nameOf(write), write.request.at);
+  for (const write of lasting.filter(({ offset }) => offset === 0))
+    births.set(nameOf(write), [...(births.get(nameOf(write)) ?? []), write.request.at]);
   const logs = new Map<string, { log: number; start: number; runs: [offset: number, count: number, sum: number][] }>();
   const logOf = (where: NamedPartition, at: number, offset = Infinity): NonNullable<ReturnType<typeof logs.get>> => {
     const life = lastUpTo(births.get(nameOf(where)) ?? [], (bornAt) => bornAt <= at);

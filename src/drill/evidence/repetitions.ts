@@ -1,8 +1,8 @@
 /** Messages that one client wrote twice, or that one reader got more or less often than without the fault. */
 import { isCommit, isTransactional, sum, textIn, type Write } from '../traffic.js';
 import { counted } from '../words.js';
-import { depthsOf, digestsOf, keyOf, tallyOf, type Account, type Delivery, type Output } from './account.js';
-import { append, capital, nameOf, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
+import { append, depthsOf, digestsOf, keyOf, tallyOf, type Account, type Delivery, type Output } from './account.js';
+import { capital, nameOf, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
 
 const BE_IDEMPOTENT =
   'Make the producer idempotent (enable.idempotence=true, or idempotent: true in kafkajs), and leave retries to it.';

@@ -1,8 +1,8 @@
 /** Which group's input leads to which output. The record shows only times and names, so a tie needs both to fit. */
 import type { Finding } from '../../broker/findings.js';
 import { isCommit, isLeave, isTransactional, succeeded, sum, type Write } from '../traffic.js';
-import { depthsOf, keyOf, type Account, type Group, type Output } from './account.js';
-import { append, nameOf, NOTICEABLE_MS, type Comparison } from './comparison.js';
+import { append, depthsOf, keyOf, type Account, type Group, type Output } from './account.js';
+import { nameOf, NOTICEABLE_MS, type Comparison } from './comparison.js';
 
 /** The returned function finds the groups that were at work when an output began, and do not read it. */
 function createTies({ groups }: Account, slackMs: number): (output: Output) => Group[] {
