@@ -28,16 +28,25 @@ export function shardOf(plan: Plan, { index, count }: Options['shard']): Plan {
   };
 }
 
-/** The first round has one place of each kind of fault. The rest also takes the kinds in turn. */
+/**
+ * The first round has one place of each kind of fault, and the rest also takes the kinds in turn. Each kind begins at another
+ * place, so that a short budget is not spent on the first client alone.
+ */
 export function inRounds(steps: readonly Step[]): [first: Step[], rest: Step[]] {
-  const counts = new Map<string, number>();
-  const ranked = steps.map((step) => {
-    const round = counts.get(step.fault.name) ?? 0;
-    counts.set(step.fault.name, round + 1);
-    return { step, round };
+  const kinds = [...new Set(steps.map(({ fault }) => fault))];
+  const ranked = kinds.flatMap((kind, turn) => {
+    const own = steps.filter(({ fault }) => fault === kind);
+    const firsts = own.filter(({ place }) => place.moment === 'first');
+    const start = turn % (firsts.length || 1);
+    const inTurn = [
+      ...firsts.slice(start),
+      ...firsts.slice(0, start),
+      ...own.filter(({ place }) => place.moment !== 'first'),
+    ];
+    return inTurn.map((step, round) => ({ step, round }));
   });
   const ordered = ranked.sort((one, other) => one.round - other.round).map(({ step }) => step);
-  return [ordered.slice(0, counts.size), ordered.slice(counts.size)];
+  return [ordered.slice(0, kinds.length), ordered.slice(kinds.length)];
 }
 
 /** For a run that passes. */

@@ -78,13 +78,13 @@ test('the shards cover the plan exactly and evenly, and agree although one machi
   }
 });
 
-test('under a budget each kind comes once before any comes twice', () => {
+test('under a budget each kind comes once before any comes twice, and begins with another client', () => {
   const rounds = inRounds(planOf(writers('a', 'b', 'c'), { only: ['ack-lost', 'outage'] }).steps);
   assert.equal(
     rounds.map((steps) => steps.map(({ fault, place }) => `${fault.name} ${place.client}`)),
     [
-      ['ack-lost a', 'outage a'],
-      ['ack-lost b', 'outage b', 'ack-lost c', 'outage c'],
+      ['ack-lost a', 'outage b'],
+      ['ack-lost b', 'outage c', 'ack-lost c', 'outage a'],
     ],
   );
 });

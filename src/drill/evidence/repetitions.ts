@@ -64,7 +64,7 @@ function causeOf({ run, hit }: Comparison, { lasting }: Output, again?: string):
 }
 
 function afterLostResponse(first: Write, second: Write): [string, string] {
-  if (first.producerId === -1) return [', by a producer without idempotence', BE_IDEMPOTENT];
+  if (first.producerId === -1) return [', which writes without idempotence', BE_IDEMPOTENT];
   if (first.partition !== second.partition) return [', in two partitions', GIVE_KEYS];
   return [', as a new write of an idempotent producer', LEAVE_RETRIES];
 }
