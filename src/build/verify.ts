@@ -10,7 +10,7 @@ interface Step {
 
 /** The longest comes first, so that the others run beside it. */
 const STEPS: readonly Step[] = [
-  { line: 'node --max-semi-space-size=128 node_modules/eslint/bin/eslint.js --max-warnings 0 .' },
+  { line: 'oxlint --config oxlint.config.js' },
   { line: 'node dist/test/launchers/lint.js' },
   { line: 'prettier --check --log-level warn .' },
   { line: 'node node_modules/typescript-native/bin/tsc -p src/page' },

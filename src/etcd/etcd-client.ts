@@ -139,7 +139,7 @@ export class EtcdClient {
     } catch (error) {
       const failure = toFailure(error);
       if (failure.kind === 'unavailable') this.#moveFrom(connection);
-      // eslint-disable-next-line @typescript-eslint/only-throw-error -- it crosses threads as it is
+      // oxlint-disable-next-line typescript/only-throw-error -- it crosses threads as it is
       throw failure;
     }
   }

@@ -61,6 +61,7 @@ export function drawSequence({ operations, opening, closing, length }: Scenario,
   const middle = fc.array(fc.oneof(...any), { minLength: length[0], maxLength: length[1], size: 'max' });
   const whole = fc.tuple(fc.tuple(...opening.map(stepOf)), middle, fc.tuple(...closing.map(stepOf)));
   // The first values of neighbouring seeds are alike.
+  // oxlint-disable-next-line typescript/no-deprecated -- the recordings were drawn with this option
   const parts = fc.sample(whole, { seed: Math.imul(seed, 0x9e37_79b1), numRuns: 1, unbiased: true }).flat();
   return JSON.parse(JSON.stringify(parts.flat())) as Step[];
 }

@@ -9,7 +9,7 @@ const exempt = ['test/support/tidy-rules.ts', 'test/project/tidy.test.ts'];
 
 const samples: Record<string, readonly string[]> = {
   'a source opens with a comment that says what it is': ['export const limit = 3;\n/** Too late. */\n'],
-  'a rule is switched off only with a reason': ['// eslint-disable-next-line complexity', '// prettier-ignore'],
+  'a rule is switched off only with a reason': ['// oxlint-disable-next-line complexity', '// prettier-ignore'],
   'a test file runs its suites': [
     "const log = suite('log');\n",
     "const log = suite('log');\nconst vote = suite('vote');\n\nlog.run();\n",
@@ -18,7 +18,7 @@ const samples: Record<string, readonly string[]> = {
 };
 
 const tidySample = `/** A sample in which no rule finds anything. */
-// eslint-disable-next-line complexity -- one flat dispatch
+// oxlint-disable-next-line complexity -- one flat dispatch
 const elections = suite('elections');
 elections('resumes', () => undefined);
 elections.run();
@@ -60,7 +60,7 @@ project('nothing else is committed at the top', () => {
   }
   const own = ['README.md', 'actors', 'bench', 'package.json', 'src', 'test', 'tsconfig.json'];
   const documents = ['CHANGELOG.md', 'LICENSE', 'package-lock.json'];
-  const tools = ['eslint.config.js', 'knip.json'];
+  const tools = ['knip.json', 'oxlint.config.js'];
   const names = new Set(tracked.map((path) => path.split('/', 1)[0] ?? path).filter((name) => !name.startsWith('.')));
   assert.equal([...names].sort(), [...own, ...documents, ...tools].sort());
 });

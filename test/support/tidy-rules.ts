@@ -31,7 +31,7 @@ export const tidyRules: readonly TidyRule[] = [
   {
     name: 'a rule is switched off only with a reason',
     files: anySource,
-    find: eachLine(findMatch(/(eslint-disable|prettier-ignore)(?!.*(--|: )\s*\w)/, 'give the reason after --')),
+    find: eachLine(findMatch(/(lint-disable|prettier-ignore)(?!.*(--|: )\s*\w)/, 'give the reason after --')),
   },
   {
     name: 'a test file runs its suites',
