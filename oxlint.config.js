@@ -1,6 +1,6 @@
 /**
  * The lint rules: typescript-eslint's strictest set, limits on size, and what the pure folders may not touch.
- * Import rules between folders are in `.dependency-cruiser.cjs`; formatting is Prettier's alone.
+ * Import rules between folders are in `.dependency-cruiser.cjs`; formatting is left to oxfmt.
  */
 import { defineConfig } from 'oxlint';
 

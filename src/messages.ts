@@ -86,7 +86,10 @@ export type HostToStore =
   | SubscriberToStore;
 
 export type StoreToHost =
-  { readonly kind: 'answers'; readonly runs: readonly AnswerRun[] } | AnsweredReads | PostedPiece | StoreToSubscriber;
+  | { readonly kind: 'answers'; readonly runs: readonly AnswerRun[] }
+  | AnsweredReads
+  | PostedPiece
+  | StoreToSubscriber;
 
 // ---------------------------------------------------------------- configurations of actors
 

@@ -23,7 +23,9 @@ const INTERNAL_PARTITIONS = 50;
 export const HOW_TO_GET_KAFKA = 'name the folder of its jars with --kafka-jars, and install a JDK';
 
 export type ContenderName =
-  'Apache Kafka' | `${'Conclave' | 'limit'} ${'on disk' | "with durability 'os'"}` | 'Conclave in memory';
+  | 'Apache Kafka'
+  | `${'Conclave' | 'limit'} ${'on disk' | "with durability 'os'"}`
+  | 'Conclave in memory';
 
 export const KAFKA_AND_CONCLAVE = ['Apache Kafka', 'Conclave on disk', 'Conclave in memory'] as const;
 

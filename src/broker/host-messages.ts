@@ -85,7 +85,10 @@ export interface BrokerSetting {
   readonly value: string | null;
   /** Kafka's name of its origin: set at run time for this broker or for all, set at the start, or Kafka's default. */
   readonly source:
-    'DYNAMIC_BROKER_CONFIG' | 'DYNAMIC_DEFAULT_BROKER_CONFIG' | 'STATIC_BROKER_CONFIG' | 'DEFAULT_CONFIG';
+    | 'DYNAMIC_BROKER_CONFIG'
+    | 'DYNAMIC_DEFAULT_BROKER_CONFIG'
+    | 'STATIC_BROKER_CONFIG'
+    | 'DEFAULT_CONFIG';
   /** True: the brokers here do not need it, and only show it. */
   readonly isIgnored: boolean;
 }

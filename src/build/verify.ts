@@ -12,7 +12,7 @@ interface Step {
 const STEPS: readonly Step[] = [
   { line: 'oxlint --config oxlint.config.js' },
   { line: 'node dist/test/launchers/lint.js' },
-  { line: 'prettier --check --log-level warn .' },
+  { line: 'oxfmt --check' },
   { line: 'node node_modules/typescript-native/bin/tsc -p src/page' },
   { line: 'depcruise src actors test bench' },
   { line: 'knip' },

@@ -29,7 +29,12 @@ export interface LinkStatus {
 
 /** The reasons why a cluster is not healthy. They name nodes by id, and links as "1-2". */
 export type ClusterReason =
-  'noLeader' | 'stoppedNodes' | 'pausedNodes' | 'nodesNotVoting' | 'laggingNodes' | 'unconnectedLinks';
+  | 'noLeader'
+  | 'stoppedNodes'
+  | 'pausedNodes'
+  | 'nodesNotVoting'
+  | 'laggingNodes'
+  | 'unconnectedLinks';
 
 export interface ClusterStatus {
   leader: number | null;

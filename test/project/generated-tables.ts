@@ -3,7 +3,7 @@
  * `<!-- generated: NAME -->` and `<!-- end -->` on the page.
  */
 import { fileURLToPath } from 'node:url';
-import { format, resolveConfig } from 'prettier';
+import { format } from 'oxfmt';
 import { APIS } from '../../src/broker/apis/handlers.js';
 import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.js';
@@ -31,7 +31,7 @@ export async function withCurrentTables(page: string): Promise<string> {
     const markdown = markdownOf(await table());
     current = current.replace(between, () => `\n\n${markdown}\n\n`);
   }
-  return format(current, { ...(await resolveConfig(COMPATIBILITY_PAGE)), parser: 'markdown' });
+  return (await format(COMPATIBILITY_PAGE, current, { printWidth: 120, singleQuote: true })).code;
 }
 
 function markdownOf([headings, ...rows]: Table): string {

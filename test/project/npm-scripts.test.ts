@@ -25,7 +25,7 @@ test('each is a chain of programs with plain arguments, which cmd.exe reads as s
   };
   const commands = Object.values(scripts).flatMap((script) => script.split(' && '));
   assert.equal(
-    commands.filter((command) => !/^(node|prettier|oxlint)( [\w./=-]+)+$/.test(command)),
+    commands.filter((command) => !/^(node|oxfmt|oxlint)( [\w./=-]+)+$/.test(command)),
     [],
   );
 });

@@ -31,7 +31,8 @@ interface Status {
 /** The leader is a node, or a process if etcd orders the entries. */
 type Health = Pick<ClusterStatus, 'healthy' | 'metadata' | 'brokerProblems'> &
   Pick<Status, 'faults'> & { reasons: readonly HealthProblem[] } & (
-    Pick<ClusterStatus, 'leader'> | (Pick<EtcdStatus, 'engine' | 'controller' | 'writer'> & ReportedRefusals)
+    | Pick<ClusterStatus, 'leader'>
+    | (Pick<EtcdStatus, 'engine' | 'controller' | 'writer'> & ReportedRefusals)
   );
 
 interface WatchOptions extends ParsedRemoteOptions {

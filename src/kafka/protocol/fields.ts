@@ -4,7 +4,16 @@
  */
 
 export type ScalarType =
-  'int8' | 'int16' | 'uint16' | 'int32' | 'int64' | 'float64' | 'bool' | 'uuid' | 'string' | 'bytes';
+  | 'int8'
+  | 'int16'
+  | 'uint16'
+  | 'int32'
+  | 'int64'
+  | 'float64'
+  | 'bool'
+  | 'uuid'
+  | 'string'
+  | 'bytes';
 
 /**
  * `Value` is the type in a message that was read, and `Given` the type to write, in which optional members may be

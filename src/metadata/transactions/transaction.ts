@@ -9,7 +9,12 @@ import type { CommittedOffset } from '../groups/offsets.js';
  * are writing it into their logs. Complete…: all of them have.
  */
 export type TransactionState =
-  'Empty' | 'Ongoing' | 'PrepareCommit' | 'PrepareAbort' | 'CompleteCommit' | 'CompleteAbort';
+  | 'Empty'
+  | 'Ongoing'
+  | 'PrepareCommit'
+  | 'PrepareAbort'
+  | 'CompleteCommit'
+  | 'CompleteAbort';
 
 export interface ProducerEpoch {
   readonly producerId: number;

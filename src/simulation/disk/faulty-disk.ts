@@ -11,7 +11,16 @@ import type { Survival } from './survival.js';
 
 export interface DiskCall {
   readonly operation:
-    'open' | 'create' | 'write' | 'truncate' | 'sync' | 'rename' | 'remove' | 'make' | 'read' | 'list';
+    | 'open'
+    | 'create'
+    | 'write'
+    | 'truncate'
+    | 'sync'
+    | 'rename'
+    | 'remove'
+    | 'make'
+    | 'read'
+    | 'list';
   readonly path: string;
 }
 

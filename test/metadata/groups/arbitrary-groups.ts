@@ -122,7 +122,8 @@ function joinOf(memberId: string, instance: object = {}): DrawnOperation {
 }
 
 export type ResolvedOperation =
-  GroupOperation | { readonly type: 'delete_topic'; readonly data: { readonly name: string }; timestamp: number };
+  | GroupOperation
+  | { readonly type: 'delete_topic'; readonly data: { readonly name: string }; timestamp: number };
 
 /** Turns a drawn operation into one for the present state of the model. */
 export function resolve({ type, data }: DrawnOperation, model: NaiveGroups, timestamp: number): ResolvedOperation {
