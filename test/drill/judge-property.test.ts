@@ -77,7 +77,8 @@ function serviceOf(world: World, run: Run, drops: boolean): ClientRequest[] {
     requests.push(write((now += 1), 'x', { digests, ...batch }, more));
   };
   const refuse = (number: number): void => {
-    for (let [pauseMs, endAt] = [world.pauseMs, now + (fault === 'outage' ? OUTAGE_MS : 1)]; now < endAt;) {
+    const endAt = now + (fault === 'outage' ? OUTAGE_MS : 1);
+    for (let { pauseMs } = world; now < endAt;) {
       send(number, { error: 'NOT_ENOUGH_REPLICAS' }, { fault: 1 });
       now += pauseMs;
       pauseMs = Math.min(1_000, 2 * pauseMs);

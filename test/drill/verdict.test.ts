@@ -399,6 +399,13 @@ test('a service that commits its offsets in the transaction is not told to do so
   assert.is(remedyOf('m'), 'none');
 });
 
+test('a consumer that falls silent gets no remedy if the fault may have ended the test itself', () => {
+  const refused = [...WORKED, commit(12, 2, 'NOT_COORDINATOR')];
+  const asked = request(13, 'OffsetFetch', { clientId: 'test', error: 'NOT_COORDINATOR' });
+  assert.match(judged('coordinator-moved', refused).remedy ?? '', 'keep polling');
+  assert.is(judged('coordinator-moved', [...refused, asked]).remedy, null);
+});
+
 test('a test passes only if the fault struck and the client went on', () => {
   const refused = [...WORKED, commit(12, 2, 'UNKNOWN_MEMBER_ID')];
   const outcomes = [

@@ -33,7 +33,12 @@ function conclaveCommands(script: string): string[][] {
     .flatMap((line) => {
       const [, start, words = ''] = /^(?:npx )?(conclave|npm start)\b(?: --(?= |$))?(.*)$/.exec(line) ?? [];
       if (start === undefined) return [];
-      return [[...(start === 'conclave' ? [] : ['up']), ...words.split(' ').filter((word) => word !== '')]];
+      return [
+        [
+          ...(start === 'conclave' ? [] : ['up']),
+          ...Array.from(words.matchAll(/'([^']*)'|\S+/g), ([word, quoted]) => quoted ?? word),
+        ],
+      ];
     });
 }
 

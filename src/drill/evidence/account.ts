@@ -161,7 +161,7 @@ export function depthsOf(deliveries: readonly Delivery[] = []): number[] {
   return depths.filter(Boolean);
 }
 
-export function add<Key>(counts: Map<Key, number>, key: Key, count: number): void {
+function add<Key>(counts: Map<Key, number>, key: Key, count: number): void {
   counts.set(key, (counts.get(key) ?? 0) + count);
 }
 

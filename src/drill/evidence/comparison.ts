@@ -1,6 +1,6 @@
 /** A run with a fault beside the quiet runs, and what a piece of evidence is. */
 import type { Hit } from '../traffic.js';
-import type { Account } from './account.js';
+import { keyOf, type Account } from './account.js';
 
 export interface Evidence {
   /**
@@ -36,4 +36,14 @@ export function nameOf(client: string): string {
 
 export function capital(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
+}
+
+/** The last request of another client that got an unusual error. A real fault reaches those of the test too, which are seldom built for it. */
+export function errorOfBystander({ run, quiet, hit }: Comparison): Account['failures'][number] | undefined {
+  const errorOf = (account: Account, request: Account['failures'][number]): string =>
+    `${keyOf(account.partyOf(request))} ${request.api} ${String(request.error)}`;
+  const usual = new Set(quiet.failures.map((request) => errorOf(quiet, request)));
+  const struck = keyOf(run.partyOf(hit));
+  const others = run.failures.filter((each) => each.at >= hit.at && keyOf(run.partyOf(each)) !== struck);
+  return others.findLast((each) => each.error !== null && !usual.has(errorOf(run, each)));
 }

@@ -4,8 +4,7 @@
  * test's process ends proves no harm: a test may give up early, and a build tool may take long to exit.
  */
 import { seconds } from '../words.js';
-import { keyOf, type Account } from './account.js';
-import { nameOf, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
+import { errorOfBystander, nameOf, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
 import { ofReads } from './reads.js';
 import { ofDeliveries, writtenTwice } from './repetitions.js';
 import { ofWrites } from './writes.js';
@@ -28,15 +27,9 @@ function silence({ run: { traffic }, hasHung }: Comparison): Evidence[] {
   return hasHung && ms > SILENCE_MS ? [{ kind: 'note', text }] : [];
 }
 
-/** A real fault reaches other clients too, and those of a test are seldom built for it. */
-function bystanders({ run, quiet, hit }: Comparison): Evidence[] {
-  const errorOf = (account: Account, request: Account['failures'][number]): string =>
-    `${keyOf(account.partyOf(request))} ${request.api} ${String(request.error)}`;
-  const usual = new Set(quiet.failures.map((request) => errorOf(quiet, request)));
-  const struck = keyOf(run.partyOf(hit));
-  const others = run.failures.filter((each) => each.at >= hit.at && keyOf(run.partyOf(each)) !== struck);
-  const other = others.findLast((each) => each.error !== null && !usual.has(errorOf(run, each)));
+function bystanders(comparison: Comparison): Evidence[] {
+  const other = errorOfBystander(comparison);
   if (other === undefined) return [];
-  const text = `The fault also reached ${nameOf(run.partyOf(other).client)}, which got ${String(other.error)} for ${other.api}.`;
+  const text = `The fault also reached ${nameOf(comparison.run.partyOf(other).client)}, which got ${String(other.error)} for ${other.api}.`;
   return [{ kind: 'note', text }];
 }

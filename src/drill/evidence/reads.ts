@@ -3,7 +3,15 @@ import type { ClientRequest } from '../../broker/host-messages.js';
 import { isCommit, isCompacted, isLeave, isSignOfLife, succeeded, sum } from '../traffic.js';
 import { counted, seconds } from '../words.js';
 import { depthsOf, keyOf, type Account, type Group } from './account.js';
-import { capital, nameOf, NOTICEABLE_MS, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
+import {
+  capital,
+  errorOfBystander,
+  nameOf,
+  NOTICEABLE_MS,
+  SILENCE_MS,
+  type Comparison,
+  type Evidence,
+} from './comparison.js';
 import { behindOf } from './sources.js';
 
 const KEEP_POLLING =
@@ -66,14 +74,20 @@ const isActive = (request: ClientRequest): boolean => isSignOfLife(request) || i
 type Fate = [Evidence['kind'], string, (string | undefined)?];
 
 /** For a group that is behind. `later`: its requests after the hit, and after the last commit that the fault refused. */
-function endOf({ hit, hasHung }: Comparison, later: ClientRequest[], refusedAt?: number): Fate | null {
-  // It also ends there if that was its last commit, or if the test has closed it.
-  const fate = later.some(isLeave) ? 'left the group and never returned' : 'sent nothing more';
-  if (!later.some(isActive)) return [hasHung ? 'harm' : 'doubt', fate, refusedAt ? KEEP_POLLING : undefined];
+function endOf(comparison: Comparison, later: ClientRequest[], refusedAt?: number): Fate | null {
+  const { hit } = comparison;
+  if (!later.some(isActive)) return silenceOf(comparison, later, refusedAt !== undefined);
   const commits = later.filter(isCommit);
   const [last, ...failed] = commits.slice(commits.findLastIndex(succeeded) + 1).reverse();
   if (last === undefined || failed.length === 0 || last.at - hit.at <= SILENCE_MS) return null;
   return ['harm', `tried again, but its last ${failed.length + 1} commits failed, with ${last.error ?? 'no response'}`];
+}
+
+/** It also ends there if that was its last commit, or if the test has closed it, perhaps after an error of its own. */
+function silenceOf(comparison: Comparison, later: ClientRequest[], wasRefused: boolean): Fate {
+  const fate = later.some(isLeave) ? 'left the group and never returned' : 'sent nothing more';
+  const isAlone = comparison.hasHung || errorOfBystander(comparison) === undefined;
+  return [comparison.hasHung ? 'harm' : 'doubt', fate, wasRefused && isAlone ? KEEP_POLLING : undefined];
 }
 
 function courseOf(comparison: Comparison, group: Group, later: ClientRequest[], refusedAt?: number): Fate {
