@@ -115,7 +115,7 @@ const OFFLINE: Readonly<Record<string, string>> = {
 };
 
 /** These verbs pass their arguments to other programs, or need none. */
-const OTHER = ['run', 'drill', 'down', 'bench', 'simulate', 'completion'];
+const OTHER = ['launch', 'run', 'drill', 'down', 'bench', 'simulate', 'completion'];
 
 const verbs = allVerbs();
 

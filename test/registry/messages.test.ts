@@ -173,9 +173,10 @@ test('run and drill give their command the address, in each of its runs', async 
   const words = ['--', process.execPath, '--input-type=module', '-e', script];
   const ran = await runCommand(['run', ...options, ...words]);
   assert.equal([ran.exitCode, ran.stdout], [0, '[] 1\n']);
-  const drilled = await runCommand(['drill', ...options, '--only', 'write-refused', ...words]);
+  const drilled = await runCommand(['drill', ...options, '--only', 'write-refused', '-o', 'json', ...words]);
   assert.is(drilled.exitCode, 0, drilled.stderr);
-  assert.match(drilled.stdout, /passed +write-refused/);
+  assert.match(drilled.stderr, /passed +write-refused/);
+  assert.match(drilled.stdout, 'conclave drill --schema-registry --nodes 1 ');
 });
 
 test.run();

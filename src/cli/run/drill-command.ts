@@ -122,7 +122,9 @@ export function drillCommand(ask: (request: DrillRequest) => void): Command {
       option.defaultValueDescription = 'until its clients make no progress for 10s';
     }
     if (NOT_KEPT.includes(name)) continue;
-    command.on(`option:${name}`, (value?: string) => kept.push(`--${name}`, ...(value === undefined ? [] : [value])));
+    command.on(`option:${name}`, (value?: string | null) =>
+      kept.push(`--${name}`, ...(typeof value === 'string' ? [value] : [])),
+    );
   }
   return command.addHelpText('after', DRILL_HELP).action((words: string[], options: ParsedDrillOptions) => {
     const isTyped = (name: string): boolean => command.getOptionValueSource(name) === 'cli';
