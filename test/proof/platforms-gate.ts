@@ -1,4 +1,4 @@
-/** The tests on other platforms, which take too long for CI: a current etcd, other runtimes, a starved machine, git. */
+/** The tests that take too long for CI: a current etcd, other runtimes, a starved machine, a million writes, git. */
 import { spawnSync } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -24,6 +24,7 @@ export const gate: Gate = async ({ progress, tell }) => {
     run('a part of the suite on Node 22', '../nodes/run.js', '22'),
     run('a killed broker on Deno and Bun', '../run.js', 'runtime/deno-and-bun'),
     run('sixteen starts on a starved machine', '../run.js', 'cluster/hosts/starved'),
+    run('bounded memory while nodes stand still', '../run.js', 'runtime/back-pressure'),
     run('installs from git', '../run.js', 'project/installed-from-git'),
     run('the packages that carry Node', '../run.js', 'project/installed-with-node'),
   ];

@@ -103,7 +103,7 @@ test('the JVM: the recipes for JUnit and Spring Boot, the launcher, and two fork
     'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC',
   ];
   for (const [folder, line, count] of [
-    [copyOf('java'), `mvn ${install} && mvn test`, 3],
+    [copyOf('java'), `mvn ${install} test`, 3],
     [testsOf('jvm'), 'mvn test -DforkCount=2', 9],
   ] as const) {
     const { stdout } = await shell(folder, line, ...variables);

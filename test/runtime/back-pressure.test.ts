@@ -1,7 +1,7 @@
 /**
  * Nodes that are paused for a long time under load: memory is bounded, writes continue, and the nodes catch up. A
  * metadata-store alone can only be paused from inside, so this is not a test of the public API.
- * @long It measures memory while nodes stand still under a million writes.
+ * @proof It measures memory while nodes stand still under a million writes.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
