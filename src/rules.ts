@@ -26,6 +26,7 @@ const VERSIONS = [
   'Brokers and clients have settings that change at run time, and groups with members change their protocol.',
   'A leader can name its successor, offsets may be negative, and a reset is one operation, after which members rejoin.',
   'Topics, settings, groups and transactions follow Kafka 4.4 in the cases that the comparison with it has found.',
+  'A reset can restore a baseline.',
 ] as const;
 
 /** The version that introduced each rule. Those that begin with `kafka` replace an earlier rule with Kafka 4.4's. */
@@ -80,7 +81,7 @@ export const RULES = {
   kafkaTransactionEnds: 11,
   kafkaTransactionLimits: 11,
   memberOperations: 11,
-  resetBaseline: 11,
+  resetBaseline: 12,
 } as const;
 
 export type RuleName = keyof typeof RULES;

@@ -77,7 +77,7 @@ test('entries under older rules keep their results', () => {
   machine.useRules(9);
   assert.match(apply('reset_metadata', {}), 'UnknownOperation');
   assert.match(apply('consumer_group_heartbeat', { groupId: 'g', memberId: 'm', memberEpoch: 1 }), 'GroupNotFound');
-  machine.useRules(10);
+  machine.useRules(11);
   assert.not.match(apply('reset_metadata', { baseline: 'anything' }), 'error');
 });
 
