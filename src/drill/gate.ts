@@ -5,7 +5,7 @@ import { isBroken } from './verdict.js';
 
 type Rules = Pick<Options, 'failOn' | 'known'>;
 
-/** The partition is left out, since the plan chooses it anew each time. */
+/** The partition is left out, since the plan may choose another one in each drill. */
 function keyOf(id: string): string {
   return id.replace(/\/\d+$/, '');
 }

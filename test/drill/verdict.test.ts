@@ -308,7 +308,7 @@ test('a commit past messages that were never delivered is named, unless compacti
   assert.not.match(judged('evicted', run, { quiet, topics: compacted('orders') }).evidence.join(), 'committed past');
 });
 
-test('a topic that is made anew has new messages at its old offsets', () => {
+test('a recreated topic has new messages at its old offsets', () => {
   const round = (at: number, partition: number, more = {}): ClientRequest[] => [
     write(at, 'a', { partition, offset: 0 }, more),
     request(at + 1, 'Fetch', { delivered: [{ topic: 'bills', partition, from: 0, to: 1 }] }),

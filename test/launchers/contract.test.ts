@@ -107,7 +107,7 @@ test('options that a given cluster does not meet are refused with the flags that
     assert.match(refusals[2] ?? '', 'give --nodes to that command');
   }));
 
-test('on a given cluster, a topic without a number has the partitions that the launcher is told, not its default', () =>
+test('a given cluster decides how many partitions a topic has by default, and tells the launcher', () =>
   withGiven('--set=num.partitions=4', null, async ({ variables }) => {
     const given = await launch(variables, { topics: ['a'], arguments: ['--prefer=num.partitions=2'] });
     assert.equal([given.partitions, await topicsAt(given)], [4, ['a:4']]);

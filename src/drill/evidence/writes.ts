@@ -91,7 +91,7 @@ function lost(own: Case): Evidence[] {
   return [{ kind: 'harm', text: `${fact} ${fate}.`, remedy: USE_ACKS }];
 }
 
-/** Messages that were refused or aborted, and are not in the log. If the topic has enough others, they were made anew. */
+/** Messages that were refused or aborted, and are not in the log. If the topic has enough others, the client has replaced them. */
 function unwritten(own: Case): Evidence[] {
   const [{ output, stored, size, sizes, isAborted }, { hit, remedy = REWIND }] = [own, own.comparison];
   const isFailed = ({ request, error, offset }: Write): boolean =>
@@ -168,7 +168,7 @@ function detourOf({ comparison: { run, quiet }, output }: Case, since: number): 
   return found ? ` The client then wrote to topic ${found[1].topic}, which it does not without the fault.` : '';
 }
 
-/** A new message has followed the last attempt of an absent one into its partition, and is not that one made anew. */
+/** After its last attempt to write a missing message, the client wrote another one to that partition, and not a replacement. */
 function hasMovedOn(own: Case, writes: readonly Write[]): boolean {
   const [{ output, size, sizes, comparison, key }, absent] = [own, absentIn(writes, own)];
   const usual = tallyOf(comparison.quiet.outputs.get(key)?.lasting);
