@@ -161,8 +161,11 @@ export function depthsOf(deliveries: readonly Delivery[] = []): number[] {
   return depths.filter(Boolean);
 }
 
-function add<Key>(counts: Map<Key, number>, key: Key, count: number): void {
-  counts.set(key, (counts.get(key) ?? 0) + count);
+/** Returns the new count. */
+export function add<Key>(counts: Map<Key, number>, key: Key, count: number): number {
+  const total = (counts.get(key) ?? 0) + count;
+  counts.set(key, total);
+  return total;
 }
 
 /** Adds to the list under a key. */

@@ -3,6 +3,7 @@
  * requests, partitions or times, since those differ by chance. So does the share of each member of a group.
  */
 import type { ClientRequest } from '../../broker/host-messages.js';
+import { add } from '../evidence/account.js';
 import { createLabeller, labelOf } from '../names.js';
 import type { Namings } from '../plan.js';
 import {
@@ -118,13 +119,6 @@ function runOf(traffic: Traffic & { readonly hit?: Hit }, namings: Namings): Run
   const [writes, copies] = [writesOf(traffic), new Map<string, number>()];
   for (const { topic, digests } of writes) for (const digest of digests) add(copies, `${label(topic)} ${digest}`, 1);
   return { traffic, label, writes, copies };
-}
-
-/** Returns the new total. */
-function add(totals: Map<string, number>, key: string, amount: number): number {
-  const total = (totals.get(key) ?? 0) + amount;
-  totals.set(key, total);
-  return total;
 }
 
 /** Sorted by time. `usualCopies`: how often a message may be written before that is a repetition. */
