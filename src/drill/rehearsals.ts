@@ -155,14 +155,15 @@ export class Rehearsals {
 
   async #prepare(): Promise<Rig> {
     // The test may have stopped the cluster, or changed its members.
-    const used = this.#isReusable ? this.#rig : null;
+    const used = this.#isReusable && this.#baseline !== null ? this.#rig : null;
     if (used?.cluster.brokerIds.length === this.brokers && (await this.#reset(used.cluster))) return used;
     await this.stop();
     const rig = (this.#rig = await this.#start());
     this.brokers = rig.cluster.brokerIds.length;
     const store = rig.cluster.store();
     this.#topics = await store.listTopics().finally(() => store.close());
-    this.#baseline = await rig.cluster.setBaseline();
+    // A state that is too large for a baseline comes back only with a new cluster.
+    this.#baseline = await rig.cluster.setBaseline().catch(() => null);
     await rig.cluster.setBaseline(null);
     return rig;
   }
