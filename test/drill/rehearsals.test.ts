@@ -41,4 +41,22 @@ test('a run through which the machine has slept is repeated', () =>
     assert.equal([end, runs], ['passed', 2]);
   }));
 
+test('a cluster that is too large for a baseline is started again for each run', () =>
+  withCluster('large', { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 }, async (cluster) => {
+    const setBaseline = async (earlier?: null): Promise<null> => {
+      if (earlier === undefined) throw new Error('a baseline holds at most 1 MiB');
+      return null;
+    };
+    Object.defineProperty(cluster, 'setBaseline', { value: setBaseline });
+    let starts = 0;
+    const start = async () => {
+      starts += 1;
+      const run = { service: null, test: async () => ({ hasPassed: true, output: '', at: Date.now() }) };
+      return { cluster, prepare: () => run, stop: () => Promise.resolve() };
+    };
+    const rehearsals = new Rehearsals(start, new AbortController().signal, new WakingClock());
+    for (let run = 0; run < 2; run += 1) await rehearsals.run({ timeoutMs: 120_000, patienceMs: Infinity }, null);
+    assert.is(starts, 2);
+  }));
+
 test.run();
