@@ -23,6 +23,8 @@ export interface BrokerOptions {
   readonly initialRebalanceDelayMs: number;
   /** The cluster has started with these brokers. They coordinate groups and transactions. */
   readonly initialIds?: readonly number[];
+  /** Kafka's clients see the ids of brokers lower by this. */
+  readonly idShift?: number;
   readonly config?: GivenLimits;
   readonly topicDefaults?: GivenTopicDefaults;
   /** The settings that the user has given and that DescribeConfigs shows. None of them is a secret. */

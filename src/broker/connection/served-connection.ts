@@ -140,13 +140,13 @@ export class ServedConnection implements Connection {
   };
 
   #handle(request: ReceivedRequest, handle: Handle, send: Parameters<HandleFrame>[1]): void {
-    const { observers, faults, guard, flushSoon } = this.#serving;
+    const { broker, observers, faults, guard, flushSoon } = this.#serving;
     const respond = (response: object): void => {
       for (const observer of observers) observer.responded(request, response, this);
       // As in Kafka, an error with acks=0 closes the connection, since the client learns of it in no other way.
       const error = wantsResponse(request) ? null : findProduceError(response);
       if (error !== null) this.close(error);
-      else send(wantsResponse(request) ? writeResponse(request, response) : []);
+      else send(wantsResponse(request) ? writeResponse(request, response, broker.options.idShift) : []);
     };
     flushSoon();
     for (const observer of observers) observer.received(request, this);
@@ -164,7 +164,7 @@ export class ServedConnection implements Connection {
 /** Reads a request, and decides under which principal it is handled. Throws `MalformedMessage` and `ClientRefused`. */
 function admit(broker: Broker, frame: Uint8Array, connection: ServedConnection): ReceivedRequest {
   const { host, entrance, session, subject } = connection;
-  const { api, header, message } = readRequest(frame, APIS);
+  const { api, header, message } = readRequest(frame, APIS, broker.options.idShift);
   const checked = { broker, header };
   if (message !== null && header.version < oldestInKafka(api)) {
     const sent = `${api.name} in version ${header.version}`;

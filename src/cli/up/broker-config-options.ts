@@ -18,6 +18,7 @@ export interface BrokerConfigOptions {
   set?: (readonly [name: string, value: string])[];
   configFromEnv?: boolean;
   port?: number;
+  firstBrokerId?: 0 | 1;
   empty?: boolean;
   topic?: NamedTopic[];
 }
@@ -27,6 +28,7 @@ const FLAGS = {
   set: '--set',
   configFromEnv: '--config-from-env',
   port: '--port',
+  firstBrokerId: '--first-broker-id',
   empty: '--empty',
   topic: '--topic',
 } as const satisfies Record<keyof BrokerConfigOptions, string>;
@@ -42,6 +44,7 @@ export function addBrokerConfigOptions(command: Command): Command {
     )
     .option('--empty', 'create no sample topics')
     .option('--port <port>', 'port of the first broker; the others take the next free ones; 0: any', parsePort)
+    .option('--first-broker-id <id>', "with 0, Kafka's clients see each broker's id lower by 1", parseFirstId)
     .option(
       '--config <properties>',
       "Kafka's server.properties for one broker (may be repeated for more)",
@@ -83,6 +86,11 @@ function parseTopic(text: string): NamedTopic {
 function parsePort(text: string): number {
   if (/^\d{1,5}$/.test(text) && Number(text) <= 65_535) return Number(text);
   throw new InvalidArgumentError('It must be a port from 0 to 65535.');
+}
+
+function parseFirstId(text: string): number {
+  if (text === '0' || text === '1') return Number(text);
+  throw new InvalidArgumentError('It must be 0 or 1.');
 }
 
 export function parseSetting(text: string): readonly [string, string] {

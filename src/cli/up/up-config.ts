@@ -44,7 +44,7 @@ export async function readUpConfig(
   warnOfOtherBrokers(all, warn);
   return {
     settings: all.map((settings) => Object.fromEntries(settings)),
-    ids: describes ? idsOf(all) : [],
+    ids: describes ? idsOf(all, options) : [],
     namesPorts: ADDRESSES.some(has),
     folder,
     topics: [...(configFromEnv ? topicsIn(environment) : []), ...topic],
@@ -99,9 +99,11 @@ function namesText(names: readonly string[]): string {
 }
 
 /** The ids that the library gives these brokers. It refuses those that are not numbers. */
-function idsOf(all: readonly Properties[]): number[] {
+function idsOf(all: readonly Properties[], { firstBrokerId = 1 }: BrokerConfigOptions): number[] {
+  const idShift = 1 - firstBrokerId;
   const ids = all.map(
-    (settings, index) => IDS.map((name) => Number(settings.get(name))).find((id) => id >= 0) ?? index + 1,
+    (settings, index) =>
+      IDS.map((name) => Number(settings.get(name)) + idShift).find((id) => id >= idShift) ?? index + 1,
   );
   return ids.includes(0) ? ids.map((id) => id + 1) : ids;
 }

@@ -187,7 +187,8 @@ async function start<Result>(
     const { strict, advice } = options;
     const hasListener = options.hasService === true && !hasFixedAddress(options, config);
     const settings = config.settings.map((each) => (hasListener ? withServiceListener(each, security) : each));
-    const brokers = { count: 0, strict, advice, ...security, config: settings, onWarning };
+    const firstId = options.kafka.firstBrokerId ?? 1;
+    const brokers = { count: 0, firstId, strict, advice, ...security, config: settings, onWarning };
     // The warnings come at once, so the spinner begins after them.
     const starting = startCluster({ ...clusterOptions(options, log, wait), brokers });
     progress.begin(startingText(options));

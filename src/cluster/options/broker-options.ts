@@ -38,6 +38,11 @@ type KafkaSettings = Readonly<Record<string, number | string | boolean | undefin
 export interface BrokerOptions {
   /** Up to 9. Default: 3, or the brokers to which `config` gives an id or listeners. */
   count?: number;
+  /**
+   * The id under which Kafka's clients see broker 1. With 0, they see every id lower by 1, and `node.id` is meant as
+   * they see it. Everything else keeps the ids from 1. Default: 1.
+   */
+  firstId?: 0 | 1;
   /** One port for each broker, beginning with the first. 0 or missing: any free port. */
   ports?: readonly number[];
   /**
@@ -114,6 +119,7 @@ export interface ResolvedBrokerOptions {
 const OWN_SETTINGS = /^(node\.id|broker\.id|(advertised\.)?(listeners|host\.name|port))$/;
 const NAMES = Object.keys({
   count: true,
+  firstId: true,
   ports: true,
   host: true,
   tls: true,
@@ -142,7 +148,8 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
   if (typeof onWarning !== 'function') throw invalid('brokers: onWarning must be a function');
   const configs = configsOf(options.config);
   const first = must(configs[0], 'settings');
-  const plans = new BrokerPlans(configs, { host: host?.replace(/^\[(.*)\]$/, '$1'), tls, sasl });
+  const idShift = 1 - integer(options.firstId, 'brokers: firstId', 1, [0, 1]);
+  const plans = new BrokerPlans(configs, { host: host?.replace(/^\[(.*)\]$/, '$1'), tls, sasl }, idShift);
   const initial = initialBrokers(options, configs, plans);
   const shared = configs.map((settings) => sharedOptions(options, settings));
   const { settings, sessionTimeoutMs } = must(shared[0], 'settings');
@@ -153,7 +160,7 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
   return {
     initial,
     plans,
-    settings: { ...settings, givenTexts, initialIds: initial.map(({ id }) => id) },
+    settings: { ...settings, givenTexts, idShift, initialIds: initial.map(({ id }) => id) },
     givenCounts: givenCountsOf(options, configs, settings),
     dataDir: folder,
     sessionTimeoutMs,

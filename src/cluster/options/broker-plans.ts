@@ -40,7 +40,12 @@ export class BrokerPlans {
   readonly #configs: readonly SettingReader[];
   readonly #described: readonly BrokerPlan[];
 
-  constructor(configs: readonly SettingReader[], { host, tls: givenTls, sasl: givenSasl }: ListenerOptions) {
+  /** `idShift`: is added to the ids in the settings. */
+  constructor(
+    configs: readonly SettingReader[],
+    { host, tls: givenTls, sasl: givenSasl }: ListenerOptions,
+    idShift = 0,
+  ) {
     this.#configs = configs;
     const sasl = saslOption(givenSasl);
     const protocol =
@@ -48,7 +53,7 @@ export class BrokerPlans {
     const endpoints = configs.map((settings) => readEndpoints(settings, { host, protocol }));
     const { madeCa = null, ...tls } = tlsOption(givenTls, () => hostsOf(endpoints.flat())) ?? { requestCert: false };
     const given = { tls: 'cert' in tls ? tls : null, sasl };
-    const ids = this.#readIds();
+    const ids = this.#readIds(idShift);
     this.madeCa = madeCa ?? undefined;
     this.#described = configs.map((settings, index) => ({
       id: must(ids[index], 'an id'),
@@ -102,11 +107,12 @@ export class BrokerPlans {
     return this.#described.some(({ listeners }) => listeners.some(({ bound }) => bound.port !== 0));
   }
 
-  #readIds(): number[] {
+  #readIds(idShift: number): number[] {
     const given = this.#configs.map((settings, index) => {
       // With ZooKeeper, -1 asks for any id.
       const ids = ['node.id', 'broker.id'].flatMap((name) => settings.integer(name, [-1, MAX_BROKER_ID - 1]) ?? []);
-      return ids.find((id) => id !== -1) ?? index + 1;
+      const named = ids.find((id) => id !== -1);
+      return named === undefined ? index + 1 : named + idShift;
     });
     if (new Set(given).size < given.length) throw wrongSetting('node.id', 'must differ from broker to broker');
     if (!given.includes(0)) return given;

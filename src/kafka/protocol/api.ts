@@ -12,8 +12,9 @@ export interface Api<Request extends Fields = Fields, Response extends Fields = 
   readonly flexibleFrom: number;
   readonly requestFields: Request;
   readonly responseFields: Response;
-  readonly request: (version: number) => MessageCodec<Request>;
-  readonly response: (version: number) => MessageCodec<Response>;
+  /** `idShift`: see `codecOf`. */
+  readonly request: (version: number, idShift?: number) => MessageCodec<Request>;
+  readonly response: (version: number, idShift?: number) => MessageCodec<Response>;
 }
 
 export type RequestOf<Of> = Of extends Api<infer Request> ? Message<Request> : never;
@@ -41,18 +42,12 @@ export function api<Request extends Fields, Response extends Fields>(
     flexibleFrom,
     requestFields,
     responseFields,
-    request: onceEach((version) => codecOf(requestFields, version, isFlexible(version))),
-    response: onceEach((version) => codecOf(responseFields, version, isFlexible(version))),
+    request: onceEach((version, idShift) => codecOf(requestFields, version, isFlexible(version), idShift)),
+    response: onceEach((version, idShift) => codecOf(responseFields, version, isFlexible(version), idShift)),
   };
 }
 
-function onceEach<T>(make: (version: number) => T): (version: number) => T {
-  const made = new Map<number, T>();
-  return (version) => {
-    const known = made.get(version);
-    if (known !== undefined) return known;
-    const next = make(version);
-    made.set(version, next);
-    return next;
-  };
+function onceEach<T>(make: (version: number, idShift: number) => T): (version: number, idShift?: number) => T {
+  const made: T[][] = [];
+  return (version, idShift = 0) => ((made[idShift] ??= [])[version] ??= make(version, idShift));
 }

@@ -3,6 +3,7 @@
  * fields exist, and whether the version is flexible (KIP-482: compact lengths, tagged fields).
  */
 import { must, unreachable } from '../../assert.js';
+import { mayHaveBrokerIds, withShiftedIds } from './broker-ids.js';
 import { ByteReader, ByteWriter, MalformedMessage } from './bytes.js';
 import type { Draft, Field, Fields, Message, ScalarType } from './fields.js';
 
@@ -23,22 +24,41 @@ interface Slot {
   readonly codec: Codec;
 }
 
+interface Form {
+  readonly version: number;
+  readonly flexible: boolean;
+  readonly idShift: number;
+}
+
+/** `idShift`: the ids of brokers are lower by this in the bytes than in the messages. */
 export function codecOf<Members extends Fields>(
   members: Members,
   version: number,
   flexible: boolean,
+  idShift = 0,
 ): MessageCodec<Members> {
-  return structure(members, version, flexible) as unknown as MessageCodec<Members>;
+  return structure(members, { version, flexible, idShift }) as unknown as MessageCodec<Members>;
 }
 
-function structure(members: Fields, version: number, flexible: boolean): Codec<Record<string, unknown>> {
+function structure(members: Fields, form: Form): Codec<Record<string, unknown>> {
+  const codec = plainStructure(members, form);
+  const withIds = form.idShift === 0 ? [] : Object.keys(members).filter(mayHaveBrokerIds);
+  if (withIds.length === 0) return codec;
+  return {
+    read: (from) => withShiftedIds(codec.read(from), withIds, form.idShift),
+    write: (to, message) => codec.write(to, withShiftedIds(message, withIds, -form.idShift)),
+  };
+}
+
+function plainStructure(members: Fields, form: Form): Codec<Record<string, unknown>> {
+  const { version, flexible } = form;
   const absent: [string, unknown][] = [];
   const slots: Slot[] = [];
   const tags = new Map<number, Slot>();
   for (const [name, field] of Object.entries(members)) {
     absent.push([name, field.absent]);
     if (version < field.since || version > field.until) continue;
-    const slot = { name, field, codec: codecOfField(field, version, flexible) };
+    const slot = { name, field, codec: codecOfField(field, form) };
     if (field.tag === undefined) slots.push(slot);
     else tags.set(field.tag, slot);
   }
@@ -83,16 +103,16 @@ function saysNothing(value: unknown, { absent }: Field<unknown>): boolean {
   return value === undefined || value === absent || (Array.isArray(value) && value.length === 0);
 }
 
-function codecOfField(field: Field<unknown>, version: number, flexible: boolean): Codec {
+function codecOfField(field: Field<unknown>, form: Form): Codec {
+  const { flexible } = form;
   switch (field.kind) {
     case 'structure': {
-      const members = structure(must(field.members, 'members'), version, flexible) as Codec;
+      const members = structure(must(field.members, 'members'), form) as Codec;
       return field.nullable && field.tag === undefined ? orNull(members) : members;
     }
     case 'list': {
       const { element, members = {} } = field;
-      const item =
-        element === undefined ? (structure(members, version, flexible) as Codec) : scalar(element, false, flexible);
+      const item = element === undefined ? (structure(members, form) as Codec) : scalar(element, false, flexible);
       return list(item, field.nullable, flexible);
     }
     default:

@@ -26,7 +26,7 @@ export interface Request {
 class UnknownApi extends MalformedMessage {}
 
 /** The frame without its length. Unknown versions of ApiVersions are read as version 0 (KIP-511). */
-export function readRequest(frame: Uint8Array, apis: ReadonlyMap<number, Api>): Request {
+export function readRequest(frame: Uint8Array, apis: ReadonlyMap<number, Api>, idShift = 0): Request {
   const from = new ByteReader(frame, 0, new RequestBudget());
   const apiKey = from.int16();
   const version = from.int16();
@@ -39,7 +39,7 @@ export function readRequest(frame: Uint8Array, apis: ReadonlyMap<number, Api>): 
   const header = { apiKey, version, correlationId, clientId: length < 0 ? null : from.text(length) };
   if (!isKnown) return { header, api, message: null };
   if (version >= api.flexibleFrom) skipTags(from);
-  const message = api.request(version).read(from);
+  const message = api.request(version, idShift).read(from);
   checkEntries(message);
   if (apiKey === produce.key) checkBatches(message as RequestOf<typeof produce>);
   return { header, api, message };
@@ -57,12 +57,12 @@ function skipTags(from: ByteReader): void {
  * The frame with its length. The header of an ApiVersions response never has tags, since the client may not know this
  * version.
  */
-export function writeResponse({ header, api }: Request, response: object): readonly Uint8Array[] {
+export function writeResponse({ header, api }: Request, response: object, idShift = 0): readonly Uint8Array[] {
   const to = new ByteWriter();
   const version = header.version < 0 || header.version > api.newest ? 0 : header.version;
   to.int32(header.correlationId);
   if (version >= api.flexibleFrom && api !== apiVersions) to.unsignedVarint(0);
-  api.response(version).write(to, response as never);
+  api.response(version, idShift).write(to, response as never);
   return framed(to.finish());
 }
 

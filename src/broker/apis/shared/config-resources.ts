@@ -104,12 +104,12 @@ export function refuseOtherBroker(
   context: RequestContext,
   { resourceType, resourceName }: Omit<Alteration, 'changes'>,
 ): Outcome | null {
-  const { id } = context.broker.options;
+  const { id, idShift = 0 } = context.broker.options;
   if (resourceType !== BROKER_RESOURCE || resourceName === '' || resourceName === String(id)) return null;
   const describe = (): string =>
     `asked broker ${id} about the settings of another broker; Apache Kafka responds with INVALID_REQUEST`;
   return refusesLikeKafka(context, 'settings-of-other-broker', describe)
-    ? invalidRequest(`this is broker ${id}; ask the broker itself`)
+    ? invalidRequest(`this is broker ${id - idShift}; ask the broker itself`)
     : null;
 }
 
