@@ -27,7 +27,7 @@ const VERSIONS = [
   'A leader can name its successor, offsets may be negative, and a reset is one operation, after which members rejoin.',
   'Topics, settings, groups and transactions follow Kafka 4.4 in the cases that the comparison with it has found.',
   'A reset can restore a baseline.',
-  'Offsets and transactions can be aged, and brokers have more settings that change at run time.',
+  'Clients can read `__consumer_offsets`, data can be aged, and brokers have more settings that take effect.',
 ] as const;
 
 /** The version that introduced each rule. Those that begin with `kafka` replace an earlier rule with Kafka 4.4's. */
@@ -84,6 +84,7 @@ export const RULES = {
   memberOperations: 11,
   resetBaseline: 12,
   ageing: 13,
+  offsetsTopic: 13,
 } as const;
 
 export type RuleName = keyof typeof RULES;

@@ -33,6 +33,7 @@ import { Sightings } from './sightings.js';
 import { TopicDefaults } from './settings/topic-defaults.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
+import { OffsetsTopic } from './offsets-topic.js';
 
 /** How often ISRs are checked, and idle followers learn how far the log is committed. */
 const TICK_MS = 500;
@@ -62,6 +63,7 @@ export class Broker {
   readonly traffic = new Traffic();
   readonly transactionEnds = new TransactionEnds(this);
   readonly coordinators = new Coordinators(this);
+  readonly offsetsTopic = new OffsetsTopic(this);
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
   readonly sightings = new Sightings(this);
@@ -133,6 +135,7 @@ export class Broker {
   }
 
   findTopicById(topicId: string): TopicRecord | undefined {
+    if (this.offsetsTopic.isNamed('', topicId)) return this.offsetsTopic.record;
     const name = this.#topicNames.get(topicId);
     return name === undefined ? undefined : this.#image.findTopic(name);
   }
@@ -166,8 +169,9 @@ export class Broker {
   /** `index`: the image contains everything up to this index. */
   learn(image: ViewImage, index: number): void {
     const before = this.#image;
-    this.#image = image;
+    this.#image = this.offsetsTopic.within(image);
     this.#imageIndex = index;
+    this.offsetsTopic.learn();
     if (this.#brokerEpoch > 0) {
       this.#learnTopics(before, 'new');
       this.coordinators.learn(before);
@@ -417,7 +421,7 @@ export class Broker {
       this.#close(replica);
       this.#unopened.set(key, replica.state);
     }
-    for (const state of this.#unopened.values()) this.#open(state, 'again');
+    for (const state of this.#unopened.values()) this.open(state, 'again');
     for (const { state } of this.#stalled) this.#peers.get(state.leader)?.following.answered(state.key);
     this.#stalled.clear();
     for (const key of this.#unproven.keys) this.#move(key);
@@ -454,7 +458,7 @@ export class Broker {
       if (bucket === known) continue;
       for (const [name, record] of known ?? []) {
         const next = bucket.get(name);
-        if (next === undefined || topicIdOf(next.info) !== topicIdOf(record.info)) this.#drop(record);
+        if (next === undefined || topicIdOf(next.info) !== topicIdOf(record.info)) this.drop(record);
       }
       for (const [name, record] of bucket)
         if (known?.get(name) !== record) this.#learnTopic(record, known?.get(name), origin);
@@ -472,7 +476,7 @@ export class Broker {
       const known = this.#replicas.get(state.key);
       if (!info.replicas.includes(own)) this.#remove(state);
       else if (this.#unopened.has(state.key)) this.#unopened.set(state.key, state);
-      else if (known === undefined) this.#open(state, origin);
+      else if (known === undefined) this.open(state, origin);
       else if (known.learn(state, now)) this.#begin(known);
       else if (state.leader === own) this.#move(state.key);
     }
@@ -491,7 +495,7 @@ export class Broker {
     this.#move(state.key);
   }
 
-  #drop(record: TopicRecord): void {
+  drop(record: TopicRecord): void {
     this.#topicNames.delete(topicIdOf(record.info));
     for (const info of listPartitionsOf(record)) this.#remove(stateOf(record.info, info));
   }
@@ -513,7 +517,7 @@ export class Broker {
     this.grew(replica, -log.bytes);
   }
 
-  #open(state: PartitionState, origin: Origin): void {
+  open(state: PartitionState, origin: Origin): void {
     const { key } = state;
     const moved = (): void => this.#move(key);
     const willShrink = (): void => {

@@ -44,6 +44,7 @@ import { alterTopicConfigs, updateTopic } from './settings/topic-config-operatio
 import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
 import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
 import { has, NEWEST_RULES } from '../rules.js';
+import { reserveRecords } from './offsets-topic/state.js';
 
 const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   register_broker: registerBroker,
@@ -72,6 +73,7 @@ const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   alter_settings: sinceRule('resourceSettings', alterSettings),
   clear_settings: sinceRule('resourceSettings', clearSettings),
   reset_metadata: sinceRule('resetOperation', resetMetadata),
+  reserve_records: sinceRule('offsetsTopic', reserveRecords),
   ...GROUP_HANDLERS,
   ...TRANSACTION_HANDLERS,
 };

@@ -9,7 +9,7 @@ import { defaultTopicConfig, type ResourceSettings, type TopicConfig } from './m
 import type { OperationContext } from './operation-handler.js';
 import { checkRegistered } from './partitions/assignment.js';
 import { newPartition } from './partitions/partition.js';
-import { putSettings, readSettings } from './settings/resource-settings.js';
+import { isLasting, putSettings, readSettings } from './settings/resource-settings.js';
 import { mergeConfig } from './settings/topic-config.js';
 import { conflictIn } from './settings/topic-config-rules.js';
 import { makeTopicId } from './topic-id.js';
@@ -31,9 +31,8 @@ interface BaselineTopic {
   readonly firstLeaderEpoch?: number;
 }
 
-/** A moved coordinator is a fault, which a reset must end. */
 export function baselineOf(image: Image): MetadataBaseline {
-  const settings = [...image.settings.values()].filter(({ kind }) => kind !== 'coordinator');
+  const settings = [...image.settings.values()].filter(isLasting);
   return { topics: listTopicRecords(image).map(describeTopic), settings };
 }
 
@@ -52,7 +51,7 @@ function describeTopic(record: TopicRecord): BaselineTopic {
 
 /** Checks all of it. The result puts it into the draft once that is empty, and cannot fail. */
 export function readBaseline(input: InputReader, draft: ImageDraft, context: OperationContext): () => void {
-  const settings = input.readers('settings', Infinity).map(readSettings);
+  const settings = input.readers('settings', Infinity).map((each) => readSettings(each));
   const topics = input.readers('topics', Infinity).map((topic) => {
     const config = mergeConfig(defaultTopicConfig(), topic.nested('config'), draft.rules);
     const conflict = conflictIn(config);

@@ -69,5 +69,7 @@ export const MAX_PARTITIONS_PER_TRANSACTION = 100_000;
 export const MAX_TRANSACTION_TIMEOUT_MS = 900_000;
 /** Kafka's epochs are int16. */
 export const MAX_PRODUCER_EPOCH = 32_767;
+/** Of `__consumer_offsets`. */
+export const MAX_OFFSETS_PARTITIONS = 1_000;
 
 export const MAX_SETTINGS_PER_RESOURCE = 1_000;

@@ -35,6 +35,8 @@ import { decodeJson } from './operation-codec.js';
 import { postAnswer } from './queries/posted-answer.js';
 import { ReplicaIndex } from './partitions/replica-index.js';
 import { readSnapshot, writeSnapshot } from './snapshot.js';
+import type { ChangeRing } from './watching/change-ring.js';
+import type { KeptChange } from './watching/kept-change.js';
 
 /**
  * Creates drafts only of the image itself. Records freeze themselves. Freezing every container too would cost a third
@@ -49,6 +51,8 @@ export interface MetadataMachine extends HostedStateMachine {
   useRules(version: number): void;
   /** Sets a function that changes the image for queries, since a controller knows more about brokers than the log. */
   showThrough(show: (image: Image) => Image): void;
+  /** Lets queries see the changes that a publisher keeps. */
+  lookBackThrough(ring: ChangeRing<KeptChange>): void;
   /** Accepts a `Query`, or one as JSON. */
   query(request: unknown): OperationAnswer | NotYet;
   readonly changedKeys: () => ReadonlySet<string>;
@@ -71,6 +75,7 @@ export function createMetadataMachine(): MetadataMachine {
   let changes: MetadataChange[] = [];
   let changedKeys: ReadonlySet<string> = NO_KEYS;
   let committers: GroupHeartbeat[] = [];
+  let ring: ChangeRing<KeptChange> | null = null;
   let shown = (settledImage: Image): Image => settledImage;
   const settled = (): Image => {
     assert(draft === null, 'the image is settled only between batches');
@@ -91,11 +96,7 @@ export function createMetadataMachine(): MetadataMachine {
       draft.changes = [];
       return answer;
     },
-    useRules(version) {
-      assert(draft !== null, 'rules change within a batch');
-      demandKnownRules(version, 'the log');
-      draft.rules = Math.max(draft.rules, version);
-    },
+    useRules: (version) => raiseRules(draft, version),
     end() {
       assert(draft !== null, 'a batch that ends has begun');
       const changed = draft;
@@ -114,8 +115,11 @@ export function createMetadataMachine(): MetadataMachine {
     showThrough(show) {
       shown = show;
     },
+    lookBackThrough(kept) {
+      ring = kept;
+    },
     query(request) {
-      const state = { image: shown(settled()), replicas, rebalances };
+      const state = { image: shown(settled()), replicas, rebalances, ring };
       return answerQuery(state, request instanceof Uint8Array ? decodeJson(request) : request);
     },
     queryInPieces: (request) => answerInPieces(shown(settled()), request),
@@ -132,6 +136,12 @@ export function createMetadataMachine(): MetadataMachine {
     image: settled,
     replicas: () => replicas,
   };
+}
+
+function raiseRules(draft: ImageDraft | null, version: number): void {
+  assert(draft !== null, 'rules change within a batch');
+  demandKnownRules(version, 'the log');
+  draft.rules = Math.max(draft.rules, version);
 }
 
 function captured(image: Image): CapturedState {

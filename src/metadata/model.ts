@@ -270,8 +270,18 @@ export function defaultTopicConfig(): TopicConfig {
 /**
  * A user has the keys of its password as settings, a rule of an access control list has its parts, and a coordinator
  * that was moved has its broker. Quotas that name a user or an address are a `quota`, and the others a `client`.
+ * `age` and `offsetsTopic` are the cluster's own, and have operations of their own.
  */
-export type ResourceKind = 'acl' | 'broker' | 'client' | 'coordinator' | 'group' | 'quota' | 'user';
+export type ResourceKind =
+  | 'acl'
+  | 'broker'
+  | 'client'
+  | 'coordinator'
+  | 'group'
+  | 'quota'
+  | 'user'
+  | 'age'
+  | 'offsetsTopic';
 
 export interface ResourceSettings {
   readonly kind: ResourceKind;

@@ -20,6 +20,7 @@ import type {
   PartitionChange,
   TopicConfig,
 } from './model.js';
+import type { ReserveRecords } from './offsets-topic/state.js';
 
 /**
  * Answer: the BrokerInfo. The new broker is alive, its times are the operation's timestamp, and its epoch is the
@@ -252,6 +253,7 @@ export interface OperationData extends GroupOperationData, TransactionOperationD
   alter_settings: AlterSettings;
   clear_settings: object;
   reset_metadata: ResetMetadata;
+  reserve_records: ReserveRecords;
 }
 
 export type OperationType = keyof OperationData;

@@ -12,7 +12,8 @@ import { eachTopicRecord, listBrokers, listPartitionsOf, type ImageDraft, type T
 import type { InputReader } from './input-reader.js';
 import { MAX_BROKER_ID, MAX_BROKERS_PER_OPERATION } from './limits.js';
 import type { OperationContext } from './operation-handler.js';
-import { clearSettings } from './settings/resource-settings.js';
+import { emptyOffsetsTopic } from './offsets-topic/state.js';
+import { removeSettings } from './settings/resource-settings.js';
 import { eachTransaction } from './transactions/transaction-image.js';
 
 /** Answer: null. */
@@ -36,7 +37,8 @@ export function resetMetadata(draft: ImageDraft, input: InputReader, context: Op
 
 function empty(draft: ImageDraft, kept: ReadonlySet<number> | null): void {
   for (const { transactionalId } of [...eachTransaction(draft)]) draft.changedTransactions.set(transactionalId, null);
-  for (const group of listGroups(draft)) removeGroup(draft, group);
+  const groups = listGroups(draft);
+  for (const group of groups) removeGroup(draft, group);
   // Watchers must see the same order on every node.
   const topics = [...eachTopicRecord(draft)].sort((one, other) => compareCodeUnits(one.info.name, other.info.name));
   for (const topic of topics) {
@@ -44,7 +46,8 @@ function empty(draft: ImageDraft, kept: ReadonlySet<number> | null): void {
     removeTopic(draft, topic);
   }
   for (const broker of listBrokers(draft)) if (kept?.has(broker.id) === false) removeBroker(draft, broker);
-  clearSettings(draft);
+  removeSettings(draft, ({ kind }) => kind !== 'offsetsTopic');
+  emptyOffsetsTopic(draft, groups.length > 0);
 }
 
 /** librdkafka ignores a partition whose leader epoch has fallen, even in a new topic of the same name. */

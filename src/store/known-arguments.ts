@@ -322,6 +322,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     brokers: shape<{ brokerId: number }>({ brokerId: null }),
     baseline: null,
   }),
+  reserve_records: shape<OperationData['reserve_records']>({ counts: null }),
   init_producer: shape<OperationData['init_producer']>({
     transactionalId: null,
     timeoutMs: null,
@@ -391,6 +392,7 @@ export const QUERIES: { readonly [Type in keyof Asked]: Shape } = {
   }),
   balance: query<Asked['balance']>({}),
   baseline: query<Asked['baseline']>({}),
+  offsets_topic_news: query<Asked['offsets_topic_news']>({ afterIndex: null }),
   browse: query<Asked['browse']>({
     of: null,
     find: null,

@@ -99,6 +99,7 @@ function keyOfOperation({ type, data }: AnyOperation | OffsetOperation): string 
     case 'alter_settings':
     case 'clear_settings':
     case 'reset_metadata':
+    case 'reserve_records':
     case 'init_producer':
     case 'add_to_transaction':
     case 'add_offsets_to_transaction':

@@ -5,7 +5,7 @@ import { addPartitionsToTxn } from '../../kafka/protocol/schemas/transactions.js
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
 import { mergeTopics } from './shared/repeated-entries.js';
-import { addToTransaction, coordinatorErrorOf, OFFSETS_TOPIC } from './shared/transactions.js';
+import { addToTransaction, coordinatorErrorOf } from './shared/transactions.js';
 
 export const addPartitionsToTxnHandler = defineHandler({
   api: addPartitionsToTxn,
@@ -18,9 +18,9 @@ export const addPartitionsToTxnHandler = defineHandler({
       .filter(({ partitions }) => partitions.length > 0);
     const partitions = topics.flatMap((each) => each.partitions.map((partition) => ({ topic: each.name, partition })));
     const errorOf = (topic: string, partition: number): ErrorNumber => {
-      if (broker.image.findPartition(topic, partition) !== undefined) return access.topic(Operation.Write, topic);
-      const isForbidden = topic === OFFSETS_TOPIC || access.topic(Operation.Write, topic) !== ErrorCode.NONE;
-      return isForbidden ? ErrorCode.TOPIC_AUTHORIZATION_FAILED : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
+      if (broker.offsetsTopic.isNamed(topic)) return ErrorCode.TOPIC_AUTHORIZATION_FAILED;
+      const isKnown = broker.image.findPartition(topic, partition) !== undefined;
+      return access.topic(Operation.Write, topic) || (isKnown ? ErrorCode.NONE : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
     };
     if (partitions.some(({ topic, partition }) => errorOf(topic, partition))) {
       respond(responseWith({ topics }, (...partition) => errorOf(...partition) || ErrorCode.OPERATION_NOT_ATTEMPTED));

@@ -42,10 +42,10 @@ export const createTopicsHandler = defineHandler({
     const candidates: RequestedTopic[] = [];
     for (const [topic, repeated] of topics.values()) {
       const { name } = topic;
-      if (repeated !== undefined) results.set(name, refused(name, invalidRequest('the topic is listed twice')));
-      else if (name === CLUSTER_METADATA_TOPIC)
-        results.set(name, refused(name, invalidRequest('the name is reserved')));
-      else candidates.push(topic);
+      const refusal =
+        repeated === undefined ? refuseReserved(exchange, name) : invalidRequest('the topic is listed twice');
+      if (refusal === null) candidates.push(topic);
+      else results.set(name, refused(name, refusal));
     }
     const total = candidates.reduce((sum, topic) => sum + Math.max(0, partitionsOf(topic, broker)), 0);
     const excess = refuseTotal(exchange, total);
@@ -56,7 +56,7 @@ export const createTopicsHandler = defineHandler({
     const reservation = new PartitionReservation(broker);
     for (const topic of candidates) {
       const { name } = topic;
-      const isNew = broker.image.findTopic(name) === undefined;
+      const isNew = !isStored(broker, name);
       const problem = refusalOf(exchange, topic) ?? (isNew ? reservation.take(partitionsOf(topic, broker)) : null);
       // A problem with the name comes first. By itself it is left to the store, whose metadata may be newer.
       const refusal = problem && (nameRefusal(broker, name) ?? problem);
@@ -83,10 +83,25 @@ export const createTopicsHandler = defineHandler({
         else results.set(name, created(exchange, result.topic, topics.get(name)?.[0].configs ?? []));
       }
       const made = reply.value.filter((result) => !validateOnly && !('error' in result)).map(({ name }) => name);
-      broker.whenAllKnow(() => made.every((name) => broker.image.findTopic(name) !== undefined), finish, timeoutMs);
+      broker.whenAllKnow(() => made.every((name) => isStored(broker, name)), finish, timeoutMs);
     });
   },
 });
+
+function isStored({ image, offsetsTopic }: Broker, name: string): boolean {
+  return image.findTopic(name) !== undefined && !offsetsTopic.isNamed(name);
+}
+
+function refuseReserved(context: RequestContext, name: string): Outcome | null {
+  if (name === CLUSTER_METADATA_TOPIC) return invalidRequest('the name is reserved');
+  const describe = (): string => `created a topic named ${name}; Apache Kafka has that one already`;
+  const isTaken = context.broker.offsetsTopic.isNamed(name) && refusesLikeKafka(context, 'internal-topic', describe);
+  return isTaken ? alreadyExists(name) : null;
+}
+
+function alreadyExists(name: string): Outcome {
+  return { errorCode: ErrorCode.TOPIC_ALREADY_EXISTS, errorMessage: `topic ${name} already exists` };
+}
 
 /** Kafka refuses all topics of such a request. Otherwise only those beyond the limit are refused. */
 function refuseTotal(context: RequestContext, total: number): Outcome | null {
@@ -107,8 +122,7 @@ function nameRefusal({ image }: Broker, name: string): Outcome | null {
     namesByKey.get(image) ?? new Map(image.listTopics().map((topic) => [collisionKey(topic.name), topic.name]));
   namesByKey.set(image, names);
   const existing = names.get(collisionKey(name));
-  if (existing === name)
-    return { errorCode: ErrorCode.TOPIC_ALREADY_EXISTS, errorMessage: `topic ${name} already exists` };
+  if (existing === name) return alreadyExists(name);
   const errorMessage = reader.problem ?? (existing === undefined ? undefined : collisionText(name, existing));
   return errorMessage === undefined ? null : { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage };
 }

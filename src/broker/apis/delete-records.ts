@@ -44,7 +44,9 @@ export const deleteRecordsHandler = defineHandler({
           entries.flatMap(({ partitions }) => partitions),
           ({ partitionIndex }) => String(partitionIndex),
         ).map(({ partitionIndex, offset }) => {
-          const led = findLed(broker, { name, topicId: NO_UUID }, partitionIndex);
+          const led = broker.offsetsTopic.isNamed(name)
+            ? ErrorCode.INVALID_TOPIC_EXCEPTION
+            : findLed(broker, { name, topicId: NO_UUID }, partitionIndex);
           const errorCode = typeof led === 'number' ? led : deleteBefore(exchange, led, offset);
           const result = { partitionIndex, errorCode, lowWatermark: -1 };
           if (typeof led === 'number' || errorCode !== ErrorCode.NONE) return result;

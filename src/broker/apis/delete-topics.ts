@@ -11,6 +11,7 @@ import { mapConcurrently } from './shared/map-concurrently.js';
 import { invalidRequest, outcomeOf } from './shared/outcome.js';
 import { LISTED_TWICE, splitRepeated } from './shared/repeated-entries.js';
 import { findTopic, type NamedTopic } from './shared/topics.js';
+import { OFFSETS_TOPIC_ID } from '../../metadata/offsets-topic/state.js';
 
 type RequestedDeletion = RequestOf<typeof deleteTopics>['topics'][number];
 type Deleted = ResponseOf<typeof deleteTopics>['responses'][number];
@@ -74,12 +75,17 @@ export const deleteTopicsHandler = defineHandler({
       })),
     ];
     const deleteOne = (topic: NamedTopic, done: (deleted: Deleted) => void): void => {
-      broker.shell.callStore('deleteTopic', [topic.name, { timeoutMs: Math.max(1, timeoutMs) }], (reply) =>
-        done({ ...topic, ...outcomeOf(reply) }),
-      );
+      // Kafka deletes it too, and creates it again when a group needs it.
+      if (broker.offsetsTopic.isNamed(topic.name)) done({ ...topic, errorCode: ErrorCode.NONE });
+      else
+        broker.shell.callStore('deleteTopic', [topic.name, { timeoutMs: Math.max(1, timeoutMs) }], (reply) =>
+          done({ ...topic, ...outcomeOf(reply) }),
+        );
     };
     mapConcurrently(once, deleteOne, (results) => {
-      const deleted = results.filter(({ errorCode }) => errorCode === ErrorCode.NONE);
+      const deleted = results.filter(
+        ({ errorCode, topicId }) => errorCode === ErrorCode.NONE && topicId !== OFFSETS_TOPIC_ID,
+      );
       const areGone = (): boolean => deleted.every(({ topicId }) => broker.findTopicById(topicId) === undefined);
       const positions = new Map(listed.map(({ name, topicId }, index) => [name ?? topicId, index]));
       const positionOf = ({ name, topicId }: Deleted): number =>

@@ -11,7 +11,8 @@ import { topicIdOf } from '../../metadata/topic-id.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
-import { describePartition, errorOfName, visibleTopics } from './shared/topics.js';
+import { describePartition, errorOfName, isInternal, listedTopics, visibleTopics } from './shared/topics.js';
+import type { Broker } from '../broker.js';
 
 type Request = RequestOf<typeof describeTopicPartitions>;
 type Response = ResponseOf<typeof describeTopicPartitions>;
@@ -31,7 +32,7 @@ export const describeTopicPartitionsHandler = defineHandler({
       respond({ topics: request.topics.map(({ name }) => ({ errorCode, name, topicId: NO_UUID, partitions: [] })) });
       return;
     }
-    const { topics, nextCursor = null } = describe(broker.image, request);
+    const { topics, nextCursor = null } = describe(broker, request);
     respond({ topics: visibleTopics(access, topics, true), nextCursor });
   },
 });
@@ -42,9 +43,12 @@ function isSound({ topics, cursor }: Request): boolean {
   return cursor.partitionIndex >= 0 && (topics.length === 0 || topics.some(({ name }) => name === cursor.topicName));
 }
 
-function describe(image: ViewImage, { topics: requested, responsePartitionLimit, cursor }: Request): Response {
+function describe(broker: Broker, { topics: requested, responsePartitionLimit, cursor }: Request): Response {
+  const { image } = broker;
   const first = cursor ?? { topicName: '', partitionIndex: 0 };
-  const names = (requested.length === 0 ? image.listTopics() : requested).map(({ name }) => name);
+  const names = (requested.length === 0 ? listedTopics(broker).map(({ info }) => info) : requested).map(
+    ({ name }) => name,
+  );
   const topics: TopicResponse[] = [];
   let left = Math.max(1, Math.min(MAX_PARTITIONS, responsePartitionLimit));
   for (const name of [...new Set(names)].sort(compareCodeUnits)) {
@@ -75,5 +79,5 @@ function describeTopic(image: ViewImage, name: string, [start, end]: readonly [n
       eligibleLeaderReplicas: [],
       lastKnownElr: [],
     }));
-  return { errorCode: ErrorCode.NONE, name, topicId: topicIdOf(info), partitions };
+  return { errorCode: ErrorCode.NONE, name, topicId: topicIdOf(info), isInternal: isInternal(info), partitions };
 }

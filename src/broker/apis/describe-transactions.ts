@@ -4,15 +4,13 @@ import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { describeTransactions } from '../../kafka/protocol/schemas/transactions.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { Operation } from '../security/access-rules.js';
-import type { Access } from '../security/access.js';
-import { defineHandler } from './shared/handler.js';
+import { defineHandler, type RequestContext } from './shared/handler.js';
 import { groupBy } from './shared/repeated-entries.js';
-import { coordinatorErrorOf, OFFSETS_TOPIC, readTransactions } from './shared/transactions.js';
+import { coordinatorErrorOf, readTransactions } from './shared/transactions.js';
+import { OFFSETS_TOPIC, partitionOfGroup } from '../../metadata/offsets-topic/state.js';
 
 type TransactionResponse = ResponseOf<typeof describeTransactions>['transactionStates'][number];
 
-/** Kafka's default of `offsets.topic.num.partitions`. */
-const OFFSETS_PARTITIONS = 50;
 /** A longer list gets one entry for each id, since a transaction may have many partitions. */
 const MAX_REPEATING_IDS = 10;
 
@@ -32,14 +30,14 @@ export const describeTransactionsHandler = defineHandler({
     transactionStates: transactionalIds.map((transactionalId) => ({ errorCode, transactionalId })),
   }),
   handle(exchange) {
-    const { broker, access, request, respond } = exchange;
+    const { broker, request, respond } = exchange;
     const { transactionalIds: ids } = request;
     readTransactions(broker, (error, found) => {
       const byId = new Map(found.map((each) => [each.transactionalId, each]));
       const transactionStates = (ids.length > MAX_REPEATING_IDS ? [...new Set(ids)] : ids).map((transactionalId) => {
         const transaction = byId.get(transactionalId);
         const refusal = coordinatorErrorOf(exchange, transactionalId) || error;
-        if (refusal === ErrorCode.NONE && transaction !== undefined) return describe(transaction, access);
+        if (refusal === ErrorCode.NONE && transaction !== undefined) return describe(transaction, exchange);
         return { ...NO_TRANSACTION, errorCode: refusal || ErrorCode.TRANSACTIONAL_ID_NOT_FOUND, transactionalId };
       });
       respond({ transactionStates });
@@ -47,16 +45,12 @@ export const describeTransactionsHandler = defineHandler({
   },
 });
 
-/** Kafka lists a group as the partition that has its offsets, which follows from Java's hash of its id. */
-function partitionOfGroup(groupId: string): number {
-  let hash = 0;
-  for (let index = 0; index < groupId.length; index += 1) hash = (Math.imul(hash, 31) + groupId.charCodeAt(index)) | 0;
-  return Math.abs(hash) % OFFSETS_PARTITIONS;
-}
-
-function describe(transaction: DescribedTransaction, access: Access): TransactionResponse {
+/** Kafka lists a group as the partition that has its offsets. */
+function describe(transaction: DescribedTransaction, { access, broker }: RequestContext): TransactionResponse {
   const { transactionalId, state, timeoutMs, startedAt, producerId, producerEpoch, partitions } = transaction;
-  const ofGroups = new Set(transaction.offsets.map(({ groupId }) => partitionOfGroup(groupId)));
+  const ofGroups = new Set(
+    transaction.offsets.map(({ groupId }) => partitionOfGroup(groupId, broker.offsetsTopic.partitions)),
+  );
   const all = [...partitions, ...Array.from(ofGroups, (partition) => ({ topic: OFFSETS_TOPIC, partition }))];
   const byTopic = [...groupBy(all, ({ topic }) => topic)].filter(([topic]) => access.mayDescribe('Topic', topic));
   return {

@@ -45,6 +45,13 @@ export const fetchHandler = defineHandler({
       partitions: partitions.map(({ partition }) => ({ partitionIndex: partition, errorCode, highWatermark: -1 })),
     })),
   }),
+  readsOffsetsTopic({ topics, sessionId }, { offsetsTopic, fetchSessions }) {
+    if (topics.some(({ topic, topicId }) => offsetsTopic.isNamed(topic, topicId))) return true;
+    const session = offsetsTopic.wasRead ? fetchSessions.find(sessionId) : undefined;
+    return [...(session?.partitions.values() ?? [])].some(({ topic }) =>
+      offsetsTopic.isNamed(topic.name, topic.topicId),
+    );
+  },
   handle(exchange) {
     const { broker, header, request, respond } = exchange;
     const { fetchSessions } = broker;

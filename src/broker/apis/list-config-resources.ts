@@ -4,6 +4,8 @@ import { listConfigResources } from '../../kafka/protocol/schemas/administration
 import { Operation } from '../security/access-rules.js';
 import { BROKER_RESOURCE, GROUP_RESOURCE, refusesTypes, TOPIC_RESOURCE } from './shared/config-resources.js';
 import { defineHandler, topLevelError } from './shared/handler.js';
+import { listedTopics } from './shared/topics.js';
+import { compareCodeUnits } from '../../metadata/code-units.js';
 
 export const listConfigResourcesHandler = defineHandler({
   api: listConfigResources,
@@ -21,7 +23,10 @@ export const listConfigResourcesHandler = defineHandler({
       return;
     }
     const known = [
-      ...broker.image.listTopics().map(({ name: resourceName }) => ({ resourceType: TOPIC_RESOURCE, resourceName })),
+      ...listedTopics(broker)
+        .map(({ info }) => info.name)
+        .sort(compareCodeUnits)
+        .map((resourceName) => ({ resourceType: TOPIC_RESOURCE, resourceName })),
       ...broker.image.listBrokers().map(({ id }) => ({ resourceType: BROKER_RESOURCE, resourceName: String(id) })),
       ...[...broker.image.settings.values()]
         .filter(({ kind }) => kind === 'group')

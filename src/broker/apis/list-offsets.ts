@@ -42,6 +42,7 @@ export const listOffsetsHandler = defineHandler({
   partitions: ['topics', 'partitions', 'partitionIndex'],
   authorize: (_, access) => ({ topics: ({ name }) => access.topic(Operation.Describe, name) }),
   errorResponse: errorForEachPartition,
+  readsOffsetsTopic: ({ topics }, { offsetsTopic }) => topics.some(({ name }) => offsetsTopic.isNamed(name)),
   handle(exchange) {
     const { broker, request, respond, header } = exchange;
     const list = (

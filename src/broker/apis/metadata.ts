@@ -22,6 +22,8 @@ import {
   errorOfName,
   findTopic,
   INTERNAL_TOPICS,
+  isInternal,
+  listedTopics,
   TOPIC_NAME,
   visibleTopics,
 } from './shared/topics.js';
@@ -142,7 +144,8 @@ function describeCluster(
   wanted: readonly RequestedTopic[] | null,
 ): Response {
   const brokers = runningBrokers(broker);
-  const topics = wanted === null ? everyTopic(broker) : wanted.map((topic) => responseFor(broker, topic));
+  const topics =
+    wanted === null ? listedTopics(broker).map(describe) : wanted.map((topic) => responseFor(broker, topic));
   return {
     brokers: brokers.map((info) => ({
       nodeId: info.id,
@@ -159,10 +162,6 @@ function describeCluster(
 
 function keyOf({ topicId, name }: RequestedTopic): string {
   return topicId === NO_UUID ? `name ${name ?? ''}` : topicId;
-}
-
-function everyTopic(broker: Broker): TopicResponse[] {
-  return broker.image.topics.flatMap((bucket) => Array.from(bucket.values(), describe));
 }
 
 function responseFor(broker: Broker, { name, topicId }: RequestedTopic): TopicResponse {
@@ -184,6 +183,7 @@ function describe(record: TopicRecord): TopicResponse {
     errorCode: ErrorCode.NONE,
     name: info.name,
     topicId: topicIdOf(info),
+    isInternal: isInternal(info),
     partitions: listPartitionsOf(record).map((partition) => ({
       errorCode: partition.leader === 0 ? ErrorCode.LEADER_NOT_AVAILABLE : ErrorCode.NONE,
       ...describePartition(partition),

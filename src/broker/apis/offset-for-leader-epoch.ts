@@ -16,6 +16,7 @@ export const offsetForLeaderEpochHandler = defineHandler({
       partitions: partitions.map(({ partition }) => ({ partition, errorCode, endOffset: -1 })),
     })),
   }),
+  readsOffsetsTopic: ({ topics }, { offsetsTopic }) => topics.some(({ topic }) => offsetsTopic.isNamed(topic)),
   handle({ broker, request, respond }) {
     const topics = request.topics.map(({ topic, partitions }) => ({
       topic,

@@ -187,6 +187,7 @@ function unwrap(
   const { version } = exchange.header;
   const led = findLedIn(exchange, topic, index);
   if (isUnknownPartition(led)) return led;
+  if (exchange.broker.offsetsTopic.isNamed(topic.name, topic.topicId)) return ErrorCode.INVALID_TOPIC_EXCEPTION;
   const batch = onlyBatchIn(records);
   if (batch === 'oldFormat')
     return version < NEEDS_FORMAT_2 ? ErrorCode.UNSUPPORTED_FOR_MESSAGE_FORMAT : ErrorCode.INVALID_RECORD;

@@ -27,6 +27,13 @@ export function handlerOf({ api }: Request): Handler {
 
 /** `respond` is called once. */
 export function dispatch(broker: Broker, received: ReceivedRequest, respond: Respond): void {
+  const request = received.message as Values;
+  if (handlerOf(received).readsOffsetsTopic?.(request, broker) === true)
+    broker.offsetsTopic.beforeRead(() => handle(broker, received, respond), Number(request['maxWaitMs'] ?? 0));
+  else handle(broker, received, respond);
+}
+
+function handle(broker: Broker, received: ReceivedRequest, respond: Respond): void {
   const handler = handlerOf(received);
   const access = new Access(broker, received.client);
   const { header, isOwn } = received;

@@ -1,6 +1,6 @@
 /** The settings of Kafka's brokers, from 2.x to 4.4, and what each does here. A new setting needs one row. */
 import { must } from '../../assert.js';
-import { MAX_SESSION_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
+import { MAX_OFFSETS_PARTITIONS, MAX_SESSION_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
 import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
 
 /** The lowest and the highest value. */
@@ -92,7 +92,7 @@ const CATALOG = {
   'num.replica.fetchers': { effect: 'none', type: 'int', default: 1 },
   'offset.metadata.max.bytes': { effect: 'fixed', type: 'int', default: 4_096 },
   'offsets.retention.minutes': { effect: 'fixed', type: 'int', default: 10_080 },
-  'offsets.topic.num.partitions': { effect: 'none', type: 'int', default: 50 },
+  'offsets.topic.num.partitions': { effect: 'limit', type: 'int', default: 50, range: [1, MAX_OFFSETS_PARTITIONS] },
   'offsets.topic.replication.factor': { effect: 'none', type: 'short', default: 3 },
   'principal.builder.class': { effect: 'fixed', default: PRINCIPAL_BUILDER },
   'process.roles': { effect: 'read', type: 'list', default: 'broker' },

@@ -3,7 +3,7 @@ import { unreachable } from '../../assert.js';
 import { NotYet } from '../../consensus/state-machine/state-machine.js';
 import type { OperationAnswer } from '../answer.js';
 import { compareCodeUnits } from '../code-units.js';
-import { findTopic, type Image } from '../image.js';
+import type { Image } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { isBytes } from './bytes-as-text.js';
 import { assignmentOfClassicMember, joinedClassicMember, refuseClassicMember } from './consumer/classic-members.js';
@@ -32,6 +32,7 @@ import type {
 } from './queries.js';
 import { readPartitionsOf, subscriptionOf } from './readers.js';
 import type { RebalanceHistory } from './rebalance-history.js';
+import { findReadTopic } from '../offsets-topic/state.js';
 
 const TYPES: Readonly<Record<GroupQueryType, true>> = {
   list_groups: true,
@@ -136,7 +137,7 @@ function listGroupTopics(image: Image, groupId: string): GroupTopic[] {
   const read = [...listOffsets(record.offsets), ...readPartitionsOf(describeGroup(record.group))];
   const names = new Set(read.map(({ topic }) => topic));
   return [...names].sort(compareCodeUnits).flatMap((name) => {
-    const topic = findTopic(image, name);
+    const topic = findReadTopic(image, name);
     return topic === undefined ? [] : [{ name, partitions: topic.info.numPartitions }];
   });
 }

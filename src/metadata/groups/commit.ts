@@ -5,7 +5,7 @@
 import { has, NEWEST_RULES } from '../../rules.js';
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import type { Refusal } from '../partitions/assignment.js';
-import { findPartition, findTopic, type ImageDraft, type ReadableImage } from '../image.js';
+import { findPartition, type ImageDraft, type ReadableImage } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_LEADER_EPOCH, MAX_OFFSET_METADATA_LENGTH, MAX_OFFSETS_PER_COMMIT } from '../limits.js';
 import { partitionId } from '../model.js';
@@ -34,6 +34,7 @@ import type { Claims, RefusedOffset } from './operations.js';
 import { lookUpIn } from './partition-sets.js';
 import { heldSince } from './consumer/reconciliation.js';
 import { subscribedTopics } from './classic/server-assignment.js';
+import { findReadTopic } from '../offsets-topic/state.js';
 
 interface Committer {
   readonly memberId: string;
@@ -224,7 +225,7 @@ function refuseConsumer(
   if (consumer === undefined || consumer.memberEpoch === epoch) return undefined;
   const subscribed = new Map((group.subscribed ?? []).map(({ name, topicId }) => [name, topicId]));
   const idOf = (name: string): string => {
-    const record = has(rules, 'lateCommits') ? findTopic(image, name) : undefined;
+    const record = has(rules, 'lateCommits') ? findReadTopic(image, name) : undefined;
     return record === undefined ? (subscribed.get(name) ?? '') : topicIdOf(record.info);
   };
   const reads = has(rules, 'lateCommits') ? heldSince(consumer, epoch) : lookUpIn(consumer.assigned);
@@ -254,7 +255,7 @@ function sortOut(
 }
 
 export function refusePartition(image: ReadableImage, { topic, partition }: TopicPartition): Refusal {
-  const record = findTopic(image, topic);
+  const record = findReadTopic(image, topic);
   if (record === undefined) return topicNotFound(topic);
   if (findPartition(record, partition) !== undefined) return undefined;
   return rejected('PartitionNotFound', `partition ${partitionId(topic, partition)} does not exist`);

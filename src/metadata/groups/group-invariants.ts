@@ -9,10 +9,12 @@ import type { GroupMember } from './group-member.js';
 import { isConsumerGroup, type Group, type GroupRecord } from './group-record.js';
 import { listOffsets } from './offsets.js';
 import { hasArrived } from './consumer/reconciliation.js';
+import { OFFSETS_TOPIC } from '../offsets-topic/state.js';
 
 /** Returns the first broken rule as a sentence. */
 export function findRecordProblem(image: ReadableImage, { group, offsets }: GroupRecord): string | undefined {
   for (const { topic, partition } of listOffsets(offsets)) {
+    if (topic === OFFSETS_TOPIC) continue;
     const record = findTopic(image, topic);
     if (record === undefined || findPartition(record, partition) === undefined) {
       return `its offset is of ${partitionId(topic, partition)}, which exists`;

@@ -4,7 +4,7 @@
  * consumer protocol. A member that still uses the classic one is known by its `protocols`.
  */
 import { has } from '../../rules.js';
-import { findTopic, type ReadableImage } from '../image.js';
+import type { ReadableImage } from '../image.js';
 import { topicIdOf } from '../topic-id.js';
 import type { Assignment } from './assignors.js';
 import { readAssignment, readSubscription, writeAssignment, type Subscription } from './consumer-data.js';
@@ -15,6 +15,7 @@ import { MemberList } from './member-list.js';
 import { NO_PARTITIONS } from './partition-sets.js';
 import { selectProtocol } from './classic/rebalance.js';
 import { subscribedTopicsOf } from './consumer/subscriptions.js';
+import { findReadTopic } from '../offsets-topic/state.js';
 
 /** Only groups with this type of protocol consist of consumers. */
 export const CONSUMER_TYPE = 'consumer';
@@ -91,7 +92,7 @@ export function withIds(
   isWanted: (partitionId: string) => boolean = () => true,
 ): Assignment {
   const topics = Object.entries(byName).flatMap(([name, numbers]) => {
-    const info = findTopic(image, name)?.info;
+    const info = findReadTopic(image, name)?.info;
     if (info === undefined) return [];
     const topicId = topicIdOf(info);
     const known = [...new Set(numbers)].filter((number) => number >= 0 && number < info.numPartitions);

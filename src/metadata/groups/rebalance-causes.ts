@@ -1,10 +1,11 @@
 /** Tells why a group rebalances, from the group before and after an operation. */
-import { findTopic, type ReadableImage } from '../image.js';
+import type { ReadableImage } from '../image.js';
 import { readAssignment, readSubscription } from './consumer-data.js';
 import { metadataOf, type GroupMember } from './group-member.js';
 import { isConsumerGroup, type Group } from './group-record.js';
 import { isEmptySet, isSubset } from './partition-sets.js';
 import type { RebalanceCause } from './recorded-rebalance.js';
+import { findReadTopic } from '../offsets-topic/state.js';
 
 /** The client id of the members that `rebalanceGroup()` adds for a moment. */
 export const GUEST_CLIENT_ID = 'conclave-guest';
@@ -99,7 +100,7 @@ export function topicSizesOf(image: ReadableImage, group: Group, protocol = grou
   const sizes = new Map<string, number>();
   for (const metadata of new Set(Array.from(group.members, (member) => metadataOf(member, protocol)))) {
     for (const name of readSubscription(metadata)?.topics ?? []) {
-      const info = findTopic(image, name)?.info;
+      const info = findReadTopic(image, name)?.info;
       if (info !== undefined) sizes.set(info.name, info.numPartitions);
     }
   }

@@ -29,6 +29,9 @@ import { isReassigning } from '../partitions/reassignment.js';
 import type { ReplicaIndex } from '../partitions/replica-index.js';
 import { readTopicName, readTopicShape } from '../topic-operations.js';
 import { answerTransactionQuery, TRANSACTION_QUERY_TYPES, type TransactionQueryType } from '../transactions/queries.js';
+import { newsOf } from '../offsets-topic/news.js';
+import type { ChangeRing } from '../watching/change-ring.js';
+import type { KeptChange } from '../watching/kept-change.js';
 
 type RecordQueryType = Exclude<QueryType, GroupQueryType | TransactionQueryType>;
 
@@ -45,6 +48,7 @@ const QUERY_TYPES: readonly RecordQueryType[] = [
   'allocate_partitions',
   'balance',
   'baseline',
+  'offsets_topic_news',
   'browse',
   'validate',
 ];
@@ -57,6 +61,8 @@ interface State {
   /** Belongs to the image. */
   readonly replicas: ReplicaIndex;
   readonly rebalances: RebalanceHistory;
+  /** The latest changes. Null: nobody keeps them. */
+  readonly ring: ChangeRing<KeptChange> | null;
 }
 
 /** `query` is untrusted. */
@@ -81,7 +87,7 @@ function unknownQuery(type: string): OperationAnswer {
   return rejected('UnknownOperation', `unknown query ${type.slice(0, MAX_SHOWN_TYPE)}`);
 }
 
-function answerKnown({ image, replicas }: State, type: RecordQueryType, input: InputReader): OperationAnswer {
+function answerKnown({ image, replicas, ring }: State, type: RecordQueryType, input: InputReader): OperationAnswer {
   switch (type) {
     case 'get_broker':
       return { value: findBroker(image, input.integer('id', 1, MAX_BROKER_ID)) };
@@ -117,6 +123,8 @@ function answerKnown({ image, replicas }: State, type: RecordQueryType, input: I
       return { value: atOnce(balanceOf(image)) };
     case 'baseline':
       return { value: baselineOf(image) };
+    case 'offsets_topic_news':
+      return ring === null ? unknownQuery(type) : { value: newsOf(image, ring, input) };
     case 'browse':
       return atOnce(browse(image, input));
     case 'validate':

@@ -18,6 +18,7 @@ import type {
 } from '../model.js';
 import type { BalanceReport } from '../placement/balance.js';
 import type { TransactionQueryMembers, TransactionQueryValue } from '../transactions/queries.js';
+import type { OffsetsTopicNews } from '../offsets-topic/news.js';
 
 export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers {
   get_broker: { id: number };
@@ -44,6 +45,8 @@ export interface QueryMembers extends GroupQueryMembers, TransactionQueryMembers
   balance: object;
   /** The topics and settings, in the form in which `reset_metadata` restores them. */
   baseline: object;
+  /** For the broker that leads `__consumer_offsets`. */
+  offsets_topic_news: { afterIndex?: number };
   /** One page of the matching brokers, topics or partitions. */
   browse: BrowseMembers;
   /** The result that the operation would have now, including errors. Writes nothing. */
@@ -86,6 +89,7 @@ export interface QueryValue extends GroupQueryValue, TransactionQueryValue {
   allocate_partitions: PartitionInfo[];
   balance: BalanceReport;
   baseline: MetadataBaseline;
+  offsets_topic_news: OffsetsTopicNews;
   browse: BrowsePage;
   /** The operation's answer. */
   validate: unknown;

@@ -28,16 +28,17 @@ export function coordinatorResource(kind: CoordinatorKind, key: string): Pick<Re
 }
 
 const KINDS: readonly ResourceKind[] = ['acl', 'broker', 'client', 'coordinator', 'group', 'quota', 'user'];
+const STORED_KINDS: readonly ResourceKind[] = [...KINDS, 'age', 'offsetsTopic'];
 const SETTING = /^[a-z][a-z0-9._-]{0,127}$/;
 
-function findSettings(image: ReadableImage, key: string): ResourceSettings | undefined {
+export function findSettings(image: ReadableImage, key: string): ResourceSettings | undefined {
   if (!('base' in image)) return image.settings.get(key);
   const changed = image.changedSettings.get(key);
   return changed === undefined ? image.base.settings.get(key) : (changed ?? undefined);
 }
 
 export function alterSettings(draft: ImageDraft, input: InputReader): OperationAnswer {
-  const resource = readResource(input);
+  const resource = readResource(input, KINDS);
   const changes = input.readers('changes', MAX_SETTINGS_PER_RESOURCE).map((change) => ({
     setting: readSetting(change),
     value: change.value('value') === null ? null : readValue(change, 'value'),
@@ -59,11 +60,22 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationA
   return { value: after };
 }
 
-/** Removes all of them. Answer: null. */
+/** Removes all that `alter_settings` can set. Answer: null. */
 export function clearSettings(draft: ImageDraft): OperationAnswer {
-  const keys = new Set([...draft.base.settings.keys(), ...draft.changedSettings.keys()]);
-  for (const key of keys) replaceSettings(draft, findSettings(draft, key), undefined);
+  removeSettings(draft, ({ kind }) => KINDS.includes(kind));
   return { value: null };
+}
+
+export function removeSettings(draft: ImageDraft, isMeant: (resource: ResourceSettings) => boolean): void {
+  for (const key of new Set([...draft.base.settings.keys(), ...draft.changedSettings.keys()])) {
+    const resource = findSettings(draft, key);
+    if (resource !== undefined && isMeant(resource)) replaceSettings(draft, resource, undefined);
+  }
+}
+
+/** Whether a baseline keeps it. A moved coordinator is a fault, which a reset must end. */
+export function isLasting({ kind }: ResourceSettings): boolean {
+  return KINDS.includes(kind) && kind !== 'coordinator';
 }
 
 function replaceSettings(
@@ -82,7 +94,7 @@ function replaceSettings(
 export function putStoredSettings(draft: ImageDraft, records: readonly unknown[]): void {
   for (const record of records) {
     const input = new InputReader(record);
-    const resource = readSettings(input);
+    const resource = readSettings(input, STORED_KINDS);
     assert(input.problem === undefined, `settings of the snapshot are none: ${input.problem ?? ''}`);
     assert(findSettings(draft, settingsKey(resource)) === undefined, 'a resource has one record of settings');
     putSettings(draft, resource);
@@ -95,14 +107,14 @@ export function putSettings(draft: ImageDraft, resource: ResourceSettings): void
   replaceSettings(draft, findSettings(draft, settingsKey(resource)), isEmpty ? undefined : resource);
 }
 
-export function readSettings(input: InputReader): ResourceSettings {
-  const resource = readResource(input);
+export function readSettings(input: InputReader, kinds = KINDS): ResourceSettings {
+  const resource = readResource(input, kinds);
   const stored = input.nested('values');
   return { ...resource, values: Object.fromEntries(stored.names().map((name) => [name, readValue(stored, name)])) };
 }
 
-function readResource(input: InputReader): Pick<ResourceSettings, 'kind' | 'name'> {
-  return { kind: input.choice('kind', KINDS) ?? 'broker', name: readValue(input, 'name') };
+function readResource(input: InputReader, kinds: readonly ResourceKind[]): Pick<ResourceSettings, 'kind' | 'name'> {
+  return { kind: input.choice('kind', kinds) ?? 'broker', name: readValue(input, 'name') };
 }
 
 function readSetting(input: InputReader): string {

@@ -23,9 +23,14 @@ export class Publisher implements Published {
   readonly #threads = new Map<Post, Map<number, Subscriber>>();
   #appliedIndex: number;
 
-  constructor(machine: Pick<MetadataMachine, 'image' | 'takeChanges'>, appliedIndex: number, post: Post) {
+  constructor(
+    machine: Pick<MetadataMachine, 'image' | 'takeChanges' | 'lookBackThrough'>,
+    appliedIndex: number,
+    post: Post,
+  ) {
     const { maxKeptChanges, maxKeptRecords } = watchLimits;
     this.ring = new ChangeRing({ maxChanges: maxKeptChanges, maxRecords: maxKeptRecords }, sizeOfChange, appliedIndex);
+    machine.lookBackThrough(this.ring);
     this.#machine = machine;
     this.#post = post;
     this.#appliedIndex = appliedIndex;

@@ -68,7 +68,7 @@ for (const [strict, first] of [
         [await errorOfMetadata(cluster, 'new'), await errorOfMetadata(cluster, 'new')],
         [first, ErrorCode.NONE],
       );
-      for (const name of ['__consumer_offsets', '__transaction_state', '__share_group_state', '__cluster_metadata']) {
+      for (const name of ['__transaction_state', '__share_group_state', '__cluster_metadata']) {
         assert.is(await errorOfMetadata(cluster, name), ErrorCode.UNKNOWN_TOPIC_OR_PARTITION);
       }
       assert.equal(

@@ -84,8 +84,14 @@ export const departures: readonly Departure[] = [
   },
   {
     request: 'Metadata, DescribeTopicPartitions and ListConfigResources of all topics',
-    kafka: 'lists `__consumer_offsets` and `__transaction_state`',
+    kafka: 'lists `__transaction_state`',
     here: 'does not',
-    reason: 'groups and transactions are in the metadata',
+    reason: 'transactions are in the metadata',
+  },
+  {
+    request: '`__consumer_offsets`',
+    kafka: 'replicated, led by the coordinators, and can be changed',
+    here: 'one broker leads all of it; its settings are fixed, and a deletion has no effect',
+    reason: 'it only shows what the metadata have',
   },
 ];

@@ -47,6 +47,8 @@ export interface Handler<Of = Api> {
   readonly handle: (exchange: Exchange<Of>) => void;
   /** The fields that lead to the request's partitions, so that a fault can select some of them. */
   readonly partitions?: readonly [topics: keyof RequestOf<Of>, partitions: string, index: string];
+  /** Whether the request reads a log of `__consumer_offsets`. `handle` then waits until that is up to date. */
+  readonly readsOffsetsTopic?: (request: RequestOf<Of>, broker: Broker) => boolean;
   /** `handle` runs even if every entry was refused, because the response has more than the entries. */
   readonly handlesEmptyRest?: true;
 }

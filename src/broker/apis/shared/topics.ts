@@ -5,7 +5,7 @@ import { NO_UUID } from '../../../kafka/protocol/fields.js';
 import type { metadata } from '../../../kafka/protocol/schemas/cluster.js';
 import { checkCount, checkRegistered } from '../../../metadata/partitions/assignment.js';
 import type { TopicRecord } from '../../../metadata/image.js';
-import type { PartitionInfo } from '../../../metadata/model.js';
+import type { PartitionInfo, TopicInfo } from '../../../metadata/model.js';
 import type { Broker } from '../../broker.js';
 import { kafkaEpochOf } from '../../log/partition-state.js';
 import type { Leadership } from '../../replication/leadership.js';
@@ -13,6 +13,7 @@ import type { Replica } from '../../replication/replica.js';
 import type { Access } from '../../security/access.js';
 import type { RequestContext } from './handler.js';
 import type { Outcome } from './outcome.js';
+import { OFFSETS_TOPIC, OFFSETS_TOPIC_ID } from '../../../metadata/offsets-topic/state.js';
 
 /** Kafka's partitions begin with this leader epoch. */
 export const AS_IN_KAFKA = { firstLeaderEpoch: 0 } as const;
@@ -71,7 +72,17 @@ function checkEpoch(replica: Replica, leaderEpoch: number): Led | ErrorNumber {
 export const TOPIC_NAME = /^(?!\.{1,2}$)[A-Za-z0-9._-]{1,249}$/;
 
 /** Kafka keeps groups and transactions in these topics. They are never created automatically. */
-export const INTERNAL_TOPICS = new Set(['__consumer_offsets', '__transaction_state', '__share_group_state']);
+export const INTERNAL_TOPICS = new Set([OFFSETS_TOPIC, '__transaction_state', '__share_group_state']);
+
+/** For lists of all topics. Programs that count theirs do not expect `__consumer_offsets`, unless they ask for `strict`. */
+export function listedTopics({ image, options, offsetsTopic }: Broker): TopicRecord[] {
+  const stored = image.topics.flatMap((bucket) => [...bucket.values()]);
+  return options.strict && offsetsTopic.isNamed(OFFSETS_TOPIC) ? [...stored, offsetsTopic.record] : stored;
+}
+
+export function isInternal({ id }: Readonly<TopicInfo>): boolean {
+  return id === OFFSETS_TOPIC_ID;
+}
 
 /** Checks the replicas that a client has chosen for new partitions. Null: they are valid. */
 export function assignmentRefusal(

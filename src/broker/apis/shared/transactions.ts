@@ -38,8 +38,6 @@ const KNOWS_FENCING: ReadonlyMap<number, number> = new Map([
   [endTxn.key, 2],
 ]);
 
-export const OFFSETS_TOPIC = '__consumer_offsets';
-
 export function fencedErrorOf({ header: { apiKey, version } }: RequestContext): ErrorNumber {
   const isKnown = version >= (KNOWS_FENCING.get(apiKey) ?? Number.POSITIVE_INFINITY);
   return isKnown ? ErrorCode.PRODUCER_FENCED : ErrorCode.INVALID_PRODUCER_EPOCH;

@@ -6,7 +6,6 @@ import type { OperationAnswer } from '../../answer.js';
 import type { Refusal } from '../../partitions/assignment.js';
 import { malformed } from '../../answer.js';
 import type { ImageDraft, ReadableImage } from '../../image.js';
-import { findTopic } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
 import { MAX_GROUP_MEMBERS } from '../../limits.js';
 import type { OperationContext } from '../../operation-handler.js';
@@ -29,6 +28,7 @@ import type { Group } from '../group-record.js';
 import { GroupRecord } from '../group-record.js';
 import { withAssigned, withSynced } from './rebalance.js';
 import { assignByServer } from './server-assignment.js';
+import { findReadTopic } from '../../offsets-topic/state.js';
 
 export function syncGroup(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
   const groupId = readGroupId(input);
@@ -59,7 +59,7 @@ interface Syncing {
 function sync(image: ReadableImage, { group, member, given }: Syncing, timestamp: number): OperationAnswer<Group> {
   const settles = group.state === 'CompletingRebalance' && member.memberId === group.leader;
   if (!settles) return { value: member.ready ? group : withSynced(group, member) };
-  const partitionsOf = (topic: string): number | undefined => findTopic(image, topic)?.info.numPartitions;
+  const partitionsOf = (topic: string): number | undefined => findReadTopic(image, topic)?.info.numPartitions;
   const assignments = given === undefined ? assignByServer(group, partitionsOf) : { value: given };
   return 'error' in assignments ? assignments : { value: withAssigned(group, assignments.value, timestamp) };
 }

@@ -7,7 +7,7 @@ import { has } from '../../../rules.js';
 import type { OperationAnswer } from '../../answer.js';
 import { rejected } from '../../answer.js';
 import type { Refusal } from '../../partitions/assignment.js';
-import { findTopic, type ReadableImage } from '../../image.js';
+import type { ReadableImage } from '../../image.js';
 import { topicIdOf } from '../../topic-id.js';
 import { isConsumer, NEW_CONSUMER, withReconciled, withSubscription, type Consumer } from './consumer-groups.js';
 import type { Subscription } from '../consumer-data.js';
@@ -19,6 +19,7 @@ import { isEmptySet, lookUpIn, selectFrom } from '../partition-sets.js';
 import type { JoinedGroup } from '../queries.js';
 import { sameProtocols, withoutMembers } from '../classic/rebalance.js';
 import { freeFor, hasArrived } from './reconciliation.js';
+import { findReadTopic } from '../../offsets-topic/state.js';
 
 export interface Joining {
   /** The member as it was, or the one that it replaces. */
@@ -133,7 +134,7 @@ export function joinedClassicMember({ memberId, protocols, consumer }: Consumer)
 /** A topic may have been deleted since the member joined. */
 export function assignmentOfClassicMember(image: ReadableImage, { subscribed = [] }: Group, member: Consumer): string {
   const existing = subscribed.filter(({ name, topicId }) => {
-    const info = findTopic(image, name)?.info;
+    const info = findReadTopic(image, name)?.info;
     return info !== undefined && topicIdOf(info) === topicId;
   });
   return assignmentFor(existing, member, member.consumer.assigned);

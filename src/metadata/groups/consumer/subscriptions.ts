@@ -1,13 +1,14 @@
 /** The topics that members of the consumer protocol subscribe to, by name or by a regular expression. */
 import { compareCodeUnits } from '../../code-units.js';
 import type { ReadableImage } from '../../image.js';
-import { eachTopicRecord, findTopic } from '../../image.js';
+import { eachTopicRecord } from '../../image.js';
 import type { TopicInfo } from '../../model.js';
 import { topicIdOf } from '../../topic-id.js';
 import type { ConsumerMember } from '../group-member.js';
 import type { SubscribedTopic } from '../group-record.js';
 import type { MemberList } from '../member-list.js';
 import { topicPattern, type TopicPattern } from './topic-pattern.js';
+import { findReadTopic } from '../../offsets-topic/state.js';
 
 interface Wanted {
   readonly names: ReadonlySet<string>;
@@ -28,7 +29,7 @@ export function subscribedTopicsOf(image: ReadableImage, members: MemberList): S
   const { names, patterns } = wanted;
   const topics: SubscribedTopic[] = [];
   for (const name of names) {
-    const record = findTopic(image, name);
+    const record = findReadTopic(image, name);
     if (record !== undefined) topics.push(subscribed(record.info));
   }
   if (patterns.length > 0) {

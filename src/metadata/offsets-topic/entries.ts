@@ -1,0 +1,131 @@
+/** The records that Kafka would write into `__consumer_offsets` for a change of a group, before they are encoded. */
+import { NO_UUID } from '../../kafka/protocol/fields.js';
+import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.js';
+import type { Assignment } from '../groups/assignors.js';
+import { textToBytes } from '../groups/bytes-as-text.js';
+import { isConsumer } from '../groups/consumer/consumer-groups.js';
+import { metadataOf, type GroupMember } from '../groups/group-member.js';
+import { isConsumerGroup, type Group, type GroupRecord } from '../groups/group-record.js';
+import { differingOffsets, NO_OFFSETS } from '../groups/offsets.js';
+import { isEmptySet } from '../groups/partition-sets.js';
+import type { Image, Replaced } from '../image.js';
+import { topicIdOf } from '../topic-id.js';
+import { findReadTopic } from './state.js';
+
+/** Kafka's numbers for the states of a member. */
+const [STABLE, UNREVOKED_PARTITIONS, UNRELEASED_PARTITIONS] = [0, 1, 2];
+
+export function idOfEntry({ type, key }: GroupEntry): string {
+  return JSON.stringify([type, ...Object.values(key)]);
+}
+
+export function entriesOfChange(image: Image, { before, after }: Replaced<GroupRecord>): GroupEntry[] {
+  const offsets = withTombstones(offsetEntries(image, before, after), offsetEntries(image, after, before));
+  const group = groupEntries(before?.group, after?.group);
+  // As in Kafka, a group comes before its offsets, and goes after them.
+  return after === undefined ? [...offsets, ...group] : [...group, ...offsets];
+}
+
+/** Members go before their group. */
+function withTombstones(before: readonly GroupEntry[], after: readonly GroupEntry[]): GroupEntry[] {
+  const kept = new Set(after.map(idOfEntry));
+  const gone = before.filter((entry) => !kept.has(idOfEntry(entry))).reverse();
+  return [...gone.map((entry) => ({ ...entry, value: null })), ...after];
+}
+
+/** For the offsets that the other record lacks, or has with another value. */
+function offsetEntries(image: Image, record: GroupRecord | undefined, other: GroupRecord | undefined): GroupEntry[] {
+  if (record === undefined) return [];
+  const { groupId } = record.group;
+  return differingOffsets(record.offsets, other?.offsets ?? NO_OFFSETS).map((committed) => {
+    const { topic, partition, offset, leaderEpoch = -1, metadata, committedAt: commitTimestamp } = committed;
+    const info = findReadTopic(image, topic)?.info;
+    const value = { offset, leaderEpoch, metadata, commitTimestamp, topicId: info ? topicIdOf(info) : NO_UUID };
+    return { type: 'offset', key: { groupId, topic, partition }, value };
+  });
+}
+
+function groupEntries(before: Group | undefined, after: Group | undefined): GroupEntry[] {
+  if (before === after) return [];
+  if (before === undefined || after === undefined || isConsumerGroup(before) !== isConsumerGroup(after)) {
+    const whole = (group: Group | undefined): GroupEntry[] => (group ? entriesOf(group, group.members) : []);
+    // Kafka writes no record for a group that only has offsets, but it does write a tombstone.
+    return withTombstones(whole(before), after?.protocolType === '' ? [] : whole(after));
+  }
+  if (!isConsumerGroup(after)) return isStored(before, after) ? entriesOf(after, after.members) : [];
+  const { gone, changed } = after.members.changesSince(before.members);
+  const former = [...gone, ...changed.map(({ memberId }) => memberId)].flatMap((id) => before.members.find(id) ?? []);
+  const known = entriesOf(before, former);
+  const same = new Set(known.map((entry) => JSON.stringify(entry)));
+  return withTombstones(known, entriesOf(after, changed)).filter((entry) => !same.has(JSON.stringify(entry)));
+}
+
+/** Kafka stores a classic group when a rebalance has ended, and when a static member is replaced. */
+function isStored(before: Group, after: Group): boolean {
+  if (after.state !== 'Stable' && after.state !== 'Empty') return false;
+  const hasMoved = after.state !== before.state || after.generation !== before.generation;
+  return hasMoved || after.members.changesSince(before.members).gone.length > 0;
+}
+
+function entriesOf(group: Group, members: Iterable<GroupMember>): GroupEntry[] {
+  const { groupId, generation, assignmentEpoch = generation } = group;
+  if (!isConsumerGroup(group)) return [classicEntry(group)];
+  return [
+    { type: 'consumerGroup', key: { groupId }, value: { epoch: generation } },
+    { type: 'targetEpoch', key: { groupId }, value: { assignmentEpoch } },
+    ...[...members].flatMap((member) => memberEntries(groupId, member)),
+  ];
+}
+
+function classicEntry({ groupId, protocolType, generation, protocol, leader, stateSince, members }: Group): GroupEntry {
+  return {
+    type: 'classicGroup',
+    key: { groupId },
+    value: {
+      protocolType,
+      generation,
+      protocol: members.length === 0 ? null : protocol || null,
+      leader: leader || null,
+      currentStateTimestamp: stateSince,
+      members: Array.from(members, (member) => ({
+        memberId: member.memberId,
+        groupInstanceId: member.instanceId,
+        clientId: member.client?.id ?? '',
+        clientHost: member.client?.host ?? '',
+        rebalanceTimeout: member.rebalanceTimeoutMs,
+        sessionTimeout: member.sessionTimeoutMs,
+        // Copies, since a small buffer would take its whole pool to the other thread.
+        subscription: Uint8Array.from(textToBytes(metadataOf(member, protocol))),
+        assignment: Uint8Array.from(textToBytes(member.assignment)),
+      })),
+    },
+  };
+}
+
+function memberEntries(groupId: string, member: GroupMember): GroupEntry[] {
+  if (!isConsumer(member)) return [];
+  const { memberId, instanceId, rebalanceTimeoutMs, client, consumer } = member;
+  const { rackId, clientId, memberEpoch, previousMemberEpoch, assigned, revoking, target } = consumer;
+  const key = { groupId, memberId };
+  const subscription = {
+    subscribedTopicNames: consumer.topics,
+    subscribedTopicRegex: consumer.pattern,
+    serverAssignor: consumer.assignor,
+  };
+  const clientHost = client?.host ?? '';
+  const waiting = member.ready ? STABLE : UNRELEASED_PARTITIONS;
+  const current = {
+    state: isEmptySet(revoking) ? waiting : UNREVOKED_PARTITIONS,
+    assignedPartitions: listOf(assigned),
+    partitionsPendingRevocation: listOf(revoking),
+  };
+  return [
+    { type: 'member', key, value: { instanceId, rackId, clientId, clientHost, rebalanceTimeoutMs, ...subscription } },
+    { type: 'target', key, value: { topicPartitions: listOf(target) } },
+    { type: 'assignment', key, value: { memberEpoch, previousMemberEpoch, ...current } },
+  ];
+}
+
+function listOf(assignment: Assignment): { topicId: string; partitions: readonly number[] }[] {
+  return Object.entries(assignment).map(([topicId, partitions]) => ({ topicId, partitions }));
+}

@@ -1,0 +1,56 @@
+/**
+ * The query `offsets_topic_news`: what the leader of `__consumer_offsets` must write next. It follows from the changes
+ * that the node keeps for watches anyway, so a commit costs nothing more.
+ */
+import { must } from '../../assert.js';
+import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.js';
+import { listGroups } from '../groups/group-image.js';
+import type { Image, RecordChange } from '../image.js';
+import type { ChangeRing } from '../watching/change-ring.js';
+import { changeOf, type KeptChange } from '../watching/kept-change.js';
+import { entriesOfChange, idOfEntry } from './entries.js';
+import { offsetsTopicIn, offsetsTopicState, type OffsetsTopicState } from './state.js';
+import type { InputReader } from '../input-reader.js';
+
+export interface OffsetsTopicNews extends OffsetsTopicState {
+  /** To be given as `afterIndex` the next time. */
+  readonly index: number;
+  /** False: the entries are those of the changes after `afterIndex`. True: they contain all that exists. */
+  readonly isWhole: boolean;
+  readonly entries: readonly GroupEntry[];
+}
+
+/** Without `afterIndex`, the broker has written nothing yet. */
+export function newsOf(image: Image, ring: ChangeRing<KeptChange>, input: InputReader): OffsetsTopicNews {
+  const afterIndex = input.has('afterIndex') ? input.integer('afterIndex', 0, Number.MAX_SAFE_INTEGER) : -1;
+  const state = offsetsTopicIn(image);
+  const index = ring.end > ring.first ? ring.indexAt(ring.end - 1) : ring.horizon;
+  const isWhole = afterIndex < ring.horizon;
+  const history = entriesSince(image, ring, isWhole ? ring.first : ring.sequenceAfter(afterIndex));
+  if (!isWhole) return { ...state, index, isWhole, entries: history };
+  const present = listGroups(image).flatMap((after) => entriesOfChange(image, { before: undefined, after }));
+  const latest = new Map(history.map((entry) => [idOfEntry(entry), entry]));
+  // Readers may have seen the history from an earlier leader, and their groups must not seem to move back.
+  const entries =
+    state.starts.join() === state.ends.join()
+      ? [...present.filter((entry) => !latest.has(idOfEntry(entry))), ...history]
+      : [...[...latest.values()].filter(({ value }) => value === null), ...present];
+  return { ...state, index, isWhole, entries };
+}
+
+/** Leaves out what a reset has emptied. */
+function entriesSince(image: Image, ring: ChangeRing<KeptChange>, first: number): GroupEntry[] {
+  const changes: (readonly RecordChange[])[] = [];
+  for (let sequence = ring.end - 1; sequence >= first; sequence -= 1) {
+    const { records } = changeOf(0, must(ring.get(sequence), 'a kept change'));
+    if (records.some(isReset)) break;
+    changes.push(records);
+  }
+  const records = changes.reverse().flat();
+  return records.flatMap((change) => (change.kind === 'group' ? entriesOfChange(image, change) : []));
+}
+
+function isReset(change: RecordChange): boolean {
+  if (change.kind !== 'settings' || change.after?.kind !== 'offsetsTopic') return false;
+  return offsetsTopicState(change.before).resets !== offsetsTopicState(change.after).resets;
+}

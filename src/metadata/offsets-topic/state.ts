@@ -1,0 +1,104 @@
+/**
+ * What the metadata know of `__consumer_offsets`. It is no topic of theirs: one broker writes its records from the
+ * groups, and only while clients read it. That broker first reserves their offsets here, so that its successor never
+ * gives out a lower one.
+ */
+import { has } from '../../rules.js';
+import { malformed, type OperationAnswer } from '../answer.js';
+import { findTopic, TopicRecord, PARTITIONS_PER_CHUNK, type ImageDraft, type ReadableImage } from '../image.js';
+import type { InputReader } from '../input-reader.js';
+import { MAX_OFFSETS_PARTITIONS } from '../limits.js';
+import { defaultTopicConfig, settingsKey, type ResourceSettings } from '../model.js';
+import { newPartition } from '../partitions/partition.js';
+import { findSettings, putSettings } from '../settings/resource-settings.js';
+import { makeTopicId } from '../topic-id.js';
+
+export const OFFSETS_TOPIC = '__consumer_offsets';
+export const OFFSETS_TOPIC_ID = makeTopicId(OFFSETS_TOPIC, 0);
+/** Kafka's default of `offsets.topic.num.partitions`. */
+const DEFAULT_OFFSETS_PARTITIONS = 50;
+export const OFFSETS_TOPIC_KEY = settingsKey({ kind: 'offsetsTopic', name: '' });
+
+/** Only closed segments are compacted, and the log may be in memory. */
+const SEGMENT_BYTES = 1024 * 1024;
+const MAX_RESERVED = 2 ** 31;
+
+export interface OffsetsTopicState {
+  /** How often a reset has emptied it. */
+  readonly resets: number;
+  /** By partition: where it begins, and the first offset that is not reserved. Empty before the first read. */
+  readonly starts: readonly number[];
+  readonly ends: readonly number[];
+}
+
+/** Answer: the `OffsetsTopicState` afterwards. */
+export interface ReserveRecords {
+  /** For each partition. The first operation fixes the number of partitions. */
+  counts: readonly number[];
+}
+
+export function offsetsTopicState(stored: ResourceSettings | undefined): OffsetsTopicState {
+  const { resets = '0', starts = '', ends = '' } = stored?.values ?? {};
+  const numbersIn = (text: string): number[] => (text === '' ? [] : text.split(',').map(Number));
+  return { resets: Number(resets), starts: numbersIn(starts), ends: numbersIn(ends) };
+}
+
+export function offsetsTopicIn(image: ReadableImage): OffsetsTopicState {
+  return offsetsTopicState(findSettings(image, OFFSETS_TOPIC_KEY));
+}
+
+function put(draft: ImageDraft, { resets, starts, ends }: OffsetsTopicState): void {
+  const values = { resets: String(resets), starts: starts.join(), ends: ends.join() };
+  putSettings(draft, { kind: 'offsetsTopic', name: '', values });
+}
+
+export function reserveRecords(draft: ImageDraft, input: InputReader): OperationAnswer {
+  const counts = input.integers('counts', { from: 0, to: MAX_RESERVED }, MAX_OFFSETS_PARTITIONS);
+  if (input.problem !== undefined) return malformed(input.problem);
+  const { resets, ...known } = offsetsTopicIn(draft);
+  const { starts, ends } = known.ends.length > 0 ? known : { starts: counts.map(() => 0), ends: counts.map(() => 0) };
+  const state = { resets, starts, ends: ends.map((end, partition) => end + (counts[partition] ?? 0)) };
+  if (state.ends.join() !== known.ends.join()) put(draft, state);
+  return { value: state };
+}
+
+/** For a reset. The offsets go on where they were. */
+export function emptyOffsetsTopic(draft: ImageDraft, hadGroups: boolean): void {
+  const { resets, starts, ends } = offsetsTopicIn(draft);
+  const hadRecords = hadGroups || starts.join() !== ends.join();
+  if (!has(draft.rules, 'offsetsTopic') || !hadRecords) return;
+  put(draft, { resets: resets + 1, starts: ends, ends });
+  // Before the first read nothing stays. The change has still marked the reset among the kept ones.
+  if (ends.length === 0) putSettings(draft, { kind: 'offsetsTopic', name: '', values: {} });
+}
+
+/** The topic as clients see it. `leader`: its only replica. */
+export function offsetsTopicRecord(numPartitions: number, leader: number): TopicRecord {
+  const replicas = leader === 0 ? [] : [leader];
+  const partitions = Array.from({ length: numPartitions }, (_, partition) =>
+    newPartition({ topic: OFFSETS_TOPIC, partition, replicas, isr: replicas, offlineReplicas: [] }, 0, 0),
+  );
+  const config = { ...defaultTopicConfig(), segmentBytes: SEGMENT_BYTES, extra: { 'cleanup.policy': 'compact' } };
+  const names = { name: OFFSETS_TOPIC, id: OFFSETS_TOPIC_ID };
+  return new TopicRecord(
+    { ...names, numPartitions, replicationFactor: 1, config, createdAt: 0, modifiedAt: 0 },
+    Array.from({ length: Math.ceil(numPartitions / PARTITIONS_PER_CHUNK) }, (_, chunk) =>
+      partitions.slice(chunk * PARTITIONS_PER_CHUNK, (chunk + 1) * PARTITIONS_PER_CHUNK),
+    ),
+  );
+}
+
+/** A topic that groups can subscribe to and commit offsets for. */
+export function findReadTopic(image: ReadableImage, name: string): TopicRecord | undefined {
+  const stored = findTopic(image, name);
+  if (stored !== undefined || name !== OFFSETS_TOPIC || !has(image.rules, 'offsetsTopic')) return stored;
+  return offsetsTopicRecord(offsetsTopicIn(image).ends.length || DEFAULT_OFFSETS_PARTITIONS, 0);
+}
+
+/** Kafka chooses the partition of a group by Java's hash of its id. */
+export function partitionOfGroup(groupId: string, partitions: number): number {
+  let hash = 0;
+  for (let index = 0; index < groupId.length; index += 1) hash = (Math.imul(hash, 31) + groupId.charCodeAt(index)) | 0;
+  // Java's smallest number has no opposite, and counts as 0.
+  return (Math.abs(hash) % 2 ** 31) % partitions;
+}
