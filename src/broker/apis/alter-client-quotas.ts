@@ -4,7 +4,9 @@ import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { alterClientQuotas } from '../../kafka/protocol/schemas/quotas.js';
 import { ENTITY_TYPES, READ_RATE, resourceOf, WRITE_RATE, type QuotaEntity } from '../client-quotas.js';
 import { refusesLikeKafka } from '../findings.js';
+import { keptText } from '../kept-text.js';
 import { Operation } from '../security/access-rules.js';
+import { mayNameHost } from '../security/address-ranges.js';
 import { storeSettings } from './shared/alter-settings.js';
 import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
@@ -91,6 +93,8 @@ function problemOfValues({ ops }: Entry, quotas: Quotas): string | null {
 /** What only strict brokers refuse. */
 function doubtAbout({ entity, ops }: Entry): string | null {
   if (entity.some(({ entityName }) => entityName === '')) return 'the name of an entity is empty';
+  const host = entity.find(({ entityType }) => entityType === 'ip')?.entityName ?? null;
+  if (host !== null && !mayNameHost(host)) return `${keptText(host)} is not a valid IP address or host name`;
   if (ops.some(({ value, remove }) => value === 0 && !remove)) return 'a quota is 0';
   return new Set(ops.map(({ key }) => key)).size < ops.length ? 'an entry names a quota twice' : null;
 }

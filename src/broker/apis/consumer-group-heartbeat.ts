@@ -46,8 +46,10 @@ export const consumerGroupHeartbeatHandler = defineHandler({
       { ...request, memberId, groupInstanceId: request.instanceId },
       beat,
       (errorCode, result, error) => {
-        if (error?.details?.['rule'] === UPGRADE_RULE) respond({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR });
-        else if (result === null) respond({ errorCode, errorMessage: error?.message ?? null });
+        const errorMessage = error?.message ?? null;
+        if (error?.details?.['rule'] === UPGRADE_RULE)
+          respond({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage });
+        else if (result === null) respond({ errorCode, errorMessage });
         else {
           const { memberEpoch, assignment } = result;
           const response = {

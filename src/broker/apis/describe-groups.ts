@@ -30,8 +30,10 @@ export const describeGroupsHandler = defineHandler({
       callGroups(broker, 'describe', [groupId], (errorCode, group) => {
         // ConsumerGroupDescribe describes the others.
         const found = group?.type === 'consumer' ? undefined : group;
-        const isMissing = found === undefined && header.version >= KNOWS_MISSING_GROUPS;
-        described(describe(groupId, isMissing ? ErrorCode.GROUP_ID_NOT_FOUND : errorCode, found));
+        if (found === undefined && header.version >= KNOWS_MISSING_GROUPS) {
+          const errorMessage = `Group ${groupId} ${group ? 'is not a classic group' : 'not found'}.`;
+          described({ ...describe(groupId, ErrorCode.GROUP_ID_NOT_FOUND, null), errorMessage });
+        } else described(describe(groupId, errorCode, found));
       });
     };
     mapConcurrently([...new Set(request.groups)], describeOne, (all) => respond(withOperations(exchange, all)));

@@ -1,7 +1,17 @@
-/** The hosts of ACLs: single IP addresses, and ranges such as `192.0.2.0/24` or `2001:db8::/32`. */
+/** The hosts of ACLs and quotas: single IP addresses, and ranges such as `192.0.2.0/24` or `2001:db8::/32`. */
 
 const IPV4 = /^(\d{1,3})\.(\d{1,3})\.(\d{1,3})\.(\d{1,3})$/;
 const IPV6_GROUP = /^[0-9a-f]{1,4}$/i;
+const HOST_NAME = /^[\w-]{1,63}(\.[\w-]{1,63})*\.?$/;
+const MAX_NAME_LENGTH = 254;
+
+/** Names are not looked up. None below `.invalid` ever resolves (RFC 6761), and no top-level domain is a number. */
+export function mayNameHost(text: string): boolean {
+  if (text.length > MAX_NAME_LENGTH) return false;
+  const address = text.replace(/^\[(.*:.*)\]$/, '$1').replace(/(?<=:[^%]*)%\w+$/, '');
+  if (bitsOf(address.replace(/^::ffff:(?=.*\.)/i, '')) !== null) return true;
+  return HOST_NAME.test(text) && !/(^|\.)(invalid|\d+)\.?$/i.test(text);
+}
 
 export function isRange(host: string): boolean {
   return prefixOf(host) !== null;

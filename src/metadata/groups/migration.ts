@@ -50,6 +50,15 @@ export function toConsumerGroup(image: ReadableImage, { reserved: _, ...group }:
   return Object.freeze({ ...group, state: 'Stable', protocol: '', leader: '', subscribed, members: list });
 }
 
+/** Says why `toConsumerGroup` cannot move a group. */
+export function whyNotMovable({ protocolType, members }: Group, rules: number): string {
+  if (protocolType !== CONSUMER_TYPE) return `its members are not consumers: their protocol type is ${protocolType}`;
+  const cause = [...members].some(({ protocols }) => subscriptionOf(protocols, rules) === null)
+    ? 'the subscription of a member cannot be read or is too large'
+    : 'its members use a custom assignor that sends data with the assignments';
+  return `${cause}; stop all its members first, or switch them to one of Kafka's own assignors`;
+}
+
 /** All remaining members use the classic protocol. The result is Stable, and the caller begins a rebalance if needed. */
 export function toClassicGroup(group: Group, members: MemberList, rules: number): Group {
   const { groupId, stateSince, generation, subscribed = [] } = group;

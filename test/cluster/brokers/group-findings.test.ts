@@ -51,4 +51,20 @@ test('a consumer may join twice, commit with an old version, and use a lenient e
     );
   }));
 
+test('a group of the other protocol is not described as missing', () =>
+  withSharedCluster('other protocol', { nodes: 1, brokers: 1 }, async ({ bootstrapServers: [address] }) => {
+    const beat = { memberId: 'm', rebalanceTimeoutMs: 120_000, subscribedTopicNames: ['t'], topicPartitions: [] };
+    await kafka.ask(address, kafka.consumerGroupHeartbeat, { ...beat, groupId: 'new', memberEpoch: 0 });
+    const { groups } = await kafka.ask(address, kafka.describeGroups, { groups: ['new', 'none'] });
+    assert.equal(
+      groups.map(({ errorMessage }) => errorMessage),
+      ['Group new is not a classic group.', 'Group none not found.'],
+    );
+    const protocols = [{ name: 'own', metadata: Buffer.alloc(0) }];
+    const joining = { groupId: 'old', memberId: '', sessionTimeoutMs: 120_000, protocolType: 'connect', protocols };
+    await kafka.ask(address, kafka.joinGroup, joining, 3);
+    const refused = await kafka.ask(address, kafka.consumerGroupHeartbeat, { ...beat, groupId: 'old', memberEpoch: 1 });
+    assert.match(refused.errorMessage ?? '', 'uses the classic protocol');
+  }));
+
 test.run();

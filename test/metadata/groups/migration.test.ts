@@ -154,14 +154,14 @@ test('a group stays as it is if its members are no consumers, or have data of an
     const assignments = [{ memberId, assignment }];
     metadata.accept('sync_group', { groupId: GROUP, memberId, generation: 1, assignments });
     const answer = metadata.apply('consumer_group_heartbeat', first);
-    return 'error' in answer ? answer.error.code : 'accepted';
+    return 'error' in answer ? `${answer.error.code}: ${answer.error.message}` : 'accepted';
   };
   const none = writeAssignment({ orders: [1] }, subscription([]));
   const withData = bytesToText(Uint8Array.from([...textToBytes(none).subarray(0, -4), 0, 0, 0, 1, 9]));
   assert.is(tryWith('consumer', subscription([]), none), 'accepted');
-  assert.is(tryWith('connect', subscription([]), none), 'GroupNotFound');
-  assert.is(tryWith('consumer', 'own text', none), 'GroupNotFound');
-  assert.is(tryWith('consumer', subscription([]), withData), 'GroupNotFound');
+  assert.match(tryWith('connect', subscription([]), none), /^GroupNotFound: .* protocol type is connect/);
+  assert.match(tryWith('consumer', 'own text', none), /^GroupNotFound: .* subscription of a member cannot be read/);
+  assert.match(tryWith('consumer', subscription([]), withData), /^GroupNotFound: .* custom assignor/);
 });
 
 test('subscriptions and assignments are read in every version', () => {

@@ -28,7 +28,7 @@ import { findGroup, putGroup } from '../group-image.js';
 import { groupNotFound, staleMemberEpoch, unknownMember } from '../group-input.js';
 import { usesClassicProtocol, type ConsumerMember } from '../group-member.js';
 import { GroupRecord, isConsumerGroup, type Group } from '../group-record.js';
-import { toConsumerGroup } from '../migration.js';
+import { toConsumerGroup, whyNotMovable } from '../migration.js';
 import { NO_OFFSETS } from '../offsets.js';
 import type { ConsumerHeartbeatAnswer } from '../operations.js';
 import { areSameSets, isSubset, NO_PARTITIONS } from '../partition-sets.js';
@@ -78,7 +78,8 @@ function applyHeartbeat(
   // A reset deletes groups that have members. Clients join again after this error, but give up after GroupNotFound.
   if (group === undefined && beat.memberEpoch > 0 && has(image.rules, 'resetOperation'))
     return unknownMember(beat.groupId, beat.memberId);
-  if (group === undefined || !isConsumerGroup(group)) return groupNotFound(beat.groupId);
+  if (group === undefined) return groupNotFound(beat.groupId);
+  if (!isConsumerGroup(group)) return refuseClassicGroup(group, beat, image.rules);
   const before = findMember(group, beat, image.rules);
   const refusal =
     refuseUpgrade(beat.claims, known) ??
@@ -88,6 +89,19 @@ function applyHeartbeat(
   if (refusal !== undefined) return refusal;
   const context = { image, group, beat, before, timestamp };
   return { value: beat.memberEpoch < 0 ? left(context) : stayed(context) };
+}
+
+/** Kafka has the same code for a missing group. Clients show the message, so it names the real obstacle. */
+function refuseClassicGroup(
+  group: Group,
+  { groupId, memberEpoch }: HeartbeatRead,
+  rules: number,
+): NonNullable<Refusal> {
+  const problem =
+    memberEpoch === 0
+      ? `cannot be upgraded to the consumer protocol, since ${whyNotMovable(group, rules)}`
+      : 'uses the classic protocol, so it has no such member of the consumer protocol';
+  return rejected('GroupNotFound', `group ${groupId} ${problem}`);
 }
 
 /** The first consumer moves a group of the classic protocol to this one. Its offsets stay. */
