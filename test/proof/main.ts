@@ -34,6 +34,7 @@ const GATES: readonly GatePlan[] = [
   { name: 'threads', minutes: 10 },
   { name: 'swarm', minutes: 20 },
   { name: 'drills', minutes: 45 },
+  { name: 'kafka-tests', minutes: 45 },
   { name: 'platforms', minutes: 10 },
 ];
 

@@ -7,7 +7,7 @@ import { javaArguments, KAFKA_VERSION, kafkaJarsFolder, SHORT_RUN } from '../../
 import { findProgram } from '../../bench/peers/availability.js';
 import { download } from './downloads.js';
 
-type Artifact = readonly [group: string, name: string, version: string];
+export type Artifact = readonly [group: string, name: string, version: string, classifier?: string];
 
 const AVRO_VERSION = '1.12.2';
 const logging: Artifact = ['org.slf4j', 'slf4j-simple', '1.7.36'];
@@ -19,9 +19,9 @@ const tools: readonly Artifact[] = [
 const streams: readonly Artifact[] = [['org.apache.kafka', 'kafka-streams', KAFKA_VERSION], logging];
 
 function projectOf(artifacts: readonly Artifact[]): string {
-  const dependencies = artifacts.map(([group, artifact, version]) => {
+  const dependencies = artifacts.map(([group, artifact, version, classifier = '']) => {
     const name = `<groupId>${group}</groupId><artifactId>${artifact}</artifactId>`;
-    return `<dependency>${name}<version>${version}</version></dependency>`;
+    return `<dependency>${name}<version>${version}</version><classifier>${classifier}</classifier></dependency>`;
   });
   return `<project><modelVersion>4.0.0</modelVersion><groupId>conclave</groupId><artifactId>jars</artifactId>
 <version>1</version><dependencies>${dependencies.join('\n')}</dependencies></project>`;
@@ -42,7 +42,8 @@ export function findAvroJars(): Promise<string> {
   return findJars(`avro-${AVRO_VERSION}`, [['org.apache.avro', 'avro', AVRO_VERSION]]);
 }
 
-async function findJars(folder: string, artifacts: readonly Artifact[]): Promise<string> {
+/** Returns the folder of the cache that has these artifacts and all that they depend on. */
+export async function findJars(folder: string, artifacts: readonly Artifact[]): Promise<string> {
   if (findProgram('java') === null) throw new Error('there is no java on PATH (apt-get install default-jdk-headless)');
   const command = [
     'mvn',

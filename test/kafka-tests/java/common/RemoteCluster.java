@@ -1,0 +1,29 @@
+package standin;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import java.util.List;
+import java.util.Map;
+
+/** A cluster outside this JVM. It is Conclave or Apache Kafka, and the tests cannot know which. */
+public final class RemoteCluster implements AutoCloseable {
+  private final JsonNode started;
+
+  /** Takes the settings of each broker, in the order of their ids, and options for `kafka-storage format`. */
+  public RemoteCluster(String clusterId, List<Map<String, String>> brokers, List<String> format) {
+    started = Pipe.ask(Map.of("kind", "start", "clusterId", clusterId, "brokers", brokers, "format", format));
+  }
+
+  public int port(int broker, String listener) {
+    return started.get("ports").get(broker).required(listener).asInt();
+  }
+
+  /** Resolves once the broker has stopped or serves again. */
+  public void setRunning(int broker, boolean isRunning) {
+    Pipe.ask(Map.of("kind", "switch", "cluster", started.get("cluster"), "broker", broker, "isRunning", isRunning));
+  }
+
+  @Override
+  public void close() {
+    Pipe.ask(Map.of("kind", "stop", "cluster", started.get("cluster")));
+  }
+}
