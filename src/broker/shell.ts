@@ -33,6 +33,8 @@ export interface BrokerOptions {
   readonly keepsTopics?: boolean;
   /** Refuses what Apache Kafka refuses by default. */
   readonly strict: boolean;
+  /** The release whose APIs, versions and features clients get, such as `3.6`. Default: the newest. */
+  readonly kafkaVersion?: string;
   /** Watches for habits of clients that harm in production. */
   readonly advice?: boolean;
   /** Null: clients may do everything. */

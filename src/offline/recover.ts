@@ -4,6 +4,7 @@
  * cluster invalid.
  */
 import { randomUUID } from 'node:crypto';
+import { newClusterId } from '../consensus/storage/cluster-id.js';
 import { packConfiguration } from '../consensus/raft/configuration.js';
 import { packPayloads, type EntryRun } from '../consensus/raft/entries.js';
 import type { LogPosition } from '../consensus/raft/log.js';
@@ -65,7 +66,7 @@ function recoverFrom(cluster: StoredCluster, fromNode: unknown): RecoverReport {
   const node = readStoredNode({ ...cluster, disk: { ...disk, folderId: () => 'copy' } }, id);
   if (node === null) throw invalid(`fromNode: node ${id} has no files`);
 
-  const clusterId = randomUUID();
+  const clusterId = newClusterId();
   const members = file.nodes.map((each): Member => ({ id: each, incarnation: randomUUID() }));
   const configuration = {
     voters: members.filter((member) => member.id === id),

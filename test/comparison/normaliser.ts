@@ -53,7 +53,8 @@ export class Normaliser {
     }
     if (Array.isArray(value)) return this.#list(value, name, use);
     if (typeof value !== 'object' || value === null) return this.#scalar(value as Json, name, use);
-    const fields = Object.entries(value).filter(([, each]) => each !== undefined);
+    // Only a version that Kafka 4 has dropped has `isDefault`.
+    const fields = Object.entries(value).filter(([field, each]) => each !== undefined && field !== 'isDefault');
     // The wording of errors is a listed departure.
     const hasFailed = fields.some(([field, each]) => /errorCode$|^batchIndex$/i.test(field) && each !== 0);
     const kept = fields.filter(

@@ -2,29 +2,28 @@
 import type { Api, RequestOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
+import { releaseOf, type Release } from '../../kafka/protocol/releases.js';
 import { allowEveryone, defineHandler, topLevelError, type Handler } from './shared/handler.js';
 import { oldestListedByKafka } from './shared/old-versions.js';
 
 const SOFTWARE = /^[a-zA-Z0-9]([a-zA-Z0-9.-]*[a-zA-Z0-9])?$/;
-/** Newer producers then let the leader add partitions to their transactions, and change their epoch each time. */
-const TRANSACTIONS = 'transaction.version';
-const FEATURES = {
-  supportedFeatures: [{ name: TRANSACTIONS, minVersion: 0, maxVersion: 2 }],
-  finalizedFeaturesEpoch: 1,
-  finalizedFeatures: [{ name: TRANSACTIONS, minVersionLevel: 2, maxVersionLevel: 2 }],
-};
 
 export function apiVersionsHandler(others: readonly Handler[]): Handler {
   const apis = [apiVersions, ...others.map(({ api }) => api)].sort((a, b) => a.key - b.key);
-  const entryOf = (api: Api, minVersion = api.oldest) => ({ apiKey: api.key, minVersion, maxVersion: api.newest });
   return defineHandler({
     api: apiVersions,
     authorize: allowEveryone,
     errorResponse: topLevelError,
     handle({ broker: { options }, header: { version }, request, respond }) {
+      const release = releaseOf(options);
+      const entryOf = (api: Api) => {
+        const minVersion = options.strict ? oldestListedByKafka(api, release) : api.oldest;
+        return { apiKey: api.key, minVersion, maxVersion: release.newestOf(api) };
+      };
       // A request in an unknown version was not read.
-      if (version < 0 || version > apiVersions.newest) {
-        respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION, apiKeys: [entryOf(apiVersions)] });
+      if (version < 0 || version > release.newestOf(apiVersions)) {
+        const apiKeys = release.isBefore('2.4') ? [] : [entryOf(apiVersions)];
+        respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION, apiKeys });
       } else if (!isValidRequest(request, version)) respond({ errorCode: ErrorCode.INVALID_REQUEST, apiKeys: [] });
       else if (
         request.clusterId !== null &&
@@ -32,13 +31,22 @@ export function apiVersionsHandler(others: readonly Handler[]): Handler {
       ) {
         respond({ errorCode: ErrorCode.REBOOTSTRAP_REQUIRED, apiKeys: [] });
       } else {
-        const apiKeys = apis.map((api) => entryOf(api, options.strict ? oldestListedByKafka(api) : api.oldest));
-        // Older clients fail on a feature whose lowest version is 0.
-        const supportedFeatures = version < 4 ? [] : FEATURES.supportedFeatures;
-        respond({ errorCode: ErrorCode.NONE, apiKeys, ...FEATURES, supportedFeatures });
+        const apiKeys = apis.map(entryOf).filter(({ maxVersion }) => maxVersion >= 0);
+        respond({ errorCode: ErrorCode.NONE, apiKeys, ...featuresOf(release, version) });
       }
     },
   });
+}
+
+function featuresOf({ features }: Release, version: number) {
+  return {
+    // Older clients fail on a feature whose lowest version is 0.
+    supportedFeatures: features.filter(({ minVersion }) => version >= 4 || minVersion > 0),
+    finalizedFeaturesEpoch: features.length === 0 ? -1 : 1,
+    finalizedFeatures: features
+      .filter(({ level }) => level > 0)
+      .map(({ name, level }) => ({ name, minVersionLevel: level, maxVersionLevel: level })),
+  };
 }
 
 /** A client names both the cluster and the broker that it expects, or neither. */

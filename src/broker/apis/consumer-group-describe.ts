@@ -23,6 +23,7 @@ const CONSUMER_MEMBER = 1;
 
 export const consumerGroupDescribeHandler = defineHandler({
   api: consumerGroupDescribe,
+  feature: 'group.version',
   authorize: (_, access) => ({ groupIds: (groupId) => access.group(Operation.Describe, groupId) }),
   errorResponse: ({ groupIds }, errorCode) => ({ groups: groupIds.map((groupId) => ({ errorCode, groupId })) }),
   handle(exchange) {

@@ -24,6 +24,7 @@ const KNOWS_OWN_IDS = 1;
 
 export const consumerGroupHeartbeatHandler = defineHandler({
   api: consumerGroupHeartbeat,
+  feature: 'group.version',
   authorize: ({ groupId, subscribedTopicNames }, access) =>
     access.group(Operation.Read, groupId) || access.allTopics(Operation.Describe, subscribedTopicNames ?? []),
   errorResponse: topLevelError,

@@ -23,6 +23,9 @@ import { errorOfName } from './shared/topics.js';
 type Described = ResponseOf<typeof describeConfigs>['results'][number];
 type RequestedResource = RequestOf<typeof describeConfigs>['resources'][number];
 
+/** Version 0 has no sources. It calls every value that a topic does not set itself a default. */
+const [TOPIC_SOURCE, DEFAULT_SOURCE] = [1, 5];
+
 export const describeConfigsHandler = defineHandler({
   api: describeConfigs,
   authorize: (_, access) => ({
@@ -67,6 +70,7 @@ function describe(exchange: Exchange<typeof describeConfigs>, requested: Request
     if (settings === null) return { ...resource, errorCode: ErrorCode.INVALID_REQUEST };
     const configs = settings.filter(isWanted).map((each) => ({
       ...each,
+      isDefault: each.configSource === DEFAULT_SOURCE,
       ...(!includeSynonyms && { synonyms: [] }),
       ...documentationOf(TOPIC_NAMES.get(each.name)),
     }));
@@ -85,6 +89,7 @@ function describe(exchange: Exchange<typeof describeConfigs>, requested: Request
         .filter(isWanted)
         .map((each) => ({
           ...each,
+          isDefault: each.configSource !== TOPIC_SOURCE,
           synonyms: includeSynonyms ? synonymsOf(each, broker.options) : [],
           ...documentationOf(each.name),
         }));

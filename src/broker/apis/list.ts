@@ -41,6 +41,7 @@ export { listOffsetsHandler } from './list-offsets.js';
 export { listPartitionReassignmentsHandler } from './list-partition-reassignments.js';
 export { listTransactionsHandler } from './list-transactions.js';
 export { metadataHandler } from './metadata.js';
+export * from './not-set-up.js';
 export { offsetCommitHandler } from './offset-commit.js';
 export { offsetDeleteHandler } from './offset-delete.js';
 export { offsetFetchHandler } from './offset-fetch.js';

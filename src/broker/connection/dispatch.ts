@@ -4,8 +4,9 @@ import type { Api } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import { HANDLERS } from '../apis/handlers.js';
-import type { Exchange, Handler } from '../apis/shared/handler.js';
+import { allowEveryone, type Exchange, type Handler } from '../apis/shared/handler.js';
 import type { Broker } from '../broker.js';
+import { releaseOf } from '../../kafka/protocol/releases.js';
 import type { Client } from '../security/access-rules.js';
 import { Access } from '../security/access.js';
 
@@ -38,7 +39,9 @@ function handle(broker: Broker, received: ReceivedRequest, respond: Respond): vo
   const access = new Access(broker, received.client);
   const { header, isOwn } = received;
   const exchange = { broker, header, access, isOwn, request: received.message as Values, respond };
-  const verdict = access.isUnrestricted ? ErrorCode.NONE : handler.authorize(exchange.request, access, broker);
+  const isOff = handler.feature !== undefined && !isOwn && releaseOf(broker.options).levelOf(handler.feature) === 0;
+  const authorize = access.isUnrestricted ? allowEveryone : handler.authorize;
+  const verdict = isOff ? ErrorCode.UNSUPPORTED_VERSION : authorize(exchange.request, access, broker);
   if (verdict === ErrorCode.NONE) handler.handle(exchange);
   else if (typeof verdict === 'number')
     respond(handler.errorResponse(exchange.request, verdict, received.header.version));

@@ -6,11 +6,10 @@
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ByteReader, MalformedMessage } from '../../kafka/protocol/bytes.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import { framed, readRequest, writeResponse, type Request, type RequestHeader } from '../../kafka/protocol/frames.js';
+import { framed, writeResponse, type Request, type RequestHeader } from '../../kafka/protocol/frames.js';
 import { saslAuthenticate, saslHandshake } from '../../kafka/protocol/schemas/authentication.js';
 import { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
 import { isValidRequest } from '../apis/api-versions.js';
-import { APIS } from '../apis/handlers.js';
 import { beginExchange, WrongCredentials, type SaslAnswer, type SaslExchange } from '../security/sasl-exchange.js';
 import type { SaslMechanism, SaslUsers } from '../security/sasl-users.js';
 import { ClientRefused, type Authentication, type HandleFrame } from './connection.js';
@@ -39,9 +38,15 @@ export type Refuses = (header: RequestHeader, rule: string, describe: () => stri
 /** Lets faults act on a step of the login. `step` makes its response, and throws `ClientRefused`. */
 export type DisturbLogin = (request: Request, step: () => object, send: Parameters<HandleFrame>[1]) => void;
 
+interface Frames {
+  /** Throws `MalformedMessage`. */
+  readonly read: (frame: Uint8Array) => Request;
+  readonly handleApiVersions: HandleFrame;
+}
+
 export class SaslSession implements Authentication {
   readonly #users: SaslUsers;
-  readonly #handleApiVersions: HandleFrame;
+  readonly #frames: Frames;
   readonly #refuses: Refuses;
   readonly #disturb: DisturbLogin;
   #knowsVersions = false;
@@ -50,10 +55,9 @@ export class SaslSession implements Authentication {
   #login: Login | null = null;
   #renewedAt = Number.NEGATIVE_INFINITY;
 
-  /** `handleApiVersions`: handles a request for the versions of the APIs. */
-  constructor(users: SaslUsers, handleApiVersions: HandleFrame, refuses: Refuses, disturb: DisturbLogin) {
+  constructor(users: SaslUsers, frames: Frames, refuses: Refuses, disturb: DisturbLogin) {
     this.#users = users;
-    this.#handleApiVersions = handleApiVersions;
+    this.#frames = frames;
     this.#refuses = refuses;
     this.#disturb = disturb;
   }
@@ -88,7 +92,7 @@ export class SaslSession implements Authentication {
       respond(framed([this.#take(begun, frame, () => []).token]));
       return;
     }
-    const request = readRequest(frame, APIS);
+    const request = this.#frames.read(frame);
     const { key, name } = request.api;
     const unexpected = `${name} before the client has authenticated`;
     const take = (step: () => object): void => this.#disturb(request, step, respond);
@@ -97,7 +101,7 @@ export class SaslSession implements Authentication {
       const refusal = handlerOf(request).errorResponse(request.message as Values, ErrorCode.ILLEGAL_SASL_STATE);
       throw new ClientRefused(unexpected, writeResponse(request, refusal));
     } else if (key === saslHandshake.key) take(() => this.#begin(request));
-    else if (key === apiVersions.key && this.#mayAskVersions(request)) this.#handleApiVersions(frame, respond);
+    else if (key === apiVersions.key && this.#mayAskVersions(request)) this.#frames.handleApiVersions(frame, respond);
     else throw new MalformedMessage(unexpected);
   };
 

@@ -1,11 +1,12 @@
 /** Decides what happens on one client's socket: how its requests are handled and answered, and when it is closed. */
-import { readRequest, writeResponse } from '../../kafka/protocol/frames.js';
+import { readRequest, writeResponse, type Request } from '../../kafka/protocol/frames.js';
 import { APIS } from '../apis/handlers.js';
 import { findProduceError, isWrittenAtOnce, wantsResponse } from '../apis/produce.js';
 import type { RequestContext } from '../apis/shared/handler.js';
 import { oldestInKafka } from '../apis/shared/old-versions.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
+import { releaseOf } from '../../kafka/protocol/releases.js';
 import { subjectOf } from '../security/certificate-name.js';
 import type { SaslUsers } from '../security/sasl-users.js';
 import { MAX_INT } from '../settings/catalog.js';
@@ -66,7 +67,8 @@ export class ServedConnection implements Connection {
     this.id = `${id}-${incarnationId.slice(0, LIFE_DIGITS)}-${(serving.connections += 1)}`;
     [this.#serving, this.#socket, this.host, this.entrance] = [serving, socket, socket.host, socket.entrance];
     const refuses: Refuses = (header, ...rule) => refusesLikeKafka({ broker, header }, ...rule);
-    this.session = users && new SaslSession(users, this.#handleFrame, refuses, this.#handleLogin);
+    const frames = { read: (frame: Uint8Array) => readOffered(broker, frame), handleApiVersions: this.#handleFrame };
+    this.session = users && new SaslSession(users, frames, refuses, this.#handleLogin);
     const effects = { ...socket, later: (work: () => void) => socket.later(this.#run, work), refuse: this.#refuse };
     this.#requests = new ClientConnection(effects, this.#handleFrame, this.session, config['socket.request.max.bytes']);
     // A timer cannot wait longer than `MAX_INT`.
@@ -161,12 +163,16 @@ export class ServedConnection implements Connection {
   }
 }
 
+function readOffered({ options }: Broker, frame: Uint8Array): Request {
+  return readRequest(frame, APIS, options.idShift, releaseOf(options).newestOf);
+}
+
 /** Reads a request, and decides under which principal it is handled. Throws `MalformedMessage` and `ClientRefused`. */
 function admit(broker: Broker, frame: Uint8Array, connection: ServedConnection): ReceivedRequest {
   const { host, entrance, session, subject } = connection;
-  const { api, header, message } = readRequest(frame, APIS, broker.options.idShift);
+  const { api, header, message } = readOffered(broker, frame);
   const checked = { broker, header };
-  if (message !== null && header.version < oldestInKafka(api)) {
+  if (message !== null && header.version < oldestInKafka(api, releaseOf(broker.options))) {
     const sent = `${api.name} in version ${header.version}`;
     const describe = (): string =>
       `sent ${sent}; Apache Kafka needs at least version ${oldestInKafka(api)}, and closes the connection`;

@@ -75,6 +75,12 @@ export class Access {
     return this.cluster(Operation.Create) === ErrorCode.NONE ? ErrorCode.NONE : this.topic(Operation.Create, name);
   }
 
+  /** `owner`: a principal such as `User:alice`. Everyone may ask for a token of their own. */
+  createToken(owner: string): ErrorNumber {
+    const may = owner === `User:${this.user}` || this.#may(Operation.CreateTokens, 'User', owner);
+    return may ? ErrorCode.NONE : ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED;
+  }
+
   /** For a producer without transactions. */
   produceAnything(): ErrorNumber {
     if (this.#subject === null) return ErrorCode.NONE;

@@ -1,5 +1,6 @@
-/** The options of `up` that give the brokers Kafka's own settings, and the short ones for ports and topics. */
+/** The options of `up` that give the brokers Kafka's own settings, and the short ones for ports, topics and the release. */
 import { InvalidArgumentError, type Command } from 'commander';
+import { findRelease, RELEASE_FORM } from '../../kafka/protocol/releases.js';
 import { expandHome } from '../options.js';
 import { repeatable } from '../remote/verbs.js';
 
@@ -19,6 +20,7 @@ export interface BrokerConfigOptions {
   configFromEnv?: boolean;
   port?: number;
   firstBrokerId?: 0 | 1;
+  kafkaVersion?: string;
   empty?: boolean;
   topic?: NamedTopic[];
 }
@@ -29,6 +31,7 @@ const FLAGS = {
   configFromEnv: '--config-from-env',
   port: '--port',
   firstBrokerId: '--first-broker-id',
+  kafkaVersion: '--kafka-version',
   empty: '--empty',
   topic: '--topic',
 } as const satisfies Record<keyof BrokerConfigOptions, string>;
@@ -45,6 +48,7 @@ export function addBrokerConfigOptions(command: Command): Command {
     .option('--empty', 'create no sample topics')
     .option('--port <port>', 'port of the first broker; the others take the next free ones; 0: any', parsePort)
     .option('--first-broker-id <id>', "with 0, Kafka's clients see each broker's id lower by 1", parseFirstId)
+    .option('--kafka-version <release>', 'offer only the APIs of this release of Kafka, such as 3.6', parseRelease)
     .option(
       '--config <properties>',
       "Kafka's server.properties for one broker (may be repeated for more)",
@@ -81,6 +85,12 @@ function parseTopic(text: string): NamedTopic {
   const topic = namedTopic(text);
   if (topic === null) throw new InvalidArgumentError(`It must be ${TOPIC_FORM}.`);
   return topic;
+}
+
+function parseRelease(text: string): string {
+  const release = findRelease(text);
+  if (release === undefined) throw new InvalidArgumentError(`It must be ${RELEASE_FORM}.`);
+  return release;
 }
 
 function parsePort(text: string): number {

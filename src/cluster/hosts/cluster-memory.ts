@@ -3,6 +3,7 @@
  * killed node finds its data again, as on a disk. The data ends with the cluster.
  */
 import { randomUUID } from 'node:crypto';
+import { newClusterId } from '../../consensus/storage/cluster-id.js';
 import { must } from '../../assert.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import { createFilesInMemory, releaseFilesInMemory } from '../../consensus/storage/node-memory.js';
@@ -13,7 +14,7 @@ export class ClusterMemory implements ClusterStorage {
   readonly isNew = true;
   readonly lock = null;
   readonly lost = new Promise<never>(() => undefined);
-  readonly clusterId = randomUUID();
+  readonly clusterId = newClusterId();
   readonly bootstrap: Configuration;
   readonly nodes: readonly number[];
   readonly lastNodeId: number;

@@ -3,6 +3,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import { must } from '../../assert.js';
+import { findRelease, RELEASE_FORM } from '../../kafka/protocol/releases.js';
 import {
   defaultOf,
   findSetting,
@@ -81,6 +82,11 @@ export interface BrokerOptions {
    */
   strict?: boolean;
   /**
+   * Offers clients only the APIs, versions and features of this release of Apache Kafka, such as `'3.6'` or `'3.6.2'`.
+   * From 2.0. Default: 4.4.
+   */
+  kafkaVersion?: string;
+  /**
    * `cluster.findings()` also lists what Kafka allows, but what harms in production: one key in several partitions,
    * mixed subscriptions in a group, a producer for each message, repeated rebalances, and weak acknowledgements.
    * Default: false.
@@ -131,6 +137,7 @@ const NAMES = Object.keys({
   defaultReplicationFactor: true,
   initialRebalanceDelayMs: true,
   strict: true,
+  kafkaVersion: true,
   advice: true,
   config: true,
   onWarning: true,
@@ -249,6 +256,7 @@ function sharedOptions(
     autoCreateTopics: agreed('autoCreateTopics', flag('autoCreateTopics', byDefault), creates, given.flag(creates)),
     keepsTopics: given.flag('delete.topic.enable') === false,
     strict: flag('strict', false),
+    ...releaseOption(options.kafkaVersion),
     advice: flag('advice', false),
     defaultPartitions: number('defaultPartitions', 'num.partitions'),
     defaultReplicationFactor: number('defaultReplicationFactor', 'default.replication.factor'),
@@ -257,6 +265,13 @@ function sharedOptions(
   const sessionTimeoutMs = given.integer('broker.session.timeout.ms');
   refuseFixed(given);
   return { settings, sessionTimeoutMs };
+}
+
+function releaseOption(given: unknown): { readonly kafkaVersion?: string } {
+  if (given === undefined) return {};
+  const kafkaVersion = typeof given === 'string' ? findRelease(given) : undefined;
+  if (kafkaVersion === undefined) throw invalid(`brokers: kafkaVersion must be a text with ${RELEASE_FORM}`);
+  return { kafkaVersion };
 }
 
 function differenceOf(configs: readonly SettingReader[]): Error {

@@ -4,6 +4,7 @@
  * crash: without `cluster.json`, no node has ever voted; with it, a node without `identity.json` was wiped.
  */
 import { randomUUID } from 'node:crypto';
+import { newClusterId } from './cluster-id.js';
 import type { Configuration } from '../raft/messages.js';
 import { isConfiguration, isIndexOrTerm } from '../raft/well-formed.js';
 import { demandKnownRules, NEWEST_RULES } from '../../rules.js';
@@ -46,7 +47,7 @@ export interface ClusterFile {
 export function newClusterFile(nodes: number, stateMachine: string | null): ClusterFile {
   const ids = Array.from({ length: nodes }, (_, position) => position + 1);
   const voters = ids.map((id) => ({ id, incarnation: randomUUID() }));
-  const clusterId = randomUUID();
+  const clusterId = newClusterId();
   const bootstrap = { voters, learners: [] };
   return { clusterId, stateMachine, bootstrap, nodes: ids, lastNodeId: nodes, rules: newestRulesOf(stateMachine) };
 }

@@ -26,7 +26,7 @@ function ofSetting(value: string, by: number, { name }: Values): string {
   return isList ? inText(value, /(?<=:)\d{1,10}\b/g, by) : value;
 }
 
-const ONE = ['nodeId', 'brokerId', 'controllerId', 'leaderId', 'replicaId', 'preferredReadReplica'];
+const ONE = ['nodeId', 'brokerId', 'controllerId', 'leaderId', 'replicaId', 'voterId', 'preferredReadReplica'];
 const SEVERAL = [
   ...['brokerIds', 'replicas', 'replicaNodes', 'isrNodes', 'offlineReplicas', 'addingReplicas', 'removingReplicas'],
   ...['eligibleLeaderReplicas', 'lastKnownElr'],

@@ -25,15 +25,23 @@ export interface Request {
 /** A request that cannot be answered by a message of its own API. The connection is closed, as in Kafka. */
 class UnknownApi extends MalformedMessage {}
 
-/** The frame without its length. Unknown versions of ApiVersions are read as version 0 (KIP-511). */
-export function readRequest(frame: Uint8Array, apis: ReadonlyMap<number, Api>, idShift = 0): Request {
+/**
+ * The frame without its length. A request for ApiVersions in an unknown version has no message, and is answered in
+ * version 0 (KIP-511). `newestOf`: lowers the newest version of an API.
+ */
+export function readRequest(
+  frame: Uint8Array,
+  apis: ReadonlyMap<number, Api>,
+  idShift = 0,
+  newestOf = (api: Api): number => api.newest,
+): Request {
   const from = new ByteReader(frame, 0, new RequestBudget());
   const apiKey = from.int16();
   const version = from.int16();
   const correlationId = from.int32();
   const api = apis.get(apiKey);
   if (api === undefined) throw new UnknownApi(`API ${apiKey} is not known here`);
-  const isKnown = version >= api.oldest && version <= api.newest;
+  const isKnown = version >= api.oldest && version <= newestOf(api);
   if (!isKnown && api !== apiVersions) throw new UnknownApi(`${api.name} has no version ${version} here`);
   const length = from.int16();
   const header = { apiKey, version, correlationId, clientId: length < 0 ? null : from.text(length) };
@@ -57,9 +65,9 @@ function skipTags(from: ByteReader): void {
  * The frame with its length. The header of an ApiVersions response never has tags, since the client may not know this
  * version.
  */
-export function writeResponse({ header, api }: Request, response: object, idShift = 0): readonly Uint8Array[] {
+export function writeResponse({ header, api, message }: Request, response: object, idShift = 0): readonly Uint8Array[] {
   const to = new ByteWriter();
-  const version = header.version < 0 || header.version > api.newest ? 0 : header.version;
+  const version = api === apiVersions && message === null ? 0 : header.version;
   to.int32(header.correlationId);
   if (version >= api.flexibleFrom && api !== apiVersions) to.unsignedVarint(0);
   api.response(version, idShift).write(to, response as never);

@@ -17,6 +17,11 @@ import {
   metadata,
 } from '../../../src/kafka/protocol/schemas/cluster.js';
 import { listGroups } from '../../../src/kafka/protocol/schemas/groups.js';
+import {
+  describeDelegationToken,
+  expireDelegationToken,
+  renewDelegationToken,
+} from '../../../src/kafka/protocol/schemas/operators.js';
 import { fetch, produce } from '../../../src/kafka/protocol/schemas/records.js';
 import { createAcls, deleteAcls, describeAcls } from '../../../src/kafka/protocol/schemas/security.js';
 import { listTransactions } from '../../../src/kafka/protocol/schemas/transactions.js';
@@ -34,10 +39,12 @@ const REFUSALS: readonly number[] = [
   ErrorCode.GROUP_AUTHORIZATION_FAILED,
   ErrorCode.CLUSTER_AUTHORIZATION_FAILED,
   ErrorCode.TRANSACTIONAL_ID_AUTHORIZATION_FAILED,
+  ErrorCode.DELEGATION_TOKEN_AUTHORIZATION_FAILED,
 ];
 /** Everybody may send these. Some of them tell only what the client may know. */
 const FREE: ReadonlySet<unknown> = new Set([
   ...[apiVersions, saslHandshake, saslAuthenticate, describeCluster, listGroups, listTransactions],
+  ...[renewDelegationToken, expireDelegationToken, describeDelegationToken],
 ]);
 
 function errorsIn(value: unknown): number[] {

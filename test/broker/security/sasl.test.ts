@@ -1,6 +1,7 @@
 /** The tokens of SASL mechanisms, and what a client may send before it has authenticated. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { APIS } from '../../../src/broker/apis/handlers.js';
 import { ClientConnection } from '../../../src/broker/connection/connection.js';
 import { beginExchange } from '../../../src/broker/security/sasl-exchange.js';
 import { SaslSession } from '../../../src/broker/connection/sasl-session.js';
@@ -9,7 +10,7 @@ import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/sch
 import { apiVersions, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { makeProof, saltPassword, scramKeys } from '../../../src/kafka/protocol/scram-proof.js';
-import { framed, readResponse, writeRequest, writeResponse } from '../../../src/kafka/protocol/frames.js';
+import { framed, readRequest, readResponse, writeRequest, writeResponse } from '../../../src/kafka/protocol/frames.js';
 
 const test = suite('SASL');
 
@@ -87,9 +88,12 @@ function createScene(isStrict = false) {
   let refusal = '';
   const session = new SaslSession(
     users,
-    (_, answer) => {
-      served.push('versions');
-      answer([]);
+    {
+      read: (frame) => readRequest(frame, APIS),
+      handleApiVersions(_, answer) {
+        served.push('versions');
+        answer([]);
+      },
     },
     (_, rule) => findings.push(rule) > 0 && isStrict,
     (request, step, send) => send(writeResponse(request, step())),

@@ -94,4 +94,10 @@ export const departures: readonly Departure[] = [
     here: 'one broker leads all of it; its settings are fixed, and a deletion has no effect',
     reason: 'it only shows what the metadata have',
   },
+  {
+    request: 'UpdateFeatures with another level, UnregisterBroker of a known broker, WriteTxnMarkers at a leader',
+    kafka: 'does it',
+    here: '`INVALID_UPDATE_VERSION`, `UNSUPPORTED_VERSION`, `UNSUPPORTED_FOR_MESSAGE_FORMAT`',
+    reason: 'options choose the features, tests own the brokers, and the metadata ends each transaction',
+  },
 ];

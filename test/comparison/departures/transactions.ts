@@ -67,11 +67,4 @@ export const departures: readonly Departure[] = [
       }),
     endsRun: true,
   },
-  {
-    request: 'ApiVersions',
-    kafka: 'AddPartitionsToTxn up to version 5',
-    here: 'up to version 3',
-    reason: 'only brokers send the newer ones',
-    matches: ({ path, kafka, here }) => path === 'apiKeys.maxVersion' && kafka === 5 && here === 3,
-  },
 ];

@@ -1,7 +1,6 @@
 /** What a client sends first: ApiVersions, the exchanges of SASL, and old versions. Also the users of SCRAM. */
 import fc from 'fast-check';
 import { must } from '../../../src/assert.js';
-import { APIS } from '../../../src/broker/apis/handlers.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { createTopics, deleteTopics } from '../../../src/kafka/protocol/schemas/administration.js';
 import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/schemas/authentication.js';
@@ -28,6 +27,7 @@ interface Connection {
   readonly broker: number;
 }
 
+const FOR_NEW_GROUPS = new Set([76, 77, 78, 79, 83, 84, 85, 86, 87, 88, 89, 90, 91, 92, 93]);
 const salt = Buffer.from('salt');
 const scramUser = fc.constantFrom('@one', '@one', '@a,b=c');
 
@@ -40,22 +40,21 @@ const greetings = fc.record({
 });
 type Greeting = typeof greetings extends fc.Arbitrary<infer Given> ? Given : never;
 
-/** Only the APIs and the feature that Conclave has. The manual lists the others as missing. */
+/** Without the APIs and the levels of share groups and streams groups, which the manual lists as missing. */
 async function greet(clients: Clients, { version, cluster, ...given }: Greeting, route: Partial<Connection> = {}) {
   const { clusterId } = await clients.look(describeCluster, 0, { includeClusterAuthorizedOperations: false });
   const expected =
     cluster === null ? {} : { clusterId: cluster === 'right' ? clusterId : 'wrong', nodeId: -given.nodeId };
-  const isKnown = ({ name }: { readonly name: string }): boolean => name === 'transaction.version';
+  const isKnown = ({ name }: { readonly name: string }): boolean => !/^(share|streams)\./.test(name);
   await clients.ask(
     apiVersions,
     version,
     { ...given, ...expected },
     {
       ...route,
-      normalise: ({ apiKeys, supportedFeatures, finalizedFeatures, finalizedFeaturesEpoch, ...rest }) => ({
+      normalise: ({ apiKeys, finalizedFeatures, finalizedFeaturesEpoch, ...rest }) => ({
         ...rest,
-        apiKeys: apiKeys.filter(({ apiKey }) => APIS.has(apiKey)),
-        supportedFeatures: supportedFeatures.filter(isKnown),
+        apiKeys: apiKeys.filter(({ apiKey }) => !FOR_NEW_GROUPS.has(apiKey)),
         finalizedFeatures: finalizedFeatures.filter(isKnown),
         hasEpoch: finalizedFeaturesEpoch >= 0,
       }),

@@ -178,7 +178,11 @@ const ATTEMPTS: readonly Attempt[] = [
     () => ({ groupIds: [consumerGroup], includeAuthorizedOperations: true }),
     consumerGroup,
   ),
-  attempt(transactions.addPartitionsToTxn, (terms) => ({ ...producer, topics: withIndexes(terms) }), transactionalId),
+  attempt(
+    { ...transactions.addPartitionsToTxn, newest: 3 },
+    (terms) => ({ ...producer, topics: withIndexes(terms) }),
+    transactionalId,
+  ),
   attempt(transactions.addOffsetsToTxn, () => ({ ...producer, groupId }), transactionalId),
   attempt(transactions.endTxn, () => ({ ...producer, committed: true }), transactionalId),
   attempt(transactions.txnOffsetCommit, (terms) => ({ ...producer, groupId, topics: withPartitions(terms) }), groupId),

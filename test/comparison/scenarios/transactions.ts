@@ -130,7 +130,7 @@ const operations = {
   write,
   add: operation(
     2,
-    fc.record({ by: sender, version: versionOf(addPartitionsToTxn), topics: topicsToAdd }),
+    fc.record({ by: sender, version: versionOf({ ...addPartitionsToTxn, newest: 3 }), topics: topicsToAdd }),
     (clients, given, state: State) => addPartitions(clients, state, given, given.topics),
   ),
   addGroup: operation(

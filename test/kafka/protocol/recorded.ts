@@ -30,7 +30,7 @@ export function readRecorded(): Recorded[] {
   return all.filter(({ key, version }) => version <= (APIS.get(key)?.newest ?? -1));
 }
 
-/** Kafka has renamed some fields for versions that are not served here. */
+/** Kafka has renamed some fields in later versions. */
 function withOurNames(key: number, json: string): string {
   if (key === txnOffsetCommit.key) return json.replace('generationIdOrMemberEpoch', 'generationId');
   return json.replace('ByTopicV3AndBelow', '').replaceAll(/v3AndBelow(.)/g, (_, first: string) => first.toLowerCase());

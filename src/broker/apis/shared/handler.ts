@@ -49,6 +49,8 @@ export interface Handler<Of = Api> {
   readonly partitions?: readonly [topics: keyof RequestOf<Of>, partitions: string, index: string];
   /** Whether the request reads a log of `__consumer_offsets`. `handle` then waits until that is up to date. */
   readonly readsOffsetsTopic?: (request: RequestOf<Of>, broker: Broker) => boolean;
+  /** A release in which this feature is switched off lists the API, but responds with UNSUPPORTED_VERSION. */
+  readonly feature?: string;
   /** `handle` runs even if every entry was refused, because the response has more than the entries. */
   readonly handlesEmptyRest?: true;
 }

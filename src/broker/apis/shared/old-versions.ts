@@ -1,5 +1,6 @@
 /** The versions that Kafka 4 has removed (KIP-896). Older clients still send them, so only strict brokers refuse them. */
 import type { Api } from '../../../kafka/protocol/api.js';
+import type { Release } from '../../../kafka/protocol/releases.js';
 
 const OLDEST_IN_KAFKA: Readonly<Partial<Record<string, number>>> = {
   Produce: 3,
@@ -9,13 +10,26 @@ const OLDEST_IN_KAFKA: Readonly<Partial<Record<string, number>>> = {
   OffsetFetch: 1,
   CreateTopics: 2,
   DeleteTopics: 1,
+  OffsetForLeaderEpoch: 2,
+  WriteTxnMarkers: 1,
+  DescribeAcls: 1,
+  CreateAcls: 1,
+  DeleteAcls: 1,
+  DescribeConfigs: 1,
+  AlterReplicaLogDirs: 1,
+  DescribeLogDirs: 1,
+  CreateDelegationToken: 1,
+  RenewDelegationToken: 1,
+  ExpireDelegationToken: 1,
+  DescribeDelegationToken: 1,
 };
 
-export function oldestInKafka({ name, oldest }: Api): number {
-  return OLDEST_IN_KAFKA[name] ?? oldest;
+/** `release`: by default the newest. */
+export function oldestInKafka({ name, oldest }: Api, release?: Release): number {
+  return release?.isBefore('4.0') === true ? oldest : (OLDEST_IN_KAFKA[name] ?? oldest);
 }
 
 /** Kafka lists Produce from version 0, since librdkafka would otherwise not compress. */
-export function oldestListedByKafka(api: Api): number {
-  return api.name === 'Produce' ? 0 : oldestInKafka(api);
+export function oldestListedByKafka(api: Api, release: Release): number {
+  return api.name === 'Produce' ? 0 : oldestInKafka(api, release);
 }

@@ -90,7 +90,7 @@ export const createPartitions = api(
 
 export const describeConfigs = api(
   [32, 'DescribeConfigs'],
-  { versions: '1-4', flexibleFrom: 4 },
+  { versions: '0-4', flexibleFrom: 4 },
   {
     resources: list({ resourceType: int8(), resourceName: string(), configurationKeys: stringsOrNull() }),
     includeSynonyms: bool('1+', false),
@@ -107,6 +107,7 @@ export const describeConfigs = api(
         name: string(),
         value: stringOrNull(),
         readOnly: bool(),
+        isDefault: bool('0', false),
         configSource: int8('1+', -1),
         isSensitive: bool(),
         synonyms: list({ name: string(), value: stringOrNull(), source: int8() }, '1+'),

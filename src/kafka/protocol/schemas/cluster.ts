@@ -134,7 +134,7 @@ export const describeCluster = api(
 
 export const describeLogDirs = api(
   [35, 'DescribeLogDirs'],
-  { versions: '1-5', flexibleFrom: 2 },
+  { versions: '0-5', flexibleFrom: 2 },
   { topics: listOrNull({ topic: string(), partitions: numbers('int32') }) },
   {
     throttleTimeMs: int32('0+', 0),

@@ -172,7 +172,7 @@ export const initProducerId = api(
 
 export const offsetForLeaderEpoch = api(
   [23, 'OffsetForLeaderEpoch'],
-  { versions: '2-4', flexibleFrom: 4 },
+  { versions: '0-4', flexibleFrom: 4 },
   {
     replicaId: int32('3+', -2),
     topics: list({

@@ -50,23 +50,23 @@ const filter = {
 };
 const entry = { principal: string(), host: string(), operation: int8(), permissionType: int8() };
 
-export const describeAcls = api([29, 'DescribeAcls'], { versions: '1-3', flexibleFrom: 2 }, filter, {
+export const describeAcls = api([29, 'DescribeAcls'], { versions: '0-3', flexibleFrom: 2 }, filter, {
   throttleTimeMs: int32('0+', 0),
   errorCode: int16(),
   errorMessage: stringOrNull(),
-  resources: list({ resourceType: int8(), resourceName: string(), patternType: int8(), acls: list(entry) }),
+  resources: list({ resourceType: int8(), resourceName: string(), patternType: int8('1+', 3), acls: list(entry) }),
 });
 
 export const createAcls = api(
   [30, 'CreateAcls'],
-  { versions: '1-3', flexibleFrom: 2 },
-  { creations: list({ resourceType: int8(), resourceName: string(), resourcePatternType: int8(), ...entry }) },
+  { versions: '0-3', flexibleFrom: 2 },
+  { creations: list({ resourceType: int8(), resourceName: string(), resourcePatternType: int8('1+', 3), ...entry }) },
   { throttleTimeMs: int32('0+', 0), results: list({ errorCode: int16(), errorMessage: stringOrNull() }) },
 );
 
 export const deleteAcls = api(
   [31, 'DeleteAcls'],
-  { versions: '1-3', flexibleFrom: 2 },
+  { versions: '0-3', flexibleFrom: 2 },
   { filters: list(filter) },
   {
     throttleTimeMs: int32('0+', 0),
@@ -78,7 +78,7 @@ export const deleteAcls = api(
         errorMessage: stringOrNull(),
         resourceType: int8(),
         resourceName: string(),
-        patternType: int8(),
+        patternType: int8('1+', 3),
         ...entry,
       }),
     }),

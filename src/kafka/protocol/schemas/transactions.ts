@@ -1,19 +1,31 @@
-/** APIs for transactions. The newer versions of AddPartitionsToTxn are for brokers only, and not served here. */
+/** APIs for transactions. */
 import { api } from '../api.js';
-import { bool, int16, int32, int64, list, numbers, string, stringOrNull, strings, uuid } from '../fields.js';
+import { bool, int16, int32, int64, list, numbers, optional, string, stringOrNull, strings, uuid } from '../fields.js';
 
 const producer = { transactionalId: string(), producerId: int64(), producerEpoch: int16() };
 
+const addedTopic = { name: string(), partitions: numbers('int32') };
+const topicResult = {
+  name: string(),
+  resultsByPartition: list({ partitionIndex: int32(), partitionErrorCode: int16() }),
+};
+
+/** From version 4 on it takes several transactions, and is meant for brokers. */
 export const addPartitionsToTxn = api(
   [24, 'AddPartitionsToTxn'],
-  { versions: '0-3', flexibleFrom: 3 },
-  { ...producer, topics: list({ name: string(), partitions: numbers('int32') }) },
+  { versions: '0-5', flexibleFrom: 3 },
+  {
+    transactions: optional(list({ ...producer, verifyOnly: bool(), topics: list(addedTopic) }, '4+')),
+    transactionalId: string('0-3'),
+    producerId: int64('0-3'),
+    producerEpoch: int16('0-3'),
+    topics: list(addedTopic, '0-3'),
+  },
   {
     throttleTimeMs: int32('0+', 0),
-    results: list({
-      name: string(),
-      resultsByPartition: list({ partitionIndex: int32(), partitionErrorCode: int16() }),
-    }),
+    errorCode: int16('4+', 0),
+    resultsByTransaction: optional(list({ transactionalId: string(), topicResults: list(topicResult) }, '4+')),
+    results: list(topicResult, '0-3'),
   },
 );
 
