@@ -9,6 +9,7 @@ import type { Broker } from '../broker.js';
 import { releaseOf } from '../../kafka/protocol/releases.js';
 import type { Client } from '../security/access-rules.js';
 import { Access } from '../security/access.js';
+import { inKafkaOrder } from './kafka-order.js';
 
 export interface ReceivedRequest extends Request {
   /** A request without a client comes from the cluster itself, and needs no permission. */
@@ -34,7 +35,10 @@ export function dispatch(broker: Broker, received: ReceivedRequest, respond: Res
   else handle(broker, received, respond);
 }
 
-function handle(broker: Broker, received: ReceivedRequest, respond: Respond): void {
+function handle(broker: Broker, received: ReceivedRequest, send: Respond): void {
+  const respond: Respond = broker.options.strict
+    ? (response) => send(inKafkaOrder(received.api.name, received.message as Values, response))
+    : send;
   const handler = handlerOf(received);
   const access = new Access(broker, received.client);
   const { header, isOwn } = received;

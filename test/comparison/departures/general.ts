@@ -10,6 +10,24 @@ export const departures: readonly Departure[] = [
     reason: 'the message says what to do in Conclave',
   },
   {
+    request: 'a list that Kafka keeps in a hash table, such as all groups or the members of one',
+    kafka: 'the order of that table',
+    here: 'another order; with `strict`, all other lists have the order of Kafka',
+    reason: 'it depends on hashes and on the size of the table, so no client can rely on it',
+  },
+  {
+    request: 'a request about a group before any client has looked for a coordinator',
+    kafka: '`NOT_COORDINATOR`',
+    here: 'serves it',
+    reason: 'coordinators need no topic that must first be created',
+  },
+  {
+    request: 'any to a controller, as with `--bootstrap-controller`',
+    kafka: 'controllers have listeners of their own',
+    here: 'only brokers listen',
+    reason: 'the Raft nodes run inside the process',
+  },
+  {
     request: 'DescribeConfigs and AlterConfigs of a broker',
     kafka: 'hundreds of settings, many of which can change',
     here: 'those that Conclave has, most of them read-only',

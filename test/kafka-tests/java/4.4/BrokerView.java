@@ -57,11 +57,11 @@ record BrokerView(int id, Supplier<Wire> wire) {
         }));
   }
 
-  ReplicaManager replicas() {
+  ReplicaManager replicas(boolean isRunning) {
     return Fakes.of(ReplicaManager.class, Map.of(
         "metadataCache", call -> cache(),
         "onlinePartition", call -> Option.apply(partition(call.getArgument(0))
-            .filter(partition -> partition.replicaNodes().contains(id)).map(this::replica).orElse(null))));
+            .filter(partition -> isRunning && partition.replicaNodes().contains(id)).map(this::replica).orElse(null))));
   }
 
   private Partition replica(MetadataResponsePartition partition) {

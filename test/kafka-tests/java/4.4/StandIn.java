@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import kafka.network.SocketServer;
 import kafka.server.BrokerServer;
 import kafka.server.ControllerServer;
+import kafka.server.KafkaApis;
 import kafka.server.KafkaConfig;
 import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ListenerName;
@@ -86,7 +87,9 @@ public final class StandIn implements AutoCloseable {
         entry("boundPort", port),
         entry("socketServer", call -> sockets),
         entry("metadataCache", call -> view(id).cache()),
-        entry("replicaManager", call -> view(id).replicas()),
+        entry("replicaManager", call -> view(id).replicas(!stopped.contains(id))),
+        entry("dataPlaneRequestProcessor",
+            call -> Fakes.of(KafkaApis.class, Map.of("metadataCache", inner -> view(id).cache()))),
         entry("brokerState", call -> stopped.contains(id) ? BrokerState.NOT_RUNNING : BrokerState.RUNNING),
         entry("isShutdown", call -> stopped.contains(id)),
         entry("startup", call -> setRunning(id, true)),
