@@ -11,6 +11,8 @@ export interface Release {
   readonly version: string;
   /** Kafka's modules, each as `name` or `name:classifier`. */
   readonly modules: readonly string[];
+  /** The binding of SLF4J. */
+  readonly logger: string;
 }
 
 export interface Suite {
@@ -27,6 +29,7 @@ const WITH_FIXTURES = [
 
 export const CURRENT: Release = {
   version: KAFKA_VERSION,
+  logger: 'slf4j-simple',
   modules: [
     ...['kafka_2.13', 'kafka-server', 'kafka-tools', 'connect-runtime'].flatMap((name) => [name, `${name}:test`]),
     ...WITH_FIXTURES.map((name) => `${name}:test-fixtures`),
@@ -37,6 +40,7 @@ export const CURRENT: Release = {
 /** Later releases do not publish the integration tests of Streams. */
 const STREAMS: Release = {
   version: '3.9.1',
+  logger: 'slf4j-reload4j',
   modules: [
     ...['kafka_2.13', 'kafka-clients', 'kafka-streams', 'kafka-server-common'].flatMap((name) => [
       name,
@@ -58,18 +62,18 @@ const LIBRARIES: readonly Artifact[] = [
   ['org.junit.platform', 'junit-platform-launcher', '1.14.4'],
   ['org.hamcrest', 'hamcrest', '2.2'],
   ['org.mockito', 'mockito-junit-jupiter', '5.20.0'],
-  ['org.slf4j', 'slf4j-simple', '1.7.36'],
+  ['org.bouncycastle', 'bcpkix-jdk18on', '1.80'],
 ];
 
 export const FOLDER = fileURLToPath(new URL('test/kafka-tests/', repositoryRoot));
 
 /** Returns the folder of the jars, which Maven downloads once. */
-export function findTestJars({ version, modules }: Release): Promise<string> {
+export function findTestJars({ version, modules, logger }: Release): Promise<string> {
   const artifacts = modules.map((module): Artifact => {
     const [name = '', classifier = ''] = module.split(':');
     return ['org.apache.kafka', name, version, classifier];
   });
-  return findJars(`kafka-${version}-tests`, [...LIBRARIES, ...artifacts]);
+  return findJars(`kafka-${version}-tests`, [...LIBRARIES, ['org.slf4j', logger, '1.7.36'], ...artifacts]);
 }
 
 /** Compiles the stand-in into a new folder in `scratch`, and returns a class path on which it comes first. */
@@ -77,9 +81,7 @@ export async function buildStandIn(release: Release, scratch: string): Promise<s
   const classes = join(scratch, release.version);
   mkdirSync(classes);
   const jars = await findTestJars(release);
-  // The order of a wildcard is not defined, and there are two bindings of SLF4J among the jars of 3.9.
-  const files = readdirSync(jars).filter((file) => file.endsWith('.jar') && !file.startsWith('slf4j-reload4j'));
-  const classPath = [classes, ...files.sort().map((file) => join(jars, file))].join(':');
+  const classPath = [classes, FOLDER, join(jars, '*')].join(':');
   const sources = ['common', release.version.replace(/\.\d+$/, '')]
     .map((name) => join(FOLDER, 'java', name))
     .flatMap((folder) => readdirSync(folder).map((file) => join(folder, file)));
