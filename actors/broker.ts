@@ -3,6 +3,7 @@
  * `src/broker` contains the logic.
  */
 import { randomBytes } from 'node:crypto';
+import { lookup } from 'node:dns';
 import type { Socket } from 'node:net';
 import type { MessagePort } from 'node:worker_threads';
 import { must } from '../src/assert.js';
@@ -12,6 +13,7 @@ import { listSettings } from '../src/broker/apis/shared/broker-configs.js';
 import { Broker } from '../src/broker/broker.js';
 import type { ClientInfo } from '../src/broker/clients.js';
 import { ClientWatch } from '../src/broker/connection/client-watch.js';
+import { ConnectionLimits } from '../src/broker/connection/connection-limits.js';
 import { ConsumerRequests } from '../src/broker/connection/consumer-requests.js';
 import { dispatch } from '../src/broker/connection/dispatch.js';
 import { DisturbedClients } from '../src/broker/connection/disturbance.js';
@@ -25,6 +27,7 @@ import type {
   BrokerControl,
   BrokerCounts,
   BrokerSetting,
+  ChangedTopicDefaults,
   ClientRequest,
   ConsumerActivity,
   CopiedMessage,
@@ -88,6 +91,7 @@ class BrokerActor implements BrokerControl {
   readonly #copies: CopyRecords;
   readonly #consumers: ConsumerRequests;
   readonly #watch: ClientWatch;
+  readonly #limits: ConnectionLimits;
   readonly #deadlines = createDeadlines<'flush'>(() => {
     setImmediate(() => {
       if (this.#deadlines.takeDue() !== null) this.#flush();
@@ -114,6 +118,16 @@ class BrokerActor implements BrokerControl {
       sendToBroker: (id, message) => this.#sendToBroker(id, message),
       sendReason: (reason) => host.postMessage(reason),
       wantImage: (index) => this.#store.wantImage(index),
+      onSettings: (index) => {
+        const values = this.#broker.settings.changedTopicDefaults;
+        host.postMessage({ kind: 'topicDefaults', index, values } satisfies ChangedTopicDefaults);
+        this.#limits.review();
+      },
+      lookUp: (name, done) => {
+        lookup(name, { all: true }, (error, found) =>
+          this.#input(() => done(error ? [] : found.map(({ address }) => address))),
+        );
+      },
       callStore: (method, parameters, done) => {
         this.#callStore({ method, parameters }, done as (answer: StoreAnswer) => void);
       },
@@ -121,6 +135,7 @@ class BrokerActor implements BrokerControl {
     this.#copies = new CopyRecords(this.#broker);
     this.#consumers = new ConsumerRequests(this.#broker);
     this.#watch = new ClientWatch(this.#broker);
+    this.#limits = new ConnectionLimits(this.#broker);
     this.#broker.deadlines.guard = (callback) => this.#guard.bind(callback);
     this.#store = new BrokerStore({ proposalTimeoutMs, random: createRandom(seed) }, (image, index) => {
       this.#input(() => this.#broker.learn(image, index));
@@ -133,7 +148,7 @@ class BrokerActor implements BrokerControl {
       broker: this.#broker,
       guard: this.#guard,
       faults: new DisturbedClients(this.#broker, (notice) => host.postMessage(notice)),
-      observers: [this.#consumers, this.#watch],
+      observers: [this.#consumers, this.#watch, this.#limits],
       flushSoon: () => this.#flushSoon(),
       resets: 0,
       connections: 0,
@@ -168,6 +183,10 @@ class BrokerActor implements BrokerControl {
       findKeys: (...names: readonly [string, ScramMechanism]) => findScramKeys(this.#broker.image, ...names),
     };
     const users = sasl === null ? null : new SaslUsers(sasl, sources);
+    const refused = (socket: Socket, reason: string): void => {
+      this.#watch.turnedAway(hostOf(socket.remoteAddress), name, reason);
+      this.#logClosed(socket, reason);
+    };
     return new SocketServer({
       ...bound,
       tls: tls && { ...tls, pfx: tls.pfx && Buffer.from(tls.pfx) },
@@ -175,18 +194,21 @@ class BrokerActor implements BrokerControl {
         socket.on('error', () => undefined); // the close event follows
         const transport = this.#transportOf(socket, name);
         const serve = (): void => {
+          if (socket.destroyed) return;
           const connection = new ServedConnection(this.#serving, transport, users);
           socket.on('close', () => connection.onClosed());
           readChunks(socket, (chunk) => connection.onData(chunk));
         };
-        if (this.#isServing) serve();
-        else this.#beginnings.push(serve);
+        const refuse = (reason: string): void => {
+          refused(socket, reason);
+          socket.destroy();
+        };
+        const admit = (): void => this.#input(() => this.#limits.admit({ ...transport, serve, refuse }));
+        if (this.#isServing) admit();
+        else this.#beginnings.push(admit);
       },
       acceptFailed: ({ message }) => this.#context.log('warn', 'connection not accepted', { reason: message }),
-      refused: (socket, reason) => {
-        this.#watch.turnedAway(hostOf(socket.remoteAddress), name, reason);
-        this.#logClosed(socket, reason);
-      },
+      refused,
     });
   }
 

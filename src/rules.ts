@@ -85,6 +85,7 @@ export const RULES = {
   resetBaseline: 12,
   ageing: 13,
   offsetsTopic: 13,
+  brokerSettings: 13,
 } as const;
 
 export type RuleName = keyof typeof RULES;

@@ -20,6 +20,7 @@ import { abortHanging } from './hanging-transactions.js';
 import { LogCleaner } from './log-cleaner.js';
 import { LogFolder } from './log-folder.js';
 import { partitionKey, stateOf, type PartitionKey, type PartitionState } from './log/partition-state.js';
+import { ProducerExpiry } from './producer-expiry.js';
 import type { Candidate } from './replication/comparison.js';
 import { FollowerSession } from './replication/follower-session.js';
 import { Following } from './replication/following.js';
@@ -30,6 +31,7 @@ import { ReplicationThrottle } from './replication/replication-throttle.js';
 import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
 import type { BrokerOptions, BrokerShell } from './shell.js';
 import { Sightings } from './sightings.js';
+import { SettingsInForce } from './settings/in-force.js';
 import { TopicDefaults } from './settings/topic-defaults.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
@@ -80,7 +82,10 @@ export class Broker {
   readonly runningIds: Set<number>;
   /** The listeners of these brokers. */
   readonly endpoints = new Map<number, readonly Endpoint[]>();
-  readonly #topicDefaults: TopicDefaults;
+  /** Another object after each change. */
+  settings: SettingsInForce;
+  #topicDefaults: TopicDefaults;
+  readonly #producerExpiry = new ProducerExpiry();
   readonly #cleaner: LogCleaner;
   readonly #unproven = new UnprovenLeaders(this);
   /** Partitions whose logs the disk has failed to open. */
@@ -119,7 +124,8 @@ export class Broker {
     this.logs = new LogFolder(options, disk, shell);
     this.#cleaner = new LogCleaner(this.logs);
     this.shell = shell;
-    this.#topicDefaults = new TopicDefaults(options.topicDefaults);
+    this.settings = SettingsInForce.of(options, this.#image, String(options.id));
+    this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults);
     this.fetchSessions = new FetchSessions(`${options.id} ${options.incarnationId}`);
     this.logsId = this.logs.id;
     this.runningIds = new Set([options.id]);
@@ -168,17 +174,26 @@ export class Broker {
 
   /** `index`: the image contains everything up to this index. */
   learn(image: ViewImage, index: number): void {
-    const before = this.#image;
+    const [before, isFirst] = [this.#image, this.#imageIndex === -1];
     this.#image = this.offsetsTopic.within(image);
     this.#imageIndex = index;
+    const hasNewSettings = isFirst || !this.settings.isCurrent(image);
+    if (hasNewSettings) this.#learnSettings();
     this.offsetsTopic.learn();
     if (this.#brokerEpoch > 0) {
       this.#learnTopics(before, 'new');
+      if (hasNewSettings) this.#learnTopics(ViewImage.empty, 'new');
       this.coordinators.learn(before);
       if (image.brokers !== before.brokers && this.#takesOver(before)) this.transactionEnds.resumeAll();
       if (image.brokers !== before.brokers) for (const key of this.#unproven.keys) this.#move(key);
     }
     this.#pollImageWaits();
+  }
+
+  #learnSettings(): void {
+    this.settings = SettingsInForce.of(this.options, this.#image, String(this.options.id));
+    this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults);
+    this.shell.onSettings?.(this.#imageIndex);
   }
 
   /** A broker has ended, and this one has the lowest id of those that are left. */
@@ -428,7 +443,13 @@ export class Broker {
     for (const replica of this.#replicas.values()) this.#reportIsr(replica, now);
     abortHanging(this, this.#newLeaders);
     this.logs.expire(this.#replicas.values());
-    this.#cleaner.choose(this.#replicas.values(), this.shell.unixMs());
+    this.#producerExpiry.check(this.#replicas.values(), this.settings, this.shell.unixMs());
+    if (this.settings.flag('log.cleaner.enable'))
+      this.#cleaner.choose(
+        this.#replicas.values(),
+        this.shell.unixMs(),
+        this.settings.number('producer.id.expiration.ms'),
+      );
   }
 
   /** A request that waits for many partitions is woken once, since it then reads all of them. */

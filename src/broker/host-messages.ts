@@ -78,10 +78,17 @@ export interface BrokerCounts extends BrokerTraffic {
   readonly thread: ThreadUsage;
 }
 
+/** The defaults of topics that clients have set for all brokers, as of this index of the metadata. */
+export interface ChangedTopicDefaults {
+  readonly kind: 'topicDefaults';
+  readonly index: number;
+  readonly values: Readonly<Record<string, string>>;
+}
+
 export interface BrokerSetting {
   /** Kafka's name. */
   readonly key: string;
-  /** The value in force. Null: it has none. */
+  /** The value in force. Null: it has none, or it may be a secret. */
   readonly value: string | null;
   /** Kafka's name of its origin: set at run time for this broker or for all, set at the start, or Kafka's default. */
   readonly source:

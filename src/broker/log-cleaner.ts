@@ -26,13 +26,19 @@ export class LogCleaner {
   }
 
   /** Does nothing while a log is being compacted. */
-  choose(replicas: Iterable<Replica>, unixMs: number): void {
+  choose(replicas: Iterable<Replica>, unixMs: number, producerExpiryMs?: number): void {
     if (this.#current !== null) return;
     for (const replica of replicas) {
       const { log, state, stableEnd, isWhole } = replica;
       if (state.compaction === null || !isWhole) continue;
       if (unixMs < (this.#failedAt.get(replica) ?? -Infinity) + RETRY_AFTER_MS) continue;
-      const options: CompactionOptions = { ...state.compaction, unixMs, stableEnd, cleanedTo: log.compactedTo };
+      const options: CompactionOptions = {
+        ...state.compaction,
+        unixMs,
+        producerExpiryMs,
+        stableEnd,
+        cleanedTo: log.compactedTo,
+      };
       const end = compactionEnd(log.closedSegments, options);
       if (end === null) continue;
       this.#current = { replica, unixMs, steps: cleanLog(log, options, { end, segmentBytes: state.segmentBytes }) };

@@ -6,6 +6,8 @@ import type { GivenTopicDefaults } from './settings/topic-defaults.js';
 import type { PeerMessage } from './replication/peer-messages.js';
 import type { CallStore } from '../store/broker-calls.js';
 
+export const HEARTBEATS_PER_SESSION = 4;
+
 export interface BrokerOptions {
   readonly id: number;
   readonly clusterId: string;
@@ -27,7 +29,7 @@ export interface BrokerOptions {
   readonly idShift?: number;
   readonly config?: GivenLimits;
   readonly topicDefaults?: GivenTopicDefaults;
-  /** The settings that the user has given and that DescribeConfigs shows. None of them is a secret. */
+  /** The settings that the user has given. Those that may be secrets are empty. */
   readonly givenTexts?: Readonly<Record<string, string>>;
   /** `delete.topic.enable` is false. */
   readonly keepsTopics?: boolean;
@@ -54,6 +56,10 @@ export interface BrokerShell {
   wantImage?(index: number): void;
   /** Passes on why a member of a group joins or leaves. */
   sendReason?(reason: GivenReason): void;
+  /** Clients have changed the settings of this broker or of all, or the first image has come. */
+  onSettings?(index: number): void;
+  /** Finds the addresses of a host, which may be an address itself. None: it is unknown. */
+  lookUp?(host: string, done: (addresses: readonly string[]) => void): void;
   /** Calls the metadata store. */
   readonly callStore: CallStore;
 }

@@ -97,14 +97,14 @@ export class RunningCluster implements Cluster {
   }
 
   get topicDefaults(): TopicDefaults {
-    const { givenCounts, settings } = this.#host.options.brokers;
+    const { givenCounts } = this.#host.options.brokers;
     const { replicationFactor: factor } = givenCounts;
     return {
       ...givenCounts,
       ...(factor !== undefined && {
         replicationFactor: Math.min(factor, this.#host.brokers.servingIds.length || factor),
       }),
-      settings: { ...settings.topicDefaults },
+      ...this.#host.brokers.topicDefaults,
     };
   }
 

@@ -9,6 +9,7 @@ import { openHostLogger } from '../runtime/logger.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import { checkDeadline, endsBy, StartDeadline, type Deadline } from '../store/waiting.js';
 import { openClusterFolder, stepMs } from './hosts/cluster-folder.js';
+import { storeStaticSettings } from './hosts/static-settings.js';
 import { ClusterHost } from './hosts/cluster-host.js';
 import { ClusterMemory } from './hosts/cluster-memory.js';
 import type { ClusterStorage } from './hosts/cluster-storage.js';
@@ -65,6 +66,7 @@ async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> 
   deadline.advance('state machine that has loaded and has applied the log');
   await replayed(host, leader, deadline);
   if (!isNew) await reconcile(host);
+  await storeStaticSettings(host, isNew);
   await listening;
   deadline.advance('brokers that have read their messages');
   await host.brokers.register();

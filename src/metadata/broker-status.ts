@@ -41,7 +41,7 @@ function changePartitions(draft: ImageDraft, change: BrokerTurn, { timestamp, re
     const { topic } = partition;
     if (rules?.topic !== topic) {
       const { config } = must(findTopic(draft, topic), 'the topic of a partition').info;
-      rules = { topic, election: electionOf(config), brokers, timestamp };
+      rules = { topic, election: electionOf(config, draft), brokers, timestamp };
     }
     const next = changeAndElect(partition, targetOf(partition, change), rules);
     if (next !== partition) changed.push(next);

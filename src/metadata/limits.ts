@@ -48,6 +48,8 @@ export const MAX_GENERATION = 2_147_483_647;
  */
 export const MIN_SESSION_TIMEOUT_MS = 10;
 export const MAX_SESSION_TIMEOUT_MS = 1_800_000;
+/** The settings of brokers can raise it up to this. */
+export const LONGEST_SESSION_MS = 2_147_483_647;
 /** An int32 in Kafka. */
 export const MAX_REBALANCE_TIMEOUT_MS = 2_147_483_647;
 /** Of a regular expression for the names of topics. */
@@ -57,12 +59,14 @@ export const MAX_ASSIGNED_PARTITIONS = 200_000;
 export const MAX_OFFSETS_PER_COMMIT = 100_000;
 /** Kafka's offset.metadata.max.bytes, in characters. */
 export const MAX_OFFSET_METADATA_LENGTH = 4_096;
-/** Kafka's offsets.retention.minutes: one week. */
+/** That setting can raise it up to the longest string of Kafka's protocol. */
+export const LONGEST_OFFSET_METADATA = 32_767;
+/** The default of offsets.retention.minutes: one week. */
 export const OFFSETS_RETENTION_MS = 604_800_000;
 /** In Kafka only the length of a string limits it. Control characters are refused too. */
 export const MAX_TRANSACTIONAL_ID_LENGTH = 255;
 export const MAX_TRANSACTIONS = 100_000;
-/** Kafka's transactional.id.expiration.ms: one week. */
+/** The default of transactional.id.expiration.ms: one week. */
 export const TRANSACTION_RETENTION_MS = 604_800_000;
 export const MAX_PARTITIONS_PER_TRANSACTION = 100_000;
 /** Kafka's transaction.max.timeout.ms: 15 minutes. */

@@ -353,6 +353,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     unusedProducerId: null,
   }),
   abort_late_transaction: shape<OperationData['abort_late_transaction']>({ transactionalId: null, number: null }),
+  expire_transactional_ids: shape<OperationData['expire_transactional_ids']>({}),
   complete_transaction: shape<OperationData['complete_transaction']>({ transactionalId: null, number: null }),
   consumer_group_heartbeat: shape<OperationData['consumer_group_heartbeat']>(CONSUMER_HEARTBEAT, ['assignment']),
   fence_consumers: shape<OperationData['fence_consumers']>({

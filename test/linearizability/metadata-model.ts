@@ -106,6 +106,7 @@ function keyOfOperation({ type, data }: AnyOperation | OffsetOperation): string 
     case 'end_transaction':
     case 'abort_late_transaction':
     case 'complete_transaction':
+    case 'expire_transactional_ids':
       throw new Error('not in the workload: it has no key');
     default:
       return `topic ${data.topic}`;

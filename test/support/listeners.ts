@@ -7,7 +7,7 @@ import { addressText } from '../../src/broker/endpoints.js';
 /** Stands in for the name of a container. Only Linux has other loopback addresses by itself. */
 export const CONTAINER = process.platform === 'linux' ? '127.0.0.2' : '127.0.0.1';
 
-export type ClientOptions = Pick<KafkaConfig, 'ssl' | 'sasl'>;
+export type ClientOptions = Pick<KafkaConfig, 'ssl' | 'sasl' | 'reauthenticationThreshold'>;
 
 export function clientOf(address: string, options: ClientOptions = {}): Kafka {
   return new Kafka({

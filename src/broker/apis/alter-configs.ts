@@ -31,8 +31,13 @@ export const alterConfigsHandler = defineHandler({
   },
 });
 
-function changedSettings({ image }: Broker, resourceType: number, name: string): Readonly<Record<string, string>> {
+function changedSettings(
+  { image, settings }: Broker,
+  resourceType: number,
+  name: string,
+): Readonly<Record<string, string>> {
   const kind = RESOURCE_KINDS[resourceType];
+  if (kind === 'broker' && name === '') return settings.ofCluster;
   if (kind !== undefined) return image.settings.get(settingsKey({ kind, name }))?.values ?? {};
   const info = image.findTopic(name)?.info;
   return info === undefined ? {} : changedSettingsOf(info.config);

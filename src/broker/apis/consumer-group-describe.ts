@@ -9,6 +9,7 @@ import type { GroupDescription, GroupMemberDescription } from '../../metadata/gr
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
+import { hasConsumerProtocol } from '../settings/consumer-protocol.js';
 import { callGroups, refuseGroup, stateOf, withOperations } from './shared/groups.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
@@ -29,7 +30,9 @@ export const consumerGroupDescribeHandler = defineHandler({
   handle(exchange) {
     const { broker, request, respond } = exchange;
     const describeOne = (groupId: string, described: (group: DescribedGroup) => void): void => {
-      const refusal = refuseGroup(exchange, groupId);
+      const refusal = hasConsumerProtocol(broker.settings)
+        ? refuseGroup(exchange, groupId)
+        : ErrorCode.UNSUPPORTED_VERSION;
       if (refusal !== undefined) {
         described({ groupId, errorCode: refusal, members: [] });
         return;

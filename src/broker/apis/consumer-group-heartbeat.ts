@@ -3,12 +3,12 @@ import type { RequestOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { consumerGroupHeartbeat } from '../../kafka/protocol/schemas/groups.js';
 import { UPGRADE_RULE } from '../../metadata/groups/claims.js';
-import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer/consumer-groups.js';
 import type { ConsumerHeartbeat, ConsumerHeartbeatAnswer, TopicPartitions } from '../../metadata/groups/operations.js';
 import { isTopicPattern, topicPattern } from '../../metadata/groups/consumer/topic-pattern.js';
-import { MAX_PARTITIONS_PER_TOPIC } from '../../metadata/limits.js';
+import { MAX_PARTITIONS_PER_TOPIC, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
+import { assignorsIn, hasConsumerProtocol, preferredAssignor } from '../settings/consumer-protocol.js';
 import { noteEpoch } from './shared/advice.js';
 import { isWrongCoordinator } from './shared/brokers.js';
 import { groupTime, HEARTBEAT_INTERVAL, SESSION_TIMEOUT } from './shared/group-configs.js';
@@ -30,7 +30,15 @@ export const consumerGroupHeartbeatHandler = defineHandler({
   errorResponse: topLevelError,
   handle(exchange) {
     const { broker, request, respond, header } = exchange;
-    const problem = problemOf(request, header.version) ?? problemOfCoordinator(exchange) ?? problemOfPattern(exchange);
+    if (!hasConsumerProtocol(broker.settings)) {
+      respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION });
+      return;
+    }
+    const problem =
+      problemOf(request, header.version) ??
+      problemOfChoice(exchange) ??
+      problemOfCoordinator(exchange) ??
+      problemOfPattern(exchange);
     if (problem !== undefined) {
       respond({ errorCode: problem[0], errorMessage: problem[1] });
       return;
@@ -90,7 +98,7 @@ function problemOf(request: Request, version: number): Problem | undefined {
   if (empty !== undefined) return [ErrorCode.INVALID_REQUEST, `${empty[0]} can't be empty.`];
   if (memberEpoch < -2) return [ErrorCode.INVALID_REQUEST, 'MemberEpoch is invalid.'];
   if (memberEpoch === -2 && instanceId === null) return [ErrorCode.INVALID_REQUEST, "InstanceId can't be null."];
-  return (memberEpoch === 0 ? problemOfFirst(request) : undefined) ?? problemOfChoice(request);
+  return memberEpoch === 0 ? problemOfFirst(request) : undefined;
 }
 
 function problemOfFirst(request: Request): Problem | undefined {
@@ -105,9 +113,13 @@ function problemOfFirst(request: Request): Problem | undefined {
   return [ErrorCode.INVALID_REQUEST, 'SubscribedTopicNames or SubscribedTopicRegex must be set in first request.'];
 }
 
-function problemOfChoice({ serverAssignor }: Request): Problem | undefined {
-  const names: readonly string[] = ASSIGNOR_NAMES;
-  if (serverAssignor !== null && !names.includes(serverAssignor)) {
+function problemOfChoice({
+  broker,
+  request: { serverAssignor },
+}: Exchange<typeof consumerGroupHeartbeat>): Problem | undefined {
+  if (serverAssignor === null) return undefined;
+  const names = assignorsIn(broker.settings.text('group.consumer.assignors'));
+  if (!names.includes(serverAssignor)) {
     const known = `Supported assignors: ${names.join(', ')}.`;
     return [ErrorCode.UNSUPPORTED_ASSIGNOR, `ServerAssignor ${serverAssignor} is not supported. ${known}`];
   }
@@ -135,16 +147,17 @@ function heartbeatOf(exchange: Exchange<typeof consumerGroupHeartbeat>, memberId
   const { broker, request } = exchange;
   const { groupId, memberEpoch, instanceId, rebalanceTimeoutMs, topicPartitions } = request;
   const client = senderOf(exchange);
+  const assignor = request.serverAssignor ?? (memberEpoch === 0 ? preferredAssignor(broker.settings) : null);
   return {
     ...{ groupId, memberId, memberEpoch, client, clientId: client.id },
-    sessionTimeoutMs: groupTime(broker, groupId, SESSION_TIMEOUT),
+    sessionTimeoutMs: Math.max(MIN_SESSION_TIMEOUT_MS, groupTime(broker, groupId, SESSION_TIMEOUT)),
     ...(instanceId === null ? {} : { instanceId }),
     ...(memberEpoch === 0 ? { claims: { isFirst: instanceId !== null, findsAgreement: true } } : {}),
     ...(request.rackId === null ? {} : { rackId: request.rackId }),
     ...(rebalanceTimeoutMs < 1 ? {} : { rebalanceTimeoutMs }),
     ...(request.subscribedTopicNames === null ? {} : { topics: request.subscribedTopicNames }),
     ...(request.subscribedTopicRegex === null ? {} : { pattern: request.subscribedTopicRegex }),
-    ...(request.serverAssignor === null ? {} : { assignor: request.serverAssignor }),
+    ...(assignor === null ? {} : { assignor }),
     ...(topicPartitions === null ? {} : { owned: topicPartitions.map(withPossiblePartitions) }),
   };
 }

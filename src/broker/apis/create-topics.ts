@@ -201,7 +201,7 @@ function created(
   const topicConfigErrorCode = access.topic(Operation.DescribeConfigs, name);
   if (topicConfigErrorCode) return { name, topicId, errorCode: ErrorCode.NONE, topicConfigErrorCode };
   const texts = new Map(given.map((each) => [each.name, each.value]));
-  const configs = settingsOf(config, broker.options).map((each) => ({
+  const configs = settingsOf(config, broker.settings.forCluster).map((each) => ({
     ...each,
     value: texts.get(each.name) ?? each.value,
   }));

@@ -85,12 +85,12 @@ function describe(exchange: Exchange<typeof describeConfigs>, requested: Request
     errorCode: ErrorCode.NONE,
     // The list is made while the response is written, since those of all topics together would not fit into the heap.
     get configs() {
-      return settingsOf(info.config, broker.options)
+      return settingsOf(info.config, broker.settings)
         .filter(isWanted)
         .map((each) => ({
           ...each,
           isDefault: each.configSource !== TOPIC_SOURCE,
-          synonyms: includeSynonyms ? synonymsOf(each, broker.options) : [],
+          synonyms: includeSynonyms ? synonymsOf(each, broker.settings) : [],
           ...documentationOf(each.name),
         }));
     },

@@ -9,6 +9,7 @@ import { describeTopicPartitions } from '../../kafka/protocol/schemas/cluster.js
 import { compareCodeUnits } from '../../metadata/code-units.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
+import { brokerSetting } from '../settings/catalog.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
 import { describePartition, errorOfName, isInternal, listedTopics, visibleTopics } from './shared/topics.js';
@@ -17,9 +18,6 @@ import type { Broker } from '../broker.js';
 type Request = RequestOf<typeof describeTopicPartitions>;
 type Response = ResponseOf<typeof describeTopicPartitions>;
 type TopicResponse = Response['topics'][number];
-
-/** Kafka's default of `max.request.partition.size.limit`. */
-const MAX_PARTITIONS = 2_000;
 
 export const describeTopicPartitionsHandler = defineHandler({
   api: describeTopicPartitions,
@@ -44,13 +42,13 @@ function isSound({ topics, cursor }: Request): boolean {
 }
 
 function describe(broker: Broker, { topics: requested, responsePartitionLimit, cursor }: Request): Response {
-  const { image } = broker;
+  const { image, options } = broker;
   const first = cursor ?? { topicName: '', partitionIndex: 0 };
   const names = (requested.length === 0 ? listedTopics(broker).map(({ info }) => info) : requested).map(
     ({ name }) => name,
   );
   const topics: TopicResponse[] = [];
-  let left = Math.max(1, Math.min(MAX_PARTITIONS, responsePartitionLimit));
+  let left = Math.max(1, Math.min(brokerSetting(options, 'max.request.partition.size.limit'), responsePartitionLimit));
   for (const name of [...new Set(names)].sort(compareCodeUnits)) {
     if (name < first.topicName) continue;
     if (left === 0) return { topics, nextCursor: { topicName: name, partitionIndex: 0 } };

@@ -112,8 +112,9 @@ function refusesSession(exchange: Exchange<typeof joinGroup>): boolean {
   const { sessionTimeoutMs } = exchange.request;
   const least = brokerSetting(options, 'group.min.session.timeout.ms');
   if (sessionTimeoutMs > brokerSetting(options, 'group.max.session.timeout.ms')) return true;
+  if (sessionTimeoutMs < Math.max(options.config?.['group.min.session.timeout.ms'] ?? 0, MIN_SESSION_TIMEOUT_MS))
+    return true;
   if (sessionTimeoutMs >= least) return false;
-  if (sessionTimeoutMs < (options.config?.['group.min.session.timeout.ms'] ?? MIN_SESSION_TIMEOUT_MS)) return true;
   return refusesLikeKafka(exchange, 'short-session-timeout', () => {
     const joined = `joined a group with a session timeout of ${sessionTimeoutMs} ms`;
     return `${joined}; Apache Kafka responds with INVALID_SESSION_TIMEOUT below ${least} ms (group.min.session.timeout.ms)`;

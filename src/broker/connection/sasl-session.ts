@@ -1,7 +1,7 @@
 /**
  * The authentication of one connection. Before it is complete, a client may only ask for the versions of the APIs, name
- * a mechanism, and exchange tokens. Anything else ends the connection, as in Kafka. A client whose token expires must
- * authenticate again before then (KIP-368).
+ * a mechanism, and exchange tokens. Anything else ends the connection, as in Kafka. A login ends with its token, or after
+ * `connections.max.reauth.ms`. The client must authenticate again before then (KIP-368).
  */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ByteReader, MalformedMessage } from '../../kafka/protocol/bytes.js';
@@ -80,7 +80,7 @@ export class SaslSession implements Authentication {
       this.#renewedAt = now;
       return true;
     }
-    if (now > expiresAt) throw new ClientRefused('the token of the client has expired', []);
+    if (now > expiresAt) throw new ClientRefused('the login of the client has expired', []);
     return false;
   }
 
@@ -135,11 +135,13 @@ export class SaslSession implements Authentication {
     const write = (response: ResponseOf<typeof saslAuthenticate>): readonly Uint8Array[] =>
       writeResponse(request, response);
     const { authBytes } = request.message as RequestOf<typeof saslAuthenticate>;
-    const { token, expiresAt } = this.#take(begun, authBytes, (errorMessage) =>
+    const now = this.#users.unixMs();
+    const { token } = this.#take(begun, authBytes, (errorMessage) =>
       write({ errorCode: ErrorCode.SASL_AUTHENTICATION_FAILED, errorMessage, authBytes: new Uint8Array(0) }),
     );
-    const leftMs = expiresAt === undefined ? 0 : expiresAt - this.#users.unixMs();
-    const sessionLifetimeMs = Math.min(Math.max(0, leftMs), Number.MAX_SAFE_INTEGER);
+    const expiresAt = this.isComplete ? (this.#login?.expiresAt ?? null) : null;
+    const most = this.#users.lifetimesMs[begun.mechanism] ?? Number.MAX_SAFE_INTEGER;
+    const sessionLifetimeMs = Math.min(Math.max(0, (expiresAt ?? now) - now), most);
     return { errorCode: ErrorCode.NONE, errorMessage: '', authBytes: token, sessionLifetimeMs };
   }
 
@@ -172,7 +174,11 @@ export class SaslSession implements Authentication {
     }
     const changed = 'a client cannot change its user when it authenticates again';
     if (user !== (this.user ?? user)) throw new WrongCredentials(changed, changed);
-    this.#login = { user, mechanism, expiresAt: expiresAt ?? null };
+    const end = Math.min(
+      expiresAt ?? Infinity,
+      this.#users.unixMs() + (this.#users.lifetimesMs[mechanism] ?? Infinity),
+    );
+    this.#login = { user, mechanism, expiresAt: end === Infinity ? null : end };
     this.#begun = null;
   }
 }

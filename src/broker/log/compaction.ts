@@ -27,6 +27,8 @@ const LATEST_HORIZON_MS = 2 ** 50;
 
 export interface CompactionOptions extends CompactionSettings {
   readonly unixMs: number;
+  /** Default: `PRODUCER_EXPIRES_MS`. */
+  readonly producerExpiryMs?: number | undefined;
   /** The end of the messages whose outcome is final. */
   readonly stableEnd: number;
   /** The end of what the last compaction has compared. No two messages before it have the same key. */
@@ -143,7 +145,7 @@ export class Compaction {
   }
 
   #isActive({ maxTimestamp }: BatchHeader): boolean {
-    return this.#options.unixMs - maxTimestamp < PRODUCER_EXPIRES_MS;
+    return this.#options.unixMs - maxTimestamp < (this.#options.producerExpiryMs ?? PRODUCER_EXPIRES_MS);
   }
 
   get #newHorizon(): number {

@@ -64,6 +64,8 @@ export interface PartitionState extends RollingSettings, FlushSettings {
   readonly compaction: CompactionSettings | null;
   /** Whether `message.timestamp.type` is `LogAppendTime`. */
   readonly stampsOnAppend: boolean;
+  /** `unclean.leader.election.enable`. */
+  readonly allowsLoss?: boolean;
 }
 
 export function partitionKey(topicId: string, partition: number): PartitionKey {
@@ -113,6 +115,7 @@ export function stateOf(
     deletes: settings.deletes,
     compaction: settings.compaction,
     stampsOnAppend: settings.stampsOnAppend,
+    allowsLoss: settings.allowsLoss,
   };
 }
 
@@ -155,6 +158,7 @@ function readSettings(config: Config) {
     deletes,
     compaction,
     stampsOnAppend: extra['message.timestamp.type'] === 'LogAppendTime',
+    allowsLoss: extra['unclean.leader.election.enable']?.toLowerCase() === 'true',
   };
 }
 

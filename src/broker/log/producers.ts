@@ -99,6 +99,10 @@ export class Producers {
     return final.slice(-REMEMBERED_BATCHES).some((batch) => batch.lastOffset === lastOffset);
   }
 
+  forget(producerId: number): void {
+    this.#known.delete(producerId);
+  }
+
   forgetAll(): void {
     this.#known.clear();
   }

@@ -1,5 +1,4 @@
 /** The partitions that this broker should lead, while it compares their logs. `comparison.ts` makes the choice. */
-import { electionOf } from '../../metadata/partitions/elections.js';
 import type { AlterIsr } from '../../metadata/operations.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { LogFolder } from '../log-folder.js';
@@ -107,8 +106,7 @@ export class UnprovenLeaders {
       if (info?.logs === undefined || candidates.some((each) => each.id === id)) return [];
       return { id, isUp: info.status === 'alive' || runningIds.has(id) };
     });
-    const topic = image.findTopic(state.topic);
-    const allowsLoss = topic !== undefined && electionOf(topic.info.config) === 'unclean';
+    const { allowsLoss = false } = state;
     const expected = isDamaged ? (checkpoint.bounds ?? { endOffset: Infinity, lastEpoch: -1 }) : log;
     return { candidates, expected, isr: state.isr, silent, waitedMs: now - since, allowsLoss };
   }

@@ -12,6 +12,8 @@ export type SaslMechanism = (typeof SASL_MECHANISMS)[number];
 export interface SaslConfig {
   readonly mechanisms: readonly SaslMechanism[];
   readonly passwords: ReadonlyMap<string, string>;
+  /** `connections.max.reauth.ms`, where it is positive. */
+  readonly lifetimesMs?: Readonly<Partial<Record<SaslMechanism, number>>>;
 }
 
 export interface SaslSources {
@@ -24,6 +26,7 @@ export interface SaslSources {
 
 export class SaslUsers {
   readonly mechanisms: readonly SaslMechanism[];
+  readonly lifetimesMs: NonNullable<SaslConfig['lifetimesMs']>;
   readonly randomBytes: SaslSources['randomBytes'];
   readonly unixMs: SaslSources['unixMs'];
   readonly #findKeys: SaslSources['findKeys'];
@@ -31,8 +34,9 @@ export class SaslUsers {
   /** Computed when a user first connects with a mechanism. */
   readonly #keys = new Map<string, ScramKeys>();
 
-  constructor({ mechanisms, passwords }: SaslConfig, { randomBytes, unixMs, findKeys }: SaslSources) {
+  constructor({ mechanisms, passwords, lifetimesMs = {} }: SaslConfig, { randomBytes, unixMs, findKeys }: SaslSources) {
     this.mechanisms = mechanisms;
+    this.lifetimesMs = lifetimesMs;
     this.randomBytes = randomBytes;
     this.unixMs = unixMs;
     this.#findKeys = findKeys;

@@ -1,7 +1,13 @@
-/** The settings of Kafka's brokers, from 2.x to 4.4, and what each does here. A new setting needs one row. */
+/**
+ * The settings of Kafka's brokers, from 2.x to 4.4, and what each does here. A new setting needs one row. Those without
+ * a row are not needed, and `other-settings.ts` has what a row leaves out.
+ */
 import { must } from '../../assert.js';
-import { MAX_OFFSETS_PARTITIONS, MAX_SESSION_TIMEOUT_MS, MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
+import { MAX_OFFSETS_PARTITIONS } from '../../metadata/limits.js';
+import { CLUSTER_SETTINGS } from '../../metadata/settings/cluster-settings.js';
+import { MAX_LONG, MIN_LONG, type ValueRule } from '../../metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
+import { OTHER_SETTINGS, type SettingType } from './other-settings.js';
 
 /** The lowest and the highest value. */
 export type Range = readonly [number, number];
@@ -12,19 +18,21 @@ type Effect =
   | 'option' // Another name for an option of the brokers. DescribeConfigs shows the value in force.
   | 'read' // `src/cluster/options` reads it by its name.
   | 'fixed' // Any value but the default is refused, since ignoring it would change results.
-  | 'fixedForSeveral' // The same, but only where a partition can have several replicas.
-  | 'dynamic' // Clients change it while the cluster runs.
+  | 'cluster' // The metadata reads it with `clusterSetting`.
+  | 'dynamic' // It counts only if a client sets it while the cluster runs.
   | 'none'; // It is not needed, and only shown.
 
 interface Row<Default = string | number | boolean> {
   readonly effect: Effect;
   /** DescribeConfigs shows the settings that have a type or a `topic`. */
-  readonly type?: 'boolean' | 'string' | 'int' | 'short' | 'long' | 'list';
+  readonly type?: SettingType;
   /** Kafka's default. */
   readonly default?: Default;
   /** The default here, if it differs. */
   readonly own?: number;
   readonly range?: Range;
+  /** Clients can change it while the cluster runs: for `all` brokers or one, or only for `one`. */
+  readonly changes?: 'all' | 'one';
   /** Its synonym among the topic settings. Without `unitMs`, it has the type, default and range of that one. */
   readonly topic?: string;
   /** For a time that brokers take in several units. The smallest unit that is given counts. */
@@ -34,47 +42,52 @@ interface Row<Default = string | number | boolean> {
 export const MAX_RUNNING_BROKERS = 9;
 export const MAX_INT = 2 ** 31 - 1;
 const HOUR_MS = 3_600_000;
-const SESSION: Range = [MIN_SESSION_TIMEOUT_MS, MAX_SESSION_TIMEOUT_MS];
-const INTERVAL: Range = [1, MAX_SESSION_TIMEOUT_MS];
+const ANY: Range = [-MAX_INT - 1, MAX_INT];
+const POSITIVE: Range = [1, MAX_INT];
+const LONG: Range = [-(2 ** 63), 2 ** 63];
 const UNSIGNED: Range = [0, 2 ** 63];
+const COUNT = { effect: 'limit', type: 'int', default: MAX_INT, range: [0, MAX_INT], changes: 'all' } as const;
+const PROTOCOL_MAP = 'SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT';
 const PRINCIPAL_BUILDER = 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder';
 
 const CATALOG = {
-  'group.min.session.timeout.ms': { effect: 'limit', type: 'int', default: 6_000, range: SESSION },
-  'group.max.session.timeout.ms': { effect: 'limit', type: 'int', default: 1_800_000, range: SESSION },
-  'group.consumer.session.timeout.ms': { effect: 'limit', type: 'int', default: 45_000, range: SESSION },
-  'group.consumer.min.session.timeout.ms': { effect: 'limit', type: 'int', default: 45_000, range: SESSION },
-  'group.consumer.max.session.timeout.ms': { effect: 'limit', type: 'int', default: 60_000, range: SESSION },
+  ...withEffect('cluster', ...CLUSTER_SETTINGS),
+  'group.min.session.timeout.ms': { effect: 'limit', type: 'int', default: 6_000, range: ANY },
+  'group.max.session.timeout.ms': { effect: 'limit', type: 'int', default: 1_800_000, range: ANY },
+  'group.consumer.session.timeout.ms': { effect: 'limit', type: 'int', default: 45_000, range: POSITIVE },
+  'group.consumer.min.session.timeout.ms': { effect: 'limit', type: 'int', default: 45_000, range: POSITIVE },
+  'group.consumer.max.session.timeout.ms': { effect: 'limit', type: 'int', default: 60_000, range: POSITIVE },
   // Members learn by heartbeats which partitions they get, and tests would wait for that.
-  'group.consumer.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, own: 500, range: INTERVAL },
-  'group.consumer.min.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, range: INTERVAL },
-  'group.consumer.max.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 15_000, range: INTERVAL },
-  'transaction.max.timeout.ms': { effect: 'limit', type: 'int', default: 900_000, range: [1, MAX_INT] },
+  'group.consumer.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, own: 500, range: POSITIVE },
+  'group.consumer.min.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, range: POSITIVE },
+  'group.consumer.max.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 15_000, range: POSITIVE },
+  'transaction.max.timeout.ms': { effect: 'limit', type: 'int', default: 900_000, range: POSITIVE },
   'fetch.max.bytes': { effect: 'limit', type: 'int', default: 57_671_680, range: [1_024, MAX_INT] },
-  'socket.request.max.bytes': { effect: 'limit', type: 'int', default: 104_857_600, range: [1, MAX_INT] },
-  'replica.lag.time.max.ms': { effect: 'limit', type: 'long', default: 30_000, range: [1_000, MAX_INT] },
+  'socket.request.max.bytes': { effect: 'limit', type: 'int', default: 104_857_600, range: POSITIVE },
+  'replica.lag.time.max.ms': { effect: 'limit', type: 'long', default: 30_000, range: UNSIGNED },
   // Idle connections are closed only if it is given, and positive.
-  'connections.max.idle.ms': { effect: 'limit', type: 'long', default: 600_000, range: [-1, Number.MAX_SAFE_INTEGER] },
+  'connections.max.idle.ms': { effect: 'limit', type: 'long', default: 600_000, range: LONG },
+  'max.connections': COUNT,
+  'max.connections.per.ip': COUNT,
+  'max.connections.per.ip.overrides': { effect: 'read', type: 'string', default: '', changes: 'all' },
+  'max.connection.creation.rate': COUNT,
+  'max.request.partition.size.limit': { effect: 'limit', type: 'int', default: 2_000, range: POSITIVE },
+  'offset.metadata.max.bytes': { effect: 'limit', type: 'int', default: 4_096, range: ANY },
+  // Producers are forgotten only if it is given.
+  'producer.id.expiration.ms': { effect: 'limit', type: 'int', default: 86_400_000, range: POSITIVE, changes: 'all' },
+  'producer.id.expiration.check.interval.ms': { effect: 'limit', type: 'int', default: 600_000, range: POSITIVE },
+  ...readByName('log.cleaner.enable', 'group.consumer.assignors', 'group.coordinator.rebalance.protocols'),
+  'log.message.timestamp.difference.max.ms': { effect: 'read' },
   'alter.config.policy.class.name': { effect: 'fixed' },
   'authorizer.class.name': { effect: 'read', type: 'string', default: '' },
-  'auto.leader.rebalance.enable': { effect: 'fixedForSeveral', type: 'boolean', default: true },
   'client.quota.callback.class': { effect: 'fixed' },
-  'config.providers': { effect: 'fixed' },
-  'controlled.shutdown.enable': { effect: 'none', type: 'boolean', default: true },
   'cordoned.log.dirs': { effect: 'fixed' },
   'create.topic.policy.class.name': { effect: 'fixed' },
   'delegation.token.master.key': { effect: 'fixed' },
   'delegation.token.secret.key': { effect: 'fixed' },
   'delete.topic.enable': { effect: 'read', type: 'boolean', default: true },
-  'group.consumer.assignors': { effect: 'fixed', default: 'uniform,range' },
-  'group.consumer.max.size': { effect: 'fixed', default: MAX_INT },
-  'group.consumer.migration.policy': { effect: 'fixed', default: 'bidirectional' },
-  'group.max.size': { effect: 'fixed', type: 'int', default: MAX_INT },
   'inter.broker.listener.name': { effect: 'read', type: 'string' },
-  'leader.imbalance.check.interval.seconds': { effect: 'none', type: 'long', default: 300 },
-  'log.cleaner.enable': { effect: 'fixed', type: 'boolean', default: true },
   'log.flush.interval.ms': { effect: 'topic', type: 'long', topic: 'flush.ms', unitMs: 1 },
-  'log.retention.check.interval.ms': { effect: 'none', type: 'long', default: 300_000 },
   'log.retention.hours': { effect: 'topic', type: 'int', default: 168, topic: 'retention.ms', unitMs: HOUR_MS },
   'log.retention.minutes': { effect: 'topic', type: 'int', topic: 'retention.ms', unitMs: 60_000 },
   'log.retention.ms': { effect: 'topic', type: 'long', topic: 'retention.ms', unitMs: 1 },
@@ -82,32 +95,14 @@ const CATALOG = {
   'log.roll.jitter.hours': { effect: 'topic', type: 'int', default: 0, topic: 'segment.jitter.ms', unitMs: HOUR_MS },
   'log.roll.jitter.ms': { effect: 'topic', type: 'long', topic: 'segment.jitter.ms', unitMs: 1 },
   'log.roll.ms': { effect: 'topic', type: 'long', topic: 'segment.ms', unitMs: 1 },
-  'max.connection.creation.rate': { effect: 'fixed', default: MAX_INT },
-  'max.connections': { effect: 'fixed', type: 'int', default: MAX_INT },
-  'max.connections.per.ip': { effect: 'fixed', type: 'int', default: MAX_INT },
-  'max.connections.per.ip.overrides': { effect: 'fixed' },
-  'max.request.partition.size.limit': { effect: 'fixed', default: 2_000 },
-  'num.io.threads': { effect: 'none', type: 'int', default: 8 },
-  'num.network.threads': { effect: 'none', type: 'int', default: 3 },
-  'num.replica.fetchers': { effect: 'none', type: 'int', default: 1 },
-  'offset.metadata.max.bytes': { effect: 'fixed', type: 'int', default: 4_096 },
-  'offsets.retention.minutes': { effect: 'fixed', type: 'int', default: 10_080 },
   'offsets.topic.num.partitions': { effect: 'limit', type: 'int', default: 50, range: [1, MAX_OFFSETS_PARTITIONS] },
-  'offsets.topic.replication.factor': { effect: 'none', type: 'short', default: 3 },
   'principal.builder.class': { effect: 'fixed', default: PRINCIPAL_BUILDER },
-  'process.roles': { effect: 'read', type: 'list', default: 'broker' },
-  'producer.id.expiration.ms': { effect: 'fixed', type: 'int', default: 86_400_000 },
+  'process.roles': { effect: 'read', type: 'list' },
   'quota.consumer.default': { effect: 'fixed' },
   'quota.producer.default': { effect: 'fixed' },
   'remote.log.storage.system.enable': { effect: 'fixed', type: 'boolean', default: false },
-  'replica.fetch.max.bytes': { effect: 'none', type: 'int', default: 1_048_576 },
   'sasl.enabled.mechanisms': { effect: 'read', type: 'list', default: 'GSSAPI' },
-  'transaction.partition.verification.enable': { effect: 'fixed', default: true },
-  'transaction.state.log.min.isr': { effect: 'none', type: 'int', default: 2 },
-  'transaction.state.log.num.partitions': { effect: 'none', type: 'int', default: 50 },
-  'transaction.state.log.replication.factor': { effect: 'none', type: 'short', default: 3 },
   'transaction.two.phase.commit.enable': { effect: 'fixed', default: false },
-  'transactional.id.expiration.ms': { effect: 'fixed', type: 'int', default: 604_800_000 },
   'log.cleanup.policy': { effect: 'topic', topic: 'cleanup.policy' },
   'compression.gzip.level': { effect: 'topic', topic: 'compression.gzip.level' },
   'compression.lz4.level': { effect: 'topic', topic: 'compression.lz4.level' },
@@ -134,35 +129,30 @@ const CATALOG = {
   'log.retention.bytes': { effect: 'topic', topic: 'retention.bytes' },
   'log.segment.bytes': { effect: 'topic', topic: 'segment.bytes' },
   'log.index.size.max.bytes': { effect: 'topic', topic: 'segment.index.bytes' },
-  // The controller decides on elections, and knows only the settings of topics.
-  'unclean.leader.election.enable': { effect: 'fixedForSeveral', topic: 'unclean.leader.election.enable' },
-  listeners: { effect: 'option', type: 'list' },
+  'unclean.leader.election.enable': { effect: 'topic', topic: 'unclean.leader.election.enable' },
+  listeners: { effect: 'option', type: 'list', default: 'PLAINTEXT://:9092' },
   'advertised.listeners': { effect: 'option', type: 'list' },
-  'listener.security.protocol.map': { effect: 'option', type: 'string' },
+  'listener.security.protocol.map': { effect: 'option', type: 'string', default: PROTOCOL_MAP },
   ...readByName('controller.listener.names', 'host.name', 'port', 'advertised.host.name', 'advertised.port'),
   'node.id': { effect: 'option', type: 'int' },
-  'broker.id': { effect: 'option', type: 'int' },
+  'broker.id': { effect: 'option', type: 'int', default: -1 },
   'broker.rack': { effect: 'option', type: 'string' },
   'cluster.id': { effect: 'read' },
-  'log.dirs': { effect: 'option', type: 'string' },
+  'log.dirs': { effect: 'option', type: 'list' },
   'log.dir': { effect: 'read' },
-  'broker.session.timeout.ms': { effect: 'read', range: [50, MAX_INT] },
+  'broker.session.timeout.ms': { effect: 'option', type: 'int', default: 9_000, range: POSITIVE },
   'auto.create.topics.enable': { effect: 'option', type: 'boolean', default: true },
   'num.partitions': { effect: 'option', type: 'int', default: 1, range: [1, 10_000] },
   'default.replication.factor': { effect: 'option', type: 'int', default: 1, own: 3, range: [1, MAX_RUNNING_BROKERS] },
-  'group.initial.rebalance.delay.ms': { effect: 'option', type: 'int', default: 3_000, own: 50, range: [0, 60_000] },
+  'group.initial.rebalance.delay.ms': { effect: 'option', type: 'int', default: 3_000, own: 50, range: [0, MAX_INT] },
   ...readByName('super.users', 'allow.everyone.if.no.acl.found', 'sasl.jaas.config', 'connections.max.reauth.ms'),
   ...readByName('ssl.client.auth', 'ssl.cipher.suites', 'ssl.enabled.protocols', 'ssl.principal.mapping.rules'),
   ...readByName('ssl.key.password', 'ssl.keystore.key', 'ssl.keystore.certificate.chain'),
   ...readByName('ssl.truststore.certificates', 'ssl.keystore.location', 'ssl.keystore.password', 'ssl.keystore.type'),
   ...readByName('ssl.truststore.location', 'ssl.truststore.password', 'ssl.truststore.type'),
-  'group.coordinator.rebalance.protocols': { effect: 'read' },
-  'leader.replication.throttled.rate': { effect: 'dynamic', type: 'long', range: UNSIGNED },
-  'follower.replication.throttled.rate': { effect: 'dynamic', type: 'long', range: UNSIGNED },
-  // Like Kafka's brokers without Kerberos, those here take it, and it changes nothing. librdkafka's tests set it.
-  'sasl.kerberos.min.time.before.relogin': { effect: 'dynamic', type: 'long', range: UNSIGNED },
-  // The cleaner here runs twice a second, whatever the value.
-  'log.cleaner.backoff.ms': { effect: 'dynamic', type: 'long', default: 15_000, range: UNSIGNED },
+  'leader.replication.throttled.rate': { effect: 'dynamic', type: 'long', range: UNSIGNED, changes: 'all' },
+  'follower.replication.throttled.rate': { effect: 'dynamic', type: 'long', range: UNSIGNED, changes: 'all' },
+  'replica.alter.log.dirs.io.max.bytes.per.second': { effect: 'none', type: 'long', range: UNSIGNED, changes: 'all' },
 } as const satisfies Record<string, Row>;
 
 /** Families of settings that need no rows. Ignoring them changes only how fast things happen. */
@@ -171,6 +161,7 @@ export const NOT_NEEDED: readonly RegExp[] = [
   /^(zookeeper|controller|control\.plane|controlled\.shutdown|(internal\.)?metadata|inter\.broker|leader\.imbalance)\./,
   /^(security\.inter\.broker\.protocol|early\.start\.listeners|reserved\.broker\.max\.id|server\.max\.startup\.time\.ms)$/,
   /^(broker\.(heartbeat|id\.generation)|initial\.broker\.registration|unclean\.leader\.election\.interval)\./,
+  /^(eligible\.leader\.replicas\.enable$|config\.providers\.)/,
   // Threads, buffers and metrics of the JVM.
   /^(num\.[a-z.]*threads|background\.threads|queued\.|socket\.(send|receive|listen|connection)\.|request\.timeout\.ms)/,
   /^((kafka\.)?metrics?|telemetry|jmx|log4j|auto\.include\.jmx|security\.providers|password\.encoder|unstable)(\.|$)/,
@@ -198,13 +189,23 @@ export type LimitName = SettingName<{ effect: 'limit' }>;
 export type GivenLimits = Readonly<Partial<Record<LimitName, number>>>;
 export type Setting = Row<string | undefined> & { readonly name: string };
 
-export const SETTINGS: readonly Setting[] = Object.entries<Row>(CATALOG).map(([name, row]) => {
-  const inherited = row.unitMs === undefined ? TOPIC_SETTINGS.get(row.topic ?? '')?.default : undefined;
-  return { ...row, name, default: row.default?.toString() ?? inherited };
+const ROWS = new Map<string, Row>(OTHER_SETTINGS);
+for (const [name, row] of Object.entries<Row>(CATALOG)) ROWS.set(name, { ...ROWS.get(name), ...row });
+
+export const SETTINGS: readonly Setting[] = Array.from(ROWS, ([name, row]) => {
+  const ofTopic = row.unitMs === undefined ? TOPIC_SETTINGS.get(row.topic ?? '') : undefined;
+  // Of a time in several units, only the milliseconds can change.
+  const changes = row.topic !== undefined && (row.unitMs ?? 1) === 1 && { changes: 'all' as const };
+  return { ...row, ...changes, name, default: row.default?.toString() ?? ofTopic?.default };
 });
+const BY_NAME = new Map(SETTINGS.map((setting) => [setting.name, setting]));
+
+function withEffect(effect: Effect, ...names: readonly string[]): object {
+  return Object.fromEntries(names.map((name) => [name, { effect }]));
+}
 
 function readByName(...names: readonly string[]): object {
-  return Object.fromEntries(names.map((name) => [name, { effect: 'read' }]));
+  return withEffect('read', ...names);
 }
 
 export function settingsWith(effect: Effect): Setting[] {
@@ -212,12 +213,41 @@ export function settingsWith(effect: Effect): Setting[] {
 }
 
 export function findSetting(name: string): Setting | undefined {
-  return SETTINGS.find((setting) => setting.name === name);
+  return BY_NAME.get(name);
 }
 
-/** DescribeConfigs repeats its value as the user has given it. */
-export function isRepeated({ effect, type }: Setting): boolean {
-  return type !== undefined && effect !== 'limit' && effect !== 'option' && effect !== 'dynamic';
+/** Also finds the setting in a name with the prefix of a listener, and of a mechanism. */
+export function findBaseSetting(name: string): Setting | undefined {
+  const [, ...rests] = /^listener\.name\.[^.]*\.([^.]*\.(.*))$/.exec(name) ?? [];
+  return [name, ...rests].map(findSetting).find((each) => each !== undefined);
+}
+
+/** `_` and `-` count as dots, since the names of environment variables often lose the difference. */
+export function isForListener(given: string, listener: string, name: string): boolean {
+  const dotted = (text: string): string => text.toLowerCase().replace(/[_-]/g, '.');
+  return dotted(given) === dotted(`listener.name.${listener}.${name}`);
+}
+
+/** As in Kafka, the value of an unknown setting may be a secret too. */
+export function isSecret(name: string): boolean {
+  const { type, topic } = findBaseSetting(name) ?? {};
+  return topic === undefined && (type ?? 'password') === 'password';
+}
+
+/** The values that Kafka takes. Undefined: any text. */
+export function ruleOf({ type, range, topic = '', unitMs }: Setting): ValueRule | undefined {
+  if (type === undefined || unitMs === 1) {
+    const rule = TOPIC_SETTINGS.get(topic)?.rule;
+    // For brokers, every negative retention is unlimited.
+    return topic === 'retention.ms' ? { type: 'long', from: MIN_LONG, to: MAX_LONG } : rule;
+  }
+  if (type === 'boolean') return { type };
+  if (type === 'double') return { type, from: -Number.MAX_VALUE, to: Number.MAX_VALUE, mayHaveSuffix: true };
+  return type === 'int' || type === 'short' || type === 'long' ? wholeNumbers(type === 'long', range) : undefined;
+}
+
+function wholeNumbers(isLong: boolean, [from, to]: Range = isLong ? LONG : ANY): ValueRule {
+  return { type: isLong ? 'long' : 'int', from: BigInt(from), to: to === 2 ** 63 ? MAX_LONG : BigInt(to) };
 }
 
 /** The settings of brokers that give a topic setting its default, in the order in which they count. */

@@ -1,5 +1,6 @@
 /** The settings that are in force for a topic, as the brokers apply them and as DescribeConfigs reports them. */
-import { settingsOf, Source } from '../../broker/apis/shared/topic-configs.js';
+import { settingsOf } from '../../broker/apis/shared/topic-configs.js';
+import { Source } from '../../broker/settings/in-force.js';
 import type { TopicConfig } from '../../metadata/model.js';
 import { readFlag, readOptions } from '../../store/options.js';
 
@@ -11,6 +12,8 @@ export interface TopicDefaults {
   readonly replicationFactor?: number;
   /** Under the names that topics have for them, such as `retention.ms`. */
   readonly settings: Readonly<Record<string, string>>;
+  /** The names of those that a client has set for all brokers while the cluster runs. Absent: there are none. */
+  readonly changed?: readonly string[];
 }
 
 export interface EffectiveSetting {
@@ -33,7 +36,8 @@ export function effectiveSettingsOf(
   options?: { onlyGiven?: boolean },
 ): EffectiveSetting[] {
   const onlyGiven = readFlag(readOptions(options, ['onlyGiven']), 'onlyGiven');
-  return settingsOf(config, { topicDefaults: defaults?.settings ?? {} }, onlyGiven).map(
+  const topicSources = Object.fromEntries((defaults?.changed ?? []).map((name) => [name, Source.cluster]));
+  return settingsOf(config, { topicDefaults: defaults?.settings ?? {}, topicSources }, onlyGiven).map(
     ({ name: key, value, configSource }) => ({ key, value, source: SOURCES[configSource] ?? 'DEFAULT_CONFIG' }),
   );
 }

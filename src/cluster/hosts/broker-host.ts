@@ -16,6 +16,7 @@ import type {
   Acl,
   BrokerConfig,
   BrokerControl,
+  ChangedTopicDefaults,
   BrokerSetting,
   ClientRequest,
   Disturbance,
@@ -50,7 +51,7 @@ type HostedBrokerConfig = Omit<BrokerConfig, 'options'> & {
 };
 
 /** What a broker posts by itself. */
-type BrokerNotice = Finding | Exemption | Sighting | GivenReason | FirstClient | FaultNotice;
+type BrokerNotice = Finding | Exemption | Sighting | GivenReason | FirstClient | ChangedTopicDefaults | FaultNotice;
 
 export interface BrokerHostOptions {
   readonly system: ActorSystem;

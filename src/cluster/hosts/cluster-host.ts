@@ -80,7 +80,7 @@ export class ClusterHost {
     });
     this.events.onEvent = eventLog(logger, () => this.router.leader()?.term);
     const { router, nodes, links, brokers, registry } = this;
-    const defaultMinIsr = Number(this.options.brokers.settings.topicDefaults?.['min.insync.replicas'] ?? 1);
+    const defaultMinIsr = (): number => Number(brokers.topicDefaults.settings['min.insync.replicas'] ?? 1);
     this.sources = { router, nodes, links, brokers, registry, metadata, defaultMinIsr };
     this.router.news.on('leadership', () => {
       this.#announceLeader();

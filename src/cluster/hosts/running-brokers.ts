@@ -3,7 +3,13 @@ import { join } from 'node:path';
 import { listClients, type ClientInfo } from '../../broker/clients.js';
 import { Findings, type Finding } from '../../broker/findings.js';
 import { GivenReasons } from '../../broker/given-reasons.js';
-import type { AccessControl, ConsumerActivity, CopiedMessage, NamedPartition } from '../../broker/host-messages.js';
+import type {
+  AccessControl,
+  ChangedTopicDefaults,
+  ConsumerActivity,
+  CopiedMessage,
+  NamedPartition,
+} from '../../broker/host-messages.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
 import { createSharedMemory } from '../../consensus/storage/shared-disk.js';
 import { ClusterError, invalid } from '../../errors.js';
@@ -15,9 +21,11 @@ import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
 import { callerDeadline, patiently, endsBy } from '../../store/waiting.js';
 import { Advisor } from '../helpers/advisor.js';
+import type { TopicDefaults } from '../helpers/effective-settings.js';
 import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
 import { BrokerLinks } from './broker-links.js';
 import { MAX_RUNNING_BROKERS } from '../../broker/settings/catalog.js';
+import { HEARTBEATS_PER_SESSION } from '../../broker/shell.js';
 import type { BrokerPlan } from '../options/broker-plans.js';
 import { stepMs } from './cluster-folder.js';
 import type { AddedBroker, BrokerHandle, BrokerLinkHandle } from '../cluster.js';
@@ -54,6 +62,7 @@ export class RunningBrokers {
   /** The starts and stops in progress. */
   readonly #transitions = new Set<Promise<unknown>>();
   #hasHadClients = false;
+  #changed: ChangedTopicDefaults = { kind: 'topicDefaults', index: -1, values: {} };
   readonly #options: RunningBrokersOptions;
 
   constructor(options: RunningBrokersOptions) {
@@ -77,6 +86,15 @@ export class RunningBrokers {
   /** Undefined unless a certificate was made for the brokers. */
   get caCertificate(): string | undefined {
     return this.#options.options.brokers.plans.madeCa;
+  }
+
+  /** The defaults of topics that hold on all brokers, and which of them clients have set. */
+  get topicDefaults(): Pick<TopicDefaults, 'settings' | 'changed'> {
+    for (const host of this.#hosts.values()) host.takeFindings();
+    const { values } = this.#changed;
+    const changed = Object.keys(values).sort();
+    const settings = { ...this.#options.options.brokers.settings.topicDefaults, ...values };
+    return { settings, ...(changed.length > 0 && { changed }) };
   }
 
   /** Starts their threads, while the nodes elect a leader. */
@@ -320,7 +338,7 @@ export class RunningBrokers {
   }
 
   #create(index: number, plan: BrokerPlan): BrokerHost {
-    const { id, rack, listeners } = plan;
+    const { id, rack, listeners, texts } = plan;
     const { system, nodes, clusterId, options, store, lock } = this.#options;
     const { settings } = options.brokers;
     const { files, brokerSessionTimeoutMs, proposalTimeoutMs } = options;
@@ -337,6 +355,8 @@ export class RunningBrokers {
         else if (found.kind === 'exemption') this.#findings.exempt(found.rule, found.clientId);
         else if (found.kind === 'reason') this.#reasons.add(found);
         else if (found.kind === 'firstClient') this.#hasHadClients = true;
+        else if (found.kind === 'topicDefaults')
+          this.#changed = found.index >= this.#changed.index ? found : this.#changed;
         else this.advisor.see(found);
       },
       connectRegistry: this.#options.connectRegistry,
@@ -350,9 +370,10 @@ export class RunningBrokers {
         options: {
           clusterId,
           ...settings,
+          givenTexts: { ...texts, ...settings.givenTexts },
           id,
           folder: files === null ? `broker-${id}` : join(files.dataDir, `broker-${id}`),
-          heartbeatEveryMs: brokerSessionTimeoutMs / 4,
+          heartbeatEveryMs: brokerSessionTimeoutMs / HEARTBEATS_PER_SESSION,
           maxLogBytes: files === null ? MAX_BYTES_IN_MEMORY : Number.POSITIVE_INFINITY,
         },
       },

@@ -24,7 +24,7 @@ export interface StatusSources {
   /** Null: the state machine is the user's own. */
   readonly metadata: MetadataCalls | null;
   /** The `min.insync.replicas` of the brokers. */
-  readonly defaultMinIsr: number;
+  readonly defaultMinIsr: () => number;
 }
 
 export async function gatherStatus(sources: StatusSources): Promise<ClusterStatus> {
@@ -56,7 +56,7 @@ async function brokersOf(sources: StatusSources): Promise<NonNullable<ClusterSta
 }
 
 function metadataHealth(sources: StatusSources): Promise<MetadataHealth | null> {
-  return askLeader(sources, 'health', { defaultMinIsr: sources.defaultMinIsr });
+  return askLeader(sources, 'health', { defaultMinIsr: sources.defaultMinIsr() });
 }
 
 /** Asks the leader, unless it is known not to answer. If it ends in the meantime, any other node is asked. */

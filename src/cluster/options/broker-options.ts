@@ -25,11 +25,12 @@ import {
 import { MAX_PORT } from './listener-options.js';
 import { listIn, SettingReader, wrongSetting } from './setting-reader.js';
 import {
+  checkTexts,
   readAuthorization,
+  readClusterSettings,
   readLimits,
   readTopicDefaults,
   refuseFixed,
-  shownTexts,
   STANDARD_AUTHORIZER,
 } from './shared-settings.js';
 
@@ -113,6 +114,8 @@ export interface ResolvedBrokerOptions {
   readonly settings: Omit<RunningOptions, OwnToBroker> & { readonly clusterId?: string };
   /** Only the counts for new topics that the user has set. */
   readonly givenCounts: { readonly partitions?: number; readonly replicationFactor?: number };
+  /** The given settings on which the metadata depends. */
+  readonly forMetadata: Readonly<Record<string, string>>;
   /** The defaults that Kafka's settings give to these options of the cluster. */
   readonly dataDir: string | undefined;
   readonly sessionTimeoutMs: number | undefined;
@@ -121,6 +124,7 @@ export interface ResolvedBrokerOptions {
   readonly onWarning: (message: string) => void;
 }
 
+const MIN_SESSION_MS = 50;
 /** Settings with one of these describe a single broker. */
 const OWN_SETTINGS = /^(node\.id|broker\.id|(advertised\.)?(listeners|host\.name|port))$/;
 const NAMES = Object.keys({
@@ -159,9 +163,9 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
   const plans = new BrokerPlans(configs, { host: host?.replace(/^\[(.*)\]$/, '$1'), tls, sasl }, idShift);
   const initial = initialBrokers(options, configs, plans);
   const shared = configs.map((settings) => sharedOptions(options, settings));
-  const { settings, sessionTimeoutMs } = must(shared[0], 'settings');
+  const { settings, sessionTimeoutMs, forMetadata } = must(shared[0], 'settings');
   if (!shared.every((each) => isDeepStrictEqual(each, shared[0]))) throw differenceOf(configs);
-  const givenTexts = { ...shownTexts(first), ...securityTexts(settings.authorization !== null, plans.at(0)) };
+  const givenTexts = securityTexts(settings.authorization !== null, plans.at(0));
   const folder = folderOf(first, dataDir);
   const warnings = [...leftOver(configs), ...plans.warnings];
   return {
@@ -169,6 +173,7 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
     plans,
     settings: { ...settings, givenTexts, idShift, initialIds: initial.map(({ id }) => id) },
     givenCounts: givenCountsOf(options, configs, settings),
+    forMetadata,
     dataDir: folder,
     sessionTimeoutMs,
     onWarning: onWarning as (message: string) => void,
@@ -230,7 +235,7 @@ function initialBrokers(options: GivenOptions, configs: readonly SettingReader[]
 function sharedOptions(
   options: GivenOptions,
   given: SettingReader,
-): Pick<ResolvedBrokerOptions, 'settings' | 'sessionTimeoutMs'> {
+): Pick<ResolvedBrokerOptions, 'settings' | 'sessionTimeoutMs' | 'forMetadata'> {
   const agreed = <Value>(option: keyof BrokerOptions, own: Value, name: string, set: Value | undefined): Value => {
     if (options[option] === undefined || (set ?? own) === own) return set ?? own;
     throw wrongSetting(name, `differs from the option ${option}: remove one of them`);
@@ -262,9 +267,14 @@ function sharedOptions(
     defaultReplicationFactor: number('defaultReplicationFactor', 'default.replication.factor'),
     initialRebalanceDelayMs: number('initialRebalanceDelayMs', 'group.initial.rebalance.delay.ms'),
   };
-  const sessionTimeoutMs = given.integer('broker.session.timeout.ms');
+  const sessionMs = given.integer('broker.session.timeout.ms');
   refuseFixed(given);
-  return { settings, sessionTimeoutMs };
+  checkTexts(given);
+  return {
+    settings,
+    sessionTimeoutMs: sessionMs && Math.max(MIN_SESSION_MS, sessionMs),
+    forMetadata: readClusterSettings(given),
+  };
 }
 
 function releaseOption(given: unknown): { readonly kafkaVersion?: string } {

@@ -5,7 +5,6 @@
 import { networkInterfaces } from 'node:os';
 import { must } from '../../assert.js';
 import { addressText } from '../../broker/endpoints.js';
-import { settingsWith } from '../../broker/settings/catalog.js';
 import type { Listener } from '../../broker/host-messages.js';
 import { MAX_BROKER_ID } from '../../metadata/limits.js';
 import { saslOption, tlsOption } from './broker-security.js';
@@ -19,11 +18,14 @@ import {
 } from './listener-options.js';
 import { readSecurity, type GivenSecurity } from './listener-security.js';
 import { wrongSetting, type SettingReader } from './setting-reader.js';
+import { shownTexts } from './shared-settings.js';
 
 export interface BrokerPlan {
   readonly id: number;
   readonly rack: string;
   readonly listeners: readonly (Listener & PlannedEndpoint)[];
+  /** The settings that it was given, for DescribeConfigs. */
+  readonly texts: Readonly<Record<string, string>>;
 }
 
 /** The options of the library that concern listeners, not checked yet except for `host`. */
@@ -58,6 +60,7 @@ export class BrokerPlans {
     this.#described = configs.map((settings, index) => ({
       id: must(ids[index], 'an id'),
       rack: settings.text('broker.rack') ?? '',
+      texts: shownTexts(settings),
       listeners: must(endpoints[index], 'listeners').map((each) => ({
         ...each,
         ...readSecurity(settings, each, given),
@@ -79,12 +82,12 @@ export class BrokerPlans {
 
   /** `index`: counts the brokers from 0. `port`: replaces that of the main listener. */
   at(index: number, port?: number): BrokerPlan {
-    if (index > 0) for (const settings of this.#configs) refuseForSeveral(settings);
     const offset = Math.max(0, index - this.#described.length + 1);
-    const { id, rack, listeners } = must(this.#described[index - offset], 'a broker');
+    const { id, rack, listeners, texts } = must(this.#described[index - offset], 'a broker');
     return {
       id: offset === 0 ? id : Math.max(...this.#described.map((each) => each.id)) + offset,
       rack,
+      texts,
       listeners: listeners.map((listener) => withPorts(listener, offset, port)),
     };
   }
@@ -152,17 +155,6 @@ function checkLogins({ listeners }: BrokerPlan, given: GivenSecurity): void {
   if (closed === undefined) return;
   const setting = `listener.name.${closed.name}.${closed.sasl?.mechanisms[0] ?? ''}.sasl.jaas.config`.toLowerCase();
   throw wrongSetting(setting, `must name a user as user_NAME="PASSWORD", since nobody could log in to ${closed.name}`);
-}
-
-function refuseForSeveral({ texts }: SettingReader): void {
-  for (const { name, default: only = '' } of settingsWith('fixedForSeveral')) {
-    if ((texts.get(name)?.toLowerCase() ?? only) === only) continue;
-    const advice = only === 'false' ? 'set it for each topic' : 'remove it';
-    throw wrongSetting(
-      name,
-      `is always ${only} for brokers here, which changes results with several of them: ${advice}`,
-    );
-  }
 }
 
 function warningsOf({ name, bound, advertised, tls, sasl }: Listener): string[] {

@@ -18,7 +18,7 @@ export type GivenSecurity = Pick<Listener, 'tls' | 'sasl'>;
 
 /** With each, the only value that it can have. */
 const FIXED_FOR_TLS = { 'ssl.cipher.suites': null, 'ssl.engine.factory.class': null };
-const FIXED_FOR_SASL = { 'connections.max.reauth.ms': '0', 'sasl.server.callback.handler.class': null };
+const FIXED_FOR_SASL = { 'sasl.server.callback.handler.class': null };
 const FIXED_FOR_TOKENS = {
   'sasl.oauthbearer.jwks.endpoint.url': null,
   'sasl.oauthbearer.expected.audience': null,
@@ -161,10 +161,7 @@ function readSasl(own: ListenerSettings, given: SaslConfig | null): SaslConfig {
   if (mechanisms.includes('OAUTHBEARER')) own.refuseOthers(FIXED_FOR_TOKENS);
   const passwords = new Map<string, string>();
   for (const mechanism of mechanisms) {
-    own.refuseOthers({
-      [`${mechanism}.sasl.server.callback.handler.class`]: null,
-      [`${mechanism}.connections.max.reauth.ms`]: '0',
-    });
+    own.refuseOthers({ [`${mechanism}.sasl.server.callback.handler.class`]: null });
     const name = own.all.nameFor(own.endpoint.name, `${mechanism}.sasl.jaas.config`) ?? own.nameOf('sasl.jaas.config');
     for (const [option, value] of jaasOptions(own.all.text(name) ?? '')) {
       if (option.startsWith('unsecuredValidator'))
@@ -172,7 +169,17 @@ function readSasl(own: ListenerSettings, given: SaslConfig | null): SaslConfig {
       if (option.startsWith('user_') && value !== '') passwords.set(option.slice('user_'.length), value);
     }
   }
-  return { mechanisms, passwords: new Map([...passwords, ...(given?.passwords ?? [])]) };
+  const lifetimesMs = readLifetimes(own, mechanisms);
+  return { mechanisms, passwords: new Map([...passwords, ...(given?.passwords ?? [])]), lifetimesMs };
+}
+
+function readLifetimes(own: ListenerSettings, mechanisms: readonly SaslMechanism[]): Record<string, number> {
+  const name = 'connections.max.reauth.ms';
+  const lifetimes = mechanisms.map((mechanism) => {
+    const given = own.all.nameFor(own.endpoint.name, `${mechanism}.${name}`) ?? own.nameOf(name);
+    return [mechanism, own.all.integer(given, [-(2 ** 63), 2 ** 63]) ?? 0] as const;
+  });
+  return Object.fromEntries(lifetimes.filter(([, lifetimeMs]) => lifetimeMs > 0));
 }
 
 function readMechanisms(own: ListenerSettings, given: SaslConfig | null): readonly SaslMechanism[] {

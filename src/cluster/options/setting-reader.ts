@@ -1,16 +1,21 @@
 /** Reads the settings of one of Kafka's brokers, and remembers which of them have taken effect. */
-import { NOT_NEEDED, rangeOf, SETTINGS, settingsWith } from '../../broker/settings/catalog.js';
+import {
+  findSetting,
+  isForListener,
+  NOT_NEEDED,
+  rangeOf,
+  SETTINGS,
+  settingsWith,
+} from '../../broker/settings/catalog.js';
 import { invalid, type ClusterError } from '../../errors.js';
 import { unknownName } from '../../known-names.js';
 
 /** A misspelt name is compared with these. The first of equally near ones is suggested. */
-const SETTING_NAMES = [...settingsWith('limit'), ...settingsWith('fixed'), ...SETTINGS]
-  .filter(({ effect }) => effect !== 'dynamic')
-  .map(({ name }) => name);
+const SETTING_NAMES = [...settingsWith('limit'), ...settingsWith('topic'), ...SETTINGS].map(({ name }) => name);
 
 /** Whether Kafka's brokers have such a setting. `brokers.config` refuses other names. */
 export function isBrokerSetting(name: string): boolean {
-  return SETTING_NAMES.includes(name) || NOT_NEEDED.some((pattern) => pattern.test(name));
+  return findSetting(name) !== undefined || NOT_NEEDED.some((pattern) => pattern.test(name));
 }
 
 /** `details.setting` has the name. `problem` follows the name in the message, and must not contain a secret. */
@@ -59,14 +64,9 @@ export class SettingReader {
     return text === undefined ? undefined : text === 'true';
   }
 
-  /**
-   * The name under which a setting is given for this listener alone. `_` and `-` count as dots, since the names of
-   * environment variables often lose the difference.
-   */
+  /** The name under which a setting is given for this listener alone. */
   nameFor(listener: string, name: string): string | undefined {
-    const dotted = (text: string): string => text.toLowerCase().replace(/[_-]/g, '.');
-    const wanted = dotted(`listener.name.${listener}.${name}`);
-    return [...this.texts.keys()].find((each) => dotted(each) === wanted);
+    return [...this.texts.keys()].find((each) => isForListener(each, listener, name));
   }
 }
 

@@ -1,13 +1,20 @@
 /** Reads those of Kafka's settings that all brokers of a cluster have in common. */
+import { must } from '../../assert.js';
 import type { AuthorizationConfig } from '../../broker/security/access-rules.js';
 import {
   findSetting,
-  isRepeated,
+  isSecret,
+  rangeOf,
+  ruleOf,
   MAX_INT,
   settingsWith,
   synonymsOfTopic,
   type GivenLimits,
 } from '../../broker/settings/catalog.js';
+import { assignorsIn } from '../../broker/settings/consumer-protocol.js';
+import { problemOfAddressLimits } from '../../broker/settings/address-limits.js';
+import { CLUSTER_SETTINGS } from '../../metadata/settings/cluster-settings.js';
+import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer/consumer-groups.js';
 import type { GivenTopicDefaults } from '../../broker/settings/topic-defaults.js';
 import { allowedValues, canonicalText } from '../../metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
@@ -21,16 +28,58 @@ const AUTHORIZERS = [
   'kafka.security.auth.SimpleAclAuthorizer',
 ];
 
+/** Idle followers report twice a second. */
+const MIN_LAG_MS = 1_000;
+const MIGRATION_POLICY = { type: 'enum', choices: ['bidirectional', 'upgrade', 'downgrade', 'disabled'] } as const;
+/** Before Kafka 3.6, one setting limited both directions. */
+const FORMER_TIMESTAMP_LIMIT = 'log.message.timestamp.difference.max.ms';
+
 export function readLimits(settings: SettingReader): GivenLimits {
   const values = settingsWith('limit').map(({ name }) => [name, settings.integer(name)] as const);
-  return Object.fromEntries(values.filter(([, value]) => value !== undefined));
+  const limits: GivenLimits = Object.fromEntries(values.filter(([, value]) => value !== undefined));
+  const lagMs = limits['replica.lag.time.max.ms'];
+  return { ...limits, ...(lagMs !== undefined && { 'replica.lag.time.max.ms': Math.max(MIN_LAG_MS, lagMs) }) };
+}
+
+/** Checks the settings that brokers take from the texts. */
+export function checkTexts(settings: SettingReader): void {
+  for (const name of settings.left) {
+    const limit = /^listener\.name\..+\.(max\.connections|max\.connection\.creation\.rate)$/.exec(name)?.[1];
+    if (limit !== undefined) settings.integer(name, rangeOf(limit));
+  }
+  const overrides = 'max.connections.per.ip.overrides';
+  const problem = problemOfAddressLimits(settings.integer('max.connections.per.ip'), settings.text(overrides));
+  if (problem !== null) throw wrongSetting(overrides, problem);
+  settings.flag('log.cleaner.enable');
+  settings.text('group.coordinator.rebalance.protocols');
+  const known: readonly string[] = ASSIGNOR_NAMES;
+  if (!assignorsIn(settings.text('group.consumer.assignors')).every((name) => known.includes(name))) {
+    throw wrongSetting(
+      'group.consumer.assignors',
+      `must be some of ${known.join(', ')}, since no Java class runs here`,
+    );
+  }
+}
+
+/** The settings that the metadata needs. */
+export function readClusterSettings(settings: SettingReader): Record<string, string> {
+  const given = CLUSTER_SETTINGS.filter((name) => settings.texts.has(name)).map((name) => {
+    const rule = ruleOf(must(findSetting(name), 'a setting')) ?? MIGRATION_POLICY;
+    const value = canonicalText(rule, settings.text(name)?.toLowerCase() ?? '');
+    if (value === undefined) throw wrongSetting(name, `must be ${allowedValues(rule)}`);
+    return [name, value] as const;
+  });
+  return Object.fromEntries(given);
 }
 
 export function readTopicDefaults(settings: SettingReader): GivenTopicDefaults {
   const defaults: Record<string, string> = {};
   for (const [topicName, { rule }] of TOPIC_SETTINGS) {
-    const given = synonymsOfTopic(topicName).find(({ name }) => settings.texts.has(name));
-    if (given?.effect !== 'topic') continue;
+    const former = /^message\.timestamp\.(before|after)/.test(topicName)
+      ? [{ name: FORMER_TIMESTAMP_LIMIT, unitMs: 1 }]
+      : [];
+    const given = [...synonymsOfTopic(topicName), ...former].find(({ name }) => settings.texts.has(name));
+    if (given === undefined) continue;
     const { name, unitMs = 1 } = given;
     const text = readInUnit(settings, name, unitMs);
     // For brokers, every negative retention is unlimited.
@@ -74,29 +123,28 @@ export function refuseFixed(settings: SettingReader): void {
     const problem = only === undefined ? 'cannot take effect here' : `is always ${only} here`;
     throw wrongSetting(name, `${problem}, and ignoring it would change results: remove it`);
   }
-  const lacks = (name: string, needed: string): boolean =>
-    !listIn(settings.texts.get(name)?.toLowerCase() ?? needed).includes(needed);
-  if (lacks('process.roles', 'broker')) {
+  if (!listIn(settings.texts.get('process.roles')?.toLowerCase() ?? 'broker').includes('broker')) {
     throw wrongSetting(
       'process.roles',
       'describes no broker; Conclave needs no controller, so give it the settings of a broker',
     );
   }
-  if (lacks('group.coordinator.rebalance.protocols', 'consumer')) {
+  refuseProvided(settings);
+}
+
+function refuseProvided(settings: SettingReader): void {
+  const providers = listIn(settings.texts.get('config.providers'));
+  for (const [name, text] of settings.texts) {
+    if (!providers.some((provider) => text.includes(`\${${provider}:`))) continue;
     throw wrongSetting(
-      'group.coordinator.rebalance.protocols',
-      'cannot switch the consumer protocol off here: remove it',
+      name,
+      'takes its value from config.providers, but no Java class runs here: give the value itself',
     );
   }
 }
 
-/** The settings that DescribeConfigs repeats as they were given. */
+/** The settings as they were given, without the secrets. */
 export function shownTexts({ texts }: SettingReader): Record<string, string> {
-  const shown = [...texts].filter(([name]) => {
-    const setting = findSetting(name);
-    return setting !== undefined && (isRepeated(setting) || setting.effect === 'topic');
-  });
-  return Object.fromEntries(
-    shown.map(([name, text]) => [name, /^(true|false)$/i.test(text) ? text.toLowerCase() : text]),
-  );
+  const shown = [...texts].filter(([name]) => findSetting(name)?.effect !== 'dynamic');
+  return Object.fromEntries(shown.map(([name, text]) => [name, isSecret(name) ? '' : text]));
 }

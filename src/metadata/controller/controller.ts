@@ -6,6 +6,8 @@ import { BrokerSessions } from './broker-sessions.js';
 import type { ControllerPart } from './controller-part.js';
 import { PeriodicElections, balanceLeaders, electLeaderless } from './elections.js';
 import { GroupTimers } from './group-timers.js';
+import { TransactionExpiry } from './transaction-expiry.js';
+import { clusterSetting } from '../settings/cluster-settings.js';
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import { readResources } from '../broker-operations.js';
 import { isControllerRequest } from '../controller-requests.js';
@@ -45,9 +47,13 @@ class Controller implements HostedController {
   readonly #time: ObservedTime;
   readonly #brokers: BrokerSessions;
   #groups = new GroupTimers(0);
-  readonly #elections: readonly ControllerPart[] = [
-    new PeriodicElections(balanceLeaders),
-    new PeriodicElections(electLeaderless),
+  readonly #periodic: readonly ControllerPart[] = [
+    new PeriodicElections(
+      balanceLeaders,
+      (image) => clusterSetting(image, 'leader.imbalance.check.interval.seconds') * 1_000,
+    ),
+    new PeriodicElections(electLeaderless, (image) => clusterSetting(image, 'unclean.leader.election.interval.ms')),
+    new TransactionExpiry(),
   ];
   #leads = false;
 
@@ -64,7 +70,7 @@ class Controller implements HostedController {
     const observed = this.#observed(moment);
     this.#brokers.lead();
     this.#groups = new GroupTimers(observed.now);
-    for (const part of this.#elections) part.lead(observed);
+    for (const part of this.#periodic) part.lead(observed);
   }
 
   resign(): void {
@@ -97,7 +103,7 @@ class Controller implements HostedController {
     const operations = [
       ...this.#brokers.operations(image, observed),
       ...this.#groups.due(image, observed.now, moment.unixMs),
-      ...this.#elections.flatMap((part) => part.operations(image, observed)),
+      ...this.#periodic.flatMap((part) => part.operations(image, observed)),
     ];
     return operations.map((operation) => encode(operation, moment));
   }
@@ -106,7 +112,7 @@ class Controller implements HostedController {
     const dueAt = Math.min(
       this.#brokers.nextDueAt(),
       this.#groups.nextDueAt,
-      ...this.#elections.map((part) => part.nextDueAt()),
+      ...this.#periodic.map((part) => part.nextDueAt()),
     );
     return moment.now + Math.min(Math.max(0, dueAt - this.#time.at(moment.now)), this.#tickIntervalMs);
   }

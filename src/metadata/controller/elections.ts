@@ -8,39 +8,45 @@ import type { Operation, PartitionInfo } from '../model.js';
 import type { ElectionKind, OperationData } from '../operations.js';
 import { findElections } from '../partitions/elections.js';
 import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
+import { clusterSetting } from '../settings/cluster-settings.js';
 
-const INTERVAL_MS = 300_000;
+const MIN_INTERVAL_MS = 100;
 /** A pass without effect after this time may have been dropped on its way into the log, and is repeated. */
 const PASS_AGAIN_MS = 1_000;
 
 export class PeriodicElections implements ControllerPart {
   readonly #pass: (image: Image) => ElectionPass;
-  #dueAt = 0;
+  readonly #intervalOf: (image: Image) => number;
+  #intervalMs = Number.POSITIVE_INFINITY;
+  #passedAt = 0;
+  #hasMore = false;
   /**
    * The last partition of an incomplete pass, as it was before. The next pass begins once another record replaces it.
    */
   #last: PartitionInfo | null = null;
 
-  constructor(pass: (image: Image) => ElectionPass) {
+  constructor(pass: (image: Image) => ElectionPass, intervalOf: (image: Image) => number) {
     this.#pass = pass;
+    this.#intervalOf = intervalOf;
   }
 
   lead({ now }: Moment): void {
-    this.#dueAt = now + INTERVAL_MS;
+    [this.#passedAt, this.#hasMore] = [now, false];
     this.#last = null;
   }
 
   operations(image: Image, { now }: Moment): Operation[] {
     const hasShown = this.#last !== null && partitionOf(image, this.#last) !== this.#last;
-    if (now < this.#dueAt && !hasShown) return [];
+    this.#intervalMs = Math.max(MIN_INTERVAL_MS, this.#intervalOf(image));
+    if (now < this.nextDueAt() && !hasShown) return [];
     const { operations, hasMore } = this.#pass(image);
-    this.#dueAt = now + (hasMore ? PASS_AGAIN_MS : INTERVAL_MS);
+    [this.#passedAt, this.#hasMore] = [now, hasMore];
     this.#last = hasMore ? lastOf(image, operations) : null;
     return [...operations];
   }
 
   nextDueAt(): number {
-    return this.#dueAt;
+    return this.#passedAt + (this.#hasMore ? PASS_AGAIN_MS : this.#intervalMs);
   }
 }
 
@@ -68,13 +74,15 @@ export interface ElectionPass {
   readonly hasMore: boolean;
 }
 
+const NO_PASS: ElectionPass = { operations: [], hasMore: false };
+
 /**
  * Looks at all partitions for elections that are due. The number is limited, so that no operation delays the others for
  * long.
  */
 function passOver(image: Image, kind: ElectionKind): ElectionPass {
   const found = findElections(image, kind, MAX_ELECTIONS_PER_PASS);
-  if (found.length === 0) return { operations: [], hasMore: false };
+  if (found.length === 0) return NO_PASS;
   const partitions = found.map(({ topic, partition }) => ({ topic, partition }));
   const data: OperationData['elect_leaders'] = { kind, partitions };
   return { operations: [{ type: 'elect_leaders', data }], hasMore: found.length === MAX_ELECTIONS_PER_PASS };
@@ -85,7 +93,7 @@ function passOver(image: Image, kind: ElectionKind): ElectionPass {
  * such a pass every 300 s (`leader.imbalance.check.interval.seconds`).
  */
 export function balanceLeaders(image: Image): ElectionPass {
-  return passOver(image, 'preferred');
+  return clusterSetting(image, 'auto.leader.rebalance.enable') ? passOver(image, 'preferred') : NO_PASS;
 }
 
 /**

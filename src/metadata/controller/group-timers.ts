@@ -18,9 +18,8 @@ import { isEmptySet } from '../groups/partition-sets.js';
 import type { GroupHeartbeat } from '../groups/queries.js';
 import { expiry } from '../groups/retention.js';
 import type { Image } from '../image.js';
+import { checkIntervalMs, clusterSetting, offsetsRetentionMs } from '../settings/cluster-settings.js';
 
-/** Kafka's offsets.retention.check.interval.ms. */
-const RETENTION_CHECK_INTERVAL_MS = 600_000;
 /** Members whose ids have this length in total stay below the 1 MiB of an operation, above which etcd accepts none. */
 const ID_LENGTH_PER_OPERATION = 128_000;
 const MEMBERS_PER_OPERATION = 500;
@@ -74,10 +73,10 @@ export class GroupTimers {
   /** At the last look. */
   #seen: Image['groups'] | null = null;
   #nextDueAt = Number.NEGATIVE_INFINITY;
-  #retentionCheckAt: number;
+  #retentionCheckedAt: number;
 
   constructor(now: number) {
-    this.#retentionCheckAt = now + RETENTION_CHECK_INTERVAL_MS;
+    this.#retentionCheckedAt = now;
   }
 
   /** Nothing is due before this time, unless the groups change. */
@@ -123,7 +122,12 @@ export class GroupTimers {
 
   /** `timestamp`: Unix ms. */
   due(image: Image, now: number, timestamp: number): GroupProposal[] {
-    if (image.groups === this.#seen && now < this.#nextDueAt) return [];
+    const intervalMs = checkIntervalMs(
+      clusterSetting(image, 'offsets.retention.check.interval.ms'),
+      offsetsRetentionMs(image),
+    );
+    const checksRetention = now >= this.#retentionCheckedAt + intervalMs;
+    if (image.groups === this.#seen && now < this.#nextDueAt && !checksRetention) return [];
     this.#seen = image.groups;
     const proposals: GroupProposal[] = [];
     image.groups.forEach((records, index) => {
@@ -138,11 +142,14 @@ export class GroupTimers {
       }
       this.#buckets[index] = { records, checkAt };
     });
-    if (now >= this.#retentionCheckAt) {
-      this.#retentionCheckAt = now + RETENTION_CHECK_INTERVAL_MS;
+    if (checksRetention) {
+      this.#retentionCheckedAt = now;
       proposals.push(...dueOffsets(image, timestamp));
     }
-    this.#nextDueAt = this.#buckets.reduce((next, { checkAt }) => Math.min(next, checkAt), this.#retentionCheckAt);
+    this.#nextDueAt = this.#buckets.reduce(
+      (next, { checkAt }) => Math.min(next, checkAt),
+      this.#retentionCheckedAt + intervalMs,
+    );
     return proposals;
   }
 
@@ -264,7 +271,7 @@ function dueOffsets(image: Image, timestamp: number): GroupProposal[] {
   const proposals: GroupProposal[] = [];
   for (const bucket of image.groups) {
     for (const record of bucket.values()) {
-      const { expired, groupEnds } = expiry(record, timestamp, image.rules);
+      const { expired, groupEnds } = expiry(record, timestamp, image);
       if (expired.length === 0 && !groupEnds) continue;
       proposals.push({ type: 'expire_offsets', data: { groupId: record.group.groupId } });
     }

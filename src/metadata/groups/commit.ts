@@ -6,8 +6,9 @@ import { has, NEWEST_RULES } from '../../rules.js';
 import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import type { Refusal } from '../partitions/assignment.js';
 import { findPartition, type ImageDraft, type ReadableImage } from '../image.js';
+import { maxOffsetMetadataLength } from '../settings/cluster-settings.js';
 import type { InputReader } from '../input-reader.js';
-import { MAX_LEADER_EPOCH, MAX_OFFSET_METADATA_LENGTH, MAX_OFFSETS_PER_COMMIT } from '../limits.js';
+import { MAX_LEADER_EPOCH, LONGEST_OFFSET_METADATA, MAX_OFFSETS_PER_COMMIT } from '../limits.js';
 import { partitionId } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
 import { readTopicPartition, type TopicPartition } from '../partitions/partition-operations.js';
@@ -46,7 +47,7 @@ interface Committer {
 export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
   const groupId = readGroupId(input);
   const committer = readCommitter(draft, input);
-  const offsets = readOffsets(input, draft.rules, timestamp);
+  const offsets = readOffsets(input, draft, timestamp);
   const record = findGroup(draft, groupId);
   const isNew = createsGroup(input, record);
   if (input.problem !== undefined) return malformed(input.problem);
@@ -82,7 +83,7 @@ export function readPendingCommit(
 ): PendingCommit | NonNullable<Refusal> {
   const groupId = readGroupId(input);
   const committer = readCommitter(draft, input);
-  const offsets = readOffsets(input, draft.rules, timestamp);
+  const offsets = readOffsets(input, draft, timestamp);
   if (input.problem !== undefined) return malformed(input.problem);
   const refusal = refusePendingCommitter(groupId, committer, offsets);
   if (refusal !== undefined) return refusal;
@@ -129,15 +130,16 @@ function putOffsets(draft: ImageDraft, group: Group, committed: readonly Committ
   if (after !== before || isNew) putGroup(draft, new GroupRecord(group, after));
 }
 
-function readOffsets(input: InputReader, rules: number, committedAt: number): CommittedOffset[] {
+function readOffsets(input: InputReader, draft: ImageDraft, committedAt: number): CommittedOffset[] {
+  const most = maxOffsetMetadataLength(draft);
   return input.readers('offsets', MAX_OFFSETS_PER_COMMIT).map((each) => {
-    const { topic, partition, offset, metadata } = readOffset(each, rules);
+    const { topic, partition, offset, metadata } = readOffset(each, draft.rules, most);
     return {
       topic,
       partition,
       offset,
       metadata,
-      ...(has(rules, 'offsetLeaderEpochs') ? readLeaderEpoch(each) : {}),
+      ...(has(draft.rules, 'offsetLeaderEpochs') ? readLeaderEpoch(each) : {}),
       committedAt,
     };
   });
@@ -156,8 +158,9 @@ function readCommitter(image: ReadableImage, input: InputReader): Committer {
 export function readOffset(
   input: InputReader,
   rules = NEWEST_RULES,
+  most = LONGEST_OFFSET_METADATA,
 ): Omit<CommittedOffset, 'committedAt' | 'leaderEpoch'> {
-  const wanted = `a text of at most ${MAX_OFFSET_METADATA_LENGTH} characters`;
+  const wanted = `a text of at most ${most} characters`;
   const { topic, partition } = readTopicPartition(input);
   return {
     topic,
@@ -167,9 +170,7 @@ export function readOffset(
       has(rules, 'negativeOffsets') ? Number.MIN_SAFE_INTEGER : 0,
       Number.MAX_SAFE_INTEGER,
     ),
-    metadata: input.has('metadata')
-      ? input.text('metadata', wanted, (text) => text.length <= MAX_OFFSET_METADATA_LENGTH)
-      : '',
+    metadata: input.has('metadata') ? input.text('metadata', wanted, (text) => text.length <= most) : '',
   };
 }
 

@@ -3,9 +3,11 @@ import { has } from '../../rules.js';
 import { rejected } from '../answer.js';
 import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';
-import { MAX_GENERATION, MAX_GROUP_NAME_LENGTH } from '../limits.js';
+import { MAX_GENERATION, MAX_GROUP_NAME_LENGTH, MIN_SESSION_TIMEOUT_MS } from '../limits.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
 import { isConsumerGroup, type Group } from './group-record.js';
+import type { ReadableImage } from '../image.js';
+import { maxMembers } from '../settings/cluster-settings.js';
 
 /** Before rules 11. Since then, only the size of an operation limits the protocols and topics of a member. */
 const EARLIER_GROUP_LIMITS = { name: 255, protocols: 16, metadata: 65_536, topics: 10_000, topic: 249 } as const;
@@ -13,6 +15,17 @@ const EARLIER_GROUP_LIMITS = { name: 255, protocols: 16, metadata: 65_536, topic
 export function limitOf(rules: number, what: keyof typeof EARLIER_GROUP_LIMITS): number {
   if (!has(rules, 'kafkaGroupLimits')) return EARLIER_GROUP_LIMITS[what];
   return what === 'name' || what === 'topic' ? MAX_GROUP_NAME_LENGTH : Number.MAX_SAFE_INTEGER;
+}
+
+/** For a member that the group does not have yet. */
+export function refuseFull(image: ReadableImage, group: Group): ReturnType<typeof rejected> | undefined {
+  const most = maxMembers(image, isConsumerGroup(group));
+  if (group.members.length < most) return undefined;
+  return rejected('Overloaded', `group ${group.groupId} has ${most} members, which is the maximum`);
+}
+
+export function readSessionTimeout(input: InputReader, most: number): number {
+  return input.integer('sessionTimeoutMs', MIN_SESSION_TIMEOUT_MS, most);
 }
 
 /** `least`: the shortest length. */

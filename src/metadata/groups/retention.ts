@@ -4,11 +4,11 @@
  */
 import type { OperationAnswer } from '../answer.js';
 import { malformed, rejected } from '../answer.js';
-import type { ImageDraft } from '../image.js';
+import type { ImageDraft, ReadableImage } from '../image.js';
 import type { InputReader } from '../input-reader.js';
-import { OFFSETS_RETENTION_MS } from '../limits.js';
 import type { TopicInfo } from '../model.js';
 import type { OperationContext } from '../operation-handler.js';
+import { offsetsRetentionMs } from '../settings/cluster-settings.js';
 import { dropPending } from '../transactions/pending-offsets.js';
 import { findGroup, listGroups, putGroup, removeGroup } from './group-image.js';
 import { groupNotFound, readGroupId } from './group-input.js';
@@ -34,7 +34,7 @@ export function expireOffsets(draft: ImageDraft, input: InputReader, { timestamp
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   if (record === undefined) return groupNotFound(groupId);
-  const { expired, groupEnds } = expiry(record, timestamp, draft.rules);
+  const { expired, groupEnds } = expiry(record, timestamp, draft);
   if (groupEnds) {
     removeGroup(draft, record);
   } else {
@@ -48,16 +48,17 @@ export function expireOffsets(draft: ImageDraft, input: InputReader, { timestamp
 export function expiry(
   record: GroupRecord,
   timestamp: number,
-  rules: number,
+  image: ReadableImage,
 ): { expired: CommittedOffset[]; groupEnds: boolean } {
   const isEmpty = record.group.state === 'Empty';
-  const base = retentionBase(record, rules);
+  const base = retentionBase(record, image.rules);
+  const retentionMs = offsetsRetentionMs(image);
   if (base === null) return { expired: [], groupEnds: false };
   const expired: CommittedOffset[] = [];
   let kept = 0;
   for (const shard of record.offsets) {
     for (const offset of shard.values()) {
-      if (timestamp - base(offset) >= OFFSETS_RETENTION_MS) expired.push(offset);
+      if (timestamp - base(offset) >= retentionMs) expired.push(offset);
       else kept += 1;
     }
   }

@@ -12,7 +12,7 @@ import {
   MAX_GROUP_MEMBERS,
   MAX_PARTITIONS_PER_TOPIC,
   MAX_REBALANCE_TIMEOUT_MS,
-  MAX_SESSION_TIMEOUT_MS,
+  LONGEST_SESSION_MS,
   MIN_SESSION_TIMEOUT_MS,
 } from '../limits.js';
 import { isTopicId } from '../topic-id.js';
@@ -157,7 +157,7 @@ function readMember(input: InputReader): GroupMember {
     memberId: readMemberId(input),
     ...readInstanceId(input),
     ...readClient(input),
-    sessionTimeoutMs: input.integer('sessionTimeoutMs', MIN_SESSION_TIMEOUT_MS, MAX_SESSION_TIMEOUT_MS),
+    sessionTimeoutMs: input.integer('sessionTimeoutMs', MIN_SESSION_TIMEOUT_MS, LONGEST_SESSION_MS),
     rebalanceTimeoutMs: input.integer('rebalanceTimeoutMs', 1, MAX_REBALANCE_TIMEOUT_MS),
     protocols: readProtocols(input),
     assignment: input.text('assignment', 'a text', () => true),

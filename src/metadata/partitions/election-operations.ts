@@ -26,7 +26,7 @@ export function electLeaders(draft: ImageDraft, input: InputReader, { timestamp 
   const elected: PartitionInfo[] = [];
   for (const { record, partition } of found.value) {
     if (!needsElection(kind, partition)) continue;
-    const election = electionFor(kind, record.info.config);
+    const election = electionFor(kind, record.info.config, draft);
     const next = changeAndElect(partition, partition, { election, brokers, timestamp });
     if (next !== partition) elected.push(next);
   }

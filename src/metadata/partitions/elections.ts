@@ -7,6 +7,7 @@ import { compareCodeUnits } from '../code-units.js';
 import { eachTopicRecord, type ReadableImage, type TopicRecord } from '../image.js';
 import type { PartitionInfo, TopicConfig } from '../model.js';
 import type { ElectionKind } from '../operations.js';
+import { clusterSetting } from '../settings/cluster-settings.js';
 
 /**
  * 'preferred': the first replica, if it is eligible. 'online': an eligible leader stays. 'unclean': like 'online', but
@@ -43,8 +44,10 @@ export function electLeader(election: Election, electorate: Electorate, brokers:
 }
 
 /** The kind of election for a partition of such a topic if no one requests another. */
-export function electionOf({ extra }: TopicConfig): Election {
-  return extra['unclean.leader.election.enable']?.toLowerCase() === 'true' ? 'unclean' : 'online';
+export function electionOf({ extra }: TopicConfig, image: ReadableImage): Election {
+  const own = extra['unclean.leader.election.enable']?.toLowerCase();
+  const isUnclean = own === undefined ? clusterSetting(image, 'unclean.leader.election.enable') : own === 'true';
+  return isUnclean ? 'unclean' : 'online';
 }
 
 /**
@@ -55,7 +58,7 @@ export function findElections(image: ReadableImage, kind: ElectionKind, limit: n
   const brokers = brokerStates(image);
   const byTopic: (readonly [name: string, partitions: PartitionInfo[]])[] = [];
   for (const record of eachTopicRecord(image)) {
-    const found = electionsOfTopic(record, kind, brokers);
+    const found = electionsOfTopic(record, kind, electionFor(kind, record.info.config, image), brokers);
     if (found.length > 0) byTopic.push([record.info.name, found]);
   }
   byTopic.sort(([a], [b]) => compareCodeUnits(a, b));
@@ -67,16 +70,21 @@ export function needsElection(kind: ElectionKind, { leader, replicas }: Partitio
   return kind === 'preferred' ? leader !== replicas[0] : leader === 0;
 }
 
-export function electionFor(kind: ElectionKind, config: TopicConfig): Election {
-  return kind === 'online' ? electionOf(config) : kind;
+export function electionFor(kind: ElectionKind, config: TopicConfig, image: ReadableImage): Election {
+  return kind === 'online' ? electionOf(config, image) : kind;
 }
 
-function electionsOfTopic({ info, chunks }: TopicRecord, kind: ElectionKind, brokers: BrokerStates): PartitionInfo[] {
+function electionsOfTopic(
+  { chunks }: TopicRecord,
+  kind: ElectionKind,
+  election: Election,
+  brokers: BrokerStates,
+): PartitionInfo[] {
   const found: PartitionInfo[] = [];
   for (const chunk of chunks) {
     for (const partition of chunk) {
       if (partition === null || !needsElection(kind, partition)) continue;
-      const { leader } = electLeader(electionFor(kind, info.config), partition, brokers);
+      const { leader } = electLeader(election, partition, brokers);
       if (leader !== partition.leader) found.push(partition);
     }
   }

@@ -43,7 +43,7 @@ export function alterIsr(draft: ImageDraft, input: InputReader, { timestamp }: O
   const refusal = checkReport(partition, report) ?? checkEligible(draft, report);
   if (refusal !== undefined) return refusal;
   const context = {
-    election: electionOf(record.info.config),
+    election: electionOf(record.info.config, draft),
     brokers: brokerStates(draft),
     timestamp,
     successor: report.successor,

@@ -31,6 +31,9 @@ const KINDS: readonly ResourceKind[] = ['acl', 'broker', 'client', 'coordinator'
 const STORED_KINDS: readonly ResourceKind[] = [...KINDS, 'age', 'offsetsTopic'];
 const SETTING = /^[a-z][a-z0-9._-]{0,127}$/;
 
+/** What the brokers were started with. A reset keeps it. */
+export const STATIC_SETTINGS = { kind: 'broker', name: 'static' } as const;
+
 export function findSettings(image: ReadableImage, key: string): ResourceSettings | undefined {
   if (!('base' in image)) return image.settings.get(key);
   const changed = image.changedSettings.get(key);
@@ -60,7 +63,7 @@ export function alterSettings(draft: ImageDraft, input: InputReader): OperationA
   return { value: after };
 }
 
-/** Removes all that `alter_settings` can set. Answer: null. */
+/** Removes all that `alter_settings` can set, except those of the start. Answer: null. */
 export function clearSettings(draft: ImageDraft): OperationAnswer {
   removeSettings(draft, ({ kind }) => KINDS.includes(kind));
   return { value: null };
@@ -69,13 +72,18 @@ export function clearSettings(draft: ImageDraft): OperationAnswer {
 export function removeSettings(draft: ImageDraft, isMeant: (resource: ResourceSettings) => boolean): void {
   for (const key of new Set([...draft.base.settings.keys(), ...draft.changedSettings.keys()])) {
     const resource = findSettings(draft, key);
-    if (resource !== undefined && isMeant(resource)) replaceSettings(draft, resource, undefined);
+    if (resource === undefined || (has(draft.rules, 'brokerSettings') && isStatic(resource))) continue;
+    if (isMeant(resource)) replaceSettings(draft, resource, undefined);
   }
 }
 
 /** Whether a baseline keeps it. A moved coordinator is a fault, which a reset must end. */
-export function isLasting({ kind }: ResourceSettings): boolean {
-  return KINDS.includes(kind) && kind !== 'coordinator';
+export function isLasting(resource: ResourceSettings): boolean {
+  return KINDS.includes(resource.kind) && resource.kind !== 'coordinator' && !isStatic(resource);
+}
+
+function isStatic({ kind, name }: ResourceSettings): boolean {
+  return kind === STATIC_SETTINGS.kind && name === STATIC_SETTINGS.name;
 }
 
 function replaceSettings(

@@ -78,6 +78,8 @@ export interface TransactionOperationData {
   end_transaction: EndTransaction;
   abort_late_transaction: AbortLateTransaction;
   complete_transaction: CompleteTransaction;
+  /** Since rules 13. Forgets the ids that were not used for `transactional.id.expiration.ms`. Answer: their number. */
+  expire_transactional_ids: Record<string, never>;
 }
 
 /** The open transaction of a producer. */
@@ -94,4 +96,5 @@ export interface TransactionOperationValue {
   end_transaction: EndingTransaction;
   abort_late_transaction: null;
   complete_transaction: null;
+  expire_transactional_ids: number;
 }

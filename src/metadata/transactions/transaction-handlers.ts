@@ -10,17 +10,13 @@ import { commitPending, readPendingCommit, refusePartition } from '../groups/com
 import { readGroupId } from '../groups/group-input.js';
 import type { ImageDraft } from '../image.js';
 import type { InputReader } from '../input-reader.js';
-import {
-  MAX_PARTITIONS_PER_TRANSACTION,
-  MAX_PRODUCER_EPOCH,
-  MAX_TRANSACTIONS,
-  TRANSACTION_RETENTION_MS,
-} from '../limits.js';
+import { MAX_PARTITIONS_PER_TRANSACTION, MAX_PRODUCER_EPOCH, MAX_TRANSACTIONS } from '../limits.js';
 import { sinceRule, type OperationContext, type OperationHandler } from '../operation-handler.js';
 import { endingOf } from './ending.js';
+import { expireTransactionalIds, forgetExpiredIds } from './expiry.js';
 import type { TransactionOperationData } from './operations.js';
 import { beginPending, commitNewest, idOf, withPending } from './pending-offsets.js';
-import { eachTransaction, findTransaction, putTransaction } from './transaction-image.js';
+import { findTransaction, putTransaction } from './transaction-image.js';
 import { readClaim, readPartitions, readTimeout, readTransactionalId } from './transaction-input.js';
 import {
   identityOf,
@@ -38,6 +34,7 @@ export const TRANSACTION_HANDLERS: Readonly<Record<keyof TransactionOperationDat
   end_transaction: sinceRule('transactions', endTransaction),
   abort_late_transaction: sinceRule('transactions', abortLateTransaction),
   complete_transaction: sinceRule('transactions', completeTransaction),
+  expire_transactional_ids: sinceRule('brokerSettings', expireTransactionalIds),
 };
 
 function initProducer(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
@@ -104,16 +101,11 @@ function newTransaction(transactionalId: string, timestamp: number): Omit<Transa
   };
 }
 
-/** Forgets ids that no producer has used for a week, as Kafka does, once there are too many. */
+/** Once there are too many ids, the expired ones do not wait for the controller. */
 function makeRoom(draft: ImageDraft, timestamp: number): boolean {
   const stored = draft.base.transactions.reduce((sum, { size }) => sum + size, 0);
   if (stored + draft.changedTransactions.size < MAX_TRANSACTIONS) return true;
-  const unused = Array.from(eachTransaction(draft)).filter((each) => {
-    const isOpen = each.state === 'Ongoing' || isEnding(each);
-    return !isOpen && timestamp - each.modifiedAt > TRANSACTION_RETENTION_MS;
-  });
-  for (const { transactionalId } of unused) draft.changedTransactions.set(transactionalId, null);
-  return unused.length > 0;
+  return forgetExpiredIds(draft, timestamp) > 0;
 }
 
 function addToTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {

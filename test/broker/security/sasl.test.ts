@@ -81,13 +81,13 @@ test('PLAIN takes the password of the user, and nothing else', () => {
   for (const token of ['', 'user', '\0user', '\0user\0pencil\0']) assert.match(refusal(token), 'PLAIN requires', token);
 });
 
-function createScene(isStrict = false) {
+function createScene(isStrict = false, known = users) {
   const findings: string[] = [];
   const sent: Uint8Array[] = [];
   const served: string[] = [];
   let refusal = '';
   const session = new SaslSession(
-    users,
+    known,
     {
       read: (frame) => readRequest(frame, APIS),
       handleApiVersions(_, answer) {
@@ -256,7 +256,27 @@ test('a session ends with its token, unless the same user authenticates again', 
   now += 20_000;
   for (const { receive } of scenes) receive(askMetadata);
   assert.equal([renewed.served, silent.served, changed.served], [['request'], [], []]);
-  assert.is(silent.refusal(), 'the token of the client has expired');
+  assert.is(silent.refusal(), 'the login of the client has expired');
+});
+
+test('connections.max.reauth.ms ends a login with a password, and shortens one with a token', () => {
+  const lifetimesMs = { PLAIN: 5_000, OAUTHBEARER: 30_000 };
+  const sources = { randomBytes: () => salt, unixMs: () => now, findKeys: () => null };
+  const limited = new SaslUsers({ mechanisms: SASL_MECHANISMS, passwords, lifetimesMs }, sources);
+  const logIn = ({ receive }: ReturnType<typeof createScene>, mechanism = 'PLAIN', text = '\0user\0pencil'): number => {
+    receive(handshake(mechanism));
+    return readResponse(saslAuthenticate, 2, receive(token(text))).sessionLifetimeMs;
+  };
+  const withToken = (seconds: number): number =>
+    logIn(createScene(false, limited), 'OAUTHBEARER', bearer({ sub: 'eve', exp: now / 1_000 + seconds }));
+  assert.equal([withToken(60), withToken(10)], [30_000, 10_000]);
+  const [renewed, silent] = [createScene(false, limited), createScene(false, limited)];
+  assert.equal([logIn(renewed), logIn(silent)], [5_000, 5_000]);
+  now += 4_000;
+  assert.is(logIn(renewed), 5_000);
+  now += 2_000;
+  for (const { receive } of [renewed, silent]) receive(askMetadata);
+  assert.equal([renewed.served, silent.served], [['request'], []]);
 });
 
 test.run();

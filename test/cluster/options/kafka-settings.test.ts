@@ -86,8 +86,9 @@ test('settings take effect, tools see them, and the others are named in one line
           'log.retention.ms': [null, 5],
           'message.max.bytes': ['1000', STATIC],
           'offsets.retention.minutes': ['10080', 5],
+          'ssl.keystore.password': [null, STATIC],
         };
-        assert.equal(await describe(BROKER, '7', [...Object.keys(shown), 'ssl.keystore.password']), shown);
+        assert.equal(await describe(BROKER, '7', Object.keys(shown)), shown);
         assert.match(await admin.deleteTopics({ topics: ['own'] }).then(String, String), /KafkaJSProtocolError/);
         assert.ok(await cluster.store().getTopic('own'));
       } finally {
@@ -157,8 +158,12 @@ test('what cannot take effect is refused with its name, and without a secret', a
     [{ config: { 'log.retention.hours': 'week' } }, /log\.retention\.hours must be a whole number/],
     [{ config: { 'compression.type': 'rar' } }, /compression\.type must be one of/],
     [{ config: { 'num.partitions': 3 }, defaultPartitions: 2 }, /differs from the option defaultPartitions/],
-    [{ config: { 'offsets.retention.minutes': 1 } }, /is always 10080 here/],
-    [{ config: { 'unclean.leader.election.enable': true } }, /set it for each topic/],
+    [{ config: { 'offsets.retention.minutes': 0 } }, /must be a whole number from 1/],
+    [{ config: { 'remote.log.storage.system.enable': true } }, /is always false here/],
+    [{ config: { 'group.consumer.assignors': 'range,com.example.Own' } }, /no Java class runs here/],
+    [{ config: { 'max.connections.per.ip': 0 } }, /must name a host/],
+    [{ config: { 'max.connections.per.ip.overrides': '127.0.0.1' } }, /must be a list of HOST:COUNT/],
+    [{ config: { 'config.providers': 'file', 'super.users': '${file:/hidden:a}' } }, /give the value itself/],
     [{ config: { 'process.roles': 'controller' } }, /describes no broker/],
     [{ config: { 'log.dirs': folder } }, /has the files of Apache Kafka/],
     [{ config: { 'authorizer.class.name': 'com.example.Own' } }, /no Java class runs here/],

@@ -28,13 +28,23 @@ export const departures: readonly Departure[] = [
     reason: 'the Raft nodes run inside the process',
   },
   {
-    request: 'DescribeConfigs and AlterConfigs of a broker',
-    kafka: 'hundreds of settings, many of which can change',
-    here: 'those that Conclave has, most of them read-only',
-    reason: 'the others configure the JVM, its threads and its files',
+    request: 'AlterConfigs of the listeners, keystores and logins of a broker',
+    kafka: 'changes them while it runs',
+    here: '`INVALID_REQUEST`; they are read-only',
+    reason: 'they are read at the start, and the metadata would show their passwords',
+    matches: ({ api, path, here }) =>
+      api === 'DescribeConfigs' &&
+      here === true &&
+      /^(listener|ssl\.|sasl\.(jaas|enabled)|principal|cordoned).*readOnly$/.test(path),
+  },
+  {
+    request: 'DescribeConfigs of a broker, with documentation',
+    kafka: 'explains every setting',
+    here: 'only the defaults of topics',
+    reason: "Kafka's manual has the others",
     matches: ({ api, path, request }) =>
       api === 'DescribeConfigs' &&
-      /^results.configs(.readOnly|.documentation)?$/.test(path) &&
+      path === 'results.configs.documentation' &&
       JSON.stringify(request).includes('"resourceType":4'),
   },
   {

@@ -1,6 +1,7 @@
 /** Elections of leaders: tables worked out by hand from the rules of Kafka's controller. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { emptyImage } from '../../../src/metadata/image.js';
 import { type Election, electionOf, electLeader } from '../../../src/metadata/partitions/elections.js';
 import { defaultTopicConfig } from '../../../src/metadata/model.js';
 
@@ -64,7 +65,7 @@ test('each kind of election finds the leader that Kafka would', () => {
 test('a topic has unclean elections only if its setting allows them', () => {
   const name = 'unclean.leader.election.enable';
   const elections = [{}, { [name]: 'false' }, { [name]: 'true' }, { [name]: 'TRUE' }].map((extra) =>
-    electionOf({ ...defaultTopicConfig(), extra }),
+    electionOf({ ...defaultTopicConfig(), extra }, emptyImage()),
   );
   assert.equal(elections, ['online', 'online', 'unclean', 'unclean']);
 });

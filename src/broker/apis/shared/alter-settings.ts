@@ -2,29 +2,23 @@
 import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
 import type { AlterSettings } from '../../../metadata/settings/resource-settings.js';
 import type { Broker } from '../../broker.js';
-import { rangeOf, settingsWith, type Range } from '../../settings/catalog.js';
+import type { Range } from '../../settings/catalog.js';
 import { groupRanges, refuseGroupTimes } from './group-configs.js';
-import { outcomeOf, type Outcome } from './outcome.js';
+import { outcomeOf, SUCCESS, type Outcome } from './outcome.js';
 
 const MAX_WAIT_MS = 5_000;
 const DIGITS = /^\s*\+?\d{1,19}\s*$/;
 
-type ChangingSettings = AlterSettings & { readonly kind: 'broker' | 'group' };
-
-/** Refuses settings that cannot change while the cluster runs. */
-export function changeSettings(
+export function changeGroupSettings(
   broker: Broker,
-  data: ChangingSettings,
-  { validateOnly }: { readonly validateOnly: boolean },
+  data: AlterSettings,
+  validateOnly: boolean,
   done: (outcome: Outcome) => void,
 ): void {
-  const errorMessage = refusalOf(broker, data) ?? (data.kind === 'group' ? refuseGroupTimes(broker, data) : null);
-  if (errorMessage !== null || validateOnly) {
-    const refusal = data.kind === 'group' ? ErrorCode.INVALID_CONFIG : ErrorCode.INVALID_REQUEST;
-    done({ errorCode: errorMessage === null ? ErrorCode.NONE : refusal, errorMessage });
-    return;
-  }
-  storeSettings(broker, data, done);
+  const errorMessage = refusalOf(broker, data) ?? refuseGroupTimes(broker, data);
+  if (errorMessage !== null) done({ errorCode: ErrorCode.INVALID_CONFIG, errorMessage });
+  else if (validateOnly) done(SUCCESS);
+  else storeSettings(broker, data, done);
 }
 
 export function storeSettings(broker: Broker, data: AlterSettings, done: (outcome: Outcome) => void): void {
@@ -39,13 +33,8 @@ export function storeSettings(broker: Broker, data: AlterSettings, done: (outcom
   });
 }
 
-/** After a reassignment, Kafka's tools remove settings even if none were set, so a removal is always allowed. */
-function refusalOf(broker: Broker, { kind, changes }: ChangingSettings): string | null {
-  const changing = new Map<string, Range>(
-    kind === 'group'
-      ? Object.entries(groupRanges(broker))
-      : settingsWith('dynamic').map(({ name }) => [name, rangeOf(name)]),
-  );
+function refusalOf(broker: Broker, { kind, changes }: AlterSettings): string | null {
+  const changing = new Map<string, Range>(Object.entries(groupRanges(broker)));
   for (const { setting, value } of changes) {
     if (value === null) continue;
     const range = changing.get(setting);

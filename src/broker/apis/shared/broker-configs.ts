@@ -1,40 +1,52 @@
 /** The settings of a broker under Kafka's names: its options, and those that can change while it runs. */
-import { must } from '../../../assert.js';
-import { settingsKey } from '../../../metadata/model.js';
+import { canonicalText, elementsOf } from '../../../metadata/settings/setting-values.js';
 import type { Broker } from '../../broker.js';
 import { addressText, advertisedText, type Endpoint } from '../../endpoints.js';
 import type { BrokerSetting } from '../../host-messages.js';
-import { findSetting, isRepeated, SETTINGS, settingsWith, type LimitName } from '../../settings/catalog.js';
-import { defaultsForTopics, Source, synonymOf, TYPES, type DescribedSetting, type Synonym } from './topic-configs.js';
+import {
+  findBaseSetting,
+  findSetting,
+  isSecret,
+  ruleOf,
+  SETTINGS,
+  synonymsOfTopic,
+  type Setting,
+} from '../../settings/catalog.js';
+import { SettingsInForce, Source, type Synonym } from '../../settings/in-force.js';
+import { HEARTBEATS_PER_SESSION } from '../../shell.js';
+import { defaultReplicationFactor, runningBrokers } from './brokers.js';
+import { asInJava, TYPES, type DescribedSetting } from './topic-configs.js';
 
 interface DescribedBrokerSetting extends Omit<DescribedSetting, 'value'> {
   readonly value: string | null;
-  readonly synonyms: readonly Synonym[];
+  readonly synonyms: readonly (Omit<Synonym, 'value'> & { readonly value: string | null })[];
 }
+
+/** Kafka describes these only once they are set. */
+const UNLISTED =
+  /\.throttled\.rate$|^replica\.alter\.log\.dirs\.|\.offload\.enable$|^producer\.id\.expiration\.check\.|^unclean\.leader\.election\.interval\./;
+const LISTED = SETTINGS.filter(({ name, type, topic }) => (type ?? topic) !== undefined && !UNLISTED.test(name));
+/** The defaults of these are more than a small cluster can have. */
+const FOR_INTERNAL_TOPICS =
+  /^(offsets\.topic|transaction\.state\.log|share\.coordinator\.state\.topic)\.(replication\.factor|min\.isr)$/;
 
 /** `id`: '' = only what is set for all brokers. Null: there is no such broker. */
 export function settingsOfBroker(broker: Broker, id: string): DescribedBrokerSetting[] | null {
   const { image, options } = broker;
-  if (id !== '' && !image.brokers.has(Number(id))) return null;
-  const setFor = (owner: string, name: string): Synonym[] => {
-    const value = image.settings.get(settingsKey({ kind: 'broker', name: owner }))?.values[name];
-    return synonymOf(name, value, owner === '' ? Source.cluster : Source.broker);
-  };
-  const changed = settingsWith('dynamic')
-    .map(({ name }) => describe(name, [...(id === '' ? [] : setFor(id, name)), ...setFor('', name)]))
-    .filter(({ value }) => value !== null);
-  if (id === '') return changed;
-  const unchanged = settingsWith('dynamic').filter(({ name }) => !changed.some((each) => each.name === name));
-  return [
-    ...changed,
-    ...settingsWith('limit').map(({ name }) => describe(name, synonymsOfLimit(broker, name as LimitName))),
-    ...SETTINGS.filter(isRepeated).map(({ name }) => describe(name, synonymsOf(name, options.givenTexts?.[name]))),
-    ...Object.entries(optionsOf(broker, id)).map(([name, value]) =>
-      describe(name, synonymsOf(name, String(value) === findSetting(name)?.default ? undefined : value)),
-    ),
-    ...unchanged.map(({ name }) => describe(name, synonymsOf(name))).filter(({ value }) => value !== null),
-    ...defaultsForTopics(options),
-  ];
+  if (id === '') {
+    const ofCluster = (name: string): Synonym[] => synonymsOf(broker.settings, name, Source.cluster);
+    return broker.settings.names.flatMap((name) =>
+      ofCluster(name).length === 0 ? [] : describe(name, ofCluster(name), true),
+    );
+  }
+  if (!image.brokers.has(Number(id))) return null;
+  const used = Object.entries(optionsOf(broker, id))
+    .map(([name, value]) => [name, String(value)] as const)
+    .filter(([name, value]) => value !== findSetting(name)?.default || name in (options.givenTexts ?? {}));
+  const givenTexts = { ...options.givenTexts, ...Object.fromEntries(used) };
+  const settings = SettingsInForce.of({ ...options, givenTexts }, image, id);
+  const names = new Set([...LISTED.map(({ name }) => name), ...settings.names]);
+  return Array.from(names, (name) => describe(name, synonymsOf(settings, name)));
 }
 
 const SOURCE_NAMES: Readonly<Partial<Record<number, BrokerSetting['source']>>> = {
@@ -47,23 +59,32 @@ const SOURCE_NAMES: Readonly<Partial<Record<number, BrokerSetting['source']>>> =
 export function listSettings(broker: Broker, id: number): BrokerSetting[] | null {
   const settings = settingsOfBroker(broker, String(id))?.map(({ name: key, value, configSource }) => {
     const source = SOURCE_NAMES[configSource] ?? 'DEFAULT_CONFIG';
-    return { key, value, source, isIgnored: findSetting(key)?.effect === 'none' };
+    return { key, value, source, isIgnored: (findBaseSetting(key)?.effect ?? 'none') === 'none' };
   });
   return settings?.sort((one, other) => (one.key < other.key ? -1 : 1)) ?? null;
 }
 
-/** Every broker has the same options, except for its rack, its folder and its listeners. */
-function optionsOf({ image, options, endpoints }: Broker, id: string): Record<string, string | number | boolean> {
+/** What is in use, whatever was given. Every broker has the same, except for its rack, its folder and its listeners. */
+function optionsOf(broker: Broker, id: string): Record<string, string | number | boolean> {
+  const { image, options, endpoints } = broker;
   const rack = image.brokers.get(Number(id))?.rack ?? '';
   const list = (textOf: (endpoint: Endpoint) => string): string => (endpoints.get(Number(id)) ?? []).map(textOf).join();
+  const running = Math.max(1, runningBrokers(broker).length);
+  const capped = LISTED.filter(({ name }) => FOR_INTERNAL_TOPICS.test(name)).map(
+    ({ name }) => [name, Math.min(broker.settings.number(name), running)] as const,
+  );
   return {
+    ...Object.fromEntries(capped),
+    'process.roles': options.givenTexts?.['process.roles'] ?? 'broker',
+    'broker.session.timeout.ms': Math.round(options.heartbeatEveryMs * HEARTBEATS_PER_SESSION),
+    'broker.heartbeat.interval.ms': Math.round(options.heartbeatEveryMs),
     'node.id': Number(id),
     'broker.id': Number(id),
     ...(rack === '' ? {} : { 'broker.rack': rack }),
     'log.dirs': options.folder.replace(/\d+$/, id),
     'auto.create.topics.enable': options.autoCreateTopics,
     'num.partitions': options.defaultPartitions,
-    'default.replication.factor': options.defaultReplicationFactor,
+    'default.replication.factor': Math.max(1, defaultReplicationFactor(broker)),
     'group.initial.rebalance.delay.ms': options.initialRebalanceDelayMs,
     listeners: list(({ name, bound }) => `${name}://${addressText(bound)}`),
     'advertised.listeners': list((endpoint) => `${endpoint.name}://${advertisedText(endpoint)}`),
@@ -71,21 +92,34 @@ function optionsOf({ image, options, endpoints }: Broker, id: string): Record<st
   };
 }
 
-export function synonymsOfLimit({ options }: Broker, name: LimitName): Synonym[] {
-  return synonymsOf(name, options.config?.[name] ?? findSetting(name)?.own);
+/** As in Kafka, the list begins with the setting itself. `only`: the one source that counts. */
+function synonymsOf(settings: SettingsInForce, name: string, only?: number): Synonym[] {
+  const { name: base = name, topic } = findBaseSetting(name) ?? {};
+  const names = topic === undefined || base !== name ? [name, base] : synonymsOfTopic(topic).map((each) => each.name);
+  const all = settings.find([...new Set(names)]).filter(({ source }) => source === (only ?? source));
+  const first = all.findIndex((each) => each.name === name);
+  return first === -1 ? [] : all.slice(first);
 }
 
-/** The value that overrides Kafka's default, and then that default. */
-function synonymsOf(name: string, given?: string | number | boolean): Synonym[] {
-  const overridden = synonymOf(name, findSetting(name)?.default, Source.default);
-  return [...synonymOf(name, given?.toString(), Source.option), ...overridden];
+/** The first synonym is in force. `asWritten`: Kafka does not parse the settings for all brokers. */
+function describe(name: string, found: readonly Synonym[], asWritten = false): DescribedBrokerSetting {
+  const [setting, isSensitive] = [findBaseSetting(name), isSecret(name)];
+  const synonyms = isSensitive ? found.map((each) => ({ ...each, value: null })) : found;
+  const { value: text = null, source: configSource = Source.default } = synonyms[0] ?? {};
+  const value = text === null || setting === undefined || asWritten ? text : parsed(setting, text);
+  const readOnly = findSetting(name)?.changes === undefined;
+  return { name, value, configSource, configType: numberOfType(setting), readOnly, isSensitive, synonyms };
 }
 
-/** The first synonym is in force. */
-function describe(name: string, synonyms: readonly Synonym[]): DescribedBrokerSetting {
-  const setting = findSetting(name);
-  const configType = TYPES[must(setting?.type, 'the type of a setting')];
-  const { value = null, source: configSource = Source.default } = synonyms[0] ?? {};
-  const readOnly = setting?.effect !== 'dynamic';
-  return { name, value, configSource, configType, readOnly, isSensitive: false, synonyms };
+/** 0: unknown. */
+function numberOfType(setting: Setting | undefined): number {
+  const type = setting && (setting.type ?? ruleOf(setting)?.type);
+  return type === undefined ? 0 : TYPES[type];
+}
+
+function parsed(setting: Setting, text: string): string {
+  const rule = ruleOf(setting);
+  if (rule === undefined) return setting.type === 'list' ? elementsOf(text).join() : text.trim();
+  const value = canonicalText(rule, text);
+  return value === undefined ? text : asInJava(rule, value);
 }

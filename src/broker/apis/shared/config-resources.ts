@@ -7,13 +7,13 @@ import { isList } from '../../../metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
 import { refusesLikeKafka } from '../../findings.js';
 import type { Access } from '../../security/access.js';
-import { changeSettings } from './alter-settings.js';
+import { changeGroupSettings } from './alter-settings.js';
+import { changeBrokerSettings, isListOfBrokers } from './broker-changes.js';
 import type { Exchange, RequestContext } from './handler.js';
 import { mapConcurrently } from './map-concurrently.js';
 import { invalidRequest, outcomeOf, type Outcome } from './outcome.js';
 import { LISTED_TWICE, splitRepeated } from './repeated-entries.js';
 import { refuseChanges } from './setting-checks.js';
-import { TOPIC_NAMES } from './topic-configs.js';
 import { TOPIC_NAME } from './topics.js';
 
 type Altered = ResponseOf<typeof alterConfigs>['responses'][number];
@@ -51,13 +51,13 @@ export function alterResources(
     const refusal = repeated.has(alteration) ? LISTED_TWICE : refusalOf(exchange, alteration);
     if (refusal !== null) finish(refusal);
     else if (kind === undefined) alterTopic(exchange, alteration, validateOnly, finish);
+    else if (kind === 'broker') changeBrokerSettings(exchange, { name: resourceName, changes, validateOnly }, finish);
     else {
-      const settings = changes
-        .filter(({ key }) => kind !== 'broker' || !isOnlyForTopics(key))
-        .map(({ key, op, value }) => {
-          return { setting: key, value: op === 'delete' ? null : (value ?? null) };
-        });
-      changeSettings(broker, { kind, name: resourceName, changes: settings }, { validateOnly }, finish);
+      const settings = changes.map(({ key, op, value }) => ({
+        setting: key,
+        value: op === 'delete' ? null : (value ?? null),
+      }));
+      changeGroupSettings(broker, { kind, name: resourceName, changes: settings }, validateOnly, finish);
     }
   };
   mapConcurrently<Alteration, Altered>(wanted, alterOne, (responses) => respond({ responses }));
@@ -76,9 +76,9 @@ function refusalOf(context: RequestContext, alteration: Alteration): Outcome | n
   if (resourceType !== TOPIC_RESOURCE && kind === undefined) return invalidRequest(NO_SETTINGS);
   const other = refuseOtherBroker(context, alteration);
   if (other !== null) return other;
-  const notList = changes.find(
-    ({ key, op }) => (op === 'append' || op === 'subtract') && (kind !== undefined || !isListSetting(key)),
-  );
+  const takesElements = (key: string): boolean =>
+    kind === 'broker' ? isListOfBrokers(key) : kind === undefined && isListSetting(key);
+  const notList = changes.find(({ key, op }) => (op === 'append' || op === 'subtract') && !takesElements(key));
   if (notList !== undefined) {
     return {
       errorCode: ErrorCode.INVALID_CONFIG,
@@ -87,11 +87,6 @@ function refusalOf(context: RequestContext, alteration: Alteration): Outcome | n
   }
   if (kind !== 'broker' && resourceName === '') return invalidRequest('there are no settings for all topics or groups');
   return null;
-}
-
-/** Kafka takes such a name for a broker, and it has no effect. */
-function isOnlyForTopics(name: string): boolean {
-  return TOPIC_SETTINGS.has(name) && !TOPIC_NAMES.has(name);
 }
 
 function isListSetting(name: string): boolean {

@@ -4,8 +4,8 @@ import { settingsKey } from '../../../metadata/model.js';
 import type { AlterSettings } from '../../../metadata/settings/resource-settings.js';
 import type { Broker } from '../../broker.js';
 import { brokerSetting, type Range } from '../../settings/catalog.js';
-import { synonymsOfLimit } from './broker-configs.js';
-import { Source, TYPES, type DescribedSetting, type Synonym } from './topic-configs.js';
+import { Source, type Synonym } from '../../settings/in-force.js';
+import { TYPES, type DescribedSetting } from './topic-configs.js';
 
 export const SESSION_TIMEOUT = 'consumer.session.timeout.ms';
 export const HEARTBEAT_INTERVAL = 'consumer.heartbeat.interval.ms';
@@ -45,7 +45,7 @@ export function settingsOfGroup(broker: Broker, name: string): (DescribedSetting
   return GROUP_SETTINGS.map((setting) => {
     const value = changedValue(broker, name, setting);
     const own = value === undefined ? [] : [{ name: setting, value: String(Number(value)), source: Source.group }];
-    const synonyms = [...own, ...synonymsOfLimit(broker, `group.${setting}`)];
+    const synonyms = [...own, ...broker.settings.find([`group.${setting}`])];
     return {
       ...{ name: setting, value: String(groupTime(broker, name, setting)), configType: TYPES.int },
       ...{ configSource: must(synonyms[0], 'a default').source, readOnly: false, isSensitive: false, synonyms },

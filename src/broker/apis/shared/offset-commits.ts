@@ -5,9 +5,9 @@ import { NO_UUID } from '../../../kafka/protocol/fields.js';
 import type { offsetCommit } from '../../../kafka/protocol/schemas/groups.js';
 import type { CommittedOffset } from '../../../metadata/groups/offsets.js';
 import type { RefusedOffset } from '../../../metadata/groups/operations.js';
-import { MAX_OFFSET_METADATA_LENGTH } from '../../../metadata/limits.js';
 import { partitionId, type TopicInfo } from '../../../metadata/model.js';
 import type { Broker } from '../../broker.js';
+import { brokerSetting } from '../../settings/catalog.js';
 import { indexByPartition } from './partition-index.js';
 import { onceEach } from './repeated-entries.js';
 import { findTopic, type NamedTopic } from './topics.js';
@@ -35,7 +35,9 @@ export function readCommit(
   const offsets = topics.flatMap(({ partitions }, topicIndex) => {
     const info = known[topicIndex];
     if (info === undefined) return [];
-    const good = partitions.filter((partition) => exists(partition, info) && refuseOffset(partition) === undefined);
+    const good = partitions.filter(
+      (partition) => exists(partition, info) && refuseOffset(broker, partition) === undefined,
+    );
     return good.map(({ partitionIndex, committedOffset, committedMetadata, committedLeaderEpoch }) => ({
       topic: info.name,
       partition: partitionIndex,
@@ -50,7 +52,7 @@ export function readCommit(
       if (info === undefined && topicId !== NO_UUID) return ErrorCode.UNKNOWN_TOPIC_ID;
       const isGone = findRefused(info?.name ?? '', partition.partitionIndex) !== undefined;
       if (isGone || !exists(partition, info)) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-      return errorCode || (refuseOffset(partition) ?? ErrorCode.NONE);
+      return errorCode || (refuseOffset(broker, partition) ?? ErrorCode.NONE);
     };
     const results = topics.map(({ name, topicId, partitions }, topicIndex) => ({
       name,
@@ -76,8 +78,11 @@ function exists({ partitionIndex }: Committing, topic?: TopicInfo): boolean {
   return partitionIndex >= 0 && partitionIndex < (topic?.numPartitions ?? 0);
 }
 
-function refuseOffset({ committedOffset, committedMetadata }: Committing): ErrorNumber | undefined {
+function refuseOffset(
+  { options }: Broker,
+  { committedOffset, committedMetadata }: Committing,
+): ErrorNumber | undefined {
   if (!Number.isSafeInteger(committedOffset)) return ErrorCode.OFFSET_OUT_OF_RANGE;
-  const isTooLong = (committedMetadata ?? '').length > MAX_OFFSET_METADATA_LENGTH;
+  const isTooLong = (committedMetadata ?? '').length > Math.max(0, brokerSetting(options, 'offset.metadata.max.bytes'));
   return isTooLong ? ErrorCode.OFFSET_METADATA_TOO_LARGE : undefined;
 }

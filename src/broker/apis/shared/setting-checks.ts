@@ -11,7 +11,7 @@ import type { RequestContext } from './handler.js';
 import type { Outcome } from './outcome.js';
 import { onceEach } from './repeated-entries.js';
 
-const MIN_SEGMENT_BYTES = 1024 * 1024;
+export const MIN_SEGMENT_BYTES = 1024 * 1024;
 
 /** For a new topic. Null: the settings are valid. */
 export function refuseSettings(

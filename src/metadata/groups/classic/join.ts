@@ -8,13 +8,9 @@ import { malformed, rejected } from '../../answer.js';
 import type { Refusal } from '../../partitions/assignment.js';
 import type { ImageDraft } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
-import {
-  MAX_GROUP_MEMBERS,
-  MAX_REBALANCE_TIMEOUT_MS,
-  MAX_SESSION_TIMEOUT_MS,
-  MIN_SESSION_TIMEOUT_MS,
-} from '../../limits.js';
+import { MAX_GROUP_MEMBERS, MAX_REBALANCE_TIMEOUT_MS } from '../../limits.js';
 import type { OperationContext } from '../../operation-handler.js';
+import { maxSessionMs } from '../../settings/cluster-settings.js';
 import { readClaims, refuseInstance } from '../claims.js';
 import { supportsClassicProtocols, withClassicMember, type Joining } from '../consumer/classic-members.js';
 import { withoutConsumers } from '../consumer/consumer-groups.js';
@@ -26,6 +22,8 @@ import {
   readInstanceId,
   readMemberId,
   readName,
+  readSessionTimeout,
+  refuseFull,
   unknownMember,
 } from '../group-input.js';
 import { usesClassicProtocol, type GroupMember, type GroupProtocol } from '../group-member.js';
@@ -42,7 +40,7 @@ interface JoinRequest extends Omit<GroupMember, 'assignment' | 'ready'> {
 }
 
 export function joinGroup(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
-  const request = readJoin(input);
+  const request = readJoin(input, draft);
   const claims = readClaims(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const { groupId, protocolType } = request;
@@ -72,7 +70,7 @@ function formerLeaderOf({ rules }: ImageDraft, before: Group, after: Group): { f
 /** `reserve_member`. A group of the consumer protocol accepts every id, so it records none. */
 export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
   if (!input.has('protocols')) return openGroup(draft, input, timestamp);
-  const request = { ...readJoin(input), isNew: true };
+  const request = { ...readJoin(input, draft), isNew: true };
   if (input.problem !== undefined) return malformed(input.problem);
   const { groupId, memberId, sessionTimeoutMs } = request;
   const record = findGroup(draft, groupId);
@@ -149,12 +147,12 @@ function joinedMember(
   };
 }
 
-function readJoin(input: InputReader): JoinRequest {
+function readJoin(input: InputReader, draft: ImageDraft): JoinRequest {
   const knowsStatic = has(input.rules, 'staticMembers');
   const request = {
     groupId: readGroupId(input, { isJoined: true }),
     memberId: readMemberId(input),
-    sessionTimeoutMs: input.integer('sessionTimeoutMs', MIN_SESSION_TIMEOUT_MS, MAX_SESSION_TIMEOUT_MS),
+    sessionTimeoutMs: readSessionTimeout(input, maxSessionMs(draft)),
     rebalanceTimeoutMs: input.integer('rebalanceTimeoutMs', 1, MAX_REBALANCE_TIMEOUT_MS),
     protocolType: readName(input, 'protocolType', 1),
     protocols: readProtocols(input),
@@ -179,9 +177,8 @@ export function readProtocols(input: InputReader): GroupProtocol[] {
 
 function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known: GroupMember | undefined): Refusal {
   const { groupId, memberId, protocolType, protocols, isNew, instanceId } = request;
-  if (known === undefined && group.members.length >= MAX_GROUP_MEMBERS) {
-    return rejected('Overloaded', `group ${groupId} has ${MAX_GROUP_MEMBERS} members, which is the maximum`);
-  }
+  const full = known === undefined ? refuseFull(image, group) : undefined;
+  if (full !== undefined) return full;
   const isMixed = isConsumerGroup(group) && has(image.rules, 'mixedGroups');
   // As in Kafka, a member that was removed from a group of the consumer protocol may join again with its id.
   const mayBeNew = memberId === '' || isNew || (instanceId === undefined && (isMixed || isReserved(group, memberId)));

@@ -20,6 +20,7 @@ import type { JoinedGroup } from '../queries.js';
 import { sameProtocols, withoutMembers } from '../classic/rebalance.js';
 import { freeFor, hasArrived } from './reconciliation.js';
 import { findReadTopic } from '../../offsets-topic/state.js';
+import { mayMigrate } from '../../settings/cluster-settings.js';
 
 export interface Joining {
   /** The member as it was, or the one that it replaces. */
@@ -49,7 +50,7 @@ export function withClassicMember(
   const subscribed = withSubscription(image, group, change, timestamp);
   const circumstances = { owned: withIds(image, subscription.owned), rules: image.rules };
   const reconciled = withReconciled(subscribed, change, circumstances, timestamp).group;
-  if (!has(image.rules, 'kafkaProtocolChanges') || !replacesConsumer(joining) || !others.every(usesClassicProtocol))
+  if (!mayReturn(image) || !replacesConsumer(joining) || !others.every(usesClassicProtocol))
     return { value: reconciled };
   // It has replaced the last member of the consumer protocol. If the targets are out of date, it too must join again.
   const isCurrent =
@@ -57,6 +58,10 @@ export function withClassicMember(
   if (isCurrent) return { value: toClassicGroup(reconciled, reconciled.members, image.rules) };
   const classic = toClassicGroup(group, group.members.with(joined, known?.memberId), image.rules);
   return { value: withoutMembers(classic, [], timestamp) };
+}
+
+function mayReturn(image: ReadableImage): boolean {
+  return has(image.rules, 'kafkaProtocolChanges') && mayMigrate(image, 'downgrade');
 }
 
 function replacesConsumer({ before, instanceId }: Joining): boolean {

@@ -16,6 +16,7 @@ import { NO_PARTITIONS } from '../partition-sets.js';
 import { withoutMembers } from '../classic/rebalance.js';
 import { freeFor, hasArrived, reconciled } from './reconciliation.js';
 import { areSameTopics, hasSameSubscription, subscribedTopicsOf, topicIdsFor } from './subscriptions.js';
+import { mayMigrate } from '../../settings/cluster-settings.js';
 
 const ASSIGNORS = { uniform: assignUniform, range: assignRange } as const;
 export type AssignorName = keyof typeof ASSIGNORS;
@@ -89,7 +90,8 @@ export function withoutConsumers(
 ): Group {
   const members = group.members.without(removed);
   const isClassic = members.length > 0 && [...members].every(usesClassicProtocol);
-  if (isClassic) return withoutMembers(toClassicGroup(group, members, image.rules), [], timestamp);
+  if (isClassic && mayMigrate(image, 'downgrade'))
+    return withoutMembers(toClassicGroup(group, members, image.rules), [], timestamp);
   const next = { ...group, generation: nextEpoch(group), subscribed: subscribedTopicsOf(image, members) };
   if (!has(image.rules, 'kafkaReconciliation') || members.length === 0)
     return withTargets(next, members, image.rules, timestamp);

@@ -9,7 +9,7 @@ import { malformed, rejected } from '../../answer.js';
 import type { Refusal } from '../../partitions/assignment.js';
 import type { ImageDraft, ReadableImage } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
-import { MAX_GROUP_MEMBERS, MAX_REBALANCE_TIMEOUT_MS } from '../../limits.js';
+import { MAX_REBALANCE_TIMEOUT_MS } from '../../limits.js';
 import type { OperationContext } from '../../operation-handler.js';
 import type { Assignment } from '../assignors.js';
 import { refuseSecond, refuseUpgrade } from '../claims.js';
@@ -25,7 +25,7 @@ import {
 } from './consumer-groups.js';
 import { LEAVES, LEAVES_FOR_A_MOMENT, readConsumerHeartbeat, type HeartbeatRead } from './consumer-input.js';
 import { findGroup, putGroup } from '../group-image.js';
-import { groupNotFound, staleMemberEpoch, unknownMember } from '../group-input.js';
+import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.js';
 import { usesClassicProtocol, type ConsumerMember } from '../group-member.js';
 import { GroupRecord, isConsumerGroup, type Group } from '../group-record.js';
 import { toConsumerGroup, whyNotMovable } from '../migration.js';
@@ -33,6 +33,7 @@ import { NO_OFFSETS } from '../offsets.js';
 import type { ConsumerHeartbeatAnswer } from '../operations.js';
 import { areSameSets, isSubset, NO_PARTITIONS } from '../partition-sets.js';
 import { areSameNames } from './subscriptions.js';
+import { maxSessionMs, mayMigrate } from '../../settings/cluster-settings.js';
 
 /** Kafka's group.consumer.session.timeout.ms. */
 const DEFAULT_SESSION_TIMEOUT_MS = 45_000;
@@ -47,7 +48,7 @@ export function consumerGroupHeartbeat(
   input: InputReader,
   { timestamp }: OperationContext,
 ): OperationAnswer<ConsumerHeartbeatAnswer> {
-  const beat = readConsumerHeartbeat(input);
+  const beat = readConsumerHeartbeat(input, maxSessionMs(draft));
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, beat.groupId);
   const result = applyHeartbeat(draft, record?.group, beat, timestamp);
@@ -84,7 +85,7 @@ function applyHeartbeat(
   const refusal =
     refuseUpgrade(beat.claims, known) ??
     refuseTakenId(image, group, beat, before) ??
-    refuseBeat(group, beat, before) ??
+    refuseBeat(image, group, beat, before) ??
     askForPermitted(beat, before);
   if (refusal !== undefined) return refusal;
   const context = { image, group, beat, before, timestamp };
@@ -113,7 +114,9 @@ function groupToJoin(
 ): Group | undefined {
   if (known !== undefined && isConsumerGroup(known)) return known;
   if (known === undefined || known.state === 'Empty') return emptyConsumerGroup(groupId, timestamp);
-  return has(image.rules, 'mixedGroups') ? (toConsumerGroup(image, known) ?? known) : known;
+  return has(image.rules, 'mixedGroups') && mayMigrate(image, 'upgrade')
+    ? (toConsumerGroup(image, known) ?? known)
+    : known;
 }
 
 interface HeartbeatContext {
@@ -149,13 +152,11 @@ function findMember({ members }: Group, beat: HeartbeatRead, rules: number): Con
   return found !== undefined && isConsumer(found) ? found : undefined;
 }
 
-function refuseBeat(group: Group, beat: HeartbeatRead, member: Consumer | undefined): Refusal {
+function refuseBeat(image: ReadableImage, group: Group, beat: HeartbeatRead, member: Consumer | undefined): Refusal {
   const { groupId, memberId, memberEpoch, instanceId } = beat;
   if (memberEpoch === 0) {
-    if (member === undefined && group.members.length >= MAX_GROUP_MEMBERS) {
-      return rejected('Overloaded', `group ${groupId} has ${MAX_GROUP_MEMBERS} members, which is the maximum`);
-    }
-    if (member === undefined || member.instanceId !== instanceId || isReplaceable(member)) return undefined;
+    if (member === undefined) return refuseFull(image, group);
+    if (member.instanceId !== instanceId || isReplaceable(member)) return undefined;
     if (member.memberId === memberId) return refuseSecond(beat.claims, member);
     return rejected(
       'MemberExists',

@@ -2,19 +2,18 @@
 import { has } from '../../../rules.js';
 import type { InputReader } from '../../input-reader.js';
 import {
+  LONGEST_SESSION_MS,
   MAX_GENERATION,
   MAX_PARTITIONS_PER_TOPIC,
   MAX_PATTERN_LENGTH,
   MAX_REBALANCE_TIMEOUT_MS,
-  MAX_SESSION_TIMEOUT_MS,
-  MIN_SESSION_TIMEOUT_MS,
 } from '../../limits.js';
 import { isTopicId } from '../../topic-id.js';
 import type { Assignment } from '../assignors.js';
 import { readClaims } from '../claims.js';
 import type { Claims } from '../operations.js';
 import { ASSIGNOR_NAMES } from './consumer-groups.js';
-import { limitOf, readClient, readGroupId, readInstanceId, readName } from '../group-input.js';
+import { limitOf, readClient, readGroupId, readInstanceId, readName, readSessionTimeout } from '../group-input.js';
 import type { ConsumerMember, GroupMember } from '../group-member.js';
 import { isTopicPattern } from './topic-pattern.js';
 
@@ -40,7 +39,7 @@ export interface HeartbeatRead extends Pick<GroupMember, 'client'> {
   readonly owned: Assignment | null;
 }
 
-export function readConsumerHeartbeat(input: InputReader): HeartbeatRead {
+export function readConsumerHeartbeat(input: InputReader, maxSessionMs = LONGEST_SESSION_MS): HeartbeatRead {
   const ids = {
     groupId: readGroupId(input, { isJoined: true }),
     memberId: readName(input, 'memberId', 1),
@@ -51,9 +50,7 @@ export function readConsumerHeartbeat(input: InputReader): HeartbeatRead {
     input.complain('only a static member can leave for a moment');
   }
   const times = {
-    ...readWhere(input, 'sessionTimeoutMs', (name) =>
-      input.integer(name, MIN_SESSION_TIMEOUT_MS, MAX_SESSION_TIMEOUT_MS),
-    ),
+    ...readWhere(input, 'sessionTimeoutMs', () => readSessionTimeout(input, maxSessionMs)),
     ...readWhere(input, 'rebalanceTimeoutMs', (name) => input.integer(name, 1, MAX_REBALANCE_TIMEOUT_MS)),
   };
   const owned = input.has('owned') ? readPartitions(input, 'owned') : null;

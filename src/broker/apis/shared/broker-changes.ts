@@ -1,0 +1,115 @@
+/** Checks and stores what a client changes in the settings of one broker, or of all. */
+import { ErrorCode } from '../../../kafka/protocol/error-codes.js';
+import type { ConfigChange } from '../../../metadata/model.js';
+import { allowedValues, canonicalText, elementsOf } from '../../../metadata/settings/setting-values.js';
+import { refusesLikeKafka } from '../../findings.js';
+import { problemOfAddressLimits } from '../../settings/address-limits.js';
+import { findBaseSetting, findSetting, ruleOf } from '../../settings/catalog.js';
+import { SET_FOR_CLUSTER, SettingsInForce, storedSettings } from '../../settings/in-force.js';
+import { storeSettings } from './alter-settings.js';
+import type { RequestContext } from './handler.js';
+import { invalidRequest, SUCCESS, type Outcome } from './outcome.js';
+import { MIN_SEGMENT_BYTES } from './setting-checks.js';
+
+const OF_LISTENERS_FOR_ALL =
+  /^listener\.name\.[^.]*\.(max\.connections|max\.connection\.creation\.rate|num\.network\.threads)$/;
+const THREADS = /^(background\.threads|num\.(io\.threads|network\.threads|recovery\.threads\..*|replica\.fetchers))$/;
+
+interface Wanted {
+  /** The id of the broker. '': all. */
+  readonly name: string;
+  readonly changes: readonly ConfigChange[];
+  readonly validateOnly: boolean;
+}
+
+interface Change {
+  readonly setting: string;
+  readonly value: string | null;
+}
+
+export function isListOfBrokers(name: string): boolean {
+  const setting = findSetting(name);
+  return setting !== undefined && (setting.type ?? ruleOf(setting)?.type) === 'list';
+}
+
+export function changeBrokerSettings(context: RequestContext, wanted: Wanted, done: (outcome: Outcome) => void): void {
+  const { broker } = context;
+  const { name } = wanted;
+  const stored = storedSettings(broker.image, name);
+  const changes = wanted.changes.map((change) => ({ setting: change.key, value: valueAfter(change, stored) }));
+  const problem = /^\d*$/.test(name) ? problemOf(context, name, changes) : 'the name of a broker must be its id';
+  const refusal = problem === null ? refuseMinIsr(context, name, changes) : invalidRequest(problem);
+  if (refusal !== null || wanted.validateOnly) done(refusal ?? SUCCESS);
+  else storeSettings(broker, { kind: 'broker', name, changes }, done);
+}
+
+function valueAfter({ key, op, value = '' }: ConfigChange, stored: Readonly<Record<string, string>>): string | null {
+  if (op === 'set' || op === 'delete') return op === 'set' ? value : null;
+  const [before, given] = [elementsOf(stored[key] ?? findSetting(key)?.default ?? ''), elementsOf(value)];
+  return (
+    op === 'append' ? [...new Set([...before, ...given])] : before.filter((each) => !given.includes(each))
+  ).join();
+}
+
+/** After a reassignment, Kafka's tools remove settings even if none were set, so a removal is always allowed. */
+function problemOf(context: RequestContext, name: string, changes: readonly Change[]): string | null {
+  const { image, options } = context.broker;
+  const id = name || String(options.id);
+  const changed = (owner: string): Record<string, string> => {
+    const all = new Map(Object.entries(storedSettings(image, owner)));
+    for (const { setting, value } of owner === name ? changes : []) {
+      if (value === null) all.delete(setting);
+      else all.set(setting, value);
+    }
+    return Object.fromEntries(all);
+  };
+  const [before, after] = [
+    SettingsInForce.of(options, image, id),
+    new SettingsInForce(options, id, changed(id), changed('')),
+  ];
+  for (const { setting, value } of changes) {
+    if (value === null) continue;
+    const problem = problemOfValue(setting, value);
+    if (problem !== null) return `${setting} ${problem}`;
+    const reason =
+      name === '' && isForOneBroker(setting) ? 'can be set only for one broker' : reasonOfKafka(setting, before, after);
+    const describe = (): string => `set ${setting}; Apache Kafka responds with INVALID_REQUEST: it ${reason ?? ''}`;
+    if (reason !== null && refusesLikeKafka(context, `setting-${setting}`, describe)) return `${setting} ${reason}`;
+  }
+  const overrides = 'max.connections.per.ip.overrides';
+  const problem = problemOfAddressLimits(after.number('max.connections.per.ip'), after.text(overrides));
+  return problem && `${overrides} ${problem}`;
+}
+
+/** As in Kafka, an unknown name may have any value. */
+function problemOfValue(name: string, value: string): string | null {
+  const setting = findBaseSetting(name);
+  if (setting === undefined) return null;
+  if (setting.changes === undefined) return 'cannot be changed while the cluster runs; give it at the start';
+  const rule = ruleOf(setting);
+  if (rule !== undefined && canonicalText(rule, value) === undefined) return `must be ${allowedValues(rule)}`;
+  return name === 'log.retention.ms' && Number(value) === 0 ? 'must be -1 or at least 1' : null;
+}
+
+function isForOneBroker(name: string): boolean {
+  return name.startsWith('listener.name.') ? !OF_LISTENERS_FOR_ALL.test(name) : findSetting(name)?.changes === 'one';
+}
+
+/** For what would work here. */
+function reasonOfKafka(name: string, before: SettingsInForce, after: SettingsInForce): string | null {
+  const [old, value] = [before.number(name), after.number(name)];
+  if (name === 'log.segment.bytes' && value < MIN_SEGMENT_BYTES) return `must be at least ${MIN_SEGMENT_BYTES}`;
+  const isLeap = THREADS.test(name) && (value < Math.floor(old / 2) || value > old * 2);
+  return isLeap ? `can at most be halved or doubled, and is ${old}` : null;
+}
+
+/** Kafka 4 keeps one value for the whole cluster, on which its eligible leader replicas depend. */
+function refuseMinIsr(context: RequestContext, name: string, changes: readonly Change[]): Outcome | null {
+  if (!changes.some(({ setting, value }) => setting === SET_FOR_CLUSTER && (name !== '' || value === null)))
+    return null;
+  const errorMessage = `${SET_FOR_CLUSTER} can be set only for all brokers, and cannot be removed`;
+  const describe = (): string =>
+    `changed the settings of brokers; Apache Kafka responds with INVALID_CONFIG: ${errorMessage}`;
+  const isRefused = refusesLikeKafka(context, `setting-${SET_FOR_CLUSTER}`, describe);
+  return isRefused ? { errorCode: ErrorCode.INVALID_CONFIG, errorMessage } : null;
+}

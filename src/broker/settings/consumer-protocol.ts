@@ -1,0 +1,21 @@
+/** What the settings of a broker say about the consumer protocol (KIP-848). */
+import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer/consumer-groups.js';
+import { elementsOf } from '../../metadata/settings/setting-values.js';
+import type { SettingsInForce } from './in-force.js';
+
+const OWN_CLASS = /^org\.apache\.kafka\.coordinator\.group\.assignor\.(Uniform|Range)Assignor$/;
+
+export function hasConsumerProtocol(settings: SettingsInForce): boolean {
+  return /consumer/i.test(settings.text('group.coordinator.rebalance.protocols'));
+}
+
+/** `text`: `group.consumer.assignors`, in which Kafka's own assignors may have the names of their classes. */
+export function assignorsIn(text = ''): string[] {
+  return elementsOf(text).map((name) => OWN_CLASS.exec(name)?.[1]?.toLowerCase() ?? name);
+}
+
+/** For a member that names none. Null: the one that groups take anyway. */
+export function preferredAssignor(settings: SettingsInForce): string | null {
+  const [first = null] = assignorsIn(settings.text('group.consumer.assignors'));
+  return first === ASSIGNOR_NAMES[0] ? null : first;
+}

@@ -1,0 +1,125 @@
+/**
+ * The settings of one broker as Kafka ranks them: what a client has set for this broker, what it has set for all, what
+ * was given at the start, and Kafka's default.
+ */
+import { settingsKey } from '../../metadata/model.js';
+import { canonicalText } from '../../metadata/settings/setting-values.js';
+import type { ViewImage } from '../../metadata/watching/view-image.js';
+import { findSetting, ruleOf, SETTINGS, type GivenLimits } from './catalog.js';
+import type { GivenTopicDefaults } from './topic-defaults.js';
+
+/** Kafka's numbers for where a value comes from. */
+export const Source = { topic: 1, broker: 2, cluster: 3, option: 4, default: 5, group: 8 } as const;
+/** A new Kafka 4 cluster sets this one for all its brokers. */
+export const SET_FOR_CLUSTER = 'min.insync.replicas';
+
+export interface Synonym {
+  readonly name: string;
+  readonly value: string;
+  readonly source: number;
+}
+
+type Values = Readonly<Record<string, string>>;
+
+interface Given {
+  readonly config?: GivenLimits;
+  readonly topicDefaults?: GivenTopicDefaults;
+  readonly givenTexts?: Values;
+}
+
+const NONE: Values = {};
+const valuesOf = (entries: readonly (readonly [string, string | number | undefined])[]): Values =>
+  Object.fromEntries(entries.flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]])));
+const DEFAULTS = valuesOf(SETTINGS.map((each) => [each.name, each.default]));
+const OWN_DEFAULTS = valuesOf(SETTINGS.filter(({ effect }) => effect === 'limit').map(({ name, own }) => [name, own]));
+
+export function storedSettings({ settings }: ViewImage, name: string): Values {
+  return settings.get(settingsKey({ kind: 'broker', name }))?.values ?? NONE;
+}
+
+export class SettingsInForce {
+  /** What is set for all brokers. */
+  readonly ofCluster: Values;
+  /** These three have the names that topics use. The sources are only for what clients have set. */
+  readonly topicDefaults: GivenTopicDefaults;
+  readonly changedTopicDefaults: GivenTopicDefaults;
+  readonly topicSources: Readonly<Record<string, number>>;
+  readonly #given: Given;
+  readonly #id: string;
+  readonly #own: Values;
+  readonly #cluster: Values;
+  readonly #layers: readonly (readonly [source: number, Values])[];
+  #forCluster: SettingsInForce | undefined;
+
+  static of(given: Given, image: ViewImage, id: string): SettingsInForce {
+    return new SettingsInForce(given, id, storedSettings(image, id), storedSettings(image, ''));
+  }
+
+  constructor(given: Given, id: string, own: Values, cluster: Values) {
+    [this.#given, this.#id, this.#own, this.#cluster] = [given, id, own, cluster];
+    const started = { ...OWN_DEFAULTS, ...given.givenTexts, ...valuesOf(Object.entries(given.config ?? {})) };
+    this.ofCluster = { [SET_FOR_CLUSTER]: given.topicDefaults?.[SET_FOR_CLUSTER] ?? '1', ...cluster };
+    this.#layers = [
+      [Source.broker, own],
+      [Source.cluster, this.ofCluster],
+      [Source.option, started],
+      [Source.default, DEFAULTS],
+    ];
+    const ofBroker = forTopics(own);
+    this.changedTopicDefaults = forTopics(cluster);
+    this.topicDefaults = { ...given.topicDefaults, ...this.changedTopicDefaults, ...ofBroker };
+    this.topicSources = Object.fromEntries([
+      ...Object.keys(this.changedTopicDefaults).map((name) => [name, Source.cluster] as const),
+      ...Object.keys(ofBroker).map((name) => [name, Source.broker] as const),
+    ]);
+  }
+
+  /** Without what is set for this broker alone. */
+  get forCluster(): SettingsInForce {
+    return (this.#forCluster ??= new SettingsInForce(this.#given, this.#id, NONE, this.#cluster));
+  }
+
+  /** Of the settings that someone has set. */
+  get names(): string[] {
+    return [...new Set(this.#layers.slice(0, -1).flatMap(([, values]) => Object.keys(values)))];
+  }
+
+  isCurrent(image: ViewImage): boolean {
+    return storedSettings(image, this.#id) === this.#own && storedSettings(image, '') === this.#cluster;
+  }
+
+  /** All values of these names. The first one is in force. */
+  find(names: readonly string[]): Synonym[] {
+    return this.#layers.flatMap(([source, values]) =>
+      names.filter((name) => Object.hasOwn(values, name)).map((name) => ({ name, value: values[name] ?? '', source })),
+    );
+  }
+
+  isSet(name: string): boolean {
+    return this.find([name]).some(({ source }) => source !== Source.default);
+  }
+
+  text(name: string): string {
+    return this.#layers.find(([, values]) => Object.hasOwn(values, name))?.[1][name]?.trim() ?? '';
+  }
+
+  number(name: string): number {
+    return Number(this.text(name));
+  }
+
+  flag(name: string): boolean {
+    return this.text(name).toLowerCase() === 'true';
+  }
+}
+
+/** The metadata stores any text, so one that is invalid is left out. */
+function forTopics(values: Values): GivenTopicDefaults {
+  const defaults = Object.entries(values).flatMap(([name, text]) => {
+    const setting = findSetting(name);
+    const rule = setting?.changes && ruleOf(setting);
+    const value = rule && canonicalText(rule, text);
+    if (setting?.topic === undefined || value === undefined) return [];
+    return [[setting.topic, setting.topic === 'retention.ms' && Number(value) < 0 ? '-1' : value] as const];
+  });
+  return Object.fromEntries(defaults);
+}

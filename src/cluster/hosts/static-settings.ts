@@ -1,0 +1,27 @@
+/** Puts those settings of the brokers into the metadata on which it depends, in place of those of the last start. */
+import type { ResourceSettings } from '../../metadata/model.js';
+import { STATIC_SETTINGS } from '../../metadata/settings/resource-settings.js';
+import { createMetadataStore } from '../../store/routed-store.js';
+import { MAX_DELAY_MS } from '../../store/start-options.js';
+import type { ClusterHost } from './cluster-host.js';
+
+/** The start of the cluster has a deadline of its own. */
+const WAIT = { timeoutMs: MAX_DELAY_MS };
+
+/** Writes nothing unless they differ. Call it before a broker registers, since that can cause elections. */
+export async function storeStaticSettings({ options, router }: ClusterHost, isNew: boolean): Promise<void> {
+  const wanted = options.brokers.forMetadata;
+  if (options.stateMachine !== null || (isNew && Object.keys(wanted).length === 0)) return;
+  const store = createMetadataStore(router);
+  try {
+    // An empty change is answered with the stored settings.
+    const operation = { type: 'alter_settings', data: { ...STATIC_SETTINGS, changes: [] } } as const;
+    const { values } = (await store.query({ type: 'validate', operation }, WAIT)).value as ResourceSettings;
+    const changes = Object.keys({ ...values, ...wanted })
+      .filter((setting) => values[setting] !== wanted[setting])
+      .map((setting) => ({ setting, value: wanted[setting] ?? null }));
+    if (changes.length > 0) await store.propose({ ...operation, data: { ...STATIC_SETTINGS, changes } }, WAIT);
+  } finally {
+    await store.close();
+  }
+}

@@ -1,0 +1,32 @@
+/** Looks for expired transactional ids from time to time. */
+import type { Moment } from '../../consensus/state-machine/hosted-controller.js';
+import { has } from '../../rules.js';
+import type { Image } from '../image.js';
+import type { Operation } from '../model.js';
+import { checkIntervalMs, clusterSetting } from '../settings/cluster-settings.js';
+import { expiredIds } from '../transactions/expiry.js';
+import type { ControllerPart } from './controller-part.js';
+
+export class TransactionExpiry implements ControllerPart {
+  #checkedAt = 0;
+  #intervalMs = Number.POSITIVE_INFINITY;
+
+  lead({ now }: Moment): void {
+    this.#checkedAt = now;
+  }
+
+  operations(image: Image, { now, unixMs }: Moment): Operation[] {
+    this.#intervalMs = checkIntervalMs(
+      clusterSetting(image, 'transaction.remove.expired.transaction.cleanup.interval.ms'),
+      clusterSetting(image, 'transactional.id.expiration.ms'),
+    );
+    if (now < this.nextDueAt()) return [];
+    this.#checkedAt = now;
+    const isDue = has(image.rules, 'brokerSettings') && expiredIds(image, unixMs).length > 0;
+    return isDue ? [{ type: 'expire_transactional_ids', data: {} }] : [];
+  }
+
+  nextDueAt(): number {
+    return this.#checkedAt + this.#intervalMs;
+  }
+}

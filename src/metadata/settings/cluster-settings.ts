@@ -1,0 +1,94 @@
+/**
+ * The settings of Kafka's brokers on which operations and the controller depend. Every node must see the same values,
+ * so those that the brokers were started with are in the metadata too. What a client has set for all brokers counts first.
+ */
+import { has } from '../../rules.js';
+import type { ReadableImage } from '../image.js';
+import {
+  LONGEST_OFFSET_METADATA,
+  LONGEST_SESSION_MS,
+  MAX_GROUP_MEMBERS,
+  MAX_OFFSET_METADATA_LENGTH,
+  MAX_SESSION_TIMEOUT_MS,
+  OFFSETS_RETENTION_MS,
+  TRANSACTION_RETENTION_MS,
+} from '../limits.js';
+import { settingsKey } from '../model.js';
+import { findSettings, STATIC_SETTINGS } from './resource-settings.js';
+
+/** Kafka's defaults. */
+const DEFAULTS = {
+  'auto.leader.rebalance.enable': true,
+  'group.consumer.max.size': MAX_GROUP_MEMBERS,
+  'group.consumer.migration.policy': 'bidirectional',
+  'group.consumer.max.session.timeout.ms': 60_000,
+  'group.consumer.session.timeout.ms': 45_000,
+  'group.max.session.timeout.ms': MAX_SESSION_TIMEOUT_MS,
+  'group.max.size': MAX_GROUP_MEMBERS,
+  'leader.imbalance.check.interval.seconds': 300,
+  'offset.metadata.max.bytes': MAX_OFFSET_METADATA_LENGTH,
+  'offsets.retention.check.interval.ms': 600_000,
+  'offsets.retention.minutes': OFFSETS_RETENTION_MS / 60_000,
+  'transaction.remove.expired.transaction.cleanup.interval.ms': 3_600_000,
+  'transactional.id.expiration.ms': TRANSACTION_RETENTION_MS,
+  'unclean.leader.election.enable': false,
+  'unclean.leader.election.interval.ms': 300_000,
+};
+
+type Name = keyof typeof DEFAULTS;
+
+export const CLUSTER_SETTINGS = Object.keys(DEFAULTS) as readonly Name[];
+
+const KEYS = [settingsKey({ kind: 'broker', name: '' }), settingsKey(STATIC_SETTINGS)];
+/** Each check looks at everything that can expire. */
+const MIN_CHECK_INTERVAL_MS = 100;
+const CHECKS_PER_LIFETIME = 10;
+
+/** The metadata stores any text. One that makes no sense gives the default. */
+export function clusterSetting<Which extends Name>(image: ReadableImage, name: Which): (typeof DEFAULTS)[Which] {
+  const usual = DEFAULTS[name];
+  const [changed, given] = KEYS.map((key) => findSettings(image, key)?.values[name]);
+  const text = (changed ?? given)?.trim().toLowerCase();
+  if (text === undefined || !has(image.rules, 'brokerSettings')) return usual;
+  if (typeof usual === 'number') return Number(text) >= 1 ? (Number(text) as typeof usual) : usual;
+  return (typeof usual === 'boolean' ? text === 'true' : text) as typeof usual;
+}
+
+export function offsetsRetentionMs(image: ReadableImage): number {
+  return clusterSetting(image, 'offsets.retention.minutes') * 60_000;
+}
+
+/** Settings only raise these two limits. Brokers keep lower ones themselves. */
+export function maxSessionMs(image: ReadableImage): number {
+  const names = [
+    'group.max.session.timeout.ms',
+    'group.consumer.max.session.timeout.ms',
+    'group.consumer.session.timeout.ms',
+  ] as const;
+  return Math.min(
+    Math.max(MAX_SESSION_TIMEOUT_MS, ...names.map((name) => clusterSetting(image, name))),
+    LONGEST_SESSION_MS,
+  );
+}
+
+export function maxOffsetMetadataLength(image: ReadableImage): number {
+  const given = clusterSetting(image, 'offset.metadata.max.bytes');
+  return Math.min(Math.max(MAX_OFFSET_METADATA_LENGTH, given), LONGEST_OFFSET_METADATA);
+}
+
+export function maxMembers(image: ReadableImage, isConsumerGroup: boolean): number {
+  return Math.min(
+    clusterSetting(image, isConsumerGroup ? 'group.consumer.max.size' : 'group.max.size'),
+    MAX_GROUP_MEMBERS,
+  );
+}
+
+/** Whether a group with members may move to the consumer protocol, or back. */
+export function mayMigrate(image: ReadableImage, direction: 'upgrade' | 'downgrade'): boolean {
+  return ['bidirectional', direction].includes(clusterSetting(image, 'group.consumer.migration.policy'));
+}
+
+/** How often to look for what has expired. A short lifetime is checked sooner than Kafka would, so that tests need not wait. */
+export function checkIntervalMs(givenMs: number, lifetimeMs: number): number {
+  return Math.max(MIN_CHECK_INTERVAL_MS, Math.min(givenMs, lifetimeMs / CHECKS_PER_LIFETIME));
+}

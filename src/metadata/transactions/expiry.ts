@@ -1,0 +1,30 @@
+/** Forgets transactional ids that no producer has used for `transactional.id.expiration.ms`. */
+import type { OperationAnswer } from '../answer.js';
+import type { ImageDraft, ReadableImage } from '../image.js';
+import type { InputReader } from '../input-reader.js';
+import type { OperationContext } from '../operation-handler.js';
+import { clusterSetting } from '../settings/cluster-settings.js';
+import { eachTransaction } from './transaction-image.js';
+import { isEnding } from './transaction.js';
+
+export function expiredIds(image: ReadableImage, timestamp: number): string[] {
+  const lifetimeMs = clusterSetting(image, 'transactional.id.expiration.ms');
+  return Array.from(eachTransaction(image))
+    .filter((each) => each.state !== 'Ongoing' && !isEnding(each) && timestamp - each.modifiedAt > lifetimeMs)
+    .map(({ transactionalId }) => transactionalId);
+}
+
+/** Returns how many there were. */
+export function forgetExpiredIds(draft: ImageDraft, timestamp: number): number {
+  const expired = expiredIds(draft, timestamp);
+  for (const transactionalId of expired) draft.changedTransactions.set(transactionalId, null);
+  return expired.length;
+}
+
+export function expireTransactionalIds(
+  draft: ImageDraft,
+  _: InputReader,
+  { timestamp }: OperationContext,
+): OperationAnswer {
+  return { value: forgetExpiredIds(draft, timestamp) };
+}
