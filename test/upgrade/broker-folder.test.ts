@@ -1,4 +1,4 @@
-/** A data folder with three brokers that commit 6713551 wrote opens whole. `write-broker-folder.ts` shows its content. */
+/** The data folders with three brokers that released commits wrote open whole. `write-broker-folder.ts` shows their content. */
 import fs from 'node:fs';
 import { gunzipSync } from 'node:zlib';
 import { suite } from 'uvu';
@@ -10,11 +10,11 @@ import { withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import { ask } from '../support/kafka-client.js';
 import { repositoryRoot } from '../support/repository.js';
-import { restoreFiles, type FolderFixture } from './fixture.js';
+import { askRegistry, register } from '../support/registry.js';
+import { restoreFiles, SCHEMAS, type FolderFixture } from './fixture.js';
 
 const test = suite('a data folder with brokers');
 
-const FIXTURE = new URL('test/upgrade/brokers-6713551.json.gz', repositoryRoot);
 const NUMBERS = Array.from({ length: 20 }, (_, number) => number);
 const WAIT = { timeoutMs: 120_000 };
 
@@ -42,27 +42,40 @@ async function checkMessages(cluster: Cluster): Promise<void> {
   );
 }
 
-test('its messages, transactions and offsets are all there, and it takes more', () =>
-  withDataDir(async (dataDir) => {
-    restoreFiles(JSON.parse(gunzipSync(fs.readFileSync(FIXTURE)).toString()) as FolderFixture['files'], dataDir);
-    await withCluster('old folder', { nodes: 3, brokers: 3, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {
-      // The open transaction may have timed out. If not, its next producer aborts it.
-      const producer = { transactionalId: 'payer', transactionTimeoutMs: 60_000 };
-      await eventually(
-        async () => (await ask(cluster.bootstrapServers[0], initProducerId, producer)).errorCode === 0,
-        'a producer',
-      );
-      // Old offsets expire ten minutes after a start at the earliest, which is after the deadline of this test.
-      const offsetsOf = async (groupId: string): Promise<unknown> =>
-        (await cluster.store().groups.fetchOffsets(groupId)).map(
-          ({ partition, offset, metadata }) => `${partition} ${offset} ${metadata}`,
+async function checkSchemas(cluster: Cluster): Promise<void> {
+  await cluster.startSchemaRegistry();
+  for (const [index, [subject, schema, schemaType]] of SCHEMAS.slice(0, -1).entries())
+    assert.is(await register(cluster, subject, schema, { schemaType }), index + 1);
+  assert.equal(await askRegistry(cluster, 'GET /subjects'), ['orders-value', 'payments-value', 'prices-value']);
+  assert.equal(await askRegistry(cluster, 'GET /subjects/deleted/versions?deleted=true'), [1]);
+  assert.equal(await askRegistry(cluster, 'GET /config/orders-value'), { compatibilityLevel: 'FULL' });
+  assert.is(await register(cluster, 'new', '"int"'), SCHEMAS.length + 1);
+}
+
+for (const commit of ['6713551', 'a9abee24'])
+  test(`all that ${commit} wrote is there, and the folder takes more`, () =>
+    withDataDir(async (dataDir) => {
+      const fixture = new URL(`test/upgrade/brokers-${commit}.json.gz`, repositoryRoot);
+      restoreFiles(JSON.parse(gunzipSync(fs.readFileSync(fixture)).toString()) as FolderFixture['files'], dataDir);
+      await withCluster('old folder', { nodes: 3, brokers: 3, dataDir, proposalTimeoutMs: 60_000 }, async (cluster) => {
+        // The open transaction may have timed out. If not, its next producer aborts it.
+        const producer = { transactionalId: 'payer', transactionTimeoutMs: 60_000 };
+        await eventually(
+          async () => (await ask(cluster.bootstrapServers[0], initProducerId, producer)).errorCode === 0,
+          'a producer',
         );
-      assert.equal(await offsetsOf('readers'), ['0 4 note', '1 5 note']);
-      assert.equal(await offsetsOf('payers'), ['0 2 ']);
-      await checkMessages(cluster);
-      const [sent] = await cluster.topic('trimmed').send(['new'], WAIT);
-      assert.is(sent?.offset, 20);
-    });
-  }));
+        // Old offsets expire ten minutes after a start at the earliest, which is after the deadline of this test.
+        const offsetsOf = async (groupId: string): Promise<unknown> =>
+          (await cluster.store().groups.fetchOffsets(groupId)).map(
+            ({ partition, offset, metadata }) => `${partition} ${offset} ${metadata}`,
+          );
+        assert.equal(await offsetsOf('readers'), ['0 4 note', '1 5 note']);
+        assert.equal(await offsetsOf('payers'), ['0 2 ']);
+        await checkMessages(cluster);
+        if (commit !== '6713551') await checkSchemas(cluster);
+        const [sent] = await cluster.topic('trimmed').send(['new'], WAIT);
+        assert.is(sent?.offset, 20);
+      });
+    }));
 
 test.run();

@@ -80,3 +80,14 @@ export function restoreFiles(files: readonly KeptFile[], folder: string): void {
     fs.truncateSync(join(folder, path), length);
   }
 }
+
+const order = (...fields: object[]): string => JSON.stringify({ type: 'record', name: 'Order', fields });
+
+/** Subject, text and format of the schemas in a folder with brokers. They got the ids from 1 on. */
+export const SCHEMAS = [
+  ['orders-value', order({ name: 'id', type: 'long' }), 'AVRO'],
+  ['orders-value', order({ name: 'id', type: 'long' }, { name: 'note', type: 'string', default: '' }), 'AVRO'],
+  ['prices-value', 'syntax = "proto3"; message Price { int32 cents = 1; }', 'PROTOBUF'],
+  ['payments-value', '{ "type": "object", "properties": { "sum": { "type": "number" } } }', 'JSON'],
+  ['deleted', '"string"', 'AVRO'],
+] as const;

@@ -11,7 +11,8 @@ import kafkajs from 'kafkajs';
 import type { startCluster } from '../../src/index.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
-import { keepFiles } from './fixture.js';
+import { askRegistry, register } from '../support/registry.js';
+import { keepFiles, SCHEMAS } from './fixture.js';
 
 const [clone = '', file = ''] = process.argv.slice(2);
 const old = (await import(pathToFileURL(resolve(clone, 'dist/library/index.js')).href)) as {
@@ -20,6 +21,13 @@ const old = (await import(pathToFileURL(resolve(clone, 'dist/library/index.js'))
 
 await withDataDir(async (dataDir) => {
   const cluster = await old.startCluster({ nodes: 3, brokers: 3, dataDir, proposalTimeoutMs: 60_000 });
+  // Commit 6713551 has no registry.
+  if (Reflect.has(cluster, 'startSchemaRegistry')) {
+    await cluster.startSchemaRegistry();
+    for (const [subject, schema, schemaType] of SCHEMAS) await register(cluster, subject, schema, { schemaType });
+    await askRegistry(cluster, 'PUT /config/orders-value', { compatibility: 'FULL' });
+    await askRegistry(cluster, 'DELETE /subjects/deleted');
+  }
   const create = (name: string, config: object, partitions = 1): Promise<unknown> =>
     cluster.store().createTopic(name, { partitions, replicationFactor: 3, config });
   const small = { segmentBytes: 300, retentionMs: -1 };
