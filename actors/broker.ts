@@ -11,6 +11,7 @@ import { APIS } from '../src/broker/apis/handlers.js';
 import { findLogEnd } from '../src/broker/apis/list-offsets.js';
 import { listSettings } from '../src/broker/apis/shared/broker-configs.js';
 import { Broker } from '../src/broker/broker.js';
+import { cleanUp } from '../src/broker/clean-up.js';
 import type { ClientInfo } from '../src/broker/clients.js';
 import { ClientWatch } from '../src/broker/connection/client-watch.js';
 import { ConnectionLimits } from '../src/broker/connection/connection-limits.js';
@@ -49,6 +50,7 @@ import { ClusterError } from '../src/errors.js';
 import { readRequest, writeResponse } from '../src/kafka/protocol/frames.js';
 import type { ScramMechanism } from '../src/kafka/protocol/scram-proof.js';
 import { buffersToMove } from '../src/messages.js';
+import { agedSince } from '../src/metadata/ages.js';
 import { ThreadMeter } from '../src/metrics/thread-meter.js';
 import { createRandom } from '../src/random.js';
 import { createDeadlines } from '../src/runtime/deadlines.js';
@@ -180,6 +182,7 @@ class BrokerActor implements BrokerControl {
     const sources = {
       randomBytes: () => randomBytes(SALT_BYTES),
       unixMs: () => Date.now(),
+      agedSince: (unixMs: number) => agedSince(this.#broker.image, unixMs),
       findKeys: (...names: readonly [string, ScramMechanism]) => findScramKeys(this.#broker.image, ...names),
     };
     const users = sasl === null ? null : new SaslUsers(sasl, sources);
@@ -238,6 +241,11 @@ class BrokerActor implements BrokerControl {
 
   reach(index: number): Promise<void> {
     return new Promise((resolve) => this.#broker.awaitImage(this.#broker.reaching(index), resolve));
+  }
+
+  async cleanUp(index: number, topic: string | null): Promise<void> {
+    await this.reach(index);
+    await new Promise<void>((resolve) => this.#input(() => cleanUp(this.#broker, topic, resolve)));
   }
 
   async completeReset(index: number): Promise<void> {

@@ -36,6 +36,7 @@ import { TopicDefaults } from './settings/topic-defaults.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
 import { OffsetsTopic } from './offsets-topic.js';
+import { agesIn, agesKey } from '../metadata/ages.js';
 
 /** How often ISRs are checked, and idle followers learn how far the log is committed. */
 const TICK_MS = 500;
@@ -86,7 +87,7 @@ export class Broker {
   settings: SettingsInForce;
   #topicDefaults: TopicDefaults;
   readonly #producerExpiry = new ProducerExpiry();
-  readonly #cleaner: LogCleaner;
+  readonly cleaner: LogCleaner;
   readonly #unproven = new UnprovenLeaders(this);
   /** Partitions whose logs the disk has failed to open. */
   readonly #unopened = new Map<PartitionKey, PartitionState>();
@@ -122,7 +123,7 @@ export class Broker {
   constructor(options: BrokerOptions, disk: Disk, shell: BrokerShell) {
     this.options = options;
     this.logs = new LogFolder(options, disk, shell);
-    this.#cleaner = new LogCleaner(this.logs);
+    this.cleaner = new LogCleaner(this.logs);
     this.shell = shell;
     this.settings = SettingsInForce.of(options, this.#image, String(options.id));
     this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults);
@@ -148,6 +149,10 @@ export class Broker {
 
   replicaOf(topic: Readonly<TopicInfo>, partition: number): Replica | undefined {
     return this.#replicas.get(partitionKey(topicIdOf(topic), partition));
+  }
+
+  get replicas(): Iterable<Replica> {
+    return this.#replicas.values();
   }
 
   isUnopened(topic: Readonly<TopicInfo>, partition: number): boolean {
@@ -184,6 +189,7 @@ export class Broker {
       this.#learnTopics(before, 'new');
       if (hasNewSettings) this.#learnTopics(ViewImage.empty, 'new');
       this.coordinators.learn(before);
+      if (image.settings !== before.settings) this.#learnAges(before);
       if (image.brokers !== before.brokers && this.#takesOver(before)) this.transactionEnds.resumeAll();
       if (image.brokers !== before.brokers) for (const key of this.#unproven.keys) this.#move(key);
     }
@@ -194,6 +200,13 @@ export class Broker {
     this.settings = SettingsInForce.of(this.options, this.#image, String(this.options.id));
     this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults);
     this.shell.onSettings?.(this.#imageIndex);
+  }
+
+  #learnAges(before: ViewImage): void {
+    const { settings } = this.#image;
+    for (const { log, state } of this.#replicas.values()) log.ages = agesIn(settings.get(agesKey(state.key)));
+    // Open transactions have less time left.
+    if (settings.get(agesKey()) !== before.settings.get(agesKey())) this.transactionEnds.resumeAll();
   }
 
   /** A broker has ended, and this one has the lowest id of those that are left. */
@@ -419,11 +432,16 @@ export class Broker {
       const question = this.#brokerEpoch === 0 ? null : following.takeQuestion(this.#brokerEpoch);
       if (question !== null) this.shell.sendToBroker(id, question);
     }
-    return Math.min(this.deadlines.earliest, this.#nextTickAt, this.#cleaner.work(now));
+    return Math.min(this.deadlines.earliest, this.#nextTickAt, this.cleaner.work(now));
+  }
+
+  /** The next turn does what is otherwise done twice a second. */
+  checkSoon(): void {
+    this.#nextTickAt = 0;
   }
 
   close(): void {
-    this.#cleaner.close();
+    this.cleaner.close();
     this.logs.close();
     for (const { log } of this.#replicas.values()) log.close();
   }
@@ -445,7 +463,7 @@ export class Broker {
     this.logs.expire(this.#replicas.values());
     this.#producerExpiry.check(this.#replicas.values(), this.settings, this.shell.unixMs());
     if (this.settings.flag('log.cleaner.enable'))
-      this.#cleaner.choose(
+      this.cleaner.choose(
         this.#replicas.values(),
         this.shell.unixMs(),
         this.settings.number('producer.id.expiration.ms'),
@@ -552,6 +570,7 @@ export class Broker {
       return;
     }
     this.#unopened.delete(key);
+    opened.log.ages = agesIn(this.#image.settings.get(agesKey(key)));
     const options = { brokerId: this.options.id, moved, isNew: origin === 'new', ...opened };
     this.#begin(new Replica(options, state, this.shell.now()), origin === 'again');
   }

@@ -224,8 +224,8 @@ export interface DeliveredRange extends NamedPartition {
 }
 
 export interface LogEnd extends NamedPartition {
-  /** `start`: the oldest message that is kept. Default: the end of the committed messages. */
-  readonly side?: 'start';
+  /** `start`: the oldest message that is kept. `written`: the end of all. Default: the end of the committed messages. */
+  readonly side?: 'start' | 'written';
 }
 
 /** The latest requests of the consumers that are connected to one broker. Times are in Unix ms. */
@@ -254,6 +254,8 @@ export interface BrokerControl {
   completeReset(index: number): Promise<void>;
   /** Resolves once the broker knows the metadata up to this index. */
   reach(index: number): Promise<void>;
+  /** Then deletes and compacts what is old enough. With a topic, it compacts all of that one instead. */
+  cleanUp(index: number, topic: string | null): Promise<void>;
   /** Sentences for the status. */
   problems(): readonly string[];
   consumerActivity(): ConsumerActivity;

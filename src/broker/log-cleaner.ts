@@ -12,12 +12,23 @@ interface Cleaning {
   readonly replica: Replica;
   readonly unixMs: number;
   readonly steps: ReturnType<typeof cleanLog>;
+  /** Only if it was forced. */
+  readonly done?: () => void;
+}
+
+type Moment = Pick<CompactionOptions, 'unixMs' | 'producerExpiryMs'>;
+
+interface Forced extends Moment {
+  readonly replica: Replica;
+  readonly ignoresRatio: boolean;
+  readonly done: () => void;
 }
 
 export class LogCleaner {
   readonly #logs: Pick<LogFolder, 'attempt'>;
   /** When a compaction began that has failed. */
   readonly #failedAt = new WeakMap<Replica, number>();
+  readonly #forced: Forced[] = [];
   #current: Cleaning | null = null;
   #nextStepAt = 0;
 
@@ -27,30 +38,29 @@ export class LogCleaner {
 
   /** Does nothing while a log is being compacted. */
   choose(replicas: Iterable<Replica>, unixMs: number, producerExpiryMs?: number): void {
-    if (this.#current !== null) return;
+    if (this.#current !== null || this.#forced.length > 0) return;
     for (const replica of replicas) {
-      const { log, state, stableEnd, isWhole } = replica;
-      if (state.compaction === null || !isWhole) continue;
       if (unixMs < (this.#failedAt.get(replica) ?? -Infinity) + RETRY_AFTER_MS) continue;
-      const options: CompactionOptions = {
-        ...state.compaction,
-        unixMs,
-        producerExpiryMs,
-        stableEnd,
-        cleanedTo: log.compactedTo,
-      };
-      const end = compactionEnd(log.closedSegments, options);
-      if (end === null) continue;
-      this.#current = { replica, unixMs, steps: cleanLog(log, options, { end, segmentBytes: state.segmentBytes }) };
-      return;
+      this.#current = plan(replica, { unixMs, producerExpiryMs }, null);
+      if (this.#current !== null) return;
     }
+  }
+
+  /** Compacts this log next. If too little of it is new, that still removes the old tombstones of the rest. */
+  force(forced: Forced): void {
+    this.#forced.push(forced);
   }
 
   /** Does one step if it is due. Returns when the next one is. */
   work(now: number): number {
-    if (this.#current === null) return Infinity;
+    while (this.#current === null) {
+      const forced = this.#forced.shift();
+      if (forced === undefined) return Infinity;
+      this.#current = plan(forced.replica, forced, forced);
+      if (this.#current === null) forced.done();
+    }
     if (now < this.#nextStepAt) return this.#nextStepAt;
-    this.#nextStepAt = now + PAUSE_MS;
+    this.#nextStepAt = now + (this.#current.done === undefined ? PAUSE_MS : 0);
     this.#step(this.#current);
     return this.#nextStepAt;
   }
@@ -59,16 +69,33 @@ export class LogCleaner {
     const { replica, unixMs, steps } = cleaning;
     this.#current = null;
     this.#failedAt.set(replica, unixMs);
-    this.#logs.attempt(replica, () => {
+    const goesOn = this.#logs.attempt(replica, () => {
       const { done, value } = steps.next();
-      if (done !== true) this.#current = cleaning;
-      else if (typeof value === 'number') replica.log.compactedTo = value;
+      if (typeof value === 'number') replica.log.compactedTo = value;
       this.#failedAt.delete(replica);
+      return done !== true;
     });
+    if (goesOn === true) this.#current = cleaning;
+    else cleaning.done?.();
   }
 
   close(): void {
     this.#current?.steps.return(null);
     this.#current = null;
   }
+}
+
+/** Null: there is nothing to do. */
+function plan(replica: Replica, { unixMs, producerExpiryMs }: Moment, forced: Forced | null): Cleaning | null {
+  const { log, state, stableEnd, isWhole } = replica;
+  if (state.compaction === null || !isWhole || log.isClosed) return null;
+  const options: CompactionOptions = {
+    ...state.compaction,
+    ...(forced?.ignoresRatio === true && { minDirtyRatio: 0 }),
+    ...{ unixMs, producerExpiryMs, stableEnd, cleanedTo: log.compactedTo, agedMs: (offset) => log.agedMs(offset) },
+  };
+  const end = compactionEnd(log.closedSegments, options) ?? (forced === null ? 0 : log.compactedTo);
+  if (end === 0) return null;
+  const steps = cleanLog(log, options, { end, segmentBytes: state.segmentBytes });
+  return { replica, unixMs, steps, ...(forced && { done: forced.done }) };
 }

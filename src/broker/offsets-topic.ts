@@ -26,6 +26,7 @@ import { stateOf } from './log/partition-state.js';
 import { brokerSetting } from './settings/catalog.js';
 import type { Replica } from './replication/replica.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
+import { releaseOf } from '../kafka/protocol/releases.js';
 
 /** How often the leader asks for news while a Fetch waits. */
 const POLL_MS = 50;
@@ -186,13 +187,14 @@ export class OffsetsTopic {
 
   #write({ next, keys, state }: Written, partition: number, entries: readonly GroupEntry[]): void {
     const unixMs = this.#broker.shell.unixMs();
+    const isOld = releaseOf(this.#broker.options).isBefore('4.1');
     const append = (batch: Uint8Array, count: number): void => {
       placeBatch(batch, next[partition] ?? 0, 0);
       next[partition] = (next[partition] ?? 0) + count;
       this.#change(partition, (replica) => replica.log.append(batch, replica.state));
     };
     for (let from = 0; from < entries.length; from += RECORDS_PER_BATCH) {
-      const messages = entries.slice(from, from + RECORDS_PER_BATCH).map((entry) => encode(entry, unixMs));
+      const messages = entries.slice(from, from + RECORDS_PER_BATCH).map((entry) => encode(entry, unixMs, isOld));
       append(batchOf(messages, { timestamp: Math.min(...messages.map((each) => each.timestamp)) }), messages.length);
     }
     for (const entry of entries) {
@@ -244,8 +246,10 @@ function isSame(one: OffsetsTopicState, other: OffsetsTopicState): boolean {
   return one.resets === other.resets && one.ends.join() === other.ends.join();
 }
 
-function encode(entry: GroupEntry, unixMs: number): KeyedMessage & { readonly timestamp: number } {
-  const { number, version, flexibleSince, key, value } = RECORD_TYPES[entry.type];
+/** `isOld`: the release writes offsets without the id of their topic, in version 3. */
+function encode(entry: GroupEntry, unixMs: number, isOld: boolean): KeyedMessage & { readonly timestamp: number } {
+  const { number, version: newest, flexibleSince, key, value } = RECORD_TYPES[entry.type];
+  const version = isOld ? Math.min(newest, 3) : newest;
   const write = (prefix: number, fields: Fields, message: object, isFlexible: boolean): Uint8Array => {
     const to = new ByteWriter();
     to.int16(prefix);

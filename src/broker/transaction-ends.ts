@@ -11,6 +11,7 @@ import type { ViewImage } from '../metadata/watching/view-image.js';
 import type { Deadlines } from './deadlines.js';
 import type { PeerEnded, PeerEndTransaction } from './replication/peer-messages.js';
 import type { CallStore } from '../store/broker-calls.js';
+import { agedSince } from '../metadata/ages.js';
 
 /** Leaders change, and messages are lost. A log that has the outcome already only confirms it. */
 const REPEAT_EVERY_MS = 100;
@@ -131,7 +132,8 @@ export class TransactionEnds {
     const { transactionalId, number, timeoutMs, startedAt, state, ending } = transaction;
     if (ending !== undefined) this.finish(transactionalId, ending, () => undefined);
     if (state !== 'Ongoing') return;
-    const leftMs = startedAt + timeoutMs - this.#host.shell.unixMs();
+    const { image, shell } = this.#host;
+    const leftMs = startedAt + timeoutMs - shell.unixMs() - agedSince(image, startedAt);
     if (leftMs > 0) this.watch(transactionalId, leftMs);
     else {
       const abort = { type: 'abort_late_transaction', data: { transactionalId, number } };

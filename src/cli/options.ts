@@ -6,6 +6,7 @@
 import { isIP } from 'node:net';
 import { homedir } from 'node:os';
 import { InvalidArgumentError, Option } from 'commander';
+import { MAX_AGE_MS } from '../metadata/ages.js';
 
 export type OutputFormat = 'table' | 'json';
 
@@ -92,13 +93,23 @@ export function parseListenAddress(typed: string): ListenAddress {
   throw new InvalidArgumentError('It must be HOST:PORT, such as 127.0.0.1:7400 or [::1]:0.');
 }
 
-const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
+const UNIT_MS: Readonly<Record<string, number>> = { ms: 1, s: 1_000, m: 60_000, h: 3_600_000, d: 86_400_000 };
 export const MAX_TIMEOUT_MS = 2_147_483_647; // the longest delay of Node's timers
 
 /** "30" means seconds. Units: ms, s, m, h. */
 export function parseDuration(text: string): number {
-  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h)?$/.exec(text);
-  const durationMs = match ? Math.round(Number(match[1]) * (UNIT_MS[match[2] ?? 's'] ?? NaN)) : NaN;
+  const durationMs = millisecondsIn(text);
   if (durationMs >= 1 && durationMs <= MAX_TIMEOUT_MS) return durationMs;
   throw new InvalidArgumentError('It must be a time such as 30, 500ms, 30s or 2m.');
+}
+
+export function parseAge(text: string): number {
+  const ageMs = millisecondsIn(text);
+  if (ageMs >= 1 && ageMs <= MAX_AGE_MS) return ageMs;
+  throw new InvalidArgumentError('It must be a time such as 90s, 12h or 8d.');
+}
+
+function millisecondsIn(text: string): number {
+  const match = /^(\d+(?:\.\d+)?)(ms|s|m|h|d)?$/.exec(text);
+  return match ? Math.round(Number(match[1]) * (UNIT_MS[match[2] ?? 's'] ?? NaN)) : NaN;
 }

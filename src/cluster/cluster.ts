@@ -180,6 +180,11 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    */
   setBaseline(earlier?: Baseline): Promise<Baseline>;
   setBaseline(earlier: Baseline | null): Promise<Baseline | null>;
+  /**
+   * Makes what exists now older, and resolves after the clean-up: segments, tombstones, committed offsets, transactions
+   * and SASL logins. Sessions of groups go on, stored timestamps stay, and later messages are young.
+   */
+  age(ms: number, options?: Wait): Promise<void>;
   /** Adds a node as a learner, and resolves once it is promoted to a voter. */
   addNode(options?: Wait): Promise<NodeHandle>;
   removeNode(id: number, options?: Wait): Promise<void>;
@@ -297,6 +302,11 @@ export interface TopicHandle extends TopicHelpers {
    * `before` only those before this offset, as retention does. Rejects with `TopicNotFound`.
    */
   empty(options?: Wait & { partition?: number; before?: number }): Promise<void>;
+  /**
+   * Compacts all committed messages at once, also the newest, except those within `min.compaction.lag.ms`. Rejects with
+   * `TopicNotFound`, and with `InvalidArgument` unless `cleanup.policy` contains `compact`.
+   */
+  compact(options?: Wait): Promise<void>;
 }
 
 /** Faults apply to both directions. Clients still reach both brokers. */

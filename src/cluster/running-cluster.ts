@@ -45,6 +45,8 @@ import type { ClusterStatus } from './status.js';
 import { createTopic, withTrace } from './helpers/topic-handle.js';
 import type { GroupWait } from './helpers/topic-messages.js';
 import { waitForHealthy } from './wait-for-healthy.js';
+import { MAX_AGE_MS } from '../metadata/ages.js';
+import type { AgedCluster } from './helpers/ageing.js';
 
 export class RunningCluster implements Cluster {
   readonly #host: ClusterHost;
@@ -148,6 +150,19 @@ export class RunningCluster implements Cluster {
     });
   }
 
+  async age(ms: number, options?: Wait): Promise<void> {
+    if (!Number.isInteger(ms) || ms < 1 || ms > MAX_AGE_MS)
+      throw invalid(`age takes whole milliseconds from 1 to ${MAX_AGE_MS}`);
+    const aged = this.#aged(options, 'end of the clean-up after ageing');
+    this.#host.brokers.advisor.noteFault();
+    await this.#inTurn(async () => (await import('./helpers/ageing.js')).age(aged, ms));
+  }
+
+  #aged(options: Wait | undefined, what: string): AgedCluster {
+    const deadline = callerDeadline(options, this.#reached.timeoutMs, what);
+    return { store: this.store(), brokers: this.#host.brokers, deadline, until: (poll) => this.#until(poll, deadline) };
+  }
+
   #inTurn<Result>(work: () => Promise<Result>): Promise<Result> {
     this.#checkMetadata();
     const done = this.#lastTurn.then(work);
@@ -189,7 +204,13 @@ export class RunningCluster implements Cluster {
   }
 
   topic(name: string, ...more: unknown[]): TopicHandle {
-    return withTrace(createTopic(this.#reached, name, more), this.#reached, this.#host.brokers);
+    return {
+      ...withTrace(createTopic(this.#reached, name, more), this.#reached, this.#host.brokers),
+      compact: async (options) => {
+        const aged = this.#aged(options, `compaction of topic ${name}`);
+        await (await import('./helpers/ageing.js')).compact(aged, name, this.topicDefaults);
+      },
+    };
   }
 
   async countMessages(topics: readonly string[]): Promise<(number | null)[]> {

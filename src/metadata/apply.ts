@@ -45,6 +45,7 @@ import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
 import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
 import { has, NEWEST_RULES } from '../rules.js';
 import { reserveRecords } from './offsets-topic/state.js';
+import { ageMessages, ageMetadata } from './age-operations.js';
 
 const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   register_broker: registerBroker,
@@ -73,6 +74,8 @@ const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   alter_settings: sinceRule('resourceSettings', alterSettings),
   clear_settings: sinceRule('resourceSettings', clearSettings),
   reset_metadata: sinceRule('resetOperation', resetMetadata),
+  age_metadata: sinceRule('ageing', ageMetadata),
+  age_messages: sinceRule('ageing', ageMessages),
   reserve_records: sinceRule('offsetsTopic', reserveRecords),
   ...GROUP_HANDLERS,
   ...TRANSACTION_HANDLERS,

@@ -21,6 +21,7 @@ import type {
   TopicConfig,
 } from './model.js';
 import type { ReserveRecords } from './offsets-topic/state.js';
+import type { AgeMessages, AgeMetadata } from './age-operations.js';
 
 /**
  * Answer: the BrokerInfo. The new broker is alive, its times are the operation's timestamp, and its epoch is the
@@ -253,6 +254,8 @@ export interface OperationData extends GroupOperationData, TransactionOperationD
   alter_settings: AlterSettings;
   clear_settings: object;
   reset_metadata: ResetMetadata;
+  age_metadata: AgeMetadata;
+  age_messages: AgeMessages;
   reserve_records: ReserveRecords;
 }
 

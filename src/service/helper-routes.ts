@@ -32,6 +32,14 @@ function addClusterRoutes(app: App, { served: { cluster }, options: { aroundRese
       .empty({ ...context.var.body, ...waitOf(context) });
     return context.body(null, 204);
   });
+  app.post('/v1/age', async (context) => {
+    await ownCluster(cluster).age(context.var.body['ms'] as number, waitOf(context));
+    return context.body(null, 204);
+  });
+  app.post('/v1/topics/:name/compact', async (context) => {
+    await withBrokers(cluster).topic(context.req.param('name')).compact(waitOf(context));
+    return context.body(null, 204);
+  });
   app.get('/v1/findings', (context) => context.json(ownCluster(cluster).findings()));
   app.get('/v1/clients', async (context) => context.json(await ownCluster(cluster).clients()));
   app.get('/v1/acls', async (context) => context.json(await withBrokers(cluster).acls()));

@@ -322,6 +322,11 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     brokers: shape<{ brokerId: number }>({ brokerId: null }),
     baseline: null,
   }),
+  age_metadata: shape<OperationData['age_metadata']>({ ms: null }),
+  age_messages: shape<OperationData['age_messages']>({
+    ms: null,
+    topics: shape<OperationData['age_messages']['topics'][number]>({ topicId: null, ends: null }),
+  }),
   reserve_records: shape<OperationData['reserve_records']>({ counts: null }),
   init_producer: shape<OperationData['init_producer']>({
     transactionalId: null,

@@ -67,6 +67,7 @@ const REMOTE: Readonly<Record<string, string>> = {
   'group rebalance': 'billing',
   'transaction expire': 'billing-1',
   'topic empty': 'orders',
+  'topic compact': 'orders',
   'group list': '',
   'group describe': 'billing',
   'group delete': 'billing',
@@ -97,6 +98,7 @@ const REMOTE: Readonly<Record<string, string>> = {
   findings: '',
   reset: '',
   baseline: '',
+  age: '8d',
 };
 
 /** Arguments that name a folder or file that does not exist. */

@@ -100,6 +100,8 @@ function keyOfOperation({ type, data }: AnyOperation | OffsetOperation): string 
     case 'clear_settings':
     case 'reset_metadata':
     case 'reserve_records':
+    case 'age_metadata':
+    case 'age_messages':
     case 'init_producer':
     case 'add_to_transaction':
     case 'add_offsets_to_transaction':

@@ -89,6 +89,9 @@ test('every call of the launchers gets a response of the described form', async 
   }
   await Promise.all([producer.disconnect(), consumer.disconnect()]);
   await call('POST /v1/groups/:id=other/reset-offsets', { to: 'earliest', topics: ['a'] });
+  await call('POST /v1/age', { ms: 1 });
+  await cluster.store().updateTopic('a', { config: { extra: { 'cleanup.policy': 'compact' } } });
+  await call('POST /v1/topics/:name=a/compact');
   await call('POST /v1/coordinators', { group: 'g' });
   await call('POST /v1/leaders', { topic: 'a', partition: 0 });
   await call('POST /v1/elections', { kind: 'preferred' });

@@ -152,6 +152,8 @@ function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: 
 /** Null: another broker leads the partition, or this one does not know the end of the committed messages yet. */
 export function findLogEnd(broker: Broker, { topic, partition, side }: LogEnd): number | null {
   const led = findLed(broker, { name: topic, topicId: NO_UUID }, partition);
-  if (typeof led === 'number' || !led.leadership.knowsItsEnd) return null;
+  if (typeof led === 'number') return null;
+  if (side === 'written') return led.replica.log.endOffset;
+  if (!led.leadership.knowsItsEnd) return null;
   return side === 'start' ? led.replica.log.startOffset : led.replica.highWatermark;
 }

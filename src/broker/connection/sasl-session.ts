@@ -28,7 +28,9 @@ interface Begun {
 interface Login {
   readonly user: string;
   readonly mechanism: SaslMechanism;
-  /** Unix ms. Null: never. */
+  /** Unix ms. */
+  readonly at: number;
+  /** Null: never. */
   readonly expiresAt: number | null;
 }
 
@@ -73,14 +75,14 @@ export class SaslSession implements Authentication {
 
   takes(frame: Uint8Array): boolean {
     if (!this.isComplete) return true;
-    const expiresAt = this.#login?.expiresAt ?? null;
+    const { at = 0, expiresAt = null } = this.#login ?? {};
     if (expiresAt === null) return false;
     const now = this.#users.unixMs();
     if (new ByteReader(frame).int16() === saslHandshake.key && now - this.#renewedAt >= MIN_RENEWAL_PAUSE_MS) {
       this.#renewedAt = now;
       return true;
     }
-    if (now > expiresAt) throw new ClientRefused('the login of the client has expired', []);
+    if (now + this.#users.agedSince(at) > expiresAt) throw new ClientRefused('the login of the client has expired', []);
     return false;
   }
 
@@ -178,7 +180,7 @@ export class SaslSession implements Authentication {
       expiresAt ?? Infinity,
       this.#users.unixMs() + (this.#users.lifetimesMs[mechanism] ?? Infinity),
     );
-    this.#login = { user, mechanism, expiresAt: end === Infinity ? null : end };
+    this.#login = { user, mechanism, at: this.#users.unixMs(), expiresAt: end === Infinity ? null : end };
     this.#begun = null;
   }
 }

@@ -29,6 +29,8 @@ export interface CompactionOptions extends CompactionSettings {
   readonly unixMs: number;
   /** Default: `PRODUCER_EXPIRES_MS`. */
   readonly producerExpiryMs?: number | undefined;
+  /** See `PartitionLog.agedMs`. */
+  readonly agedMs?: (offset: number) => number;
   /** The end of the messages whose outcome is final. */
   readonly stableEnd: number;
   /** The end of what the last compaction has compared. No two messages before it have the same key. */
@@ -37,16 +39,16 @@ export interface CompactionOptions extends CompactionSettings {
 
 /** Returns the end of the segments that a compaction includes. Null: it is not due yet. */
 export function compactionEnd(closed: readonly Segment[], options: CompactionOptions): number | null {
-  const { unixMs, stableEnd, cleanedTo, minLagMs, maxLagMs, minDirtyRatio } = options;
+  const { unixMs, stableEnd, cleanedTo, minLagMs, maxLagMs, minDirtyRatio, agedMs = () => 0 } = options;
   let [cleanBytes, dirtyBytes, end, isLate] = [0, 0, cleanedTo, false];
   for (const segment of closed) {
     const isDirty = segment.endOffset > cleanedTo;
-    const isYoung = minLagMs > 0 && segment.maxTimestamp > unixMs - minLagMs;
+    const isYoung = minLagMs > 0 && segment.maxTimestamp - agedMs(segment.endOffset - 1) > unixMs - minLagMs;
     if (isDirty && (segment.endOffset > stableEnd || isYoung)) break;
     if (isDirty) {
       dirtyBytes += segment.bytes;
       end = segment.endOffset;
-      isLate ||= segment.firstTimestamp < unixMs - maxLagMs;
+      isLate ||= segment.firstTimestamp - agedMs(segment.baseOffset) < unixMs - maxLagMs;
     } else cleanBytes += segment.bytes;
   }
   if (dirtyBytes === 0) return null;
@@ -121,7 +123,7 @@ export class Compaction {
   #isKept({ key, offset, value }: StoredRecord, { deleteHorizonMs }: BatchHeader): boolean {
     if (offset >= this.#comparedTo) return true;
     if (key === null || offset < (this.#latest.get(nameOf(key)) ?? 0)) return false;
-    return value !== null || deleteHorizonMs === null || this.#options.unixMs < deleteHorizonMs;
+    return value !== null || deleteHorizonMs === null || this.#timeOf(offset) < deleteHorizonMs;
   }
 
   /** A marker stays as long as a message of its transaction, so that the transaction does not seem open. */
@@ -133,7 +135,7 @@ export class Compaction {
       return rewriteBatch(batch, batch.subarray(HEADER_BYTES), marker);
     }
     const isLast = !this.#log.transactions.hasEnded(producerId, readMarker(batch).number + 1);
-    if (this.#options.unixMs < deleteHorizonMs || (isLast && this.#isActive(header))) return batch;
+    if (this.#timeOf(baseOffset) < deleteHorizonMs || (isLast && this.#isActive(header))) return batch;
     this.removedMarkers.add(baseOffset);
     return null;
   }
@@ -146,6 +148,11 @@ export class Compaction {
 
   #isActive({ maxTimestamp }: BatchHeader): boolean {
     return this.#options.unixMs - maxTimestamp < (this.#options.producerExpiryMs ?? PRODUCER_EXPIRES_MS);
+  }
+
+  /** The present, for the message at this offset. */
+  #timeOf(offset: number): number {
+    return this.#options.unixMs + this.#log.agedMs(offset);
   }
 
   get #newHorizon(): number {

@@ -13,6 +13,7 @@ import { LogTransactions } from './log-transactions.js';
 import { Producers } from './producers.js';
 import { Rolling, type RollingSettings } from './rolling.js';
 import { isIntact, offsetName, Segment, type Extent } from './segment.js';
+import { agedMs, NO_AGES } from '../../metadata/ages.js';
 
 export interface EpochStart {
   readonly epoch: number;
@@ -57,6 +58,8 @@ const MARK = /^(\d{20})\.(start|compacted)$/;
 export class PartitionLog {
   readonly producers = new Producers();
   readonly transactions = new LogTransactions();
+  /** What `cluster.age()` has made older. The metadata keep it. */
+  ages = NO_AGES;
   readonly #disk: Disk;
   readonly #folder: string;
   readonly #segments: Segment[] = [];
@@ -70,6 +73,7 @@ export class PartitionLog {
   readonly #options: LogOptions;
   #damage: Damage | null = null;
   #isHalfChanged = false;
+  #isClosed = false;
   #rolling: Rolling | null = null;
   readonly #flushing = new Flushing(this, () => {
     for (const folder of [this.#folder, this.#folder.replace(/\/[^/]*$/, '')]) this.#disk.syncFolder(folder);
@@ -200,6 +204,24 @@ export class PartitionLog {
     rolling.count(header);
     this.#count(header, () => batch);
     this.#flushing.count(header.baseOffset, settings);
+  }
+
+  /** By how much the message at this offset counts as older than its timestamp. */
+  agedMs(offset: number): number {
+    return this.ages.length === 0 ? 0 : agedMs(this.ages, offset, this.epochAt(offset));
+  }
+
+  /** Whether ageing has made the newest segment so old that the next message would close it. */
+  hasAged(unixMs: number, { segmentMs }: RollingSettings): boolean {
+    const last = this.#segments.at(-1);
+    const aged = last === undefined ? 0 : this.agedMs(last.baseOffset);
+    return last !== undefined && aged > 0 && unixMs + aged - last.firstTimestamp > segmentMs;
+  }
+
+  /** Closes the newest segment, unless it is empty. */
+  roll(): void {
+    if ((this.#segments.at(-1)?.bytes ?? 0) === 0) return;
+    this.#segments.push(Segment.create(this.#disk, this.#folder, this.#endOffset));
   }
 
   /** See `Rolling.offer`. */
@@ -384,7 +406,12 @@ export class PartitionLog {
     copy.heldSinceMs = segments.at(-1)?.heldSinceMs ?? null;
   }
 
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
   close(): void {
+    this.#isClosed = true;
     this.#removals += 1;
     for (const segment of this.#segments) segment.close();
   }
@@ -431,7 +458,8 @@ export class PartitionLog {
     if (last === undefined) this.#disk.makeFolder(this.#folder);
     else {
       if (this.#rolling?.segment !== last) this.#rolling = new Rolling(last, settings);
-      if (this.#rolling.hasRoomFor(header, settings)) return this.#rolling;
+      const gapMs = this.agedMs(last.baseOffset) - this.agedMs(header.baseOffset);
+      if (this.#rolling.hasRoomFor(header, settings, gapMs)) return this.#rolling;
     }
     this.#rolling = new Rolling(Segment.create(this.#disk, this.#folder, this.#endOffset), settings);
     this.#segments.push(this.#rolling.segment);

@@ -28,8 +28,10 @@ export function expire(log: PartitionLog, retention: Retention, check: Retention
   let start = 0;
   for (let [index, excess] = [0, excessOf(log, retention)]; index < segments.length; index += 1) {
     const [segment, next] = [segments[index] as Segment, segments[index + 1]];
-    const isExcess = segment.bytes <= excess && (next !== undefined || mayDeleteNewest(segment, check));
-    const isDue = isExcess || hasExpired(segment, next, retention, check);
+    const agedMs = log.agedMs(segment.endOffset - 1);
+    const then = agedMs === 0 ? check : { ...check, unixMs: check.unixMs + agedMs };
+    const isExcess = segment.bytes <= excess && (next !== undefined || mayDeleteNewest(segment, then));
+    const isDue = isExcess || hasExpired(segment, next, retention, then);
     if (!isDue || segment.endOffset > check.highWatermark) break;
     excess -= segment.bytes;
     start = segment.endOffset;
@@ -75,7 +77,10 @@ function expireBatches(log: PartitionLog, retention: Retention, { unixMs, highWa
   const excess = excessOf(log, retention);
   let start = log.startOffset;
   for (const { maxTimestamp, position, bytes, lastOffset } of log.segments[0]?.batchesFrom(start) ?? []) {
-    const isOld = retention.retentionMs >= 0 && maxTimestamp >= 0 && unixMs - maxTimestamp > retention.retentionMs;
+    const isOld =
+      retention.retentionMs >= 0 &&
+      maxTimestamp >= 0 &&
+      unixMs + log.agedMs(lastOffset) - maxTimestamp > retention.retentionMs;
     if (lastOffset >= highWatermark || !(isOld || position + bytes <= excess)) break;
     start = lastOffset + 1;
   }

@@ -43,13 +43,14 @@ export class Rolling {
     this.#freeTimeEntries = Math.floor(index.bytes / TIME_ENTRY_BYTES) - 1;
   }
 
-  hasRoomFor({ bytes, maxTimestamp }: BatchHeader, settings: RollingSettings): boolean {
+  /** `gapMs`: by how much the segment was aged before the batch came. */
+  hasRoomFor({ bytes, maxTimestamp }: BatchHeader, settings: RollingSettings, gapMs = 0): boolean {
     const { segment } = this;
     if (segment.bytes === 0) return true;
     if (this.#isFull) return false;
     const { segmentBytes, segmentMs, segmentJitterMs = 0 } = settings;
     const ageMs = segment.firstTimestamp < 0 ? this.#ageMs : maxTimestamp - segment.firstTimestamp;
-    const isYoung = ageMs <= segmentMs - Math.floor(this.#jitter * Math.min(segmentJitterMs, segmentMs));
+    const isYoung = ageMs + gapMs <= segmentMs - Math.floor(this.#jitter * Math.min(segmentJitterMs, segmentMs));
     return isYoung && segment.bytes + bytes <= segmentBytes && this.#freeOffsetEntries > 0 && this.#freeTimeEntries > 0;
   }
 

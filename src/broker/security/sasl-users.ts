@@ -17,6 +17,8 @@ export interface SaslConfig {
 }
 
 export interface SaslSources {
+  /** By how much `cluster.age()` has made a login of this time older. */
+  readonly agedSince?: (unixMs: number) => number;
   /** Returns bytes that nobody can predict, for salts and nonces. */
   readonly randomBytes: () => Buffer;
   readonly unixMs: () => number;
@@ -29,12 +31,17 @@ export class SaslUsers {
   readonly lifetimesMs: NonNullable<SaslConfig['lifetimesMs']>;
   readonly randomBytes: SaslSources['randomBytes'];
   readonly unixMs: SaslSources['unixMs'];
+  readonly agedSince: NonNullable<SaslSources['agedSince']>;
   readonly #findKeys: SaslSources['findKeys'];
   readonly #passwords: ReadonlyMap<string, string>;
   /** Computed when a user first connects with a mechanism. */
   readonly #keys = new Map<string, ScramKeys>();
 
-  constructor({ mechanisms, passwords, lifetimesMs = {} }: SaslConfig, { randomBytes, unixMs, findKeys }: SaslSources) {
+  constructor(
+    { mechanisms, passwords, lifetimesMs = {} }: SaslConfig,
+    { randomBytes, unixMs, findKeys, agedSince = () => 0 }: SaslSources,
+  ) {
+    this.agedSince = agedSince;
     this.mechanisms = mechanisms;
     this.lifetimesMs = lifetimesMs;
     this.randomBytes = randomBytes;

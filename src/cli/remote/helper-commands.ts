@@ -1,4 +1,4 @@
-/** The commands for tests that concern the whole cluster: `reset`, `baseline`, `clients`, `findings`, `request` and `transaction`. */
+/** The commands for tests that concern the whole cluster: `reset`, `baseline`, `age`, `clients`, `findings`, `request` and `transaction`. */
 import type { Command } from 'commander';
 import type { ClientError, ClientInfo, ClientRequest, Finding } from '../../index.js';
 import { remark } from '../errors.js';
@@ -7,6 +7,7 @@ import { done, rowsOf, sections, type Answer } from './answer.js';
 import { disturbanceVerbs } from './disturb-commands.js';
 import { segment } from './remote.js';
 import { noun, readingVerb, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
+import { parseAge } from '../options.js';
 
 const EXAMPLES = [
   'request record                           begin a new record',
@@ -62,7 +63,18 @@ export function helperCommands(ask: AskRemote): Command[] {
   });
   const request = noun('request', 'record, refuse and delay the requests of Kafka clients', EXAMPLES);
   for (const command of [...recordVerbs(ask), ...disturbanceVerbs(ask)]) request.addCommand(command);
-  return [transactionCommands(ask), request, clientsCommand(ask), findings, reset, baseline];
+  return [transactionCommands(ask), request, clientsCommand(ask), findings, reset, baseline, ageCommand(ask)];
+}
+
+function ageCommand(ask: AskRemote): Command {
+  return verb('age', 'make messages, offsets, transactions and logins older, and clean up')
+    .argument('<time>', 'such as 90s, 12h or 8d', parseAge)
+    .action((ms: number, options: ParsedRemoteOptions) => {
+      ask(options, async (remote) => {
+        await remote.send('POST', '/age', { ms });
+        return done({ agedMs: ms }, `cluster aged by ${ms} ms`);
+      });
+    });
 }
 
 function recordVerbs(ask: AskRemote): Command[] {

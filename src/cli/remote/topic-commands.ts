@@ -83,7 +83,8 @@ export function topicCommands(ask: AskRemote): Command {
       });
     }),
   );
-  topic.addCommand(emptyVerb(ask));
+  topic.addCommand(cleaningVerb(ask, 'empty', 'emptied', 'delete all messages of a topic, and keep the topic'));
+  topic.addCommand(cleaningVerb(ask, 'compact', 'compacted', 'compact a topic at once'));
   topic.addCommand(alterVerb(ask));
   for (const command of messageVerbs(ask)) topic.addCommand(command);
   return topic;
@@ -126,16 +127,14 @@ function createVerb(ask: AskRemote): Command {
     });
 }
 
-function emptyVerb(ask: AskRemote): Command {
-  return verb('empty <name>', 'delete all messages of a topic, and keep the topic').action(
-    (name: string, options: ParsedRemoteOptions) => {
-      const path = `/topics/${segment(name)}/empty`;
-      ask(options, async (remote) => {
-        await remote.send('POST', path);
-        return done({ emptied: name }, `topic ${name} emptied`);
-      });
-    },
-  );
+function cleaningVerb(ask: AskRemote, action: string, outcome: string, description: string): Command {
+  return verb(`${action} <name>`, description).action((name: string, options: ParsedRemoteOptions) => {
+    const path = `/topics/${segment(name)}/${action}`;
+    ask(options, async (remote) => {
+      await remote.send('POST', path);
+      return done({ [outcome]: name }, `topic ${name} ${outcome}`);
+    });
+  });
 }
 
 function alterVerb(ask: AskRemote): Command {

@@ -63,7 +63,11 @@ async function readPage<Value>(
 }
 
 /** Adds what only brokers in this process can tell. */
-export function withTrace(topic: TopicHelpers, cluster: ReachedCluster, brokers: RunningBrokers): TopicHandle {
+export function withTrace(
+  topic: TopicHelpers,
+  cluster: ReachedCluster,
+  brokers: RunningBrokers,
+): Omit<TopicHandle, 'compact'> {
   return {
     ...topic,
     page: <Value>(options?: PageOptions) => readPage<Value>(cluster, topic.name, options, true),

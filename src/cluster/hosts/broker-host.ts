@@ -267,6 +267,12 @@ export class BrokerHost {
       .catch((error: unknown) => this.#rethrowIfServing(error));
   }
 
+  async cleanUp(index: number, topic: string | null): Promise<void> {
+    await this.#serving()
+      ?.call('cleanUp', [index, topic], MAX_DELAY_MS)
+      .catch((error: unknown) => this.#rethrowIfServing(error));
+  }
+
   /** A broker that was ended or paused during a call learns what it has missed when it comes back. */
   #rethrowIfServing(error: unknown): void {
     if (this.isServing) throw error;

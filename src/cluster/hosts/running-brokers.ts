@@ -8,6 +8,7 @@ import type {
   ChangedTopicDefaults,
   ConsumerActivity,
   CopiedMessage,
+  LogEnd,
   NamedPartition,
 } from '../../broker/host-messages.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
@@ -19,7 +20,7 @@ import type { ActorSystem } from '../../runtime/actor-system.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, MAX_DELAY_MS, textOption } from '../../store/start-options.js';
-import { callerDeadline, patiently, endsBy } from '../../store/waiting.js';
+import { callerDeadline, patiently, endsBy, type Deadline } from '../../store/waiting.js';
 import { Advisor } from '../helpers/advisor.js';
 import type { TopicDefaults } from '../helpers/effective-settings.js';
 import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
@@ -209,6 +210,11 @@ export class RunningBrokers {
     await Promise.all(this.#each((host) => host.reach(index)));
   }
 
+  /** Resolves once all that serve have cleaned their logs, with the metadata of this index. */
+  async cleanUp(index: number, topic: string | null, deadline: Deadline): Promise<void> {
+    await endsBy(Promise.all(this.#each((host) => host.cleanUp(index, topic))), deadline);
+  }
+
   /** Sorted by id. */
   async metrics(): Promise<BrokerMetrics[]> {
     const all = await Promise.all(this.#each((host) => host.metrics(ANSWER_TIMEOUT_MS)));
@@ -216,7 +222,7 @@ export class RunningBrokers {
   }
 
   /** The end of each partition's committed messages. Null if no broker in this process leads the partition. */
-  async endOffsets(partitions: readonly NamedPartition[]): Promise<(number | null)[]> {
+  async endOffsets(partitions: readonly LogEnd[]): Promise<(number | null)[]> {
     const all = await Promise.all(this.#each((host) => host.endOffsets(partitions, ANSWER_TIMEOUT_MS)));
     return partitions.map((_, index) => {
       // A broker that has not learned of the next leader yet may still report an older end.

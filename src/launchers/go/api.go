@@ -587,6 +587,12 @@ func (h *Cluster) SetBaseline() error {
 	return err
 }
 
+// Age makes messages, offsets, transactions and logins older, and cleans up.
+func (h *Cluster) Age(ms int64, options ...WaitOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/age", []any{}, members{"ms": ms}, options})
+	return err
+}
+
 // Findings lists what clients did that Apache Kafka would have refused.
 func (h *Cluster) Findings() ([]Finding, error) {
 	return call[[]Finding](h.client, request{"GET /v1/findings", []any{}, members{}, nil})
@@ -758,6 +764,12 @@ func (h Topic) Offsets(options ...OffsetsOptions) ([]PartitionOffsets, error) {
 // Empty deletes all messages of the topic.
 func (h Topic) Empty(options ...EmptyOptions) error {
 	_, err := call[any](h.client, request{"POST /v1/topics/{}/empty", []any{h.Name}, members{}, options})
+	return err
+}
+
+// Compact compacts the topic at once.
+func (h Topic) Compact(options ...WaitOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/topics/{}/compact", []any{h.Name}, members{}, options})
 	return err
 }
 

@@ -16,6 +16,7 @@ import { GroupRecord } from './group-record.js';
 import type { CommittedOffset } from './offsets.js';
 import { offsetsOfTopic, withoutOffsets } from './offsets.js';
 import { subscribedTopics } from './classic/server-assignment.js';
+import { ageAt } from '../ages.js';
 
 export function deleteGroup(draft: ImageDraft, input: InputReader): OperationAnswer {
   const groupId = readGroupId(input);
@@ -34,14 +35,15 @@ export function expireOffsets(draft: ImageDraft, input: InputReader, { timestamp
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   if (record === undefined) return groupNotFound(groupId);
+  return { value: expireGroup(draft, record, timestamp) };
+}
+
+/** Returns the number of offsets that have expired. */
+export function expireGroup(draft: ImageDraft, record: GroupRecord, timestamp: number): number {
   const { expired, groupEnds } = expiry(record, timestamp, draft);
-  if (groupEnds) {
-    removeGroup(draft, record);
-  } else {
-    if (expired.length === 0) return { value: 0 };
-    putGroup(draft, new GroupRecord(record.group, withoutOffsets(record.offsets, expired)));
-  }
-  return { value: expired.length };
+  if (groupEnds) removeGroup(draft, record);
+  else if (expired.length > 0) putGroup(draft, new GroupRecord(record.group, withoutOffsets(record.offsets, expired)));
+  return expired.length;
 }
 
 /** The result that `expire_offsets` would have at this time. */
@@ -58,7 +60,7 @@ export function expiry(
   let kept = 0;
   for (const shard of record.offsets) {
     for (const offset of shard.values()) {
-      if (timestamp - base(offset) >= retentionMs) expired.push(offset);
+      if (ageAt(image, base(offset), timestamp) >= retentionMs) expired.push(offset);
       else kept += 1;
     }
   }

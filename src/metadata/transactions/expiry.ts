@@ -6,11 +6,14 @@ import type { OperationContext } from '../operation-handler.js';
 import { clusterSetting } from '../settings/cluster-settings.js';
 import { eachTransaction } from './transaction-image.js';
 import { isEnding } from './transaction.js';
+import { ageAt } from '../ages.js';
 
 export function expiredIds(image: ReadableImage, timestamp: number): string[] {
   const lifetimeMs = clusterSetting(image, 'transactional.id.expiration.ms');
   return Array.from(eachTransaction(image))
-    .filter((each) => each.state !== 'Ongoing' && !isEnding(each) && timestamp - each.modifiedAt > lifetimeMs)
+    .filter(
+      (each) => each.state !== 'Ongoing' && !isEnding(each) && ageAt(image, each.modifiedAt, timestamp) > lifetimeMs,
+    )
     .map(({ transactionalId }) => transactionalId);
 }
 

@@ -16,7 +16,7 @@ import { endingOf } from './ending.js';
 import { expireTransactionalIds, forgetExpiredIds } from './expiry.js';
 import type { TransactionOperationData } from './operations.js';
 import { beginPending, commitNewest, idOf, withPending } from './pending-offsets.js';
-import { findTransaction, putTransaction } from './transaction-image.js';
+import { eachTransaction, findTransaction, putTransaction } from './transaction-image.js';
 import { readClaim, readPartitions, readTimeout, readTransactionalId } from './transaction-input.js';
 import {
   identityOf,
@@ -26,6 +26,7 @@ import {
   type Transaction,
   type TransactionState,
 } from './transaction.js';
+import { ageAt } from '../ages.js';
 
 export const TRANSACTION_HANDLERS: Readonly<Record<keyof TransactionOperationData, OperationHandler>> = {
   init_producer: sinceRule('transactions', initProducer),
@@ -227,9 +228,20 @@ function abortLateTransaction(draft: ImageDraft, input: InputReader, { timestamp
   const found = readNumbered(draft, input);
   if ('error' in found) return found;
   const { transaction } = found;
-  const isLate = transaction !== null && timestamp - transaction.startedAt >= transaction.timeoutMs;
-  if (isLate && transaction.state === 'Ongoing') putTransaction(draft, fenced(draft, transaction, timestamp));
+  if (transaction !== null && isLate(draft, transaction, timestamp))
+    putTransaction(draft, fenced(draft, transaction, timestamp));
   return { value: null };
+}
+
+/** Returns their transactional ids. */
+export function abortLateTransactions(draft: ImageDraft, timestamp: number): string[] {
+  const late = [...eachTransaction(draft)].filter((transaction) => isLate(draft, transaction, timestamp));
+  for (const transaction of late) putTransaction(draft, fenced(draft, transaction, timestamp));
+  return late.map(({ transactionalId }) => transactionalId).sort();
+}
+
+function isLate(draft: ImageDraft, { state, startedAt, timeoutMs }: Transaction, timestamp: number): boolean {
+  return state === 'Ongoing' && ageAt(draft, startedAt, timestamp) >= timeoutMs;
 }
 
 function completeTransaction(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {

@@ -120,6 +120,13 @@ const ofCluster: Record<string, Operation> = {
     does: 'makes the present topics, schemas, users and ACLs the state to which resets return',
     calls: ['setBaseline'],
   },
+  'POST /v1/age': {
+    does: 'makes messages, offsets, transactions and logins older, and cleans up',
+    body: { ms: told(long, 'By how many milliseconds.') },
+    needs: ['ms'],
+    waits: true,
+    calls: ['age'],
+  },
   'POST /v1/loans': {
     does: 'lends a cluster of conclave run or drill to a launcher, until the connection closes',
     body: { brokers: whole, strict: flag, schemaRegistry: flag, topics: listOf(text), settings: mapOf(text) },
@@ -253,6 +260,7 @@ const ofMessages: Record<string, Operation> = {
     waits: true,
     calls: ['topic.empty'],
   },
+  'POST /v1/topics/:name/compact': { does: 'compacts the topic at once', waits: true, calls: ['topic.compact'] },
 };
 
 const ofGroups: Record<string, Operation> = {

@@ -117,7 +117,13 @@ const registration = (random: Random) => ({ brokerId: broker(random), brokerEpoc
  * Without the operations that change settings, the one that only a recovery writes, and those of transactions, which
  * the simulated brokers propose.
  */
-type SettingsOperation = 'alter_settings' | 'clear_settings' | 'reset_metadata' | 'reserve_records';
+type SettingsOperation =
+  | 'alter_settings'
+  | 'clear_settings'
+  | 'reset_metadata'
+  | 'reserve_records'
+  | 'age_metadata'
+  | 'age_messages';
 type Drawn = Exclude<OperationType, SettingsOperation | 'begin_after_recovery' | keyof TransactionOperationData>;
 
 const DATA: { readonly [Type in Drawn]: (random: Random) => OperationData[Type] } = {

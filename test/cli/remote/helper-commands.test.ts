@@ -39,6 +39,16 @@ test('offsets are reset, a group is waited for, and a reset empties the cluster'
   assert.equal(await cluster.store().listTopics(), []);
 });
 
+test('age takes days, and topic compact keeps the last message of a key', async () => {
+  const config = { extra: { 'cleanup.policy': 'compact,delete' } };
+  await cluster.store().createTopic('prices', { partitions: 1, replicationFactor: 1, config });
+  await cluster.topic('prices').send(['1', '2'].map((value) => ({ key: 'tea', value })));
+  const values = async (): Promise<unknown> => (await cluster.topic('prices').messages()).map(({ value }) => value);
+  assert.equal([await conclave('topic compact prices'), await values()], [{ compacted: 'prices' }, ['2']]);
+  assert.equal([await conclave('age 8d'), await values()], [{ agedMs: 691_200_000 }, []]);
+  assert.is(await exitCodeOf('age soon'), 2);
+});
+
 test('after baseline, a reset keeps the topics of that moment', async () => {
   await cluster.topic('kept').send('a');
   assert.equal(await conclave('baseline'), { baseline: true });

@@ -1,4 +1,7 @@
-/** `__consumer_offsets`: what readers find there, through resets, kills and restarts. */
+/**
+ * `__consumer_offsets`: what readers find there.
+ * @long It restarts brokers and a cluster.
+ */
 import kafkajs from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

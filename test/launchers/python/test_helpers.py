@@ -40,6 +40,13 @@ def test_bytes_and_long_numbers_arrive_whole(kafka_cluster):
     assert [message.offset for message in topic.messages(key=b"\xfe\x00")] == [0]
 
 
+def test_a_month_of_ageing_deletes_messages(kafka_cluster):
+    topic = kafka_cluster.topic("a")
+    topic.send(["old"])
+    kafka_cluster.age(30 * 24 * 3_600_000)
+    assert topic.messages() == []
+
+
 def test_long_lists_arrive_whole(kafka_cluster):
     values = [f"{number:4}" * 800 for number in range(2_500)]
     written = kafka_cluster.topic("a").send(iter(values))

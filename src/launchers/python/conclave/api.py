@@ -521,6 +521,10 @@ class ClusterCalls:
         """Makes the present topics, schemas, users and ACLs the state to which resets return."""
         self._client.call("POST /v1/baseline", [], {})
 
+    def age(self, ms: int, **options: Unpack[WaitOptions]) -> None:
+        """Makes messages, offsets, transactions and logins older, and cleans up."""
+        self._client.call("POST /v1/age", [], {"ms": ms, **options})
+
     def findings(self) -> list[Finding]:
         """Lists what clients did that Apache Kafka would have refused."""
         return load(list[Finding], self._client.call("GET /v1/findings", [], {}))
@@ -653,6 +657,10 @@ class TopicCalls:
     def empty(self, **options: Unpack[EmptyOptions]) -> None:
         """Deletes all messages of the topic."""
         self._client.call("POST /v1/topics/{}/empty", [self.name], {**options})
+
+    def compact(self, **options: Unpack[WaitOptions]) -> None:
+        """Compacts the topic at once."""
+        self._client.call("POST /v1/topics/{}/compact", [self.name], {**options})
 
 
 class Broker:

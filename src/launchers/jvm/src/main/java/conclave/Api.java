@@ -401,6 +401,16 @@ public final class Api {
       client.call("POST /v1/baseline", List.of(), Map.of());
     }
 
+    /** Makes messages, offsets, transactions and logins older, and cleans up. */
+    public void age(long ms) {
+      age(ms, options -> {});
+    }
+
+    /** Makes messages, offsets, transactions and logins older, and cleans up. */
+    public void age(long ms, Consumer<WaitOptions> options) {
+      client.call("POST /v1/age", List.of(), Options.of(new WaitOptions(), options, Map.of("ms", ms)));
+    }
+
     /** Lists what clients did that Apache Kafka would have refused. */
     public List<Finding> findings() {
       return Json.loadAll(Finding.class, client.call("GET /v1/findings", List.of(), Map.of()));
@@ -673,6 +683,16 @@ public final class Api {
     /** Deletes all messages of the topic. */
     public void empty(Consumer<EmptyOptions> options) {
       client.call("POST /v1/topics/{}/empty", List.of(name), Options.of(new EmptyOptions(), options, Map.of()));
+    }
+
+    /** Compacts the topic at once. */
+    public void compact() {
+      compact(options -> {});
+    }
+
+    /** Compacts the topic at once. */
+    public void compact(Consumer<WaitOptions> options) {
+      client.call("POST /v1/topics/{}/compact", List.of(name), Options.of(new WaitOptions(), options, Map.of()));
     }
   }
 

@@ -1,0 +1,72 @@
+/** `cluster.age()` and `topic.compact()`. Loaded by the first call. */
+import { ClusterError, invalid } from '../../errors.js';
+import type { AgedMetadata, AgeMessages } from '../../metadata/age-operations.js';
+import { topicIdOf } from '../../metadata/topic-id.js';
+import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
+import { isEnding } from '../../metadata/transactions/transaction.js';
+import { Date } from '../../real-time.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
+import type { Deadline } from '../../store/waiting.js';
+import type { RunningBrokers } from '../hosts/running-brokers.js';
+import { effectiveSettingsOf, type TopicDefaults } from './effective-settings.js';
+import { topicNotFound } from './topic-calls.js';
+
+export interface AgedCluster {
+  readonly store: MetadataStore;
+  readonly brokers: RunningBrokers;
+  readonly deadline: Deadline;
+  readonly until: <Result>(poll: () => Result | null | Promise<Result | null>) => Promise<Result>;
+}
+
+export async function age(cluster: AgedCluster, ms: number): Promise<void> {
+  const { store, brokers, deadline, until } = cluster;
+  const { value } = await store.propose({ type: 'age_metadata', data: { ms } });
+  const { before, transactionalIds } = value as AgedMetadata;
+  for (const transactionalId of brokers.servingIds.length === 0 ? [] : transactionalIds) {
+    await until(async () => {
+      const { value: found } = await store.query({ type: 'get_transaction', transactionalId });
+      return found === undefined || !isEnding(found as DescribedTransaction) || null;
+    });
+  }
+  const topics = await until(() => endsOf(cluster));
+  const { index } = await store.propose({ type: 'age_messages', data: { ms, topics } });
+  await brokers.cleanUp(index, null, deadline);
+  // What happens within the same millisecond would be older too.
+  await until(() => Date.now() >= before || null);
+}
+
+/** Null: a leader has not answered. */
+async function endsOf({ store, brokers }: AgedCluster): Promise<AgeMessages['topics'] | null> {
+  const { topics, partitions } = await store.metadata();
+  const stored = Object.values(partitions).filter(({ replicas }) => replicas.some((id) => brokers.ids.includes(id)));
+  const ends = await brokers.endOffsets(stored.map(({ topic, partition }) => ({ topic, partition, side: 'written' })));
+  const byTopic = new Map(
+    Object.values(topics).map((info) => [
+      info.name,
+      { topicId: topicIdOf(info), ends: Array<number>(info.numPartitions).fill(0) },
+    ]),
+  );
+  for (const [index, { topic, partition, leader }] of stored.entries()) {
+    const end = ends[index] ?? (brokers.ids.includes(leader) ? null : -1);
+    if (end === null) return null;
+    const known = byTopic.get(topic);
+    if (known !== undefined) known.ends[partition] = end;
+  }
+  return [...byTopic.values()].filter((topic) => topic.ends.some((end) => end !== 0));
+}
+
+export async function compact(
+  { store, brokers, deadline }: AgedCluster,
+  name: string,
+  defaults: TopicDefaults,
+): Promise<void> {
+  const { index, value } = await store.query({ type: 'get_topic', name });
+  const info = value as Awaited<ReturnType<MetadataStore['getTopic']>>;
+  if (info === undefined) throw topicNotFound(name);
+  const policy = effectiveSettingsOf(info.config, defaults).find(({ key }) => key === 'cleanup.policy')?.value;
+  if (policy?.includes('compact') !== true)
+    throw invalid(`topic ${name} is not compacted; give it cleanup.policy=compact`);
+  if (brokers.servingIds.length === 0)
+    throw new ClusterError('BrokerNotFound', 'no broker is running; restart or resume one');
+  await brokers.cleanUp(index, name, deadline);
+}

@@ -1,0 +1,67 @@
+/**
+ * What `cluster.age()` has made older. No stored time changes. Each call leaves a mark instead, and what lies before
+ * the mark counts as older: offsets, transactions and logins by their time, and messages by their place in the log.
+ */
+import { settingsKey, type ResourceSettings } from './model.js';
+import type { Image, ReadableImage } from './image.js';
+import { findSettings } from './settings/resource-settings.js';
+
+/** A thousand years. */
+export const MAX_AGE_MS = 31_557_600_000_000;
+/** Beyond them, the second oldest call no longer counts for what came after the oldest. */
+const MAX_MARKS = 500;
+
+export interface AgeMark {
+  /** A time in Unix ms, or an offset. */
+  readonly before: number;
+  readonly ms: number;
+  /** `before` is a leader epoch, since the partition had no leader that could name its end. */
+  readonly isEpoch?: true;
+}
+
+/** The oldest first. */
+export type Ages = readonly AgeMark[];
+
+export const NO_AGES: Ages = [];
+
+const TIME_KEY = agesKey();
+const parsed = new WeakMap<ResourceSettings, Ages>();
+
+/** `name`: the key of a partition. Default: the marks in time. */
+export function agesKey(name = ''): string {
+  return settingsKey({ kind: 'age', name });
+}
+
+export function agesIn(stored: ResourceSettings | undefined): Ages {
+  if (stored === undefined) return NO_AGES;
+  const ages = parsed.get(stored) ?? (JSON.parse(stored.values['marks'] ?? '[]') as Ages);
+  parsed.set(stored, ages);
+  return ages;
+}
+
+/** By how much something at this time or offset is older. `epoch`: the leader epoch of a message. */
+export function agedMs(ages: Ages, position: number, epoch = Infinity): number {
+  let sum = 0;
+  for (const { before, ms, isEpoch } of ages) if ((isEpoch ? epoch : position) < before) sum += ms;
+  return sum;
+}
+
+/** How old something from this time is at `timestamp`. */
+export function ageAt(image: ReadableImage, since: number, timestamp: number): number {
+  return timestamp - since + agedMs(agesIn(findSettings(image, TIME_KEY)), since);
+}
+
+/** The same for a broker. */
+export function agedSince({ settings }: Pick<Image, 'settings'>, since: number): number {
+  return agedMs(agesIn(settings.get(TIME_KEY)), since);
+}
+
+export function withMark(ages: Ages, name: string, mark: AgeMark): ResourceSettings {
+  const last = ages.at(-1);
+  const isSame = last?.before === mark.before && last.isEpoch === mark.isEpoch;
+  const marks = isSame ? [...ages.slice(0, -1), { ...mark, ms: last.ms + mark.ms }] : [...ages, mark];
+  const [first, second, ...others] = marks;
+  const kept =
+    first && second && marks.length > MAX_MARKS ? [{ ...first, ms: first.ms + second.ms }, ...others] : marks;
+  return { kind: 'age', name, values: { marks: JSON.stringify(kept) } };
+}
