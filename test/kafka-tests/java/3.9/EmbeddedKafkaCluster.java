@@ -28,7 +28,7 @@ public class EmbeddedKafkaCluster {
   private static final Map<String, String> DEFAULTS = Map.of(
       "listeners", "PLAINTEXT://localhost:0",
       "message.max.bytes", "1000000",
-      "group.min.session.timeout.ms", "10",
+      "group.min.session.timeout.ms", "0",
       "group.initial.rebalance.delay.ms", "0",
       "offsets.topic.replication.factor", "1",
       "offsets.topic.num.partitions", "5",
