@@ -31,6 +31,7 @@ import { ReplicationThrottle } from './replication/replication-throttle.js';
 import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
 import type { BrokerOptions, BrokerShell } from './shell.js';
 import { Sightings } from './sightings.js';
+import { brokerSetting } from './settings/catalog.js';
 import { SettingsInForce } from './settings/in-force.js';
 import { TopicDefaults } from './settings/topic-defaults.js';
 import { Traffic } from './traffic.js';
@@ -616,6 +617,7 @@ export class Broker {
       replicaOf: (key) => this.#replicas.get(key),
       throttle: this.#throttle,
       logs: this.logs,
+      fetchBytes: brokerSetting(this.options, 'replica.fetch.max.bytes'),
     });
   }
 }

@@ -51,6 +51,7 @@ export class BrokerNetwork {
   /** For brokers that start from now on. */
   maxLogBytes = 1e9;
   strict = false;
+  config: Broker['options']['config'] = {};
   readonly #disks = new Map<number, FaultyDisk>();
   #image = ViewImage.empty;
   #incarnations = 0;
@@ -78,6 +79,7 @@ export class BrokerNetwork {
       defaultReplicationFactor: 1,
       initialRebalanceDelayMs: 0,
       strict: this.strict,
+      config: this.config ?? {},
       authorization: this.#authorization,
     };
     const inbox: (() => void)[] = [];

@@ -3,6 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { ClientQuotas, resourceOf } from '../../src/broker/client-quotas.js';
 import { makeBatch } from '../../src/kafka/protocol/records.js';
+import { describeConfigs } from '../../src/kafka/protocol/schemas/administration.js';
 import { ViewDraft } from '../../src/metadata/watching/view-draft.js';
 import { ViewImage } from '../../src/metadata/watching/view-image.js';
 import { BrokerNetwork } from './broker-network.js';
@@ -65,6 +66,48 @@ test('a new replica is copied slowly while its topic is throttled', () => {
   assert.is(network.replica(2, 't')?.log.endOffset, 1, 'ten minutes for each message');
   limit(null);
   assert.is(network.replica(2, 't')?.log.endOffset, 3);
+});
+
+test('replica.fetch.max.bytes limits what a throttled replica gets at once', () => {
+  const network = new BrokerNetwork(0);
+  network.config = { 'replica.fetch.max.bytes': 1 };
+  for (const id of [1, 2]) network.start(id);
+  const config = { extra: { 'leader.replication.throttled.replicas': '*' } };
+  network.metadata.accept('create_topic', {
+    name: 't',
+    partitions: 1,
+    replicationFactor: 1,
+    assignment: [[1]],
+    config,
+  });
+  const changes = [{ setting: 'leader.replication.throttled.rate', value: '1' }];
+  network.metadata.accept('alter_settings', { kind: 'broker', name: '1', changes });
+  network.publish();
+  network.settle();
+  for (let count = 0; count < 3; count += 1) network.produce(1, 't', makeBatch('x'.repeat(1_000)), () => undefined);
+  network.metadata.accept('alter_reassignments', { changes: [{ topic: 't', partition: 0, replicas: [1, 2] }] });
+  network.publish();
+  network.settle();
+  assert.is(network.replica(2, 't')?.log.endOffset, 1);
+});
+
+test('internal.segment.bytes makes small segments on a strict broker, and is shown only where it is set', () => {
+  const network = new BrokerNetwork(0);
+  network.strict = true;
+  network.start(1);
+  const setting = 'internal.segment.bytes';
+  network.createTopic('small', 1, 1, { extra: { [setting]: '1000' } });
+  network.createTopic('usual', 1);
+  network.settle();
+  const outcomes = ['small', 'usual'].map((resourceName) => {
+    const resources = [{ resourceType: 2, resourceName, configurationKeys: [setting] }];
+    const [result] = network.ask(1, describeConfigs, { resources }).results;
+    return [network.replica(1, resourceName)?.state.segmentBytes, result?.configs?.map(({ value }) => value)];
+  });
+  assert.equal(outcomes, [
+    [1000, ['1000']],
+    [2 ** 30, []],
+  ]);
 });
 
 test.run();

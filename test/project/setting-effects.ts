@@ -19,6 +19,7 @@ export const SETTING_EFFECTS: ReadonlyMap<string, string> = new Map([
   ['flush.ms', 'syncs; checked twice a second'],
   ['follower.replication.throttled.replicas', AS_IN_KAFKA],
   ['index.interval.bytes', AS_IN_KAFKA],
+  ['internal.segment.bytes', 'replaces `segment.bytes` where it is set, also when strict'],
   ['leader.replication.throttled.replicas', AS_IN_KAFKA],
   ['local.retention.bytes', OF_TIERS],
   ['local.retention.ms', OF_TIERS],

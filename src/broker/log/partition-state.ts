@@ -146,7 +146,7 @@ function readSettings(config: Config) {
       compression: compression === -1 ? null : compression,
       gzipLevel: setting('compression.gzip.level'),
     },
-    segmentBytes: config.segmentBytes,
+    segmentBytes: Number(extra['internal.segment.bytes'] ?? config.segmentBytes),
     // Messages of the newest segment are never compacted, so it must not outlast their longest wait.
     segmentMs: Math.min(config.segmentMs, compaction?.maxLagMs ?? Infinity),
     segmentJitterMs: setting('segment.jitter.ms'),

@@ -16,6 +16,8 @@ export interface SessionOptions {
   readonly replicaOf: (key: PartitionKey) => Replica | undefined;
   readonly throttle: ReplicationThrottle;
   readonly logs: LogFolder;
+  /** `replica.fetch.max.bytes`. A larger batch is still sent whole. */
+  readonly fetchBytes: number;
 }
 
 export class FollowerSession {
@@ -23,13 +25,15 @@ export class FollowerSession {
   readonly #replicaOf: (key: PartitionKey) => Replica | undefined;
   readonly #throttle: ReplicationThrottle;
   readonly #logs: LogFolder;
+  readonly #partitionBytes: number;
   /** The partitions that were requested and not answered since. */
   readonly #asked = new Map<PartitionKey, FollowedPartition>();
   readonly #news = new Set<PartitionKey>();
   #brokerEpoch = 0;
   #isWaiting = false;
 
-  constructor(brokerId: number, { replicaOf, throttle, logs }: SessionOptions) {
+  constructor(brokerId: number, { replicaOf, throttle, logs, fetchBytes }: SessionOptions) {
+    this.#partitionBytes = Math.min(fetchBytes, MAX_PARTITION_BYTES);
     this.#logs = logs;
     this.#throttle = throttle;
     this.#brokerId = brokerId;
@@ -109,18 +113,18 @@ export class FollowerSession {
   /** Undefined: the follower must wait for the throttle or the disk. */
   #read(replica: Replica, asked: FollowedPartition, now: number): FetchedPartition | undefined {
     if (!this.#throttle.mayCopy(replica.state, this.#brokerId, now)) return undefined;
-    return this.#logs.attempt(replica, () => answerTo(replica, asked));
+    return this.#logs.attempt(replica, () => answerTo(replica, asked, this.#partitionBytes));
   }
 }
 
-function answerTo(replica: Replica, asked: FollowedPartition): FetchedPartition {
+function answerTo(replica: Replica, asked: FollowedPartition, maxBytes: number): FetchedPartition {
   const { log, highWatermark } = replica;
   const { key, leaderEpoch, offset } = asked;
   // The follower will delete its damaged segments, which may hold what this log has lost unnoticed.
   if (asked.condition === 'damaged') log.verify();
   const diverging = divergence(replica, asked);
   const continues = diverging === null && offset >= log.startOffset;
-  const records = continues ? log.read(offset, MAX_PARTITION_BYTES, Infinity) : NOTHING;
+  const records = continues ? log.read(offset, maxBytes, Infinity) : NOTHING;
   const fetched = { key, leaderEpoch, offset, highWatermark, logStartOffset: log.startOffset, records };
   const answer = asked.condition === 'whole' ? fetched : { ...fetched, wholeAt: log.endOffset };
   return diverging === null ? answer : { ...answer, diverging };

@@ -64,6 +64,7 @@ const CATALOG = {
   'transaction.max.timeout.ms': { effect: 'limit', type: 'int', default: 900_000, range: POSITIVE },
   'fetch.max.bytes': { effect: 'limit', type: 'int', default: 57_671_680, range: [1_024, MAX_INT] },
   'socket.request.max.bytes': { effect: 'limit', type: 'int', default: 104_857_600, range: POSITIVE },
+  'replica.fetch.max.bytes': { effect: 'limit', type: 'int', default: 1_048_576, range: [0, MAX_INT] },
   'replica.lag.time.max.ms': { effect: 'limit', type: 'long', default: 30_000, range: UNSIGNED },
   // Idle connections are closed only if it is given, and positive.
   'connections.max.idle.ms': { effect: 'limit', type: 'long', default: 600_000, range: LONG },

@@ -186,7 +186,6 @@ string remote.log.storage.manager.class.name
 string remote.log.storage.manager.class.path
 string remote.log.storage.manager.impl.prefix=rsm.config.
 int replica.fetch.backoff.ms=1000
-int replica.fetch.max.bytes=1048576
 int replica.fetch.min.bytes=1
 int replica.fetch.response.max.bytes=10485760
 int replica.fetch.wait.max.ms=500

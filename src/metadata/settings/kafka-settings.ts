@@ -6,7 +6,7 @@ import { invalid } from '../../errors.js';
 import { InputReader } from '../input-reader.js';
 import { defaultTopicConfig, type TopicConfig } from '../model.js';
 import { isWholeConfig, setByName, settingText } from './topic-config.js';
-import { TOPIC_SETTINGS, TYPED_FIELDS } from './topic-settings.js';
+import { isAlwaysShown, TOPIC_SETTINGS, TYPED_FIELDS } from './topic-settings.js';
 
 /**
  * Converts settings to a config for `createTopic`. Six of them become typed fields, and all others go to `extra` in
@@ -44,8 +44,8 @@ export function changedSettingsOf(config: Readonly<TopicConfig>): Record<string,
   return Object.fromEntries(Object.entries(kafkaSettingsOf(config)).filter(([name]) => wasSet(name)));
 }
 
-/** Every setting with its value or its default. Those that Kafka 4 no longer has are listed only if they were set. */
+/** Every setting with its value or its default. Former and internal ones are listed only if they were set. */
 export function allSettingsOf(config: Readonly<TopicConfig>): Record<string, string> {
-  const present = [...TOPIC_SETTINGS].filter(([name, { isFormer }]) => isFormer !== true || name in config.extra);
+  const present = [...TOPIC_SETTINGS].filter(([name, setting]) => isAlwaysShown(setting) || name in config.extra);
   return Object.fromEntries(present.map(([name]) => [name, settingText(config, name)]));
 }

@@ -148,7 +148,8 @@ export function setByName(base: Readonly<TopicConfig>, input: InputReader): Topi
 export function alterConfig(base: Readonly<TopicConfig>, input: InputReader, rules: number): TopicConfig {
   const config = copyOf(base);
   const changed = new Map<string, boolean>();
-  for (const change of input.readers('changes', TOPIC_SETTINGS.size)) {
+  const maxChanges = TOPIC_SETTINGS.size - (has(rules, 'internalSegmentBytes') ? 0 : 1);
+  for (const change of input.readers('changes', maxChanges)) {
     const key = change.text('key', 'a text', () => true);
     if (changed.has(key)) change.complain(`${key} is changed more than once`);
     changed.set(key, change.value('op') !== 'delete');

@@ -16,6 +16,8 @@ export interface TopicSetting {
   readonly default: string;
   /** Kafka 4 no longer has the setting, so it is shown only for topics on which it was set. */
   readonly isFormer?: true;
+  /** Kafka has it for tests. It too is shown only where it was set, and its default has no effect. */
+  readonly isInternal?: true;
 }
 
 /** Keyed by Kafka's name. */
@@ -56,6 +58,7 @@ export const TOPIC_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map<string,
   ['flush.messages', long(MAX_LONG, 1)],
   ['flush.ms', long(MAX_LONG, 0)],
   ['index.interval.bytes', int(4_096, 0)],
+  ['internal.segment.bytes', { ...int(defaults.segmentBytes, 14), isInternal: true }],
   ['preallocate', flag('false')],
   ['segment.index.bytes', int(10_485_760, 4)],
   ['segment.jitter.ms', long(0, 0)],
@@ -118,12 +121,18 @@ const EARLIER_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map([
 /** Finds a setting by Kafka's name under this version of the metadata's rules. */
 export function findSetting(name: string, rules: number): TopicSetting | undefined {
   const newest = TOPIC_SETTINGS.get(name);
+  if (newest?.isInternal === true && !has(rules, 'internalSegmentBytes')) return undefined;
   if (!has(rules, 'kafkaSettingValues') && newest?.rule.type === 'replicas')
     return { ...newest, rule: { type: 'replicas' } };
   if (!has(rules, 'kafkaSettingValues') && newest?.rule.type === 'double')
     return { ...newest, rule: { type: 'double', from: 0, to: 1 } };
   if (has(rules, 'kafkaTopicSettings')) return newest;
   return SINCE_KAFKA_4_1.has(name) ? undefined : (EARLIER_SETTINGS.get(name) ?? newest);
+}
+
+/** Whether a topic shows the setting even if it has no value of its own. */
+export function isAlwaysShown({ isFormer, isInternal }: TopicSetting): boolean {
+  return isFormer !== true && isInternal !== true;
 }
 
 const MAX_SHOWN_NAME = 40;

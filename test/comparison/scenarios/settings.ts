@@ -68,7 +68,9 @@ function valuesOf(rule: ValueRule, usual: string): readonly [valid: string[], od
   }
 }
 
-const settings = [...TOPIC_SETTINGS].map(([name, { rule, default: usual }]) => {
+// Kafka does not check the values of its internal settings.
+const checked = [...TOPIC_SETTINGS].filter(([, { isInternal }]) => isInternal !== true);
+const settings = checked.map(([name, { rule, default: usual }]) => {
   const [valid, odd] = valuesOf(rule, usual);
   const value = fc.oneof(
     { weight: 2, arbitrary: fc.constantFrom(...valid) },

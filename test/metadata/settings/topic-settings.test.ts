@@ -25,6 +25,7 @@ const NUMBERS: readonly (readonly [name: string, usual: string, within: string[]
   ['flush.messages', LARGEST, ['1', LARGEST], ['0']],
   ['flush.ms', LARGEST, ['0', LARGEST], ['-1']],
   ['index.interval.bytes', '4096', ['0', '2147483647'], ['-1', '2147483648']],
+  ['internal.segment.bytes', '1073741824', ['14', '2147483647'], ['13', '2147483648']],
   ['local.retention.bytes', '-2', ['-2', LARGEST], ['-3']],
   ['local.retention.ms', '-2', ['-2', LARGEST], ['-3']],
   ['max.compaction.lag.ms', LARGEST, ['1', LARGEST], ['0']],

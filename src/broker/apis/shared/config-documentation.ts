@@ -12,6 +12,7 @@ export const DOCUMENTATION: Readonly<Record<string, string>> = {
   'flush.ms': 'After what time the log is synced to disk.',
   'follower.replication.throttled.replicas': 'The replicas whose followers are throttled, as partition:broker.',
   'index.interval.bytes': 'How many bytes of messages lie between two entries of the offset index.',
+  'internal.segment.bytes': 'The size of a segment in tests. It replaces segment.bytes, and may be smaller.',
   'leader.replication.throttled.replicas': 'The replicas whose leaders are throttled, as partition:broker.',
   'local.retention.bytes': 'How much the broker itself keeps of a partition in tiered storage.',
   'local.retention.ms': 'How long the broker itself keeps messages in tiered storage.',

@@ -3,7 +3,7 @@ import { must } from '../../../assert.js';
 import { changedSettingsOf } from '../../../metadata/settings/kafka-settings.js';
 import type { TopicConfig } from '../../../metadata/model.js';
 import type { ValueRule } from '../../../metadata/settings/setting-values.js';
-import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
+import { isAlwaysShown, TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
 import { SETTINGS, synonymsOfTopic } from '../../settings/catalog.js';
 import { Source, SET_FOR_CLUSTER, type SettingsInForce, type Synonym } from '../../settings/in-force.js';
 
@@ -49,7 +49,7 @@ export function settingsOf(config: Readonly<TopicConfig>, defaults: Defaults, on
     ? Object.keys({ ...changed, ...defaults.topicDefaults }).map(
         (name) => [name, must(TOPIC_SETTINGS.get(name), 'a setting')] as const,
       )
-    : [...TOPIC_SETTINGS].filter(([name, { isFormer }]) => isFormer !== true || name in changed);
+    : [...TOPIC_SETTINGS].filter(([name, setting]) => isAlwaysShown(setting) || name in changed);
   return present.map(([name, setting]) => ({
     name,
     value: asInJava(setting.rule, changed[name] ?? defaults.topicDefaults[name] ?? setting.default),
