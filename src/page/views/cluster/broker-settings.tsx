@@ -40,7 +40,7 @@ export function BrokerSettings({ picture }: { readonly picture: Picture }): JSX.
       </div>
       <Listing
         noun="settings"
-        list={usePageOf(found, failure, { term: 'page', size: 200 })}
+        list={usePageOf(found, failure, { term: 'page', size: 500 })}
         none="No setting matches."
         keyOf={({ key }) => key}
         columns={[
