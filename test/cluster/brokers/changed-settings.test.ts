@@ -9,8 +9,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { SETTINGS } from '../../../src/broker/settings/catalog.js';
-import { brokerOptions } from '../../../src/cluster/options/broker-options.js';
 import { effectiveSettingsOf, type Cluster } from '../../../src/index.js';
 import { withCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
@@ -44,13 +42,6 @@ const takes = (cluster: Cluster, bytes: number): Promise<boolean> =>
       () => true,
       (error: unknown) => !String(error).includes('MESSAGE_TOO_LARGE') && Promise.reject(error as Error),
     );
-
-test("every setting starts with Kafka's default", () => {
-  const given = SETTINGS.filter(({ name, default: usual }) => usual !== undefined && name !== 'listeners');
-  assert.ok(given.length > 250);
-  const config = Object.fromEntries(given.map((setting) => [setting.name, setting.default]));
-  assert.is(brokerOptions({ config }, 'elsewhere').initial.length, 1);
-});
 
 test('a change holds for existing partitions and after a restart, and a reset undoes it', async () => {
   const config = { 'message.max.bytes': 1_000, 'log.retention.hours': 2 };

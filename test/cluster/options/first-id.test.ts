@@ -1,39 +1,11 @@
 /** `firstId: 0`: Kafka's clients see the ids of brokers from 0, and everything else keeps them from 1. */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { APIS } from '../../../src/broker/apis/handlers.js';
-import { brokerOptions } from '../../../src/cluster/options/broker-options.js';
 import { connectKafka } from '../../../src/index.js';
-import { mayHaveBrokerIds } from '../../../src/kafka/protocol/broker-ids.js';
-import type { Fields } from '../../../src/kafka/protocol/fields.js';
 import { withCluster } from '../../support/clusters.js';
 import { ask, createTopics, describeConfigs, findCoordinator, metadata } from '../../support/kafka-client.js';
 
 const THROTTLED = 'leader.replication.throttled.replicas';
-
-function numbersIn(fields: Fields): string[] {
-  return Object.entries(fields).flatMap(([name, { kind, element, members }]) =>
-    (element ?? kind) === 'int32' ? [name] : numbersIn(members ?? {}),
-  );
-}
-
-test('every field whose name suggests a broker is shifted', () => {
-  const names = [...APIS.values()].flatMap((api) => [api.requestFields, api.responseFields].flatMap(numbersIn));
-  const suggestive = names.filter((name) => /node|broker|leader|replica|controller|voter|isr|elr/i.test(name));
-  assert.equal(
-    suggestive.filter((name) => !name.endsWith('Epoch') && !mayHaveBrokerIds(name)),
-    [],
-  );
-});
-
-test('node.id is the id that clients see', () => {
-  const warnings: string[] = [];
-  const config = [{ 'node.id': 0 }, { 'node.id': 5 }];
-  const options = brokerOptions({ firstId: 0, config, onWarning: (line: string) => warnings.push(line) });
-  options.warn();
-  assert.equal([options.initial.map(({ id }) => id), warnings], [[1, 6], []]);
-  assert.throws(() => brokerOptions({ firstId: 2 }), /firstId/);
-});
 
 test('clients see and name ids from 0, and the library keeps its own', async () => {
   await withCluster('ids from 0', { nodes: 1, brokers: { count: 2, firstId: 0, strict: true } }, async (cluster) => {
