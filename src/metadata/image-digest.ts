@@ -4,7 +4,7 @@
 import { canonicalJson } from '../consensus/state-machine/canonical-json.js';
 import { digestOf } from '../consensus/state-machine/digest.js';
 import { compareCodeUnits } from './code-units.js';
-import type { Group, GroupRecord } from './groups/group-record.js';
+import { plainGroup, type Group, type GroupRecord } from './groups/group-record.js';
 import type { CommittedOffset } from './groups/offsets.js';
 import type { Image, TopicRecord } from './image.js';
 import { listPartitionsOf } from './image.js';
@@ -76,7 +76,7 @@ function* groupParts(bucket: ReadonlyMap<string, GroupRecord>): Generator<string
 
 /** Yields the canonical JSON member by member, since the whole may exceed the maximum length of a string. */
 function* groupTexts(group: Group): Generator<string> {
-  const [before = '', after = ''] = canonicalJson({ ...group, members: [] }).split(NO_MEMBERS);
+  const [before = '', after = ''] = canonicalJson(plainGroup(group, [])).split(NO_MEMBERS);
   yield `${before}"members":[`;
   let separator = '';
   for (const member of group.members) {

@@ -12,7 +12,7 @@ import { shouldJoinAgain } from '../groups/consumer/classic-members.js';
 import { isConsumer } from '../groups/consumer/consumer-groups.js';
 import { illegalGeneration, memberOf, rebalanceInProgress, unknownMember } from '../groups/group-input.js';
 import { usesClassicProtocol, type GroupMember } from '../groups/group-member.js';
-import { emptyGroup, isConsumerGroup, type Group, type GroupRecord } from '../groups/group-record.js';
+import { emptyGroup, hasEpochs, type Group, type GroupRecord } from '../groups/group-record.js';
 import type { GroupOperationData } from '../groups/operations.js';
 import { isEmptySet } from '../groups/partition-sets.js';
 import type { GroupHeartbeat } from '../groups/queries.js';
@@ -116,7 +116,7 @@ export class GroupTimers {
   onCommit(image: Image, committer: GroupHeartbeat, now: number): void {
     const group = findGroup(image, committer.groupId)?.group;
     if (group === undefined) return;
-    if (isConsumerGroup(group)) this.onConsumerHeartbeat(image, committer.groupId, committer.memberId, now);
+    if (hasEpochs(group)) this.onConsumerHeartbeat(image, committer.groupId, committer.memberId, now);
     else this.heartbeat(image, committer, now);
   }
 
@@ -194,8 +194,8 @@ function follow(watched: WatchedGroup, group: Group, now: number): void {
 
 /** Also if the group moves to the other protocol, since some of its members may have waited in silence. */
 function restartsSessions(before: Group, group: Group): boolean {
-  if (isConsumerGroup(before) !== isConsumerGroup(group)) return true;
-  if (isConsumerGroup(group)) return false;
+  if (before.type !== group.type) return true;
+  if (hasEpochs(group)) return false;
   return group.generation !== before.generation || (group.state === 'Stable' && before.state !== 'Stable');
 }
 
@@ -235,7 +235,7 @@ function dueOf(watched: WatchedGroup, now: number): GroupProposal | null {
   const removed = overdue
     .slice(0, MEMBERS_PER_OPERATION)
     .filter(({ memberId }) => (length += memberId.length) <= ID_LENGTH_PER_OPERATION);
-  if (isConsumerGroup(watched.group)) {
+  if (hasEpochs(watched.group)) {
     const consumers = removed.map(({ memberId, consumer }) => ({ memberId, memberEpoch: consumer?.memberEpoch ?? 0 }));
     return { type: 'fence_consumers', data: { groupId, members: consumers } };
   }
@@ -252,7 +252,7 @@ function nextDeadline(watched: WatchedGroup, members: Iterable<GroupMember>): nu
 
 /** The longest time that any member allows, while some have not joined or synced. */
 function rebalanceDeadline({ group, joinSince, syncSince }: WatchedGroup): number {
-  if (group.members.unready === 0 || isConsumerGroup(group)) return Number.POSITIVE_INFINITY;
+  if (group.members.unready === 0 || hasEpochs(group)) return Number.POSITIVE_INFINITY;
   return (group.state === 'PreparingRebalance' ? joinSince : syncSince) + group.members.rebalanceTimeoutMs;
 }
 
@@ -263,7 +263,7 @@ function rebalanceDeadline({ group, joinSince, syncSince }: WatchedGroup): numbe
 function memberDeadline({ group, members }: WatchedGroup, member: GroupMember): number {
   const { memberId, ready, sessionTimeoutMs, rebalanceTimeoutMs } = member;
   const { heardAt, behindSince } = must(members.get(memberId), 'every member is watched');
-  if (isConsumerGroup(group)) return Math.min(heardAt + sessionTimeoutMs, behindSince + rebalanceTimeoutMs);
+  if (hasEpochs(group)) return Math.min(heardAt + sessionTimeoutMs, behindSince + rebalanceTimeoutMs);
   return ready && group.state !== 'Stable' ? Number.POSITIVE_INFINITY : heardAt + sessionTimeoutMs;
 }
 

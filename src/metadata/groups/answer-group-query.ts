@@ -19,7 +19,7 @@ import {
   unknownMember,
 } from './group-input.js';
 import { metadataOf, usesClassicProtocol, type GroupMember } from './group-member.js';
-import { isConsumerGroup, type Group, type GroupRecord } from './group-record.js';
+import { hasEpochs, type Group, type GroupRecord } from './group-record.js';
 import { memberKey } from './held-answers.js';
 import { listOffsets } from './offsets.js';
 import type {
@@ -89,17 +89,17 @@ function onlyReaders(records: readonly GroupRecord[], input: InputReader): reado
 }
 
 function listingOf(group: Group): GroupListing {
-  const { groupId, state, protocolType, assignmentEpoch } = group;
+  const { groupId, type, state, protocolType, assignmentEpoch } = group;
   const listing = { groupId, state, protocolType };
-  if (!isConsumerGroup(group)) return listing;
-  return { ...listing, type: 'consumer', ...(assignmentEpoch === undefined ? {} : { assignmentEpoch }) };
+  if (type === 'classic') return listing;
+  return { ...listing, type, ...(assignmentEpoch === undefined ? {} : { assignmentEpoch }) };
 }
 
 /** Returns the same as Kafka's DescribeGroups. */
 function describeGroup(group: Group): GroupDescription {
   return {
     ...listingOf(group),
-    ...(isConsumerGroup(group) ? { subscribed: group.subscribed } : {}),
+    ...(hasEpochs(group) ? { subscribed: group.subscribed } : {}),
     generation: group.generation,
     leader: group.leader,
     protocol: group.protocol,

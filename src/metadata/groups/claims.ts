@@ -8,7 +8,7 @@ import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';
 import { readInstanceId, readName } from './group-input.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
-import { isConsumerGroup, type Group } from './group-record.js';
+import { hasEpochs, type Group } from './group-record.js';
 import type { Claims } from './operations.js';
 
 export function readClaims(given: InputReader): Claims {
@@ -38,7 +38,7 @@ export function refuseInstance({ instanceId }: Claims, member: Pick<GroupMember,
 }
 
 export function refuseProtocol(claims: Claims, group: Group, { protocols }: GroupMember): Refusal {
-  const chosen = isConsumerGroup(group) ? (protocols[0]?.name ?? '') : group.protocol;
+  const chosen = hasEpochs(group) ? (protocols[0]?.name ?? '') : group.protocol;
   const { protocolType = group.protocolType, protocol = chosen } = claims;
   if (protocolType === group.protocolType && protocol === chosen) return undefined;
   const message = `the group uses ${chosen} of type ${group.protocolType}, not ${protocol} of type ${protocolType}`;
@@ -46,7 +46,7 @@ export function refuseProtocol(claims: Claims, group: Group, { protocols }: Grou
 }
 
 export function refuseGeneration({ isBelowNone }: Claims, group: Group): Refusal {
-  if (isBelowNone !== true || !isConsumerGroup(group)) return undefined;
+  if (isBelowNone !== true || group.type === 'classic') return undefined;
   return breaks('negative-generation', rejected('UnknownMember', 'only the generation -1 means that there is none'));
 }
 
@@ -54,7 +54,7 @@ export const UPGRADE_RULE = 'upgrade-between-assignors';
 
 /** Kafka cannot move a group to the consumer protocol while a rebalance changes its assignor. */
 export function refuseUpgrade({ findsAgreement }: Claims, group: Group | undefined): Refusal {
-  if (findsAgreement !== true || group?.state !== 'PreparingRebalance' || isConsumerGroup(group)) return undefined;
+  if (findsAgreement !== true || group?.state !== 'PreparingRebalance' || hasEpochs(group)) return undefined;
   const agrees = ({ protocols }: GroupMember): boolean => protocols.some(({ name }) => name === group.protocol);
   if (group.protocol === '' || [...group.members].every(agrees)) return undefined;
   return breaks(UPGRADE_RULE, rejected('RebalanceInProgress', `a classic member does not support ${group.protocol}`));

@@ -29,7 +29,7 @@ import {
   unknownMember,
 } from './group-input.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
-import { emptyGroup, GroupRecord, isConsumerGroup, type Group } from './group-record.js';
+import { emptyGroup, GroupRecord, hasEpochs, type Group } from './group-record.js';
 import { findOffset, NO_OFFSETS, withOffsets, withoutOffsets, type CommittedOffset } from './offsets.js';
 import type { Claims, RefusedOffset } from './operations.js';
 import { lookUpIn } from './partition-sets.js';
@@ -188,7 +188,7 @@ export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationA
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   if (record === undefined) return groupNotFound(groupId);
-  const earlier = byGeneration && !isConsumerGroup(record.group) ? record.group.generationTopics : undefined;
+  const earlier = byGeneration && record.group.type === 'classic' ? record.group.generationTopics : undefined;
   const subscribed = earlier === undefined ? subscribedTopics(record.group, draft.rules) : new Set(earlier);
   const read = removed.find(({ topic }) => subscribed === null || subscribed.has(topic));
   if (read !== undefined) return rejected('GroupNotEmpty', `members of group ${groupId} read ${read.topic}`);
@@ -203,7 +203,7 @@ function refuseCommitter(group: Group, committer: Committer, offsets: readonly C
   if (generation === NO_GENERATION && group.state === 'Empty') return undefined;
   const member = group.members.find(memberId);
   if (member === undefined) return unknownMember(group.groupId, memberId);
-  if (isConsumerGroup(group)) return refuseVersion(claims, member) ?? refuseConsumer(group, member, committer, offsets);
+  if (hasEpochs(group)) return refuseVersion(claims, member) ?? refuseConsumer(group, member, committer, offsets);
   const refusal = refuseInstance(claims, member);
   if (refusal !== undefined) return refusal;
   if (generation !== group.generation) return illegalGeneration(group, generation);

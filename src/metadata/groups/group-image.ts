@@ -7,7 +7,7 @@ import type { ImageDraft, ReadableImage } from '../image.js';
 import { groupBucket, isDraft } from '../image.js';
 import { compareCodeUnits } from '../code-units.js';
 import { isBytes } from './bytes-as-text.js';
-import { GroupRecord, isConsumerGroup, type Group } from './group-record.js';
+import { GroupRecord, hasEpochs, type Group } from './group-record.js';
 import { NO_OFFSETS } from './offsets.js';
 import { subscribedTopics } from './classic/server-assignment.js';
 
@@ -30,7 +30,7 @@ export function putGroup(draft: ImageDraft, record: GroupRecord): void {
 export function putMembers(draft: ImageDraft, group: Group): void {
   const { group: before, offsets = NO_OFFSETS } = findGroup(draft, group.groupId) ?? {};
   const isAbandoned =
-    before?.state === 'CompletingRebalance' && !isConsumerGroup(group) && group.members !== before.members;
+    before?.state === 'CompletingRebalance' && group.type === 'classic' && group.members !== before.members;
   const members =
     has(draft.rules, 'dropAbandonedAssignments') && isAbandoned
       ? group.members.map((member) => (isBytes(member.assignment) ? { ...member, assignment: '' } : member))
@@ -41,9 +41,9 @@ export function putMembers(draft: ImageDraft, group: Group): void {
 
 function withGenerationTopics(group: Group, before: Group | undefined, rules: number): Group {
   const { generationTopics: known, ...rest } = group;
-  if (before?.generation !== group.generation || isConsumerGroup(group))
+  if (before?.generation !== group.generation || hasEpochs(group))
     return known === undefined ? group : Object.freeze(rest);
-  const [first] = isConsumerGroup(before) ? [] : before.members;
+  const [first] = hasEpochs(before) ? [] : before.members;
   const topics = known === undefined && first?.client !== undefined ? subscribedTopics(before, rules) : null;
   return topics === null ? group : Object.freeze({ ...rest, generationTopics: Object.freeze([...topics]) });
 }

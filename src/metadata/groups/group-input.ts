@@ -5,7 +5,7 @@ import type { Refusal } from '../partitions/assignment.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_GENERATION, MAX_GROUP_NAME_LENGTH, MIN_SESSION_TIMEOUT_MS } from '../limits.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
-import { isConsumerGroup, type Group } from './group-record.js';
+import { hasEpochs, type Group } from './group-record.js';
 import type { ReadableImage } from '../image.js';
 import { maxMembers } from '../settings/cluster-settings.js';
 
@@ -19,7 +19,7 @@ export function limitOf(rules: number, what: keyof typeof EARLIER_GROUP_LIMITS):
 
 /** For a member that the group does not have yet. */
 export function refuseFull(image: ReadableImage, group: Group): ReturnType<typeof rejected> | undefined {
-  const most = maxMembers(image, isConsumerGroup(group));
+  const most = maxMembers(image, group.type);
   if (group.members.length < most) return undefined;
   return rejected('Overloaded', `group ${group.groupId} has ${most} members, which is the maximum`);
 }
@@ -93,7 +93,7 @@ export function memberOf(
 ): { readonly group: Group; readonly member: GroupMember } | undefined {
   const member = group?.members.find(memberId);
   if (group === undefined || member === undefined) return undefined;
-  return isConsumerGroup(group) && !usesClassicProtocol(member) ? undefined : { group, member };
+  return hasEpochs(group) && !usesClassicProtocol(member) ? undefined : { group, member };
 }
 
 export function unknownMember(groupId: string, memberId: string): NonNullable<Refusal> {

@@ -6,9 +6,10 @@ import type { ReadableImage } from '../image.js';
 import { findPartition, findTopic } from '../image.js';
 import { partitionId } from '../model.js';
 import type { GroupMember } from './group-member.js';
-import { isConsumerGroup, type Group, type GroupRecord } from './group-record.js';
+import type { Condition, Group, GroupRecord } from './group-record.js';
 import { listOffsets } from './offsets.js';
-import { hasArrived } from './consumer/reconciliation.js';
+import { hasGeneration } from './classic/conditions.js';
+import { GROUP_TYPES } from './group-types.js';
 import { OFFSETS_TOPIC } from '../offsets-topic/state.js';
 
 /** Returns the first broken rule as a sentence. */
@@ -24,8 +25,7 @@ export function findRecordProblem(image: ReadableImage, { group, offsets }: Grou
 }
 
 function findGroupProblem(group: Group): string | undefined {
-  const rules = isConsumerGroup(group) ? CONSUMER_RULES : CLASSIC_RULES;
-  return [...RULES, ...rules].find(([holds]) => !holds(group))?.[1];
+  return [...CONDITIONS, ...GROUP_TYPES[group.type].conditions].find(([holds]) => !holds(group))?.[1];
 }
 
 /**
@@ -55,9 +55,7 @@ function haveSameMembers({ members }: Group, after: Group): boolean {
   return members.length === after.members.length && [...after.members].every((member) => known.has(identify(member)));
 }
 
-type Rule = readonly [holds: (group: Group) => boolean, sentence: string];
-
-const RULES: readonly Rule[] = [
+const CONDITIONS: readonly Condition[] = [
   [
     ({ state, members }) => (state === 'Empty') === (members.length === 0),
     'it is Empty without members, and only then',
@@ -74,74 +72,3 @@ const RULES: readonly Rule[] = [
     'no two members are of one instance',
   ],
 ];
-
-const CLASSIC_RULES: readonly Rule[] = [
-  [
-    ({ members }) => [...members].every(({ consumer }) => consumer === undefined),
-    'its members are of the classic protocol',
-  ],
-  [
-    (group) => (group.members.length === 0 ? group.leader === '' : group.members.find(group.leader) !== undefined),
-    'its leader is a member',
-  ],
-  [
-    ({ protocolType, generation }) => (protocolType === '') === (generation === 0),
-    'it has a protocol type from its first generation on',
-  ],
-  [
-    ({ members, state }) => state !== 'PreparingRebalance' || members.unready > 0,
-    'it prepares while some have not joined',
-  ],
-  [
-    (group) => !hasGeneration(group) || group.members.find(group.leader)?.ready === (group.state === 'Stable'),
-    'it is Stable from when its leader syncs',
-  ],
-  [
-    ({ members, protocol, state }) =>
-      state === 'Empty' ? protocol === '' : state === 'PreparingRebalance' || members.allKnow(protocol),
-    'all its members know its protocol',
-  ],
-  [
-    ({ members }) => {
-      const [first] = members;
-      return first === undefined || first.protocols.some(({ name }) => members.allKnow(name));
-    },
-    'its members have a protocol in common',
-  ],
-];
-
-const CONSUMER_RULES: readonly Rule[] = [
-  [({ leader }) => leader === '', 'it has no leader'],
-  [
-    ({ state, members }) => members.length === 0 || state === (members.unready === 0 ? 'Stable' : 'Reconciling'),
-    'it is Stable once all members have their partitions',
-  ],
-  [
-    ({ members, generation }) =>
-      [...members].every(({ consumer, ready }) => consumer !== undefined && ready === hasArrived(consumer, generation)),
-    'a member is ready once it has its partitions',
-  ],
-  [({ members }) => !sharePartitions(members), 'no two members have the same partition'],
-  [
-    ({ members, generation }) => [...members].every(({ consumer }) => (consumer?.memberEpoch ?? 0) <= generation),
-    'no member is ahead of it',
-  ],
-];
-
-function sharePartitions(members: Iterable<GroupMember>): boolean {
-  const owned = new Set<string>();
-  let count = 0;
-  for (const { consumer } of members) {
-    for (const held of [consumer?.assigned ?? {}, consumer?.revoking ?? {}]) {
-      for (const [topic, partitions] of Object.entries(held)) {
-        for (const partition of partitions) owned.add(partitionId(topic, partition));
-        count += partitions.length;
-      }
-    }
-  }
-  return owned.size < count;
-}
-
-function hasGeneration({ state }: Group): boolean {
-  return state === 'CompletingRebalance' || state === 'Stable';
-}

@@ -22,8 +22,12 @@ export interface SubscribedTopic {
   readonly partitions: number;
 }
 
+/** Each has a folder of its own, and a row in `group-types.ts`. */
+export type GroupType = 'classic' | 'consumer';
+
 export interface Group {
   readonly groupId: string;
+  readonly type: GroupType;
   readonly state: GroupState;
   /** Unix ms. */
   readonly stateSince: number;
@@ -37,7 +41,7 @@ export interface Group {
   readonly leader: string;
   readonly members: MemberList;
   /**
-   * Only in groups of the consumer protocol (KIP-848): the existing topics that members subscribe to, by name.
+   * Only in groups with epochs: the existing topics that members subscribe to, by name.
    * `generation` is then Kafka's group epoch, `protocol` the assignor, and there is no leader.
    */
   readonly subscribed?: readonly SubscribedTopic[];
@@ -48,6 +52,9 @@ export interface Group {
   /** The ids with which Kafka clients are about to join (KIP-394). `until` is in Unix ms. */
   readonly reserved?: readonly { readonly memberId: string; readonly until: number }[];
 }
+
+/** Something that holds for every group of a type. */
+export type Condition = readonly [holds: (group: Group) => boolean, sentence: string];
 
 export class GroupRecord {
   readonly group: Group;
@@ -62,6 +69,7 @@ export class GroupRecord {
 export function emptyGroup(groupId: string, timestamp: number): Group {
   return Object.freeze({
     groupId,
+    type: 'classic',
     state: 'Empty',
     stateSince: timestamp,
     protocolType: '',
@@ -72,8 +80,9 @@ export function emptyGroup(groupId: string, timestamp: number): Group {
   });
 }
 
-export function isConsumerGroup(group: Group): group is Group & Required<Pick<Group, 'subscribed'>> {
-  return group.subscribed !== undefined;
+/** In all types but the classic one, the server assigns, and each member follows by heartbeats at an epoch of its own. */
+export function hasEpochs(group: Group): group is Group & Required<Pick<Group, 'subscribed'>> {
+  return group.type !== 'classic';
 }
 
 export function isReserved({ reserved = [] }: Group, memberId: string): boolean {
@@ -88,9 +97,14 @@ export function withoutReserved(group: Group, memberIds: readonly string[]): Gro
   return Object.freeze(kept.length === 0 ? rest : { ...rest, reserved: kept });
 }
 
-/** With a plain list of members, as it is stored and shown. */
-export type PlainGroup = Omit<Group, 'members'> & { readonly members: readonly GroupMember[] };
+/** With a plain list of members, as it is stored and shown. The first two types are told apart by `subscribed` there. */
+export type PlainGroup = Omit<Group, 'members' | 'type'> & {
+  readonly type?: GroupType;
+  readonly members: readonly GroupMember[];
+};
 
-export function plainGroup(group: Group): PlainGroup {
-  return { ...group, members: [...group.members] };
+export function plainGroup({ type, ...group }: Group, members = [...group.members]): PlainGroup {
+  return { ...group, ...(UNNAMED_TYPES.includes(type) ? {} : { type }), members };
 }
+
+const UNNAMED_TYPES: readonly GroupType[] = ['classic', 'consumer'];

@@ -9,7 +9,6 @@ import type { ImageDraft } from '../image.js';
 import type { InputReader } from '../input-reader.js';
 import { MAX_GROUP_MEMBERS } from '../limits.js';
 import type { OperationContext } from '../operation-handler.js';
-import { withoutConsumers } from './consumer/consumer-groups.js';
 import { findGroup, putMembers } from './group-image.js';
 import {
   groupNotFound,
@@ -22,9 +21,10 @@ import {
 } from './group-input.js';
 import type { GroupMember } from './group-member.js';
 import type { Group } from './group-record.js';
-import { isConsumerGroup, isReserved, withoutReserved } from './group-record.js';
+import { hasEpochs, isReserved, withoutReserved } from './group-record.js';
 import type { Removal } from './operations.js';
 import { withoutLate, withoutMembers } from './classic/rebalance.js';
+import { withoutLeavers } from './group-types.js';
 
 export function leaveGroup(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
   const groupId = readGroupId(input);
@@ -49,7 +49,7 @@ export function removeNamedMembers(draft: ImageDraft, input: InputReader, contex
   const value = named.map(({ memberId, instanceId }): Removal => {
     if (isReserved(group, memberId)) return 'removed';
     const found = instanceId === undefined ? group.members.find(memberId) : group.members.findInstance(instanceId);
-    if (found === undefined || (removed.has(found.memberId) && !isConsumerGroup(group))) return 'unknown';
+    if (found === undefined || (removed.has(found.memberId) && group.type === 'classic')) return 'unknown';
     if (memberId !== '' && memberId !== found.memberId) return 'fenced';
     removed.add(found.memberId);
     return 'removed';
@@ -61,13 +61,6 @@ export function removeNamedMembers(draft: ImageDraft, input: InputReader, contex
   const next = removed.size === 0 ? left : withoutLeavers(draft, left, removed, context.timestamp);
   if (next !== group) putMembers(draft, next);
   return { value };
-}
-
-/** Members of the consumer protocol leave by a heartbeat, but an administrator removes them like the others. */
-function withoutLeavers(draft: ImageDraft, group: Group, memberIds: Iterable<string>, timestamp: number): Group {
-  return isConsumerGroup(group)
-    ? withoutConsumers(draft, group, memberIds, timestamp)
-    : withoutMembers(group, memberIds, timestamp);
 }
 
 /** As in Kafka, a member that waits for others does not expire, since it sends nothing until they have joined. */
@@ -111,7 +104,7 @@ function removeMembers(
   if (record === undefined) return groupNotFound(groupId);
   const { group } = record;
   if (generation !== group.generation) return illegalGeneration(group, generation);
-  if (isConsumerGroup(group)) return { value: [] };
+  if (hasEpochs(group)) return { value: [] };
   const removed = [...group.members].filter((member) => goes(group, member)).map(({ memberId }) => memberId);
   if (removed.length === 0 && !endsJoining) return { value: [] };
   const next = (endsJoining ? withoutLate : withoutMembers)(group, removed, timestamp);

@@ -47,7 +47,15 @@ export function toConsumerGroup(image: ReadableImage, { reserved: _, ...group }:
   }
   const list = MemberList.of(members);
   const subscribed = has(image.rules, 'kafkaProtocolChanges') ? subscribedTopicsOf(image, list) : [];
-  return Object.freeze({ ...group, state: 'Stable', protocol: '', leader: '', subscribed, members: list });
+  return Object.freeze({
+    ...group,
+    type: 'consumer',
+    state: 'Stable',
+    protocol: '',
+    leader: '',
+    subscribed,
+    members: list,
+  });
 }
 
 /** Says why `toConsumerGroup` cannot move a group. */
@@ -71,7 +79,7 @@ export function toClassicGroup(group: Group, members: MemberList, rules: number)
     ? { protocol: '', leader: '' }
     : { protocol: selectProtocol(classic), leader: first?.memberId ?? '' };
   const settled = { groupId, stateSince, generation, protocolType: CONSUMER_TYPE, ...chosen };
-  return Object.freeze({ ...settled, state: 'Stable', members: classic });
+  return Object.freeze({ ...settled, type: 'classic', state: 'Stable', members: classic });
 }
 
 /** All protocols of a consumer have the same subscription. Null: it cannot be read, or is too large. */

@@ -1,7 +1,7 @@
 /** The queries about consumer groups and the types of their answers. `answer-group-query.ts` answers them. */
 import type { Claims } from './operations.js';
 import type { ConsumerMember, GroupMember } from './group-member.js';
-import type { GroupState, SubscribedTopic } from './group-record.js';
+import type { GroupState, GroupType, SubscribedTopic } from './group-record.js';
 import type { CommittedOffset } from './offsets.js';
 import type { RecordedRebalance } from './recorded-rebalance.js';
 
@@ -10,8 +10,8 @@ export interface GroupListing {
   state: GroupState;
   /** '' in a group that only stores offsets. */
   protocolType: string;
-  /** Only in groups of the consumer protocol (KIP-848). */
-  type?: 'consumer';
+  /** Absent in classic groups. `consumer`: the protocol of KIP-848. */
+  type?: Exclude<GroupType, 'classic'>;
   /** Only after members of that protocol have left, until the next heartbeat: the generation of the targets. */
   assignmentEpoch?: number;
 }

@@ -2,7 +2,7 @@
 import type { ReadableImage } from '../image.js';
 import { readAssignment, readSubscription } from './consumer-data.js';
 import { metadataOf, type GroupMember } from './group-member.js';
-import { isConsumerGroup, type Group } from './group-record.js';
+import { hasEpochs, type Group } from './group-record.js';
 import { isEmptySet, isSubset } from './partition-sets.js';
 import type { RebalanceCause } from './recorded-rebalance.js';
 import { findReadTopic } from '../offsets-topic/state.js';
@@ -83,7 +83,7 @@ export function findOtherCause(step: GroupStep, sizes: TopicSizes | null): Rebal
 }
 
 function whyRejoined(group: Group, member: GroupMember): Why {
-  if (isConsumerGroup(group)) return ['member-rejoined', 'joined again, or asked for another assignor'];
+  if (hasEpochs(group)) return ['member-rejoined', 'joined again, or asked for another assignor'];
   const owned = readSubscription(metadataOf(member, group.protocol))?.owned ?? {};
   const assigned = readAssignment(member.assignment, { ignoresUserData: true });
   if (group.state === 'Stable' && assigned !== null && !isSubset(owned, assigned)) {
@@ -96,7 +96,7 @@ function whyRejoined(group: Group, member: GroupMember): Why {
 
 /** `protocol`: the one whose data is read. */
 export function topicSizesOf(image: ReadableImage, group: Group, protocol = group.protocol): TopicSizes {
-  if (isConsumerGroup(group)) return new Map(group.subscribed.map(({ name, partitions }) => [name, partitions]));
+  if (hasEpochs(group)) return new Map(group.subscribed.map(({ name, partitions }) => [name, partitions]));
   const sizes = new Map<string, number>();
   for (const metadata of new Set(Array.from(group.members, (member) => metadataOf(member, protocol)))) {
     for (const name of readSubscription(metadata)?.topics ?? []) {

@@ -8,7 +8,7 @@ import { setNewest } from '../../recent-map.js';
 import type { ImageDraft } from '../image.js';
 import { MAX_GENERATION } from '../limits.js';
 import { decodeOperation } from '../operation-codec.js';
-import { emptyGroup, isConsumerGroup, type Group } from './group-record.js';
+import { emptyGroup, hasEpochs, type Group } from './group-record.js';
 import { findMemberCauses, findOtherCause, topicSizesOf, type GroupStep, type TopicSizes } from './rebalance-causes.js';
 import type { RecordedRebalance } from './recorded-rebalance.js';
 
@@ -75,7 +75,7 @@ export class RebalanceHistory {
     setNewest(this.#groups, after.groupId, history, MAX_GROUPS);
     const [first = findOtherCause(step, history.sizes), ...others] = findMemberCauses(step, MAX_CAUSES);
     history.rebalances.unshift({
-      ...{ at, durationMs: null, protocol: isConsumerGroup(after) ? 'consumer' : 'classic' },
+      ...{ at, durationMs: null, protocol: after.type },
       generation: after.state === 'PreparingRebalance' ? (after.generation % MAX_GENERATION) + 1 : after.generation,
       ...{ members: 0, memberIds: [], causes: [first, ...others] },
     });
@@ -97,7 +97,7 @@ function matters(before: Group, after: Group): boolean {
 function beginsRebalance(before: Group, after: Group): boolean {
   const hasMoved = before.generation !== after.generation;
   // An empty group that changes its protocol counts its generations from the start.
-  if (isConsumerGroup(after)) return hasMoved || before.members.length === 0;
+  if (hasEpochs(after)) return hasMoved || before.members.length === 0;
   if (before.state === 'PreparingRebalance') return false;
   return hasMoved || after.state === 'PreparingRebalance' || before.members.length === 0;
 }

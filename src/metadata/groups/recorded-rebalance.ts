@@ -1,11 +1,12 @@
 /** A rebalance with its causes, as `rebalance-history.ts` keeps it. Types only. */
+import type { GroupType } from './group-record.js';
 
 export interface RecordedRebalance<Cause = RebalanceCause> {
   /** When it began, in milliseconds since 1970. */
   readonly at: number;
   /** Until the group was stable or empty. Null: it goes on, or the next one has interrupted it. */
   readonly durationMs: number | null;
-  readonly protocol: 'classic' | 'consumer';
+  readonly protocol: GroupType;
   /** The generation that it leads to. The consumer protocol calls it the group epoch. */
   readonly generation: number;
   /** The number of members in that generation, and the ids of the first 20. */

@@ -30,6 +30,7 @@ import { MemberList } from './member-list.js';
 import { readProtocols } from './classic/join.js';
 import type { CommittedOffset } from './offsets.js';
 import { NO_OFFSETS, withOffsets } from './offsets.js';
+import { GROUP_TYPE_NAMES } from './group-types.js';
 
 const STATES: readonly GroupState[] = ['Empty', 'PreparingRebalance', 'CompletingRebalance', 'Stable', 'Reconciling'];
 
@@ -46,7 +47,7 @@ export function* groupEntries(groups: Iterable<GroupRecord>): Generator<Entry, v
   for (const { group } of groups) {
     const { groupId } = group;
     const [first = [], ...others] = membersByRecord(group);
-    yield [groupId, others.length === 0 ? plainGroup(group) : { ...group, members: first }];
+    yield [groupId, plainGroup(group, first)];
     for (const [index, members] of others.entries()) yield [numbered(groupId, index), { groupId, members }];
   }
 }
@@ -132,8 +133,10 @@ function readGroupRecord(draft: ImageDraft, record: unknown): Group {
 }
 
 function readGroup(input: InputReader): Group {
+  const unnamed = input.has('subscribed') ? 'consumer' : 'classic';
   const group: Group = {
     groupId: readGroupId(input),
+    type: input.has('type') ? (input.choice('type', GROUP_TYPE_NAMES) ?? 'classic') : unnamed,
     state: input.choice('state', STATES) ?? 'Empty',
     stateSince: input.integer('stateSince', 0, Number.MAX_SAFE_INTEGER),
     protocolType: readName(input, 'protocolType'),

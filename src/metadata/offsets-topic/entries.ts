@@ -5,7 +5,7 @@ import type { Assignment } from '../groups/assignors.js';
 import { textToBytes } from '../groups/bytes-as-text.js';
 import { isConsumer } from '../groups/consumer/consumer-groups.js';
 import { metadataOf, type GroupMember } from '../groups/group-member.js';
-import { isConsumerGroup, type Group, type GroupRecord } from '../groups/group-record.js';
+import type { Group, GroupRecord } from '../groups/group-record.js';
 import { differingOffsets, NO_OFFSETS } from '../groups/offsets.js';
 import { isEmptySet } from '../groups/partition-sets.js';
 import type { Image, Replaced } from '../image.js';
@@ -47,12 +47,12 @@ function offsetEntries(image: Image, record: GroupRecord | undefined, other: Gro
 
 function groupEntries(before: Group | undefined, after: Group | undefined): GroupEntry[] {
   if (before === after) return [];
-  if (before === undefined || after === undefined || isConsumerGroup(before) !== isConsumerGroup(after)) {
+  if (before === undefined || after === undefined || before.type !== after.type) {
     const whole = (group: Group | undefined): GroupEntry[] => (group ? entriesOf(group, group.members) : []);
     // Kafka writes no record for a group that only has offsets, but it does write a tombstone.
     return withTombstones(whole(before), after?.protocolType === '' ? [] : whole(after));
   }
-  if (!isConsumerGroup(after)) return isStored(before, after) ? entriesOf(after, after.members) : [];
+  if (after.type === 'classic') return isStored(before, after) ? entriesOf(after, after.members) : [];
   const { gone, changed } = after.members.changesSince(before.members);
   const former = [...gone, ...changed.map(({ memberId }) => memberId)].flatMap((id) => before.members.find(id) ?? []);
   const known = entriesOf(before, former);
@@ -69,7 +69,7 @@ function isStored(before: Group, after: Group): boolean {
 
 function entriesOf(group: Group, members: Iterable<GroupMember>): GroupEntry[] {
   const { groupId, generation, assignmentEpoch = generation } = group;
-  if (!isConsumerGroup(group)) return [classicEntry(group)];
+  if (group.type === 'classic') return [classicEntry(group)];
   return [
     { type: 'consumerGroup', key: { groupId }, value: { epoch: generation } },
     { type: 'targetEpoch', key: { groupId }, value: { assignmentEpoch } },

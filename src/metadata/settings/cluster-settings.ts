@@ -15,6 +15,7 @@ import {
 } from '../limits.js';
 import { settingsKey } from '../model.js';
 import { findSettings, STATIC_SETTINGS } from './resource-settings.js';
+import type { GroupType } from '../groups/group-record.js';
 
 /** Kafka's defaults. */
 const DEFAULTS = {
@@ -76,9 +77,9 @@ export function maxOffsetMetadataLength(image: ReadableImage): number {
   return Math.min(Math.max(MAX_OFFSET_METADATA_LENGTH, given), LONGEST_OFFSET_METADATA);
 }
 
-export function maxMembers(image: ReadableImage, isConsumerGroup: boolean): number {
+export function maxMembers(image: ReadableImage, type: GroupType): number {
   return Math.min(
-    clusterSetting(image, isConsumerGroup ? 'group.consumer.max.size' : 'group.max.size'),
+    clusterSetting(image, type === 'consumer' ? 'group.consumer.max.size' : 'group.max.size'),
     MAX_GROUP_MEMBERS,
   );
 }

@@ -28,9 +28,10 @@ import {
 } from '../group-input.js';
 import { usesClassicProtocol, type GroupMember, type GroupProtocol } from '../group-member.js';
 import type { Group } from '../group-record.js';
-import { emptyGroup, GroupRecord, isConsumerGroup, isReserved, withoutReserved } from '../group-record.js';
+import { emptyGroup, GroupRecord, isReserved, withoutReserved } from '../group-record.js';
 import { NO_OFFSETS } from '../offsets.js';
 import { sameProtocols, supportsProtocols, withJoined, withReplaced } from './rebalance.js';
+import { refuseType } from '../group-types.js';
 
 interface JoinRequest extends Omit<GroupMember, 'assignment' | 'ready'> {
   readonly groupId: string;
@@ -44,7 +45,10 @@ export function joinGroup(draft: ImageDraft, input: InputReader, context: Operat
   const claims = readClaims(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const { groupId, protocolType } = request;
-  const group = groupToJoin(draft, findGroup(draft, groupId)?.group, request, context.timestamp);
+  const known = findGroup(draft, groupId)?.group;
+  const other = refuseType(known, 'classic');
+  if (other !== undefined) return other;
+  const group = groupToJoin(draft, known, request, context.timestamp);
   const before = findKnown(group, request);
   const refusal = refuseJoin(draft, group, request, before) ?? (before && refuseInstance(claims, before));
   if (refusal !== undefined) return refusal;
@@ -62,7 +66,7 @@ export function joinGroup(draft: ImageDraft, input: InputReader, context: Operat
 function formerLeaderOf({ rules }: ImageDraft, before: Group, after: Group): { formerLeader?: string } {
   const isReplaced =
     has(rules, 'kafkaProtocolChanges') &&
-    (after.state === 'Stable' || isConsumerGroup(before)) &&
+    (after.state === 'Stable' || before.type === 'consumer') &&
     after.leader !== before.leader;
   return isReplaced ? { formerLeader: before.leader } : {};
 }
@@ -75,8 +79,8 @@ export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp
   const { groupId, memberId, sessionTimeoutMs } = request;
   const record = findGroup(draft, groupId);
   const group = groupToJoin(draft, record?.group, request, timestamp);
-  const refusal = refuseJoin(draft, group, request, undefined);
-  if (refusal !== undefined || isConsumerGroup(group)) return refusal ?? { value: null };
+  const refusal = refuseType(record?.group, 'classic') ?? refuseJoin(draft, group, request, undefined);
+  if (refusal !== undefined || group.type === 'consumer') return refusal ?? { value: null };
   const others = (group.reserved ?? []).filter(({ until }) => until > timestamp).slice(1 - MAX_GROUP_MEMBERS);
   const until = Math.min(timestamp + sessionTimeoutMs, Number.MAX_SAFE_INTEGER);
   const reserved = Object.freeze([...others, Object.freeze({ memberId, until })]);
@@ -89,7 +93,7 @@ function openGroup(draft: ImageDraft, input: InputReader, timestamp: number): Op
   const [groupId, memberId] = [readGroupId(input, { isJoined: true }), readMemberId(input)];
   if (input.problem !== undefined) return malformed(input.problem);
   const group = findGroup(draft, groupId)?.group;
-  if (group !== undefined && !(isConsumerGroup(group) && group.state === 'Empty')) return { value: null };
+  if (group !== undefined && !(group.type === 'consumer' && group.state === 'Empty')) return { value: null };
   if (memberId !== '') return unknownMember(groupId, memberId);
   putMembers(draft, emptyGroup(groupId, timestamp));
   return { value: null };
@@ -102,7 +106,7 @@ function openGroup(draft: ImageDraft, input: InputReader, timestamp: number): Op
 function groupToJoin(draft: ImageDraft, known: Group | undefined, request: JoinRequest, timestamp: number): Group {
   const { groupId } = request;
   if (known === undefined) return emptyGroup(groupId, timestamp);
-  if (!isConsumerGroup(known)) return known;
+  if (known.type === 'classic') return known;
   if (has(draft.rules, 'kafkaProtocolChanges')) return known.state === 'Empty' ? emptyGroup(groupId, timestamp) : known;
   const before = findKnown(known, request);
   const isLast = [...known.members].every((member) => (member === before) !== usesClassicProtocol(member));
@@ -110,7 +114,7 @@ function groupToJoin(draft: ImageDraft, known: Group | undefined, request: JoinR
     has(draft.rules, 'mixedGroups') && before !== undefined && isLast
       ? withoutConsumers(draft, known, [before.memberId], timestamp)
       : known;
-  return isConsumerGroup(left) && left.state === 'Empty' ? emptyGroup(groupId, timestamp) : left;
+  return left.type === 'consumer' && left.state === 'Empty' ? emptyGroup(groupId, timestamp) : left;
 }
 
 function findKnown(group: Group, request: JoinRequest): GroupMember | undefined {
@@ -118,7 +122,7 @@ function findKnown(group: Group, request: JoinRequest): GroupMember | undefined 
 }
 
 function withMember(image: ImageDraft, known: Group, joining: Joining, timestamp: number): OperationAnswer<Group> {
-  if (isConsumerGroup(known)) return withClassicMember(image, known, joining, timestamp);
+  if (known.type === 'consumer') return withClassicMember(image, known, joining, timestamp);
   const { before, member, protocolType } = joining;
   const group = { ...known, protocolType };
   const isReplaced = before !== undefined && before.memberId !== member.memberId;
@@ -179,7 +183,7 @@ function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known
   const { groupId, memberId, protocolType, protocols, isNew, instanceId } = request;
   const full = known === undefined ? refuseFull(image, group) : undefined;
   if (full !== undefined) return full;
-  const isMixed = isConsumerGroup(group) && has(image.rules, 'mixedGroups');
+  const isMixed = group.type === 'consumer' && has(image.rules, 'mixedGroups');
   // As in Kafka, a member that was removed from a group of the consumer protocol may join again with its id.
   const mayBeNew = memberId === '' || isNew || (instanceId === undefined && (isMixed || isReserved(group, memberId)));
   if (!supports(image, group, { protocolType, protocols })) {
@@ -193,7 +197,7 @@ function supports(
   group: Group,
   { protocolType, protocols }: Pick<JoinRequest, 'protocolType' | 'protocols'>,
 ): boolean {
-  if (!isConsumerGroup(group)) return supportsProtocols(group, protocolType, protocols);
+  if (group.type !== 'consumer') return supportsProtocols(group, protocolType, protocols);
   return has(rules, 'kafkaProtocolChanges')
     ? supportsClassicProtocols(group, protocolType, protocols)
     : has(rules, 'mixedGroups');
@@ -204,7 +208,7 @@ function supports(
  * assignment has changed. In a group of the consumer protocol, every join looks for changed topics.
  */
 function bringsNews({ rules }: ImageDraft, group: Group, known: GroupMember, request: JoinRequest): boolean {
-  if (has(rules, 'kafkaProtocolChanges') && isConsumerGroup(group)) return true;
+  if (has(rules, 'kafkaProtocolChanges') && group.type === 'consumer') return true;
   switch (group.state) {
     case 'CompletingRebalance':
       return !sameProtocols(known.protocols, request.protocols);

@@ -11,7 +11,7 @@ import { MAX_ASSIGNED_PARTITIONS } from '../../limits.js';
 import { assignRange, assignUniform, type PartitionCount, type Subscriber } from '../assignors.js';
 import { partitionsInJson, topicsInBytes, topicsInJson } from '../consumer-data.js';
 import { metadataOf } from '../group-member.js';
-import { isConsumerGroup, type Group } from '../group-record.js';
+import { hasEpochs, type Group } from '../group-record.js';
 
 const ASSIGNORS = new Map([
   ['range', assignRange],
@@ -48,7 +48,7 @@ export function assignByServer(
  * version 5 of the rules.
  */
 export function subscribedTopics(group: Group, rules: number): ReadonlySet<string> | null {
-  if (isConsumerGroup(group)) return new Set(group.subscribed.map(({ name }) => name));
+  if (hasEpochs(group)) return new Set(group.subscribed.map(({ name }) => name));
   const { protocol, members } = group;
   const all = new Set<string>();
   for (const member of members) {

@@ -34,7 +34,7 @@ export const NEW_CONSUMER: ConsumerMember = {
 
 /** As in Kafka 4.4, the first member is at epoch 2. */
 export function emptyConsumerGroup(groupId: string, timestamp: number): Group {
-  return Object.freeze({ ...emptyGroup(groupId, timestamp), generation: 1, subscribed: [] });
+  return Object.freeze({ ...emptyGroup(groupId, timestamp), type: 'consumer', generation: 1, subscribed: [] });
 }
 
 export function isConsumer(member: GroupMember): member is Consumer {

@@ -27,13 +27,14 @@ import { LEAVES, LEAVES_FOR_A_MOMENT, readConsumerHeartbeat, type HeartbeatRead 
 import { findGroup, putGroup } from '../group-image.js';
 import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.js';
 import { usesClassicProtocol, type ConsumerMember } from '../group-member.js';
-import { GroupRecord, isConsumerGroup, type Group } from '../group-record.js';
+import { GroupRecord, type Group } from '../group-record.js';
 import { toConsumerGroup, whyNotMovable } from '../migration.js';
 import { NO_OFFSETS } from '../offsets.js';
 import type { ConsumerHeartbeatAnswer } from '../operations.js';
 import { areSameSets, isSubset, NO_PARTITIONS } from '../partition-sets.js';
 import { areSameNames } from './subscriptions.js';
 import { maxSessionMs, mayMigrate } from '../../settings/cluster-settings.js';
+import { refuseType } from '../group-types.js';
 
 /** Kafka's group.consumer.session.timeout.ms. */
 const DEFAULT_SESSION_TIMEOUT_MS = 45_000;
@@ -75,12 +76,14 @@ function applyHeartbeat(
   beat: HeartbeatRead,
   timestamp: number,
 ): OperationAnswer<HeartbeatResult> {
+  const other = refuseType(known, 'consumer');
+  if (other !== undefined) return other;
   const group = beat.memberEpoch === 0 ? groupToJoin(image, known, beat.groupId, timestamp) : known;
   // A reset deletes groups that have members. Clients join again after this error, but give up after GroupNotFound.
   if (group === undefined && beat.memberEpoch > 0 && has(image.rules, 'resetOperation'))
     return unknownMember(beat.groupId, beat.memberId);
   if (group === undefined) return groupNotFound(beat.groupId);
-  if (!isConsumerGroup(group)) return refuseClassicGroup(group, beat, image.rules);
+  if (group.type !== 'consumer') return refuseClassicGroup(group, beat, image.rules);
   const before = findMember(group, beat, image.rules);
   const refusal =
     refuseUpgrade(beat.claims, known) ??
@@ -112,7 +115,7 @@ function groupToJoin(
   groupId: string,
   timestamp: number,
 ): Group | undefined {
-  if (known !== undefined && isConsumerGroup(known)) return known;
+  if (known !== undefined && known.type === 'consumer') return known;
   if (known === undefined || known.state === 'Empty') return emptyConsumerGroup(groupId, timestamp);
   return has(image.rules, 'mixedGroups') && mayMigrate(image, 'upgrade')
     ? (toConsumerGroup(image, known) ?? known)

@@ -1,5 +1,5 @@
 /**
- * `fence_consumers`: removes members of the consumer protocol that the controller has waited for in vain. A member that
+ * `fence_consumers`: removes members of a group with epochs that the controller has waited for in vain. A member that
  * has reached another epoch since the controller looked stays.
  */
 import type { OperationAnswer } from '../../answer.js';
@@ -8,11 +8,11 @@ import type { ImageDraft } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
 import { MAX_GENERATION, MAX_GROUP_MEMBERS } from '../../limits.js';
 import type { OperationContext } from '../../operation-handler.js';
-import { withoutConsumers } from './consumer-groups.js';
 import { LEAVES_FOR_A_MOMENT } from './consumer-input.js';
 import { findGroup, putGroup } from '../group-image.js';
 import { groupNotFound, readGroupId, readMemberId } from '../group-input.js';
 import { GroupRecord } from '../group-record.js';
+import { withoutLeavers } from '../group-types.js';
 
 export function fenceConsumers(
   draft: ImageDraft,
@@ -32,6 +32,6 @@ export function fenceConsumers(
     group.members.find(memberId)?.consumer?.memberEpoch === memberEpoch;
   const removed = [...new Set(fenced.filter(isStill).map(({ memberId }) => memberId))];
   if (removed.length === 0) return { value: [] };
-  putGroup(draft, new GroupRecord(withoutConsumers(draft, group, removed, timestamp), offsets));
+  putGroup(draft, new GroupRecord(withoutLeavers(draft, group, removed, timestamp), offsets));
   return { value: removed };
 }

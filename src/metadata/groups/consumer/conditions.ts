@@ -1,0 +1,37 @@
+/** What every group of the consumer protocol must meet. */
+import { partitionId } from '../../model.js';
+import type { GroupMember } from '../group-member.js';
+import type { Condition } from '../group-record.js';
+import { hasArrived } from './reconciliation.js';
+
+export const CONSUMER_CONDITIONS: readonly Condition[] = [
+  [({ leader }) => leader === '', 'it has no leader'],
+  [
+    ({ state, members }) => members.length === 0 || state === (members.unready === 0 ? 'Stable' : 'Reconciling'),
+    'it is Stable once all members have their partitions',
+  ],
+  [
+    ({ members, generation }) =>
+      [...members].every(({ consumer, ready }) => consumer !== undefined && ready === hasArrived(consumer, generation)),
+    'a member is ready once it has its partitions',
+  ],
+  [({ members }) => !sharePartitions(members), 'no two members have the same partition'],
+  [
+    ({ members, generation }) => [...members].every(({ consumer }) => (consumer?.memberEpoch ?? 0) <= generation),
+    'no member is ahead of it',
+  ],
+];
+
+function sharePartitions(members: Iterable<GroupMember>): boolean {
+  const owned = new Set<string>();
+  let count = 0;
+  for (const { consumer } of members) {
+    for (const held of [consumer?.assigned ?? {}, consumer?.revoking ?? {}]) {
+      for (const [topic, partitions] of Object.entries(held)) {
+        for (const partition of partitions) owned.add(partitionId(topic, partition));
+        count += partitions.length;
+      }
+    }
+  }
+  return owned.size < count;
+}

@@ -1,0 +1,43 @@
+/** What the operations that all groups share must know about each type. */
+import { rejected } from '../answer.js';
+import type { ReadableImage } from '../image.js';
+import type { Refusal } from '../partitions/assignment.js';
+import { CLASSIC_CONDITIONS } from './classic/conditions.js';
+import { withoutMembers } from './classic/rebalance.js';
+import { CONSUMER_CONDITIONS } from './consumer/conditions.js';
+import { withoutConsumers } from './consumer/consumer-groups.js';
+import type { Condition, Group, GroupType } from './group-record.js';
+
+interface Row {
+  readonly conditions: readonly Condition[];
+  readonly withoutMembers: (image: ReadableImage, group: Group, ids: Iterable<string>, timestamp: number) => Group;
+  /** The other types of group that its members may join, and those that they may take over once they are empty. */
+  readonly joins: readonly GroupType[];
+  readonly replaces: readonly GroupType[];
+}
+
+export const GROUP_TYPES: Readonly<Record<GroupType, Row>> = {
+  classic: {
+    conditions: CLASSIC_CONDITIONS,
+    withoutMembers: (_, group, ids, timestamp) => withoutMembers(group, ids, timestamp),
+    joins: ['consumer'],
+    replaces: [],
+  },
+  consumer: { conditions: CONSUMER_CONDITIONS, withoutMembers: withoutConsumers, joins: ['classic'], replaces: [] },
+};
+
+export const GROUP_TYPE_NAMES = Object.keys(GROUP_TYPES) as GroupType[];
+
+/** The members have left, or were removed. */
+export function withoutLeavers(image: ReadableImage, group: Group, ids: Iterable<string>, timestamp: number): Group {
+  return GROUP_TYPES[group.type].withoutMembers(image, group, ids, timestamp);
+}
+
+/** All types share one space of ids. `wanted`: the type of the member that joins. */
+export function refuseType(known: Group | undefined, wanted: GroupType): Refusal {
+  const { joins, replaces } = GROUP_TYPES[wanted];
+  if (known === undefined || known.type === wanted || joins.includes(known.type)) return undefined;
+  if (known.state === 'Empty' && replaces.includes(known.type)) return undefined;
+  const { error } = rejected('GroupNotFound', `group ${known.groupId} is a ${known.type} group, not a ${wanted} group`);
+  return { error: { ...error, details: { type: known.type } } };
+}
