@@ -19,7 +19,7 @@ const parts = {
   'consensus/transport': { may: ['consensus/raft'] },
   'consensus/state-machine': { may: ['consensus/raft', 'consensus/engine'] },
   metrics: { types: ['consensus/raft'] },
-  metadata: { may: ['consensus/state-machine'] },
+  metadata: { may: ['consensus/state-machine'], types: ['kafka/protocol'] },
   messages: { types: ['consensus', 'metadata', 'metrics'] },
   store: {
     may: [

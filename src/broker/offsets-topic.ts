@@ -21,8 +21,11 @@ import {
   partitionOfGroup,
   type OffsetsTopicState,
 } from '../metadata/offsets-topic/state.js';
-import type { Broker } from './broker.js';
-import { stateOf } from './log/partition-state.js';
+import type { Coordinators } from './coordinators.js';
+import type { Deadlines } from './deadlines.js';
+import type { LogFolder } from './log-folder.js';
+import type { BrokerOptions, BrokerShell } from './shell.js';
+import { stateOf, type PartitionState } from './log/partition-state.js';
 import { brokerSetting } from './settings/catalog.js';
 import type { Replica } from './replication/replica.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
@@ -33,6 +36,19 @@ const POLL_MS = 50;
 /** Offsets are reserved for this many more records than are at hand. A change of leader skips the unused ones. */
 const SPARE_OFFSETS = 1_000;
 const RECORDS_PER_BATCH = 100;
+
+interface Host {
+  readonly options: BrokerOptions;
+  readonly shell: BrokerShell;
+  readonly image: ViewImage;
+  readonly logs: LogFolder;
+  readonly deadlines: Deadlines;
+  readonly coordinators: Coordinators;
+  open(state: PartitionState, origin: 'new'): void;
+  drop(record: TopicRecord): void;
+  replicaOf(topic: TopicRecord['info'], partition: number): Replica | undefined;
+  grew(replica: Replica, bytes: number): void;
+}
 
 /** What this broker has written since it opened the logs. */
 interface Written {
@@ -47,7 +63,7 @@ interface Written {
 }
 
 export class OffsetsTopic {
-  readonly #broker: Broker;
+  readonly #broker: Host;
   #record: TopicRecord | null = null;
   #written: Written | null = null;
   /** The reads that wait for the next round. Null: no round is under way. */
@@ -55,7 +71,7 @@ export class OffsetsTopic {
   #pollsUntil = 0;
   #isPollSet = false;
 
-  constructor(broker: Broker) {
+  constructor(broker: Host) {
     this.#broker = broker;
   }
 

@@ -1,5 +1,5 @@
 /** The two operations of `cluster.age()`. Messages come second, so that the markers of aborted transactions age too. */
-import { agesIn, agesKey, MAX_AGE_MS, withMark, type AgeMark } from './ages.js';
+import { agesIn, agesKey, MAX_AGE_MS, withMark, type AgedMetadata, type AgeMark } from './ages.js';
 import { malformed, type OperationAnswer } from './answer.js';
 import { listGroups } from './groups/group-image.js';
 import { expireGroup } from './groups/retention.js';
@@ -11,23 +11,6 @@ import { findSettings, putSettings, removeSettings } from './settings/resource-s
 import { topicIdOf } from './topic-id.js';
 import { forgetExpiredIds } from './transactions/expiry.js';
 import { abortLateTransactions } from './transactions/transaction-handlers.js';
-
-/** Also ends what is too old now. Answer: the time before which everything is older, and the aborted transactions. */
-export interface AgeMetadata {
-  ms: number;
-}
-
-export interface AgedMetadata {
-  readonly before: number;
-  readonly transactionalIds: readonly string[];
-}
-
-/** Answer: null. */
-export interface AgeMessages {
-  ms: number;
-  /** `ends`: for each partition, or -1 if it has no leader. Topics that are gone are skipped. */
-  topics: readonly { topicId: string; ends: readonly number[] }[];
-}
 
 export function ageMetadata(draft: ImageDraft, input: InputReader, { timestamp }: OperationContext): OperationAnswer {
   const ms = input.integer('ms', 1, MAX_AGE_MS);

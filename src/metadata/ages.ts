@@ -19,6 +19,23 @@ export interface AgeMark {
   readonly isEpoch?: true;
 }
 
+/** Also ends what is too old now. Answer: the time before which everything is older, and the aborted transactions. */
+export interface AgeMetadata {
+  ms: number;
+}
+
+export interface AgedMetadata {
+  readonly before: number;
+  readonly transactionalIds: readonly string[];
+}
+
+/** Answer: null. */
+export interface AgeMessages {
+  ms: number;
+  /** `ends`: for each partition, or -1 if it has no leader. Topics that are gone are skipped. */
+  topics: readonly { topicId: string; ends: readonly number[] }[];
+}
+
 /** The oldest first. */
 export type Ages = readonly AgeMark[];
 

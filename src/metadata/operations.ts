@@ -21,7 +21,7 @@ import type {
   TopicConfig,
 } from './model.js';
 import type { ReserveRecords } from './offsets-topic/state.js';
-import type { AgeMessages, AgeMetadata } from './age-operations.js';
+import type { AgeMessages, AgeMetadata } from './ages.js';
 
 /**
  * Answer: the BrokerInfo. The new broker is alive, its times are the operation's timestamp, and its epoch is the

@@ -1,6 +1,6 @@
 /** `cluster.age()` and `topic.compact()`. Loaded by the first call. */
 import { ClusterError, invalid } from '../../errors.js';
-import type { AgedMetadata, AgeMessages } from '../../metadata/age-operations.js';
+import type { AgedMetadata, AgeMessages } from '../../metadata/ages.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';

@@ -1,5 +1,4 @@
 /** The records that Kafka would write into `__consumer_offsets` for a change of a group, before they are encoded. */
-import { NO_UUID } from '../../kafka/protocol/fields.js';
 import type { GroupEntry } from '../../kafka/protocol/schemas/offsets-topic.js';
 import type { Assignment } from '../groups/assignors.js';
 import { textToBytes } from '../groups/bytes-as-text.js';
@@ -40,7 +39,7 @@ function offsetEntries(image: Image, record: GroupRecord | undefined, other: Gro
   return differingOffsets(record.offsets, other?.offsets ?? NO_OFFSETS).map((committed) => {
     const { topic, partition, offset, leaderEpoch = -1, metadata, committedAt: commitTimestamp } = committed;
     const info = findReadTopic(image, topic)?.info;
-    const value = { offset, leaderEpoch, metadata, commitTimestamp, topicId: info ? topicIdOf(info) : NO_UUID };
+    const value = { offset, leaderEpoch, metadata, commitTimestamp, topicId: info && topicIdOf(info) };
     return { type: 'offset', key: { groupId, topic, partition }, value };
   });
 }

@@ -45,10 +45,7 @@ export function joinGroup(draft: ImageDraft, input: InputReader, context: Operat
   const claims = readClaims(input);
   if (input.problem !== undefined) return malformed(input.problem);
   const { groupId, protocolType } = request;
-  const known = findGroup(draft, groupId)?.group;
-  const other = refuseType(known, 'classic');
-  if (other !== undefined) return other;
-  const group = groupToJoin(draft, known, request, context.timestamp);
+  const group = groupToJoin(draft, findGroup(draft, groupId)?.group, request, context.timestamp);
   const before = findKnown(group, request);
   const refusal = refuseJoin(draft, group, request, before) ?? (before && refuseInstance(claims, before));
   if (refusal !== undefined) return refusal;
@@ -79,7 +76,7 @@ export function reserveMember(draft: ImageDraft, input: InputReader, { timestamp
   const { groupId, memberId, sessionTimeoutMs } = request;
   const record = findGroup(draft, groupId);
   const group = groupToJoin(draft, record?.group, request, timestamp);
-  const refusal = refuseType(record?.group, 'classic') ?? refuseJoin(draft, group, request, undefined);
+  const refusal = refuseJoin(draft, group, request, undefined);
   if (refusal !== undefined || group.type === 'consumer') return refusal ?? { value: null };
   const others = (group.reserved ?? []).filter(({ until }) => until > timestamp).slice(1 - MAX_GROUP_MEMBERS);
   const until = Math.min(timestamp + sessionTimeoutMs, Number.MAX_SAFE_INTEGER);
@@ -106,7 +103,7 @@ function openGroup(draft: ImageDraft, input: InputReader, timestamp: number): Op
 function groupToJoin(draft: ImageDraft, known: Group | undefined, request: JoinRequest, timestamp: number): Group {
   const { groupId } = request;
   if (known === undefined) return emptyGroup(groupId, timestamp);
-  if (known.type === 'classic') return known;
+  if (known.type === 'classic' || refuseType(known, 'classic') !== undefined) return known;
   if (has(draft.rules, 'kafkaProtocolChanges')) return known.state === 'Empty' ? emptyGroup(groupId, timestamp) : known;
   const before = findKnown(known, request);
   const isLast = [...known.members].every((member) => (member === before) !== usesClassicProtocol(member));
@@ -181,8 +178,8 @@ export function readProtocols(input: InputReader): GroupProtocol[] {
 
 function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known: GroupMember | undefined): Refusal {
   const { groupId, memberId, protocolType, protocols, isNew, instanceId } = request;
-  const full = known === undefined ? refuseFull(image, group) : undefined;
-  if (full !== undefined) return full;
+  const early = refuseType(group, 'classic') ?? (known === undefined ? refuseFull(image, group) : undefined);
+  if (early !== undefined) return early;
   const isMixed = group.type === 'consumer' && has(image.rules, 'mixedGroups');
   // As in Kafka, a member that was removed from a group of the consumer protocol may join again with its id.
   const mayBeNew = memberId === '' || isNew || (instanceId === undefined && (isMixed || isReserved(group, memberId)));

@@ -76,14 +76,12 @@ function applyHeartbeat(
   beat: HeartbeatRead,
   timestamp: number,
 ): OperationAnswer<HeartbeatResult> {
-  const other = refuseType(known, 'consumer');
-  if (other !== undefined) return other;
   const group = beat.memberEpoch === 0 ? groupToJoin(image, known, beat.groupId, timestamp) : known;
   // A reset deletes groups that have members. Clients join again after this error, but give up after GroupNotFound.
   if (group === undefined && beat.memberEpoch > 0 && has(image.rules, 'resetOperation'))
     return unknownMember(beat.groupId, beat.memberId);
   if (group === undefined) return groupNotFound(beat.groupId);
-  if (group.type !== 'consumer') return refuseClassicGroup(group, beat, image.rules);
+  if (group.type !== 'consumer') return refuseOtherGroup(group, beat, image.rules);
   const before = findMember(group, beat, image.rules);
   const refusal =
     refuseUpgrade(beat.claims, known) ??
@@ -96,16 +94,12 @@ function applyHeartbeat(
 }
 
 /** Kafka has the same code for a missing group. Clients show the message, so it names the real obstacle. */
-function refuseClassicGroup(
-  group: Group,
-  { groupId, memberEpoch }: HeartbeatRead,
-  rules: number,
-): NonNullable<Refusal> {
+function refuseOtherGroup(group: Group, { groupId, memberEpoch }: HeartbeatRead, rules: number): NonNullable<Refusal> {
   const problem =
     memberEpoch === 0
       ? `cannot be upgraded to the consumer protocol, since ${whyNotMovable(group, rules)}`
       : 'uses the classic protocol, so it has no such member of the consumer protocol';
-  return rejected('GroupNotFound', `group ${groupId} ${problem}`);
+  return refuseType(group, 'consumer') ?? rejected('GroupNotFound', `group ${groupId} ${problem}`);
 }
 
 /** The first consumer moves a group of the classic protocol to this one. Its offsets stay. */
@@ -115,7 +109,7 @@ function groupToJoin(
   groupId: string,
   timestamp: number,
 ): Group | undefined {
-  if (known !== undefined && known.type === 'consumer') return known;
+  if (known !== undefined && (known.type === 'consumer' || refuseType(known, 'consumer') !== undefined)) return known;
   if (known === undefined || known.state === 'Empty') return emptyConsumerGroup(groupId, timestamp);
   return has(image.rules, 'mixedGroups') && mayMigrate(image, 'upgrade')
     ? (toConsumerGroup(image, known) ?? known)
