@@ -192,7 +192,7 @@ class BrokerActor implements BrokerControl {
     };
     return new SocketServer({
       ...bound,
-      tls: tls && { ...tls, pfx: tls.pfx && Buffer.from(tls.pfx) },
+      tls,
       serve: (socket) => {
         socket.on('error', () => undefined); // the close event follows
         const transport = this.#transportOf(socket, name);

@@ -21,12 +21,9 @@ export interface NodePorts {
 export interface BrokerTls {
   readonly cert?: string;
   readonly key?: string;
-  /** A PKCS12 keystore, instead of `cert` and `key`. */
-  readonly pfx?: Uint8Array;
-  readonly passphrase?: string;
-  /** Signs the certificates of clients. */
+  /** Clients must have one of these certificates, or one that leads to it. */
   readonly ca?: string;
-  /** Only clients with such a certificate may connect, unless `rejectUnauthorized` is false. */
+  /** Only clients with such a certificate may connect. If `rejectUnauthorized` is false, also those without any. */
   readonly requestCert: boolean;
   readonly rejectUnauthorized?: boolean;
   readonly minVersion?: 'TLSv1.3';

@@ -58,7 +58,9 @@ export class GrpcConnection {
 
   /** `url`: `http://` or `https://` with host and port. */
   constructor(url: string, tls: GrpcTls | null) {
-    this.#session = http2.connect(url, { ...tls, settings: { enablePush: false, initialWindowSize: WINDOW_BYTES } });
+    // As in etcd's own clients, every certificate of `ca` is trusted, and not only one that signs itself.
+    const trust = tls && { ...tls, allowPartialTrustChain: true };
+    this.#session = http2.connect(url, { ...trust, settings: { enablePush: false, initialWindowSize: WINDOW_BYTES } });
     this.#session.on('connect', () => {
       // Node also reports a connection that was given up while it was being made.
       if (!this.#session.destroyed) this.#session.setLocalWindowSize(WINDOW_BYTES);

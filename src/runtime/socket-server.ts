@@ -57,14 +57,35 @@ export class SocketServer {
   async #createWithTls(tls: TlsOptions): Promise<Server> {
     // Loaded only if it is needed, since it delays the start of the thread.
     const { createServer: createTlsServer } = await import('node:tls');
-    const options = { ...tls, noDelay: true, handshakeTimeout: HANDSHAKE_TIMEOUT_MS };
-    const server = createTlsServer(options, this.#options.serve);
-    server.on('tlsClientError', (error, socket) => {
-      this.#options.refused(socket, reasonOf(error));
+    const options = { ...tls, allowPartialTrustChain: true, noDelay: true, handshakeTimeout: HANDSHAKE_TIMEOUT_MS };
+    const refuse = (socket: TLSSocket, reason: string): void => {
+      // Node sets this to a code, such as CERT_HAS_EXPIRED.
+      const code: unknown = socket.authorizationError;
+      this.#options.refused(
+        socket,
+        typeof code === 'string' ? `the client's certificate is not trusted: ${code}` : reason,
+      );
       socket.destroy();
+    };
+    const server = createTlsServer(options, (socket) => {
+      // Node lets a client with a wrong certificate in wherever it lets in one without any.
+      const isWrong = tls.requestCert === true && !socket.authorized && socket.getPeerX509Certificate() !== undefined;
+      if (isWrong) refuse(socket, 'the certificate of the client is not trusted');
+      else this.#options.serve(socket);
     });
+    if (tls.ca !== undefined) trustEveryCertificate(server);
+    server.on('tlsClientError', (error, socket) => refuse(socket, reasonOf(error)));
     return server;
   }
+}
+
+/**
+ * A chain may end at any certificate of `ca`, as in Java, and not only at one that signs itself. Node has the option
+ * `allowPartialTrustChain` for that, but its server does not pass it on.
+ */
+function trustEveryCertificate(server: Server): void {
+  const inner = server as { readonly _sharedCreds?: { readonly context?: { setAllowPartialTrustChain?(): void } } };
+  inner._sharedCreds?.context?.setAllowPartialTrustChain?.();
 }
 
 /** The DER of the client's certificate. Null: the server has not asked for one. */

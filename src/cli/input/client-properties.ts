@@ -8,6 +8,8 @@ import type { TlsOptions } from '../../kafka/client/connection.js';
 import { jaasOptions } from '../../kafka/client/jaas-config.js';
 import type { Security } from '../../kafka/client/network.js';
 import { strictPem } from '../../kafka/client/pem-text.js';
+import { readKeystore, readTruststore } from '../../kafka/client/stores/read-stores.js';
+import { UnreadableStore } from '../../kafka/client/stores/store.js';
 import { describeError, usageError } from '../errors.js';
 import { expandHome } from '../options.js';
 import { readProperties, type Properties } from './properties-file.js';
@@ -22,7 +24,7 @@ const PROTOCOLS: Readonly<Record<string, { readonly tls: boolean; readonly sasl:
 const MECHANISMS = ['PLAIN', 'SCRAM-SHA-256', 'SCRAM-SHA-512'] as const;
 
 /** The properties that may contain each part, or name its file. The first one that is set counts. */
-const PEM_SOURCES = {
+const SOURCES = {
   ca: ['ssl.truststore.certificates', 'ssl.truststore.location', 'ssl.ca.pem', 'ssl.ca.location'],
   cert: ['ssl.keystore.certificate.chain', 'ssl.keystore.location', 'ssl.certificate.pem', 'ssl.certificate.location'],
   key: ['ssl.keystore.key', 'ssl.key.pem', 'ssl.key.location'],
@@ -49,37 +51,44 @@ export async function readClientSecurity(path: string | null): Promise<Security>
 }
 
 async function tlsIn(properties: Properties): Promise<TlsOptions> {
-  const ca = await readPem(properties, PEM_SOURCES.ca);
-  const cert = await readPem(properties, PEM_SOURCES.cert);
-  const key = (await readPem(properties, PEM_SOURCES.key)) ?? cert;
-  const passphrase = properties.get('ssl.key.password');
+  const passwordOf = (kind: string): string | undefined => properties.get(`ssl.${kind}.password`) || undefined;
+  const passwords = { ofStore: passwordOf('keystore'), ofKey: passwordOf('key') };
+  const ca = await readStore(properties, [SOURCES.ca], (file) => readTruststore(file, passwordOf('truststore')));
+  const hasOwn = SOURCES.cert.some((name) => properties.get(name));
+  const own = hasOwn
+    ? await readStore(properties, [SOURCES.cert, SOURCES.key], (file) => readKeystore(file, passwords))
+    : null;
   const checksName = !/^(?:none)?$/i.test(properties.get('ssl.endpoint.identification.algorithm') ?? 'https');
-  return {
-    ...(ca === null ? {} : { ca }),
-    ...(cert === null || key === null ? {} : { cert, key }),
-    ...(passphrase === undefined ? {} : { passphrase }),
-    ...(checksName ? {} : { checkServerIdentity: () => undefined }),
-  };
+  return { ...(ca === null ? {} : { ca }), ...own, ...(checksName ? {} : { checkServerIdentity: () => undefined }) };
 }
 
-/** Null: none of these properties has a value. */
-async function readPem(properties: Properties, names: readonly string[]): Promise<string | null> {
-  const name = names.find((each) => (properties.get(each) ?? '') !== '');
-  if (name === undefined) return null;
-  const value = properties.get(name) ?? '';
-  const isFile = name.endsWith('.location');
-  const pem = strictPem(isFile ? await readAscii(name, value) : value);
-  if (pem !== null) return pem;
-  if (!isFile) throw usageError(`${name} must be in the format PEM, with a backslash after each line but the last`);
-  throw usageError(`${name}: ${value} must be in the format PEM; keytool -exportcert -rfc and openssl write it`);
+/** `parts`: the properties that may have each part of the store. Null: none of them has a value. */
+async function readStore<Content>(
+  properties: Properties,
+  parts: readonly (readonly string[])[],
+  read: (file: Buffer) => Content,
+): Promise<Content | null> {
+  const names = parts.flatMap((sources) => sources.find((each) => properties.get(each)) ?? []);
+  if (names.length === 0) return null;
+  const contents = await Promise.all(names.map((name) => contentOf(name, properties.get(name) ?? '')));
+  try {
+    // A key that is given by itself comes before one beside the certificate.
+    return read(Buffer.concat(contents.reverse()));
+  } catch (error) {
+    if (!(error instanceof UnreadableStore)) throw error;
+    const shown = names.map((name) => (name.endsWith('.location') ? `${name}: ${properties.get(name) ?? ''}` : name));
+    throw usageError(`${shown.join(' with ')} ${error.message}`);
+  }
 }
 
-/** Java's key stores are not text, so nothing is decoded. */
-async function readAscii(name: string, path: string): Promise<string> {
-  const bytes = await readBytes(expandHome(path)).catch((error: unknown) => {
-    throw usageError(`${name}: ${describeError(error)}`);
-  });
-  return bytes.toString('latin1');
+async function contentOf(name: string, value: string): Promise<Buffer> {
+  if (name.endsWith('.location')) {
+    return readBytes(expandHome(value)).catch((error: unknown) => {
+      throw usageError(`${name}: ${describeError(error)}`);
+    });
+  }
+  if (strictPem(value) !== null) return Buffer.from(value);
+  throw usageError(`${name} must be in the format PEM, with a backslash after each line but the last`);
 }
 
 function credentialsIn(properties: Properties, path: string): Credentials {

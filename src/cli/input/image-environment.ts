@@ -42,6 +42,7 @@ const FROM_FILE =
   /^(KAFKA_((KRAFT_)?CLUSTER_ID|CFG_SASL_ENABLED_MECHANISMS|(HEAP_)?OPTS|(INTER_BROKER|CONTROLLER|ZOOKEEPER)_(USER|PASSWORD)|CERTIFICATE_PASSWORD|TLS_(TRUSTSTORE_FILE|TYPE|CLIENT_AUTH)|CLIENT_(USERS|PASSWORDS|LISTENER_NAME)|MOUNTED_CONF_DIR))_FILE$/;
 /** Where the images of Apache and Confluent look for the files that variables name. */
 const SECRETS = '/etc/kafka/secrets';
+const STORE_SECRETS = ['key', 'keystore', 'truststore'];
 const BITNAMI_CERTIFICATES = '/opt/bitnami/kafka/config/certs';
 
 /** Replaces Bitnami's `_FILE` variables by what they stand for. Like the image, it goes on if a file is missing. */
@@ -101,7 +102,7 @@ function chooseSecrets(settings: Settings): void {
     const [file, location] = [take(settings, `ssl.${store}.filename`), `ssl.${store}.location`];
     if (file !== undefined && (prefersFiles || !settings.has(location))) settings.set(location, `${SECRETS}/${file}`);
   }
-  for (const secret of prefersFiles ? [] : ['key', 'keystore']) {
+  for (const secret of prefersFiles ? [] : STORE_SECRETS) {
     if (settings.has(`ssl.${secret}.password`)) settings.delete(`ssl.${secret}.credentials`);
   }
 }
@@ -137,12 +138,19 @@ function addListeners(settings: Settings, environment: NodeJS.ProcessEnv): void 
 }
 
 async function addCertificates(settings: Settings, { environment, typed }: Completion): Promise<void> {
-  for (const secret of ['key', 'keystore']) {
+  for (const secret of STORE_SECRETS) {
     const [file, password] = [take(settings, `ssl.${secret}.credentials`), `ssl.${secret}.password`];
     if (file === undefined || typed.has(password)) continue;
+    // The images read this file only if they ask clients for certificates.
+    if (secret === 'truststore' && !existsSync(`${SECRETS}/${file}`)) continue;
     settings.set(password, propertyValue(await readTextFile(`${SECRETS}/${file}`)));
   }
   const type = take(settings, 'tls.type')?.toLowerCase();
+  // Bitnami's image has one password for the key and both stores.
+  const shared = ['', '_FILE'].some((end) => `KAFKA_CERTIFICATE_PASSWORD${end}` in environment) && type !== 'pem';
+  const password = shared ? settings.get('ssl.key.password') : undefined;
+  if (password !== undefined)
+    for (const secret of STORE_SECRETS) addDefault(settings, `ssl.${secret}.password`, password);
   if (type === undefined) return;
   const mounted = `${environment['KAFKA_MOUNTED_CONF_DIR'] ?? '/bitnami/kafka/config'}/certs`;
   const pathOf = (file: string): string =>

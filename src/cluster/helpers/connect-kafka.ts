@@ -26,7 +26,7 @@ export interface KafkaOptions extends Wait {
 
 /** Certificates and keys are PEM. */
 export interface KafkaTlsOptions {
-  /** The authorities that sign the certificates of the brokers. */
+  /** The certificates of the brokers, or of any authorities above them. */
   ca?: string | Uint8Array | readonly (string | Uint8Array)[] | undefined;
   /** For brokers that ask clients for a certificate. */
   cert?: string | Uint8Array;

@@ -8,7 +8,8 @@ import type { Endpoint } from '../../broker/endpoints.js';
 import type { BrokerTls, Listener } from '../../broker/host-messages.js';
 import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../broker/security/sasl-users.js';
 import { jaasOptions } from '../../kafka/client/jaas-config.js';
-import { strictPem } from '../../kafka/client/pem-text.js';
+import { readKeystore, readTruststore } from '../../kafka/client/stores/read-stores.js';
+import { UnreadableStore } from '../../kafka/client/stores/store.js';
 import { keptFiles } from '../../kept-files.js';
 import { causeOf } from '../../system-errors.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
@@ -26,7 +27,6 @@ const FIXED_FOR_TOKENS = {
   'sasl.oauthbearer.jwt.validator.class': null,
   'sasl.oauthbearer.sub.claim.name': 'sub',
 };
-const JKS_MAGIC = ['feedfeed', 'cececece'];
 
 export function readSecurity(settings: SettingReader, endpoint: Endpoint, given: GivenSecurity): GivenSecurity {
   const own = new ListenerSettings(settings, endpoint);
@@ -68,42 +68,26 @@ class ListenerSettings {
 function readTls(own: ListenerSettings, given: BrokerTls | null): BrokerTls {
   own.refuseOthers(FIXED_FOR_TLS);
   if (own.all.texts.has('authorizer.class.name')) own.refuseOthers({ 'ssl.principal.mapping.rules': 'DEFAULT' });
-  const keystore = given ?? readKeystore(own);
+  const keystore = given ?? readOwnCertificate(own);
   const tls = { ...keystore, ...readClientAuth(own, keystore), ...readVersions(own) };
   try {
-    createSecureContext({ ...tls, pfx: tls.pfx && Buffer.from(tls.pfx) });
+    createSecureContext(tls);
   } catch (error) {
-    throw wrongSetting(
-      'ssl.keystore.*',
-      `cannot be used for ${own.endpoint.name}; check the password and the key: ${causeOf(error)}`,
-    );
+    throw wrongSetting('ssl.keystore.*', `cannot be used for ${own.endpoint.name}: ${causeOf(error)}`);
   }
   return tls;
 }
 
-/** The format is recognized by the content, since files that are called JKS are often PKCS12. */
-function readKeystore(own: ListenerSettings): BrokerTls {
-  own.text('ssl.keystore.type');
-  const inline = ['ssl.keystore.key', 'ssl.keystore.certificate.chain'].flatMap((name) => own.text(name) ?? []);
-  const bytes = inline.length > 0 ? Buffer.from(inline.join('\n')) : readStore(own, 'ssl.keystore.location');
-  if (bytes === undefined) {
-    const { name, protocol } = own.endpoint;
-    throw wrongSetting(
-      'ssl.keystore.location',
-      `is missing, and the listener ${name} needs a certificate for ${protocol}`,
-    );
-  }
-  if (JKS_MAGIC.includes(bytes.toString('hex', 0, 4))) {
-    const command = 'keytool -importkeystore -srckeystore FILE -destkeystore kafka.p12 -deststoretype PKCS12';
-    throw wrongSetting(
-      own.nameOf('ssl.keystore.location'),
-      `must be PEM or PKCS12, and is JKS; convert it: ${command}`,
-    );
-  }
-  const pem = strictPem(bytes.toString());
-  const [ofKey, ofStore] = [own.text('ssl.key.password'), own.text('ssl.keystore.password')];
-  if (pem === null) return { pfx: bytes, passphrase: ofStore ?? ofKey ?? '', requestCert: false };
-  return { cert: pem, key: pem, passphrase: ofKey ?? '', requestCert: false };
+function readOwnCertificate(own: ListenerSettings): BrokerTls {
+  const passwords = { ofStore: own.text('ssl.keystore.password'), ofKey: own.text('ssl.key.password') };
+  const inline = ['ssl.keystore.key', 'ssl.keystore.certificate.chain'];
+  const found = readStore(own, 'keystore', inline, (file) => readKeystore(file, passwords));
+  if (found !== undefined) return { ...found, requestCert: false };
+  const { name, protocol } = own.endpoint;
+  throw wrongSetting(
+    'ssl.keystore.location',
+    `is missing, and the listener ${name} needs a certificate for ${protocol}`,
+  );
 }
 
 function readClientAuth(own: ListenerSettings, keystore: BrokerTls): Partial<BrokerTls> {
@@ -113,10 +97,6 @@ function readClientAuth(own: ListenerSettings, keystore: BrokerTls): Partial<Bro
   const mode = own.all.text(name)?.toLowerCase() ?? 'none';
   if (mode === 'none') return {};
   if (mode !== 'required' && mode !== 'requested') throw wrongSetting(name, 'must be required, requested or none');
-  // Node would also trust the clients of every authority in the keystore.
-  if (keystore.pfx !== undefined) {
-    throw wrongSetting(name, 'needs a keystore in PEM; convert it: openssl pkcs12 -in FILE -nodes -out keystore.pem');
-  }
   return {
     ca: readAuthorities(own, name, keystore),
     requestCert: true,
@@ -125,15 +105,13 @@ function readClientAuth(own: ListenerSettings, keystore: BrokerTls): Partial<Bro
 }
 
 /** `neededBy`: the setting that asks for the certificates of clients. */
-function readAuthorities(own: ListenerSettings, neededBy: string, { ca = '' }: BrokerTls): string {
-  own.text('ssl.truststore.type');
-  const text = own.text('ssl.truststore.certificates') ?? readStore(own, 'ssl.truststore.location')?.toString();
-  const pem = strictPem(text ?? ca);
-  if (pem !== null) return pem;
-  const where = 'ssl.truststore.certificates or ssl.truststore.location';
+function readAuthorities(own: ListenerSettings, neededBy: string, { ca }: BrokerTls): string {
+  const read = (file: Buffer): string => readTruststore(file, own.text('ssl.truststore.password'));
+  const found = readStore(own, 'truststore', ['ssl.truststore.certificates'], read) ?? ca;
+  if (found !== undefined) return found;
   throw wrongSetting(
     neededBy,
-    `needs the authorities of the clients as PEM, in ${where}; keytool -list -rfc prints them`,
+    'needs the authorities of the clients, in ssl.truststore.location or ssl.truststore.certificates',
   );
 }
 
@@ -144,12 +122,24 @@ function readVersions(own: ListenerSettings): Partial<BrokerTls> {
   return { ...(!hasOlder && { minVersion: 'TLSv1.3' }), ...(!hasNewer && { maxVersion: 'TLSv1.2' }) };
 }
 
-function readStore(own: ListenerSettings, name: string): Buffer | undefined {
+/** `inline`: the settings that may have the content, instead of a file. Undefined: there is no such store. */
+function readStore<Content>(
+  own: ListenerSettings,
+  kind: 'keystore' | 'truststore',
+  inline: readonly string[],
+  read: (file: Buffer) => Content,
+): Content | undefined {
+  own.text(`ssl.${kind}.type`);
+  const given = inline.filter((name) => own.text(name) !== undefined);
+  const name = given[0] ?? `ssl.${kind}.location`;
   const path = own.text(name);
+  if (path === undefined) return undefined;
   try {
-    return path === undefined ? undefined : (keptFiles.get(path) ?? readFileSync(path));
+    if (given.length > 0) return read(Buffer.from(given.map((each) => own.text(each)).join('\n')));
+    return read(keptFiles.get(path) ?? readFileSync(path));
   } catch (error) {
-    throw wrongSetting(own.nameOf(name), `names ${path ?? ''}, which cannot be read: ${causeOf(error)}`);
+    const reason = error instanceof UnreadableStore ? error.message : `cannot be read: ${causeOf(error)}`;
+    throw wrongSetting(own.nameOf(name), given.length > 0 ? reason : `names ${path}, which ${reason}`);
   }
 }
 

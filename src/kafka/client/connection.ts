@@ -67,7 +67,9 @@ export class Connection {
     const host = address.slice(0, colon).replace(/^\[(.*)\]$/, '$1');
     const target = { host, port: Number(address.slice(colon + 1)) };
     const servername = isIP(host) === 0 ? { servername: host } : {};
-    const socket = tls === null ? connectPlain(target) : connectWithTls({ ...target, ...servername, ...tls });
+    // As in Java, every certificate of `ca` is trusted, and not only one that signs itself.
+    const trust = { allowPartialTrustChain: tls?.ca !== undefined };
+    const socket = tls === null ? connectPlain(target) : connectWithTls({ ...target, ...servername, ...trust, ...tls });
     socket.setNoDelay(true);
     if (signal !== undefined) addAbortSignal(signal, socket);
     const connection = new Connection(address, socket);

@@ -179,7 +179,10 @@ test('what cannot take effect is refused with its name, and without a secret', a
       /num\.partitions must be the same for all brokers/,
     ],
     [{ config: ssl }, /needs a certificate/],
-    [{ config: { ...ssl, 'ssl.keystore.location': join(folder, 'old.jks') } }, /is JKS; convert it: keytool/],
+    [
+      { config: { ...ssl, 'ssl.keystore.location': join(folder, 'old.jks') } },
+      /old.jks, which is damaged: it begins as JKS/,
+    ],
     [{ config: { ...ssl, 'ssl.client.auth': 'required' }, tls: true }, /needs the authorities of the clients/],
     [{ config: sasl }, /nobody could log in/],
     [{ config: { ...withUser, 'sasl.enabled.mechanisms': 'GSSAPI' } }, /there is no Kerberos/],

@@ -1,0 +1,25 @@
+/** What the formats of keystores and truststores have in common. */
+import type { KeyObject, X509Certificate } from 'node:crypto';
+
+/** The message continues a sentence whose subject is the store, and has no secret. */
+export class UnreadableStore extends Error {}
+
+export interface StoredKey {
+  /** Beginning with the key's own certificate. */
+  readonly chain: readonly X509Certificate[];
+  /** Throws if the password is wrong. */
+  readonly open: (password: string) => KeyObject;
+}
+
+export interface Store {
+  readonly keys: readonly StoredKey[];
+  /** The certificates that are entries of their own. */
+  readonly trusted: readonly X509Certificate[];
+}
+
+/** A store's checksum depends on its password, so nothing tells these two causes apart. */
+export function wrongPassword(password: string | undefined): UnreadableStore {
+  return new UnreadableStore(
+    password === undefined ? 'needs a password' : 'has another password, or was changed after it was written',
+  );
+}
