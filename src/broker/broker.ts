@@ -526,6 +526,7 @@ export class Broker {
   #begin(replica: Replica, needsNewEpoch = false): void {
     const { state } = replica;
     this.#replicas.set(state.key, replica);
+    replica.isRead = this.options.selectsByRack === true;
     for (const { following } of this.#peers.values()) following.leave(state.key);
     this.#unproven.delete(state.key);
     if (state.leader === this.options.id) {

@@ -37,6 +37,8 @@ export interface BrokerOptions {
   readonly strict: boolean;
   /** The release whose APIs, versions and features clients get, such as `3.6`. Default: the newest. */
   readonly kafkaVersion?: string;
+  /** `replica.selector.class` is Kafka's RackAwareReplicaSelector. */
+  readonly selectsByRack?: boolean;
   /** Watches for habits of clients that harm in production. */
   readonly advice?: boolean;
   /** Null: clients may do everything. */

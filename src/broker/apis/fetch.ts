@@ -24,6 +24,7 @@ import {
   carryOut,
   isEarlyError,
   planRead,
+  sendsElsewhere,
   type PartitionResponse,
   type PlannedRead,
 } from './shared/partition-reads.js';
@@ -175,8 +176,9 @@ function beginsSegment({ extent, replica }: PlannedRead): boolean {
 /** A response ends with the segment, so waiting cannot add to a partition that is behind by one. */
 function isEnough(reads: readonly PlannedRead[], minBytes: number): boolean {
   let bytes = 0;
-  for (const { errorCode, diverging, extent, wanted } of reads) {
-    if (errorCode !== ErrorCode.NONE || diverging !== undefined || extent?.isBehind === true) return true;
+  for (const read of reads) {
+    const { errorCode, extent, wanted } = read;
+    if (errorCode !== ErrorCode.NONE || sendsElsewhere(read) || extent?.isBehind === true) return true;
     bytes += Math.min(extent?.readable ?? 0, Math.max(0, wanted.request.partitionMaxBytes));
   }
   return bytes >= minBytes;
@@ -217,7 +219,7 @@ function note(broker: Broker, partition: SessionPartition, { read, response }: R
   const { errorCode, highWatermark, logStartOffset = -1 } = response;
   const hasMoved = highWatermark !== partition.highWatermark || logStartOffset !== partition.logStartOffset;
   Object.assign(partition, { highWatermark, logStartOffset });
-  if (errorCode !== ErrorCode.NONE || read.replica === undefined || read.diverging !== undefined) return true;
+  if (errorCode !== ErrorCode.NONE || read.replica === undefined || sendsElsewhere(read)) return true;
   if (partition.request.fetchOffset >= highWatermark) broker.fetchSessions.rest(partition, read.replica.state.key);
   return hasMoved || read.bytes > 0;
 }

@@ -69,7 +69,7 @@ export class FollowerSession {
     if (asked.condition === 'damaged') leadership.onFollowerDamage(this.#brokerId);
     else if (divergence(replica, asked) === null && asked.offset >= log.startOffset) {
       leadership.onFollowerFetch({ id: this.#brokerId, epoch: this.#brokerEpoch }, asked.offset, now);
-      if (asked.offset >= log.endOffset && asked.startOffset >= log.startOffset && asked.condition === 'whole') return;
+      if (isUpToDate(asked, replica)) return;
     }
     this.#news.add(key);
   }
@@ -115,6 +115,11 @@ export class FollowerSession {
     if (!this.#throttle.mayCopy(replica.state, this.#brokerId, now)) return undefined;
     return this.#logs.attempt(replica, () => answerTo(replica, asked, this.#partitionBytes));
   }
+}
+
+function isUpToDate(asked: FollowedPartition, { log, highWatermark }: Replica): boolean {
+  if (asked.isRead === true && asked.highWatermark < highWatermark) return false;
+  return asked.offset >= log.endOffset && asked.startOffset >= log.startOffset && asked.condition === 'whole';
 }
 
 function answerTo(replica: Replica, asked: FollowedPartition, maxBytes: number): FetchedPartition {

@@ -137,14 +137,24 @@ export class Leadership {
     return new Map(Array.from(this.#followers, ([id, { endOffset }]) => [id, endOffset]));
   }
 
-  /** Where an epoch ends, for clients. As in Kafka, that is also known for epochs in which nothing was written. */
   endOf(epoch: number): EpochEnd {
-    if (epoch === -1 || epoch > this.epoch) return { epoch: -1, endOffset: -1 };
-    const end = this.#log.endOf(epoch);
-    const endOffset = Math.max(end.endOffset, this.#log.startOffset);
-    // Kafka forgets the epochs of deleted messages.
-    const hasNoMessages = end.epoch === -1 || endOffset === this.#log.startOffset;
-    return epoch === this.epoch || hasNoMessages ? { epoch, endOffset } : end;
+    return endOfEpoch(this.#log, epoch, this.epoch);
+  }
+
+  /**
+   * The follower from which a consumer can read at this offset: one in sync that has it, and of those the one that is
+   * furthest ahead. `isNear` says which brokers count.
+   */
+  followerToRead(offset: number, isNear: (id: number) => boolean): number | undefined {
+    const able = [...this.#followers].filter(
+      ([id, { startOffset, endOffset }]) =>
+        this.#state.isr.includes(id) && startOffset <= offset && offset <= endOffset && isNear(id),
+    );
+    able.sort(
+      ([oneId, one], [otherId, other]) =>
+        one.endOffset - other.endOffset || one.caughtUpAt - other.caughtUpAt || oneId - otherId,
+    );
+    return able.at(-1)?.[0];
   }
 
   /** The offset before which no running replica has messages. */
@@ -362,6 +372,19 @@ export class Leadership {
     const { isr, minInsyncReplicas } = this.#state;
     return isr.length < minInsyncReplicas ? ErrorCode.NOT_ENOUGH_REPLICAS_AFTER_APPEND : ErrorCode.NONE;
   }
+}
+
+/**
+ * Where an epoch ends, for clients. As in Kafka, that is also known for epochs in which nothing was written. `newest`:
+ * the leader's own epoch, or for a follower that of its last batch.
+ */
+export function endOfEpoch(log: PartitionLog, epoch: number, newest: number): EpochEnd {
+  if (epoch === -1 || epoch > newest) return { epoch: -1, endOffset: -1 };
+  const end = log.endOf(epoch);
+  const endOffset = Math.max(end.endOffset, log.startOffset);
+  // Kafka forgets the epochs of deleted messages.
+  const hasNoMessages = end.epoch === -1 || endOffset === log.startOffset;
+  return epoch === newest || hasNoMessages ? { epoch, endOffset } : end;
 }
 
 /** A follower that has not caught up for too long leaves the ISR. */

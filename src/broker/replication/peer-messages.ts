@@ -24,6 +24,8 @@ export interface LogPosition {
 export interface FollowedPartition extends LogPosition {
   readonly key: PartitionKey;
   readonly leaderEpoch: number;
+  /** Consumers read from the follower, so it wants to learn of each commit at once. */
+  readonly isRead?: true;
 }
 
 export interface PeerFetch {

@@ -20,6 +20,8 @@ export class Replica {
   readonly log: PartitionLog;
   /** As it was when the log was opened. */
   readonly checkpoint: Checkpoint;
+  /** Consumers read here even while another broker leads. That costs a message for each commit. */
+  isRead = false;
   readonly #brokerId: number;
   readonly #moved: () => void;
   #state: PartitionState;
@@ -79,6 +81,7 @@ export class Replica {
       highWatermark,
       condition: this.#condition,
       holes: damage?.holes ?? 0,
+      ...(this.isRead && { isRead: true }),
     };
   }
 

@@ -102,6 +102,7 @@ const CATALOG = {
   'quota.consumer.default': { effect: 'fixed' },
   'quota.producer.default': { effect: 'fixed' },
   'remote.log.storage.system.enable': { effect: 'fixed', type: 'boolean', default: false },
+  'replica.selector.class': { effect: 'read', type: 'string' },
   'sasl.enabled.mechanisms': { effect: 'read', type: 'list', default: 'GSSAPI' },
   'transaction.two.phase.commit.enable': { effect: 'fixed', default: false },
   'log.cleanup.policy': { effect: 'topic', topic: 'cleanup.policy' },
@@ -174,7 +175,7 @@ export const NOT_NEEDED: readonly RegExp[] = [
   /^((heap|gc\.log|jvm\.performance|extra)\.)?opts$|^(tools\.log4j|kraft|enable\.kraft|tls\.type|version|home|skip\.kraft)(\.|$)/,
   /^(client\.listener\.name|zookeeper|ssl\.(key|keystore|truststore)\.(filename|credentials))$/,
   // Replication, files and internal topics.
-  /^(replica\.(fetch|socket|high|selector)|follower\.fetch|offsets\.(topic|commit|load|retention\.check))\./,
+  /^(replica\.(fetch|socket|high)|follower\.fetch|offsets\.(topic|commit|load|retention\.check))\./,
   /^log\.(cleaner\.(backoff|dedupe|io|threads)|flush\.(offset|scheduler|start)|dir\.failure|initial\.task)/,
   /^log\.message\.(format\.version|downconversion\.enable)$/,
   /^(transaction\.(state\.log|abort|remove)|add\.partitions\.to\.txn|producer\.id\.expiration\.check)\./,

@@ -53,7 +53,11 @@ export async function readClientSecurity(path: string | null): Promise<Security>
 async function tlsIn(properties: Properties): Promise<TlsOptions> {
   const passwordOf = (kind: string): string | undefined => properties.get(`ssl.${kind}.password`) || undefined;
   const passwords = { ofStore: passwordOf('keystore'), ofKey: passwordOf('key') };
-  const ca = await readStore(properties, [SOURCES.ca], (file) => readTruststore(file, passwordOf('truststore')));
+  const ca = await readStore(
+    properties,
+    [SOURCES.ca],
+    (file) => strictPem(file.toString('latin1')) ?? readTruststore(file, passwordOf('truststore')),
+  );
   const hasOwn = SOURCES.cert.some((name) => properties.get(name));
   const own = hasOwn
     ? await readStore(properties, [SOURCES.cert, SOURCES.key], (file) => readKeystore(file, passwords))

@@ -137,7 +137,7 @@ function addListeners(settings: Settings, environment: NodeJS.ProcessEnv): void 
   }
 }
 
-async function addCertificates(settings: Settings, { environment, typed }: Completion): Promise<void> {
+async function addPasswords(settings: Settings, { environment, typed }: Completion): Promise<void> {
   for (const secret of STORE_SECRETS) {
     const [file, password] = [take(settings, `ssl.${secret}.credentials`), `ssl.${secret}.password`];
     if (file === undefined || typed.has(password)) continue;
@@ -145,12 +145,18 @@ async function addCertificates(settings: Settings, { environment, typed }: Compl
     if (secret === 'truststore' && !existsSync(`${SECRETS}/${file}`)) continue;
     settings.set(password, propertyValue(await readTextFile(`${SECRETS}/${file}`)));
   }
-  const type = take(settings, 'tls.type')?.toLowerCase();
+  const type = settings.get('tls.type')?.toLowerCase();
   // Bitnami's image has one password for the key and both stores.
   const shared = ['', '_FILE'].some((end) => `KAFKA_CERTIFICATE_PASSWORD${end}` in environment) && type !== 'pem';
   const password = shared ? settings.get('ssl.key.password') : undefined;
   if (password !== undefined)
     for (const secret of STORE_SECRETS) addDefault(settings, `ssl.${secret}.password`, password);
+}
+
+async function addCertificates(settings: Settings, completion: Completion): Promise<void> {
+  const { environment } = completion;
+  await addPasswords(settings, completion);
+  const type = take(settings, 'tls.type')?.toLowerCase();
   if (type === undefined) return;
   const mounted = `${environment['KAFKA_MOUNTED_CONF_DIR'] ?? '/bitnami/kafka/config'}/certs`;
   const pathOf = (file: string): string =>

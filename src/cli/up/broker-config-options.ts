@@ -21,6 +21,7 @@ export interface BrokerConfigOptions {
   port?: number;
   firstBrokerId?: 0 | 1;
   kafkaVersion?: string;
+  racks?: string[];
   empty?: boolean;
   topic?: NamedTopic[];
 }
@@ -32,6 +33,7 @@ const FLAGS = {
   port: '--port',
   firstBrokerId: '--first-broker-id',
   kafkaVersion: '--kafka-version',
+  racks: '--racks',
   empty: '--empty',
   topic: '--topic',
 } as const satisfies Record<keyof BrokerConfigOptions, string>;
@@ -48,6 +50,7 @@ export function addBrokerConfigOptions(command: Command): Command {
     .option('--empty', 'create no sample topics')
     .option('--port <port>', 'port of the first broker; the others take the next free ones; 0: any', parsePort)
     .option('--first-broker-id <id>', "with 0, Kafka's clients see each broker's id lower by 1", parseFirstId)
+    .option('--racks <names>', 'racks that new brokers take in turn, such as east,west', parseRacks)
     .option('--kafka-version <release>', 'offer only the APIs of this release of Kafka, such as 3.6', parseRelease)
     .option(
       '--config <properties>',
@@ -85,6 +88,13 @@ function parseTopic(text: string): NamedTopic {
   const topic = namedTopic(text);
   if (topic === null) throw new InvalidArgumentError(`It must be ${TOPIC_FORM}.`);
   return topic;
+}
+
+function parseRacks(text: string): string[] {
+  const racks = text.split(',').map((rack) => rack.trim());
+  if (racks.includes(''))
+    throw new InvalidArgumentError('It must be names with commas between them, such as east,west.');
+  return racks;
 }
 
 function parseRelease(text: string): string {

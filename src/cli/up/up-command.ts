@@ -242,7 +242,7 @@ function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
   return { command: 'up etcd', ...workOf(options), output: options.output, etcd: etcdTarget(options) };
 }
 
-const BROKER_FLAGS = ['config', 'configFromEnv', 'set', 'port', 'firstBrokerId', 'kafkaVersion'] as const;
+const BROKER_FLAGS = ['config', 'configFromEnv', 'set', 'port', 'firstBrokerId', 'kafkaVersion', 'racks'] as const;
 const EMBEDDED_FLAGS = ['nodes', 'data', 'durability', 'wipe', 'check'] as const;
 
 function workOf(options: ParsedClusterOptions): UpWork {

@@ -37,7 +37,10 @@ export async function fillingOf(
     runsBrokers && present.length <= MAX_RUNNING && present.includes(broker);
   const listed = file.brokers.map((broker) => (runsHere(broker) ? { ...broker, addr: addressOf(broker.id) } : broker));
   const wanted = count ?? (listed.length > 0 ? 0 : config.ids.length || defaults.brokers);
-  const requested = requestedBrokers(wanted, config, defaults);
+  const requested = requestedBrokers(wanted, config, defaults).map((broker, at) => {
+    const rack = kafka.racks?.[at % kafka.racks.length];
+    return rack === undefined ? broker : { ...broker, rack };
+  });
   const brokers = [...listed, ...requested.filter(({ id }) => !listed.some((broker) => broker.id === id))];
   const alive = brokers.length - file.fenced.length;
   const topics = [

@@ -127,6 +127,7 @@ export interface ResolvedBrokerOptions {
 const MIN_SESSION_MS = 50;
 /** Settings with one of these describe a single broker. */
 const OWN_SETTINGS = /^(node\.id|broker\.id|(advertised\.)?(listeners|host\.name|port))$/;
+const RACK_AWARE_SELECTOR = 'org.apache.kafka.common.replica.RackAwareReplicaSelector';
 const NAMES = Object.keys({
   count: true,
   firstId: true,
@@ -260,6 +261,7 @@ function sharedOptions(
     authorization: readAuthorization(given, authorizationOption(options.authorization)),
     autoCreateTopics: agreed('autoCreateTopics', flag('autoCreateTopics', byDefault), creates, given.flag(creates)),
     keepsTopics: given.flag('delete.topic.enable') === false,
+    selectsByRack: selectsByRack(given),
     strict: flag('strict', false),
     ...releaseOption(options.kafkaVersion),
     advice: flag('advice', false),
@@ -275,6 +277,12 @@ function sharedOptions(
     sessionTimeoutMs: sessionMs && Math.max(MIN_SESSION_MS, sessionMs),
     forMetadata: readClusterSettings(given),
   };
+}
+
+/** Another class is left unread, so that a warning names it. Consumers then get the same messages from the leader. */
+function selectsByRack(given: SettingReader): boolean {
+  const name = 'replica.selector.class';
+  return given.texts.get(name) === RACK_AWARE_SELECTOR && given.text(name) !== undefined;
 }
 
 function releaseOption(given: unknown): { readonly kafkaVersion?: string } {

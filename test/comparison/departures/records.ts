@@ -34,12 +34,6 @@ function endsEarlier(one: unknown, other: unknown): boolean {
 
 export const departures: readonly Departure[] = [
   {
-    request: 'Fetch 11 or later at a follower',
-    kafka: 'messages',
-    here: '`NOT_LEADER_OR_FOLLOWER`',
-    reason: 'fetching from followers is missing',
-  },
-  {
     request: 'Fetch of a topic with `compression.type`',
     kafka: 'compressed blocks',
     here: 'the same codec; only gzip saves space',

@@ -1,6 +1,7 @@
 /** Consumers fetch with all their limits, with and without sessions, while logs grow, shrink and change their leaders. */
 import fc from 'fast-check';
 import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
+import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { deleteTopics } from '../../../src/kafka/protocol/schemas/administration.js';
 import { fetch, produce } from '../../../src/kafka/protocol/schemas/records.js';
@@ -45,8 +46,6 @@ interface State extends Logs {
 
 type GivenBy<Drawn> = Drawn extends fc.Arbitrary<infer Given> ? Given : never;
 
-/** From this version on, Kafka's followers serve consumers, which is a listed departure. */
-const READS_FOLLOWERS = 11;
 const MANY = 1_000_000;
 
 const batch = fc.record({
@@ -109,29 +108,49 @@ const plainRequest = fc
     entries: [{ place, position: [side, 0], knownEpoch: null, maxBytes, lastEpoch: null }],
   }));
 
+/** A follower learns of a commit and of a new start a little later than the leader. */
+async function awaitFollower(
+  clients: Clients,
+  broker: number,
+  located: Awaited<ReturnType<typeof locate>>['located'],
+): Promise<void> {
+  for (const {
+    place: [topic, partition],
+    bounds,
+  } of located) {
+    const replicas = (ASSIGNMENTS as Record<string, number[][]>)[topic]?.[partition];
+    if (bounds.leader === broker || replicas?.includes(broker) !== true) continue;
+    const partitions = [{ partition, fetchOffset: bounds.end, partitionMaxBytes: 0 }];
+    const request = {
+      maxWaitMs: 0,
+      minBytes: 0,
+      topics: [{ topic, topicId: NO_UUID, partitions }],
+      forgottenTopicsData: [],
+    };
+    await clients.until(async () => {
+      const seen = (await clients.look(fetch, 12, request, { broker })).responses[0]?.partitions[0];
+      return (
+        seen?.errorCode === ErrorCode.UNKNOWN_TOPIC_OR_PARTITION ||
+        (seen?.highWatermark === bounds.end && seen.logStartOffset === bounds.start)
+      );
+    });
+  }
+}
+
 async function requestOf(
   clients: Clients,
-  { version, maxBytes, isolationLevel, ...given }: GivenBy<typeof request>,
+  { maxBytes, isolationLevel, ...given }: GivenBy<typeof request>,
   state: Logs,
 ) {
   const { broker, located } = await locate(clients, given);
-  const isFollower = ([name, partition]: Place): boolean =>
-    (ASSIGNMENTS as Record<string, number[][]>)[name]?.[partition]?.includes(broker) === true;
-  const isServed = ({ place, bounds, knownEpoch }: (typeof located)[number]): boolean =>
-    version >= READS_FOLLOWERS &&
-    bounds.leader !== broker &&
-    isFollower(place) &&
-    (knownEpoch ?? 0) * Math.sign(bounds.epoch) === 0;
-  const topics = byTopic(
-    located.filter((each) => !isServed(each)),
-    ({ bounds, position, knownEpoch, maxBytes, lastEpoch }, partition) => ({
-      partition,
-      fetchOffset: offsetIn(bounds, position),
-      currentLeaderEpoch: epochIn(bounds, knownEpoch),
-      lastFetchedEpoch: lastEpoch === null ? -1 : Math.max(-1, bounds.epoch - lastEpoch),
-      partitionMaxBytes: maxBytes,
-    }),
-  );
+  await awaitFollower(clients, broker, located);
+  const topics = byTopic(located, ({ bounds, position, knownEpoch, maxBytes, lastEpoch }, partition) => ({
+    partition,
+    fetchOffset: offsetIn(bounds, position),
+    currentLeaderEpoch: epochIn(bounds, knownEpoch),
+    lastFetchedEpoch: lastEpoch === null ? -1 : Math.max(-1, bounds.epoch - lastEpoch),
+    partitionMaxBytes: maxBytes,
+  }));
   const named = topics.map(({ name, partitions }) => ({ topic: name, topicId: idOf(state, name), partitions }));
   return {
     broker,
@@ -175,6 +194,7 @@ const wait = operation(
     const first = request.entries.find(({ place }) => PLACES.some((each) => each.join() === place.join()))?.place;
     if ((await pending.poll()) === 'waiting' && written !== null) {
       await writeAll(clients, { place: first ?? written.place, batches: written.batches.slice(0, 1) });
+      await awaitFollower(clients, broker, (await locate(clients, request)).located);
       await pending.poll();
     }
     pending.close();
@@ -226,6 +246,12 @@ const goOn = operation(
       { ...request, version, broker: session.broker, entries: request.entries.slice(0, named) },
       state,
     );
+    // The session may have partitions that the request does not name.
+    await awaitFollower(
+      clients,
+      broker,
+      (await locate(clients, { broker, entries: PLACES.map((place) => ({ place })) })).located,
+    );
     const forgottenTopicsData = forgotten.map(([topic, partition]) => ({
       topic,
       topicId: idOf(state, topic),
@@ -244,15 +270,6 @@ const goOn = operation(
     if (response?.errorCode === 0) session.epoch += 1;
   },
 );
-
-/** The session ends first if it could read from a follower afterwards. */
-const changeLeader = {
-  ...move,
-  run: (clients: Clients, moved: never, state: State) => {
-    if ((state.session?.version ?? 0) >= READS_FOLLOWERS) state.session = null;
-    return move.run(clients, moved, state);
-  },
-};
 
 const settings = fc.record(
   {
@@ -299,7 +316,7 @@ export const scenarios = [
       remove,
       endOfEpoch,
       logDirs,
-      changeLeader,
+      changeLeader: move,
       replace,
       readEverything,
     },

@@ -7,11 +7,13 @@ import type { fetch } from '../../../kafka/protocol/schemas/records.js';
 import type { WantedPartition } from '../../fetch-sessions.js';
 import { refusesLikeKafka } from '../../findings.js';
 import type { EpochEnd, LogExtent, PartitionLog } from '../../log/partition-log.js';
+import { endOfEpoch } from '../../replication/leadership.js';
 import type { Replica } from '../../replication/replica.js';
 import { Operation } from '../../security/access-rules.js';
+import { mayReadFollowers, preferredReplica, type FetchContext } from './follower-reads.js';
 import type { RequestContext } from './handler.js';
 import { currentLeaderOf } from './leader-hints.js';
-import { findLedIn, type Led } from './topics.js';
+import { findLedIn, findTopic } from './topics.js';
 
 export type PartitionResponse = ResponseOf<typeof fetch>['responses'][number]['partitions'][number];
 
@@ -38,6 +40,8 @@ export interface PlannedRead<Wanted extends WantedPartition = WantedPartition> {
   readonly errorCode: ErrorNumber;
   readonly replica?: Replica;
   readonly diverging?: EpochEnd;
+  /** The follower to which the consumer is sent, instead of getting messages. */
+  readonly preferred?: number;
   /** Absent: there are no messages to read. */
   readonly extent?: LogExtent;
   /** Its share of the response. As in Kafka, that may end within a batch. */
@@ -50,20 +54,37 @@ export function isEarlyError({ errorCode }: PlannedRead): boolean {
   return EARLY_ERRORS.includes(errorCode);
 }
 
+/** The consumer must go on at another offset or broker, and learns that at once. */
+export function sendsElsewhere({ diverging, preferred }: PlannedRead): boolean {
+  return diverging !== undefined || preferred !== undefined;
+}
+
 export function planRead<Wanted extends WantedPartition>(
-  context: RequestContext,
+  context: FetchContext,
   wanted: Wanted,
   limits: ReadLimits,
 ): PlannedRead<Wanted> {
-  const { broker, access } = context;
+  const { access } = context;
   const { topic, request } = wanted;
-  const led = access.topic(Operation.Read, topic) || findWanted(context, wanted);
-  if (typeof led === 'number') return { wanted, errorCode: led, bytes: 0 };
-  const { replica } = led;
-  const diverging = checkPosition(led, request);
-  if (typeof diverging === 'number') return { wanted, errorCode: diverging, bytes: 0 };
+  const replica = access.topic(Operation.Read, topic) || findWanted(context, wanted);
+  if (typeof replica === 'number') return { wanted, errorCode: replica, bytes: 0 };
   const empty = { wanted, errorCode: ErrorCode.NONE, replica, bytes: 0 };
-  if (diverging !== null) return { ...empty, diverging };
+  const preferred = preferredReplica(context, replica, request.fetchOffset);
+  if (preferred !== undefined) return { ...empty, preferred };
+  const diverging = checkPosition(replica, request);
+  if (typeof diverging === 'number') return { wanted, errorCode: diverging, bytes: 0 };
+  return diverging === null ? planMessages(context, empty, limits) : { ...empty, diverging };
+}
+
+/** `empty`: the read that finds no messages. */
+function planMessages<Wanted extends WantedPartition>(
+  context: RequestContext,
+  empty: PlannedRead<Wanted> & { readonly replica: Replica },
+  limits: ReadLimits,
+): PlannedRead<Wanted> {
+  const { broker } = context;
+  const { wanted, replica } = empty;
+  const { request } = wanted;
   const limit = endFor(replica, limits.isCommitted);
   if (request.fetchOffset >= limit) return empty;
   const maxBytes = Math.min(limits.maxBytes, request.partitionMaxBytes);
@@ -77,17 +98,29 @@ export function planRead<Wanted extends WantedPartition>(
 }
 
 /** As in Kafka, an id keeps its name while a request waits and in a session, even if the topic is deleted. */
-function findWanted(context: RequestContext, wanted: WantedPartition): Led | ErrorNumber {
+function findWanted(context: FetchContext, wanted: WantedPartition): Replica | ErrorNumber {
   const { broker } = context;
   const { topic, request } = wanted;
   wanted.knownName ??= broker.findTopicById(topic.topicId)?.info.name;
   const led = findLedIn(context, topic, request.partition, request.currentLeaderEpoch);
+  if (typeof led !== 'number') return led.replica;
+  if (led === ErrorCode.NOT_LEADER_OR_FOLLOWER && mayReadFollowers(context))
+    return findFollower(context, wanted) ?? led;
   if (led !== ErrorCode.UNKNOWN_TOPIC_ID || wanted.knownName === undefined) return led;
   const successor = broker.image.findPartition(wanted.knownName, request.partition);
   if (successor === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   return successor.replicas.includes(broker.options.id)
     ? ErrorCode.INCONSISTENT_TOPIC_ID
     : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+}
+
+/** A log that may be damaged serves nobody until it has been compared with the leader's. */
+function findFollower({ broker }: RequestContext, { topic, request }: WantedPartition): Replica | undefined {
+  const record = findTopic(broker, topic);
+  const replica = record && broker.replicaOf(record.info, request.partition);
+  if (replica?.isWhole !== true) return undefined;
+  replica.isRead = true;
+  return replica;
 }
 
 function shareOf(
@@ -109,12 +142,13 @@ function endFor(replica: Replica, isCommitted: boolean): number {
 
 /** Returns an error, or where the log departs from what the client has read, or null if the client may read on. */
 function checkPosition(
-  { replica: { log }, leadership }: Led,
+  { log, leadership }: Replica,
   { fetchOffset, lastFetchedEpoch }: WantedPartition['request'],
 ): ErrorNumber | EpochEnd | null {
+  const newest = leadership?.epoch ?? log.lastEpoch;
   // Messages of a later epoch can only have come from another log.
-  if (fetchOffset < log.startOffset || lastFetchedEpoch > leadership.epoch) return ErrorCode.OFFSET_OUT_OF_RANGE;
-  const end = lastFetchedEpoch < 0 ? null : leadership.endOf(lastFetchedEpoch);
+  if (fetchOffset < log.startOffset || lastFetchedEpoch > newest) return ErrorCode.OFFSET_OUT_OF_RANGE;
+  const end = lastFetchedEpoch < 0 ? null : endOfEpoch(log, lastFetchedEpoch, newest);
   if (end !== null && (end.epoch < lastFetchedEpoch || end.endOffset < fetchOffset)) return end;
   return fetchOffset > log.endOffset ? ErrorCode.OFFSET_OUT_OF_RANGE : null;
 }
@@ -132,7 +166,7 @@ export function carryOut(context: RequestContext, read: PlannedRead, isCommitted
   };
   const records = extent === undefined || bytes === 0 ? NOTHING : broker.logs.attempt(replica, () => readLog(extent));
   if (records === undefined) return refusalOf(context, { ...read, errorCode: broker.logs.errorOf(replica) });
-  const listsAborted = isCommitted && diverging === undefined && read.isCrowdedOut !== true;
+  const listsAborted = isCommitted && !sendsElsewhere(read) && read.isCrowdedOut !== true;
   const aborted =
     !listsAborted || fetchOffset >= stableEnd
       ? []
@@ -144,6 +178,7 @@ export function carryOut(context: RequestContext, read: PlannedRead, isCommitted
     lastStableOffset: stableEnd,
     logStartOffset: log.startOffset,
     divergingEpoch: diverging ?? null,
+    preferredReadReplica: read.preferred,
     abortedTransactions: listsAborted ? aborted : null,
     records,
   };

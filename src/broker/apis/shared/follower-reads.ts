@@ -1,0 +1,29 @@
+/** Which replica serves a consumer (KIP-392): any that it asks, unless the leader sends it to a follower in its rack. */
+import type { RequestOf } from '../../../kafka/protocol/api.js';
+import type { fetch } from '../../../kafka/protocol/schemas/records.js';
+import type { Broker } from '../../broker.js';
+import { isServing } from '../../coordinators.js';
+import type { Replica } from '../../replication/replica.js';
+import type { RequestContext } from './handler.js';
+
+const NAMES_RACK = 11;
+
+export type FetchContext = RequestContext & { readonly request: RequestOf<typeof fetch> };
+
+/** The test helpers and the registry must see every committed message, so they stay with the leader. */
+export function mayReadFollowers({ header, request, isOwn }: FetchContext): boolean {
+  return header.version >= NAMES_RACK && isOwn !== true && (request.replicaState ?? request).replicaId < 0;
+}
+
+/** Undefined: this replica serves the consumer itself. */
+export function preferredReplica(context: FetchContext, { leadership }: Replica, offset: number): number | undefined {
+  const { broker, request } = context;
+  if (broker.options.selectsByRack !== true || request.rackId === '' || !mayReadFollowers(context)) return undefined;
+  const isNear = (id: number): boolean => isInRack(broker, id, request.rackId);
+  return isNear(broker.options.id) ? undefined : leadership?.followerToRead(offset, isNear);
+}
+
+function isInRack({ image }: Broker, id: number, rack: string): boolean {
+  const info = image.brokers.get(id);
+  return info?.rack === rack && isServing(info);
+}
