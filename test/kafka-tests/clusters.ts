@@ -1,7 +1,7 @@
 /** Starts the clusters that Kafka's tests ask for: Conclave, or Apache Kafka as the control. */
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { startCluster } from '../../src/index.js';
+import { isBrokerSetting, startCluster } from '../../src/index.js';
 import { startJvm, type Jvm, type JvmPlace } from './jvm.js';
 
 type Settings = Readonly<Record<string, string>>;
@@ -46,7 +46,9 @@ export function withPorts(given: Settings): { settings: Settings; ports: Record<
 export function conclaveHost(): Host {
   return {
     async start({ clusterId, brokers }) {
-      const config = brokers.map((own) => ({ ...KAFKA_DEFAULTS, ...own, 'cluster.id': clusterId }));
+      // Kafka ignores names that it does not know. Conclave does so in files, but not in its options.
+      const known = brokers.map((own) => Object.entries(own).filter(([name]) => isBrokerSetting(name)));
+      const config = known.map((own) => ({ ...KAFKA_DEFAULTS, ...Object.fromEntries(own), 'cluster.id': clusterId }));
       const cluster = await startCluster({
         nodes: 1,
         proposalTimeoutMs: 60_000,

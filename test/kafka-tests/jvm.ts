@@ -30,8 +30,6 @@ const FLAGS = [
     '-ea',
     '-XX:+DisplayVMOutputToStderr',
   ],
-  '-Dorg.slf4j.simpleLogger.defaultLogLevel=warn',
-  '-Dorg.slf4j.simpleLogger.showDateTime=true',
   '-Djunit.jupiter.execution.timeout.default=300s',
   '-Djunit.jupiter.extensions.autodetection.enabled=true',
 ];

@@ -1,4 +1,5 @@
 /** The suites of Apache Kafka's own tests: their jars, and the stand-in compiled against those. */
+import { createHash } from 'node:crypto';
 import { mkdirSync, readdirSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -11,8 +12,8 @@ export interface Release {
   readonly version: string;
   /** Kafka's modules, each as `name` or `name:classifier`. */
   readonly modules: readonly string[];
-  /** The binding of SLF4J. */
-  readonly logger: string;
+  /** The binding of SLF4J to the logger that the tests read. */
+  readonly logger: Artifact;
 }
 
 export interface Suite {
@@ -29,7 +30,7 @@ const WITH_FIXTURES = [
 
 export const CURRENT: Release = {
   version: KAFKA_VERSION,
-  logger: 'slf4j-simple',
+  logger: ['org.apache.logging.log4j', 'log4j-slf4j-impl', '2.25.5'],
   modules: [
     ...['kafka_2.13', 'kafka-server', 'kafka-tools', 'connect-runtime'].flatMap((name) => [name, `${name}:test`]),
     ...WITH_FIXTURES.map((name) => `${name}:test-fixtures`),
@@ -40,7 +41,7 @@ export const CURRENT: Release = {
 /** Later releases do not publish the integration tests of Streams. */
 const STREAMS: Release = {
   version: '3.9.1',
-  logger: 'slf4j-reload4j',
+  logger: ['org.slf4j', 'slf4j-reload4j', '1.7.36'],
   modules: [
     ...['kafka_2.13', 'kafka-clients', 'kafka-streams', 'kafka-server-common'].flatMap((name) => [
       name,
@@ -73,7 +74,8 @@ export function findTestJars({ version, modules, logger }: Release): Promise<str
     const [name = '', classifier = ''] = module.split(':');
     return ['org.apache.kafka', name, version, classifier];
   });
-  return findJars(`kafka-${version}-tests`, [...LIBRARIES, ['org.slf4j', logger, '1.7.36'], ...artifacts]);
+  const all = [...LIBRARIES, logger, ...artifacts];
+  return findJars(`kafka-${version}-tests-${createHash('sha256').update(all.join()).digest('hex').slice(0, 8)}`, all);
 }
 
 /** Compiles the stand-in into a new folder in `scratch`, and returns a class path on which it comes first. */

@@ -63,10 +63,10 @@ public final class StandIn implements AutoCloseable {
 
   private BrokerView view(int id) {
     String listener = settings.get(id).get("listeners").split(":")[0];
-    boolean needsLogin = settings.get(id).get("listener.security.protocol.map").contains(listener + ":SASL");
+    String jaas = settings.get(id).get("listener.name." + listener.toLowerCase() + ".plain.sasl.jaas.config");
     // A stopped broker of Kafka keeps its cache, and tests read it.
     return new BrokerView(id, () -> stopped.contains(id)
-        ? runningBrokers().get(0).wire().get() : new Wire(cluster.port(id, listener), needsLogin));
+        ? runningBrokers().get(0).wire().get() : new Wire(cluster.port(id, listener), jaas));
   }
 
   private Void setRunning(int id, boolean isRunning) {
@@ -77,6 +77,7 @@ public final class StandIn implements AutoCloseable {
   private BrokerServer broker(int id, Map<String, String> own) {
     Map<String, String> all = new HashMap<>(own);
     all.putAll(Map.of("node.id", "" + id, "process.roles", "broker", "controller.listener.names", "CONTROLLER"));
+    all.remove("broker.id");
     all.put("controller.quorum.voters", "3000@localhost:0");
     KafkaConfig config = new KafkaConfig(all, false);
     Answer<Integer> port = call -> cluster.port(id, call.<ListenerName>getArgument(0).value());
@@ -88,8 +89,8 @@ public final class StandIn implements AutoCloseable {
         entry("socketServer", call -> sockets),
         entry("metadataCache", call -> view(id).cache()),
         entry("replicaManager", call -> view(id).replicas(!stopped.contains(id))),
-        entry("dataPlaneRequestProcessor",
-            call -> Fakes.of(KafkaApis.class, Map.of("metadataCache", inner -> view(id).cache()))),
+        entry("dataPlaneRequestProcessor", call -> Fakes.of(KafkaApis.class,
+            Map.of("metadataCache", inner -> view(id).cache(), "brokerId", inner -> id))),
         entry("brokerState", call -> stopped.contains(id) ? BrokerState.NOT_RUNNING : BrokerState.RUNNING),
         entry("isShutdown", call -> stopped.contains(id)),
         entry("startup", call -> setRunning(id, true)),

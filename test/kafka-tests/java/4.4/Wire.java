@@ -13,13 +13,20 @@ import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.SaslAuthenticateRequest;
 import org.apache.kafka.common.requests.SaslHandshakeRequest;
 
-/** Sends requests to one certain broker, which Kafka's admin client cannot do. */
-record Wire(int port, boolean needsLogin) {
+/**
+ * Sends requests to one certain broker, which Kafka's admin client cannot do. It logs in as the broker itself would, by
+ * the listener's `jaas` setting, unless that is null.
+ */
+record Wire(int port, String jaas) {
+  private String option(String name) {
+    return jaas.replaceFirst(".*\\b" + name + "=\"([^\"]*)\".*", "$1");
+  }
+
   <T extends AbstractResponse> T ask(AbstractRequest.Builder<?> request) {
     try (Socket socket = new Socket("localhost", port)) {
       socket.setTcpNoDelay(true);
-      if (needsLogin) {
-        byte[] login = "\0plain-admin\0plain-admin-secret".getBytes(StandardCharsets.UTF_8);
+      if (jaas != null) {
+        byte[] login = ("\0" + option("username") + "\0" + option("password")).getBytes(StandardCharsets.UTF_8);
         var mechanism = new SaslHandshakeRequestData().setMechanism("PLAIN");
         var password = new SaslAuthenticateRequestData().setAuthBytes(login);
         sendAndReceive(new SaslHandshakeRequest.Builder(mechanism).build(), socket);
