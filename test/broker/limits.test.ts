@@ -102,7 +102,7 @@ test('internal.segment.bytes makes small segments on a strict broker, and is sho
   const outcomes = ['small', 'usual'].map((resourceName) => {
     const resources = [{ resourceType: 2, resourceName, configurationKeys: [setting] }];
     const [result] = network.ask(1, describeConfigs, { resources }).results;
-    return [network.replica(1, resourceName)?.state.segmentBytes, result?.configs?.map(({ value }) => value)];
+    return [network.replica(1, resourceName)?.state.segmentBytes, result?.configs.map(({ value }) => value)];
   });
   assert.equal(outcomes, [
     [1000, ['1000']],

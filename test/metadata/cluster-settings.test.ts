@@ -131,4 +131,23 @@ test('group.consumer.migration.policy decides whether a group with members chang
   ]);
 });
 
+test('a disabled migration keeps each protocol out of a group of the other, and says so', () => {
+  const protocols = [{ name: 'range', metadata: bytesToText(Buffer.from('000000000000ffffffff', 'hex')) }];
+  const times = { sessionTimeoutMs: 10_000, rebalanceTimeoutMs: 1 };
+  const classic = [
+    'join_group',
+    { groupId: GROUP, memberId: '', ...times, protocolType: 'consumer', protocols },
+  ] as const;
+  const consumer = ['consumer_group_heartbeat', { groupId: GROUP, memberId: 'new', topics: [], ...times }] as const;
+  for (const [[firstType, first], [secondType, second]] of [
+    [classic, consumer],
+    [consumer, classic],
+  ] as const) {
+    const { metadata } = createGroupTester();
+    set(metadata, { 'group.consumer.migration.policy': 'disabled' });
+    metadata.accept(firstType, first);
+    assert.match(JSON.stringify(metadata.apply(secondType, second)), 'group.consumer.migration.policy');
+  }
+});
+
 test.run();

@@ -120,7 +120,7 @@ export function refuseFixed(settings: SettingReader): void {
     );
     const only = fixed?.default;
     if (fixed === undefined || listIn(settings.text(name)?.toLowerCase()).join() === only?.toLowerCase()) continue;
-    const problem = only === undefined ? 'cannot take effect here' : `is always ${only} here`;
+    const problem = only === undefined || only === '' ? 'cannot take effect here' : `is always ${only} here`;
     throw wrongSetting(name, `${problem}, and ignoring it would change results: remove it`);
   }
   if (!listIn(settings.texts.get('process.roles')?.toLowerCase() ?? 'broker').includes('broker')) {

@@ -5,6 +5,7 @@
  */
 import { has } from '../../rules.js';
 import type { ReadableImage } from '../image.js';
+import { mayMigrate } from '../settings/cluster-settings.js';
 import { topicIdOf } from '../topic-id.js';
 import type { Assignment } from './assignors.js';
 import { readAssignment, readSubscription, writeAssignment, type Subscription } from './consumer-data.js';
@@ -58,10 +59,11 @@ export function toConsumerGroup(image: ReadableImage, { reserved: _, ...group }:
   });
 }
 
-/** Says why `toConsumerGroup` cannot move a group. */
-export function whyNotMovable({ protocolType, members }: Group, rules: number): string {
+/** Says why a classic group cannot move to the consumer protocol. */
+export function whyNotMovable(image: ReadableImage, { protocolType, members }: Group): string {
+  if (!mayMigrate(image, 'upgrade')) return 'group.consumer.migration.policy disables that for a group with members';
   if (protocolType !== CONSUMER_TYPE) return `its members are not consumers: their protocol type is ${protocolType}`;
-  const cause = [...members].some(({ protocols }) => subscriptionOf(protocols, rules) === null)
+  const cause = [...members].some(({ protocols }) => subscriptionOf(protocols, image.rules) === null)
     ? 'the subscription of a member cannot be read or is too large'
     : 'its members use a custom assignor that sends data with the assignments';
   return `${cause}; stop all its members first, or switch them to one of Kafka's own assignors`;

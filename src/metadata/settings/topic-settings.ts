@@ -120,8 +120,8 @@ const EARLIER_SETTINGS: ReadonlyMap<string, TopicSetting> = new Map([
 
 /** Finds a setting by Kafka's name under this version of the metadata's rules. */
 export function findSetting(name: string, rules: number): TopicSetting | undefined {
+  if (name === 'internal.segment.bytes' && !has(rules, 'internalSegmentBytes')) return undefined;
   const newest = TOPIC_SETTINGS.get(name);
-  if (newest?.isInternal === true && !has(rules, 'internalSegmentBytes')) return undefined;
   if (!has(rules, 'kafkaSettingValues') && newest?.rule.type === 'replicas')
     return { ...newest, rule: { type: 'replicas' } };
   if (!has(rules, 'kafkaSettingValues') && newest?.rule.type === 'double')

@@ -2,6 +2,7 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
+import { incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
 import { describeTopicPartitions } from '../../../src/kafka/protocol/schemas/cluster.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
 import { BrokerNetwork } from '../broker-network.js';
@@ -45,6 +46,15 @@ test('pieces of any size contain every partition once, in order', () => {
     topics.map(({ errorCode }) => errorCode),
     [ErrorCode.INVALID_REQUEST],
   );
+});
+
+test('a change to the settings of __consumer_offsets is refused without denying that it exists', () => {
+  const network = new BrokerNetwork(1);
+  network.settle();
+  const configs = [{ name: 'retention.ms', configOperation: 0, value: '1' }];
+  const resources = [{ resourceType: 2, resourceName: '__consumer_offsets', configs }];
+  const { responses } = network.ask(1, incrementalAlterConfigs, { resources, validateOnly: false });
+  assert.is(responses[0]?.errorCode, ErrorCode.INVALID_CONFIG);
 });
 
 test.run();

@@ -22,6 +22,12 @@ export const departures: readonly Departure[] = [
     reason: 'coordinators need no topic that must first be created',
   },
   {
+    request: 'any to a cluster with a feature switched off, or with unstable versions switched on',
+    kafka: 'follows `kafka-storage format` and `unstable.*`',
+    here: 'has the features and the stable versions of its `kafkaVersion`',
+    reason: "unstable versions are for Kafka's own development, and an older `kafkaVersion` has fewer features",
+  },
+  {
     request: 'any to a controller, as with `--bootstrap-controller`',
     kafka: 'controllers have listeners of their own',
     here: 'only brokers listen',

@@ -119,6 +119,10 @@ function alterTopic(
     done({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: 'this is not a valid name for a topic' });
     return;
   }
+  if (broker.offsetsTopic.isNamed(resourceName)) {
+    done({ errorCode: ErrorCode.INVALID_CONFIG, errorMessage: `the settings of ${resourceName} are fixed here` });
+    return;
+  }
   // As in Kafka, deleting an unknown setting changes nothing.
   const changes = all
     .filter(({ key, op }) => op !== 'delete' || TOPIC_SETTINGS.has(key))

@@ -10,7 +10,7 @@ import type { ImageDraft } from '../../image.js';
 import type { InputReader } from '../../input-reader.js';
 import { MAX_GROUP_MEMBERS, MAX_REBALANCE_TIMEOUT_MS } from '../../limits.js';
 import type { OperationContext } from '../../operation-handler.js';
-import { maxSessionMs } from '../../settings/cluster-settings.js';
+import { maxSessionMs, mayMigrate } from '../../settings/cluster-settings.js';
 import { readClaims, refuseInstance } from '../claims.js';
 import { supportsClassicProtocols, withClassicMember, type Joining } from '../consumer/classic-members.js';
 import { withoutConsumers } from '../consumer/consumer-groups.js';
@@ -178,7 +178,7 @@ export function readProtocols(input: InputReader): GroupProtocol[] {
 
 function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known: GroupMember | undefined): Refusal {
   const { groupId, memberId, protocolType, protocols, isNew, instanceId } = request;
-  const early = refuseType(group, 'classic') ?? (known === undefined ? refuseFull(image, group) : undefined);
+  const early = refuseType(group, 'classic') ?? refuseMixing(image, group) ?? (known === undefined ? refuseFull(image, group) : undefined);
   if (early !== undefined) return early;
   const isMixed = group.type === 'consumer' && has(image.rules, 'mixedGroups');
   // As in Kafka, a member that was removed from a group of the consumer protocol may join again with its id.
@@ -187,6 +187,12 @@ function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known
     return rejected('InvalidArgument', `group ${groupId} has members that support none of these protocols`);
   }
   return known === undefined && !mayBeNew ? unknownMember(groupId, memberId) : undefined;
+}
+
+function refuseMixing(image: ImageDraft, group: Group): Refusal {
+  if (group.type !== 'consumer' || mayMigrate(image, 'upgrade') || mayMigrate(image, 'downgrade')) return undefined;
+  const reason = 'group.consumer.migration.policy is disabled';
+  return rejected('InvalidArgument', `group ${group.groupId} uses the consumer protocol, and ${reason}`);
 }
 
 function supports(

@@ -81,7 +81,7 @@ function applyHeartbeat(
   if (group === undefined && beat.memberEpoch > 0 && has(image.rules, 'resetOperation'))
     return unknownMember(beat.groupId, beat.memberId);
   if (group === undefined) return groupNotFound(beat.groupId);
-  if (group.type !== 'consumer') return refuseOtherGroup(group, beat, image.rules);
+  if (group.type !== 'consumer') return refuseOtherGroup(image, group, beat);
   const before = findMember(group, beat, image.rules);
   const refusal =
     refuseUpgrade(beat.claims, known) ??
@@ -94,10 +94,14 @@ function applyHeartbeat(
 }
 
 /** Kafka has the same code for a missing group. Clients show the message, so it names the real obstacle. */
-function refuseOtherGroup(group: Group, { groupId, memberEpoch }: HeartbeatRead, rules: number): NonNullable<Refusal> {
+function refuseOtherGroup(
+  image: ReadableImage,
+  group: Group,
+  { groupId, memberEpoch }: HeartbeatRead,
+): NonNullable<Refusal> {
   const problem =
     memberEpoch === 0
-      ? `cannot be upgraded to the consumer protocol, since ${whyNotMovable(group, rules)}`
+      ? `cannot be upgraded to the consumer protocol, since ${whyNotMovable(image, group)}`
       : 'uses the classic protocol, so it has no such member of the consumer protocol';
   return refuseType(group, 'consumer') ?? rejected('GroupNotFound', `group ${groupId} ${problem}`);
 }
