@@ -16,7 +16,6 @@ import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.server.util.MockTime;
 import org.apache.kafka.test.TestUtils;
@@ -63,15 +62,10 @@ public class EmbeddedKafkaCluster {
     for (int id = 0; id < count; id++) {
       Map<String, String> settings = new HashMap<>(DEFAULTS);
       for (Properties given : own.isEmpty() ? List.of(common) : List.of(common, own.get(id))) {
-        given.forEach((name, value) -> settings.put(name.toString(), textOf(value)));
+        given.forEach((name, value) -> settings.put(name.toString(), RemoteCluster.textOf(value)));
       }
       brokers.add(settings);
     }
-  }
-
-  private static String textOf(Object value) {
-    if (value instanceof List<?> list) return String.join(",", list.stream().map(String::valueOf).toList());
-    return value instanceof Password password ? password.value() : value.toString();
   }
 
   private String listener() {

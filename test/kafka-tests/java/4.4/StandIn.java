@@ -15,7 +15,6 @@ import kafka.server.BrokerServer;
 import kafka.server.ControllerServer;
 import kafka.server.KafkaApis;
 import kafka.server.KafkaConfig;
-import org.apache.kafka.common.config.types.Password;
 import org.apache.kafka.common.network.ListenerName;
 import org.apache.kafka.controller.Controller;
 import org.apache.kafka.metadata.BrokerState;
@@ -39,7 +38,7 @@ public final class StandIn implements AutoCloseable {
     for (Map<String, ?> given : brokerSettings) {
       // Conclave assigns at once, which is a listed departure, and has no unstable versions of requests.
       Map<String, String> own = new HashMap<>(Map.of("group.consumer.assignment.interval.ms", "0"));
-      given.forEach((name, value) -> own.put(name, value instanceof Password secret ? secret.value() : "" + value));
+      given.forEach((name, value) -> own.put(name, RemoteCluster.textOf(value)));
       own.put("unstable.api.versions.enable", "false");
       settings.add(own);
       brokers.add(broker(brokers.size(), own));

@@ -3,6 +3,7 @@ package standin;
 import com.fasterxml.jackson.databind.JsonNode;
 import java.util.List;
 import java.util.Map;
+import org.apache.kafka.common.config.types.Password;
 
 /** A cluster outside this JVM. It is Conclave or Apache Kafka, and the tests cannot know which. */
 public final class RemoteCluster implements AutoCloseable {
@@ -13,11 +14,17 @@ public final class RemoteCluster implements AutoCloseable {
     started = Pipe.ask(Map.of("kind", "start", "clusterId", clusterId, "brokers", brokers, "format", format));
   }
 
+  /** Returns the value of a setting as a file of settings would have it. */
+  public static String textOf(Object value) {
+    if (value instanceof List<?> list) return String.join(",", list.stream().map(String::valueOf).toList());
+    return value instanceof Password password ? password.value() : value.toString();
+  }
+
   public int port(int broker, String listener) {
     return started.get("ports").get(broker).required(listener).asInt();
   }
 
-  /** Resolves once the broker has stopped or serves again. */
+  /** Returns once the broker has stopped or serves again. */
   public void setRunning(int broker, boolean isRunning) {
     Pipe.ask(Map.of("kind", "switch", "cluster", started.get("cluster"), "broker", broker, "isRunning", isRunning));
   }
