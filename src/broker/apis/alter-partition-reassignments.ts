@@ -22,9 +22,9 @@ export const alterPartitionReassignmentsHandler = defineHandler({
       partitions.map(({ partitionIndex: partition, replicas }): Reassignment => ({ topic, partition, replicas })),
     );
     const reassign = (reassignment: Reassignment, done: (result: Reassigned) => void): void => {
-      const errorCode = refusal(broker, reassignment, allowReplicationFactorChange);
-      if (errorCode !== ErrorCode.NONE) {
-        done({ errorCode, errorMessage: null });
+      const refused = refusal(broker, reassignment, allowReplicationFactorChange);
+      if (refused !== null) {
+        done(refused);
         return;
       }
       const { replicas, ...partition } = reassignment;
@@ -71,13 +71,21 @@ interface Reassigned {
 }
 
 /** Errors that the metadata would not report, or not under the same code. */
-function refusal({ image }: Broker, { topic, partition, replicas }: Reassignment, mayResize: boolean): ErrorNumber {
+function refusal(
+  { image }: Broker,
+  { topic, partition, replicas }: Reassignment,
+  mayResize: boolean,
+): Reassigned | null {
+  const refuse = (errorCode: ErrorNumber, errorMessage: string): Reassigned => ({ errorCode, errorMessage });
   const known = image.findPartition(topic, partition);
-  if (known === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-  if (replicas === null) return isReassigning(known) ? ErrorCode.NONE : ErrorCode.NO_REASSIGNMENT_IN_PROGRESS;
-  if (checkRegistered(replicas, (id) => image.brokers.has(id)) !== undefined) {
-    return ErrorCode.INVALID_REPLICA_ASSIGNMENT;
+  if (known === undefined) return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'there is no such topic or partition');
+  if (replicas === null) {
+    return isReassigning(known) ? null : refuse(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, 'there is no move to cancel');
   }
+  const unknown = checkRegistered(replicas, (id) => image.brokers.has(id));
+  if (unknown !== undefined) return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, unknown.error.message);
   const size = known.replicas.length - (known.removingReplicas?.length ?? 0);
-  return mayResize || replicas.length === size ? ErrorCode.NONE : ErrorCode.INVALID_REPLICATION_FACTOR;
+  if (mayResize || replicas.length === size) return null;
+  const change = `the replication factor would change from ${size} to ${replicas.length}`;
+  return refuse(ErrorCode.INVALID_REPLICATION_FACTOR, `${change}, and the request does not allow that`);
 }

@@ -140,12 +140,14 @@ function isKnown({ image }: Broker, name: string): boolean {
 }
 
 function describeCluster(
-  { broker, access, request }: Exchange<typeof metadata>,
+  { broker, access, request, header }: Exchange<typeof metadata>,
   wanted: readonly RequestedTopic[] | null,
 ): Response {
   const brokers = runningBrokers(broker);
-  const topics =
+  const found =
     wanted === null ? listedTopics(broker).map(describe) : wanted.map((topic) => responseFor(broker, topic));
+  const running = brokers.map(({ id }) => id);
+  const topics = header.version === 0 && broker.options.strict ? found.map((topic) => onlyOn(running, topic)) : found;
   return {
     brokers: brokers.map((info) => ({
       nodeId: info.id,
@@ -158,6 +160,18 @@ function describeCluster(
     topics: visibleTopics(access, topics, request.includeTopicAuthorizedOperations),
     clusterAuthorizedOperations: access.operations(request.includeClusterAuthorizedOperations, 'Cluster'),
   };
+}
+
+/** Clients of version 0 cannot handle a replica whose broker is not in the response, so Kafka leaves it out. */
+function onlyOn(running: readonly number[], topic: TopicResponse): TopicResponse {
+  const partitions = topic.partitions.map((partition) => {
+    const [replicaNodes = [], isrNodes = []] = [partition.replicaNodes, partition.isrNodes].map((ids) =>
+      ids.filter((id) => running.includes(id)),
+    );
+    const isShort = partition.errorCode === ErrorCode.NONE && replicaNodes.length < partition.replicaNodes.length;
+    return { ...partition, replicaNodes, isrNodes, ...(isShort && { errorCode: ErrorCode.REPLICA_NOT_AVAILABLE }) };
+  });
+  return { ...topic, partitions };
 }
 
 function keyOf({ topicId, name }: RequestedTopic): string {

@@ -1,13 +1,17 @@
-/** Topics that a client reads in pieces, from one cursor to the next. */
+/** What a broker says about topics: in pieces, in old versions, and when it refuses a change. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { ResponseOf } from '../../../src/kafka/protocol/api.js';
-import { incrementalAlterConfigs } from '../../../src/kafka/protocol/schemas/administration.js';
-import { describeTopicPartitions } from '../../../src/kafka/protocol/schemas/cluster.js';
+import {
+  alterPartitionReassignments,
+  incrementalAlterConfigs,
+} from '../../../src/kafka/protocol/schemas/administration.js';
+import { describeTopicPartitions, metadata } from '../../../src/kafka/protocol/schemas/cluster.js';
 import { ErrorCode } from '../../../src/kafka/protocol/error-codes.js';
+import { NO_UUID } from '../../../src/kafka/protocol/fields.js';
 import { BrokerNetwork } from '../broker-network.js';
 
-const test = suite('topics in pieces');
+const test = suite('responses about topics');
 
 type Cursor = { readonly topicName: string; readonly partitionIndex: number } | null;
 
@@ -55,6 +59,30 @@ test('a change to the settings of __consumer_offsets is refused without denying 
   const resources = [{ resourceType: 2, resourceName: '__consumer_offsets', configs }];
   const { responses } = network.ask(1, incrementalAlterConfigs, { resources, validateOnly: false });
   assert.is(responses[0]?.errorCode, ErrorCode.INVALID_CONFIG);
+});
+
+test('Metadata 0 of a strict broker leaves out a replica that is down, and says so', () => {
+  const network = new BrokerNetwork(0);
+  network.strict = true;
+  for (const id of [1, 2]) network.start(id);
+  network.createTopic('t', 2);
+  network.kill(2);
+  network.settle();
+  const seen = [0, 1].map((version) => {
+    const { topics } = network.ask(1, metadata, { topics: [{ name: 't', topicId: NO_UUID }] }, { version });
+    return topics[0]?.partitions.map(({ errorCode, replicaNodes }) => [errorCode, replicaNodes.length]);
+  });
+  assert.equal(seen, [[[ErrorCode.REPLICA_NOT_AVAILABLE, 1]], [[ErrorCode.NONE, 2]]]);
+});
+
+test('a reassignment that must keep the replication factor is told what it would change', () => {
+  const network = new BrokerNetwork(2);
+  network.createTopic('t', 1);
+  network.settle();
+  const topics = [{ name: 't', partitions: [{ partitionIndex: 0, replicas: [1, 2] }] }];
+  const request = { topics, timeoutMs: 1_000, allowReplicationFactorChange: false };
+  const { responses } = network.ask(1, alterPartitionReassignments, request);
+  assert.match(responses[0]?.partitions[0]?.errorMessage ?? '', 'from 1 to 2');
 });
 
 test.run();

@@ -178,7 +178,10 @@ export function readProtocols(input: InputReader): GroupProtocol[] {
 
 function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known: GroupMember | undefined): Refusal {
   const { groupId, memberId, protocolType, protocols, isNew, instanceId } = request;
-  const early = refuseType(group, 'classic') ?? refuseMixing(image, group) ?? (known === undefined ? refuseFull(image, group) : undefined);
+  const early =
+    refuseType(group, 'classic') ??
+    refuseMixing(image, group) ??
+    (known === undefined ? refuseFull(image, group) : undefined);
   if (early !== undefined) return early;
   const isMixed = group.type === 'consumer' && has(image.rules, 'mixedGroups');
   // As in Kafka, a member that was removed from a group of the consumer protocol may join again with its id.
