@@ -26,7 +26,13 @@ export interface Host extends Disposable {
 /** The host decides these, whatever a test says. */
 const PLACEMENT = /^((node|broker)\.id|(metadata\.)?log\.dirs?|process\.roles|controller\.(quorum|listener)\..*)$/;
 /** Kafka's defaults, where Conclave has others. */
-const KAFKA_DEFAULTS: Settings = { 'default.replication.factor': '1', 'group.consumer.heartbeat.interval.ms': '5000' };
+const KAFKA_DEFAULTS: Settings = {
+  'default.replication.factor': '1',
+  'group.consumer.heartbeat.interval.ms': '5000',
+  'group.share.heartbeat.interval.ms': '5000',
+  'group.streams.heartbeat.interval.ms': '5000',
+  'group.streams.initial.rebalance.delay.ms': '3000',
+};
 const CONTROLLER_ID = 3000;
 const CONTROLLER_DROPS = /^(advertised\.|inter\.broker\.|listener\.name\.|broker\.rack)/;
 

@@ -9,9 +9,9 @@ import { MAX_PARTITIONS_PER_TOPIC, MIN_SESSION_TIMEOUT_MS } from '../../metadata
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
 import { assignorsIn, hasConsumerProtocol, preferredAssignor } from '../settings/consumer-protocol.js';
+import { groupSetting } from '../settings/group-settings.js';
 import { noteEpoch } from './shared/advice.js';
 import { isWrongCoordinator } from './shared/brokers.js';
-import { groupTime, HEARTBEAT_INTERVAL, SESSION_TIMEOUT } from './shared/group-configs.js';
 import { callAsMember, callWithClaims, type Callback } from './shared/groups.js';
 import { defineHandler, topLevelError, type Exchange, type RequestContext } from './shared/handler.js';
 import { makeMemberId, senderOf } from './shared/member-ids.js';
@@ -63,7 +63,8 @@ export const consumerGroupHeartbeatHandler = defineHandler({
           const { memberEpoch, assignment } = result;
           const response = {
             ...{ errorCode, memberId, memberEpoch },
-            heartbeatIntervalMs: memberEpoch < 0 ? 0 : groupTime(broker, request.groupId, HEARTBEAT_INTERVAL),
+            heartbeatIntervalMs:
+              memberEpoch < 0 ? 0 : groupSetting(broker, request.groupId, 'consumer.heartbeat.interval.ms'),
             assignment: assignment === null ? null : { topicPartitions: assignment },
           };
           noteEpoch(exchange, request.groupId, memberEpoch, () => respond(response));
@@ -150,7 +151,7 @@ function heartbeatOf(exchange: Exchange<typeof consumerGroupHeartbeat>, memberId
   const assignor = request.serverAssignor ?? (memberEpoch === 0 ? preferredAssignor(broker.settings) : null);
   return {
     ...{ groupId, memberId, memberEpoch, client, clientId: client.id },
-    sessionTimeoutMs: Math.max(MIN_SESSION_TIMEOUT_MS, groupTime(broker, groupId, SESSION_TIMEOUT)),
+    sessionTimeoutMs: Math.max(MIN_SESSION_TIMEOUT_MS, groupSetting(broker, groupId, 'consumer.session.timeout.ms')),
     ...(instanceId === null ? {} : { instanceId }),
     ...(memberEpoch === 0 ? { claims: { isFirst: instanceId !== null, findsAgreement: true } } : {}),
     ...(request.rackId === null ? {} : { rackId: request.rackId }),

@@ -47,6 +47,7 @@ const POSITIVE: Range = [1, MAX_INT];
 const LONG: Range = [-(2 ** 63), 2 ** 63];
 const UNSIGNED: Range = [0, 2 ** 63];
 const COUNT = { effect: 'limit', type: 'int', default: MAX_INT, range: [0, MAX_INT], changes: 'all' } as const;
+const LIMIT = { effect: 'limit', type: 'int', range: POSITIVE } as const;
 const PROTOCOL_MAP = 'SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT';
 const PRINCIPAL_BUILDER = 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder';
 
@@ -61,6 +62,32 @@ const CATALOG = {
   'group.consumer.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, own: 500, range: POSITIVE },
   'group.consumer.min.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 5_000, range: POSITIVE },
   'group.consumer.max.heartbeat.interval.ms': { effect: 'limit', type: 'int', default: 15_000, range: POSITIVE },
+  'group.share.delivery.count.limit': { ...LIMIT, default: 5 },
+  'group.share.heartbeat.interval.ms': { ...LIMIT, default: 5_000, own: 500 },
+  'group.share.max.delivery.count.limit': { ...LIMIT, default: 10 },
+  'group.share.max.heartbeat.interval.ms': { ...LIMIT, default: 15_000 },
+  'group.share.max.partition.max.record.locks': { ...LIMIT, default: 4_000 },
+  'group.share.max.record.lock.duration.ms': { ...LIMIT, default: 60_000 },
+  'group.share.max.session.timeout.ms': { ...LIMIT, default: 60_000 },
+  'group.share.max.share.sessions': { ...LIMIT, default: 2_000 },
+  'group.share.min.delivery.count.limit': { ...LIMIT, default: 2 },
+  'group.share.min.heartbeat.interval.ms': { ...LIMIT, default: 5_000 },
+  'group.share.min.partition.max.record.locks': { ...LIMIT, default: 100 },
+  'group.share.min.record.lock.duration.ms': { ...LIMIT, default: 15_000 },
+  'group.share.min.session.timeout.ms': { ...LIMIT, default: 45_000 },
+  'group.share.partition.max.record.locks': { ...LIMIT, default: 2_000 },
+  'group.share.record.lock.duration.ms': { ...LIMIT, default: 30_000 },
+  'group.share.session.timeout.ms': { ...LIMIT, default: 45_000 },
+  'group.streams.heartbeat.interval.ms': { ...LIMIT, default: 5_000, own: 500 },
+  'group.streams.initial.rebalance.delay.ms': { ...LIMIT, default: 3_000, own: 50, range: [0, MAX_INT] },
+  'group.streams.max.heartbeat.interval.ms': { ...LIMIT, default: 15_000 },
+  'group.streams.max.session.timeout.ms': { ...LIMIT, default: 60_000 },
+  'group.streams.max.standby.replicas': { ...LIMIT, default: 2, range: [0, MAX_INT] },
+  'group.streams.min.heartbeat.interval.ms': { ...LIMIT, default: 5_000 },
+  'group.streams.min.session.timeout.ms': { ...LIMIT, default: 45_000 },
+  'group.streams.num.standby.replicas': { ...LIMIT, default: 0, range: [0, MAX_INT] },
+  'group.streams.session.timeout.ms': { ...LIMIT, default: 45_000 },
+  ...readByName('errors.deadletterqueue.auto.create.topics.enable', 'errors.deadletterqueue.topic.name.prefix'),
   'transaction.max.timeout.ms': { effect: 'limit', type: 'int', default: 900_000, range: POSITIVE },
   'fetch.max.bytes': { effect: 'limit', type: 'int', default: 57_671_680, range: [1_024, MAX_INT] },
   'socket.request.max.bytes': { effect: 'limit', type: 'int', default: 104_857_600, range: POSITIVE },
@@ -180,8 +207,9 @@ export const NOT_NEEDED: readonly RegExp[] = [
   /^log\.message\.(format\.version|downconversion\.enable)$/,
   /^(transaction\.(state\.log|abort|remove)|add\.partitions\.to\.txn|producer\.id\.expiration\.check)\./,
   /^group\.(coordinator\.|consumer\.((min\.|max\.)?assignment|assignor|regex)\.)/,
+  /^(group\.(share|streams)|share)\./,
   // Features that Conclave does not offer to clients.
-  /^(group\.(share|streams)|share|errors\.deadletterqueue|remote|rlmm|rsm|delegation\.token|confluent)\./,
+  /^(remote|rlmm|rsm|delegation\.token|confluent)\./,
   // The listeners check those of them that protect anything.
   /^(listener\.name|sasl\.(client|kerberos|login|mechanism|oauthbearer|server))\./,
   /^ssl\.(allow|endpoint|engine|keymanager|protocol|provider|secure|trustmanager)(\.|$)/,

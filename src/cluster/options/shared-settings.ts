@@ -51,6 +51,8 @@ export function checkTexts(settings: SettingReader): void {
   const problem = problemOfAddressLimits(settings.integer('max.connections.per.ip'), settings.text(overrides));
   if (problem !== null) throw wrongSetting(overrides, problem);
   settings.flag('log.cleaner.enable');
+  settings.flag('errors.deadletterqueue.auto.create.topics.enable');
+  settings.text('errors.deadletterqueue.topic.name.prefix');
   settings.text('group.coordinator.rebalance.protocols');
   const known: readonly string[] = ASSIGNOR_NAMES;
   if (!assignorsIn(settings.text('group.consumer.assignors')).every((name) => known.includes(name))) {

@@ -23,7 +23,7 @@ export interface SubscribedTopic {
 }
 
 /** Each has a folder of its own, and a row in `group-types.ts`. */
-export type GroupType = 'classic' | 'consumer';
+export type GroupType = 'classic' | 'consumer' | 'share';
 
 export interface Group {
   readonly groupId: string;

@@ -7,6 +7,7 @@ import { withoutMembers } from './classic/rebalance.js';
 import { CONSUMER_CONDITIONS } from './consumer/conditions.js';
 import { withoutConsumers } from './consumer/consumer-groups.js';
 import type { Condition, Group, GroupType } from './group-record.js';
+import { SHARE_CONDITIONS, withoutSharers } from './share/share-groups.js';
 
 interface Row {
   readonly conditions: readonly Condition[];
@@ -24,6 +25,7 @@ export const GROUP_TYPES: Readonly<Record<GroupType, Row>> = {
     replaces: [],
   },
   consumer: { conditions: CONSUMER_CONDITIONS, withoutMembers: withoutConsumers, joins: ['classic'], replaces: [] },
+  share: { conditions: SHARE_CONDITIONS, withoutMembers: withoutSharers, joins: [], replaces: [] },
 };
 
 export const GROUP_TYPE_NAMES = Object.keys(GROUP_TYPES) as GroupType[];

@@ -26,6 +26,12 @@ const DEFAULTS = {
   'group.consumer.session.timeout.ms': 45_000,
   'group.max.session.timeout.ms': MAX_SESSION_TIMEOUT_MS,
   'group.max.size': MAX_GROUP_MEMBERS,
+  'group.share.max.session.timeout.ms': 60_000,
+  'group.share.max.size': 200,
+  'group.share.session.timeout.ms': 45_000,
+  'group.streams.max.session.timeout.ms': 60_000,
+  'group.streams.max.size': MAX_GROUP_MEMBERS,
+  'group.streams.session.timeout.ms': 45_000,
   'leader.imbalance.check.interval.seconds': 300,
   'offset.metadata.max.bytes': MAX_OFFSET_METADATA_LENGTH,
   'offsets.retention.check.interval.ms': 600_000,
@@ -40,6 +46,7 @@ type Name = keyof typeof DEFAULTS;
 
 export const CLUSTER_SETTINGS = Object.keys(DEFAULTS) as readonly Name[];
 
+const SESSION_SETTINGS = CLUSTER_SETTINGS.filter((name) => name.endsWith('.session.timeout.ms'));
 const KEYS = [settingsKey({ kind: 'broker', name: '' }), settingsKey(STATIC_SETTINGS)];
 /** Each check looks at everything that can expire. */
 const MIN_CHECK_INTERVAL_MS = 100;
@@ -61,13 +68,8 @@ export function offsetsRetentionMs(image: ReadableImage): number {
 
 /** Settings only raise these two limits. Brokers keep lower ones themselves. */
 export function maxSessionMs(image: ReadableImage): number {
-  const names = [
-    'group.max.session.timeout.ms',
-    'group.consumer.max.session.timeout.ms',
-    'group.consumer.session.timeout.ms',
-  ] as const;
   return Math.min(
-    Math.max(MAX_SESSION_TIMEOUT_MS, ...names.map((name) => clusterSetting(image, name))),
+    Math.max(MAX_SESSION_TIMEOUT_MS, ...SESSION_SETTINGS.map((name) => Number(clusterSetting(image, name)))),
     LONGEST_SESSION_MS,
   );
 }
@@ -79,7 +81,7 @@ export function maxOffsetMetadataLength(image: ReadableImage): number {
 
 export function maxMembers(image: ReadableImage, type: GroupType): number {
   return Math.min(
-    clusterSetting(image, type === 'consumer' ? 'group.consumer.max.size' : 'group.max.size'),
+    clusterSetting(image, type === 'classic' ? 'group.max.size' : `group.${type}.max.size`),
     MAX_GROUP_MEMBERS,
   );
 }

@@ -35,8 +35,15 @@ test('the times of a consumer group hold from the next heartbeat on', () =>
     assert.is(await alter('consumer.heartbeat.interval.ms', '6000'), ErrorCode.NONE);
     assert.is(await alter('consumer.session.timeout.ms', '50000'), ErrorCode.NONE);
     assert.equal(await beat(), [6_000, 50_000]);
-    assert.is(await alter('consumer.session.timeout.ms', '44999'), ErrorCode.INVALID_CONFIG);
-    assert.is(await alter('share.session.timeout.ms', '50000'), ErrorCode.INVALID_CONFIG);
+    assert.is(await alter('consumer.session.timeout.ms', '60001'), ErrorCode.INVALID_CONFIG);
+    assert.is(await alter('consumer.session.timeout.ms', '6000'), ErrorCode.INVALID_CONFIG, 'as short as the interval');
+    assert.is(await alter('queue.session.timeout.ms', '50000'), ErrorCode.INVALID_CONFIG);
+    assert.is(await alter('share.delivery.count.limit', '11'), ErrorCode.INVALID_CONFIG);
+    assert.is(await alter('share.auto.offset.reset', 'by_duration:PT'), ErrorCode.INVALID_CONFIG);
+    assert.is(await alter('share.auto.offset.reset', 'by_duration:PT1H'), ErrorCode.NONE);
+    assert.is(await alter('share.record.lock.duration.ms', '200'), ErrorCode.NONE);
+    const rules = (await cluster.findings()).map(({ rule }) => rule);
+    assert.ok(rules.includes('setting-share.record.lock.duration.ms'), 'Kafka refuses so short a lock');
     assert.is(await alter('consumer.session.timeout.ms', null), ErrorCode.NONE);
     assert.equal(await beat(), [6_000, 45_000]);
   }));

@@ -41,7 +41,7 @@ export function alterResources(
   validateOnly: boolean,
   wanted: readonly Alteration[],
 ): void {
-  const { broker, respond } = exchange;
+  const { respond } = exchange;
   const keyOf = ({ resourceType, resourceName }: Alteration): string => `${resourceType} ${resourceName}`;
   const repeated = new Set(splitRepeated(exchange, wanted, keyOf).repeated.flat());
   const alterOne = (alteration: Alteration, done: (altered: Altered) => void): void => {
@@ -57,7 +57,7 @@ export function alterResources(
         setting: key,
         value: op === 'delete' ? null : (value ?? null),
       }));
-      changeGroupSettings(broker, { kind, name: resourceName, changes: settings }, validateOnly, finish);
+      changeGroupSettings(exchange, { kind, name: resourceName, changes: settings }, validateOnly, finish);
     }
   };
   mapConcurrently<Alteration, Altered>(wanted, alterOne, (responses) => respond({ responses }));

@@ -1,54 +1,69 @@
-/** The settings of consumer groups under Kafka's names. Every group has them, even one that nobody has joined. */
-import { must } from '../../../assert.js';
-import { settingsKey } from '../../../metadata/model.js';
+/** Describes the settings of groups, and checks changes of them as Kafka does. */
 import type { AlterSettings } from '../../../metadata/settings/resource-settings.js';
 import type { Broker } from '../../broker.js';
-import { brokerSetting, type Range } from '../../settings/catalog.js';
+import { refusesLikeKafka } from '../../findings.js';
+import {
+  boundsOf,
+  canonicalGroupText,
+  GROUP_SETTINGS,
+  ownText,
+  synonymOf,
+  usualText,
+} from '../../settings/group-settings.js';
 import { Source, type Synonym } from '../../settings/in-force.js';
+import type { RequestContext } from './handler.js';
 import { TYPES, type DescribedSetting } from './topic-configs.js';
 
-export const SESSION_TIMEOUT = 'consumer.session.timeout.ms';
-export const HEARTBEAT_INTERVAL = 'consumer.heartbeat.interval.ms';
-const GROUP_SETTINGS = [SESSION_TIMEOUT, HEARTBEAT_INTERVAL] as const;
-type GroupSetting = (typeof GROUP_SETTINGS)[number];
-
-function changedValue({ image }: Broker, name: string, setting: GroupSetting): string | undefined {
-  return image.settings.get(settingsKey({ kind: 'group', name }))?.values[setting];
+/** Null: the changes are valid. */
+export function refuseGroupChanges(context: RequestContext, data: AlterSettings): string | null {
+  for (const { setting, value } of data.changes) {
+    const problem = value === null ? null : refuseValue(context, setting, value);
+    if (problem !== null) return problem;
+  }
+  return refuseTimes(context.broker, data);
 }
 
-export function groupTime(broker: Broker, name: string, setting: GroupSetting): number {
-  return Number(changedValue(broker, name, setting) ?? brokerSetting(broker.options, `group.${setting}`));
+function refuseValue(context: RequestContext, setting: string, given: string): string | null {
+  const row = GROUP_SETTINGS.get(setting);
+  if (row === undefined) return `groups have no setting ${setting}`;
+  const text = canonicalGroupText(row, given);
+  if (row.least === undefined)
+    return text === undefined ? `${setting} must be ${row.valid?.[1] ?? 'true or false'}, not ${given}` : null;
+  const [from, to] = boundsOf(context.broker, setting);
+  const range = to === Infinity ? `of at least ${from}` : `from ${from} to ${to}`;
+  const problem = `${setting} must be a whole number ${range}, not ${given}`;
+  if (text === undefined || Number(text) > to) return problem;
+  if (Number(text) >= from) return null;
+  const describe = (): string => `changed a setting of a group; Apache Kafka responds with INVALID_CONFIG: ${problem}`;
+  return !row.mayBeShort || refusesLikeKafka(context, `setting-${setting}`, describe) ? problem : null;
 }
 
-export function groupRanges({ options }: Broker): Record<GroupSetting, Range> {
-  const rangeOf = (time: 'session.timeout.ms' | 'heartbeat.interval.ms'): Range => [
-    brokerSetting(options, `group.consumer.min.${time}`),
-    brokerSetting(options, `group.consumer.max.${time}`),
-  ];
-  return { [SESSION_TIMEOUT]: rangeOf('session.timeout.ms'), [HEARTBEAT_INTERVAL]: rangeOf('heartbeat.interval.ms') };
-}
-
-/** Null: the session is still longer than the interval after these changes. */
-export function refuseGroupTimes(broker: Broker, { name, changes }: AlterSettings): string | null {
-  const timeOf = (setting: GroupSetting): number => {
+/** Null: each session is still longer than its interval after these changes. */
+function refuseTimes(broker: Broker, { name, changes }: AlterSettings): string | null {
+  const ownOf = (setting: string): string | undefined => {
     const change = changes.findLast((each) => each.setting === setting);
-    if (change === undefined) return groupTime(broker, name, setting);
-    return Number(change.value ?? brokerSetting(broker.options, `group.${setting}`));
+    return change === undefined ? ownText(broker, name, setting) : (change.value ?? undefined);
   };
-  const isLonger = timeOf(SESSION_TIMEOUT) > timeOf(HEARTBEAT_INTERVAL);
-  return isLonger ? null : `${SESSION_TIMEOUT} must be greater than ${HEARTBEAT_INTERVAL}`;
+  const timeOf = (setting: string): number => Number(ownOf(setting) ?? usualText(broker, setting));
+  for (const type of ['consumer', 'share', 'streams']) {
+    const [session, interval] = [`${type}.session.timeout.ms`, `${type}.heartbeat.interval.ms`];
+    if ((ownOf(session) ?? ownOf(interval)) !== undefined && timeOf(session) <= timeOf(interval))
+      return `${session} must be greater than ${interval}`;
+  }
+  return null;
 }
 
 /** Null: no group can have this name. */
 export function settingsOfGroup(broker: Broker, name: string): (DescribedSetting & { synonyms: Synonym[] })[] | null {
   if (name === '') return null;
-  return GROUP_SETTINGS.map((setting) => {
-    const value = changedValue(broker, name, setting);
-    const own = value === undefined ? [] : [{ name: setting, value: String(Number(value)), source: Source.group }];
-    const synonyms = [...own, ...broker.settings.find([`group.${setting}`])];
+  return [...GROUP_SETTINGS].flatMap(([setting, { type, isInternal }]) => {
+    const value = ownText(broker, name, setting);
+    if (isInternal && value === undefined) return [];
+    const own = value === undefined ? [] : [{ name: setting, value, source: Source.group }];
+    const synonyms = [...own, ...broker.settings.find([synonymOf(setting)])];
     return {
-      ...{ name: setting, value: String(groupTime(broker, name, setting)), configType: TYPES.int },
-      ...{ configSource: must(synonyms[0], 'a default').source, readOnly: false, isSensitive: false, synonyms },
+      ...{ name: setting, value: value ?? usualText(broker, setting), configType: TYPES[type] },
+      ...{ configSource: synonyms[0]?.source ?? Source.default, readOnly: false, isSensitive: false, synonyms },
     };
   });
 }

@@ -41,7 +41,7 @@ export function isConsumer(member: GroupMember): member is Consumer {
   return member.consumer !== undefined;
 }
 
-function nextEpoch({ generation }: Group): number {
+export function nextEpoch({ generation }: Group): number {
   return (generation % MAX_GENERATION) + 1;
 }
 
