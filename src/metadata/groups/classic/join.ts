@@ -178,10 +178,7 @@ export function readProtocols(input: InputReader): GroupProtocol[] {
 
 function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known: GroupMember | undefined): Refusal {
   const { groupId, memberId, protocolType, protocols, isNew, instanceId } = request;
-  const early =
-    refuseType(group, 'classic') ??
-    refuseMixing(image, group) ??
-    (known === undefined ? refuseFull(image, group) : undefined);
+  const early = refuseOtherKind(image, group) ?? (known === undefined ? refuseFull(image, group) : undefined);
   if (early !== undefined) return early;
   const isMixed = group.type === 'consumer' && has(image.rules, 'mixedGroups');
   // As in Kafka, a member that was removed from a group of the consumer protocol may join again with its id.
@@ -192,8 +189,9 @@ function refuseJoin(image: ImageDraft, group: Group, request: JoinRequest, known
   return known === undefined && !mayBeNew ? unknownMember(groupId, memberId) : undefined;
 }
 
-function refuseMixing(image: ImageDraft, group: Group): Refusal {
-  if (group.type !== 'consumer' || mayMigrate(image, 'upgrade') || mayMigrate(image, 'downgrade')) return undefined;
+function refuseOtherKind(image: ImageDraft, group: Group): Refusal {
+  if (group.type !== 'consumer' || mayMigrate(image, 'upgrade') || mayMigrate(image, 'downgrade'))
+    return refuseType(group, 'classic');
   const reason = 'group.consumer.migration.policy is disabled';
   return rejected('InvalidArgument', `group ${group.groupId} uses the consumer protocol, and ${reason}`);
 }
