@@ -46,6 +46,7 @@ import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
 import { has, NEWEST_RULES } from '../rules.js';
 import { reserveRecords } from './offsets-topic/state.js';
 import { ageMessages, ageMetadata } from './age-operations.js';
+import { WIDEST_SETTINGS } from './settings/cluster-settings.js';
 
 const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   register_broker: registerBroker,
@@ -135,8 +136,8 @@ export function dryRun(image: Image, replicas: ReplicaIndex, operation: unknown)
   return applyOperation(draftOf(image), operation, { index: NO_INDEX, replicas });
 }
 
-/** The log may already allow operations that only the newest rules know. */
-const nothing = { ...emptyImage(), rules: NEWEST_RULES };
+/** The log may already allow operations that only the newest rules know, and its settings may have raised limits. */
+const nothing = { ...emptyImage(), rules: NEWEST_RULES, settings: WIDEST_SETTINGS };
 const noReplicas = new ReplicaIndex();
 
 /**

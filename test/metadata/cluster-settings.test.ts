@@ -7,6 +7,7 @@ import { GroupTimers } from '../../src/metadata/controller/group-timers.js';
 import { TransactionExpiry } from '../../src/metadata/controller/transaction-expiry.js';
 import { bytesToText } from '../../src/metadata/groups/bytes-as-text.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
+import { refuseMalformed } from '../../src/metadata/apply.js';
 import { clusterSetting } from '../../src/metadata/settings/cluster-settings.js';
 import { createGroupTester, GROUP } from './groups/group-tester.js';
 import { createTester, TIME, type MetadataTester } from './metadata-tester.js';
@@ -96,6 +97,16 @@ test('settings allow longer sessions and notes, and a snapshot holds them', () =
   assert.is(metadata.reject('join_group', { ...join, sessionTimeoutMs: HOUR_MS + 1 }), 'InvalidArgument');
   const offsets = [{ topic: 'orders', partition: 0, offset: 1, metadata: 'x'.repeat(9_000) }];
   metadata.accept('commit_offsets', { groupId: 'notes', offsets });
+  const operations = [
+    { type: 'consumer_group_heartbeat', data: beat },
+    { type: 'join_group', data: { ...join, sessionTimeoutMs: 2 ** 31 - 1 } },
+    { type: 'commit_offsets', data: { groupId: 'notes', offsets } },
+  ];
+  assert.equal(
+    operations.map(refuseMalformed),
+    [null, null, null],
+    'a store lets them pass before it knows the settings',
+  );
   const restored = createMetadataMachine();
   restored.restore(joinBytes(metadata.machine.capture().serialize()));
   assert.equal(restored.query({ type: 'fetch_offsets', groupId: 'notes' }), { value: offsets });

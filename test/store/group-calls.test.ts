@@ -95,7 +95,7 @@ test(
       for (const call of calls) await rejection(call, 'InvalidArgument');
     }
     await rejection(groups.join(joining, { timeoutMs: -1 }), 'InvalidArgument');
-    await rejection(groups.join({ ...joining, sessionTimeoutMs: 1_800_001 }), 'InvalidArgument');
+    await rejection(groups.join({ ...joining, sessionTimeoutMs: 2 ** 31 }), 'InvalidArgument');
     assert.is(node.writes.length, 0);
   }),
 );

@@ -52,6 +52,13 @@ const KEYS = [settingsKey({ kind: 'broker', name: '' }), settingsKey(STATIC_SETT
 const MIN_CHECK_INTERVAL_MS = 100;
 const CHECKS_PER_LIFETIME = 10;
 
+const WIDEST_VALUES = {
+  'group.max.session.timeout.ms': String(LONGEST_SESSION_MS),
+  'offset.metadata.max.bytes': String(LONGEST_OFFSET_METADATA),
+};
+/** The settings of an image that accepts every value which some cluster accepts. */
+export const WIDEST_SETTINGS = new Map([[settingsKey(STATIC_SETTINGS), { ...STATIC_SETTINGS, values: WIDEST_VALUES }]]);
+
 /** The metadata stores any text. One that makes no sense gives the default. */
 export function clusterSetting<Which extends Name>(image: ReadableImage, name: Which): (typeof DEFAULTS)[Which] {
   const usual = DEFAULTS[name];
