@@ -124,8 +124,8 @@ export const departures: readonly Departure[] = [
   },
   {
     request: '`__consumer_offsets`',
-    kafka: 'replicated, led by the coordinators, and can be changed',
-    here: 'one broker leads all of it; its settings are fixed, and a deletion has no effect',
+    kafka: 'created for the first group, replicated, led by the coordinators, and can be changed',
+    here: 'is there from the start, and one broker leads all of it; its settings are fixed, and a deletion has no effect',
     reason: 'it only shows what the metadata have',
   },
   {
