@@ -1,12 +1,13 @@
 /** Strict brokers order the lists of their responses as Apache Kafka 4.4 does. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { Operation, PatternType, Permission, ResourceType } from '../../../src/broker/security/access-rules.js';
 import { withSharedCluster } from '../../support/clusters.js';
 import * as kafka from '../../support/kafka-client.js';
 
 const test = suite('the order of lists');
 const { ask, NO_UUID } = kafka;
+const [TOPIC, GROUP, TRANSACTIONAL_ID] = [2, 3, 5];
+const [LITERAL, ALL, DENY] = [3, 2, 2];
 const UNKNOWN_ID = 'dW5rbm93bi10b3BpYy1pZA';
 const namesOf = (entries: readonly { readonly name: string | null }[]): string =>
   entries.map(({ name }) => name).join();
@@ -17,9 +18,9 @@ function withBroker(body: (address: string | undefined) => Promise<void>): Promi
   return withSharedCluster('order', { nodes: 1, brokers }, async (cluster) => {
     const [address] = cluster.bootstrapServers;
     for (const name of ['a', 'b']) await cluster.topic(name).send('one');
-    const creations = [ResourceType.Topic, ResourceType.Group, ResourceType.TransactionalId].map((resourceType) => ({
-      ...{ resourceType, resourceName: 'secret', resourcePatternType: PatternType.Literal },
-      ...{ principal: 'User:*', host: '*', operation: Operation.All, permissionType: Permission.Deny },
+    const creations = [TOPIC, GROUP, TRANSACTIONAL_ID].map((resourceType) => ({
+      ...{ resourceType, resourceName: 'secret', resourcePatternType: LITERAL },
+      ...{ principal: 'User:*', host: '*', operation: ALL, permissionType: DENY },
     }));
     await ask(address, kafka.createAcls, { creations });
     await body(address);
