@@ -2,7 +2,7 @@
 import { invalid } from '../errors.js';
 import { compareCodeUnits } from '../metadata/code-units.js';
 import type { CommittedOffset } from '../metadata/groups/offsets.js';
-import type { GroupDescription, GroupListing } from '../metadata/groups/queries.js';
+import type { GroupDescription, GroupListing, GroupQueryValue } from '../metadata/groups/queries.js';
 import { readersOf } from '../metadata/groups/readers.js';
 import { partitionId } from '../metadata/model.js';
 import type { GroupApi } from './group-calls.js';
@@ -31,7 +31,7 @@ export interface GroupOffset extends Omit<CommittedOffset, 'committedAt'> {
   endOffset: number | null;
   /** Messages that the group has not read yet. */
   lag: number | null;
-  /** The id of the member that reads the partition. Absent if no member is known to read it. */
+  /** The id of the member that reads the partition, or of one of them in a share group. Absent if no member is known to read it. */
   member?: string;
 }
 
@@ -55,7 +55,7 @@ export type FindEnds = (
   partitions: readonly (TopicPartition & { readonly side?: 'start' })[],
 ) => Promise<readonly (number | null)[]>;
 
-type Offset = Omit<CommittedOffset, 'committedAt'>;
+type Offset = GroupQueryValue['fetch_offsets'][number];
 type TopicPartition = Pick<Offset, 'topic' | 'partition'>;
 
 /** Each group takes three reads, and the number of waiting reads is limited. */
@@ -146,7 +146,11 @@ function withLag({ group, committed, uncommitted }: FoundGroup, { ends, starts }
     const lag = endOffset === null || from === null || from < 0 ? null : Math.max(0, endOffset - from);
     return { endOffset, lag, ...(member === undefined ? {} : { member }) };
   };
-  const offsets = committed.map((each) => ({ ...each, ...compare(each, each.offset) }));
+  const offsets = committed.map(({ finished = 0, ...each }) => ({
+    ...each,
+    ...(group.type === 'share' && { metadata: '' }),
+    ...compare(each, each.offset + finished),
+  }));
   const others = uncommitted.map((topicPartition) => {
     return {
       ...topicPartition,

@@ -147,6 +147,8 @@ const claims = shape<Claims>({
 });
 const client = shape<{ id: string; host: string }>({ id: null, host: null });
 const CONSUMER_HEARTBEAT = {
+  groupType: null,
+  isDelayed: null,
   claims,
   client,
   permitted: null,

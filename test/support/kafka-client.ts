@@ -10,6 +10,7 @@ export * from '../../src/kafka/protocol/schemas/groups.js';
 export * from '../../src/kafka/protocol/schemas/quotas.js';
 export * from '../../src/kafka/protocol/schemas/records.js';
 export * from '../../src/kafka/protocol/schemas/security.js';
+export * from '../../src/kafka/protocol/schemas/share-groups.js';
 export * from '../../src/kafka/protocol/schemas/transactions.js';
 export { ErrorCode } from '../../src/kafka/protocol/error-codes.js';
 export { FrameAssembler } from '../../src/kafka/protocol/frame-assembler.js';

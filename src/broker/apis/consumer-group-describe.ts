@@ -2,7 +2,6 @@
 import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { consumerGroupDescribe } from '../../kafka/protocol/schemas/groups.js';
-import type { Assignment } from '../../metadata/groups/assignors.js';
 import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer/consumer-groups.js';
 import type { ConsumerMember } from '../../metadata/groups/group-member.js';
 import type { GroupDescription, GroupMemberDescription } from '../../metadata/groups/queries.js';
@@ -10,7 +9,7 @@ import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
 import { hasConsumerProtocol } from '../settings/consumer-protocol.js';
-import { callGroups, refuseGroup, stateOf, withOperations } from './shared/groups.js';
+import { callGroups, namedAssignment, refuseGroup, stateOf, withOperations } from './shared/groups.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { clientOf } from './shared/member-ids.js';
@@ -91,18 +90,8 @@ function describeMember(
     rackId: rackId ?? null,
     subscribedTopicNames: topics,
     subscribedTopicRegex: pattern ?? '',
-    assignment: named(broker, assigned, revoking),
-    targetAssignment: named(broker, target),
+    assignment: namedAssignment(broker, assigned, revoking),
+    targetAssignment: namedAssignment(broker, target),
     memberType: member.type === 'classic' ? CLASSIC_MEMBER : CONSUMER_MEMBER,
   };
-}
-
-/** Joins the assignments, and leaves out topics that were deleted. */
-function named(broker: Broker, ...assignments: readonly Assignment[]): DescribedMember['assignment'] {
-  const topicPartitions = [...new Set(assignments.flatMap((each) => Object.keys(each)))].flatMap((topicId) => {
-    const topicName = broker.findTopicById(topicId)?.info.name;
-    const partitions = assignments.flatMap((each) => each[topicId] ?? []);
-    return topicName === undefined ? [] : [{ topicId, topicName, partitions }];
-  });
-  return { topicPartitions };
 }

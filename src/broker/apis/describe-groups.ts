@@ -28,8 +28,8 @@ export const describeGroupsHandler = defineHandler({
         return;
       }
       callGroups(broker, 'describe', [groupId], (errorCode, group) => {
-        // ConsumerGroupDescribe describes the others.
-        const found = group?.type === 'consumer' ? undefined : group;
+        // Each other type has an API of its own.
+        const found = group?.type === undefined ? group : undefined;
         if (found === undefined && header.version >= KNOWS_MISSING_GROUPS) {
           const errorMessage = `Group ${groupId} ${group ? 'is not a classic group' : 'not found'}.`;
           described({ ...describe(groupId, ErrorCode.GROUP_ID_NOT_FOUND, null), errorMessage });

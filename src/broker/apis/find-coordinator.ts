@@ -6,7 +6,7 @@ import { Operation } from '../security/access-rules.js';
 import { addressOf } from './shared/brokers.js';
 import { defineHandler } from './shared/handler.js';
 
-/** The key types for coordinators of transactions, and of share groups. */
+/** The key types for coordinators of transactions, and of the state of share groups, which only Kafka's brokers ask for. */
 const TRANSACTION_KEY = 1;
 const SHARE_KEY = 2;
 const KNOWS_SEVERAL_KEYS = 4;
@@ -39,7 +39,8 @@ export const findCoordinatorHandler = defineHandler({
           key,
           ...NO_NODE,
           errorCode,
-          errorMessage: request.keyType === SHARE_KEY ? 'there are no share groups' : null,
+          errorMessage:
+            request.keyType === SHARE_KEY ? 'the leaders of partitions keep the state of share groups' : null,
         };
       }
       return {

@@ -78,13 +78,14 @@ function refuse({ header, respond }: Exchange<typeof joinGroup>, errorCode: Erro
   respond({ errorCode, protocolName: noProtocol(header.version), memberId, members: [] });
 }
 
-/** In Kafka, a group whose members follow the consumer protocol does not repeat the member id. */
+/** In Kafka, a group of another type does not repeat the member id. */
 function fail(exchange: Exchange<typeof joinGroup>, errorCode: ErrorNumber): void {
   const { groupId, memberId } = exchange.request;
   if (memberId === '' || errorCode === ErrorCode.COORDINATOR_NOT_AVAILABLE) refuse(exchange, errorCode, memberId);
   else {
     findListing(exchange.broker, groupId, (group) => {
-      refuse(exchange, errorCode, group?.type === 'consumer' && group.state !== 'Empty' ? '' : memberId);
+      const isOther = group?.type === 'share' || (group?.type !== undefined && group.state !== 'Empty');
+      refuse(exchange, errorCode, isOther ? '' : memberId);
     });
   }
 }

@@ -49,5 +49,7 @@ export { offsetForLeaderEpochHandler } from './offset-for-leader-epoch.js';
 export { produceHandler } from './produce.js';
 export { saslAuthenticateHandler } from './sasl-authenticate.js';
 export { saslHandshakeHandler } from './sasl-handshake.js';
+export { shareGroupDescribeHandler } from './share-group-describe.js';
+export { shareGroupHeartbeatHandler } from './share-group-heartbeat.js';
 export { syncGroupHandler } from './sync-group.js';
 export { txnOffsetCommitHandler } from './txn-offset-commit.js';

@@ -48,8 +48,9 @@ export const offsetCommitHandler = defineHandler({
       broker,
       { groupId, memberId, groupInstanceId: request.groupInstanceId, isCommit: true },
       commit,
-      (errorCode, refused) => {
-        const isNews = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && header.version < KNOWS_MISSING_GROUPS;
+      (errorCode, refused, error) => {
+        const isMissing = errorCode === ErrorCode.GROUP_ID_NOT_FOUND && error?.details?.['type'] === undefined;
+        const isNews = isMissing && header.version < KNOWS_MISSING_GROUPS;
         const older =
           errorCode === ErrorCode.STALE_MEMBER_EPOCH && isClassic ? ErrorCode.UNSUPPORTED_VERSION : errorCode;
         done(isNews ? ErrorCode.ILLEGAL_GENERATION : older, refused ?? []);

@@ -53,8 +53,10 @@ export const offsetFetchHandler = defineHandler({
             fetched({ groupId, errorCode: ErrorCode.COORDINATOR_NOT_AVAILABLE, topics: [] });
             return;
           }
-          callGroups(broker, 'fetchOffsets', [groupId], (errorCode, committed) => {
-            const found = markUnstable(topicsOf(broker, topics, committed ?? []), pending);
+          callGroups(broker, 'fetchOffsets', [groupId], (errorCode, all) => {
+            // The start offsets of a share group are not commits.
+            const committed = (all ?? []).filter(({ finished }) => finished === undefined);
+            const found = markUnstable(topicsOf(broker, topics, committed), pending);
             fetched({ groupId, errorCode, topics: hideForbidden(access, found, topics !== null) });
           });
         };

@@ -32,7 +32,9 @@ export const txnOffsetCommitHandler = defineHandler({
     const { transactionalId, producerId, producerEpoch, groupId, memberId, groupInstanceId } = request;
     const { offsets, reachesGroup, resultsOf } = readCommit(broker, request.topics);
     const finish: Callback<Refused> = (error, refused) => {
-      const isNews = header.version < HAS_TOPIC_IDS && NEWER_ERRORS.includes(error);
+      // A commit without a generation creates a missing group, so this error then means a share group.
+      const isShareGroup = error === ErrorCode.GROUP_ID_NOT_FOUND && request.generationId < 0;
+      const isNews = header.version < HAS_TOPIC_IDS && NEWER_ERRORS.includes(error) && !isShareGroup;
       respond({ topics: resultsOf(isNews ? ErrorCode.ILLEGAL_GENERATION : error, refused ?? []) });
     };
     const refusal = reachesGroup ? refuseGroup(exchange, groupId) : ErrorCode.NONE;

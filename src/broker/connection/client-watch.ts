@@ -31,6 +31,7 @@ const OF_MEMBERS: ReadonlySet<string> = new Set([
   'JoinGroup',
   'Heartbeat',
   'ConsumerGroupHeartbeat',
+  'ShareGroupHeartbeat',
   'TxnOffsetCommit',
 ]);
 const NO_SUBJECT = { topic: null, partition: null, group: null };

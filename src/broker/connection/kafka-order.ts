@@ -76,6 +76,7 @@ const ORDERS: Readonly<Record<string, Orders>> = {
   FindCoordinator: { coordinators: [asRequested('coordinatorKeys', 'key')] },
   DescribeGroups: GROUPS,
   ConsumerGroupDescribe: GROUPS,
+  ShareGroupDescribe: GROUPS,
   OffsetCommit: OFFSETS,
   TxnOffsetCommit: OFFSETS,
   OffsetDelete: OFFSETS,

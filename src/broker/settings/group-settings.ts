@@ -9,8 +9,9 @@ import type { SettingsInForce } from './in-force.js';
 
 export interface GroupSettingRow {
   readonly type: 'int' | 'long' | 'boolean' | 'string' | 'list';
-  /** The least number that Kafka takes, whatever the brokers' settings say. */
+  /** The least and the highest number that Kafka takes, whatever the brokers' settings say. */
   readonly least?: number;
+  readonly most?: number;
   readonly default?: string;
   /** The brokers' settings, where their names do not follow the pattern. */
   readonly synonym?: string;
@@ -61,7 +62,7 @@ const ROWS = {
   'streams.assignment.interval.ms': COUNT,
   'streams.assignor.offload.enable': OFFLOAD,
   'streams.task.offset.interval.ms': { type: 'int', least: 15_000, default: '60000', isInternal: true },
-  'streams.num.warmup.replicas': { ...COUNT, default: '2', isInternal: true },
+  'streams.num.warmup.replicas': { ...COUNT, most: 20, default: '2', isInternal: true },
   'streams.rack.aware.assignment.tags': {
     type: 'list',
     valid: [(text) => elementsOf(text).filter(Boolean).length === elementsOf(text, true).length, 'distinct names'],
@@ -130,9 +131,9 @@ export function canonicalGroupText({ type, valid, mayBeShort }: GroupSettingRow,
 
 /** The lowest and the highest number that Kafka takes. */
 export function boundsOf({ settings }: Holder, name: string): readonly [number, number] {
-  const { least = 0, max = `group.${name.replace('.', '.max.')}` } = GROUP_SETTINGS.get(name) ?? {};
+  const { least = 0, most = Infinity, max = `group.${name.replace('.', '.max.')}` } = GROUP_SETTINGS.get(name) ?? {};
   const min = `group.${name.replace('.', '.min.')}`;
-  return [Math.max(least, settings.number(min)), settings.text(max) === '' ? Infinity : settings.number(max)];
+  return [Math.max(least, settings.number(min)), settings.text(max) === '' ? most : settings.number(max)];
 }
 
 /** For a value of `share.auto.offset.reset`. Undefined: it is not `by_duration:` with a duration of ISO 8601. */

@@ -145,6 +145,8 @@ export function groupCommands(ask: AskRemote): Command {
 function description(described: Described): Answer {
   const { group, offsets, lag, waiting, rebalances = [], earlierRebalances: earlier = 0 } = described;
   const partitions = described.partitions ?? offsets.map((each) => ({ ...each, unread: each.lag ?? null }));
+  // Members of a share group never have to give up partitions.
+  const columns = MEMBER_COLUMNS.filter(({ heading }) => group.type !== 'share' || heading !== 'REBALANCE');
   return {
     json: described,
     text: (style) =>
@@ -158,7 +160,7 @@ function description(described: Described): Answer {
           ['lag', lagText(lag)],
           ['waiting', lagText(waiting)],
         ]),
-        group.members.length === 0 ? 'no members' : listing(MEMBER_COLUMNS, group.members, style),
+        group.members.length === 0 ? 'no members' : listing(columns, group.members, style),
         partitions.length === 0 ? 'no offsets' : listing(PARTITION_COLUMNS, partitions, style),
         rebalances.length === 0 ? '' : listing(REBALANCE_COLUMNS, rebalances, style),
         earlier === 0 ? '' : `-o wide also shows ${plural(earlier, 'earlier rebalance')}.`,

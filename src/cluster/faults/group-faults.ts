@@ -1,10 +1,10 @@
-/** `cluster.evictMember()` and `cluster.rebalanceGroup()`, for groups of both protocols. */
+/** `cluster.evictMember()` and `cluster.rebalanceGroup()`, for groups of all types. */
 import { randomUUID } from 'node:crypto';
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import { ClusterError } from '../../errors.js';
 import { writeSubscription } from '../../metadata/groups/consumer-data.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
-import { readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
+import { isSettled, readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import { GUEST_CLIENT_ID } from '../../metadata/groups/rebalance-causes.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import type { Wait } from '../../store/options.js';
@@ -52,8 +52,9 @@ export async function rebalanceGroup(
   await describeActive(store, groupId);
   const deadline = callerDeadline(options, REBALANCE_TIMEOUT_MS, `end of the rebalance of group ${groupId}`);
   const rebalance = { cluster, store, groupId, deadline };
-  const group = await waitFor(rebalance, isStable);
+  const group = await waitFor(rebalance, isSettled);
   if (group === null) return;
+  if (group.type === 'share') return visitShareGroup(rebalance, group);
   const guests: string[] = [];
   try {
     await (group.type === 'consumer' ? visitConsumerGroup : visitClassicGroup)(rebalance, group, guests);
@@ -63,7 +64,7 @@ export async function rebalanceGroup(
       data: { groupId, members: guests.map((memberId) => ({ memberId })) },
     });
   }
-  await waitFor(rebalance, isStable);
+  await waitFor(rebalance, isSettled);
 }
 
 /** Under an eager assignor, one join makes all members give up everything. A cooperative one must also assign. */
@@ -77,7 +78,7 @@ async function visitClassicGroup(rebalance: Rebalance, group: GroupDescription, 
     ...{ sessionTimeoutMs: GUEST_SESSION_MS, rebalanceTimeoutMs: 1 },
   };
   await rebalance.store.propose({ type: 'join_group', data });
-  if (isCooperative) await waitFor(rebalance, (now) => isStable(now) || now.leader === memberId);
+  if (isCooperative) await waitFor(rebalance, (now) => isSettled(now) || now.leader === memberId);
 }
 
 /**
@@ -99,19 +100,37 @@ async function visitConsumerGroup(rebalance: Rebalance, group: GroupDescription,
   );
 }
 
+/** The guest takes a share of the partitions, and the members get them back. */
+async function visitShareGroup(rebalance: Rebalance, group: GroupDescription): Promise<void> {
+  const { store, groupId } = rebalance;
+  const guest = { groupId, memberId: addGuest([]) };
+  const joining = {
+    ...guest,
+    clientId: GUEST.id,
+    sessionTimeoutMs: GUEST_SESSION_MS,
+    topics: [...subscriptionOf(group)],
+  };
+  await store.groups.consumerHeartbeat({ groupType: 'share', ...joining });
+  try {
+    await waitFor(rebalance, (now) =>
+      isSettled({ ...now, members: now.members.filter(({ memberId }) => memberId !== guest.memberId) }),
+    );
+  } finally {
+    // A reset may have removed it.
+    await store.groups.leave(guest).catch(() => undefined);
+  }
+  await waitFor(rebalance, isSettled);
+}
+
 function addGuest(guests: string[]): string {
   const memberId = `${GUEST.id}-${randomUUID()}`;
   guests.push(memberId);
   return memberId;
 }
 
-function isStable({ state }: GroupDescription): boolean {
-  return state === 'Stable';
-}
-
 /** A cooperative group is also stable between two rounds, while the partitions that move have no reader. */
 export function hasSettled(group: GroupDescription, earlier: GroupDescription | undefined): boolean {
-  return isStable(group) && readersOf(group).size >= (earlier === undefined ? 0 : readersOf(earlier).size);
+  return isSettled(group) && readersOf(group).size >= (earlier === undefined ? 0 : readersOf(earlier).size);
 }
 
 /** Null: the group has lost all its members. */

@@ -7,6 +7,7 @@ import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import type { ConsumerActivity } from '../../broker/host-messages.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { readersOf } from '../../metadata/groups/readers.js';
+import { partitionId } from '../../metadata/model.js';
 import { Date } from '../../real-time.js';
 import type { GroupApi } from '../../store/group-calls.js';
 import type { PositionWatch } from './helper-client.js';
@@ -25,12 +26,32 @@ export function watchFetches(
   return async (_, { members }, partitions) => {
     const group = await groups.describe(groupId);
     if (group?.state !== 'Stable' || group.members.length !== members.length) return 'it is rebalancing';
+    if (group.type === 'share') return findUnstarted(groups, group, partitions);
     if (positions?.holdFor(group) !== true) positions = new Positions(group);
     if (positions.isOverdue(partitions)) await rebalance(group);
     const activity = await brokers.consumerActivity();
     const all = await describeAll(groups);
     return positions.findMissing(partitions, activity, all);
   };
+}
+
+/** The first fetch of a share group fixes its start offset, from which on it gets every message. */
+async function findUnstarted(
+  groups: GroupApi,
+  group: GroupDescription,
+  partitions: readonly string[],
+): Promise<string | null> {
+  const offsets = await groups.fetchOffsets(group.groupId);
+  const started = new Set(
+    offsets.filter(({ offset }) => offset >= 0).map(({ topic, partition }) => partitionId(topic, partition)),
+  );
+  const readers = readersOf(group);
+  const missing = partitions.find((id) => !readers.has(id) || !started.has(id));
+  return missing === undefined ? null : whyMissing(missing, readers);
+}
+
+function whyMissing(id: string, readers: ReadonlyMap<string, string>): string {
+  return `partition ${id} ${readers.has(id) ? 'has not been fetched yet' : 'is not assigned to a member'}`;
 }
 
 /**
@@ -48,8 +69,9 @@ function createRebalancer(groups: GroupApi): (group: GroupDescription) => Promis
   };
 }
 
+/** Members of share groups send no Fetch. */
 async function describeAll(groups: GroupApi): Promise<GroupDescription[]> {
-  const active = (await groups.list()).filter(({ state }) => state !== 'Empty');
+  const active = (await groups.list()).filter(({ state, type }) => state !== 'Empty' && type !== 'share');
   const described = await Promise.all(active.map(({ groupId }) => groups.describe(groupId)));
   return described.filter((group) => group !== undefined);
 }
@@ -100,8 +122,7 @@ class Positions {
       if (seen.length >= clientsOfAll.filter((each) => each.get(id) === clientId).length) this.#taken.add(id);
     }
     const missing = partitions.find((id) => !this.#taken.has(id));
-    if (missing === undefined) return null;
-    return `partition ${missing} ${readers.has(missing) ? 'has not been fetched yet' : 'is not assigned to a member'}`;
+    return missing === undefined ? null : whyMissing(missing, readers);
   }
 }
 

@@ -1,6 +1,6 @@
 /** The cluster of this process as the test helpers reach it: without sockets, and with a view into its brokers. */
 import { ClusterError } from '../../errors.js';
-import { readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
+import { isSettled, readersOf, subscriptionOf } from '../../metadata/groups/readers.js';
 import type { GroupApi } from '../../store/group-calls.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { ReachedCluster } from './helper-client.js';
@@ -23,7 +23,7 @@ export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi): Reac
       const group = await groups().describe(groupId);
       if (group === undefined) return null;
       const members = group.members.map(({ memberId }) => memberId).sort();
-      return { isStable: group.state === 'Stable', members, topics: subscriptionOf(group), readers: readersOf(group) };
+      return { isStable: isSettled(group), members, topics: subscriptionOf(group), readers: readersOf(group) };
     },
     readOffsets: (_, groupId) => groups().fetchOffsets(groupId),
     async watchPositions(groupId) {

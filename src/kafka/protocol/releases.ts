@@ -76,6 +76,8 @@ const APIS: Readonly<Partial<Record<string, History>>> = {
   ConsumerGroupDescribe: '3.8=0 4.0=1',
   ListConfigResources: '3.7=0 4.1=1',
   DescribeTopicPartitions: '3.8=0',
+  ShareGroupHeartbeat: '4.1=1',
+  ShareGroupDescribe: '4.1=1',
   AddRaftVoter: '3.9=0 4.2=1',
   RemoveRaftVoter: '3.9=0',
   UnregisterController: '4.4=0',
@@ -92,7 +94,7 @@ const FEATURES: Readonly<Record<string, readonly [lowest: History, highest: Hist
   'transaction.version': ['', '4.0=2', '4.0=2'],
   'group.version': ['', '4.0=1', '4.0=1'],
   'eligible.leader.replicas.version': ['', '4.0=1', '4.1=1'],
-  'share.version': ['', '4.1=1 4.4=2', ''],
+  'share.version': ['', '4.1=1 4.4=2', '4.2=1 4.4=2'],
   'streams.version': ['', '4.2=1', ''],
 };
 

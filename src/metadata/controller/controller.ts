@@ -12,7 +12,7 @@ import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import { readResources } from '../broker-operations.js';
 import { isControllerRequest } from '../controller-requests.js';
 import { readClaims } from '../groups/claims.js';
-import { answerUnwritten } from '../groups/consumer/consumer-heartbeat.js';
+import { answerUnwritten } from '../groups/heartbeat.js';
 import { readConsumerHeartbeat, type HeartbeatRead } from '../groups/consumer/consumer-input.js';
 import { readGeneration, readGroupId, readMemberId } from '../groups/group-input.js';
 import type { GroupHeartbeat } from '../groups/queries.js';

@@ -32,6 +32,7 @@ import type {
 } from './queries.js';
 import { readPartitionsOf, subscriptionOf } from './readers.js';
 import type { RebalanceHistory } from './rebalance-history.js';
+import { finishedIn } from './share/stored-deliveries.js';
 import { findReadTopic } from '../offsets-topic/state.js';
 
 const TYPES: Readonly<Record<GroupQueryType, true>> = {
@@ -124,7 +125,9 @@ function idsOf({ memberId, instanceId }: GroupMember): Pick<GroupMember, 'member
 function fetchOffsets(image: Image, groupId: string): GroupQueryValue['fetch_offsets'] {
   const record = findGroup(image, groupId);
   if (record === undefined) return [];
-  return listOffsets(record.offsets).map(({ committedAt: _, ...offset }) => offset);
+  return listOffsets(record.offsets).map(({ committedAt: _, ...offset }) =>
+    record.group.type === 'share' ? { ...offset, finished: finishedIn(offset.metadata) } : offset,
+  );
 }
 
 function listRebalances(image: Image, history: RebalanceHistory, groupId: string): GroupQueryValue['list_rebalances'] {

@@ -30,6 +30,7 @@ import {
 } from './group-input.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
 import { emptyGroup, GroupRecord, hasEpochs, type Group } from './group-record.js';
+import { refuseType } from './group-types.js';
 import { findOffset, NO_OFFSETS, withOffsets, withoutOffsets, type CommittedOffset } from './offsets.js';
 import type { Claims, RefusedOffset } from './operations.js';
 import { lookUpIn } from './partition-sets.js';
@@ -53,7 +54,7 @@ export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp
   if (input.problem !== undefined) return malformed(input.problem);
   if (record === undefined && committer.generation >= 0) return groupNotFound(groupId);
   const group = record?.group ?? emptyGroup(groupId, timestamp);
-  const refusal = refuseCommitter(group, committer, offsets);
+  const refusal = refuseShareGroup(group) ?? refuseCommitter(group, committer, offsets);
   if (refusal !== undefined) return refusal;
   const { known, refused } = sortOut(draft, offsets);
   const [first] = refused;
@@ -85,7 +86,8 @@ export function readPendingCommit(
   const committer = readCommitter(draft, input);
   const offsets = readOffsets(input, draft, timestamp);
   if (input.problem !== undefined) return malformed(input.problem);
-  const refusal = refusePendingCommitter(groupId, committer, offsets);
+  const refusal =
+    refuseShareGroup(findGroup(draft, groupId)?.group) ?? refusePendingCommitter(groupId, committer, offsets);
   if (refusal !== undefined) return refusal;
   const { known, refused } = sortOut(draft, offsets);
   const [first] = refused;
@@ -116,6 +118,8 @@ export function commitPending(
   committedAt: number,
 ): void {
   const group = findGroup(draft, groupId)?.group ?? emptyGroup(groupId, committedAt);
+  // A share group has taken the id since the offsets were sent.
+  if (group.type === 'share') return;
   const { known } = sortOut(draft, offsets);
   putOffsets(
     draft,
@@ -188,6 +192,8 @@ export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationA
   if (input.problem !== undefined) return malformed(input.problem);
   const record = findGroup(draft, groupId);
   if (record === undefined) return groupNotFound(groupId);
+  const refusal = refuseShareGroup(record.group);
+  if (refusal !== undefined) return refusal;
   const earlier = byGeneration && record.group.type === 'classic' ? record.group.generationTopics : undefined;
   const subscribed = earlier === undefined ? subscribedTopics(record.group, draft.rules) : new Set(earlier);
   const read = removed.find(({ topic }) => subscribed === null || subscribed.has(topic));
@@ -196,6 +202,11 @@ export function deleteOffsets(draft: ImageDraft, input: InputReader): OperationA
   if (known.length > 0) putGroup(draft, new GroupRecord(record.group, withoutOffsets(record.offsets, known)));
   dropPending(draft, groupId, removed);
   return { value: null };
+}
+
+/** Its offsets follow from what its members acknowledge. */
+function refuseShareGroup(group: Group | undefined): Refusal {
+  return group?.type === 'share' ? refuseType(group, 'consumer') : undefined;
 }
 
 function refuseCommitter(group: Group, committer: Committer, offsets: readonly CommittedOffset[]): Refusal {

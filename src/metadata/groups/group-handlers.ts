@@ -1,7 +1,7 @@
 /** The handler of each operation on groups. */
 import { sinceRule, type OperationHandler } from '../operation-handler.js';
 import { commitOffsets, deleteOffsets } from './commit.js';
-import { consumerGroupHeartbeat } from './consumer/consumer-heartbeat.js';
+import { consumerGroupHeartbeat } from './heartbeat.js';
 import { fenceConsumers } from './consumer/fence-consumers.js';
 import { joinGroup, reserveMember } from './classic/join.js';
 import { completeRebalance, expireGroupMembers, leaveGroup, removeNamedMembers } from './leave.js';

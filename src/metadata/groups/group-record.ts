@@ -45,6 +45,8 @@ export interface Group {
    * `generation` is then Kafka's group epoch, `protocol` the assignor, and there is no leader.
    */
   readonly subscribed?: readonly SubscribedTopic[];
+  /** Only in share groups of strict brokers: the partitions that members have ever subscribed to. */
+  readonly prepared?: readonly SubscribedTopic[];
   /** Only after members of that protocol have left, until the next heartbeat: the generation of the targets. */
   readonly assignmentEpoch?: number;
   /** Only once Kafka clients have changed during a generation of the classic protocol: the topics that it began with. */

@@ -44,7 +44,7 @@ export function removeNamedMembers(draft: ImageDraft, input: InputReader, contex
     .map((each) => ({ memberId: readMemberId(each), ...readInstanceId(each) }));
   if (input.problem !== undefined) return malformed(input.problem);
   const group = findGroup(draft, groupId)?.group;
-  if (group === undefined) return { value: named.map((): Removal => 'unknown') };
+  if (group === undefined || group.type === 'share') return { value: named.map((): Removal => 'unknown') };
   const removed = new Set<string>();
   const value = named.map(({ memberId, instanceId }): Removal => {
     if (isReserved(group, memberId)) return 'removed';

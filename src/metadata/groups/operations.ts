@@ -114,6 +114,10 @@ export interface DeleteGroup {
  * earlier member with this instance id has not left. Overloaded if the group is full.
  */
 export interface ConsumerHeartbeat extends Pick<GroupMember, 'client'> {
+  /** Default: `consumer`. A member of a share group is not static, names its topics, and never gives up partitions. */
+  groupType?: 'consumer' | 'share';
+  /** As in Kafka, a share group assigns a partition that is new to it only at the next heartbeat. */
+  isDelayed?: boolean;
   groupId: string;
   /** The member makes it up, and keeps it as long as it lives. */
   memberId: string;

@@ -10,7 +10,7 @@ export interface GroupListing {
   state: GroupState;
   /** '' in a group that only stores offsets. */
   protocolType: string;
-  /** Absent in classic groups. `consumer`: the protocol of KIP-848. */
+  /** Absent in classic groups. `consumer`: the protocol of KIP-848. `share`: a queue (KIP-932). */
   type?: Exclude<GroupType, 'classic'>;
   /** Only after members of that protocol have left, until the next heartbeat: the generation of the targets. */
   assignmentEpoch?: number;
@@ -101,8 +101,11 @@ export interface GroupQueryValue {
   /** Sorted by id, in code-unit order. */
   list_groups: GroupListing[];
   describe_group: GroupDescription | undefined;
-  /** Sorted by topic and partition. Empty for an unknown group. */
-  fetch_offsets: Omit<CommittedOffset, 'committedAt'>[];
+  /**
+   * Sorted by topic and partition. Empty for an unknown group. A share group has start offsets, and only there
+   * `finished` counts the later messages that will not be delivered again.
+   */
+  fetch_offsets: (Omit<CommittedOffset, 'committedAt'> & { finished?: number })[];
   /**
    * The existing topics in which the group has a committed offset, or a member with a partition. Sorted by name, and
    * empty for an unknown group.

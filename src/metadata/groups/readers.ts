@@ -46,7 +46,14 @@ export function subscriptionOf({ members, protocol, subscribed = [] }: GroupDesc
   return new Set([...named, ...subscribed.map(({ name }) => name)]);
 }
 
-/** Member ids by partition. */
+/** Whether every member has its partitions. A share group is Stable even before that. */
+export function isSettled({ state, type, generation, members }: GroupDescription): boolean {
+  return (
+    state === 'Stable' && (type !== 'share' || members.every(({ consumer }) => consumer?.memberEpoch === generation))
+  );
+}
+
+/** Member ids by partition. In a share group, a partition may have further readers. */
 export function readersOf(group: GroupDescription): ReadonlyMap<string, string> {
   const read = Array.from(readPartitionsOf(group));
   return new Map(read.map(({ topic, partition, memberId }) => [partitionId(topic, partition), memberId]));

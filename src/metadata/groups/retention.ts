@@ -68,10 +68,11 @@ export function expiry(
 }
 
 /**
- * When the retention time of an offset begins. Null: no offset expires. Kafka counts from the time when the group
+ * When the retention time of an offset begins. Null: no offset expires, and the group stays. Kafka counts from the time when the group
  * became empty, even for offsets committed later, which the next check could then delete at once.
  */
 function retentionBase({ group }: GroupRecord, rules: number): ((offset: CommittedOffset) => number) | null {
+  if (group.type === 'share') return null;
   if (group.state === 'Empty') return ({ committedAt }) => Math.max(group.stateSince, committedAt);
   const topics = group.state === 'Stable' ? subscribedTopics(group, rules) : null;
   if (topics === null) return null;

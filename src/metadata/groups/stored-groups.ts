@@ -145,6 +145,7 @@ function readGroup(input: InputReader): Group {
     leader: readMemberId(input, 'leader'),
     members: MemberList.of(input.readers('members', MAX_GROUP_MEMBERS).map(readMember)),
     ...(input.has('subscribed') ? { subscribed: readSubscribed(input) } : {}),
+    ...(input.has('prepared') ? { prepared: readSubscribed(input, 'prepared') } : {}),
     ...(input.has('assignmentEpoch') ? { assignmentEpoch: input.integer('assignmentEpoch', 0, MAX_GENERATION) } : {}),
     ...(input.has('generationTopics') ? { generationTopics: readTopics(input) } : {}),
     ...(input.has('reserved') ? { reserved: readReserved(input) } : {}),
@@ -188,8 +189,8 @@ function readReceived(input: InputReader): NonNullable<ConsumerMember['received'
   }));
 }
 
-function readSubscribed(input: InputReader): SubscribedTopic[] {
-  return input.readers('subscribed', Number.MAX_SAFE_INTEGER).map((topic) => ({
+function readSubscribed(input: InputReader, member = 'subscribed'): SubscribedTopic[] {
+  return input.readers(member, Number.MAX_SAFE_INTEGER).map((topic) => ({
     name: readTopicName(topic, 'name'),
     topicId: topic.text('topicId', 'the id of a topic', isTopicId),
     partitions: topic.integer('partitions', 1, MAX_PARTITIONS_PER_TOPIC),

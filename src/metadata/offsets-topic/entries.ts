@@ -18,7 +18,11 @@ export function idOfEntry({ type, key }: GroupEntry): string {
   return JSON.stringify([type, ...Object.values(key)]);
 }
 
-export function entriesOfChange(image: Image, { before, after }: Replaced<GroupRecord>): GroupEntry[] {
+export function entriesOfChange(image: Image, change: Replaced<GroupRecord>): GroupEntry[] {
+  // Readers would take a share group for a consumer group, and its state for commits.
+  const [before, after] = [change.before, change.after].map((each) =>
+    each?.group.type === 'share' ? undefined : each,
+  );
   const offsets = withTombstones(offsetEntries(image, before, after), offsetEntries(image, after, before));
   const group = groupEntries(before?.group, after?.group);
   // As in Kafka, a group comes before its offsets, and goes after them.

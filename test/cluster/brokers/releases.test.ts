@@ -42,7 +42,13 @@ test('by default the id and the features are those of Kafka 4.4, and nothing is 
     const { finalizedFeatures } = await ask(address, apiVersions, software);
     assert.equal(
       finalizedFeatures.map(({ name, maxVersionLevel }) => `${name}=${maxVersionLevel}`),
-      ['metadata.version=33', 'transaction.version=2', 'group.version=1', 'eligible.leader.replicas.version=1'],
+      [
+        'metadata.version=33',
+        'transaction.version=2',
+        'group.version=1',
+        'eligible.leader.replicas.version=1',
+        'share.version=2',
+      ],
     );
     await cluster.store().createTopic('a', { partitions: 1, replicationFactor: 1 });
     await cluster.topic('a').send({ value: 'one' });

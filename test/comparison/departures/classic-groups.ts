@@ -110,10 +110,10 @@ export const departures: readonly Departure[] = [
     matches: ({ api, version, kafka }) => api === 'OffsetFetch' && version === 1 && kafka === 'closed',
   },
   {
-    request: 'FindCoordinator 6 for a share group',
+    request: 'FindCoordinator 6 for the state of a share group',
     kafka: 'its coordinator, or an error about the key',
     here: '`INVALID_REQUEST`',
-    reason: 'there are no share groups',
+    reason: 'only brokers ask for it, and here leaders keep that state',
     matches: ({ api, version, request }) =>
       api === 'FindCoordinator' && version === 6 && JSON.stringify(request).includes('"keyType":2'),
   },

@@ -17,22 +17,27 @@ function follows(situation: Situation): (difference: Difference) => boolean {
 
 export const departures: readonly Departure[] = [
   {
-    request: 'a KIP-848 heartbeat for a group that is gone',
+    request: 'a KIP-848 or share heartbeat for a group that is gone',
     kafka: '`GROUP_ID_NOT_FOUND`',
     here: '`UNKNOWN_MEMBER_ID`',
     reason: 'the member joins again after `reset()`',
     matches: ({ api, kafka, here }) =>
-      api === 'ConsumerGroupHeartbeat' &&
+      /^(Consumer|Share)GroupHeartbeat$/.test(api) &&
       kafka === ErrorCode.GROUP_ID_NOT_FOUND &&
       here === ErrorCode.UNKNOWN_MEMBER_ID,
   },
   {
-    request: 'a KIP-848 heartbeat that changes the assignment',
+    request: 'a KIP-848 or share heartbeat that changes the assignment',
     kafka: 'assigns once per second, and resolves a regular expression later',
     here: 'does both at once',
     reason: 'tests need not wait',
   },
-  { request: 'the heartbeat interval of KIP-848', kafka: '5 seconds', here: '500 ms', reason: 'tests need not wait' },
+  {
+    request: 'the heartbeat interval of KIP-848 and of share groups',
+    kafka: '5 seconds',
+    here: '500 ms',
+    reason: 'tests need not wait',
+  },
   {
     request: 'a member without topics joins a KIP-848 group just after another has left',
     kafka: 'may assign as if all members had the topics of one of them',

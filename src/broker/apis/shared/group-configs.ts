@@ -56,11 +56,15 @@ function refuseTimes(broker: Broker, { name, changes }: AlterSettings): string |
 /** Null: no group can have this name. */
 export function settingsOfGroup(broker: Broker, name: string): (DescribedSetting & { synonyms: Synonym[] })[] | null {
   if (name === '') return null;
-  return [...GROUP_SETTINGS].flatMap(([setting, { type, isInternal }]) => {
+  return [...GROUP_SETTINGS].flatMap(([setting, { type, isInternal, default: usual }]) => {
     const value = ownText(broker, name, setting);
-    if (isInternal && value === undefined) return [];
+    if (isInternal && value === undefined && !broker.settings.isSet(synonymOf(setting))) return [];
     const own = value === undefined ? [] : [{ name: setting, value, source: Source.group }];
-    const synonyms = [...own, ...broker.settings.find([synonymOf(setting)])];
+    const defaults =
+      usual === undefined
+        ? broker.settings.find([synonymOf(setting)])
+        : [{ name: isInternal ? synonymOf(setting) : setting, value: usual, source: Source.default }];
+    const synonyms = [...own, ...defaults];
     return {
       ...{ name: setting, value: value ?? usualText(broker, setting), configType: TYPES[type] },
       ...{ configSource: synonyms[0]?.source ?? Source.default, readOnly: false, isSensitive: false, synonyms },

@@ -1,6 +1,7 @@
 /** Calls to the consumer groups in the metadata, with Kafka's error codes. */
 import type { ErrorValue } from '../../../errors.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
+import type { Assignment } from '../../../metadata/groups/assignors.js';
 import type { GroupListing } from '../../../metadata/groups/queries.js';
 import type { GroupApi } from '../../../store/group-calls.js';
 import type { Broker } from '../../broker.js';
@@ -29,6 +30,7 @@ export function groupErrorOf({ code, details }: ErrorValue, method: keyof GroupA
   // All other arguments have been checked before.
   if (code === 'InvalidArgument' && method !== 'join' && details?.['rule'] === undefined)
     return ErrorCode.INVALID_GROUP_ID;
+  if (code === 'GroupNotFound' && method === 'join') return ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
   if (code === 'StaleMemberEpoch' && method === 'consumerHeartbeat') return ErrorCode.FENCED_MEMBER_EPOCH;
   return ERRORS[code] ?? ErrorCode.COORDINATOR_NOT_AVAILABLE;
 }
@@ -107,8 +109,21 @@ export function callAsMember<Value>(
 }
 
 /** Kafka's name for the state. */
-export function stateOf({ state, assignmentEpoch }: GroupListing): string {
-  return assignmentEpoch === undefined ? state : 'Assigning';
+export function stateOf({ type, state, assignmentEpoch }: GroupListing): string {
+  return assignmentEpoch === undefined || type === 'share' ? state : 'Assigning';
+}
+
+/** Joins the assignments, and leaves out topics that were deleted. */
+export function namedAssignment(
+  broker: Broker,
+  ...assignments: readonly Assignment[]
+): { topicPartitions: { topicId: string; topicName: string; partitions: number[] }[] } {
+  const topicPartitions = [...new Set(assignments.flatMap((each) => Object.keys(each)))].flatMap((topicId) => {
+    const topicName = broker.findTopicById(topicId)?.info.name;
+    const partitions = assignments.flatMap((each) => each[topicId] ?? []);
+    return topicName === undefined ? [] : [{ topicId, topicName, partitions }];
+  });
+  return { topicPartitions };
 }
 
 /** Adds the operations that the client may perform on each described group, if it has asked for them. */

@@ -1,16 +1,10 @@
-/**
- * `consumer_group_heartbeat`, by the rules of Kafka's ConsumerGroupHeartbeat (KIP-848). A member joins, changes, tells
- * what it reads and leaves by heartbeats. One that changes nothing is answered by the controller and does not enter the
- * log.
- */
+/** A heartbeat of a member of the consumer protocol, by the rules of Kafka's ConsumerGroupHeartbeat (KIP-848). */
 import { has } from '../../../rules.js';
 import type { OperationAnswer } from '../../answer.js';
 import { malformed, rejected } from '../../answer.js';
 import type { Refusal } from '../../partitions/assignment.js';
-import type { ImageDraft, ReadableImage } from '../../image.js';
-import type { InputReader } from '../../input-reader.js';
+import type { ReadableImage } from '../../image.js';
 import { MAX_REBALANCE_TIMEOUT_MS } from '../../limits.js';
-import type { OperationContext } from '../../operation-handler.js';
 import type { Assignment } from '../assignors.js';
 import { refuseSecond, refuseUpgrade } from '../claims.js';
 import {
@@ -23,54 +17,26 @@ import {
   withSubscription,
   type Consumer,
 } from './consumer-groups.js';
-import { LEAVES, LEAVES_FOR_A_MOMENT, readConsumerHeartbeat, type HeartbeatRead } from './consumer-input.js';
-import { findGroup, putGroup } from '../group-image.js';
+import { LEAVES, LEAVES_FOR_A_MOMENT, type HeartbeatRead } from './consumer-input.js';
 import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.js';
 import { usesClassicProtocol, type ConsumerMember } from '../group-member.js';
-import { GroupRecord, type Group } from '../group-record.js';
+import type { Group } from '../group-record.js';
 import { toConsumerGroup, whyNotMovable } from '../migration.js';
-import { NO_OFFSETS } from '../offsets.js';
 import type { ConsumerHeartbeatAnswer } from '../operations.js';
 import { areSameSets, isSubset, NO_PARTITIONS } from '../partition-sets.js';
 import { areSameNames } from './subscriptions.js';
-import { maxSessionMs, mayMigrate } from '../../settings/cluster-settings.js';
+import { mayMigrate } from '../../settings/cluster-settings.js';
 import { refuseType } from '../group-types.js';
 
 /** Kafka's group.consumer.session.timeout.ms. */
 const DEFAULT_SESSION_TIMEOUT_MS = 45_000;
 
-interface HeartbeatResult {
+export interface HeartbeatResult {
   readonly group: Group;
   readonly answer: ConsumerHeartbeatAnswer;
 }
 
-export function consumerGroupHeartbeat(
-  draft: ImageDraft,
-  input: InputReader,
-  { timestamp }: OperationContext,
-): OperationAnswer<ConsumerHeartbeatAnswer> {
-  const beat = readConsumerHeartbeat(input, maxSessionMs(draft));
-  if (input.problem !== undefined) return malformed(input.problem);
-  const record = findGroup(draft, beat.groupId);
-  const result = applyHeartbeat(draft, record?.group, beat, timestamp);
-  if ('error' in result) return result;
-  const { group, answer } = result.value;
-  if (group !== record?.group) putGroup(draft, new GroupRecord(group, record?.offsets ?? NO_OFFSETS));
-  return { value: answer };
-}
-
-/** The answer to a heartbeat that changes nothing. Null: it must be written. */
-export function answerUnwritten(
-  image: ReadableImage,
-  beat: HeartbeatRead,
-): OperationAnswer<ConsumerHeartbeatAnswer | null> {
-  const group = findGroup(image, beat.groupId)?.group;
-  const result = applyHeartbeat(image, group, beat, 0);
-  if ('error' in result) return result;
-  return { value: result.value.group === group ? result.value.answer : null };
-}
-
-function applyHeartbeat(
+export function applyHeartbeat(
   image: ReadableImage,
   known: Group | undefined,
   beat: HeartbeatRead,
@@ -225,7 +191,7 @@ function left({ image, group, beat, before, timestamp }: HeartbeatContext): Hear
 }
 
 /** Returns the same member if the heartbeat brings no news. */
-function changed(beat: HeartbeatRead, before: Consumer | undefined, rules: number): Consumer {
+export function changed(beat: HeartbeatRead, before: Consumer | undefined, rules: number): Consumer {
   const { memberId, instanceId, client, changes } = beat;
   const known = knownConsumer(beat, before);
   const isReplaced =
@@ -287,6 +253,6 @@ function isSameValue(known: string | readonly string[] | undefined, given: strin
   return typeof given === 'string' || typeof known === 'string' ? (known ?? '') === given : areSameNames(known, given);
 }
 
-function listed(partitions: Assignment): NonNullable<ConsumerHeartbeatAnswer['assignment']> {
+export function listed(partitions: Assignment): NonNullable<ConsumerHeartbeatAnswer['assignment']> {
   return Object.entries(partitions).map(([topicId, numbers]) => ({ topicId, partitions: numbers }));
 }

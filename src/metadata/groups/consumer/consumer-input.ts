@@ -24,6 +24,8 @@ export const LEAVES_FOR_A_MOMENT = -2;
 
 /** What is absent has not changed since the heartbeat before. */
 export interface HeartbeatRead extends Pick<GroupMember, 'client'> {
+  readonly groupType: 'consumer' | 'share';
+  readonly isDelayed: boolean;
   readonly groupId: string;
   readonly memberId: string;
   readonly memberEpoch: number;
@@ -56,7 +58,16 @@ export function readConsumerHeartbeat(input: InputReader, maxSessionMs = LONGEST
   const owned = input.has('owned') ? readPartitions(input, 'owned') : null;
   const lacksPermitted = has(input.rules, 'permittedTopics') && input.value('permitted') === null;
   const sender = { ...readClient(input), claims: readClaims(input), lacksPermitted };
-  return { ...ids, memberEpoch, ...times, ...sender, changes: readChanges(input), owned };
+  return { ...readGroupType(input), ...ids, memberEpoch, ...times, ...sender, changes: readChanges(input), owned };
+}
+
+function readGroupType(input: InputReader): Pick<HeartbeatRead, 'groupType' | 'isDelayed'> {
+  const isGiven = has(input.rules, 'shareGroups') && input.has('groupType');
+  if (!isGiven || input.choice('groupType', ['consumer', 'share']) !== 'share')
+    return { groupType: 'consumer', isDelayed: false };
+  for (const name of ['instanceId', 'pattern', 'permitted', 'assignor'])
+    if (input.has(name)) input.complain(`a member of a share group has no ${name}`);
+  return { groupType: 'share', isDelayed: input.flag('isDelayed') };
 }
 
 /** They are also read from snapshots. */

@@ -52,6 +52,7 @@ export function GroupView({ groupId }: { readonly groupId: string }): JSX.Elemen
 function factsOf({ group, lag, waiting }: ServedGroup): ([string, JSX.Element | string] | false)[] {
   return [
     ['State', <GroupState state={group.state} />],
+    group.type === 'share' && ['Type', 'share group'],
     ['Lag', known(lag)],
     ['Waiting', known(waiting)],
     ['Members', whole(group.members.length)],
@@ -85,19 +86,20 @@ function GroupDeeds({ group: { groupId, members }, partitions }: ServedGroup): J
   );
 }
 
-function Offsets({ partitions }: ServedGroup): JSX.Element {
+function Offsets({ group, partitions }: ServedGroup): JSX.Element {
+  const isShared = group.type === 'share';
   return (
     <Panel title="Offsets">
       <Listing
         noun="offsets"
         list={usePageOf(partitions, null, { term: 'offsets', size: 15 })}
-        none="The group has committed no offsets."
+        none={isShared ? 'The group has fetched nothing yet.' : 'The group has committed no offsets.'}
         keyOf={({ topic, partition }) => `${topic}:${partition}`}
         columns={[
           { name: 'topic', share: 30, cell: ({ topic }) => <Name text={topic} to={{ view: 'topics', name: topic }} /> },
           { name: 'partition', kind: 'number', cell: ({ partition }) => partition },
           {
-            name: 'committed',
+            name: isShared ? 'start' : 'committed',
             kind: 'number',
             cell: ({ offset }) => (offset === null ? <span class="soft">none</span> : whole(offset)),
           },
@@ -107,12 +109,24 @@ function Offsets({ partitions }: ServedGroup): JSX.Element {
             name: 'read by',
             share: 40,
             isWideOnly: true,
-            cell: ({ member }) => (member === undefined ? <span class="soft">no member</span> : <Name text={member} />),
+            cell: (partition) => readerOf(partition, isShared ? group.members : []),
           },
         ]}
       />
     </Panel>
   );
+}
+
+/** `sharing`: the members of a share group, several of which may read the partition. */
+function readerOf(
+  { topic, partition, member }: GroupPartition,
+  sharing: readonly DecodedMember[],
+): JSX.Element | string {
+  const reads = ({ partitions }: DecodedMember): boolean =>
+    Object.entries(partitions ?? {}).some(([name, numbers]) => name === topic && numbers.includes(partition));
+  const count = sharing.filter(reads).length;
+  if (count > 1) return `${whole(count)} members`;
+  return member === undefined ? <span class="soft">no member</span> : <Name text={member} />;
 }
 
 /** Without a commit, the consumer's settings decide whether it will read these messages, so they are not lag. */
@@ -138,9 +152,7 @@ function readsOf({ topics, partitions, consumer }: DecodedMember): JSX.Element |
   return consumer?.pattern === undefined ? lines : [...lines, <Name key="" text={`/${consumer.pattern}/`} />];
 }
 
-function Members({ group: { members }, partitions }: ServedGroup): JSX.Element {
-  const counts = new Map<string | undefined, number>();
-  for (const { member } of partitions) counts.set(member, (counts.get(member) ?? 0) + 1);
+function Members({ group: { members } }: ServedGroup): JSX.Element {
   return (
     <Panel title="Members">
       <Listing
@@ -163,7 +175,11 @@ function Members({ group: { members }, partitions }: ServedGroup): JSX.Element {
           },
           { name: 'host', share: 15, isWideOnly: true, cell: ({ client }) => client?.host.replace(/^\//, '') ?? '–' },
           { name: 'reads', share: 30, cell: readsOf },
-          { name: 'partitions', kind: 'number', cell: ({ memberId }) => whole(counts.get(memberId) ?? 0) },
+          {
+            name: 'partitions',
+            kind: 'number',
+            cell: ({ partitions }) => whole(Object.values(partitions ?? {}).flat().length),
+          },
         ]}
       />
     </Panel>

@@ -1,0 +1,57 @@
+/** ShareGroupDescribe: the members and assignments of share groups (KIP-932). */
+import type { ResponseOf } from '../../kafka/protocol/api.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { shareGroupDescribe } from '../../kafka/protocol/schemas/share-groups.js';
+import { NEW_CONSUMER } from '../../metadata/groups/consumer/consumer-groups.js';
+import type { GroupDescription } from '../../metadata/groups/queries.js';
+import { Operation } from '../security/access-rules.js';
+import { callGroups, namedAssignment, refuseGroup, withOperations } from './shared/groups.js';
+import { defineHandler, type RequestContext } from './shared/handler.js';
+import { mapConcurrently } from './shared/map-concurrently.js';
+import { clientOf } from './shared/member-ids.js';
+
+type DescribedGroup = ResponseOf<typeof shareGroupDescribe>['groups'][number];
+
+export const shareGroupDescribeHandler = defineHandler({
+  api: shareGroupDescribe,
+  feature: 'share.version',
+  authorize: (_, access) => ({ groupIds: (groupId) => access.group(Operation.Describe, groupId) }),
+  errorResponse: ({ groupIds }, errorCode) => ({ groups: groupIds.map((groupId) => ({ errorCode, groupId })) }),
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
+    const describeOne = (groupId: string, described: (group: DescribedGroup) => void): void => {
+      const refusal = refuseGroup(exchange, groupId);
+      if (refusal !== undefined) {
+        described({ groupId, errorCode: refusal, members: [] });
+        return;
+      }
+      callGroups(broker, 'describe', [groupId], (errorCode, found) => {
+        if (found?.type === 'share') described(describe(exchange, found));
+        else if (errorCode !== ErrorCode.NONE) described({ groupId, errorCode, members: [] });
+        else {
+          const errorMessage = `Group ${groupId} ${found === undefined ? 'not found' : 'is not a share group'}.`;
+          described({ groupId, errorCode: ErrorCode.GROUP_ID_NOT_FOUND, errorMessage, members: [] });
+        }
+      });
+    };
+    mapConcurrently([...new Set(request.groupIds)], describeOne, (all) => respond(withOperations(exchange, all)));
+  },
+});
+
+/** A client that may not describe one of the assigned topics learns nothing about the group. */
+function describe({ broker, access }: RequestContext, group: GroupDescription): DescribedGroup {
+  const { groupId, state: groupState, generation: groupEpoch, assignmentEpoch = groupEpoch, protocol } = group;
+  const members = group.members.map((member) => {
+    const { rackId = null, memberEpoch, topics, assigned } = member.consumer ?? NEW_CONSUMER;
+    const { id: clientId, host: clientHost } = clientOf(member);
+    return {
+      ...{ memberId: member.memberId, rackId, memberEpoch, clientId, clientHost },
+      ...{ subscribedTopicNames: topics, assignment: namedAssignment(broker, assigned) },
+    };
+  });
+  const topics = members.flatMap(({ assignment }) => assignment.topicPartitions.map(({ topicName }) => topicName));
+  const errorCode = access.allTopics(Operation.Describe, topics);
+  if (errorCode !== ErrorCode.NONE)
+    return { groupId, errorCode, errorMessage: 'the group has topics that this client may not describe', members: [] };
+  return { errorCode, groupId, groupState, groupEpoch, assignmentEpoch, assignorName: protocol, members };
+}

@@ -1,0 +1,56 @@
+/** A heartbeat of a member of a share group, by the rules of Kafka's ShareGroupHeartbeat. */
+import { has } from '../../../rules.js';
+import { rejected, type OperationAnswer } from '../../answer.js';
+import type { ReadableImage } from '../../image.js';
+import type { Refusal } from '../../partitions/assignment.js';
+import type { Consumer } from '../consumer/consumer-groups.js';
+import { changed, listed, type HeartbeatResult } from '../consumer/consumer-heartbeat.js';
+import { LEAVES, type HeartbeatRead } from '../consumer/consumer-input.js';
+import { groupNotFound, refuseFull, staleMemberEpoch, unknownMember } from '../group-input.js';
+import type { Group } from '../group-record.js';
+import { refuseType } from '../group-types.js';
+import { areSameSets, NO_PARTITIONS } from '../partition-sets.js';
+import { emptyShareGroup, withoutSharers, withSharer } from './share-groups.js';
+
+export function applyShareHeartbeat(
+  image: ReadableImage,
+  known: Group | undefined,
+  beat: HeartbeatRead,
+  timestamp: number,
+): OperationAnswer<HeartbeatResult> {
+  const { groupId, memberId, memberEpoch, isDelayed } = beat;
+  const refusal = refuseGroup(image, known, beat);
+  if (refusal !== undefined) return refusal;
+  const group = known ?? emptyShareGroup(groupId, timestamp);
+  const before = group.members.find(memberId) as Consumer | undefined;
+  const wrong = refuseMember(image, group, beat, before);
+  if (wrong !== undefined) return wrong;
+  if (memberEpoch === LEAVES) {
+    const answer = { memberId, memberEpoch, assignment: null };
+    return { value: { group: withoutSharers(image, group, [memberId], timestamp), answer } };
+  }
+  const next = withSharer(image, group, { before, member: changed(beat, before, image.rules), isDelayed }, timestamp);
+  const { consumer } = next.members.find(memberId) as Consumer;
+  // A member that names its previous epoch has missed a response, and perhaps an assignment.
+  const isFull = memberEpoch !== before?.consumer.memberEpoch || beat.changes.topics !== undefined;
+  const isNews = !areSameSets(consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);
+  const assignment = isFull || isNews ? listed(consumer.assigned) : null;
+  return { value: { group: next, answer: { memberId, memberEpoch: consumer.memberEpoch, assignment } } };
+}
+
+function refuseGroup({ rules }: ReadableImage, known: Group | undefined, beat: HeartbeatRead): Refusal {
+  const { groupId, memberId, memberEpoch } = beat;
+  if (!has(rules, 'shareGroups'))
+    return rejected('UnsupportedVersion', 'share groups need newer rules of the metadata');
+  if (known !== undefined || memberEpoch === 0) return refuseType(known, 'share');
+  // A reset deletes groups that have members. Clients join again after this error, but give up after GroupNotFound.
+  return memberEpoch === LEAVES ? groupNotFound(groupId) : unknownMember(groupId, memberId);
+}
+
+function refuseMember(image: ReadableImage, group: Group, beat: HeartbeatRead, member: Consumer | undefined): Refusal {
+  const { groupId, memberId, memberEpoch } = beat;
+  if (member === undefined) return memberEpoch === 0 ? refuseFull(image, group) : unknownMember(groupId, memberId);
+  const { memberEpoch: current, previousMemberEpoch } = member.consumer;
+  const isKnown = [0, LEAVES, current, previousMemberEpoch].includes(memberEpoch);
+  return isKnown ? undefined : staleMemberEpoch(memberId, current, memberEpoch);
+}
