@@ -37,7 +37,9 @@ import { TopicDefaults } from './settings/topic-defaults.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
 import { OffsetsTopic } from './offsets-topic.js';
-import { agesIn, agesKey } from '../metadata/ages.js';
+import { agedSince, agesIn, agesKey } from '../metadata/ages.js';
+import { SharePartitions } from './share/share-partitions.js';
+import { ShareSessions } from './share/share-sessions.js';
 
 /** How often ISRs are checked, and idle followers learn how far the log is committed. */
 const TICK_MS = 500;
@@ -68,6 +70,8 @@ export class Broker {
   readonly transactionEnds = new TransactionEnds(this);
   readonly coordinators = new Coordinators(this);
   readonly offsetsTopic = new OffsetsTopic(this);
+  readonly sharePartitions = new SharePartitions(this);
+  readonly shareSessions = new ShareSessions(this, this.sharePartitions);
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
   readonly sightings = new Sightings(this);
@@ -206,8 +210,11 @@ export class Broker {
   #learnAges(before: ViewImage): void {
     const { settings } = this.#image;
     for (const { log, state } of this.#replicas.values()) log.ages = agesIn(settings.get(agesKey(state.key)));
-    // Open transactions have less time left.
-    if (settings.get(agesKey()) !== before.settings.get(agesKey())) this.transactionEnds.resumeAll();
+    const addedMs = agedSince(this.#image, 0) - agedSince(before, 0);
+    if (addedMs <= 0) return;
+    // Open transactions and locks have less time left.
+    this.transactionEnds.resumeAll();
+    this.sharePartitions.shortenLocks(addedMs);
   }
 
   /** A broker has ended, and this one has the lowest id of those that are left. */
@@ -267,6 +274,10 @@ export class Broker {
         return;
       case 'endTransaction':
         this.#endTransaction(id, message);
+        return;
+      case 'call':
+      case 'called':
+        this.sharePartitions.calls.onMessage(id, message);
         return;
       case 'ended':
         this.transactionEnds.onEnded(message);
@@ -461,6 +472,7 @@ export class Broker {
     for (const key of this.#unproven.keys) this.#move(key);
     for (const replica of this.#replicas.values()) this.#reportIsr(replica, now);
     abortHanging(this, this.#newLeaders);
+    this.sharePartitions.sweep();
     this.logs.expire(this.#replicas.values());
     this.#producerExpiry.check(this.#replicas.values(), this.settings, this.shell.unixMs());
     if (this.settings.flag('log.cleaner.enable'))

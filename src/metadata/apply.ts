@@ -47,6 +47,7 @@ import { has, NEWEST_RULES } from '../rules.js';
 import { reserveRecords } from './offsets-topic/state.js';
 import { ageMessages, ageMetadata } from './age-operations.js';
 import { WIDEST_SETTINGS } from './settings/cluster-settings.js';
+import { alterShareOffsets, writeShareState } from './groups/share/share-state.js';
 
 const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   register_broker: registerBroker,
@@ -75,6 +76,8 @@ const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   alter_settings: sinceRule('resourceSettings', alterSettings),
   clear_settings: sinceRule('resourceSettings', clearSettings),
   reset_metadata: sinceRule('resetOperation', resetMetadata),
+  write_share_state: sinceRule('shareGroups', writeShareState),
+  alter_share_offsets: sinceRule('shareGroups', alterShareOffsets),
   age_metadata: sinceRule('ageing', ageMetadata),
   age_messages: sinceRule('ageing', ageMessages),
   reserve_records: sinceRule('offsetsTopic', reserveRecords),

@@ -22,6 +22,7 @@ import type {
 } from './model.js';
 import type { ReserveRecords } from './offsets-topic/state.js';
 import type { AgeMessages, AgeMetadata } from './ages.js';
+import type { ShareStateOperationData } from './groups/share/state-operations.js';
 
 /**
  * Answer: the BrokerInfo. The new broker is alive, its times are the operation's timestamp, and its epoch is the
@@ -227,7 +228,7 @@ export interface AlterReassignments {
 }
 
 /** The type of each operation's `data`. */
-export interface OperationData extends GroupOperationData, TransactionOperationData {
+export interface OperationData extends GroupOperationData, ShareStateOperationData, TransactionOperationData {
   register_broker: RegisterBroker;
   unregister_broker: UnregisterBroker;
   update_broker: UpdateBroker;

@@ -324,6 +324,20 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     brokers: shape<{ brokerId: number }>({ brokerId: null }),
     baseline: null,
   }),
+  write_share_state: shape<OperationData['write_share_state']>({
+    writes: shape<OperationData['write_share_state']['writes'][number]>({
+      ...{ groupId: null, topic: null, topicId: null, partition: null },
+      ...{ leaderEpoch: null, offset: null, metadata: null },
+    }),
+  }),
+  alter_share_offsets: shape<OperationData['alter_share_offsets']>({
+    groupId: null,
+    offsets: shape<OperationData['alter_share_offsets']['offsets'][number]>({
+      topic: null,
+      partition: null,
+      offset: null,
+    }),
+  }),
   age_metadata: shape<OperationData['age_metadata']>({ ms: null }),
   age_messages: shape<OperationData['age_messages']>({
     ms: null,

@@ -102,6 +102,8 @@ function keyOfOperation({ type, data }: AnyOperation | OffsetOperation): string 
     case 'reserve_records':
     case 'age_metadata':
     case 'age_messages':
+    case 'write_share_state':
+    case 'alter_share_offsets':
     case 'init_producer':
     case 'add_to_transaction':
     case 'add_offsets_to_transaction':

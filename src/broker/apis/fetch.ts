@@ -2,10 +2,8 @@
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import type { Request as ReadRequest } from '../../kafka/protocol/frames.js';
-import { countRecords } from '../../kafka/protocol/record-batch.js';
 import { fetch } from '../../kafka/protocol/schemas/records.js';
 import type { Broker } from '../broker.js';
-import { READ_RATE } from '../client-quotas.js';
 import {
   CLOSING_EPOCH,
   isIncremental,
@@ -22,6 +20,7 @@ import { allowEveryone, defineHandler, type Exchange } from './shared/handler.js
 import { endpointsFor } from './shared/leader-hints.js';
 import {
   carryOut,
+  countRead,
   isEarlyError,
   planRead,
   sendsElsewhere,
@@ -229,23 +228,6 @@ function send(exchange: FetchExchange, sessionId: number, results: readonly Resu
   const throttleTimeMs = exchange.isOwn ? 0 : countRead(exchange, partitions);
   const responses: Response['responses'] = byTopic(results.map(({ read, response }) => [read.wanted.topic, response]));
   exchange.respond({ sessionId, responses, throttleTimeMs, ...endpointsFor(exchange, partitions) });
-}
-
-/** Returns how long the client should pause to keep its quota. */
-function countRead({ broker, header, access }: FetchExchange, partitions: readonly PartitionResponse[]): number {
-  let [messages, bytes] = [0, 0];
-  for (const { records } of partitions) {
-    messages += records ? countRecords(records) : 0;
-    bytes += records?.length ?? 0;
-  }
-  const now = broker.shell.now();
-  if (bytes > 0) broker.traffic.read.add(messages, bytes, now);
-  return broker.quotas.charge(broker.image, READ_RATE, {
-    user: access.user,
-    clientId: header.clientId,
-    bytes,
-    now,
-  });
 }
 
 /** Only neighbours share an entry, since the order of partitions has a meaning. */

@@ -51,5 +51,8 @@ export { saslAuthenticateHandler } from './sasl-authenticate.js';
 export { saslHandshakeHandler } from './sasl-handshake.js';
 export { shareGroupDescribeHandler } from './share-group-describe.js';
 export { shareGroupHeartbeatHandler } from './share-group-heartbeat.js';
+export { shareAcknowledgeHandler } from './share-acknowledge.js';
+export { shareFetchHandler } from './share-fetch.js';
+export * from './share-group-offsets.js';
 export { syncGroupHandler } from './sync-group.js';
 export { txnOffsetCommitHandler } from './txn-offset-commit.js';

@@ -221,3 +221,27 @@ export const addRaftVoterHandler = refusing(schemas.addRaftVoter, (exchange) =>
 export const removeRaftVoterHandler = refusing(schemas.removeRaftVoter, (exchange) =>
   voterRefusal(exchange, exchange.request),
 );
+
+// ------------------------------------------------------------ the coordinator of share partitions
+
+function withoutShareCoordinator(api: typeof schemas.deleteShareGroupState): Handler {
+  const errorMessage = 'only brokers send this request, and here they keep that state in the metadata';
+  const errorResponse = ({ topics }: RequestOf<typeof api>, errorCode: number) => ({
+    results: topics.map(({ topicId, partitions }) => ({
+      topicId,
+      partitions: partitions.map(({ partition }) => ({ partition, errorCode, errorMessage })),
+    })),
+  });
+  return defineHandler({
+    api,
+    authorize: (_, access) => access.cluster(Operation.ClusterAction),
+    errorResponse,
+    handle: ({ request, respond }) => respond(errorResponse(request, ErrorCode.INVALID_REQUEST)),
+  });
+}
+
+export const initializeShareGroupStateHandler = withoutShareCoordinator(schemas.initializeShareGroupState);
+export const readShareGroupStateHandler = withoutShareCoordinator(schemas.readShareGroupState);
+export const writeShareGroupStateHandler = withoutShareCoordinator(schemas.writeShareGroupState);
+export const deleteShareGroupStateHandler = withoutShareCoordinator(schemas.deleteShareGroupState);
+export const readShareGroupStateSummaryHandler = withoutShareCoordinator(schemas.readShareGroupStateSummary);

@@ -28,21 +28,34 @@ export function handlerOf({ api }: Request): Handler {
 }
 
 /** `respond` is called once. */
-export function dispatch(broker: Broker, received: ReceivedRequest, respond: Respond): void {
+export function dispatch(
+  broker: Broker,
+  received: ReceivedRequest,
+  respond: Respond,
+  connection?: Exchange<Api>['connection'],
+): void {
   const request = received.message as Values;
   if (handlerOf(received).readsOffsetsTopic?.(request, broker) === true)
-    broker.offsetsTopic.beforeRead(() => handle(broker, received, respond), Number(request['maxWaitMs'] ?? 0));
-  else handle(broker, received, respond);
+    broker.offsetsTopic.beforeRead(
+      () => handle(broker, received, respond, connection),
+      Number(request['maxWaitMs'] ?? 0),
+    );
+  else handle(broker, received, respond, connection);
 }
 
-function handle(broker: Broker, received: ReceivedRequest, send: Respond): void {
+function handle(
+  broker: Broker,
+  received: ReceivedRequest,
+  send: Respond,
+  connection: Exchange<Api>['connection'],
+): void {
   const respond: Respond = broker.options.strict
     ? (response) => send(inKafkaOrder(received.api.name, received.message as Values, response))
     : send;
   const handler = handlerOf(received);
   const access = new Access(broker, received.client);
   const { header, isOwn } = received;
-  const exchange = { broker, header, access, isOwn, request: received.message as Values, respond };
+  const exchange = { broker, header, access, isOwn, connection, request: received.message as Values, respond };
   const isOff = handler.feature !== undefined && !isOwn && releaseOf(broker.options).levelOf(handler.feature) === 0;
   const authorize = access.isUnrestricted ? allowEveryone : handler.authorize;
   const verdict = isOff ? ErrorCode.UNSUPPORTED_VERSION : authorize(exchange.request, access, broker);

@@ -94,6 +94,9 @@ export class ServedConnection implements Connection {
     this.#cancelLoginTimeout?.();
     this.#resetsAtClose = this.#serving.resets;
     for (const observer of this.#serving.observers) observer.closed?.(this);
+    this.#run(() => {
+      if (this.#serving.broker.shareSessions.closeAllOf(this)) this.#serving.flushSoon();
+    });
   }
 
   close(reason: string): void {
@@ -119,7 +122,7 @@ export class ServedConnection implements Connection {
     if (this.#serving.resets <= this.#resetsAtClose) this.#serving.guard.run(this.#fail, work);
   };
 
-  readonly #dispatch: Handle = (request, respond) => dispatch(this.#serving.broker, request, respond);
+  readonly #dispatch: Handle = (request, respond) => dispatch(this.#serving.broker, request, respond, this);
 
   readonly #handleFrame: HandleFrame = (frame, send) => {
     const { broker, faults } = this.#serving;

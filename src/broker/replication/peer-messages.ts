@@ -82,4 +82,18 @@ export interface PeerEnded {
   readonly partitions: readonly TransactionPartition[];
 }
 
-export type PeerMessage = PeerFetch | PeerFetched | PeerReach | PeerEndTransaction | PeerEnded;
+/** Asks the leader of a partition where its committed messages end, after it has appended the batch if there is one. */
+export interface PeerCall extends TransactionPartition {
+  readonly kind: 'call';
+  readonly question: number;
+  readonly batch?: Uint8Array;
+}
+
+export interface PeerCalled {
+  readonly kind: 'called';
+  readonly question: number;
+  /** Null: the broker does not lead, or the batch may not be committed. */
+  readonly end: number | null;
+}
+
+export type PeerMessage = PeerFetch | PeerFetched | PeerReach | PeerEndTransaction | PeerEnded | PeerCall | PeerCalled;

@@ -123,7 +123,9 @@ type SettingsOperation =
   | 'reset_metadata'
   | 'reserve_records'
   | 'age_metadata'
-  | 'age_messages';
+  | 'age_messages'
+  | 'write_share_state'
+  | 'alter_share_offsets';
 type Drawn = Exclude<OperationType, SettingsOperation | 'begin_after_recovery' | keyof TransactionOperationData>;
 
 const DATA: { readonly [Type in Drawn]: (random: Random) => OperationData[Type] } = {

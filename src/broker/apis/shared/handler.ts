@@ -15,6 +15,8 @@ export interface RequestContext {
    * a client, so it has no quota and causes no finding. Only the messages that it writes are counted.
    */
   readonly isOwn?: true | undefined;
+  /** On which the request came. */
+  readonly connection?: { readonly isClosed: boolean } | undefined;
 }
 
 export interface Exchange<Of> extends RequestContext {

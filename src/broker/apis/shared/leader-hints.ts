@@ -4,7 +4,7 @@ import { kafkaEpochOf } from '../../log/partition-state.js';
 import { addressOf, runningBrokers } from './brokers.js';
 import type { RequestContext } from './handler.js';
 
-interface CurrentLeader {
+export interface CurrentLeader {
   readonly leaderId: number;
   readonly leaderEpoch: number;
 }

@@ -2,7 +2,7 @@
 import { must } from '../../../assert.js';
 import type { ResponseOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
-import { batchesIn, endOfBatches, readHeader } from '../../../kafka/protocol/record-batch.js';
+import { batchesIn, countRecords, endOfBatches, readHeader } from '../../../kafka/protocol/record-batch.js';
 import type { fetch } from '../../../kafka/protocol/schemas/records.js';
 import type { WantedPartition } from '../../fetch-sessions.js';
 import { refusesLikeKafka } from '../../findings.js';
@@ -14,6 +14,7 @@ import { mayReadFollowers, preferredReplica, type FetchContext } from './followe
 import type { RequestContext } from './handler.js';
 import { currentLeaderOf } from './leader-hints.js';
 import { findLedIn, findTopic } from './topics.js';
+import { READ_RATE } from '../../client-quotas.js';
 
 export type PartitionResponse = ResponseOf<typeof fetch>['responses'][number]['partitions'][number];
 
@@ -223,4 +224,24 @@ function hasMessages(batches: Uint8Array, from: number): boolean {
     if (count > 0 && (baseOffset >= from || count === lastOffset - baseOffset + 1)) return true;
   }
   return false;
+}
+
+/** Returns how long the client should pause to keep its quota. */
+export function countRead(
+  { broker, header, access }: RequestContext,
+  partitions: readonly Pick<PartitionResponse, 'records'>[],
+): number {
+  let [messages, bytes] = [0, 0];
+  for (const { records } of partitions) {
+    messages += records ? countRecords(records) : 0;
+    bytes += records?.length ?? 0;
+  }
+  const now = broker.shell.now();
+  if (bytes > 0) broker.traffic.read.add(messages, bytes, now);
+  return broker.quotas.charge(broker.image, READ_RATE, {
+    user: access.user,
+    clientId: header.clientId,
+    bytes,
+    now,
+  });
 }

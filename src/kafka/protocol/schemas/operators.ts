@@ -14,6 +14,7 @@ import {
   stringOrNull,
   uint16,
   uuid,
+  type Fields,
 } from '../fields.js';
 
 const throttleTimeMs = int32('0+', 0);
@@ -147,4 +148,39 @@ export const removeRaftVoter = api(
   firstVersion,
   { clusterId: stringOrNull(), ...voter },
   outcome,
+);
+
+/** Kafka's brokers keep the state of share partitions at a coordinator, and ask it with these. */
+function shareStateApi(name: readonly [number, string], versions: string, asked: Fields, answered: Fields = {}) {
+  const results = list({ partition: int32(), errorCode: int16(), errorMessage: stringOrNull(), ...answered });
+  return api(
+    name,
+    { versions, flexibleFrom: 0 },
+    { groupId: string(), topics: list({ topicId: uuid(), partitions: list({ partition: int32(), ...asked }) }) },
+    { results: list({ topicId: uuid(), partitions: results }) },
+  );
+}
+
+const [stateEpoch, leaderEpoch, startOffset] = [int32(), int32(), int64()];
+const deliveryCompleteCount = int32('1+', -1);
+const stateBatches = list({ firstOffset: int64(), lastOffset: int64(), deliveryState: int8(), deliveryCount: int16() });
+const summary = { stateEpoch, leaderEpoch, startOffset, deliveryCompleteCount };
+
+export const initializeShareGroupState = shareStateApi([83, 'InitializeShareGroupState'], '0-0', {
+  stateEpoch,
+  startOffset,
+});
+export const readShareGroupState = shareStateApi(
+  [84, 'ReadShareGroupState'],
+  '0-0',
+  { leaderEpoch },
+  { stateEpoch, startOffset, stateBatches },
+);
+export const writeShareGroupState = shareStateApi([85, 'WriteShareGroupState'], '0-1', { ...summary, stateBatches });
+export const deleteShareGroupState = shareStateApi([86, 'DeleteShareGroupState'], '0-0', {});
+export const readShareGroupStateSummary = shareStateApi(
+  [87, 'ReadShareGroupStateSummary'],
+  '0-1',
+  { leaderEpoch },
+  summary,
 );

@@ -1,0 +1,95 @@
+/** Tells a share group's dead-letter topic of the messages that it has given up (KIP-1191). */
+import { batchOf, type KeyedMessage } from '../../kafka/protocol/records.js';
+import { batchesIn } from '../../kafka/protocol/record-batch.js';
+import { openValidRecords, type StoredRecord } from '../../kafka/protocol/stored-records.js';
+import type { Replica } from '../replication/replica.js';
+import { groupSetting } from '../settings/group-settings.js';
+import type { Acquired, Range } from './deliveries.js';
+import type { ShareHost } from './host.js';
+import type { LeaderCalls } from './leader-calls.js';
+
+const ENABLED = 'errors.deadletterqueue.group.enable';
+const LETTERS_PER_BATCH = 100;
+/** A batch ends with the letter that reaches it. */
+const BATCH_BYTES = 256 * 1024;
+
+export interface DeadMessages extends Acquired {
+  readonly groupId: string;
+  readonly replica: Replica;
+}
+
+/** Writes the first of them. `done` gets those that need no further letter. Null: it must be tried again. */
+export function sendDeadLetters(
+  host: ShareHost,
+  calls: LeaderCalls,
+  dead: DeadMessages,
+  done: (finished: Range | null) => void,
+): void {
+  const { groupId, replica } = dead;
+  const topic = groupSetting(host, groupId, 'errors.deadletterqueue.topic.name');
+  const info = host.image.findTopic(topic)?.info;
+  const problem = problemOf(host, topic);
+  if (problem !== null) {
+    // Kafka, too, archives the messages without a letter.
+    host.shell.log('warn', `share group ${groupId} writes no dead letters: ${problem}`, { topic });
+    done(dead);
+  } else if (info === undefined) {
+    const { defaultPartitions: partitions, defaultReplicationFactor } = host.options;
+    const replicationFactor = Math.min(defaultReplicationFactor, host.image.brokers.size);
+    const created = { name: topic, partitions, replicationFactor, config: { extra: { [ENABLED]: 'true' } } };
+    host.shell.callStore('createTopics', [[created]], () => done(null));
+  } else {
+    const letters = lettersOf(host, dead);
+    const batch = batchOf(letters, { timestamp: host.shell.unixMs() });
+    const written = { firstOffset: dead.firstOffset, lastOffset: dead.firstOffset + letters.length - 1 };
+    const partition = replica.state.partition % info.numPartitions;
+    calls.ask({ topic, partition, batch }, (end) => done(end === null ? null : written));
+  }
+}
+
+function problemOf({ image, settings }: ShareHost, topic: string): string | null {
+  const prefix = settings.text('errors.deadletterqueue.topic.name.prefix');
+  if (topic === '' || !topic.startsWith(prefix)) return `the name of its topic must begin with "${prefix}"`;
+  const config = image.findTopic(topic)?.info.config;
+  if (config !== undefined) return config.extra[ENABLED] === 'true' ? null : `topic ${topic} lacks ${ENABLED}=true`;
+  return settings.flag('errors.deadletterqueue.auto.create.topics.enable') ? null : `topic ${topic} does not exist`;
+}
+
+function lettersOf(
+  host: ShareHost,
+  { groupId, replica, firstOffset, lastOffset, deliveryCount }: DeadMessages,
+): KeyedMessage[] {
+  const isCopied = groupSetting(host, groupId, 'errors.deadletterqueue.copy.record.enable');
+  const end = Math.min(lastOffset + 1, firstOffset + LETTERS_PER_BATCH);
+  const originals = isCopied ? host.logs.attempt(replica, () => readOriginals(replica, firstOffset, end)) : undefined;
+  const isExhausted = deliveryCount >= groupSetting(host, groupId, 'share.delivery.count.limit');
+  const letters: KeyedMessage[] = [];
+  for (let [offset, bytes] = [firstOffset, 0]; offset < end && bytes < BATCH_BYTES; offset += 1) {
+    const { key = null, value = null } = originals?.get(offset) ?? {};
+    const facts = {
+      ...{ topic: replica.state.topic, partition: replica.state.partition, offset, group: groupId },
+      'delivery.count': deliveryCount,
+      message: isExhausted
+        ? 'The message has reached the limit of deliveries.'
+        : 'A consumer has rejected the message.',
+    };
+    letters.push({
+      key,
+      value,
+      headers: Object.entries(facts).map(([name, fact]) => [`__dlq.errors.${name}`, String(fact)]),
+    });
+    bytes += (key?.length ?? 0) + (value?.length ?? 0);
+  }
+  return letters;
+}
+
+function readOriginals({ log }: Replica, first: number, end: number): Map<number, StoredRecord> {
+  const originals = new Map<number, StoredRecord>();
+  for (let offset = Math.max(first, log.startOffset); offset < end; offset += 1) {
+    if (originals.has(offset)) continue;
+    for (const batch of batchesIn(log.read(offset, 1, Infinity)))
+      for (const record of openValidRecords(batch)?.((at) => at >= first && at < end) ?? [])
+        originals.set(record.offset, record);
+  }
+  return originals;
+}

@@ -1,0 +1,293 @@
+/**
+ * The messages of one partition that a share group has begun, from its first open one on: who holds each, and how often
+ * it was delivered. The rules are those of Kafka's share partitions. Pure: callers pass in batches and times.
+ */
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { decodeRuns, encodeRuns, type StoredState } from '../../metadata/groups/share/stored-deliveries.js';
+import { countBefore } from '../log/binary-search.js';
+
+export const Acknowledgement = { gap: 0, accept: 1, release: 2, reject: 3, renew: 4 } as const;
+
+/** A whole batch is acquired beyond the limit of locks, but not beyond this, so that the state can be stored. */
+const MAX_OPEN_MESSAGES = 32_000;
+
+export interface Range {
+  readonly firstOffset: number;
+  readonly lastOffset: number;
+}
+
+export interface Acquired extends Range {
+  readonly deliveryCount: number;
+}
+
+export interface Acknowledged extends Range {
+  /** One for all, or one for each offset. */
+  readonly acknowledgeTypes: readonly number[];
+}
+
+export interface LogBatch {
+  readonly baseOffset: number;
+  readonly lastOffset: number;
+  /** It belongs to an aborted transaction, and the group reads only committed ones. */
+  readonly isSkipped: boolean;
+}
+
+/** The settings of the group, at one moment. */
+export interface ShareRules {
+  readonly maxDeliveries: number;
+  readonly maxLocks: number;
+  /** When a lock that begins now ends. */
+  readonly lockEnd: number;
+  readonly mayRenew: boolean;
+  readonly hasDeadLetters: boolean;
+}
+
+export interface Wanted {
+  readonly memberId: string;
+  readonly maxRecords: number;
+  /** New messages are acquired in ranges of about this size. */
+  readonly batchSize: number;
+  /** False: whole batches are acquired, even beyond `maxRecords`. */
+  readonly isExact: boolean;
+}
+
+/** Neighbours in the same state. */
+interface Run {
+  first: number;
+  last: number;
+  state: StoredState | 'acquired';
+  count: number;
+  memberId: string;
+  lockEnd: number;
+  /** What was first acquired with it. That is delivered again as one, unless it keeps failing. */
+  readonly unit: Range;
+}
+
+export class Deliveries {
+  #start: number;
+  /** Without gaps, from the start on. */
+  readonly #runs: Run[] = [];
+
+  /** From what `stored` has returned. */
+  constructor(start: number, metadata = '') {
+    this.#start = start;
+    for (const { length, state, count } of decodeRuns(metadata)) this.#add(this.#end + length - 1, state, count);
+  }
+
+  /** A delivery that is under way does not count yet, as in Kafka. */
+  get stored(): { readonly offset: number; readonly metadata: string } {
+    const runs = this.#runs.map(({ first, last, state, count }) => {
+      const isHeld = state === 'acquired';
+      return { length: last - first + 1, state: isHeld ? 'available' : state, count: count - Number(isHeld) } as const;
+    });
+    return { offset: this.#start, metadata: encodeRuns(runs) };
+  }
+
+  get #end(): number {
+    return (this.#runs.at(-1)?.last ?? this.#start - 1) + 1;
+  }
+
+  /** When the next lock ends. */
+  get lockEnd(): number {
+    return this.#runs.reduce((end, run) => (run.state === 'acquired' ? Math.min(end, run.lockEnd) : end), Infinity);
+  }
+
+  /** The messages that wait for the dead-letter topic. */
+  get dead(): Acquired[] {
+    return this.#runs.filter(({ state }) => state === 'dead').map(acquiredOf);
+  }
+
+  /** Where to read, and up to which offset at least. Null: all is held, and no further message may be. */
+  nextRead(maxRecords: number, { maxLocks }: ShareRules): Range | null {
+    const end = this.#end;
+    const firstOffset = this.#runs.find(({ state }) => state === 'available')?.first ?? end;
+    const room = maxLocks - (end - this.#start);
+    if (firstOffset === end && room <= 0) return null;
+    return { firstOffset, lastOffset: end + Math.max(0, Math.min(room, maxRecords)) - 1 };
+  }
+
+  /** `batches`: of the log, from the offset of `nextRead` on. */
+  acquire(batches: readonly LogBatch[], wanted: Wanted, rules: ShareRules): Acquired[] {
+    const [first, last] = [batches[0], batches.at(-1)];
+    if (first === undefined || last === undefined) return [];
+    this.#skipRemoved(first.baseOffset);
+    const room = rules.maxLocks - (this.#end - this.#start);
+    const most = room > 0 ? Math.min(wanted.maxRecords, room) : wanted.maxRecords;
+    const taken: Run[] = [];
+    const goesOn = this.#takeReleased(taken, { ...wanted, maxRecords: most }, batches, rules);
+    const left = most - sizeOf(taken);
+    if (goesOn && room > 0 && left > 0) this.#takeNew(taken, { ...wanted, maxRecords: left }, batches);
+    for (const run of taken) {
+      Object.assign(run, { state: 'acquired', memberId: wanted.memberId, lockEnd: rules.lockEnd });
+      run.count += 1;
+    }
+    const ranges = taken.map(acquiredOf);
+    const skipped = batches.filter(({ isSkipped }) => isSkipped);
+    return skipped.length === 0 ? ranges : this.#withoutSkipped(ranges, skipped);
+  }
+
+  /** Compaction has removed the messages that were to be read before this offset. */
+  #skipRemoved(offset: number): void {
+    if (offset > this.#end) this.#add(offset - 1, 'finished', 0);
+    for (const run of this.#within(this.#start, offset - 1)) if (run.state === 'available') run.state = 'finished';
+    this.#advance();
+  }
+
+  /** Returns false if nothing else may be in the same response. Messages that keep failing come in ever smaller numbers. */
+  #takeReleased(taken: Run[], wanted: Wanted, batches: readonly LogBatch[], { maxDeliveries }: ShareRules): boolean {
+    const slowFrom = Math.max(2, Math.ceil(maxDeliveries / 2));
+    const free = this.#within(this.#start, batches.at(-1)?.lastOffset ?? -1).filter((run) => run.state === 'available');
+    const units = new Map<Range, Run[]>();
+    for (const run of free) if (units.get(run.unit)?.push(run) === undefined) units.set(run.unit, [run]);
+    for (const [unit, runs] of units) {
+      const left = wanted.maxRecords - sizeOf(taken);
+      const late = runs.find(({ count }) => count >= slowFrom);
+      if (left <= 0 || (late !== undefined && taken.length > 0)) return false;
+      const share = late && (unit.lastOffset - unit.firstOffset + 1) >> (late.count - slowFrom + 1);
+      const most = Math.min(Math.max(1, share ?? Infinity), wanted.isExact ? left : wholeBatches(batches, runs, left));
+      taken.push(...this.#takeFrom(runs, most, maxDeliveries));
+      if (late !== undefined) return false;
+    }
+    return true;
+  }
+
+  /** The last delivery of a message has no other. */
+  #takeFrom(runs: readonly Run[], most: number, maxDeliveries: number): Run[] {
+    const taken: Run[] = [];
+    for (let [index, left] = [0, most]; left > 0 && index < runs.length; index += 1) {
+      const run = runs[index] as Run;
+      const isLast = maxDeliveries > 2 && run.count >= maxDeliveries - 1;
+      if (isLast && taken.length > 0) break;
+      this.#cut(run.first + (isLast ? 1 : Math.min(left, run.last - run.first + 1)));
+      taken.push(run);
+      left = isLast ? 0 : left - (run.last - run.first + 1);
+    }
+    return taken;
+  }
+
+  #takeNew(taken: Run[], { maxRecords, batchSize, isExact }: Wanted, batches: readonly LogBatch[]): void {
+    const enough = this.#end + maxRecords - 1;
+    const last = Math.min(endOfBatchWith(batches, enough), this.#start + MAX_OPEN_MESSAGES - 1);
+    if (last < this.#end) return;
+    for (const { baseOffset } of isExact ? [] : batches) {
+      if (baseOffset <= last && baseOffset - this.#end >= Math.max(1, batchSize))
+        taken.push(this.#add(baseOffset - 1, 'available', 0));
+    }
+    taken.push(this.#add(last, 'available', 0));
+    if (isExact) this.#cut(enough + 1);
+  }
+
+  #withoutSkipped(ranges: readonly Range[], skipped: readonly LogBatch[]): Acquired[] {
+    for (const { baseOffset, lastOffset } of skipped)
+      for (const run of this.#within(baseOffset, lastOffset)) run.state = 'finished';
+    const kept = ranges.flatMap(({ firstOffset, lastOffset }) => this.#within(firstOffset, lastOffset));
+    const acquired = kept.filter(({ state }) => state === 'acquired').map(acquiredOf);
+    this.#advance();
+    return acquired;
+  }
+
+  /** All of them apply, or none. */
+  acknowledge(memberId: string, batches: readonly Acknowledged[], rules: ShareRules): ErrorNumber {
+    const parts = batches.flatMap(splitByType).filter(({ lastOffset }) => lastOffset >= this.#start);
+    const changes: (readonly [Run, number])[] = [];
+    for (const { firstOffset, lastOffset, type } of parts) {
+      if (this.#runs.length === 0) return ErrorCode.INVALID_RECORD_STATE;
+      if (lastOffset >= this.#end) return ErrorCode.INVALID_REQUEST;
+      for (const run of this.#within(firstOffset, lastOffset)) {
+        const isOwn = run.state === 'acquired' && run.memberId === memberId;
+        if (!isOwn || (type === Acknowledgement.renew && !rules.mayRenew)) return ErrorCode.INVALID_RECORD_STATE;
+        changes.push([run, type]);
+      }
+    }
+    for (const [run, type] of changes) settle(run, type, rules);
+    this.#advance();
+    return ErrorCode.NONE;
+  }
+
+  /** Releases those of this member, or else those whose lock has ended. Returns whether there were any. */
+  release(which: { readonly memberId: string } | { readonly now: number }, rules: ShareRules): boolean {
+    const isMeant = (run: Run): boolean =>
+      'now' in which ? run.lockEnd <= which.now : run.memberId === which.memberId;
+    const runs = this.#runs.filter((run) => run.state === 'acquired' && isMeant(run));
+    for (const run of runs) settle(run, Acknowledgement.release, rules);
+    this.#advance();
+    return runs.length > 0;
+  }
+
+  shortenLocks(ms: number): void {
+    for (const run of this.#runs) run.lockEnd -= ms;
+  }
+
+  /** The dead-letter topic has these messages, or the log no longer has them. */
+  finish({ firstOffset, lastOffset }: Range): void {
+    if (lastOffset >= this.#end) this.#add(lastOffset, 'finished', 0);
+    for (const run of this.#within(firstOffset, lastOffset)) run.state = 'finished';
+    this.#advance();
+  }
+
+  get start(): number {
+    return this.#start;
+  }
+
+  #add(last: number, state: StoredState, count: number): Run {
+    const first = this.#end;
+    const run = { first, last, state, count, memberId: '', lockEnd: 0, unit: { firstOffset: first, lastOffset: last } };
+    this.#runs.push(run);
+    return run;
+  }
+
+  /** Afterwards a run begins at this offset, and the one that had it ends before. Returns its index. */
+  #cut(offset: number): number {
+    const index = countBefore(this.#runs, ({ last }) => last < offset);
+    const run = this.#runs[index];
+    if (run === undefined || run.first >= offset) return index;
+    this.#runs.splice(index + 1, 0, { ...run, first: offset });
+    run.last = offset - 1;
+    return index + 1;
+  }
+
+  #within(first: number, last: number): Run[] {
+    return last < first ? [] : this.#runs.slice(this.#cut(first), this.#cut(last + 1));
+  }
+
+  #advance(): void {
+    const open = this.#runs.findIndex(({ state }) => state !== 'finished');
+    const finished = this.#runs.splice(0, open === -1 ? this.#runs.length : open);
+    this.#start = (finished.at(-1)?.last ?? this.#start - 1) + 1;
+  }
+}
+
+function settle(run: Run, type: number, { maxDeliveries, lockEnd, hasDeadLetters }: ShareRules): void {
+  const fails = type === Acknowledgement.reject || (type === Acknowledgement.release && run.count >= maxDeliveries);
+  if (type === Acknowledgement.renew) run.lockEnd = lockEnd;
+  else if (fails && hasDeadLetters) run.state = 'dead';
+  else run.state = type === Acknowledgement.release && !fails ? 'available' : 'finished';
+}
+
+function splitByType({ firstOffset, lastOffset, acknowledgeTypes }: Acknowledged): (Range & { type: number })[] {
+  const parts: { firstOffset: number; lastOffset: number; type: number }[] = [];
+  for (const [index, type] of acknowledgeTypes.entries()) {
+    const before = parts.at(-1);
+    if (before?.type === type) continue;
+    if (before !== undefined) before.lastOffset = firstOffset + index - 1;
+    parts.push({ firstOffset: firstOffset + index, lastOffset, type });
+  }
+  return parts;
+}
+
+/** What a former leader has never delivered is not one unit, so it ends with a batch, like new messages. */
+function wholeBatches(batches: readonly LogBatch[], [run]: readonly Run[], wanted: number): number {
+  return run?.count === 0 ? endOfBatchWith(batches, run.first + wanted - 1) - run.first + 1 : Infinity;
+}
+
+function endOfBatchWith(batches: readonly LogBatch[], offset: number): number {
+  return (batches.findLast(({ baseOffset }) => baseOffset <= offset) ?? batches[0])?.lastOffset ?? -1;
+}
+
+function sizeOf(runs: readonly Run[]): number {
+  return runs.reduce((sum, { first, last }) => sum + last - first + 1, 0);
+}
+
+function acquiredOf({ first, last, count }: Run): Acquired {
+  return { firstOffset: first, lastOffset: last, deliveryCount: count };
+}

@@ -1,0 +1,20 @@
+/** What share groups need from their broker. Types only. */
+import type { TopicInfo } from '../../metadata/model.js';
+import type { ViewImage } from '../../metadata/watching/view-image.js';
+import type { Deadlines } from '../deadlines.js';
+import type { LogFolder } from '../log-folder.js';
+import type { Replica } from '../replication/replica.js';
+import type { SettingsInForce } from '../settings/in-force.js';
+import type { BrokerOptions, BrokerShell } from '../shell.js';
+
+export interface ShareHost {
+  readonly options: BrokerOptions;
+  readonly shell: BrokerShell;
+  readonly image: ViewImage;
+  readonly settings: SettingsInForce;
+  readonly logs: LogFolder;
+  readonly deadlines: Deadlines;
+  replicaOf(topic: Readonly<TopicInfo>, partition: number): Replica | undefined;
+  /** Also wakes the requests that wait for the partition. */
+  grew(replica: Replica, bytes: number): void;
+}

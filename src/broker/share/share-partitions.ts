@@ -1,0 +1,218 @@
+/**
+ * The share partitions that this broker leads. Their locks exist only here. All that must survive the broker is
+ * written to the metadata, one operation at a time, which takes whatever has changed since the last one.
+ */
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import type { ShareWrite, ShareWritten } from '../../metadata/groups/share/state-operations.js';
+import type { Leadership } from '../replication/leadership.js';
+import type { Replica } from '../replication/replica.js';
+import { groupSetting, resetDurationMs } from '../settings/group-settings.js';
+import { sendDeadLetters } from './dead-letters.js';
+import { Deliveries, type ShareRules } from './deliveries.js';
+import type { ShareHost } from './host.js';
+import { LeaderCalls } from './leader-calls.js';
+
+const RETRY_MS = 200;
+/** An operation has at most 1 MiB, and one write up to 100 kB. */
+const MAX_WRITTEN_LENGTH = 256 * 1024;
+const WRITE_OVERHEAD = 400;
+
+type Done = (errorCode: ErrorNumber) => void;
+
+export interface SharePartition {
+  readonly key: string;
+  readonly groupId: string;
+  readonly replica: Replica;
+  readonly leadership: Leadership;
+  /** Null: it is not claimed yet, or no longer. */
+  deliveries: Deliveries | null;
+  /** When its locks are checked. */
+  checkAt: number;
+  isSendingLetters: boolean;
+}
+
+export class SharePartitions {
+  readonly calls: LeaderCalls;
+  readonly #host: ShareHost;
+  readonly #partitions = new Map<string, SharePartition>();
+  /** For the next operation, with those who wait for it. */
+  readonly #claims = new Map<SharePartition, Done[]>();
+  readonly #writes = new Map<SharePartition, Done[]>();
+  #isWriting = false;
+
+  constructor(host: ShareHost) {
+    this.#host = host;
+    this.calls = new LeaderCalls(host);
+  }
+
+  rulesOf(groupId: string): ShareRules {
+    const host = this.#host;
+    return {
+      maxDeliveries: groupSetting(host, groupId, 'share.delivery.count.limit'),
+      maxLocks: groupSetting(host, groupId, 'share.partition.max.record.locks'),
+      lockEnd: host.shell.now() + groupSetting(host, groupId, 'share.record.lock.duration.ms'),
+      mayRenew: groupSetting(host, groupId, 'share.renew.acknowledge.enable'),
+      hasDeadLetters: groupSetting(host, groupId, 'errors.deadletterqueue.topic.name') !== '',
+    };
+  }
+
+  /** Undefined: no member has fetched it under this leadership. */
+  find(groupId: string, { state, leadership }: Replica): SharePartition | undefined {
+    const known = this.#partitions.get(`${state.key} ${groupId}`);
+    return known?.leadership === leadership ? known : undefined;
+  }
+
+  /** Each session claims it again, since an administrator may have changed it while the group was empty. */
+  claim(groupId: string, replica: Replica, leadership: Leadership, done: Done): void {
+    const key = `${replica.state.key} ${groupId}`;
+    const fresh = { key, groupId, replica, leadership, deliveries: null, checkAt: Infinity, isSendingLetters: false };
+    const partition = this.find(groupId, replica) ?? fresh;
+    this.#partitions.set(key, partition);
+    this.#queue(this.#claims, partition, done);
+  }
+
+  /** Call this after deliveries have ended. `done`: the metadata have that. */
+  store(partition: SharePartition, done: Done = () => undefined): void {
+    this.#queue(this.#writes, partition, done);
+    this.#host.grew(partition.replica, 0);
+    this.watchLocks(partition);
+    this.#sendLetters(partition);
+  }
+
+  watchLocks(partition: SharePartition): void {
+    const at = partition.deliveries?.lockEnd ?? Infinity;
+    if (at >= partition.checkAt) return;
+    partition.checkAt = at;
+    this.#host.deadlines.add(at, () => {
+      if (partition.checkAt !== at) return;
+      partition.checkAt = Infinity;
+      this.#release(partition, { now: this.#host.shell.now() });
+      this.watchLocks(partition);
+    });
+  }
+
+  releaseAll(groupId: string, memberId: string): void {
+    for (const partition of this.#partitions.values())
+      if (partition.groupId === groupId) this.#release(partition, { memberId });
+  }
+
+  #release(partition: SharePartition, which: Parameters<Deliveries['release']>[0]): void {
+    if (partition.deliveries?.release(which, this.rulesOf(partition.groupId)) === true) this.store(partition);
+  }
+
+  /** For `cluster.age()`. */
+  shortenLocks(ms: number): void {
+    for (const partition of this.#partitions.values()) {
+      partition.deliveries?.shortenLocks(ms);
+      this.#release(partition, { now: this.#host.shell.now() });
+      this.watchLocks(partition);
+    }
+  }
+
+  /** Forgets those that this broker no longer leads. */
+  sweep(): void {
+    for (const partition of this.#partitions.values())
+      if (partition.replica.leadership !== partition.leadership) this.#forget(partition);
+  }
+
+  #forget(partition: SharePartition): void {
+    partition.deliveries = null;
+    if (this.#partitions.get(partition.key) === partition && !this.#claims.has(partition))
+      this.#partitions.delete(partition.key);
+  }
+
+  #queue(queue: Map<SharePartition, Done[]>, partition: SharePartition, done: Done): void {
+    if (queue.get(partition)?.push(done) === undefined) queue.set(partition, [done]);
+    this.#writeSoon(0);
+  }
+
+  /** At the end of the turn, so that all partitions of a request share the operation. */
+  #writeSoon(delayMs: number): void {
+    if (this.#isWriting) return;
+    this.#isWriting = true;
+    this.#host.deadlines.add(this.#host.shell.now() + delayMs, () => this.#write());
+  }
+
+  #write(): void {
+    const taken: { partition: SharePartition; waiting: Done[]; write: ShareWrite }[] = [];
+    let length = 0;
+    // A write must not follow a claim that finds its state replaced.
+    for (const queue of [this.#writes, this.#claims]) {
+      for (const [partition, waiting] of queue) {
+        if (length > MAX_WRITTEN_LENGTH) break;
+        queue.delete(partition);
+        const write = this.#describe(partition, queue === this.#claims);
+        if (write === null) for (const done of waiting) done(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+        else taken.push({ partition, waiting, write });
+        length += WRITE_OVERHEAD + partition.groupId.length + (write?.metadata?.length ?? 0);
+      }
+    }
+    const data = { writes: taken.map(({ write }) => write) };
+    this.#host.shell.callStore('propose', [{ type: 'write_share_state', data }], (answer) => {
+      const results = 'error' in answer ? [] : (answer.value.value as ShareWritten[]);
+      const codes = taken.map(({ partition, write }, index) => this.#learn(partition, write, results[index]));
+      this.#isWriting = false;
+      if (this.#writes.size + this.#claims.size > 0) this.#writeSoon('error' in answer ? RETRY_MS : 0);
+      for (const [index, { waiting }] of taken.entries())
+        for (const done of waiting) done(codes[index] ?? ErrorCode.NONE);
+    });
+  }
+
+  /** Null: this broker no longer leads it. */
+  #describe({ groupId, replica, leadership, deliveries }: SharePartition, isClaim: boolean): ShareWrite | null {
+    const { topic, topicId, partition, leaderEpoch } = replica.state;
+    const offset = isClaim && replica.leadership === leadership ? this.#firstOffset(groupId, replica) : undefined;
+    const state = isClaim
+      ? offset !== undefined && { offset }
+      : replica.leadership === leadership && deliveries?.stored;
+    return state ? { groupId, topic, topicId, partition, leaderEpoch, ...state } : null;
+  }
+
+  /** Where a group begins that has never read the partition. Undefined: the disk has failed. */
+  #firstOffset(groupId: string, replica: Replica): number | undefined {
+    const { log, highWatermark } = replica;
+    const reset = groupSetting(this.#host, groupId, 'share.auto.offset.reset');
+    const durationMs = resetDurationMs(reset);
+    if (durationMs === undefined) return reset === 'earliest' ? log.startOffset : highWatermark;
+    const since = this.#host.shell.unixMs() - durationMs;
+    return this.#host.logs.attempt(replica, () => Math.min(log.findTime(since)?.offset ?? Infinity, highWatermark));
+  }
+
+  /** `result` undefined: the metadata have not answered. */
+  #learn(partition: SharePartition, write: ShareWrite, result: ShareWritten | undefined): ErrorNumber {
+    const isClaim = write.metadata === undefined;
+    if (result === undefined) {
+      if (!isClaim && !this.#writes.has(partition)) this.#writes.set(partition, []);
+      return isClaim ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.COORDINATOR_NOT_AVAILABLE;
+    }
+    if (result === null) {
+      this.#forget(partition);
+      return isClaim ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NOT_LEADER_OR_FOLLOWER;
+    }
+    if (isClaim && (result.isNew || partition.deliveries === null)) {
+      // What waits to be written belongs to the state that is gone.
+      for (const done of this.#writes.get(partition)?.splice(0) ?? []) done(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+      partition.deliveries = new Deliveries(result.offset, result.metadata);
+      if (partition.replica.leadership === partition.leadership) this.#partitions.set(partition.key, partition);
+      this.#sendLetters(partition);
+    }
+    return ErrorCode.NONE;
+  }
+
+  #sendLetters(partition: SharePartition): void {
+    const { groupId, replica, deliveries } = partition;
+    const [dead] = partition.isSendingLetters ? [] : (deliveries?.dead ?? []);
+    if (dead === undefined) return;
+    partition.isSendingLetters = true;
+    sendDeadLetters(this.#host, this.calls, { ...dead, groupId, replica }, (finished) => {
+      this.#host.deadlines.add(this.#host.shell.now() + (finished === null ? RETRY_MS : 0), () => {
+        partition.isSendingLetters = false;
+        if (finished === null || partition.deliveries !== deliveries) this.#sendLetters(partition);
+        else {
+          deliveries?.finish(finished);
+          this.store(partition);
+        }
+      });
+    });
+  }
+}

@@ -1,0 +1,93 @@
+/**
+ * Stores the state of share partitions. An offset names the leader epoch that has claimed it, and only that leader can
+ * replace it. So neither a former leader nor one that has missed an administrator's change overwrites newer state.
+ */
+import { malformed, rejected, type OperationAnswer } from '../../answer.js';
+import { findPartition, findTopic, type ImageDraft } from '../../image.js';
+import type { InputReader } from '../../input-reader.js';
+import { LONGEST_OFFSET_METADATA, MAX_LEADER_EPOCH, MAX_OFFSETS_PER_COMMIT } from '../../limits.js';
+import type { OperationContext } from '../../operation-handler.js';
+import { readTopicPartition } from '../../partitions/partition-operations.js';
+import { topicIdOf } from '../../topic-id.js';
+import { findGroup, putGroup } from '../group-image.js';
+import { readGroupId } from '../group-input.js';
+import { GroupRecord } from '../group-record.js';
+import { refuseType } from '../group-types.js';
+import { findOffset, NO_OFFSETS, offsetsOfTopic, withOffsets, withoutOffsets } from '../offsets.js';
+import { emptyShareGroup } from './share-groups.js';
+import type { ShareWrite, ShareWritten } from './state-operations.js';
+import { STORED_RUNS } from './stored-deliveries.js';
+
+export function writeShareState(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  const writes = input.readers('writes', MAX_OFFSETS_PER_COMMIT).map(readWrite);
+  if (input.problem !== undefined) return malformed(input.problem);
+  return { value: writes.map((write) => store(draft, write, context.timestamp)) };
+}
+
+function readWrite(input: InputReader): ShareWrite {
+  const isRuns = (text: string): boolean => text.length <= LONGEST_OFFSET_METADATA && STORED_RUNS.test(text);
+  return {
+    groupId: readGroupId(input),
+    ...readTopicPartition(input),
+    topicId: input.text('topicId', 'a text', () => true),
+    leaderEpoch: input.integer('leaderEpoch', 0, MAX_LEADER_EPOCH),
+    offset: input.integer('offset', 0, Number.MAX_SAFE_INTEGER),
+    ...(input.has('metadata') && { metadata: input.text('metadata', 'runs of deliveries', isRuns) }),
+  };
+}
+
+function store(draft: ImageDraft, write: ShareWrite, timestamp: number): ShareWritten {
+  const { topic, partition, leaderEpoch } = write;
+  const record = findGroup(draft, write.groupId);
+  const createdAt = creationOf(draft, write);
+  if (record?.group.type !== 'share' || createdAt === null) return null;
+  const known = findOffset(record.offsets, write);
+  const isNew = known?.leaderEpoch !== leaderEpoch;
+  if (isNew && write.metadata !== undefined) return null;
+  const first = { offset: isAdded(draft, record, topic, createdAt) ? 0 : write.offset, metadata: '' };
+  const { offset, metadata = '' } = write.metadata === undefined ? (known ?? first) : write;
+  // The time stays that of the first claim, for `isAdded`.
+  const stored = { topic, partition, offset, metadata, leaderEpoch, committedAt: known?.committedAt ?? timestamp };
+  const offsets = withOffsets(record.offsets, [stored]);
+  if (offsets !== record.offsets) putGroup(draft, new GroupRecord(record.group, offsets));
+  return { offset, metadata: write.metadata === undefined ? metadata : '', isNew };
+}
+
+/** Of the partition. Null: it is gone, or has another leader epoch. */
+function creationOf(draft: ImageDraft, { topic, topicId, partition, leaderEpoch }: ShareWrite): number | null {
+  const record = findTopic(draft, topic);
+  const info =
+    record !== undefined && topicIdOf(record.info) === topicId ? findPartition(record, partition) : undefined;
+  return info !== undefined && info.leaderEpoch % (MAX_LEADER_EPOCH + 1) === leaderEpoch ? info.createdAt : null;
+}
+
+/** As in Kafka, a partition that was added after the group began to read its topic is read from the start. */
+function isAdded(draft: ImageDraft, { offsets }: GroupRecord, topic: string, createdAt: number): boolean {
+  const info = findTopic(draft, topic)?.info;
+  if (info === undefined || createdAt <= info.createdAt) return false;
+  return offsetsOfTopic(offsets, topic, info.numPartitions).some(({ committedAt }) => committedAt < createdAt);
+}
+
+export function alterShareOffsets(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  const groupId = readGroupId(input);
+  const given = input
+    .readers('offsets', MAX_OFFSETS_PER_COMMIT)
+    .map((each) => ({ ...readTopicPartition(each), offset: each.integer('offset', -1, Number.MAX_SAFE_INTEGER) }));
+  if (input.problem !== undefined) return malformed(input.problem);
+  const record = findGroup(draft, groupId);
+  const { group = emptyShareGroup(groupId, context.timestamp), offsets = NO_OFFSETS } = record ?? {};
+  const refusal = refuseType(group, 'share');
+  if (refusal !== undefined) return refusal;
+  if (group.state !== 'Empty') return rejected('GroupNotEmpty', `group ${groupId} has ${group.members.length} members`);
+  const kept = given.filter(({ topic, partition, offset }) => {
+    const found = findTopic(draft, topic);
+    return offset >= 0 && found !== undefined && findPartition(found, partition) !== undefined;
+  });
+  const removed = given.filter((each) => each.offset < 0 && findOffset(offsets, each) !== undefined);
+  const next = withOffsets(
+    removed.length === 0 ? offsets : withoutOffsets(offsets, removed),
+    kept.map((each) => ({ ...each, metadata: '', committedAt: context.timestamp })),
+  );
+  if (next !== offsets || record === undefined) putGroup(draft, new GroupRecord(group, next));
+  return { value: null };
+}
