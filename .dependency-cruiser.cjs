@@ -45,6 +45,7 @@ const parts = {
       'store',
       'broker',
       'kafka/client',
+      'kafka/protocol/releases',
       'offline',
       'registry',
     ],

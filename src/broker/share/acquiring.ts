@@ -23,16 +23,10 @@ interface Read {
 
 /** Null: no message is available. */
 export function acquireFrom(host: Host, partition: SharePartition, wanted: Wanted & Limits): Taken | null {
-  const { groupId, replica, deliveries } = partition;
+  const { groupId, deliveries } = partition;
   const read = deliveries && findRead(host, partition, deliveries, wanted);
   if (deliveries === null || read === null) return null;
-  const { segment, position, length } = read.extent;
-  const skips = readsCommitted(host, groupId);
-  const batches: (LogBatch & StoredBatch)[] = [];
-  for (const batch of segment.batchesFrom(read.firstOffset)) {
-    if (batch.position >= position + length || (batches.length > 0 && batch.baseOffset > read.lastOffset)) break;
-    batches.push({ ...batch, isSkipped: skips && !batch.isControl && replica.log.transactions.isAborted(batch) });
-  }
+  const batches = batchesOf(host, partition, read);
   const { start } = deliveries;
   const acquiredRecords = deliveries.acquire(batches, wanted, host.sharePartitions.rulesOf(groupId));
   const first = batches.find(({ lastOffset }) => lastOffset >= (acquiredRecords[0]?.firstOffset ?? Infinity));
@@ -41,7 +35,21 @@ export function acquireFrom(host: Host, partition: SharePartition, wanted: Wante
   if (deliveries.start !== start || batches.some(({ isSkipped }) => isSkipped)) host.sharePartitions.store(partition);
   if (first === undefined || last === undefined) return null;
   host.sharePartitions.watchLocks(partition);
-  return { records: segment.read(first.position, last.position + last.bytes - first.position), acquiredRecords };
+  return {
+    records: read.extent.segment.read(first.position, last.position + last.bytes - first.position),
+    acquiredRecords,
+  };
+}
+
+function batchesOf(host: Host, { groupId, replica }: SharePartition, read: Read): (LogBatch & StoredBatch)[] {
+  const { segment, position, length } = read.extent;
+  const skips = readsCommitted(host, groupId);
+  const batches: (LogBatch & StoredBatch)[] = [];
+  for (const batch of segment.batchesFrom(read.firstOffset)) {
+    if (batch.position >= position + length || (batches.length > 0 && batch.baseOffset > read.lastOffset)) break;
+    batches.push({ ...batch, isSkipped: skips && !batch.isControl && replica.log.transactions.isAborted(batch) });
+  }
+  return batches;
 }
 
 export function readableBytes(host: Host, partition: SharePartition): number {

@@ -9,6 +9,7 @@ import type { ShareHost } from './host.js';
 import type { LeaderCalls } from './leader-calls.js';
 
 const ENABLED = 'errors.deadletterqueue.group.enable';
+const NO_CONTENT = { key: null, value: null };
 const LETTERS_PER_BATCH = 100;
 /** A batch ends with the letter that reaches it. */
 const BATCH_BYTES = 256 * 1024;
@@ -65,7 +66,7 @@ function lettersOf(
   const isExhausted = deliveryCount >= groupSetting(host, groupId, 'share.delivery.count.limit');
   const letters: KeyedMessage[] = [];
   for (let [offset, bytes] = [firstOffset, 0]; offset < end && bytes < BATCH_BYTES; offset += 1) {
-    const { key = null, value = null } = originals?.get(offset) ?? {};
+    const { key, value } = originals?.get(offset) ?? NO_CONTENT;
     const facts = {
       ...{ topic: replica.state.topic, partition: replica.state.partition, offset, group: groupId },
       'delivery.count': deliveryCount,

@@ -136,10 +136,7 @@ export class Deliveries {
   /** Returns false if nothing else may be in the same response. Messages that keep failing come in ever smaller numbers. */
   #takeReleased(taken: Run[], wanted: Wanted, batches: readonly LogBatch[], { maxDeliveries }: ShareRules): boolean {
     const slowFrom = Math.max(2, Math.ceil(maxDeliveries / 2));
-    const free = this.#within(this.#start, batches.at(-1)?.lastOffset ?? -1).filter((run) => run.state === 'available');
-    const units = new Map<Range, Run[]>();
-    for (const run of free) if (units.get(run.unit)?.push(run) === undefined) units.set(run.unit, [run]);
-    for (const [unit, runs] of units) {
+    for (const [unit, runs] of this.#availableUpTo(batches.at(-1)?.lastOffset ?? -1)) {
       const left = wanted.maxRecords - sizeOf(taken);
       const late = runs.find(({ count }) => count >= slowFrom);
       if (left <= 0 || (late !== undefined && taken.length > 0)) return false;
@@ -149,6 +146,14 @@ export class Deliveries {
       if (late !== undefined) return false;
     }
     return true;
+  }
+
+  /** By unit. */
+  #availableUpTo(last: number): Map<Range, Run[]> {
+    const units = new Map<Range, Run[]>();
+    for (const run of this.#within(this.#start, last))
+      if (run.state === 'available' && units.get(run.unit)?.push(run) === undefined) units.set(run.unit, [run]);
+    return units;
   }
 
   /** The last delivery of a message has no other. */

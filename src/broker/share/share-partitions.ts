@@ -189,14 +189,16 @@ export class SharePartitions {
       this.#forget(partition);
       return isClaim ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
-    if (isClaim && (result.isNew || partition.deliveries === null)) {
-      // What waits to be written belongs to the state that is gone.
-      for (const done of this.#writes.get(partition)?.splice(0) ?? []) done(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-      partition.deliveries = new Deliveries(result.offset, result.metadata);
-      if (partition.replica.leadership === partition.leadership) this.#partitions.set(partition.key, partition);
-      this.#sendLetters(partition);
-    }
+    if (isClaim && (result.isNew || partition.deliveries === null)) this.#load(partition, result);
     return ErrorCode.NONE;
+  }
+
+  #load(partition: SharePartition, { offset, metadata }: NonNullable<ShareWritten>): void {
+    // What waits to be written belongs to the state that is gone.
+    for (const done of this.#writes.get(partition)?.splice(0) ?? []) done(ErrorCode.NOT_LEADER_OR_FOLLOWER);
+    partition.deliveries = new Deliveries(offset, metadata);
+    if (partition.replica.leadership === partition.leadership) this.#partitions.set(partition.key, partition);
+    this.#sendLetters(partition);
   }
 
   #sendLetters(partition: SharePartition): void {

@@ -30,7 +30,7 @@ class Sharer {
 
   static async open(cluster: Cluster, brokerId: number, memberId: string): Promise<Sharer> {
     const { id = '' } = (await cluster.store().getTopic('jobs')) ?? {};
-    return new Sharer(await kafka.Connection.open(cluster.broker(brokerId).address ?? ''), id, memberId);
+    return new Sharer(await kafka.Connection.open(cluster.broker(brokerId).address), id, memberId);
   }
 
   #request(parts: readonly Part[]) {

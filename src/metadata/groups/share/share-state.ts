@@ -37,20 +37,29 @@ function readWrite(input: InputReader): ShareWrite {
 }
 
 function store(draft: ImageDraft, write: ShareWrite, timestamp: number): ShareWritten {
-  const { topic, partition, leaderEpoch } = write;
+  const { topic, partition, leaderEpoch, offset, metadata } = write;
   const record = findGroup(draft, write.groupId);
   const createdAt = creationOf(draft, write);
   if (record?.group.type !== 'share' || createdAt === null) return null;
   const known = findOffset(record.offsets, write);
   const isNew = known?.leaderEpoch !== leaderEpoch;
-  if (isNew && write.metadata !== undefined) return null;
-  const first = { offset: isAdded(draft, record, topic, createdAt) ? 0 : write.offset, metadata: '' };
-  const { offset, metadata = '' } = write.metadata === undefined ? (known ?? first) : write;
   // The time stays that of the first claim, for `isAdded`.
-  const stored = { topic, partition, offset, metadata, leaderEpoch, committedAt: known?.committedAt ?? timestamp };
-  const offsets = withOffsets(record.offsets, [stored]);
-  if (offsets !== record.offsets) putGroup(draft, new GroupRecord(record.group, offsets));
-  return { offset, metadata: write.metadata === undefined ? metadata : '', isNew };
+  const before = known ?? {
+    offset: isAdded(draft, record, topic, createdAt) ? 0 : offset,
+    metadata: '',
+    committedAt: timestamp,
+  };
+  const put = (changed: object): void => {
+    const offsets = withOffsets(record.offsets, [{ ...before, topic, partition, leaderEpoch, ...changed }]);
+    if (offsets !== record.offsets) putGroup(draft, new GroupRecord(record.group, offsets));
+  };
+  if (metadata === undefined) {
+    put({});
+    return { offset: before.offset, metadata: before.metadata, isNew };
+  }
+  if (isNew) return null;
+  put({ offset, metadata });
+  return { offset, metadata: '', isNew };
 }
 
 /** Of the partition. Null: it is gone, or has another leader epoch. */
