@@ -160,7 +160,7 @@ const defects: readonly Omit<SeededDefect, 'detector'>[] = [
     row: 89,
     name: 'a tombstone is removed before delete.retention.ms is over',
     file: 'broker/log/compaction',
-    text: 'value !== null || deleteHorizonMs === null || this.#options.unixMs < deleteHorizonMs',
+    text: 'value !== null || deleteHorizonMs === null || this.#timeOf(offset) < deleteHorizonMs',
     replacement: 'value !== null',
   },
   {
