@@ -196,8 +196,17 @@ export interface ClientRequest extends ArrivedRequest {
   readonly batches: readonly RecordedBatch[];
   /** Only a Fetch has some. */
   readonly delivered: readonly DeliveredRange[];
+  /** Only in ShareFetch and ShareAcknowledge. */
+  readonly shared?: readonly SharedRange[];
   /** Only OffsetCommit and TxnOffsetCommit have some. */
   readonly commits: readonly (NamedPartition & { readonly offset: number; readonly error: string | null })[];
+}
+
+/** Messages that a member of a share group has acknowledged with `deeds`, or else has been delivered. */
+export interface SharedRange extends DeliveredRange {
+  readonly deeds: readonly ('accepted' | 'released' | 'rejected' | 'renewed')[];
+  /** 0 in an acknowledgement. */
+  readonly deliveryCount: number;
 }
 
 export interface RecordedBatch extends NamedPartition {

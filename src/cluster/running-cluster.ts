@@ -227,12 +227,7 @@ export class RunningCluster implements Cluster {
   }
 
   async resetOffsets(groupId: string, options: OffsetReset): Promise<MovedOffset[]> {
-    return (await import('./helpers/reset-offsets.js')).resetOffsets(
-      this.#reached,
-      this.store().groups,
-      groupId,
-      options,
-    );
+    return (await import('./helpers/reset-offsets.js')).resetOffsets(this.#reached, this.store(), groupId, options);
   }
 
   findings(): Finding[] {

@@ -43,6 +43,8 @@ export interface Plan {
   readonly unchosen: readonly Step[];
   /** The ids of all places that the test has, of any client. */
   readonly places: readonly string[];
+  /** No fault is placed at their requests. */
+  readonly hasShareConsumers?: boolean;
 }
 
 interface Found {
@@ -60,12 +62,14 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   const namings = namingsOf(quiet);
   const isDrilled = clientFilter(quiet, namings.client, selection.clients);
   const found = new Map<Site, Found[]>();
+  const hasShareConsumers = quiet.some(({ requests }) => requests.some(({ api }) => api === 'ShareFetch'));
   for (const { site } of faults) {
     if (!found.has(site)) found.set(site, findPlaces(site, quiet, namings, owns));
   }
   if ([...found.values()].every((places) => !places.some(isDrilled))) {
     const who = selection.clients.length > 0 ? 'the chosen clients' : `the ${owns ? 'service' : 'test'}'s clients`;
-    throw invalid(`${who} connect, but neither write nor read a message, so there is nothing to drill`);
+    const deed = hasShareConsumers ? 'read only through share groups' : 'connect, but neither write nor read a message';
+    throw invalid(`${who} ${deed}, so there is nothing to drill`);
   }
   const everywhere = faults.flatMap((fault) => placeFault(fault, found.get(fault.site) ?? [], brokers).steps);
   const parts = faults.map((fault) => placeFault(fault, found.get(fault.site)?.filter(isDrilled) ?? [], brokers));
@@ -81,7 +85,7 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
     idOf(fault.name, { ...place, partition: null, offset: null, moment: 'first' });
   const tried = new Set(steps.map(openId));
   const unchosen = everywhere.filter((step) => step.place.moment === 'first' && !tried.has(openId(step)));
-  return { namings, steps, gaps, unchosen, places: everywhere.map(openId) };
+  return { namings, steps, gaps, unchosen, places: everywhere.map(openId), hasShareConsumers };
 }
 
 function namingsOf([first, second]: QuietRuns): Namings {

@@ -160,7 +160,7 @@ export class Service {
         );
         const before = seen.size;
         for (const { clientId, lastRequest } of clients) seen.add(`${lastRequest?.api} ${clientId}`);
-        hasFetched ||= clients.some(({ lastRequest }) => lastRequest?.api === 'Fetch');
+        hasFetched ||= clients.some(({ lastRequest }) => /^(Share)?Fetch$/.test(lastRequest?.api ?? ''));
         if (seen.size > before || groups.some(({ state }) => state !== 'Stable' && state !== 'Empty'))
           activeAt = Date.now();
         const readyAt = Math.min(deadline, activeAt + SETTLING_MS[hasFetched ? 'fetching' : 'other']);

@@ -82,7 +82,7 @@ export function isSignOfLife(request: ClientRequest): boolean {
 }
 
 export function isLeave({ api, request }: ClientRequest): boolean {
-  return api === 'LeaveGroup' || (api === 'ConsumerGroupHeartbeat' && Number(request['memberEpoch']) < 0);
+  return api === 'LeaveGroup' || (api.endsWith('GroupHeartbeat') && Number(request['memberEpoch']) < 0);
 }
 
 /** The writes that consumers with `read_committed` get, with a repetition of an idempotent producer only once. */
@@ -127,11 +127,11 @@ export function hasOpenTransaction(requests: readonly ClientRequest[]): boolean 
   return [...last].some(([id, api]) => id !== '' && api !== 'EndTxn' && api !== 'InitProducerId');
 }
 
-/** When a client last wrote a new message or committed a new offset. 0: none has. */
+/** When a client last wrote a new message, committed a new offset, or got further in a share group. 0: none has. */
 export function lastProgressAt(requests: readonly ClientRequest[]): number {
   const seen = new Set<string>();
   let lastAt = 0;
-  for (const { at, batches, commits } of requests) {
+  for (const { at, batches, commits, shared = [] } of requests) {
     const before = seen.size;
     for (const { topic, offset, digests } of batches) {
       if (offset !== null) for (const digest of digests) seen.add(`${topic} ${digest}`);
@@ -139,6 +139,7 @@ export function lastProgressAt(requests: readonly ClientRequest[]): number {
     for (const { topic, partition, offset, error } of commits) {
       if (error === null) seen.add(`${topic} ${partition} ${offset}`);
     }
+    for (const { topic, partition, to, deeds } of shared) seen.add(`${topic} ${partition} ${to} ${deeds.join()}`);
     if (seen.size > before) lastAt = at;
   }
   return lastAt;

@@ -148,7 +148,6 @@ function withLag({ group, committed, uncommitted }: FoundGroup, { ends, starts }
   };
   const offsets = committed.map(({ finished = 0, ...each }) => ({
     ...each,
-    ...(group.type === 'share' && { metadata: '' }),
     ...compare(each, each.offset + finished),
   }));
   const others = uncommitted.map((topicPartition) => {

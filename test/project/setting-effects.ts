@@ -13,7 +13,7 @@ export const SETTING_EFFECTS: ReadonlyMap<string, string> = new Map([
   ['compression.type', 'as in Kafka when strict'],
   ['compression.zstd.level', NO_ENCODER],
   ['delete.retention.ms', AS_IN_KAFKA],
-  ['errors.deadletterqueue.group.enable', 'not visible without share groups'],
+  ['errors.deadletterqueue.group.enable', AS_IN_KAFKA],
   ['file.delete.delay.ms', OF_FILES],
   ['flush.messages', AS_IN_KAFKA],
   ['flush.ms', 'syncs; checked twice a second'],

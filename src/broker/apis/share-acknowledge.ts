@@ -7,6 +7,7 @@ import { defineHandler, topLevelError } from './shared/handler.js';
 export const shareAcknowledgeHandler = defineHandler({
   api: shareAcknowledge,
   feature: 'share.version',
+  partitions: ['topics', 'partitions', 'partitionIndex'],
   authorize: authorizeMember,
   errorResponse: topLevelError,
   handle(exchange) {

@@ -27,6 +27,7 @@ const NOTHING: Taken = { records: new Uint8Array(0), acquiredRecords: [] };
 export const shareFetchHandler = defineHandler({
   api: shareFetch,
   feature: 'share.version',
+  partitions: ['topics', 'partitions', 'partitionIndex'],
   authorize: authorizeMember,
   errorResponse: topLevelError,
   handle(exchange) {

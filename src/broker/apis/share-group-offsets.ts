@@ -9,7 +9,6 @@ import {
 } from '../../kafka/protocol/schemas/share-records.js';
 import type { GroupDescription, GroupQueryValue } from '../../metadata/groups/queries.js';
 import type { ShareStateOperationData } from '../../metadata/groups/share/state-operations.js';
-import { finishedIn } from '../../metadata/groups/share/stored-deliveries.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
@@ -94,16 +93,12 @@ function describeOffsets(
   type Described = DescribedGroup['topics'][number]['partitions'][number] & { readonly topic: string };
   const describe = ({ topic, partition }: Place, described: (result: Described) => void): void => {
     const errorCode = access.topic(Operation.Describe, topic);
-    const {
-      offset = -1,
-      leaderEpoch = 0,
-      metadata = '',
-    } = (errorCode ? undefined : findStored(topic, partition)) ?? {};
+    const { offset = -1, leaderEpoch = 0, finished = 0 } = (errorCode ? undefined : findStored(topic, partition)) ?? {};
     const result = { topic, partitionIndex: partition, startOffset: offset, leaderEpoch, errorCode };
     if (offset < 0 || header.version < KNOWS_LAG) described(result);
     else {
       broker.sharePartitions.calls.ask({ topic, partition }, (end) =>
-        described({ ...result, lag: end === null ? -1 : Math.max(0, end - offset - finishedIn(metadata)) }),
+        described({ ...result, lag: end === null ? -1 : Math.max(0, end - offset - finished) }),
       );
     }
   };

@@ -8,6 +8,7 @@ import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
 import { offsetCommit } from '../../kafka/protocol/schemas/groups.js';
 import { fetch, produce } from '../../kafka/protocol/schemas/records.js';
+import { shareFetch } from '../../kafka/protocol/schemas/share-records.js';
 import { compareCodeUnits } from '../../metadata/code-units.js';
 import { setNewest } from '../../recent-map.js';
 import type { Broker } from '../broker.js';
@@ -187,6 +188,7 @@ class WatchedConnection {
   #noteSuccess({ api, message }: ReceivedRequest, response: object): boolean {
     if (api.key === produce.key) return this.#noteWrites(response as ResponseOf<typeof produce>);
     if (api.key === fetch.key) return this.#noteReads(response as ResponseOf<typeof fetch>);
+    if (api.key === shareFetch.key) this.#noteSharedReads(message as RequestOf<typeof shareFetch>);
     const isCommit = api.key === offsetCommit.key;
     if (isCommit || OF_MEMBERS.has(api.name)) this.#groups.add((message as { groupId: string }).groupId);
     return (
@@ -209,6 +211,10 @@ class WatchedConnection {
       isClean = this.#noteTopic(this.#reads, { name, topicId }, partitions) && isClean;
     }
     return isClean;
+  }
+
+  #noteSharedReads({ topics }: RequestOf<typeof shareFetch>): void {
+    for (const { topicId } of topics) this.#noteTopic(this.#reads, { name: undefined, topicId }, []);
   }
 
   #noteTopic(names: Names, { name, topicId = NO_UUID }: NamedTopic, partitions: readonly Outcome[]): boolean {

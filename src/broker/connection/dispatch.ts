@@ -16,6 +16,7 @@ export interface ReceivedRequest extends Request {
   readonly client?: Client | undefined;
   /** See `RequestContext`. */
   readonly isOwn?: true;
+  readonly refused?: Exchange<Api>['refused'];
   /** It is a step of SASL. Those are not recorded, and only faults that name their API hit them. */
   readonly isLogin?: true;
 }
@@ -54,8 +55,8 @@ function handle(
     : send;
   const handler = handlerOf(received);
   const access = new Access(broker, received.client);
-  const { header, isOwn } = received;
-  const exchange = { broker, header, access, isOwn, connection, request: received.message as Values, respond };
+  const { header, isOwn, refused } = received;
+  const exchange = { broker, header, access, isOwn, refused, connection, request: received.message as Values, respond };
   const isOff = handler.feature !== undefined && !isOwn && releaseOf(broker.options).levelOf(handler.feature) === 0;
   const authorize = access.isUnrestricted ? allowEveryone : handler.authorize;
   const verdict = isOff ? ErrorCode.UNSUPPORTED_VERSION : authorize(exchange.request, access, broker);

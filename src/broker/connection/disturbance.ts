@@ -13,6 +13,7 @@ import { leftOf, takeHit } from './fault-counts.js';
 import { isMeantFor, selectPartitions, selectsPartitions } from './fault-selection.js';
 import { endFetch, hasRecords } from './fetch-ends.js';
 import { changeEntries, entriesIn, findErrorIn, requestPath, responsePath } from './partition-entries.js';
+import { isShareRequest, withFailed, withSessionPartitions } from './share-requests.js';
 import { describeArrival, RequestLog, type Call } from './request-record.js';
 
 /** Kafka responds to a Produce with these only if the batch is in the leader's log. */
@@ -111,7 +112,7 @@ export class DisturbedClients {
       return;
     }
     // A fault can select and refuse only the partitions that a request names.
-    call.request = withoutSession(this.#broker, call.request);
+    call.request = withSessionPartitions(this.#broker, withoutSession(this.#broker, call.request));
     const partitions = selectPartitions(this.#broker, fault, call.request);
     const pass = (): void => this.#examine(call, fault.id);
     if (partitions === null) {
@@ -132,7 +133,10 @@ export class DisturbedClients {
     const { call, fault } = caught;
     if (fault.disconnects) this.#disconnect(call);
     else if (fault.errorCode === null) this.#run(call, call.request, (response) => this.#respond(call, response));
-    else {
+    else if (isOfSharedPartitions(caught)) {
+      const refused = { ids: idsOf(caught), errorCode: fault.errorCode };
+      this.#run(call, { ...call.request, refused }, (response) => this.#respond(call, response));
+    } else {
       const refusal = this.#refusalOf(caught, fault.errorCode);
       const path = requestPath(call.request);
       const rest = this.#part(caught, call.request.message ?? {}, path, false);
@@ -152,7 +156,10 @@ export class DisturbedClients {
       const disturb = (): void => {
         if (fault.disconnects) this.#disconnect(call);
         else if (fault.errorCode === null) pass();
-        else {
+        else if (isOfSharedPartitions(caught)) {
+          const refused = { ids: idsOf(caught), errorCode: fault.errorCode };
+          this.#respond(call, withFailed(this.#broker, { request: call.request, response }, refused));
+        } else {
           const refusal = this.#refusalOf(caught, fault.errorCode);
           const rest = selectsPartitions(fault) ? this.#part(caught, response, path, false) : null;
           this.#respond(call, rest === null ? refusal : withRefusals(rest, [refusal]));
@@ -175,8 +182,8 @@ export class DisturbedClients {
   }
 
   /** Copies a message with only the partitions that the fault has selected, or with only the others. */
-  #part({ partitions }: Catch, message: object, path: ReturnType<typeof requestPath>, isSelected: boolean): Values {
-    const ids = new Set(partitions.map(({ topic, partition }) => partitionId(topic, partition)));
+  #part(caught: Catch, message: object, path: ReturnType<typeof requestPath>, isSelected: boolean): Values {
+    const ids = idsOf(caught);
     return changeEntries(this.#broker, message, path, ({ id, fields }) => (ids.has(id) === isSelected ? fields : null));
   }
 
@@ -284,4 +291,12 @@ export class DisturbedClients {
   #reportAnswered({ firstOf }: DisturbedCall): void {
     for (const fault of firstOf) this.#sendToHost({ kind: 'answered', fault });
   }
+}
+
+function idsOf({ partitions }: Catch): ReadonlySet<string> {
+  return new Set(partitions.map(({ topic, partition }) => partitionId(topic, partition)));
+}
+
+function isOfSharedPartitions({ call, fault }: Catch): boolean {
+  return isShareRequest(call.request) && selectsPartitions(fault);
 }

@@ -22,6 +22,8 @@ export interface PartitionEntry extends NamedPartition {
 const RESPONSE_PATHS: Readonly<Record<string, Path>> = {
   Produce: ['responses', 'partitionResponses', 'index'],
   Fetch: ['responses', 'partitions', 'partitionIndex'],
+  ShareFetch: ['responses', 'partitions', 'partitionIndex'],
+  ShareAcknowledge: ['responses', 'partitions', 'partitionIndex'],
 };
 const NO_PATH: Path = ['', '', ''];
 

@@ -19,6 +19,7 @@ import {
   responsePath,
   type PartitionEntry,
 } from './partition-entries.js';
+import { findSharedRanges, isShareRequest } from './share-requests.js';
 
 /** For one recording. Later batches have no digests. */
 const MAX_DIGESTS = 250_000;
@@ -92,6 +93,7 @@ export class RequestLog implements ConnectionObserver<Call> {
         return { ...batch, offset: offset < 0 ? null : offset, error: findErrorIn(answered.get(id)) };
       }),
       delivered: request.api.name === 'Fetch' && received !== null ? findDelivered(broker, request, received) : [],
+      ...(isShareRequest(request) && { shared: findSharedRanges(broker, request, received) }),
       commits: commits.map(({ id, topic, partition, fields }) => {
         return { topic, partition, offset: fields['committedOffset'] as number, error: findErrorIn(answered.get(id)) };
       }),

@@ -22,6 +22,7 @@ const ROUTINE: Readonly<Record<string, readonly number[]>> = {
   SyncGroup: [ErrorCode.REBALANCE_IN_PROGRESS],
   Heartbeat: [ErrorCode.REBALANCE_IN_PROGRESS],
   Fetch: [ErrorCode.FETCH_SESSION_ID_NOT_FOUND, ErrorCode.INVALID_FETCH_SESSION_EPOCH],
+  ShareFetch: [ErrorCode.SHARE_SESSION_NOT_FOUND],
   // Admin clients try this API first, and then DescribeGroups.
   ConsumerGroupDescribe: [ErrorCode.GROUP_ID_NOT_FOUND],
   ElectLeaders: [ErrorCode.ELECTION_NOT_NEEDED],

@@ -106,7 +106,11 @@ async function copy(
   terminal: Terminal,
 ): Promise<number> {
   const { stderr, interrupt } = terminal;
-  const clusters = { source: new KafkaClient(networks.source), target: new KafkaClient(networks.target) };
+  const clusters = {
+    source: new KafkaClient(networks.source),
+    target: new KafkaClient(networks.target),
+    lacksShareGroups: !networks.target.knowsShareGroups,
+  };
   progress.begin('Comparing the topics of both clusters');
   const startedAtMs = performance.now();
   const plan = await planMigration(clusters, request.topics);

@@ -2,8 +2,14 @@
 import { ClusterError, invalid } from '../../errors.js';
 import { KafkaError, type KafkaClient } from '../../kafka/client/client.js';
 import { ConnectionLost } from '../../kafka/client/connection.js';
-import { describeClassicGroup, describeConsumerGroup, readOffsets } from '../../kafka/client/group-offsets.js';
+import {
+  describeClassicGroup,
+  describeConsumerGroup,
+  describeShareGroup,
+  readOffsets,
+} from '../../kafka/client/group-offsets.js';
 import { Network, type NetworkOptions } from '../../kafka/client/network.js';
+import { readStartOffsets } from '../../kafka/client/share-groups.js';
 import { bytesToText } from '../../metadata/groups/bytes-as-text.js';
 import { readAssignment, topicsInBytes } from '../../metadata/groups/consumer-data.js';
 import { partitionId } from '../../metadata/model.js';
@@ -29,6 +35,8 @@ export async function reachOtherCluster(
     network.close();
     throw explained(error, options);
   });
+  /** Those that were share groups when they were last described. */
+  const shareGroups = new Set<string>();
   return {
     timeoutMs,
     exchange: (broker, request) => network.exchange(broker, request),
@@ -38,8 +46,8 @@ export async function reachOtherCluster(
       if (network.isClosed) throw new ClusterError('Stopped', 'the connection to Kafka is closed');
       await new Promise((resolve) => setTimeout(resolve, Math.min(BETWEEN_ATTEMPTS_MS, remainingMs(until))));
     },
-    describeGroup: (client, groupId) => describeGroup(client, groupId, network.knowsConsumerGroups),
-    readOffsets,
+    describeGroup: (client, groupId) => describeGroup(client, groupId, network, shareGroups),
+    readOffsets: (client, groupId) => (shareGroups.has(groupId) ? readStartOffsets : readOffsets)(client, groupId),
     watchPositions: (groupId) => Promise.resolve(watchAssignments(groupId)),
     close: () => network.close(),
   };
@@ -73,8 +81,13 @@ interface Member {
   readonly partitions: readonly string[];
 }
 
-/** Each of the two protocols of groups has a request of its own. */
-async function describeGroup(client: KafkaClient, groupId: string, asksBoth: boolean): Promise<GroupFacts | null> {
+/** Each type of group has a request of its own. */
+async function describeGroup(
+  client: KafkaClient,
+  groupId: string,
+  network: Network,
+  shareGroups: Set<string>,
+): Promise<GroupFacts | null> {
   const classic = await describeClassicGroup(client, groupId);
   if (classic !== null) {
     const members = classic.members.map(({ memberId, memberMetadata, memberAssignment }) => {
@@ -84,9 +97,13 @@ async function describeGroup(client: KafkaClient, groupId: string, asksBoth: boo
       );
       return { memberId, topics: topicsInBytes(bytesToText(memberMetadata)) ?? [], partitions };
     });
+    shareGroups.delete(groupId);
     return factsOf(classic.groupState, members);
   }
-  const group = asksBoth ? await describeConsumerGroup(client, groupId) : null;
+  const consumers = network.knowsConsumerGroups ? await describeConsumerGroup(client, groupId) : null;
+  const group = consumers ?? (network.knowsShareGroups ? await describeShareGroup(client, groupId) : null);
+  if (group === consumers) shareGroups.delete(groupId);
+  else shareGroups.add(groupId);
   if (group === null) return null;
   const members = group.members.map(({ memberId, subscribedTopicNames, assignment: { topicPartitions } }) => ({
     memberId,

@@ -3,7 +3,7 @@ import { ClusterError, invalid } from '../../errors.js';
 import type { KafkaClient } from '../../kafka/client/client.js';
 import { findOffset } from '../../kafka/client/reading.js';
 import { partitionId } from '../../metadata/model.js';
-import type { GroupApi } from '../../store/group-calls.js';
+import type { MetadataStore } from '../../store/metadata-store.js';
 import { readFlag, readOptions } from '../../store/options.js';
 import { integer } from '../../store/start-options.js';
 import { callerDeadline, remainingMs } from '../../store/waiting.js';
@@ -22,11 +22,12 @@ type Target = (found: Found, client: KafkaClient) => number | Promise<number>;
 
 export async function resetOffsets(
   cluster: ReachedCluster,
-  groups: GroupApi,
+  store: MetadataStore,
   groupId: string,
   options: OffsetReset,
 ): Promise<MovedOffset[]> {
   checkGroupId(groupId);
+  const { groups } = store;
   const given = readOptions(options, OPTIONS);
   const target = readTarget(given);
   const wanted = readTopics(given['topics']);
@@ -55,6 +56,10 @@ export async function resetOffsets(
     }
     if (validateOnly) return moved;
     const offsets = moved.map(({ topic, partition, offset }) => ({ topic, partition, offset }));
+    if (group?.type === 'share') {
+      await store.propose({ type: 'alter_share_offsets', data: { groupId, offsets } }, wait());
+      return moved;
+    }
     const [refused] = await groups.commitOffsets({ groupId, offsets }, wait());
     if (refused !== undefined) throw new ClusterError('TopicNotFound', `topic ${refused.topic} was deleted meanwhile`);
     return moved;

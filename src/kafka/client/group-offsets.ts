@@ -8,6 +8,7 @@ import {
 } from '../protocol/schemas/groups.js';
 import { ErrorCode } from '../protocol/error-codes.js';
 import { NO_UUID } from '../protocol/fields.js';
+import { shareGroupDescribe } from '../protocol/schemas/share-groups.js';
 import type { KafkaClient, TopicPartition } from './client.js';
 
 export interface CommittedOffset extends TopicPartition {
@@ -15,21 +16,21 @@ export interface CommittedOffset extends TopicPartition {
   readonly metadata: string | null;
 }
 
-/** The types of groups that commit offsets. Those without members may have none. */
-const CONSUMERS: ReadonlySet<string> = new Set(['consumer', '']);
+/** The types of groups that have offsets. Those without members may have none. */
+const CONSUMERS: ReadonlySet<string> = new Set(['consumer', '', 'share']);
 
 /** The second is the answer of brokers on which the consumer protocol is switched off. */
 const NO_GROUP: ReadonlySet<number> = new Set([ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.UNSUPPORTED_VERSION]);
 
-/** The names of all groups that can have committed offsets. `brokers`: ids. Each broker knows those it coordinates. */
-export async function findGroups(client: KafkaClient, brokers: readonly number[]): Promise<string[]> {
-  const names = new Set<string>();
+/** The protocol types of all groups that can have offsets, by name. `brokers`: ids. Each knows those it coordinates. */
+export async function findGroups(client: KafkaClient, brokers: readonly number[]): Promise<Map<string, string>> {
+  const types = new Map<string, string>();
   for (const broker of brokers) {
     const ask = () => client.ask(broker, listGroups, { statesFilter: [], typesFilter: [] });
     const { groups } = await client.askAny(`the groups of broker ${broker}`, ask);
-    for (const { groupId, protocolType } of groups) if (CONSUMERS.has(protocolType)) names.add(groupId);
+    for (const { groupId, protocolType } of groups) if (CONSUMERS.has(protocolType)) types.set(groupId, protocolType);
   }
-  return [...names].sort();
+  return new Map([...types].sort(([one], [other]) => (one < other ? -1 : 1)));
 }
 
 /** Null: there is no such group of the classic protocol. */
@@ -41,6 +42,12 @@ export async function describeClassicGroup(client: KafkaClient, groupId: string)
 export async function describeConsumerGroup(client: KafkaClient, groupId: string) {
   const request = { groupIds: [groupId], includeAuthorizedOperations: false };
   return describeOne(client, groupId, (coordinator) => client.ask(coordinator, consumerGroupDescribe, request));
+}
+
+/** Null: there is no such share group. */
+export async function describeShareGroup(client: KafkaClient, groupId: string) {
+  const request = { groupIds: [groupId], includeAuthorizedOperations: false };
+  return describeOne(client, groupId, (coordinator) => client.ask(coordinator, shareGroupDescribe, request));
 }
 
 async function describeOne<Group extends { readonly errorCode: number; readonly groupState: string }>(

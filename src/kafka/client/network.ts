@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { messageOf } from '../../errors.js';
 import { apiVersions, metadata } from '../protocol/schemas/cluster.js';
 import { consumerGroupDescribe } from '../protocol/schemas/groups.js';
+import { alterShareGroupOffsets } from '../protocol/schemas/share-records.js';
 import { authenticate, type Credentials } from './authentication.js';
 import { KafkaError, type BrokerAddress, type Transport } from './client.js';
 import { Connection, ConnectionLost, type TlsOptions } from './connection.js';
@@ -39,6 +40,7 @@ const BROKERS_VERSION = 1;
 export class Network implements Transport {
   /** Whether the brokers have the consumer protocol (KIP-848). Known after `check`. */
   knowsConsumerGroups = false;
+  knowsShareGroups = false;
   readonly #options: NetworkOptions;
   readonly #addresses = new Map<number, string>();
   readonly #idle = new Map<string, Connection[]>();
@@ -68,7 +70,9 @@ export class Network implements Transport {
   async check(): Promise<void> {
     const connection = await this.#openAny();
     try {
-      this.knowsConsumerGroups = (await checkVersions(connection)).includes(consumerGroupDescribe.key);
+      const known = await checkVersions(connection);
+      this.knowsConsumerGroups = known.includes(consumerGroupDescribe.key);
+      this.knowsShareGroups = known.includes(alterShareGroupOffsets.key);
       const { brokers } = await connection.ask(metadata, { topics: [] }, BROKERS_VERSION).catch((error: unknown) => {
         const isOpen = this.#options.credentials !== null;
         if (!(error instanceof ConnectionLost) || error.failure !== 'closed' || isOpen) throw error;

@@ -14,6 +14,8 @@ import {
   offsetFetch,
 } from '../protocol/schemas/groups.js';
 import { deleteRecords, fetch, initProducerId, listOffsets, produce } from '../protocol/schemas/records.js';
+import { shareGroupDescribe } from '../protocol/schemas/share-groups.js';
+import { alterShareGroupOffsets, describeShareGroupOffsets } from '../protocol/schemas/share-records.js';
 import { must } from '../../assert.js';
 
 type Named = Pick<Api, 'key' | 'name'>;
@@ -35,8 +37,9 @@ const VERSIONS: ReadonlyMap<Named, number> = new Map<Named, number>([
 ]);
 
 export function versionOf(api: Named): number {
-  // Kafka 2.8 does not know this request, so callers check that first.
-  if (api === consumerGroupDescribe) return 0;
+  // Kafka 2.8 does not know these requests, so callers check that first.
+  if (api === consumerGroupDescribe || api === describeShareGroupOffsets || api === alterShareGroupOffsets) return 0;
+  if (api === shareGroupDescribe) return 1;
   // Only the brokers of this process get this request, so other clusters need not know it.
   if (api === deleteRecords) return 2;
   return must(VERSIONS.get(api), 'a version of this API');

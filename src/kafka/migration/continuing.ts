@@ -11,6 +11,8 @@ import { areEqual, findFirst } from './same-message.js';
 export interface Clusters {
   readonly source: KafkaClient;
   readonly target: KafkaClient;
+  /** The target does not know their requests. */
+  readonly lacksShareGroups?: boolean;
 }
 
 export interface Remaining {

@@ -1,6 +1,7 @@
 /** Commits the offsets of consumer groups in the target, each at the message that the group would read next. */
 import { KafkaError } from '../client/client.js';
 import { commitOffsets, findGroups, readOffsets, type CommittedOffset } from '../client/group-offsets.js';
+import { readStartOffsets, setStartOffsets } from '../client/share-groups.js';
 import type { Clusters } from './continuing.js';
 import { inParallel } from './in-parallel.js';
 import { PARTITIONS_AT_ONCE, type PlannedTopic } from './plan.js';
@@ -22,12 +23,20 @@ const HAS_MEMBERS: ReadonlySet<string> = new Set([
   'REBALANCE_IN_PROGRESS',
   'STALE_MEMBER_EPOCH',
   'FENCED_MEMBER_EPOCH',
+  'NON_EMPTY_GROUP',
 ]);
+
+/** A share group moves with its start offsets, so it gets the finished messages above them again. */
+function callsFor(protocolType: string | undefined): { read: typeof readOffsets; write: typeof commitOffsets } {
+  return protocolType === 'share'
+    ? { read: readStartOffsets, write: setStartOffsets }
+    : { read: readOffsets, write: commitOffsets };
+}
 
 export async function migrateGroups(clusters: Clusters, topics: readonly PlannedTopic[]): Promise<GroupsReport> {
   const { source } = clusters;
   const { brokers } = await source.describe();
-  const names = await findGroups(
+  const types = await findGroups(
     source,
     brokers.map(({ nodeId }) => nodeId),
   );
@@ -38,8 +47,8 @@ export async function migrateGroups(clusters: Clusters, topics: readonly Planned
       copied.set(noteKey(topicPartition), { topicPartition, position, isCompacted });
   }
   const committed = new Map<string, CommittedOffset[]>();
-  for (const name of names.filter((each) => each !== NOTES_GROUP)) {
-    const offsets = (await readOffsets(source, name)).filter((each) => copied.has(noteKey(each)));
+  for (const name of [...types.keys()].filter((each) => each !== NOTES_GROUP)) {
+    const offsets = (await callsFor(types.get(name)).read(source, name)).filter((each) => copied.has(noteKey(each)));
     if (offsets.length > 0) committed.set(name, offsets);
   }
   const find = await translateAll(clusters, copied, [...committed.values()].flat());
@@ -47,7 +56,10 @@ export async function migrateGroups(clusters: Clusters, topics: readonly Planned
   const refused: { group: string; reason: string }[] = [];
   for (const [group, offsets] of committed) {
     const translated = offsets.map((each) => ({ ...each, offset: find(each) }));
-    const reason = await commit(clusters, group, translated);
+    const isUnknown = types.get(group) === 'share' && clusters.lacksShareGroups === true;
+    const reason = isUnknown
+      ? 'the target has no share groups'
+      : await commit(clusters, group, translated, types.get(group));
     if (reason === null) migrated.push(group);
     else refused.push({ group, reason });
   }
@@ -79,15 +91,16 @@ async function commit(
   { target }: Clusters,
   group: string,
   offsets: readonly CommittedOffset[],
+  protocolType: string | undefined,
 ): Promise<string | null> {
-  const present = new Map((await readOffsets(target, group)).map((each) => [noteKey(each), each.offset]));
-  const missing = offsets.filter((each) => {
-    const there = present.get(noteKey(each)) ?? -Infinity;
-    return there < 0 ? each.offset !== there : each.offset > there;
-  });
-  if (missing.length === 0) return null;
+  const { read, write } = callsFor(protocolType);
   try {
-    await commitOffsets(target, group, missing);
+    const present = new Map((await read(target, group)).map((each) => [noteKey(each), each.offset]));
+    const missing = offsets.filter((each) => {
+      const there = present.get(noteKey(each)) ?? -Infinity;
+      return there < 0 ? each.offset !== there : each.offset > there;
+    });
+    if (missing.length > 0) await write(target, group, missing);
     return null;
   } catch (error) {
     if (!(error instanceof KafkaError)) throw error;

@@ -126,7 +126,7 @@ function fetchOffsets(image: Image, groupId: string): GroupQueryValue['fetch_off
   const record = findGroup(image, groupId);
   if (record === undefined) return [];
   return listOffsets(record.offsets).map(({ committedAt: _, ...offset }) =>
-    record.group.type === 'share' ? { ...offset, finished: finishedIn(offset.metadata) } : offset,
+    record.group.type === 'share' ? { ...offset, metadata: '', finished: finishedIn(offset.metadata) } : offset,
   );
 }
 

@@ -54,7 +54,7 @@ export function commitOffsets(draft: ImageDraft, input: InputReader, { timestamp
   if (input.problem !== undefined) return malformed(input.problem);
   if (record === undefined && committer.generation >= 0) return groupNotFound(groupId);
   const group = record?.group ?? emptyGroup(groupId, timestamp);
-  const refusal = refuseShareGroup(group) ?? refuseCommitter(group, committer, offsets);
+  const refusal = refuseCommitter(group, committer, offsets);
   if (refusal !== undefined) return refusal;
   const { known, refused } = sortOut(draft, offsets);
   const [first] = refused;
@@ -211,6 +211,7 @@ function refuseShareGroup(group: Group | undefined): Refusal {
 
 function refuseCommitter(group: Group, committer: Committer, offsets: readonly CommittedOffset[]): Refusal {
   const { memberId, generation, claims } = committer;
+  if (group.type === 'share') return refuseShareGroup(group);
   if (generation === NO_GENERATION && group.state === 'Empty') return undefined;
   const member = group.members.find(memberId);
   if (member === undefined) return unknownMember(group.groupId, memberId);

@@ -76,7 +76,7 @@ export function Details({
   const terms = {
     Client: `${nameOf(lane)}${lane.isQuiet ? ', in the quiet run' : ''}`,
     Content: event.text,
-    Time: `${inSeconds(event.at)}, ${event.api === 'Fetch' ? 'after a wait of' : 'for'} ${duration(event.ms)}`,
+    Time: `${inSeconds(event.at)}, ${/^(Share)?Fetch$/.test(event.api) ? 'after a wait of' : 'for'} ${duration(event.ms)}`,
     Broker: `${event.broker}, connection ${event.connection}`,
   };
   return (

@@ -65,7 +65,7 @@ function draw(
       if (at > span.to) break;
       const [x, end] = [(at - span.from) * scale, (at + ms - span.from) * scale];
       if (x >= 0) cover(marks, Math.round(x) - 1, Math.round(x) - 1 + MARK_WIDTH);
-      if (end > 0 && api !== 'Fetch') cover(waits, Math.max(0, x), Math.min(width, end));
+      if (end > 0 && !/^(Share)?Fetch$/.test(api)) cover(waits, Math.max(0, x), Math.min(width, end));
     }
     pen.fillStyle = style.getPropertyValue(`--${kind}`);
     paint(pen, marks, top, height);

@@ -298,5 +298,6 @@ export const REQUEST = record<Library.ClientRequest>('ClientRequest', {
   error: textOrNull,
   batches: listOf(object),
   delivered: listOf(object),
+  shared: optional(listOf(object)),
   commits: listOf(object),
 });

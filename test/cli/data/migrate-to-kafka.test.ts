@@ -55,6 +55,31 @@ test('a target that cannot be used is named with what to do', () =>
     assert.match(missing, /^conclave: cannot read .*none: no such file\n$/);
   }));
 
+test('a share group moves with its start offsets, or is named if the target has no share groups', () =>
+  withDataDir(async (dataDir) => {
+    {
+      await using source = await startCluster({ ...TERMS, dataDir, brokers: 1 });
+      await source.store().createTopic('jobs', { partitions: 1, replicationFactor: 1 });
+      await source.topic('jobs').send([{ value: 'done' }, { value: 'open' }]);
+      const data = { groupId: 'workers', offsets: [{ topic: 'jobs', partition: 0, offset: 1 }] };
+      await source.store().propose({ type: 'alter_share_offsets', data });
+    }
+    const outcomes: unknown[] = [];
+    for (const kafkaVersion of ['4.4', '3.9']) {
+      await withCluster(kafkaVersion, { ...TERMS, brokers: { count: 1, kafkaVersion } }, async (target) => {
+        const words = ['migrate', '--to', 'kafka', '--data', dataDir, '--bootstrap', target.bootstrapServers.join()];
+        const { exitCode, stderr } = await runCommand(words);
+        const groups = (await target.consumerGroups()).filter(({ groupId }) => groupId === 'workers');
+        const isNamed = stderr.includes('group workers are missing: the target has no share groups');
+        outcomes.push([exitCode, isNamed, ...groups.map(({ type, lag }) => `${String(type)} ${String(lag)}`)]);
+      });
+    }
+    assert.equal(outcomes, [
+      [0, false, 'share 1'],
+      [1, true],
+    ]);
+  }));
+
 /** What Apache Kafka 2.7.2 answers to ApiVersions: each API with its versions. */
 const KAFKA_2_7 = `0:0-8 1:0-12 2:0-5 3:0-9 4:0-4 5:0-3 6:0-6 7:0-3 8:0-8 9:0-7 10:0-3 11:0-7 12:0-4 13:0-4 14:0-5
   15:0-5 16:0-4 17:0-1 18:0-3 19:0-6 20:0-5 21:0-2 22:0-4 23:0-3 24:0-2 25:0-2 26:0-2 27:0-0 28:0-3 29:0-2 30:0-2

@@ -55,14 +55,21 @@ interface Beat {
   readonly leaves?: boolean;
 }
 
-async function beat(clients: Clients, state: State, member: Member, given: Beat): Promise<void> {
+function heartbeatOf(state: State, member: Member, given: Beat) {
   const { flaw = null, topics = null, rackId = null, leaves = false } = given;
-  const request = {
+  return {
     ...{ groupId: state.groupId, memberId: member.id, memberEpoch: leaves ? -1 : member.epoch, rackId },
     subscribedTopicNames: topics ?? (member.epoch === 0 ? member.topics : null),
     ...(flaw === null ? {} : FLAWS[flaw](member)),
   };
-  const route = await routeOf(clients, state, { client: member.client, flaw: flaw === 'otherBroker' ? flaw : null });
+}
+
+async function beat(clients: Clients, state: State, member: Member, given: Beat): Promise<void> {
+  const request = heartbeatOf(state, member, given);
+  const route = await routeOf(clients, state, {
+    client: member.client,
+    flaw: given.flaw === 'otherBroker' ? given.flaw : null,
+  });
   const isShared = state.wasShared || state.consumers.some((each) => each !== member && each.epoch > 0);
   const normalise = (response: Beaten): unknown =>
     route.normalise({ ...response, ...(isShared && { assignment: 'any' }) });

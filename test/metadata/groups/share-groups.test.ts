@@ -24,7 +24,7 @@ function createGroup() {
   };
   return {
     metadata,
-    beat(memberId: string, more: Partial<ConsumerHeartbeat> = {}) {
+    beat: (memberId: string, more: Partial<ConsumerHeartbeat> = {}) => {
       const answer = metadata.accept('consumer_group_heartbeat', dataOf(memberId, more)) as ConsumerHeartbeatAnswer;
       return [answer.memberEpoch, answer.assignment?.flatMap(({ partitions }) => partitions) ?? null];
     },

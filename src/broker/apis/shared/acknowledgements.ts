@@ -2,6 +2,7 @@
 import type { RequestOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import type { shareAcknowledge } from '../../../kafka/protocol/schemas/share-records.js';
+import { partitionId } from '../../../metadata/model.js';
 import { Operation } from '../../security/access-rules.js';
 import type { Access } from '../../security/access.js';
 import { groupSetting } from '../../settings/group-settings.js';
@@ -40,7 +41,9 @@ export function partitionsIn({
 
 export function findShared(context: RequestContext, { topicId, partitionIndex }: SharedPartition): Led | ErrorNumber {
   const topic = { name: '', topicId };
-  if (context.broker.findTopicById(topicId) === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
+  const name = context.broker.findTopicById(topicId)?.info.name;
+  if (name === undefined) return ErrorCode.UNKNOWN_TOPIC_ID;
+  if (context.refused?.ids.has(partitionId(name, partitionIndex))) return context.refused.errorCode as ErrorNumber;
   return context.access.topic(Operation.Read, topic) || findLedIn(context, topic, partitionIndex);
 }
 

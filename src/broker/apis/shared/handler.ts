@@ -15,6 +15,8 @@ export interface RequestContext {
    * a client, so it has no quota and causes no finding. Only the messages that it writes are counted.
    */
   readonly isOwn?: true | undefined;
+  /** A fault refuses these partitions of a share session, by their ids. The request must still reach the session. */
+  readonly refused?: { readonly ids: ReadonlySet<string>; readonly errorCode: number } | undefined;
   /** On which the request came. */
   readonly connection?: { readonly isClosed: boolean } | undefined;
 }

@@ -49,17 +49,18 @@ export function withSharer(image: ReadableImage, known: Group, beat: Beat, times
   const members = member === before ? known.members : known.members.with(member);
   const subscribed = subscribedTopicsOf(image, members);
   const assignable = isDelayed ? preparedOf(subscribed, known) : subscribed;
-  const isNews =
-    before === undefined ||
-    !hasSameSubscription(before.consumer, member.consumer) ||
-    !areSameTopics(subscribed, known.subscribed ?? []) ||
-    (known.prepared !== undefined && known.assignmentEpoch === undefined && !areAssigned(assignable, members));
+  const isNews = hasNewTopics(known, beat, subscribed) || hasUnassigned(known, assignable);
   let group = members === known.members ? known : { ...known, members };
   if (isNews) group = { ...group, generation: nextEpoch(group), subscribed };
   if (isNews || group.assignmentEpoch !== undefined) group = withTargets(group, assignable, image.rules);
   if (isNews && isDelayed) group = { ...group, prepared: withPrepared(image, known, subscribed) };
   group = withArrived(group, member.memberId);
   return group === known ? known : withMembers(group, group.members, timestamp);
+}
+
+function hasNewTopics(known: Group, { before, member }: Beat, subscribed: readonly SubscribedTopic[]): boolean {
+  const isSame = before !== undefined && hasSameSubscription(before.consumer, member.consumer);
+  return !isSame || !areSameTopics(subscribed, known.subscribed ?? []);
 }
 
 /** The topics with only those partitions that the group has seen at an earlier heartbeat. */
@@ -80,9 +81,10 @@ function withPrepared(image: ReadableImage, { prepared = [] }: Group, added: Sub
 }
 
 /** Partitions are only ever added, so the last one tells. */
-function areAssigned(topics: readonly SubscribedTopic[], members: MemberList): boolean {
+function hasUnassigned({ prepared, assignmentEpoch, members }: Group, topics: readonly SubscribedTopic[]): boolean {
+  if (prepared === undefined || assignmentEpoch !== undefined) return false;
   const targets = Array.from(members, ({ consumer }) => consumer?.target ?? NO_PARTITIONS);
-  return topics.every(
+  return !topics.every(
     ({ topicId, partitions }) => partitions === 0 || targets.some((each) => each[topicId]?.at(-1) === partitions - 1),
   );
 }

@@ -52,16 +52,20 @@ function distribute(members: readonly Sharer[], places: readonly Place[], shares
   for (const isKeeping of [true, false]) {
     for (const [rank, { kept, taken }] of wishes.entries()) {
       const most = Math.floor(total / wishes.length) + Number(rank < total % wishes.length);
-      for (const place of isKeeping ? kept : places) {
-        if (taken.size === most) break;
-        if (place.free === 0 || taken.has(place)) continue;
-        place.free -= 1;
-        taken.add(place);
-      }
+      fill(taken, isKeeping ? kept : places, most);
     }
   }
   for (const { memberId, taken } of wishes) {
     const own = shares.get(memberId) ?? {};
     for (const place of places) if (taken.has(place)) (own[place.topic] ??= []).push(place.partition);
+  }
+}
+
+function fill(taken: Set<Place>, offered: readonly Place[], most: number): void {
+  for (const place of offered) {
+    if (taken.size === most) return;
+    if (place.free === 0 || taken.has(place)) continue;
+    place.free -= 1;
+    taken.add(place);
   }
 }
