@@ -136,12 +136,14 @@ export type {
   CommitOffsets,
   ConsumerHeartbeat,
   ConsumerHeartbeatAnswer,
+  StreamsHeartbeat,
   JoinGroup,
   LeaveGroup,
   RefusedOffset,
   SyncGroup,
   TopicPartitions,
 } from './metadata/groups/operations.js';
+export type { StreamsHeartbeatAnswer } from './metadata/groups/streams/model.js';
 export type {
   GroupDescription,
   GroupHeartbeat,

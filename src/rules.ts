@@ -27,7 +27,7 @@ const VERSIONS = [
   'A leader can name its successor, offsets may be negative, and a reset is one operation, after which members rejoin.',
   'Topics, settings, groups and transactions follow Kafka 4.4 in the cases that the comparison with it has found.',
   'A reset can restore a baseline.',
-  'Clients can read `__consumer_offsets`, data can be aged, there are share groups, and brokers and topics have more settings that take effect.',
+  'Clients can read `__consumer_offsets`, data can be aged, there are share groups and streams groups, and brokers and topics have more settings that take effect.',
 ] as const;
 
 /** The version that introduced each rule. Those that begin with `kafka` replace an earlier rule with Kafka 4.4's. */
@@ -85,6 +85,7 @@ export const RULES = {
   resetBaseline: 12,
   ageing: 13,
   shareGroups: 13,
+  streamsGroups: 13,
   offsetsTopic: 13,
   brokerSettings: 13,
   internalSegmentBytes: 13,

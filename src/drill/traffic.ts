@@ -2,6 +2,9 @@
 import type { ClientRequest } from '../broker/host-messages.js';
 import type { TopicInfo } from '../metadata/model.js';
 
+/** By these a member of a group with epochs joins, stays and leaves. */
+export const EPOCH_HEARTBEATS: readonly string[] = ['ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat'];
+
 export interface Traffic {
   /** In the order of their arrival. */
   readonly requests: readonly ClientRequest[];
@@ -75,9 +78,7 @@ export function textIn({ request }: Pick<ClientRequest, 'request'>, field: strin
 export function isSignOfLife(request: ClientRequest): boolean {
   if (request.api === 'JoinGroup') return true;
   return (
-    ['SyncGroup', 'Heartbeat', 'ConsumerGroupHeartbeat'].includes(request.api) &&
-    !isLeave(request) &&
-    request.error === null
+    ['SyncGroup', 'Heartbeat', ...EPOCH_HEARTBEATS].includes(request.api) && !isLeave(request) && request.error === null
   );
 }
 

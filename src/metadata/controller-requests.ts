@@ -5,6 +5,7 @@ const TYPES: Readonly<Record<ControllerRequestType, true>> = {
   broker_heartbeat: true,
   group_heartbeat: true,
   consumer_heartbeat: true,
+  streams_heartbeat: true,
 };
 
 /** `request` may be anything. */

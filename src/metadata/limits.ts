@@ -40,6 +40,8 @@ export const MAX_SETTING_LENGTH = 32_767;
 export const MAX_GROUP_NAME_LENGTH = 32_767;
 /** Kafka's group.max.size, which is unlimited by default. Here a change of one member copies the list of all. */
 export const MAX_GROUP_MEMBERS = 10_000;
+/** In the topology of a streams group. Each heartbeat derives their numbers of tasks. */
+export const MAX_SUBTOPOLOGIES = 1_000;
 /** Kafka's generations are int32. */
 export const MAX_GENERATION = 2_147_483_647;
 /**

@@ -20,8 +20,10 @@ import type {
   JoinGroup,
   LeaveGroup,
   RefusedOffset,
+  StreamsHeartbeat,
   SyncGroup,
 } from '../metadata/groups/operations.js';
+import type { StreamsHeartbeatAnswer } from '../metadata/groups/streams/model.js';
 import type { MetadataCalls, Sequel } from './metadata-calls.js';
 import type { CallOptions, ReadOptions } from './options.js';
 
@@ -51,6 +53,8 @@ export interface GroupApi {
    * Overloaded.
    */
   consumerHeartbeat(request: ConsumerHeartbeat, o?: CallOptions): Promise<ConsumerHeartbeatAnswer>;
+  /** The same for a member of a streams group (KIP-1071), which gets tasks. */
+  streamsHeartbeat(request: StreamsHeartbeat, o?: CallOptions): Promise<StreamsHeartbeatAnswer>;
   /** UnknownMember. */
   leave(request: LeaveGroup, o?: CallOptions): Promise<void>;
   /**
@@ -114,6 +118,11 @@ export class GroupCalls implements GroupApi {
   async consumerHeartbeat(request: ConsumerHeartbeat, o?: CallOptions): Promise<ConsumerHeartbeatAnswer> {
     const known = await this.#calls.read<ConsumerHeartbeatAnswer | null>('consumer_heartbeat', () => request, o);
     return known ?? this.#calls.write('consumer_group_heartbeat', () => request, o);
+  }
+
+  async streamsHeartbeat(request: StreamsHeartbeat, o?: CallOptions): Promise<StreamsHeartbeatAnswer> {
+    const known = await this.#calls.read<StreamsHeartbeatAnswer | null>('streams_heartbeat', () => request, o);
+    return known ?? this.#calls.write('streams_group_heartbeat', () => request, o);
   }
 
   leave(request: LeaveGroup, o?: CallOptions): Promise<void> {

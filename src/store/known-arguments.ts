@@ -165,6 +165,12 @@ const CONSUMER_HEARTBEAT = {
   assignor: null,
   owned: shape<TopicPartitions>({ topicId: null, partitions: null }),
 };
+const STREAMS_HEARTBEAT = {
+  ...{ claims, client, groupId: null, memberId: null, memberEpoch: null, instanceId: null, clientId: null },
+  ...{ rackId: null, sessionTimeoutMs: null, rebalanceTimeoutMs: null, topology: null, tasks: null, processId: null },
+  ...{ userEndpoint: null, clientTags: null, taskOffsets: null, taskEndOffsets: null, takesAll: null },
+  ...{ endpointEpoch: null, shutsDown: null, standbyReplicas: null, firstDelayMs: null, requiredTags: null },
+};
 const MEMBERSHIP = { groupId: null, memberId: null, generation: null };
 const JOIN = shape<OperationData['join_group']>(
   {
@@ -377,6 +383,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
   expire_transactional_ids: shape<OperationData['expire_transactional_ids']>({}),
   complete_transaction: shape<OperationData['complete_transaction']>({ transactionalId: null, number: null }),
   consumer_group_heartbeat: shape<OperationData['consumer_group_heartbeat']>(CONSUMER_HEARTBEAT, ['assignment']),
+  streams_group_heartbeat: shape<OperationData['streams_group_heartbeat']>(STREAMS_HEARTBEAT),
   fence_consumers: shape<OperationData['fence_consumers']>({
     groupId: null,
     members: shape<{ memberId: string; memberEpoch: number }>({ memberId: null, memberEpoch: null }),
@@ -440,6 +447,7 @@ export const QUERIES: { readonly [Type in keyof Asked]: Shape } = {
     BROKER_RECORD,
   ),
   group_heartbeat: query<Asked['group_heartbeat']>({ ...MEMBERSHIP, claims }, GROUP_RECORD),
+  streams_heartbeat: query<Asked['streams_heartbeat']>(STREAMS_HEARTBEAT),
   consumer_heartbeat: query<Asked['consumer_heartbeat']>(CONSUMER_HEARTBEAT, ['assignment']),
 };
 

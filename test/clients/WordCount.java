@@ -20,6 +20,7 @@ public class WordCount {
     settings.put("dsl.store.suppliers.class", InMemoryDslStoreSuppliers.class);
     settings.put("default.key.serde", Serdes.StringSerde.class);
     settings.put("default.value.serde", Serdes.StringSerde.class);
+    for (int at = 2; at < words.length; at++) settings.put(words[at].split("=")[0], words[at].split("=")[1]);
 
     StreamsBuilder builder = new StreamsBuilder();
     builder.<String, String>stream("lines")

@@ -201,6 +201,8 @@ const types = [
   'StateMachine',
   'StoredMetadata',
   'Strategy',
+  'StreamsHeartbeat',
+  'StreamsHeartbeatAnswer',
   'SubscribedTopic',
   'Subscriber',
   'SyncGroup',

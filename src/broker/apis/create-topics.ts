@@ -34,59 +34,62 @@ export const createTopicsHandler = defineHandler({
   api: createTopics,
   authorize: (_, access) => ({ topics: ({ name }) => access.createTopic(name) }),
   errorResponse: ({ topics }, errorCode) => ({ topics: topics.map(({ name }) => ({ name, errorCode })) }),
-  handle(exchange) {
-    const { broker, request, respond } = exchange;
-    const results = new Map<string, CreatedTopic>();
-    const wanted: ({ name: string } & NewTopic)[] = [];
-    const topics = groupBy(request.topics, ({ name }) => name);
-    const candidates: RequestedTopic[] = [];
-    for (const [topic, repeated] of topics.values()) {
-      const { name } = topic;
-      const refusal =
-        repeated === undefined ? refuseReserved(exchange, name) : invalidRequest('the topic is listed twice');
-      if (refusal === null) candidates.push(topic);
-      else results.set(name, refused(name, refusal));
-    }
-    const total = candidates.reduce((sum, topic) => sum + Math.max(0, partitionsOf(topic, broker)), 0);
-    const excess = refuseTotal(exchange, total);
-    if (excess !== null) {
-      respond({ topics: request.topics.map(({ name }) => refused(name, excess)) });
+  handle: createTopicsFor,
+});
+
+/** The caller has authorized the topics. */
+export function createTopicsFor(exchange: Exchange<typeof createTopics>): void {
+  const { broker, request, respond } = exchange;
+  const results = new Map<string, CreatedTopic>();
+  const wanted: ({ name: string } & NewTopic)[] = [];
+  const topics = groupBy(request.topics, ({ name }) => name);
+  const candidates: RequestedTopic[] = [];
+  for (const [topic, repeated] of topics.values()) {
+    const { name } = topic;
+    const refusal =
+      repeated === undefined ? refuseReserved(exchange, name) : invalidRequest('the topic is listed twice');
+    if (refusal === null) candidates.push(topic);
+    else results.set(name, refused(name, refusal));
+  }
+  const total = candidates.reduce((sum, topic) => sum + Math.max(0, partitionsOf(topic, broker)), 0);
+  const excess = refuseTotal(exchange, total);
+  if (excess !== null) {
+    respond({ topics: request.topics.map(({ name }) => refused(name, excess)) });
+    return;
+  }
+  const reservation = new PartitionReservation(broker);
+  for (const topic of candidates) {
+    const { name } = topic;
+    const isNew = !isStored(broker, name);
+    const problem = refusalOf(exchange, topic) ?? (isNew ? reservation.take(partitionsOf(topic, broker)) : null);
+    // A problem with the name comes first. By itself it is left to the store, whose metadata may be newer.
+    const refusal = problem && (nameRefusal(broker, name) ?? problem);
+    if (refusal === null) wanted.push({ ...newTopicOf(topic, broker), ...AS_IN_KAFKA });
+    else results.set(name, refused(name, refusal));
+  }
+  const finish = (): void => {
+    reservation.release();
+    respond({
+      topics: [...topics.keys()].map((name) => must(results.get(name), 'a result for each topic')),
+    });
+  };
+  const { timeoutMs, validateOnly } = request;
+  broker.shell.callStore('createTopics', [wanted, { timeoutMs: Math.max(1, timeoutMs), validateOnly }], (reply) => {
+    reservation.noteOutcome(reply);
+    if ('error' in reply) {
+      for (const { name } of wanted) results.set(name, refused(name, outcomeOf(reply)));
+      finish();
       return;
     }
-    const reservation = new PartitionReservation(broker);
-    for (const topic of candidates) {
-      const { name } = topic;
-      const isNew = !isStored(broker, name);
-      const problem = refusalOf(exchange, topic) ?? (isNew ? reservation.take(partitionsOf(topic, broker)) : null);
-      // A problem with the name comes first. By itself it is left to the store, whose metadata may be newer.
-      const refusal = problem && (nameRefusal(broker, name) ?? problem);
-      if (refusal === null) wanted.push({ ...newTopicOf(topic, broker), ...AS_IN_KAFKA });
-      else results.set(name, refused(name, refusal));
+    for (const result of reply.value) {
+      const { name } = result;
+      if ('error' in result) results.set(name, refused(name, outcomeOfTopic(broker, name, result.error)));
+      else results.set(name, created(exchange, result.topic, topics.get(name)?.[0].configs ?? []));
     }
-    const finish = (): void => {
-      reservation.release();
-      respond({
-        topics: [...topics.keys()].map((name) => must(results.get(name), 'a result for each topic')),
-      });
-    };
-    const { timeoutMs, validateOnly } = request;
-    broker.shell.callStore('createTopics', [wanted, { timeoutMs: Math.max(1, timeoutMs), validateOnly }], (reply) => {
-      reservation.noteOutcome(reply);
-      if ('error' in reply) {
-        for (const { name } of wanted) results.set(name, refused(name, outcomeOf(reply)));
-        finish();
-        return;
-      }
-      for (const result of reply.value) {
-        const { name } = result;
-        if ('error' in result) results.set(name, refused(name, outcomeOfTopic(broker, name, result.error)));
-        else results.set(name, created(exchange, result.topic, topics.get(name)?.[0].configs ?? []));
-      }
-      const made = reply.value.filter((result) => !validateOnly && !('error' in result)).map(({ name }) => name);
-      broker.whenAllKnow(() => made.every((name) => isStored(broker, name)), finish, timeoutMs);
-    });
-  },
-});
+    const made = reply.value.filter((result) => !validateOnly && !('error' in result)).map(({ name }) => name);
+    broker.whenAllKnow(() => made.every((name) => isStored(broker, name)), finish, timeoutMs);
+  });
+}
 
 function isStored({ image, offsetsTopic }: Broker, name: string): boolean {
   return image.findTopic(name) !== undefined && !offsetsTopic.isNamed(name);

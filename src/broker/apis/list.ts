@@ -54,5 +54,7 @@ export { shareGroupHeartbeatHandler } from './share-group-heartbeat.js';
 export { shareAcknowledgeHandler } from './share-acknowledge.js';
 export { shareFetchHandler } from './share-fetch.js';
 export * from './share-group-offsets.js';
+export { streamsGroupDescribeHandler } from './streams-group-describe.js';
+export { streamsGroupHeartbeatHandler } from './streams-group-heartbeat.js';
 export { syncGroupHandler } from './sync-group.js';
 export { txnOffsetCommitHandler } from './txn-offset-commit.js';

@@ -7,6 +7,7 @@ import type { Api, RequestOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import * as schemas from '../../kafka/protocol/schemas/operators.js';
+import { streamsGroupTopologyDescriptionUpdate } from '../../kafka/protocol/schemas/streams-groups.js';
 import { releaseOf } from '../../kafka/protocol/releases.js';
 import { Operation } from '../security/access-rules.js';
 import {
@@ -245,3 +246,17 @@ export const readShareGroupStateHandler = withoutShareCoordinator(schemas.readSh
 export const writeShareGroupStateHandler = withoutShareCoordinator(schemas.writeShareGroupState);
 export const deleteShareGroupStateHandler = withoutShareCoordinator(schemas.deleteShareGroupState);
 export const readShareGroupStateSummaryHandler = withoutShareCoordinator(schemas.readShareGroupStateSummary);
+
+// ------------------------------------------------------------ descriptions of topologies
+
+/** Kafka stores them only with a plugin, and asks no client for one otherwise. */
+export const streamsGroupTopologyDescriptionUpdateHandler = defineHandler({
+  api: streamsGroupTopologyDescriptionUpdate,
+  feature: 'streams.version',
+  authorize: ({ groupId }, access) => access.group(Operation.Read, groupId),
+  errorResponse: topLevelError,
+  handle({ respond }) {
+    const errorMessage = 'The broker has no streams group topology description plugin configured.';
+    respond({ errorCode: ErrorCode.UNSUPPORTED_VERSION, errorMessage });
+  },
+});

@@ -56,7 +56,12 @@ export const offsetDeleteHandler = defineHandler({
     };
     callGroups(broker, 'describe', [groupId], (errorCode, group) => {
       if (!group || group.type === 'share') refuse(errorCode || ErrorCode.GROUP_ID_NOT_FOUND);
-      else if (group.state !== 'Empty' && group.protocolType !== CONSUMER_TYPE && refusesOtherType(exchange)) {
+      else if (
+        !group.type &&
+        group.state !== 'Empty' &&
+        group.protocolType !== CONSUMER_TYPE &&
+        refusesOtherType(exchange)
+      ) {
         refuse(ErrorCode.NON_EMPTY_GROUP);
       } else mapConcurrently(request.topics, remove, finish);
     });

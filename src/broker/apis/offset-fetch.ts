@@ -139,7 +139,7 @@ function checkMember(
     return;
   }
   callGroups(exchange.broker, 'describe', [groupId], (errorCode, group) => {
-    if (group?.type !== 'consumer') {
+    if (group?.type !== 'consumer' && group?.type !== 'streams') {
       checked(errorCode);
       return;
     }

@@ -31,6 +31,7 @@ import { findErrors } from './response-errors.js';
 const OF_MEMBERS: ReadonlySet<string> = new Set([
   'JoinGroup',
   'Heartbeat',
+  'StreamsGroupHeartbeat',
   'ConsumerGroupHeartbeat',
   'ShareGroupHeartbeat',
   'TxnOffsetCommit',

@@ -75,6 +75,7 @@ const ORDERS: Readonly<Record<string, Orders>> = {
   IncrementalAlterConfigs: SETTINGS,
   FindCoordinator: { coordinators: [asRequested('coordinatorKeys', 'key')] },
   DescribeGroups: GROUPS,
+  StreamsGroupDescribe: GROUPS,
   ConsumerGroupDescribe: GROUPS,
   ShareGroupDescribe: GROUPS,
   OffsetCommit: OFFSETS,

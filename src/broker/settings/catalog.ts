@@ -79,7 +79,7 @@ const CATALOG = {
   'group.share.record.lock.duration.ms': { ...LIMIT, default: 30_000 },
   'group.share.session.timeout.ms': { ...LIMIT, default: 45_000 },
   'group.streams.heartbeat.interval.ms': { ...LIMIT, default: 5_000, own: 500 },
-  'group.streams.initial.rebalance.delay.ms': { ...LIMIT, default: 3_000, own: 50, range: [0, MAX_INT] },
+  'group.streams.initial.rebalance.delay.ms': { ...LIMIT, default: 3_000, range: [0, MAX_INT] },
   'group.streams.max.heartbeat.interval.ms': { ...LIMIT, default: 15_000 },
   'group.streams.max.session.timeout.ms': { ...LIMIT, default: 60_000 },
   'group.streams.max.standby.replicas': { ...LIMIT, default: 2, range: [0, MAX_INT] },

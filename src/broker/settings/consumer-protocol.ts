@@ -1,4 +1,4 @@
-/** What the settings of a broker say about the consumer protocol (KIP-848). */
+/** What the settings of a broker say about the consumer protocol (KIP-848) and that of Kafka Streams. */
 import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer/consumer-groups.js';
 import { elementsOf } from '../../metadata/settings/setting-values.js';
 import type { SettingsInForce } from './in-force.js';
@@ -7,6 +7,10 @@ const OWN_CLASS = /^org\.apache\.kafka\.coordinator\.group\.assignor\.(Uniform|R
 
 export function hasConsumerProtocol(settings: SettingsInForce): boolean {
   return /consumer/i.test(settings.text('group.coordinator.rebalance.protocols'));
+}
+
+export function hasStreamsProtocol(settings: SettingsInForce): boolean {
+  return /streams/i.test(settings.text('group.coordinator.rebalance.protocols'));
 }
 
 /** `text`: `group.consumer.assignors`, in which Kafka's own assignors may have the names of their classes. */

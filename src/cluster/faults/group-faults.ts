@@ -1,5 +1,6 @@
 /** `cluster.evictMember()` and `cluster.rebalanceGroup()`, for groups of all types. */
 import { randomUUID } from 'node:crypto';
+import { must } from '../../assert.js';
 import { clientOf } from '../../broker/apis/shared/member-ids.js';
 import { ClusterError } from '../../errors.js';
 import { writeSubscription } from '../../metadata/groups/consumer-data.js';
@@ -57,7 +58,7 @@ export async function rebalanceGroup(
   if (group.type === 'share') return visitShareGroup(rebalance, group);
   const guests: string[] = [];
   try {
-    await (group.type === 'consumer' ? visitConsumerGroup : visitClassicGroup)(rebalance, group, guests);
+    await visitorOf(group)(rebalance, group, guests);
   } finally {
     await store.propose({
       type: 'remove_members',
@@ -65,6 +66,11 @@ export async function rebalanceGroup(
     });
   }
   await waitFor(rebalance, isSettled);
+}
+
+function visitorOf({ type }: GroupDescription): typeof visitClassicGroup {
+  if (type === 'streams') return visitStreamsGroup;
+  return type === 'consumer' ? visitConsumerGroup : visitClassicGroup;
 }
 
 /** Under an eager assignor, one join makes all members give up everything. A cooperative one must also assign. */
@@ -94,7 +100,23 @@ async function visitConsumerGroup(rebalance: Rebalance, group: GroupDescription,
     const guest = { memberId, instanceId: `!${memberId}`, clientId: GUEST.id, sessionTimeoutMs: GUEST_SESSION_MS };
     await rebalance.store.groups.consumerHeartbeat({ groupId, ...guest, topics, assignor: 'range' });
   }
-  // A member reaches the generation once it has given up its partitions.
+  await waitForRelease(rebalance, guests);
+}
+
+async function visitStreamsGroup(
+  rebalance: Rebalance,
+  { groupId, streams }: GroupDescription,
+  guests: string[],
+): Promise<void> {
+  const memberId = addGuest(guests);
+  const guest = { memberId, processId: memberId, clientId: GUEST.id, sessionTimeoutMs: GUEST_SESSION_MS };
+  const { topology } = must(streams, 'a streams group has a topology');
+  await rebalance.store.groups.streamsHeartbeat({ groupId, ...guest, topology, takesAll: true });
+  await waitForRelease(rebalance, guests);
+}
+
+/** A member reaches the generation once it has given up its partitions. */
+async function waitForRelease(rebalance: Rebalance, guests: readonly string[]): Promise<void> {
   await waitFor(rebalance, ({ generation, members: present }) =>
     present.every(({ memberId, consumer }) => guests.includes(memberId) || consumer?.memberEpoch === generation),
   );

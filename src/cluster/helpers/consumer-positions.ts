@@ -61,8 +61,8 @@ function whyMissing(id: string, readers: ReadonlyMap<string, string>): string {
 function createRebalancer(groups: GroupApi): (group: GroupDescription) => Promise<void> {
   let isUsed = false;
   return async ({ groupId, leader, type }) => {
-    // Under the consumer protocol the server assigns.
-    if (isUsed || type === 'consumer') return;
+    // In all other types of group the server assigns.
+    if (isUsed || type !== undefined) return;
     isUsed = true;
     // If the leader has left meanwhile, the group rebalances anyway.
     await groups.leave({ groupId, memberId: leader }).catch(() => undefined);

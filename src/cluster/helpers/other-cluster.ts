@@ -6,12 +6,14 @@ import {
   describeClassicGroup,
   describeConsumerGroup,
   describeShareGroup,
+  describeStreamsGroup,
   readOffsets,
 } from '../../kafka/client/group-offsets.js';
 import { Network, type NetworkOptions } from '../../kafka/client/network.js';
 import { readStartOffsets } from '../../kafka/client/share-groups.js';
 import { bytesToText } from '../../metadata/groups/bytes-as-text.js';
 import { readAssignment, topicsInBytes } from '../../metadata/groups/consumer-data.js';
+import { inputsOf } from '../../metadata/groups/streams/model.js';
 import { partitionId } from '../../metadata/model.js';
 import { performance, setTimeout } from '../../real-time.js';
 import { endsBy, remainingMs, type Deadline } from '../../store/waiting.js';
@@ -104,13 +106,28 @@ async function describeGroup(
   const group = consumers ?? (network.knowsShareGroups ? await describeShareGroup(client, groupId) : null);
   if (group === consumers) shareGroups.delete(groupId);
   else shareGroups.add(groupId);
-  if (group === null) return null;
+  if (group === null) return network.knowsStreamsGroups ? describeStreams(client, groupId) : null;
   const members = group.members.map(({ memberId, subscribedTopicNames, assignment: { topicPartitions } }) => ({
     memberId,
     // The topics of a pattern are known only from the assignment.
     topics: [...subscribedTopicNames, ...topicPartitions.map(({ topicName }) => topicName)],
     partitions: topicPartitions.flatMap(({ topicName, partitions }) =>
       partitions.map((each) => partitionId(topicName, each)),
+    ),
+  }));
+  return factsOf(group.groupState, members);
+}
+
+/** A task reads the partition with its number in each input of its subtopology. */
+async function describeStreams(client: KafkaClient, groupId: string): Promise<GroupFacts | null> {
+  const group = await describeStreamsGroup(client, groupId);
+  if (group === null) return null;
+  const inputs = new Map(group.topology?.subtopologies?.map((each) => [each.subtopologyId, inputsOf(each)]));
+  const members = group.members.map(({ memberId, assignment: { activeTasks } }) => ({
+    memberId,
+    topics: [...inputs.values()].flat(),
+    partitions: activeTasks.flatMap(({ subtopologyId, partitions }) =>
+      (inputs.get(subtopologyId) ?? []).flatMap((topic) => partitions.map((each) => partitionId(topic, each))),
     ),
   }));
   return factsOf(group.groupState, members);

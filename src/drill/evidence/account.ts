@@ -6,7 +6,15 @@ import type { ClientRequest } from '../../broker/host-messages.js';
 import { createLabeller, labelOf } from '../names.js';
 import { labellerFor, type Namings } from '../plan.js';
 import { WRITES } from '../sites.js';
-import { committedRequests, isLeave, isSignOfLife, lastingWrites, textIn, writesOf } from '../traffic.js';
+import {
+  committedRequests,
+  EPOCH_HEARTBEATS,
+  isLeave,
+  isSignOfLife,
+  lastingWrites,
+  textIn,
+  writesOf,
+} from '../traffic.js';
 import type { Hit, Traffic, Write } from '../traffic.js';
 import { createLocator, type Locate } from './positions.js';
 
@@ -46,7 +54,7 @@ export interface Group {
   readonly input: Map<string, Delivery[]>;
 }
 
-const MEMBER_APIS = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', 'ConsumerGroupHeartbeat'];
+const MEMBER_APIS = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', ...EPOCH_HEARTBEATS];
 
 export function keyOf({ client, listener }: Party): string {
   return `${listener} ${client}`;

@@ -1,6 +1,6 @@
 /** What became of the consumer that a fault has struck, and of its group. */
 import type { ClientRequest } from '../../broker/host-messages.js';
-import { isCommit, isCompacted, isLeave, isSignOfLife, succeeded, sum } from '../traffic.js';
+import { EPOCH_HEARTBEATS, isCommit, isCompacted, isLeave, isSignOfLife, succeeded, sum } from '../traffic.js';
 import { counted, seconds } from '../words.js';
 import { depthsOf, keyOf, type Account, type Group } from './account.js';
 import {
@@ -35,7 +35,7 @@ function refusedCommits({ hit }: Comparison, { name, requests }: Group): Evidenc
 }
 
 function isJoin({ api, request }: ClientRequest): boolean {
-  return api === 'JoinGroup' || (api === 'ConsumerGroupHeartbeat' && request['memberEpoch'] === 0);
+  return api === 'JoinGroup' || (EPOCH_HEARTBEATS.includes(api) && request['memberEpoch'] === 0);
 }
 
 /** The group has committed past messages that none of its members got, and that compaction cannot have removed. */

@@ -3,12 +3,13 @@ import type { RequestFault } from '../../cluster/faults/disturbed-requests.js';
 import type { Fault, Scene } from '../fault.js';
 import { hasReadOn } from '../recovery.js';
 import { COMMITS } from '../sites.js';
+import { EPOCH_HEARTBEATS } from '../traffic.js';
 
 const LOADING_MS = 500;
 /** In this time a client that has just found the coordinator sends its request there. */
 const UNDER_WAY_MS = 100;
 /** Kafka lets heartbeats of the classic protocol pass while it loads. */
-const REFUSED = [...COMMITS.api, 'ConsumerGroupHeartbeat'];
+const REFUSED = [...COMMITS.api, ...EPOCH_HEARTBEATS];
 /**
  * A coordinator that loads would refuse these too, so they reach it only afterwards. After a refused JoinGroup, kafkajs
  * does not repeat its commit, and even the test of a correct service would wait for that in vain.

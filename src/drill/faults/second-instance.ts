@@ -3,7 +3,7 @@ import type { CaughtRequest } from '../../broker/host-messages.js';
 import { Date } from '../../real-time.js';
 import type { Scene } from '../fault.js';
 import type { Instance } from '../service.js';
-import { textIn } from '../traffic.js';
+import { EPOCH_HEARTBEATS, textIn } from '../traffic.js';
 import { seconds } from '../words.js';
 import { expectMember } from './at-work.js';
 
@@ -32,7 +32,7 @@ export async function joinSecond(scene: Scene, group: string, arrival: Arrival):
     return null;
   };
   const refused = scene.intercept({
-    ...{ api: ['JoinGroup', 'ConsumerGroupHeartbeat', ...(arrival.api ?? [])], disconnect: true },
+    ...{ api: ['JoinGroup', ...EPOCH_HEARTBEATS, ...(arrival.api ?? [])], disconnect: true },
     async when(request) {
       if (stage !== 'starting' || !isFirstOfClient(request)) return false;
       const reason = await arrival.admit(request);
@@ -59,5 +59,5 @@ export async function joinSecond(scene: Scene, group: string, arrival: Arrival):
 /** A member or producer that is there already names its id or epoch. */
 function isFirstOfClient({ api, request }: CaughtRequest): boolean {
   if (api === 'JoinGroup') return request['memberId'] === '';
-  return api === 'ConsumerGroupHeartbeat' ? request['memberEpoch'] === 0 : Number(request['producerId'] ?? -1) < 0;
+  return EPOCH_HEARTBEATS.includes(api) ? request['memberEpoch'] === 0 : Number(request['producerId'] ?? -1) < 0;
 }

@@ -15,6 +15,7 @@ import {
   type Hit,
   type Traffic,
   type Write,
+  EPOCH_HEARTBEATS,
 } from '../traffic.js';
 import { counted } from '../words.js';
 import { errorOf, momentOf } from './events.js';
@@ -190,7 +191,7 @@ function* troublesIn({ requests }: Traffic): Generator<Count> {
     const error = errorOf(request);
     if (error !== null && !closed && fault === null)
       yield { deed: 'refused', name: `${error} for ${api}`, request, amount: 1 };
-    const isJoin = api === 'SyncGroup' || (api === 'ConsumerGroupHeartbeat' && request.request['memberEpoch'] === 0);
+    const isJoin = api === 'SyncGroup' || (EPOCH_HEARTBEATS.includes(api) && request.request['memberEpoch'] === 0);
     if (isJoin && succeeded(request)) yield { deed: 'joined', name: textIn(request, 'groupId'), request, amount: 1 };
   }
 }

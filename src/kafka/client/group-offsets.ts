@@ -6,6 +6,7 @@ import {
   offsetCommit,
   offsetFetch,
 } from '../protocol/schemas/groups.js';
+import { streamsGroupDescribe } from '../protocol/schemas/streams-groups.js';
 import { ErrorCode } from '../protocol/error-codes.js';
 import { NO_UUID } from '../protocol/fields.js';
 import { shareGroupDescribe } from '../protocol/schemas/share-groups.js';
@@ -17,7 +18,7 @@ export interface CommittedOffset extends TopicPartition {
 }
 
 /** The types of groups that have offsets. Those without members may have none. */
-const CONSUMERS: ReadonlySet<string> = new Set(['consumer', '', 'share']);
+const CONSUMERS: ReadonlySet<string> = new Set(['consumer', '', 'share', 'streams']);
 
 /** The second is the answer of brokers on which the consumer protocol is switched off. */
 const NO_GROUP: ReadonlySet<number> = new Set([ErrorCode.GROUP_ID_NOT_FOUND, ErrorCode.UNSUPPORTED_VERSION]);
@@ -48,6 +49,12 @@ export async function describeConsumerGroup(client: KafkaClient, groupId: string
 export async function describeShareGroup(client: KafkaClient, groupId: string) {
   const request = { groupIds: [groupId], includeAuthorizedOperations: false };
   return describeOne(client, groupId, (coordinator) => client.ask(coordinator, shareGroupDescribe, request));
+}
+
+/** Null: there is no such streams group (KIP-1071). */
+export async function describeStreamsGroup(client: KafkaClient, groupId: string) {
+  const request = { groupIds: [groupId], includeAuthorizedOperations: false };
+  return describeOne(client, groupId, (coordinator) => client.ask(coordinator, streamsGroupDescribe, request));
 }
 
 async function describeOne<Group extends { readonly errorCode: number; readonly groupState: string }>(

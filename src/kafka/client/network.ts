@@ -8,6 +8,7 @@ import { messageOf } from '../../errors.js';
 import { apiVersions, metadata } from '../protocol/schemas/cluster.js';
 import { consumerGroupDescribe } from '../protocol/schemas/groups.js';
 import { alterShareGroupOffsets } from '../protocol/schemas/share-records.js';
+import { streamsGroupDescribe } from '../protocol/schemas/streams-groups.js';
 import { authenticate, type Credentials } from './authentication.js';
 import { KafkaError, type BrokerAddress, type Transport } from './client.js';
 import { Connection, ConnectionLost, type TlsOptions } from './connection.js';
@@ -41,6 +42,7 @@ export class Network implements Transport {
   /** Whether the brokers have the consumer protocol (KIP-848). Known after `check`. */
   knowsConsumerGroups = false;
   knowsShareGroups = false;
+  knowsStreamsGroups = false;
   readonly #options: NetworkOptions;
   readonly #addresses = new Map<number, string>();
   readonly #idle = new Map<string, Connection[]>();
@@ -73,6 +75,7 @@ export class Network implements Transport {
       const known = await checkVersions(connection);
       this.knowsConsumerGroups = known.includes(consumerGroupDescribe.key);
       this.knowsShareGroups = known.includes(alterShareGroupOffsets.key);
+      this.knowsStreamsGroups = known.includes(streamsGroupDescribe.key);
       const { brokers } = await connection.ask(metadata, { topics: [] }, BROKERS_VERSION).catch((error: unknown) => {
         const isOpen = this.#options.credentials !== null;
         if (!(error instanceof ConnectionLost) || error.failure !== 'closed' || isOpen) throw error;

@@ -16,6 +16,7 @@ import {
 import { deleteRecords, fetch, initProducerId, listOffsets, produce } from '../protocol/schemas/records.js';
 import { shareGroupDescribe } from '../protocol/schemas/share-groups.js';
 import { alterShareGroupOffsets, describeShareGroupOffsets } from '../protocol/schemas/share-records.js';
+import { streamsGroupDescribe } from '../protocol/schemas/streams-groups.js';
 import { must } from '../../assert.js';
 
 type Named = Pick<Api, 'key' | 'name'>;
@@ -38,7 +39,13 @@ const VERSIONS: ReadonlyMap<Named, number> = new Map<Named, number>([
 
 export function versionOf(api: Named): number {
   // Kafka 2.8 does not know these requests, so callers check that first.
-  if (api === consumerGroupDescribe || api === describeShareGroupOffsets || api === alterShareGroupOffsets) return 0;
+  if (
+    api === consumerGroupDescribe ||
+    api === streamsGroupDescribe ||
+    api === describeShareGroupOffsets ||
+    api === alterShareGroupOffsets
+  )
+    return 0;
   if (api === shareGroupDescribe) return 1;
   // Only the brokers of this process get this request, so other clusters need not know it.
   if (api === deleteRecords) return 2;

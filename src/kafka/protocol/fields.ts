@@ -107,7 +107,7 @@ export function listOrNull<Members extends Fields>(
   return { kind: 'list', ...range(versions), nullable: true, absent: null, members, optional: true };
 }
 
-export function numbers(type: 'int8' | 'int32' | 'int64', versions = '0+'): Field<readonly number[]> {
+export function numbers(type: 'int8' | 'int16' | 'int32' | 'int64', versions = '0+'): Field<readonly number[]> {
   return { kind: 'list', ...range(versions), nullable: false, absent: [], element: type };
 }
 

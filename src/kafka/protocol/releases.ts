@@ -90,6 +90,9 @@ const APIS: Readonly<Partial<Record<string, History>>> = {
   DeleteShareGroupOffsets: '4.1=0',
   AddRaftVoter: '3.9=0 4.2=1',
   RemoveRaftVoter: '3.9=0',
+  StreamsGroupHeartbeat: '4.2=0 4.4=1',
+  StreamsGroupDescribe: '4.2=0 4.4=1',
+  StreamsGroupTopologyDescriptionUpdate: '4.4=0',
   UnregisterController: '4.4=0',
 };
 
@@ -105,7 +108,7 @@ const FEATURES: Readonly<Record<string, readonly [lowest: History, highest: Hist
   'group.version': ['', '4.0=1', '4.0=1'],
   'eligible.leader.replicas.version': ['', '4.0=1', '4.1=1'],
   'share.version': ['', '4.1=1 4.4=2', '4.2=1 4.4=2'],
-  'streams.version': ['', '4.2=1', ''],
+  'streams.version': ['', '4.2=1', '4.2=1'],
 };
 
 export interface Feature {

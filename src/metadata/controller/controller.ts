@@ -12,10 +12,11 @@ import { malformed, rejected, type OperationAnswer } from '../answer.js';
 import { readResources } from '../broker-operations.js';
 import { isControllerRequest } from '../controller-requests.js';
 import { readClaims } from '../groups/claims.js';
-import { answerUnwritten } from '../groups/heartbeat.js';
+import { answerUnwritten, answerUnwrittenStreams } from '../groups/heartbeat.js';
 import { readConsumerHeartbeat, type HeartbeatRead } from '../groups/consumer/consumer-input.js';
 import { readGeneration, readGroupId, readMemberId } from '../groups/group-input.js';
 import type { GroupHeartbeat } from '../groups/queries.js';
+import { readStreamsHeartbeat, type StreamsBeat } from '../groups/streams/streams-input.js';
 import { InputReader } from '../input-reader.js';
 import { MAX_BROKER_ID } from '../limits.js';
 import type { MetadataMachine } from '../metadata-state-machine.js';
@@ -125,6 +126,10 @@ class Controller implements HostedController {
       this.#onConsumerHeartbeat(beat, moment);
       return answerUnwritten(this.#machine.image(), beat);
     }
+    if (type === 'streams_heartbeat') {
+      this.#onConsumerHeartbeat(beat, moment);
+      return answerUnwrittenStreams(this.#machine.image(), beat, moment.unixMs);
+    }
     const error = this.#onGroupHeartbeat(beat, moment);
     return error === null ? { value: null } : { error };
   }
@@ -146,7 +151,8 @@ function encode(operation: Operation, { unixMs }: Moment): Uint8Array {
   return encoder.encode(operationToText(operation, unixMs));
 }
 
-interface Beats extends Omit<ControllerRequestMembers, 'consumer_heartbeat'> {
+interface Beats extends Omit<ControllerRequestMembers, 'consumer_heartbeat' | 'streams_heartbeat'> {
+  streams_heartbeat: StreamsBeat;
   consumer_heartbeat: HeartbeatRead;
 }
 
@@ -171,6 +177,8 @@ function readHeartbeat(type: ControllerRequestType, input: InputReader): Control
       return { type, beat: readGroupHeartbeat(input) };
     case 'consumer_heartbeat':
       return { type, beat: readConsumerHeartbeat(input) };
+    case 'streams_heartbeat':
+      return { type, beat: readStreamsHeartbeat(input) };
   }
 }
 

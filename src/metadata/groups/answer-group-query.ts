@@ -33,6 +33,8 @@ import type {
 import { readPartitionsOf, subscriptionOf } from './readers.js';
 import type { RebalanceHistory } from './rebalance-history.js';
 import { finishedIn } from './share/stored-deliveries.js';
+import { describeStreamer } from './streams/described.js';
+import { isStreamsGroup } from './streams/streams-groups.js';
 import { findReadTopic } from '../offsets-topic/state.js';
 
 const TYPES: Readonly<Record<GroupQueryType, true>> = {
@@ -101,6 +103,7 @@ function describeGroup(group: Group): GroupDescription {
   return {
     ...listingOf(group),
     ...(hasEpochs(group) ? { subscribed: group.subscribed } : {}),
+    ...(isStreamsGroup(group) ? { streams: group.streams } : {}),
     generation: group.generation,
     leader: group.leader,
     protocol: group.protocol,
@@ -113,6 +116,7 @@ function describeGroup(group: Group): GroupDescription {
       ...(group.state !== 'Stable' && isBytes(member.assignment) ? { lastAssignment: member.assignment } : {}),
       ...(member.client === undefined ? {} : { client: member.client }),
       ...(member.consumer === undefined ? {} : { consumer: member.consumer }),
+      ...(isStreamsGroup(group) ? describeStreamer(group, member) : {}),
       ...(isConsumer(member) && usesClassicProtocol(member) ? { type: 'classic' } : {}),
     })),
   };

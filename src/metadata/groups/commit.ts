@@ -29,6 +29,7 @@ import {
   unknownMember,
 } from './group-input.js';
 import { usesClassicProtocol, type GroupMember } from './group-member.js';
+import { readerKeyOf } from './streams/tasks.js';
 import { emptyGroup, GroupRecord, hasEpochs, type Group } from './group-record.js';
 import { refuseType } from './group-types.js';
 import { findOffset, NO_OFFSETS, withOffsets, withoutOffsets, type CommittedOffset } from './offsets.js';
@@ -238,6 +239,7 @@ function refuseConsumer(
   if (consumer === undefined || consumer.memberEpoch === epoch) return undefined;
   const subscribed = new Map((group.subscribed ?? []).map(({ name, topicId }) => [name, topicId]));
   const idOf = (name: string): string => {
+    if (group.streams !== undefined) return readerKeyOf(group.streams.topology, name);
     const record = has(rules, 'lateCommits') ? findReadTopic(image, name) : undefined;
     return record === undefined ? (subscribed.get(name) ?? '') : topicIdOf(record.info);
   };

@@ -1,7 +1,7 @@
 /** The handler of each operation on groups. */
 import { sinceRule, type OperationHandler } from '../operation-handler.js';
 import { commitOffsets, deleteOffsets } from './commit.js';
-import { consumerGroupHeartbeat } from './heartbeat.js';
+import { consumerGroupHeartbeat, streamsGroupHeartbeat } from './heartbeat.js';
 import { fenceConsumers } from './consumer/fence-consumers.js';
 import { joinGroup, reserveMember } from './classic/join.js';
 import { completeRebalance, expireGroupMembers, leaveGroup, removeNamedMembers } from './leave.js';
@@ -22,5 +22,6 @@ export const GROUP_HANDLERS: Readonly<Record<keyof GroupOperationData, Operation
   complete_rebalance: completeRebalance,
   expire_offsets: expireOffsets,
   consumer_group_heartbeat: sinceRule('consumerProtocol', consumerGroupHeartbeat),
+  streams_group_heartbeat: sinceRule('streamsGroups', streamsGroupHeartbeat),
   fence_consumers: sinceRule('consumerProtocol', fenceConsumers),
 };

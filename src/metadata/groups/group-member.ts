@@ -1,5 +1,6 @@
 /** A member of a consumer group as plain, frozen data. */
 import type { Assignment } from './assignors.js';
+import type { StreamsMember } from './streams/model.js';
 
 /** A way to assign partitions: its name, and this member's data for it. */
 export interface GroupProtocol {
@@ -29,6 +30,8 @@ export interface GroupMember {
    * uses the classic protocol.
    */
   readonly consumer?: ConsumerMember;
+  /** Only in streams groups. */
+  readonly streams?: StreamsMember;
 }
 
 /** Members of the consumer protocol have no `protocols`. */

@@ -6,14 +6,15 @@
 import type { GroupMember } from './group-member.js';
 import { MemberList } from './member-list.js';
 import type { OffsetTable } from './offsets.js';
+import type { StreamsState } from './streams/model.js';
 
 /**
  * Empty: no members, but possibly offsets. PreparingRebalance: waiting until every member has joined the next
  * generation. CompletingRebalance: waiting for the leader's assignment. Stable: every member can fetch its assignment.
  * Under the consumer protocol a group is Empty, Reconciling while some members do not have their partitions yet, or
- * Stable.
+ * Stable. A streams group is NotReady while its topics are missing or do not fit.
  */
-export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Reconciling';
+export type GroupState = 'Empty' | 'PreparingRebalance' | 'CompletingRebalance' | 'Stable' | 'Reconciling' | 'NotReady';
 
 /** A topic as it was when the partitions were last assigned. */
 export interface SubscribedTopic {
@@ -23,7 +24,7 @@ export interface SubscribedTopic {
 }
 
 /** Each has a folder of its own, and a row in `group-types.ts`. */
-export type GroupType = 'classic' | 'consumer' | 'share';
+export type GroupType = 'classic' | 'consumer' | 'share' | 'streams';
 
 export interface Group {
   readonly groupId: string;
@@ -49,6 +50,8 @@ export interface Group {
   readonly prepared?: readonly SubscribedTopic[];
   /** Only after members of that protocol have left, until the next heartbeat: the generation of the targets. */
   readonly assignmentEpoch?: number;
+  /** Only in streams groups. */
+  readonly streams?: StreamsState;
   /** Only once Kafka clients have changed during a generation of the classic protocol: the topics that it began with. */
   readonly generationTopics?: readonly string[];
   /** The ids with which Kafka clients are about to join (KIP-394). `until` is in Unix ms. */

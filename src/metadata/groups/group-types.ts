@@ -8,6 +8,7 @@ import { CONSUMER_CONDITIONS } from './consumer/conditions.js';
 import { withoutConsumers } from './consumer/consumer-groups.js';
 import type { Condition, Group, GroupType } from './group-record.js';
 import { SHARE_CONDITIONS, withoutSharers } from './share/share-groups.js';
+import { STREAMS_CONDITIONS, withoutStreamers } from './streams/streams-groups.js';
 
 interface Row {
   readonly conditions: readonly Condition[];
@@ -22,10 +23,11 @@ export const GROUP_TYPES: Readonly<Record<GroupType, Row>> = {
     conditions: CLASSIC_CONDITIONS,
     withoutMembers: (_, group, ids, timestamp) => withoutMembers(group, ids, timestamp),
     joins: ['consumer'],
-    replaces: [],
+    replaces: ['streams'],
   },
   consumer: { conditions: CONSUMER_CONDITIONS, withoutMembers: withoutConsumers, joins: ['classic'], replaces: [] },
   share: { conditions: SHARE_CONDITIONS, withoutMembers: withoutSharers, joins: [], replaces: [] },
+  streams: { conditions: STREAMS_CONDITIONS, withoutMembers: withoutStreamers, joins: [], replaces: ['classic'] },
 };
 
 export const GROUP_TYPE_NAMES = Object.keys(GROUP_TYPES) as GroupType[];

@@ -1,5 +1,5 @@
 /**
- * `consumer_group_heartbeat`, by which members of the consumer protocol and of share groups join, change and leave. One
+ * `consumer_group_heartbeat` and `streams_group_heartbeat`, by which members with epochs join, change and leave. One
  * that changes nothing is answered by the controller and does not enter the log.
  */
 import { malformed, type OperationAnswer } from '../answer.js';
@@ -10,35 +10,54 @@ import { maxSessionMs } from '../settings/cluster-settings.js';
 import { applyHeartbeat } from './consumer/consumer-heartbeat.js';
 import { readConsumerHeartbeat, type HeartbeatRead } from './consumer/consumer-input.js';
 import { findGroup, putGroup } from './group-image.js';
-import { GroupRecord } from './group-record.js';
+import { GroupRecord, type Group } from './group-record.js';
 import { NO_OFFSETS } from './offsets.js';
 import type { ConsumerHeartbeatAnswer } from './operations.js';
 import { applyShareHeartbeat } from './share/share-heartbeat.js';
+import { applyStreamsHeartbeat } from './streams/streams-heartbeat.js';
+import { readStreamsHeartbeat } from './streams/streams-input.js';
 
 const APPLY = { consumer: applyHeartbeat, share: applyShareHeartbeat };
 
-export function consumerGroupHeartbeat(
-  draft: ImageDraft,
-  input: InputReader,
-  { timestamp }: OperationContext,
-): OperationAnswer<ConsumerHeartbeatAnswer> {
-  const beat = readConsumerHeartbeat(input, maxSessionMs(draft));
-  if (input.problem !== undefined) return malformed(input.problem);
-  const record = findGroup(draft, beat.groupId);
-  const result = APPLY[beat.groupType](draft, record?.group, beat, timestamp);
-  if ('error' in result) return result;
-  const { group, answer } = result.value;
-  if (group !== record?.group) putGroup(draft, new GroupRecord(group, record?.offsets ?? NO_OFFSETS));
-  return { value: answer };
+type Apply<Beat, Answer> = (
+  image: ReadableImage,
+  known: Group | undefined,
+  beat: Beat,
+  timestamp: number,
+) => OperationAnswer<{ readonly group: Group; readonly answer: Answer }>;
+
+const applyByType: Apply<HeartbeatRead, ConsumerHeartbeatAnswer> = (image, known, beat, timestamp) =>
+  APPLY[beat.groupType](image, known, beat, timestamp);
+
+export const consumerGroupHeartbeat = written(readConsumerHeartbeat, applyByType);
+export const streamsGroupHeartbeat = written(readStreamsHeartbeat, applyStreamsHeartbeat);
+export const answerUnwritten = unwritten(applyByType);
+export const answerUnwrittenStreams = unwritten(applyStreamsHeartbeat);
+
+function written<Beat extends HeartbeatRead, Answer>(
+  read: (input: InputReader, maxSessionMs: number) => Beat,
+  apply: Apply<Beat, Answer>,
+): (draft: ImageDraft, input: InputReader, context: OperationContext) => OperationAnswer<Answer> {
+  return (draft, input, { timestamp }) => {
+    const beat = read(input, maxSessionMs(draft));
+    if (input.problem !== undefined) return malformed(input.problem);
+    const record = findGroup(draft, beat.groupId);
+    const result = apply(draft, record?.group, beat, timestamp);
+    if ('error' in result) return result;
+    const { group, answer } = result.value;
+    if (group !== record?.group) putGroup(draft, new GroupRecord(group, record?.offsets ?? NO_OFFSETS));
+    return { value: answer };
+  };
 }
 
-/** The answer to a heartbeat that changes nothing. Null: it must be written. */
-export function answerUnwritten(
-  image: ReadableImage,
-  beat: HeartbeatRead,
-): OperationAnswer<ConsumerHeartbeatAnswer | null> {
-  const group = findGroup(image, beat.groupId)?.group;
-  const result = APPLY[beat.groupType](image, group, beat, 0);
-  if ('error' in result) return result;
-  return { value: result.value.group === group ? result.value.answer : null };
+/** The answer to a heartbeat that changes nothing. Null: it must be written. `timestamp`: Unix ms. */
+function unwritten<Beat extends HeartbeatRead, Answer>(
+  apply: Apply<Beat, Answer>,
+): (image: ReadableImage, beat: Beat, timestamp?: number) => OperationAnswer<Answer | null> {
+  return (image, beat, timestamp = 0) => {
+    const group = findGroup(image, beat.groupId)?.group;
+    const result = apply(image, group, beat, timestamp);
+    if ('error' in result) return result;
+    return { value: result.value.group === group ? result.value.answer : null };
+  };
 }

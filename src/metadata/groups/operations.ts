@@ -4,6 +4,7 @@
  */
 import type { ErrorValue } from '../../errors.js';
 import type { GroupMember } from './group-member.js';
+import type { StreamsMember, Tasks, Topology } from './streams/model.js';
 import type { CommittedOffset } from './offsets.js';
 
 /** What a Kafka client says about itself besides its member id: `claims.ts`. */
@@ -157,6 +158,27 @@ export interface ConsumerHeartbeatAnswer {
   assignment: readonly TopicPartitions[] | null;
 }
 /**
+ * A heartbeat in a streams group (KIP-1071), with the epochs and errors of a `ConsumerHeartbeat`. InvalidArgument for
+ * another topology than the group's, and with `details.isTopology` for one that cannot work.
+ */
+export interface StreamsHeartbeat
+  extends
+    Omit<ConsumerHeartbeat, 'topics' | 'pattern' | 'permitted' | 'assignor' | 'owned' | 'groupType' | 'isDelayed'>,
+    Partial<Omit<StreamsMember, 'topologyEpoch'>> {
+  /** Needed to join. */
+  topology?: Topology;
+  /** The tasks that the member runs. */
+  tasks?: Tasks;
+  /** That of the hosts which the member knows. */
+  endpointEpoch?: number;
+  /** Asks all instances of the application to shut down. */
+  shutsDown?: boolean;
+  /** The settings of the group. */
+  standbyReplicas?: number;
+  firstDelayMs?: number;
+  requiredTags?: readonly string[];
+}
+/**
  * Removes members of the consumer protocol that have been silent for a whole session, or that have not given up
  * partitions in time. One that has reached another epoch since then stays. Answer: the removed ids. GroupNotFound.
  */
@@ -202,5 +224,6 @@ export interface GroupOperationData {
   complete_rebalance: CompleteRebalance;
   expire_offsets: ExpireOffsets;
   consumer_group_heartbeat: ConsumerHeartbeat;
+  streams_group_heartbeat: StreamsHeartbeat;
   fence_consumers: FenceConsumers;
 }

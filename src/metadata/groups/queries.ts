@@ -4,6 +4,7 @@ import type { ConsumerMember, GroupMember } from './group-member.js';
 import type { GroupState, GroupType, SubscribedTopic } from './group-record.js';
 import type { CommittedOffset } from './offsets.js';
 import type { RecordedRebalance } from './recorded-rebalance.js';
+import type { StreamsMember, StreamsState, Tasks } from './streams/model.js';
 
 export interface GroupListing {
   groupId: string;
@@ -26,6 +27,8 @@ export interface GroupDescription extends GroupListing {
   members: GroupMemberDescription[];
   /** Only in groups of the consumer protocol: the topics that members subscribe to, with their ids. */
   subscribed?: readonly SubscribedTopic[];
+  /** Only in streams groups. */
+  streams?: StreamsState;
 }
 
 export interface GroupMemberDescription extends Pick<GroupMember, 'client'> {
@@ -42,6 +45,8 @@ export interface GroupMemberDescription extends Pick<GroupMember, 'client'> {
   lastAssignment?: string;
   /** Only under the consumer protocol. `metadata` and `assignment` are then empty. */
   consumer?: ConsumerMember;
+  /** Only in streams groups. `consumer` then has the partitions of the active tasks. */
+  streams?: StreamsMember & { assigned: Tasks; target: Tasks };
   /** Only in groups of the consumer protocol, for members that still use the classic one. */
   type?: 'classic';
 }

@@ -31,9 +31,20 @@ import { readProtocols } from './classic/join.js';
 import type { CommittedOffset } from './offsets.js';
 import { NO_OFFSETS, withOffsets } from './offsets.js';
 import { GROUP_TYPE_NAMES } from './group-types.js';
+import { readStreamsMember, readStreamsState } from './streams/streams-input.js';
+import { isTaskKey } from './streams/tasks.js';
 
-const STATES: readonly GroupState[] = ['Empty', 'PreparingRebalance', 'CompletingRebalance', 'Stable', 'Reconciling'];
+const STATES: readonly GroupState[] = [
+  'Empty',
+  'PreparingRebalance',
+  'CompletingRebalance',
+  'Stable',
+  'Reconciling',
+  'NotReady',
+];
 
+/** Whether the text can stand for a topic in an assignment. */
+type IsKey = (text: string) => boolean;
 type Entry = readonly [key: string, record: unknown];
 
 /** The length of the members' data in one record. As JSON it may be six times as long. */
@@ -147,6 +158,7 @@ function readGroup(input: InputReader): Group {
     ...(input.has('subscribed') ? { subscribed: readSubscribed(input) } : {}),
     ...(input.has('prepared') ? { prepared: readSubscribed(input, 'prepared') } : {}),
     ...(input.has('assignmentEpoch') ? { assignmentEpoch: input.integer('assignmentEpoch', 0, MAX_GENERATION) } : {}),
+    ...(input.has('streams') ? { streams: readStreamsState(input.nested('streams')) } : {}),
     ...(input.has('generationTopics') ? { generationTopics: readTopics(input) } : {}),
     ...(input.has('reserved') ? { reserved: readReserved(input) } : {}),
   };
@@ -155,6 +167,7 @@ function readGroup(input: InputReader): Group {
 }
 
 function readMember(input: InputReader): GroupMember {
+  const isKey = input.has('streams') ? isTaskKey : isTopicId;
   const ready = input.value('ready');
   if (typeof ready !== 'boolean') input.report('ready', 'true or false', ready);
   return {
@@ -166,7 +179,8 @@ function readMember(input: InputReader): GroupMember {
     protocols: readProtocols(input),
     assignment: input.text('assignment', 'a text', () => true),
     ready: ready === true,
-    ...(input.has('consumer') ? { consumer: readConsumer(input.nested('consumer')) } : {}),
+    ...(input.has('consumer') ? { consumer: readConsumer(input.nested('consumer'), isKey) } : {}),
+    ...(input.has('streams') ? { streams: readStreamsMember(input.nested('streams')) } : {}),
   };
 }
 
@@ -182,10 +196,10 @@ function readReserved(input: InputReader): NonNullable<Group['reserved']> {
   return Object.freeze(input.readers('reserved', MAX_GROUP_MEMBERS).map(read));
 }
 
-function readReceived(input: InputReader): NonNullable<ConsumerMember['received']> {
+function readReceived(input: InputReader, isKey: IsKey): NonNullable<ConsumerMember['received']> {
   return input.readers('received', Number.MAX_SAFE_INTEGER).map((each) => ({
     memberEpoch: each.integer('memberEpoch', 0, MAX_GENERATION),
-    partitions: readAssignment(each.nested('partitions')),
+    partitions: readAssignment(each.nested('partitions'), isKey),
   }));
 }
 
@@ -197,23 +211,23 @@ function readSubscribed(input: InputReader, member = 'subscribed'): SubscribedTo
   }));
 }
 
-function readConsumer(input: InputReader): ConsumerMember {
+function readConsumer(input: InputReader, isKey: IsKey): ConsumerMember {
   return {
     ...{ clientId: '', topics: [] },
     ...readChanges(input),
     memberEpoch: input.integer('memberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION),
     previousMemberEpoch: input.integer('previousMemberEpoch', LEAVES_FOR_A_MOMENT, MAX_GENERATION),
-    assigned: readAssignment(input.nested('assigned')),
-    revoking: readAssignment(input.nested('revoking')),
-    target: readAssignment(input.nested('target')),
-    ...(input.has('received') ? { received: readReceived(input) } : {}),
+    assigned: readAssignment(input.nested('assigned'), isKey),
+    revoking: readAssignment(input.nested('revoking'), isKey),
+    target: readAssignment(input.nested('target'), isKey),
+    ...(input.has('received') ? { received: readReceived(input, isKey) } : {}),
   };
 }
 
-function readAssignment(input: InputReader): Assignment {
+function readAssignment(input: InputReader, isKey: IsKey): Assignment {
   const range = { from: 0, to: MAX_PARTITIONS_PER_TOPIC - 1 };
   const topics = input.names().map((topicId) => {
-    if (!isTopicId(topicId)) input.report(topicId, 'the id of a topic', topicId);
+    if (!isKey(topicId)) input.report(topicId, 'the id of a topic', topicId);
     return [topicId, input.integers(topicId, range, MAX_PARTITIONS_PER_TOPIC)] as const;
   });
   return Object.fromEntries(topics);

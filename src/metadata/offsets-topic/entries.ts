@@ -73,6 +73,7 @@ function isStored(before: Group, after: Group): boolean {
 function entriesOf(group: Group, members: Iterable<GroupMember>): GroupEntry[] {
   const { groupId, generation, assignmentEpoch = generation } = group;
   if (group.type === 'classic') return [classicEntry(group)];
+  if (group.type !== 'consumer') return [];
   return [
     { type: 'consumerGroup', key: { groupId }, value: { epoch: generation } },
     { type: 'targetEpoch', key: { groupId }, value: { assignmentEpoch } },

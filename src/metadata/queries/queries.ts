@@ -4,7 +4,7 @@
  */
 import type { MetadataBaseline } from '../baseline.js';
 import type { BrowseMembers, BrowsePage } from './browse.js';
-import type { ConsumerHeartbeat } from '../groups/operations.js';
+import type { ConsumerHeartbeat, StreamsHeartbeat } from '../groups/operations.js';
 import type { GroupHeartbeat, GroupQueryMembers, GroupQueryValue } from '../groups/queries.js';
 import type { HealthMembers, MetadataHealth } from './health.js';
 import type {
@@ -63,6 +63,8 @@ export interface ControllerRequestMembers {
   group_heartbeat: GroupHeartbeat;
   /** Answer: a ConsumerHeartbeatAnswer. Null: the heartbeat changes the group, so it must be written. */
   consumer_heartbeat: ConsumerHeartbeat;
+  /** The same for a member of a streams group. */
+  streams_heartbeat: StreamsHeartbeat;
 }
 
 export type ControllerRequestType = keyof ControllerRequestMembers;

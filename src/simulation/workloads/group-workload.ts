@@ -60,43 +60,45 @@ const join = (random: Random): GroupOperationData['join_group'] => ({
   })),
 });
 
-export const GROUP_DATA: { readonly [Type in keyof GroupOperationData]: (random: Random) => GroupOperationData[Type] } =
-  {
-    join_group: join,
-    reserve_member: (random) => ({ ...join(random), memberId: guessedMember(random) }),
-    remove_members: (random) => ({
-      groupId: consumerGroupId(random),
-      members: [pick(random, CONSUMERS), guessedMember(random)].map((memberId) => ({ memberId })),
-    }),
-    sync_group: (random) => ({
-      groupId: groupId(random),
-      memberId: guessedMember(random),
-      generation: generation(random),
-    }),
-    leave_group: (random) => ({ groupId: groupId(random), memberId: guessedMember(random) }),
-    commit_offsets: (random) => ({
-      ...(drawChance(random, 0.5)
-        ? { groupId: groupId(random) }
-        : { groupId: 'c', memberId: pick(random, CONSUMERS), generation: epoch(random) }),
-      offsets: [offsetOf(random)],
-    }),
-    delete_offsets: (random) => ({ groupId: consumerGroupId(random), offsets: [offsetOf(random)] }),
-    delete_group: (random) => ({ groupId: groupId(random) }),
-    expire_group_members: (random) => ({
-      groupId: groupId(random),
-      generation: generation(random),
-      memberIds: [guessedMember(random), guessedMember(random)],
-    }),
-    complete_rebalance: (random) => ({
-      groupId: groupId(random),
-      generation: generation(random),
-      phase: drawChance(random, 0.5) ? 'join' : 'sync',
-    }),
-    expire_offsets: (random) => ({ groupId: groupId(random) }),
-    consumer_group_heartbeat: heartbeat,
-    fence_consumers: (random) => {
-      const memberId = pick(random, CONSUMERS);
-      const members = Array.from({ length: EPOCHS_GUESSED }, () => ({ memberId, memberEpoch: epoch(random) }));
-      return { groupId: consumerGroupId(random), members };
-    },
-  };
+/** Streams groups have a property test of their own. */
+type Drawn = Exclude<keyof GroupOperationData, 'streams_group_heartbeat'>;
+
+export const GROUP_DATA: { readonly [Type in Drawn]: (random: Random) => GroupOperationData[Type] } = {
+  join_group: join,
+  reserve_member: (random) => ({ ...join(random), memberId: guessedMember(random) }),
+  remove_members: (random) => ({
+    groupId: consumerGroupId(random),
+    members: [pick(random, CONSUMERS), guessedMember(random)].map((memberId) => ({ memberId })),
+  }),
+  sync_group: (random) => ({
+    groupId: groupId(random),
+    memberId: guessedMember(random),
+    generation: generation(random),
+  }),
+  leave_group: (random) => ({ groupId: groupId(random), memberId: guessedMember(random) }),
+  commit_offsets: (random) => ({
+    ...(drawChance(random, 0.5)
+      ? { groupId: groupId(random) }
+      : { groupId: 'c', memberId: pick(random, CONSUMERS), generation: epoch(random) }),
+    offsets: [offsetOf(random)],
+  }),
+  delete_offsets: (random) => ({ groupId: consumerGroupId(random), offsets: [offsetOf(random)] }),
+  delete_group: (random) => ({ groupId: groupId(random) }),
+  expire_group_members: (random) => ({
+    groupId: groupId(random),
+    generation: generation(random),
+    memberIds: [guessedMember(random), guessedMember(random)],
+  }),
+  complete_rebalance: (random) => ({
+    groupId: groupId(random),
+    generation: generation(random),
+    phase: drawChance(random, 0.5) ? 'join' : 'sync',
+  }),
+  expire_offsets: (random) => ({ groupId: groupId(random) }),
+  consumer_group_heartbeat: heartbeat,
+  fence_consumers: (random) => {
+    const memberId = pick(random, CONSUMERS);
+    const members = Array.from({ length: EPOCHS_GUESSED }, () => ({ memberId, memberEpoch: epoch(random) }));
+    return { groupId: consumerGroupId(random), members };
+  },
+};

@@ -126,7 +126,10 @@ type SettingsOperation =
   | 'age_messages'
   | 'write_share_state'
   | 'alter_share_offsets';
-type Drawn = Exclude<OperationType, SettingsOperation | 'begin_after_recovery' | keyof TransactionOperationData>;
+type Drawn = Exclude<
+  OperationType,
+  SettingsOperation | 'begin_after_recovery' | 'streams_group_heartbeat' | keyof TransactionOperationData
+>;
 
 const DATA: { readonly [Type in Drawn]: (random: Random) => OperationData[Type] } = {
   register_broker: (random) => ({

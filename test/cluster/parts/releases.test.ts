@@ -48,6 +48,7 @@ test('by default the id and the features are those of Kafka 4.4, and nothing is 
         'group.version=1',
         'eligible.leader.replicas.version=1',
         'share.version=2',
+        'streams.version=1',
       ],
     );
     await cluster.store().createTopic('a', { partitions: 1, replicationFactor: 1 });

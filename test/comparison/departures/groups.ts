@@ -17,26 +17,44 @@ function follows(situation: Situation): (difference: Difference) => boolean {
 
 export const departures: readonly Departure[] = [
   {
-    request: 'a KIP-848 or share heartbeat for a group that is gone',
+    request: 'a KIP-848, share or streams heartbeat for a group that is gone',
     kafka: '`GROUP_ID_NOT_FOUND`',
     here: '`UNKNOWN_MEMBER_ID`',
     reason: 'the member joins again after `reset()`',
     matches: ({ api, kafka, here }) =>
-      /^(Consumer|Share)GroupHeartbeat$/.test(api) &&
+      /^(Consumer|Share|Streams)GroupHeartbeat$/.test(api) &&
       kafka === ErrorCode.GROUP_ID_NOT_FOUND &&
       here === ErrorCode.UNKNOWN_MEMBER_ID,
   },
   {
-    request: 'a KIP-848 or share heartbeat that changes the assignment',
+    request: 'a KIP-848, share or streams heartbeat that changes the assignment',
     kafka: 'assigns once per second, and resolves a regular expression later',
     here: 'does both at once',
     reason: 'tests need not wait',
   },
   {
-    request: 'the heartbeat interval of KIP-848 and of share groups',
+    request: 'the heartbeat interval of KIP-848, share groups and streams groups',
     kafka: '5 seconds',
     here: '500 ms',
     reason: 'tests need not wait',
+  },
+  {
+    request: 'a streams heartbeat in a group with hosts, while a source topic is missing or a topic does not fit',
+    kafka: '`UNKNOWN_SERVER_ERROR`',
+    here: 'names the problem in a status',
+    reason: 'Kafka does so too without `application.server`',
+    matches: ({ api, kafka, responses: [, here] }) =>
+      api === 'StreamsGroupHeartbeat' &&
+      kafka === ErrorCode.UNKNOWN_SERVER_ERROR &&
+      /"statusCode":[12]/.test(JSON.stringify(here)),
+    endsRun: true,
+  },
+  {
+    request: 'the offsets of tasks that a member of a streams group has reported',
+    kafka: 'may forget them, since it keeps them only in memory',
+    here: 'keeps them with the member',
+    reason: 'any broker can describe the group',
+    matches: ({ path, kafka }) => path === 'groups.members.taskOffsets' && JSON.stringify(kafka) === '[]',
   },
   {
     request: 'a member without topics joins a KIP-848 group just after another has left',

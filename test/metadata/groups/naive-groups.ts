@@ -8,7 +8,7 @@ import type { GroupOperationData } from '../../../src/metadata/groups/operations
 /** Groups of the consumer protocol have a model of their own, and what only brokers propose is compared with Kafka. */
 type ClassicType = Exclude<
   keyof GroupOperationData,
-  'consumer_group_heartbeat' | 'fence_consumers' | 'reserve_member' | 'remove_members'
+  'consumer_group_heartbeat' | 'streams_group_heartbeat' | 'fence_consumers' | 'reserve_member' | 'remove_members'
 >;
 
 export type GroupOperation = {

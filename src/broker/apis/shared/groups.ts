@@ -16,7 +16,6 @@ const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
   GroupNotFound: ErrorCode.GROUP_ID_NOT_FOUND,
   GroupNotEmpty: ErrorCode.NON_EMPTY_GROUP,
   Overloaded: ErrorCode.GROUP_MAX_SIZE_REACHED,
-  InvalidArgument: ErrorCode.INCONSISTENT_GROUP_PROTOCOL,
   TopicNotFound: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   PartitionNotFound: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
   StaleMemberEpoch: ErrorCode.STALE_MEMBER_EPOCH,
@@ -27,12 +26,18 @@ const ERRORS: Readonly<Partial<Record<ErrorValue['code'], ErrorNumber>>> = {
 };
 
 export function groupErrorOf({ code, details }: ErrorValue, method: keyof GroupApi): ErrorNumber {
-  // All other arguments have been checked before.
-  if (code === 'InvalidArgument' && method !== 'join' && details?.['rule'] === undefined)
-    return ErrorCode.INVALID_GROUP_ID;
+  if (code === 'InvalidArgument') return errorOfArgument(details, method);
   if (code === 'GroupNotFound' && method === 'join') return ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
-  if (code === 'StaleMemberEpoch' && method === 'consumerHeartbeat') return ErrorCode.FENCED_MEMBER_EPOCH;
+  if (code === 'StaleMemberEpoch' && method.endsWith('Heartbeat')) return ErrorCode.FENCED_MEMBER_EPOCH;
   return ERRORS[code] ?? ErrorCode.COORDINATOR_NOT_AVAILABLE;
+}
+
+function errorOfArgument(details: ErrorValue['details'], method: keyof GroupApi): ErrorNumber {
+  if (method === 'streamsHeartbeat')
+    return details?.['isTopology'] === true ? ErrorCode.STREAMS_INVALID_TOPOLOGY : ErrorCode.INVALID_REQUEST;
+  // All other arguments have been checked before.
+  const isOfId = method !== 'join' && details?.['rule'] === undefined;
+  return isOfId ? ErrorCode.INVALID_GROUP_ID : ErrorCode.INCONSISTENT_GROUP_PROTOCOL;
 }
 
 type ValueOf<Method extends keyof GroupApi> = Awaited<ReturnType<GroupApi[Method]>>;
@@ -51,7 +56,9 @@ export function callGroups<Method extends keyof GroupApi>(
 }
 
 /** As `callGroups`, for a request with `claims`. Without `strict`, a wrong claim is only a finding. */
-export function callWithClaims<Method extends 'join' | 'sync' | 'heartbeat' | 'commitOffsets' | 'consumerHeartbeat'>(
+export function callWithClaims<
+  Method extends 'join' | 'sync' | 'heartbeat' | 'commitOffsets' | 'consumerHeartbeat' | 'streamsHeartbeat',
+>(
   exchange: RequestContext,
   method: Method,
   parameters: Parameters<GroupApi[Method]>,
@@ -101,7 +108,7 @@ export function callAsMember<Value>(
       return;
     }
     callGroups(broker, 'describe', [groupId], (_, group) => {
-      const members = isCommit && group?.type === 'consumer' ? [] : (group?.members ?? []);
+      const members = isCommit && group?.type !== undefined ? [] : (group?.members ?? []);
       const isFenced = members.some((each) => each.instanceId === groupInstanceId && each.memberId !== memberId);
       done(isFenced ? ErrorCode.FENCED_INSTANCE_ID : errorCode, null, error);
     });
@@ -110,7 +117,7 @@ export function callAsMember<Value>(
 
 /** Kafka's name for the state. */
 export function stateOf({ type, state, assignmentEpoch }: GroupListing): string {
-  return assignmentEpoch === undefined || type === 'share' ? state : 'Assigning';
+  return assignmentEpoch === undefined || type === 'share' || state === 'NotReady' ? state : 'Assigning';
 }
 
 /** Joins the assignments, and leaves out topics that were deleted. */

@@ -90,7 +90,7 @@ function openGroup(draft: ImageDraft, input: InputReader, timestamp: number): Op
   const [groupId, memberId] = [readGroupId(input, { isJoined: true }), readMemberId(input)];
   if (input.problem !== undefined) return malformed(input.problem);
   const group = findGroup(draft, groupId)?.group;
-  if (group !== undefined && !(group.type === 'consumer' && group.state === 'Empty')) return { value: null };
+  if (group !== undefined && !isTakenOver(group)) return { value: null };
   if (memberId !== '') return unknownMember(groupId, memberId);
   putMembers(draft, emptyGroup(groupId, timestamp));
   return { value: null };
@@ -112,6 +112,10 @@ function groupToJoin(draft: ImageDraft, known: Group | undefined, request: JoinR
       ? withoutConsumers(draft, known, [before.memberId], timestamp)
       : known;
   return left.type === 'consumer' && left.state === 'Empty' ? emptyGroup(groupId, timestamp) : left;
+}
+
+function isTakenOver(group: Group): boolean {
+  return group.type !== 'classic' && group.state === 'Empty' && refuseType(group, 'classic') === undefined;
 }
 
 function findKnown(group: Group, request: JoinRequest): GroupMember | undefined {
@@ -222,6 +226,7 @@ function bringsNews({ rules }: ImageDraft, group: Group, known: GroupMember, req
       return !known.ready || !sameProtocols(known.protocols, request.protocols) || !sameTimes(known, request);
     case 'Empty':
     case 'Reconciling':
+    case 'NotReady':
       return true;
   }
 }

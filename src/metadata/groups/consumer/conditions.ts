@@ -22,12 +22,13 @@ export const CONSUMER_CONDITIONS: readonly Condition[] = [
   ],
 ];
 
-function sharePartitions(members: Iterable<GroupMember>): boolean {
+/** `counts`: the topics to look at. */
+export function sharePartitions(members: Iterable<GroupMember>, counts = (_topic: string): boolean => true): boolean {
   const owned = new Set<string>();
   let count = 0;
   for (const { consumer } of members) {
     for (const held of [consumer?.assigned ?? {}, consumer?.revoking ?? {}]) {
-      for (const [topic, partitions] of Object.entries(held)) {
+      for (const [topic, partitions] of Object.entries(held).filter(([key]) => counts(key))) {
         for (const partition of partitions) owned.add(partitionId(topic, partition));
         count += partitions.length;
       }

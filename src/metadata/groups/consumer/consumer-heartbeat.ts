@@ -111,7 +111,7 @@ function subscribes({ changes }: HeartbeatRead): boolean {
   return changes.topics !== undefined || changes.pattern !== undefined;
 }
 
-function findMember({ members }: Group, beat: HeartbeatRead, rules: number): Consumer | undefined {
+export function findMember({ members }: Group, beat: HeartbeatRead, rules: number): Consumer | undefined {
   const { memberId, instanceId, memberEpoch } = beat;
   const mayBecomeStatic = has(rules, 'kafkaStaticConsumers') && memberEpoch === 0;
   const ofInstance = instanceId === undefined ? undefined : members.findInstance(instanceId);
@@ -119,7 +119,12 @@ function findMember({ members }: Group, beat: HeartbeatRead, rules: number): Con
   return found !== undefined && isConsumer(found) ? found : undefined;
 }
 
-function refuseBeat(image: ReadableImage, group: Group, beat: HeartbeatRead, member: Consumer | undefined): Refusal {
+export function refuseBeat(
+  image: ReadableImage,
+  group: Group,
+  beat: HeartbeatRead,
+  member: Consumer | undefined,
+): Refusal {
   const { groupId, memberId, memberEpoch, instanceId } = beat;
   if (memberEpoch === 0) {
     if (member === undefined) return refuseFull(image, group);
@@ -135,7 +140,7 @@ function refuseBeat(image: ReadableImage, group: Group, beat: HeartbeatRead, mem
 }
 
 /** A member that replaced another by its instance id, and also kept its own place, would be in the group twice. */
-function refuseTakenId(
+export function refuseTakenId(
   { rules }: ReadableImage,
   { groupId, members }: Group,
   beat: HeartbeatRead,
@@ -181,13 +186,18 @@ function left({ image, group, beat, before, timestamp }: HeartbeatContext): Hear
   if (memberEpoch === LEAVES || before === undefined) {
     return { group: withoutConsumers(image, group, [memberId], timestamp), answer };
   }
+  return { group: withConsumer(group, pausedMember(before, image.rules), timestamp), answer };
+}
+
+/** A static member that has left for a moment. */
+export function pausedMember(member: Consumer, rules: number): Consumer {
   const consumer = {
-    ...before.consumer,
-    memberEpoch,
+    ...member.consumer,
+    memberEpoch: LEAVES_FOR_A_MOMENT,
     revoking: NO_PARTITIONS,
-    ...(has(image.rules, 'lateCommits') ? { received: [] } : {}),
+    ...(has(rules, 'lateCommits') ? { received: [] } : {}),
   };
-  return { group: withConsumer(group, { ...before, consumer }, timestamp), answer };
+  return { ...member, consumer };
 }
 
 /** Returns the same member if the heartbeat brings no news. */

@@ -89,7 +89,7 @@ export function readChanges(input: InputReader): HeartbeatRead['changes'] {
   };
 }
 
-function readWhere<Name extends string, Value>(
+export function readWhere<Name extends string, Value>(
   input: InputReader,
   name: Name,
   read: (name: Name) => Value,

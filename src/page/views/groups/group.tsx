@@ -52,7 +52,7 @@ export function GroupView({ groupId }: { readonly groupId: string }): JSX.Elemen
 function factsOf({ group, lag, waiting }: ServedGroup): ([string, JSX.Element | string] | false)[] {
   return [
     ['State', <GroupState state={group.state} />],
-    group.type === 'share' && ['Type', 'share group'],
+    (group.type === 'share' || group.type === 'streams') && ['Type', `${group.type} group`],
     ['Lag', known(lag)],
     ['Waiting', known(waiting)],
     ['Members', whole(group.members.length)],

@@ -1,0 +1,149 @@
+/** StreamsGroupHeartbeat: a thread of Kafka Streams joins with its topology, gets its tasks, or leaves (KIP-1071). */
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { streamsGroupHeartbeat } from '../../kafka/protocol/schemas/streams-groups.js';
+import type { StreamsHeartbeat } from '../../metadata/groups/operations.js';
+import { Status, type InternalTopic, type StreamsHeartbeatAnswer } from '../../metadata/groups/streams/model.js';
+import { MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
+import type { Broker } from '../broker.js';
+import { Operation } from '../security/access-rules.js';
+import { hasStreamsProtocol } from '../settings/consumer-protocol.js';
+import { groupSetting, ownText } from '../settings/group-settings.js';
+import { createTopicsFor } from './create-topics.js';
+import { isWrongCoordinator } from './shared/brokers.js';
+import { callAsMember, callWithClaims, type Callback } from './shared/groups.js';
+import { defineHandler, topLevelError, type Exchange } from './shared/handler.js';
+import { senderOf } from './shared/member-ids.js';
+import { problemOfRequest, topicsOf, topologyOf } from './shared/streams-requests.js';
+
+type Heartbeat = Exchange<typeof streamsGroupHeartbeat>;
+type Request = RequestOf<typeof streamsGroupHeartbeat>;
+
+/** From this version on, clients know the status for missing tags. */
+const KNOWS_MISSING_TAGS = 1;
+/** A creation that takes longer goes on, and a later heartbeat finds its topics. */
+const CREATION_TIMEOUT_MS = 5_000;
+const MOST_FAILURES = 3;
+
+export const streamsGroupHeartbeatHandler = defineHandler({
+  api: streamsGroupHeartbeat,
+  feature: 'streams.version',
+  authorize: ({ groupId, topology }, access) =>
+    access.group(Operation.Read, groupId) ||
+    access.allTopics(Operation.Describe, topicsOf(topology?.subtopologies ?? [])),
+  errorResponse: topLevelError,
+  handle(exchange) {
+    const { broker, request, respond } = exchange;
+    const problem = hasStreamsProtocol(broker.settings)
+      ? problemOfRequest(request)
+      : { errorCode: ErrorCode.UNSUPPORTED_VERSION };
+    if (problem !== undefined) respond(problem);
+    else if (isWrongCoordinator(exchange, 'group', request.groupId)) respond({ errorCode: ErrorCode.NOT_COORDINATOR });
+    else send(exchange);
+  },
+});
+
+function send(exchange: Heartbeat): void {
+  const { broker, request, respond } = exchange;
+  const beat = (callback: Callback<StreamsHeartbeatAnswer>): void =>
+    callWithClaims(exchange, 'streamsHeartbeat', [heartbeatOf(exchange)], callback);
+  callAsMember(broker, { ...request, groupInstanceId: request.instanceId }, beat, (errorCode, answer, error) => {
+    if (answer === null) respond({ errorCode, errorMessage: error?.message ?? null });
+    else if (answer.missingTopics.length === 0) respond(responseOf(exchange, answer));
+    else {
+      createInternalTopics(exchange, answer.missingTopics, (failure) => {
+        const status = answer.status.map((each) =>
+          each.statusCode === Status.MISSING_INTERNAL_TOPICS
+            ? { ...each, statusDetail: each.statusDetail + failure }
+            : each,
+        );
+        respond(responseOf(exchange, { ...answer, status }));
+      });
+    }
+  });
+}
+
+/** With the permissions of the member. `failure` is added to the status, and is empty if all went well. */
+function createInternalTopics(
+  exchange: Heartbeat,
+  missing: readonly InternalTopic[],
+  done: (failure: string) => void,
+): void {
+  const forbidden = missing
+    .map(({ name }) => name)
+    .filter((name) => exchange.access.createTopic(name) !== ErrorCode.NONE);
+  if (forbidden.length > 0) {
+    done(`; Unauthorized to CREATE on topics ${forbidden.join(', ')}.`);
+    return;
+  }
+  const topics = missing.map(({ name, partitions, replicationFactor, topicConfigs }) => ({
+    ...{ name, numPartitions: partitions, replicationFactor: replicationFactor || -1, assignments: [] },
+    configs: topicConfigs.map(({ key, value }) => ({ name: key, value })),
+  }));
+  const harmless: readonly number[] = [ErrorCode.NONE, ErrorCode.TOPIC_ALREADY_EXISTS] satisfies ErrorNumber[];
+  createTopicsFor({
+    ...exchange,
+    request: { topics, timeoutMs: CREATION_TIMEOUT_MS, validateOnly: false },
+    respond(response) {
+      const failed = response.topics.filter(({ errorCode }) => !harmless.includes(errorCode));
+      const named = failed.slice(0, MOST_FAILURES).map(({ name, errorMessage }) => `${name} (${errorMessage ?? ''})`);
+      const more = failed.length > named.length ? ` and ${failed.length - named.length} more` : '';
+      done(failed.length === 0 ? '' : `; Creation failed: ${named.join(', ')}${more}.`);
+    },
+  });
+}
+
+function heartbeatOf(exchange: Heartbeat): StreamsHeartbeat {
+  const { broker, request, header } = exchange;
+  const { groupId, memberId, memberEpoch, instanceId, rebalanceTimeoutMs, topology } = request;
+  const client = senderOf(exchange);
+  const tags = groupSetting(broker, groupId, 'streams.rack.aware.assignment.tags');
+  return {
+    ...{ groupId, memberId, memberEpoch, client, clientId: client.id },
+    ...{ endpointEpoch: request.endpointInformationEpoch, shutsDown: request.shutdownApplication },
+    sessionTimeoutMs: Math.max(MIN_SESSION_TIMEOUT_MS, groupSetting(broker, groupId, 'streams.session.timeout.ms')),
+    standbyReplicas: groupSetting(broker, groupId, 'streams.num.standby.replicas'),
+    firstDelayMs: memberEpoch === 0 ? firstDelayMs(broker, groupId) : 0,
+    requiredTags: header.version >= KNOWS_MISSING_TAGS ? tags.filter(Boolean) : [],
+    ...(instanceId === null ? {} : { instanceId, claims: { isFirst: memberEpoch === 0 } }),
+    ...(rebalanceTimeoutMs < 1 ? {} : { rebalanceTimeoutMs }),
+    ...(topology === null ? {} : { topology: topologyOf(topology) }),
+    ...changesOf(request),
+  };
+}
+
+/** Only a strict broker waits without having been told to. */
+function firstDelayMs(broker: Broker, groupId: string): number {
+  const name = 'streams.initial.rebalance.delay.ms';
+  const isSet = ownText(broker, groupId, name) !== undefined || broker.settings.names.includes(`group.${name}`);
+  return isSet || broker.options.strict ? groupSetting(broker, groupId, name) : 0;
+}
+
+function changesOf(request: Request): Partial<StreamsHeartbeat> {
+  const { rackId, processId, userEndpoint, clientTags, activeTasks, standbyTasks, warmupTasks } = request;
+  const [taskOffsets, taskEndOffsets] = [request.taskOffsets, request.taskEndOffsets].map(
+    (offsets) => offsets?.map((each) => ({ ...each, offset: withinSafeRange(each.offset) })) ?? null,
+  );
+  const tasks = activeTasks && { activeTasks, standbyTasks, warmupTasks };
+  const given = { rackId, processId, userEndpoint, clientTags, taskOffsets, taskEndOffsets, tasks };
+  return Object.fromEntries(Object.entries(given).filter(([, value]) => value !== null));
+}
+
+/** Kafka Streams sends the largest long for an end that it does not know. */
+function withinSafeRange(offset: number): number {
+  return Math.max(Number.MIN_SAFE_INTEGER, Math.min(offset, Number.MAX_SAFE_INTEGER));
+}
+
+function responseOf(
+  { broker, request: { groupId, memberId } }: Heartbeat,
+  { memberEpoch, status, tasks, endpointEpoch, hosts }: StreamsHeartbeatAnswer,
+): ResponseOf<typeof streamsGroupHeartbeat> {
+  const always = { errorCode: ErrorCode.NONE, memberId, memberEpoch, status };
+  if (memberEpoch < 0) return always;
+  return {
+    ...{ ...always, ...tasks, endpointInformationEpoch: endpointEpoch, partitionsByUserEndpoint: hosts },
+    heartbeatIntervalMs: groupSetting(broker, groupId, 'streams.heartbeat.interval.ms'),
+    taskOffsetIntervalMs: groupSetting(broker, groupId, 'streams.task.offset.interval.ms'),
+    acceptableRecoveryLag: groupSetting(broker, groupId, 'streams.acceptable.recovery.lag'),
+  };
+}

@@ -1,0 +1,198 @@
+/**
+ * `streams_group_heartbeat`, by the rules of Kafka's StreamsGroupHeartbeat (KIP-1071). Members are found, fenced and
+ * replaced as under the consumer protocol.
+ */
+import { rejected, type OperationAnswer } from '../../answer.js';
+import type { ReadableImage } from '../../image.js';
+import { MAX_GENERATION } from '../../limits.js';
+import { findReadTopic } from '../../offsets-topic/state.js';
+import type { Refusal } from '../../partitions/assignment.js';
+import type { Consumer } from '../consumer/consumer-groups.js';
+import { changed, findMember, pausedMember, refuseBeat, refuseTakenId } from '../consumer/consumer-heartbeat.js';
+import { LEAVES } from '../consumer/consumer-input.js';
+import { reconciled } from '../consumer/reconciliation.js';
+import { areSameTopics } from '../consumer/subscriptions.js';
+import { groupNotFound, unknownMember } from '../group-input.js';
+import type { Group } from '../group-record.js';
+import { refuseType } from '../group-types.js';
+import { areSameSets, NO_PARTITIONS } from '../partition-sets.js';
+import { hostsOf, statusesOf } from './described.js';
+import type { StreamsHeartbeatAnswer, Topology } from './model.js';
+import { emptyStreamsGroup, finished, inputTopicsOf, isStreamsGroup, withMember } from './streams-groups.js';
+import { withNextEpoch, withoutStreamers, withStreams, withTargets, type StreamsGroup } from './streams-groups.js';
+import { NEW_STREAMS_MEMBER, type StreamsBeat } from './streams-input.js';
+import { assignmentOf, freeTasksFor, tasksOf } from './tasks.js';
+import { planTopics, type TopicPlan } from './topic-plan.js';
+
+interface Result {
+  readonly group: Group;
+  readonly answer: StreamsHeartbeatAnswer;
+}
+
+interface Context {
+  readonly image: ReadableImage;
+  readonly group: StreamsGroup;
+  readonly beat: StreamsBeat;
+  /** The member as it was. Undefined: it is new. */
+  readonly before: Consumer | undefined;
+  readonly timestamp: number;
+}
+
+export function applyStreamsHeartbeat(
+  image: ReadableImage,
+  known: Group | undefined,
+  given: StreamsBeat,
+  timestamp: number,
+): OperationAnswer<Result> {
+  const found = groupFor(known, given, timestamp);
+  if ('error' in found) return found;
+  const group = found.value;
+  const beat = { ...given, owned: given.tasks && assignmentOf(group.streams.topology, given.tasks) };
+  const before = findMember(group, beat, image.rules);
+  const refusal =
+    refuseTakenId(image, group, beat, before) ??
+    refuseBeat(image, group, beat, before) ??
+    refuseTopology(group.streams.topology, beat.topology);
+  if (refusal !== undefined) return refusal;
+  const context = { image, group, beat, before, timestamp };
+  if (beat.memberEpoch < 0) return { value: left(context) };
+  const plan = planTopics(group.streams.topology, (name) => findReadTopic(image, name)?.info.numPartitions);
+  if ('error' in plan) return plan;
+  return refuseTasks(context, plan.value) ?? { value: stayed(context, plan.value, known === group) };
+}
+
+/** The first member creates the group, or takes over an empty classic one with its offsets. */
+function groupFor(known: Group | undefined, beat: StreamsBeat, timestamp: number): OperationAnswer<StreamsGroup> {
+  const { groupId, memberId, memberEpoch, topology } = beat;
+  if (known !== undefined && isStreamsGroup(known)) return { value: known };
+  const refusal = refuseType(known, 'streams');
+  if (refusal !== undefined) return refusal;
+  if (topology !== null) return { value: emptyStreamsGroup(groupId, topology, timestamp) };
+  // A reset deletes groups that have members. Clients join again after UnknownMember, but give up after GroupNotFound.
+  return memberEpoch > 0 ? unknownMember(groupId, memberId) : groupNotFound(groupId);
+}
+
+/** A member with an earlier topology may join, and is told so by a status. */
+function refuseTopology(known: Topology, given: Topology | null): Refusal {
+  if (given === null || given.epoch < known.epoch || isSame(known, given)) return undefined;
+  return rejected('InvalidArgument', 'Topology updates are not supported yet.');
+}
+
+function refuseTasks({ group, beat: { tasks } }: Context, { taskCounts, problem }: TopicPlan): Refusal {
+  if (tasks === null || problem !== undefined) return undefined;
+  const counts = new Map(group.streams.topology.subtopologies.map((each, at) => [each.subtopologyId, taskCounts[at]]));
+  for (const { subtopologyId: id, partitions } of [...tasks.activeTasks, ...tasks.standbyTasks, ...tasks.warmupTasks]) {
+    const count = counts.get(id);
+    if (count === undefined) return rejected('InvalidArgument', `Subtopology ${id} does not exist in the topology.`);
+    const wrong = partitions.find((task) => task < 0 || task >= count);
+    if (wrong === undefined) continue;
+    const limit = `Number of tasks for this subtopology: ${count}`;
+    return rejected('InvalidArgument', `Task ${wrong} for subtopology ${id} is invalid. ${limit}`);
+  }
+  return undefined;
+}
+
+function left({ image, group: known, beat, before, timestamp }: Context): Result {
+  const { memberId, memberEpoch } = beat;
+  const answer = { memberEpoch, tasks: null, status: [], missingTopics: [], endpointEpoch: 0, hosts: null };
+  const group = withShutdown(known, beat);
+  if (memberEpoch === LEAVES || before === undefined)
+    return { group: withoutStreamers(image, group, [memberId], timestamp), answer };
+  return { group: finished(withMember(group, pausedMember(before, image.rules)), timestamp), answer };
+}
+
+/** `existed`: as in Kafka, the heartbeat that creates a group does not count its change of the hosts. */
+function stayed(context: Context, plan: TopicPlan, existed: boolean): Result {
+  const { beat, before, timestamp } = context;
+  const assigned = withAssignment(withNews(context, plan), context, plan);
+  const { group: moved, member } = withReconciled(withShutdown(assigned, beat), context);
+  const { hasNewTasks, hasNewHosts } = differences(before, member);
+  const { topology, endpointEpoch: formerEpoch } = moved.streams;
+  const endpointEpoch = hasNewHosts ? (formerEpoch % MAX_GENERATION) + 1 : formerEpoch;
+  const next = hasNewHosts && existed ? withStreams(moved, { endpointEpoch }) : moved;
+  const group = next === context.group ? next : finished(next, timestamp);
+  const answer = {
+    memberEpoch: member.consumer.memberEpoch,
+    tasks: beat.memberEpoch === 0 || hasNewTasks ? tasksOf(topology, member.consumer.assigned) : null,
+    status: statusesOf(group, member, plan, beat.requiredTags),
+    missingTopics: plan.missingTopics,
+    endpointEpoch: group.streams.endpointEpoch,
+    hosts: endpointEpoch === beat.endpointEpoch ? null : hostsOf(group),
+  };
+  return { group, answer };
+}
+
+function differences(before: Consumer | undefined, member: Consumer): { hasNewTasks: boolean; hasNewHosts: boolean } {
+  const hasNewTasks = !areSameSets(member.consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);
+  const endpoint = member.streams?.userEndpoint;
+  const hasNewHosts = !isSame(endpoint, before?.streams?.userEndpoint) || (hasNewTasks && endpoint !== undefined);
+  return { hasNewTasks, hasNewHosts };
+}
+
+/** Begins a generation if the member, the topics or the number of standbys have changed. */
+function withNews({ image, group, beat, before }: Context, { problem }: TopicPlan): StreamsGroup {
+  const member = changedMember(beat, before, image.rules);
+  const next = member === before ? group : withMember(group, member, before?.memberId);
+  const { topology, isReady, standbyReplicas } = group.streams;
+  const subscribed = inputTopicsOf(image, topology);
+  const now = { isReady: problem === undefined, standbyReplicas: beat.standbyReplicas ?? standbyReplicas };
+  const isAsBefore =
+    before !== undefined &&
+    isSame(traitsOf(before), traitsOf(member)) &&
+    isSame(now, { isReady, standbyReplicas }) &&
+    areSameTopics(subscribed, group.subscribed);
+  return isAsBefore ? next : withNextEpoch(withStreams({ ...next, subscribed }, now));
+}
+
+/** Returns the same member if the heartbeat brings no news. One that joins without a host has none any more. */
+function changedMember(beat: StreamsBeat, before: Consumer | undefined, rules: number): Consumer {
+  const member = changed(beat, before, rules);
+  const known = member.streams ?? NEW_STREAMS_MEMBER;
+  const { userEndpoint, ...withoutHost } = known;
+  const losesHost = beat.memberEpoch === 0 && userEndpoint !== undefined && beat.member.userEndpoint === undefined;
+  const streams = Object.freeze({ ...(losesHost ? withoutHost : known), ...beat.member });
+  return member.streams !== undefined && isSame(streams, known) ? member : { ...member, streams };
+}
+
+/** What begins a generation when it changes. For a static member that is less, so that it can restart unnoticed. */
+function traitsOf({
+  instanceId,
+  client,
+  rebalanceTimeoutMs,
+  consumer,
+  streams = NEW_STREAMS_MEMBER,
+}: Consumer): unknown {
+  const { topologyEpoch, processId, clientTags, userEndpoint, takesAll } = streams;
+  const always = [topologyEpoch, processId, clientTags, takesAll, consumer.rackId];
+  return instanceId === undefined ? [...always, userEndpoint, client, rebalanceTimeoutMs] : always;
+}
+
+/** The first member of an empty group starts a delay, in which others can join before any task is assigned. */
+function withAssignment(group: StreamsGroup, context: Context, { taskCounts }: TopicPlan): StreamsGroup {
+  const { beat, timestamp } = context;
+  if (context.group.members.length === 0 && beat.firstDelayMs > 0)
+    return withStreams(group, { delayedUntil: Math.min(timestamp + beat.firstDelayMs, Number.MAX_SAFE_INTEGER) });
+  const isDue = group.assignmentEpoch !== undefined && timestamp >= (group.streams.delayedUntil ?? 0);
+  return isDue ? withTargets(group, taskCounts) : group;
+}
+
+function withReconciled(group: StreamsGroup, { beat, image }: Context): { group: StreamsGroup; member: Consumer } {
+  const member = group.members.find(beat.memberId) as Consumer;
+  if (member.ready) return { group, member };
+  const consumer = reconciled(member.consumer, {
+    ...{ generation: group.assignmentEpoch ?? group.generation, owned: beat.owned, rules: image.rules },
+    ...{ newTopicIds: null, isFree: freeTasksFor(group.members, member) },
+  });
+  if (consumer === member.consumer) return { group, member };
+  const moved = { ...member, consumer };
+  return { group: withMember(group, moved), member: moved };
+}
+
+function withShutdown(group: StreamsGroup, { shutsDown, memberId }: StreamsBeat): StreamsGroup {
+  return shutsDown && group.streams.shutdownBy === undefined ? withStreams(group, { shutdownBy: memberId }) : group;
+}
+
+/** For values that one reader has made, so that their members are in the same order. */
+function isSame(one: unknown, other: unknown): boolean {
+  return one === other || JSON.stringify(one) === JSON.stringify(other);
+}

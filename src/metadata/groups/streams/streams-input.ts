@@ -1,0 +1,145 @@
+/** Reads heartbeats of streams groups, and what snapshots keep of them. Everything that is returned is frozen. */
+import { compareCodeUnits } from '../../code-units.js';
+import type { InputReader } from '../../input-reader.js';
+import { MAX_GENERATION, MAX_SUBTOPOLOGIES } from '../../limits.js';
+import { readConsumerHeartbeat, readWhere, type HeartbeatRead } from '../consumer/consumer-input.js';
+import { readMemberId, readName } from '../group-input.js';
+import type { Endpoint, InternalTopic, KeyValue, StreamsMember, StreamsState, Subtopology } from './model.js';
+import type { TaskIds, TaskOffset, Tasks, Topology } from './model.js';
+
+const ANY_LENGTH = Number.MAX_SAFE_INTEGER;
+const INT32 = { from: -(2 ** 31), to: 2 ** 31 - 1 };
+
+export const NEW_STREAMS_MEMBER: StreamsMember = Object.freeze({
+  ...{ topologyEpoch: -1, processId: '' },
+  ...{ clientTags: Object.freeze([]), taskOffsets: Object.freeze([]), taskEndOffsets: Object.freeze([]) },
+});
+
+export interface StreamsBeat extends HeartbeatRead {
+  readonly topology: Topology | null;
+  readonly tasks: Tasks | null;
+  /** What is absent has not changed. */
+  readonly member: Partial<StreamsMember>;
+  readonly endpointEpoch: number;
+  readonly shutsDown: boolean;
+  readonly standbyReplicas?: number;
+  readonly firstDelayMs: number;
+  readonly requiredTags: readonly string[];
+}
+
+export function readStreamsHeartbeat(input: InputReader, maxSessionMs?: number): StreamsBeat {
+  const common = readConsumerHeartbeat(input, maxSessionMs);
+  const topology = common.memberEpoch === 0 ? readTopology(input.nested('topology')) : null;
+  return {
+    ...common,
+    changes: {
+      ...readWhere(input, 'clientId', (name) => readName(input, name)),
+      ...readWhere(input, 'rackId', (name) => readName(input, name)),
+    },
+    topology,
+    tasks: input.has('tasks') ? readTasks(input.nested('tasks')) : null,
+    member: { ...readMemberChanges(input), ...(topology === null ? {} : { topologyEpoch: topology.epoch }) },
+    endpointEpoch: input.has('endpointEpoch') ? readInt32(input, 'endpointEpoch') : 0,
+    shutsDown: input.flag('shutsDown'),
+    ...readWhere(input, 'standbyReplicas', (name) => input.integer(name, 0, INT32.to)),
+    firstDelayMs: input.has('firstDelayMs') ? input.integer('firstDelayMs', 0, INT32.to) : 0,
+    requiredTags: input.has('requiredTags') ? readNames(input, 'requiredTags') : [],
+  };
+}
+
+export function readStreamsState(input: InputReader): StreamsState {
+  return Object.freeze({
+    topology: readTopology(input.nested('topology')),
+    isReady: input.flag('isReady'),
+    standbyReplicas: input.integer('standbyReplicas', 0, INT32.to),
+    endpointEpoch: input.integer('endpointEpoch', 0, MAX_GENERATION),
+    ...readWhere(input, 'delayedUntil', (name) => input.integer(name, 0, Number.MAX_SAFE_INTEGER)),
+    ...readWhere(input, 'shutdownBy', (name) => readMemberId(input, name)),
+  });
+}
+
+export function readStreamsMember(input: InputReader): StreamsMember {
+  const topologyEpoch = readInt32(input, 'topologyEpoch');
+  return Object.freeze({ ...NEW_STREAMS_MEMBER, ...readMemberChanges(input), topologyEpoch });
+}
+
+function readMemberChanges(input: InputReader): Partial<StreamsMember> {
+  return {
+    ...readWhere(input, 'processId', (name) => readName(input, name)),
+    ...readWhere(input, 'userEndpoint', (name) => readEndpoint(input.nested(name))),
+    ...readWhere(input, 'clientTags', (name) => readEach(input, name, readKeyValue)),
+    ...readWhere(input, 'taskOffsets', (name) => readEach(input, name, readTaskOffset)),
+    ...readWhere(input, 'taskEndOffsets', (name) => readEach(input, name, readTaskOffset)),
+    ...(input.flag('takesAll') ? { takesAll: true } : {}),
+  };
+}
+
+function readTopology(input: InputReader): Topology {
+  const subtopologies = input.readers('subtopologies', MAX_SUBTOPOLOGIES).map(readSubtopology);
+  if (new Set(subtopologies.map(({ subtopologyId }) => subtopologyId)).size < subtopologies.length)
+    input.complain('two subtopologies have the same id');
+  subtopologies.sort((a, b) => compareCodeUnits(a.subtopologyId, b.subtopologyId));
+  return Object.freeze({ epoch: readInt32(input, 'epoch'), subtopologies: Object.freeze(subtopologies) });
+}
+
+function readSubtopology(input: InputReader): Subtopology {
+  return Object.freeze({
+    subtopologyId: readName(input, 'subtopologyId'),
+    sourceTopics: readNames(input, 'sourceTopics'),
+    repartitionSinkTopics: readNames(input, 'repartitionSinkTopics'),
+    repartitionSourceTopics: readEach(input, 'repartitionSourceTopics', readInternalTopic),
+    stateChangelogTopics: readEach(input, 'stateChangelogTopics', readInternalTopic),
+    copartitioned: readEach(input, 'copartitioned', (each) => ({ topics: readNames(each, 'topics') })),
+  });
+}
+
+function readInternalTopic(input: InputReader): InternalTopic {
+  return {
+    name: readName(input, 'name'),
+    partitions: readInt32(input, 'partitions'),
+    replicationFactor: input.integer('replicationFactor', -(2 ** 15), 2 ** 15 - 1),
+    topicConfigs: readEach(input, 'topicConfigs', readKeyValue),
+  };
+}
+
+function readTasks(input: InputReader): Tasks {
+  const read = (each: InputReader): TaskIds => ({
+    subtopologyId: readName(each, 'subtopologyId'),
+    partitions: each.integers('partitions', INT32, ANY_LENGTH),
+  });
+  return {
+    activeTasks: readEach(input, 'activeTasks', read),
+    standbyTasks: readEach(input, 'standbyTasks', read),
+    warmupTasks: readEach(input, 'warmupTasks', read),
+  };
+}
+
+function readTaskOffset(input: InputReader): TaskOffset {
+  return {
+    subtopologyId: readName(input, 'subtopologyId'),
+    partition: readInt32(input, 'partition'),
+    offset: input.integer('offset', Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  };
+}
+
+function readEndpoint(input: InputReader): Endpoint {
+  return Object.freeze({ host: readName(input, 'host'), port: input.integer('port', 0, 65_535) });
+}
+
+function readKeyValue(input: InputReader): KeyValue {
+  return { key: readName(input, 'key'), value: readName(input, 'value') };
+}
+
+function readInt32(input: InputReader, name: string): number {
+  return input.integer(name, INT32.from, INT32.to);
+}
+
+function readNames(input: InputReader, member: string): readonly string[] {
+  const names = input.list(member, ANY_LENGTH);
+  for (const name of names) if (typeof name !== 'string') input.report(member, 'a list of names', name);
+  return Object.freeze([...names] as string[]);
+}
+
+function readEach<Item>(input: InputReader, name: string, read: (each: InputReader) => Item): readonly Item[] {
+  return Object.freeze(input.readers(name, ANY_LENGTH).map((each) => Object.freeze(read(each))));
+}

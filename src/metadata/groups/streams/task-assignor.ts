@@ -1,0 +1,119 @@
+/** Distributes active and standby tasks. Members get equal shares, and keep as many tasks as that allows. */
+import type { Assignment } from '../assignors.js';
+import { ACTIVE, STANDBY } from './tasks.js';
+
+export interface Worker {
+  readonly memberId: string;
+  readonly processId: string;
+  readonly takesAll: boolean;
+  /** Its tasks so far. */
+  readonly former: Assignment;
+}
+
+/** For each subtopology, the number of its tasks, and of the standby copies that each should have. */
+export type Demand = readonly { readonly tasks: number; readonly standbys: number }[];
+
+interface Task {
+  readonly position: number;
+  readonly number: number;
+  /** The processes that have it, in either role. */
+  readonly processes: Set<string>;
+  /** The members that had it, by role. */
+  readonly former: Readonly<Record<string, Seat[]>>;
+}
+
+interface Seat extends Worker {
+  readonly tasks: [key: string, number: number][];
+  readonly process: { members: number; tasks: number };
+}
+
+export function assignTasks(workers: readonly Worker[], demand: Demand): Map<string, Assignment> {
+  const seats = seatsOf(workers);
+  const tasks = listTasks(demand, seats);
+  const takers = seats.filter(({ takesAll }) => takesAll);
+  if (seats.length > 0) assignActive(takers.length > 0 ? takers : seats, tasks);
+  assignStandbys(
+    seats,
+    tasks.flatMap((task) =>
+      Array.from({ length: Math.min(demand[task.position]?.standbys ?? 0, seats.length) }, () => task),
+    ),
+  );
+  return new Map(seats.map((seat) => [seat.memberId, assignmentOf(seat)]));
+}
+
+function seatsOf(workers: readonly Worker[]): Seat[] {
+  const processes = new Map<string, Seat['process']>();
+  return workers.map((worker) => {
+    const process = processes.get(worker.processId) ?? { members: 0, tasks: 0 };
+    processes.set(worker.processId, process);
+    process.members += 1;
+    return { ...worker, tasks: [], process };
+  });
+}
+
+/** Ordered by number first, so that a member that keeps its first tasks keeps some of each subtopology. */
+function listTasks(demand: Demand, seats: readonly Seat[]): Task[] {
+  const table = demand.map(({ tasks: length }, position) =>
+    Array.from({ length }, (_, number): Task => {
+      return { position, number, processes: new Set(), former: { [ACTIVE]: [], [STANDBY]: [] } };
+    }),
+  );
+  for (const seat of seats) {
+    for (const [key, numbers] of Object.entries(seat.former)) {
+      for (const number of numbers) table[Number(key.slice(1))]?.[number]?.former[key.charAt(0)]?.push(seat);
+    }
+  }
+  return table.flat().sort((a, b) => a.number - b.number);
+}
+
+/** A task stays where it is, or goes to a member that has a copy of its state, or to the one with the fewest. */
+function assignActive(seats: readonly Seat[], tasks: readonly Task[]): void {
+  const share = Math.floor(tasks.length / seats.length);
+  const allowed = new Set(seats);
+  let spare = tasks.length % seats.length;
+  const hasRoom = (seat: Seat): boolean => allowed.has(seat) && seat.tasks.length < share + Math.min(spare, 1);
+  const choices = [(task: Task) => task.former[ACTIVE], (task: Task) => task.former[STANDBY], () => seats];
+  for (const candidatesOf of choices) {
+    for (const task of tasks.filter(({ processes }) => processes.size === 0)) {
+      const seat = leastBusy(candidatesOf(task)?.filter(hasRoom) ?? []);
+      if (seat === undefined) continue;
+      if (seat.tasks.length === share) spare -= 1;
+      give(seat, ACTIVE, task);
+    }
+  }
+}
+
+/** `copies` has a task once for each standby. A copy for which no other process is left is dropped. */
+function assignStandbys(seats: readonly Seat[], copies: readonly Task[]): void {
+  const share = Math.ceil(seats.reduce((sum, { tasks }) => sum + tasks.length, copies.length) / seats.length);
+  const elsewhere = (task: Task, among: readonly Seat[]): Seat[] =>
+    among.filter(({ processId }) => !task.processes.has(processId));
+  const moving: Task[] = [];
+  for (const task of copies) {
+    const seat = elsewhere(task, Object.values(task.former).flat()).find(({ tasks }) => tasks.length < share);
+    if (seat === undefined) moving.push(task);
+    else give(seat, STANDBY, task);
+  }
+  for (const task of moving) {
+    const seat = leastBusy(elsewhere(task, seats));
+    if (seat !== undefined) give(seat, STANDBY, task);
+  }
+}
+
+function leastBusy(seats: readonly Seat[]): Seat | undefined {
+  const loadOf = ({ process }: Seat): number => process.tasks / process.members;
+  const compare = (a: Seat, b: Seat): number => a.tasks.length - b.tasks.length || loadOf(a) - loadOf(b);
+  return seats.length === 0 ? undefined : seats.reduce((best, seat) => (compare(seat, best) < 0 ? seat : best));
+}
+
+function give(seat: Seat, role: string, { position, number, processes }: Task): void {
+  seat.tasks.push([`${role}${position}`, number]);
+  seat.process.tasks += 1;
+  processes.add(seat.processId);
+}
+
+function assignmentOf({ tasks }: Seat): Assignment {
+  const assignment: Record<string, number[]> = {};
+  for (const [key, number] of tasks.toSorted((a, b) => a[1] - b[1])) (assignment[key] ??= []).push(number);
+  return assignment;
+}

@@ -1,0 +1,83 @@
+/**
+ * Tasks in the form of an `Assignment`, so that the reconciliation of the consumer protocol moves them as it moves
+ * partitions. In the place of a topic stand the task's role and the position of its subtopology: `{ a0: [1], s2: [0] }`
+ * is the active task 1 of the first subtopology and the standby task 0 of the third.
+ */
+import type { Assignment } from '../assignors.js';
+import { freeFor } from '../consumer/reconciliation.js';
+import type { GroupMember } from '../group-member.js';
+import type { SubscribedTopic } from '../group-record.js';
+import type { MemberList } from '../member-list.js';
+import { lookUpIn, NO_PARTITIONS, type Holds } from '../partition-sets.js';
+import { inputsOf, type TaskIds, type Tasks, type Topology } from './model.js';
+
+export const ACTIVE = 'a';
+export const STANDBY = 's';
+/** Members may name such tasks, but get none. */
+const WARMUP = 'w';
+type Role = typeof ACTIVE | typeof STANDBY | typeof WARMUP;
+
+export function isTaskKey(text: string): boolean {
+  return /^[as]\d{1,4}$/.test(text);
+}
+
+export function isActiveKey(key: string): boolean {
+  return key.startsWith(ACTIVE);
+}
+
+/** Leaves out the subtopologies that the topology does not have. */
+export function assignmentOf({ subtopologies }: Topology, tasks: Tasks): Assignment {
+  const positions = new Map(subtopologies.map(({ subtopologyId }, position) => [subtopologyId, position]));
+  const entriesOf = (role: Role, list: readonly TaskIds[]): [string, readonly number[]][] =>
+    list
+      .filter(({ subtopologyId }) => positions.has(subtopologyId))
+      .map(({ subtopologyId, partitions }) => [`${role}${positions.get(subtopologyId) ?? ''}`, partitions]);
+  return Object.fromEntries([
+    ...entriesOf(ACTIVE, tasks.activeTasks),
+    ...entriesOf(STANDBY, tasks.standbyTasks),
+    ...entriesOf(WARMUP, tasks.warmupTasks),
+  ]);
+}
+
+export function tasksOf({ subtopologies }: Topology, assignment: Assignment): Tasks {
+  const listOf = (role: Role): TaskIds[] =>
+    subtopologies.flatMap(({ subtopologyId }, position) => {
+      const partitions = assignment[`${role}${position}`];
+      return partitions === undefined ? [] : [{ subtopologyId, partitions }];
+    });
+  return { activeTasks: listOf(ACTIVE), standbyTasks: listOf(STANDBY), warmupTasks: [] };
+}
+
+/** The partitions that the tasks of one role read. A topic with fewer partitions has none for the later tasks. */
+export function partitionsOf(
+  { subtopologies }: Topology,
+  subscribed: readonly SubscribedTopic[],
+  assignment: Assignment,
+  role: Role,
+): { readonly topic: SubscribedTopic; readonly partitions: readonly number[] }[] {
+  const topics = new Map(subscribed.map((topic) => [topic.name, topic]));
+  return subtopologies.flatMap((subtopology, position) =>
+    inputsOf(subtopology).flatMap((name) => {
+      const topic = topics.get(name);
+      const partitions = assignment[`${role}${position}`]?.filter((number) => number < (topic?.partitions ?? 0)) ?? [];
+      return topic === undefined || partitions.length === 0 ? [] : [{ topic, partitions }];
+    }),
+  );
+}
+
+/** The key of the active tasks that read the topic. */
+export function readerKeyOf({ subtopologies }: Topology, topic: string): string {
+  return `${ACTIVE}${subtopologies.findIndex((each) => inputsOf(each).includes(topic))}`;
+}
+
+/** A task is active at one member. A process has it only once in any role, since its threads share the state's files. */
+export function freeTasksFor(members: MemberList, { memberId, streams }: GroupMember): Holds {
+  const isFree = freeFor(members, memberId);
+  const held = [...members]
+    .filter((each) => each.memberId !== memberId && each.streams?.processId === streams?.processId)
+    .flatMap(({ consumer }) => [consumer?.assigned ?? NO_PARTITIONS, consumer?.revoking ?? NO_PARTITIONS])
+    .map(lookUpIn);
+  return (key, task) =>
+    (!isActiveKey(key) || isFree(key, task)) &&
+    !held.some((holds) => holds(ACTIVE + key.slice(1), task) || holds(STANDBY + key.slice(1), task));
+}
