@@ -13,7 +13,7 @@ import type { MemberList } from '../member-list.js';
 import { NO_PARTITIONS } from '../partition-sets.js';
 import { assignShares } from './simple-assignor.js';
 
-export const SHARE_ASSIGNOR = 'simple';
+const SHARE_ASSIGNOR = 'simple';
 
 export const SHARE_CONDITIONS: readonly Condition[] = [
   [({ leader }) => leader === '', 'it has no leader'],
