@@ -99,7 +99,7 @@ export const MAX_TIMEOUT_MS = 2_147_483_647; // the longest delay of Node's time
 /** "30" means seconds. Units: ms, s, m, h. */
 export function parseDuration(text: string): number {
   const durationMs = millisecondsIn(text);
-  if (durationMs >= 1 && durationMs <= MAX_TIMEOUT_MS) return durationMs;
+  if (durationMs >= 1 && durationMs <= MAX_TIMEOUT_MS && !text.endsWith('d')) return durationMs;
   throw new InvalidArgumentError('It must be a time such as 30, 500ms, 30s or 2m.');
 }
 

@@ -42,7 +42,7 @@ test('the times of a consumer group hold from the next heartbeat on', () =>
     assert.is(await alter('share.auto.offset.reset', 'by_duration:PT'), ErrorCode.INVALID_CONFIG);
     assert.is(await alter('share.auto.offset.reset', 'by_duration:PT1H'), ErrorCode.NONE);
     assert.is(await alter('share.record.lock.duration.ms', '200'), ErrorCode.NONE);
-    const rules = (await cluster.findings()).map(({ rule }) => rule);
+    const rules = cluster.findings().map(({ rule }) => rule);
     assert.ok(rules.includes('setting-share.record.lock.duration.ms'), 'Kafka refuses so short a lock');
     assert.is(await alter('consumer.session.timeout.ms', null), ErrorCode.NONE);
     assert.equal(await beat(), [6_000, 45_000]);
