@@ -44,7 +44,7 @@ import { alterTopicConfigs, updateTopic } from './settings/topic-config-operatio
 import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
 import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
 import { has, NEWEST_RULES } from '../rules.js';
-import { reserveRecords } from './offsets-topic/state.js';
+import { noteGroups, reserveRecords } from './offsets-topic/state.js';
 import { ageMessages, ageMetadata } from './age-operations.js';
 import { WIDEST_SETTINGS } from './settings/cluster-settings.js';
 import { alterShareOffsets, writeShareState } from './groups/share/share-state.js';
@@ -116,6 +116,7 @@ function applyOperation(draft: ImageDraft, given: unknown, entry: LogEntry): Ope
   if (draft.changes.length > 0) {
     assert('value' in answer, `a refused ${type} changes nothing`);
     if (has(draft.rules, 'kafkaReplicationFactors')) followReplicas(draft, timestamp);
+    noteGroups(draft);
     draft.version += 1;
     draft.lastModified = Math.max(draft.lastModified, timestamp);
   }

@@ -12,7 +12,8 @@ import { eachTopicRecord, listBrokers, listPartitionsOf, type ImageDraft, type T
 import type { InputReader } from './input-reader.js';
 import { MAX_BROKER_ID, MAX_BROKERS_PER_OPERATION } from './limits.js';
 import type { OperationContext } from './operation-handler.js';
-import { emptyOffsetsTopic } from './offsets-topic/state.js';
+import { settingsKey } from './model.js';
+import { emptyOffsetsTopic, OFFSETS_TOPIC_KEY } from './offsets-topic/state.js';
 import { removeSettings } from './settings/resource-settings.js';
 import { eachTransaction } from './transactions/transaction-image.js';
 
@@ -46,7 +47,7 @@ function empty(draft: ImageDraft, kept: ReadonlySet<number> | null): void {
     removeTopic(draft, topic);
   }
   for (const broker of listBrokers(draft)) if (kept?.has(broker.id) === false) removeBroker(draft, broker);
-  removeSettings(draft, ({ kind }) => kind !== 'offsetsTopic');
+  removeSettings(draft, (resource) => settingsKey(resource) !== OFFSETS_TOPIC_KEY);
   emptyOffsetsTopic(draft, groups.length > 0);
 }
 

@@ -18,6 +18,9 @@ export const OFFSETS_TOPIC_ID = makeTopicId(OFFSETS_TOPIC, 0);
 /** Kafka's default of `offsets.topic.num.partitions`. */
 const DEFAULT_OFFSETS_PARTITIONS = 50;
 export const OFFSETS_TOPIC_KEY = settingsKey({ kind: 'offsetsTopic', name: '' });
+/** Exists from the first group until a reset. */
+const USE = { kind: 'offsetsTopic', name: 'used' } as const;
+export const OFFSETS_TOPIC_USE_KEY = settingsKey(USE);
 
 /** Only closed segments are compacted, and the log may be in memory. */
 const SEGMENT_BYTES = 1024 * 1024;
@@ -60,6 +63,13 @@ export function reserveRecords(draft: ImageDraft, input: InputReader): Operation
   const state = { resets, starts, ends: ends.map((end, partition) => end + (counts[partition] ?? 0)) };
   if (state.ends.join() !== known.ends.join()) put(draft, state);
   return { value: state };
+}
+
+/** Kafka creates the topic for the first group, so lists of all topics do not have it before. */
+export function noteGroups(draft: ImageDraft): void {
+  if (!draft.changes.some((change) => change.kind === 'group' && change.after !== undefined)) return;
+  if (has(draft.rules, 'offsetsTopic') && findSettings(draft, OFFSETS_TOPIC_USE_KEY) === undefined)
+    putSettings(draft, { ...USE, values: { groups: 'true' } });
 }
 
 /** For a reset. The offsets go on where they were. */

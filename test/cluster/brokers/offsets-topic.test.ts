@@ -150,6 +150,14 @@ test('under strict it is listed, and no end goes back through kills and a restar
     };
     await withCluster('first life', options, async (cluster) => {
       await createOrders(cluster);
+      const listed = async (): Promise<unknown> =>
+        (await kafka.ask(cluster.bootstrapServers[0], kafka.metadata, { topics: null })).topics.map(({ name }) => name);
+      assert.equal(await listed(), ['orders'], 'before the first group');
+      await commit(cluster, 'early', 1);
+      assert.equal(await listed(), ['orders', TOPIC]);
+      await cluster.reset();
+      assert.equal(await listed(), [], 'after a reset');
+      await createOrders(cluster);
       for (const groupId of ['a', 'b']) for (const offset of [1, 2]) await commit(cluster, groupId, offset);
       await check(cluster, ['a orders-0 1', 'a orders-0 2', 'b orders-0 1', 'b orders-0 2']);
       // Java's hashes of these ids are 97 and 98.

@@ -125,7 +125,7 @@ export const departures: readonly Departure[] = [
   {
     request: '`__consumer_offsets`',
     kafka: 'created for the first group, replicated, led by the coordinators, and can be changed',
-    here: 'is there from the start, and one broker leads all of it; its settings are fixed, and a deletion has no effect',
+    here: 'is there by name from the start, and one broker leads all of it; its settings are fixed, and a deletion has no effect',
     reason: 'it only shows what the metadata have',
   },
   {

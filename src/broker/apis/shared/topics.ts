@@ -13,7 +13,7 @@ import type { Replica } from '../../replication/replica.js';
 import type { Access } from '../../security/access.js';
 import type { RequestContext } from './handler.js';
 import type { Outcome } from './outcome.js';
-import { OFFSETS_TOPIC, OFFSETS_TOPIC_ID } from '../../../metadata/offsets-topic/state.js';
+import { OFFSETS_TOPIC, OFFSETS_TOPIC_ID, OFFSETS_TOPIC_USE_KEY } from '../../../metadata/offsets-topic/state.js';
 
 /** Kafka's partitions begin with this leader epoch. */
 export const AS_IN_KAFKA = { firstLeaderEpoch: 0 } as const;
@@ -77,7 +77,8 @@ export const INTERNAL_TOPICS = new Set([OFFSETS_TOPIC, '__transaction_state', '_
 /** For lists of all topics. Programs that count theirs do not expect `__consumer_offsets`, unless they ask for `strict`. */
 export function listedTopics({ image, options, offsetsTopic }: Broker): TopicRecord[] {
   const stored = image.topics.flatMap((bucket) => [...bucket.values()]);
-  return options.strict && offsetsTopic.isNamed(OFFSETS_TOPIC) ? [...stored, offsetsTopic.record] : stored;
+  const isListed = options.strict && image.settings.has(OFFSETS_TOPIC_USE_KEY);
+  return isListed && offsetsTopic.isNamed(OFFSETS_TOPIC) ? [...stored, offsetsTopic.record] : stored;
 }
 
 export function isInternal({ id }: Readonly<TopicInfo>): boolean {
