@@ -30,8 +30,8 @@ const OFFLOAD = { type: 'boolean', isInternal: true } as const;
 const DURATION = /^by_duration:\+?P(?!$)(?:(\d+)D)?(?:T(?!$)(?:(\d+)H)?(?:(\d+)M)?(?:(\d+(?:[.,]\d{0,9})?)S)?)?$/i;
 
 const ROWS = {
-  'consumer.session.timeout.ms': TIME,
-  'consumer.heartbeat.interval.ms': TIME,
+  'consumer.session.timeout.ms': { type: 'int', least: 1 },
+  'consumer.heartbeat.interval.ms': { type: 'int', least: 1 },
   'consumer.assignment.interval.ms': COUNT,
   'consumer.assignor.offload.enable': OFFLOAD,
   'share.session.timeout.ms': TIME,

@@ -36,7 +36,7 @@ test('the times of a consumer group hold from the next heartbeat on', () =>
     assert.is(await alter('consumer.session.timeout.ms', '50000'), ErrorCode.NONE);
     assert.equal(await beat(), [6_000, 50_000]);
     assert.is(await alter('consumer.session.timeout.ms', '60001'), ErrorCode.INVALID_CONFIG);
-    assert.is(await alter('consumer.session.timeout.ms', '6000'), ErrorCode.INVALID_CONFIG, 'as short as the interval');
+    assert.is(await alter('consumer.session.timeout.ms', '44999'), ErrorCode.INVALID_CONFIG);
     assert.is(await alter('queue.session.timeout.ms', '50000'), ErrorCode.INVALID_CONFIG);
     assert.is(await alter('share.delivery.count.limit', '11'), ErrorCode.INVALID_CONFIG);
     assert.is(await alter('share.auto.offset.reset', 'by_duration:PT'), ErrorCode.INVALID_CONFIG);
