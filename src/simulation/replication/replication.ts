@@ -218,7 +218,9 @@ function* unsettled({ world, producers, consumers, transactors }: Cast): Generat
   for (const { id, waiting } of producers) if (waiting.length > 0) yield `producer ${id} waits for ${waiting.length}`;
   yield* openTransactions(transactors);
   for (const { id, life } of world.seats) {
-    if (life?.broker.image !== world.metadata.image) yield `broker ${id} has old metadata`;
+    const parts = ['brokers', 'topics', 'settings'] as const;
+    if (parts.some((part) => life?.broker.image[part] !== world.metadata.image[part]))
+      yield `broker ${id} has old metadata`;
   }
   for (const info of world.metadata.partitions()) yield* unsettledReplicas(world, info);
   for (const { target, offset } of consumers) {
