@@ -44,7 +44,18 @@ for (const shell of shells) {
       answers.map((words, at) => [expected[at]?.[0], words]),
       expected,
     );
-    assert.equal(verbs, ['alter', 'consume', 'create', 'delete', 'describe', 'empty', 'list', 'offsets', 'produce']);
+    assert.equal(verbs, [
+      'alter',
+      'compact',
+      'consume',
+      'create',
+      'delete',
+      'describe',
+      'empty',
+      'list',
+      'offsets',
+      'produce',
+    ]);
   });
 }
 

@@ -239,6 +239,7 @@ type ClientRequest struct {
 	Error     string           `json:"error"`
 	Batches   []map[string]any `json:"batches"`
 	Delivered []map[string]any `json:"delivered"`
+	Shared    []map[string]any `json:"shared"`
 	Commits   []map[string]any `json:"commits"`
 }
 

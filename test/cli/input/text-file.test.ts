@@ -56,14 +56,15 @@ test('the library gets the keystore that the command has read, also in UTF-16', 
   const openssl = opensslProgram('a keystore that is read once');
   if (openssl === null) return;
   const certificates = makeCertificates(openssl);
-  const pem = readFileSync(certificates.certFile, 'utf8') + readFileSync(certificates.keyFile, 'utf8');
+  const cert = readFileSync(certificates.certFile, 'utf8');
+  const pem = cert + readFileSync(certificates.keyFile, 'utf8');
   certificates.remove();
   const store = file('store.pem', Buffer.from(`\ufeff${pem}`, 'utf16le'));
   const set = Object.entries({ listeners: 'SSL://127.0.0.1:0', 'ssl.keystore.location': store });
   const { settings } = await readUpConfig({ set }, {}, false, () => undefined);
   rmSync(store);
   const plans = new BrokerPlans([new SettingReader(settings[0])], { host: undefined, tls: undefined, sasl: undefined });
-  assert.is(plans.at(0).listeners[0]?.tls?.cert, pem);
+  assert.is(plans.at(0).listeners[0]?.tls?.cert, cert);
 });
 
 test.run();

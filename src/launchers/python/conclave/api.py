@@ -249,6 +249,7 @@ class ClientRequest:
     error: str | None
     batches: list[dict[str, Any]]
     delivered: list[dict[str, Any]]
+    shared: list[dict[str, Any]] | None
     commits: list[dict[str, Any]]
 
 

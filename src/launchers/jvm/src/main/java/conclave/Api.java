@@ -110,7 +110,7 @@ public final class Api {
    * @param answeredAt Milliseconds since 1970.
    * @param fault The id of the fault that hit it.
    */
-  public record ClientRequest(long at, int broker, String api, int version, String clientId, String connection, String listener, Map<String, Object> request, Map<String, Object> answer, long answeredAt, Integer fault, boolean closed, String error, List<Map<String, Object>> batches, List<Map<String, Object>> delivered, List<Map<String, Object>> commits) {}
+  public record ClientRequest(long at, int broker, String api, int version, String clientId, String connection, String listener, Map<String, Object> request, Map<String, Object> answer, long answeredAt, Integer fault, boolean closed, String error, List<Map<String, Object>> batches, List<Map<String, Object>> delivered, List<Map<String, Object>> shared, List<Map<String, Object>> commits) {}
 
   public static final class ClusterOptions extends Options {
     /** Default: 3. */
