@@ -333,7 +333,7 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
   write_share_state: shape<OperationData['write_share_state']>({
     writes: shape<OperationData['write_share_state']['writes'][number]>({
       ...{ groupId: null, topic: null, topicId: null, partition: null },
-      ...{ leaderEpoch: null, offset: null, metadata: null },
+      ...{ leaderEpoch: null, offset: null, sequence: null, claim: null, runs: null },
     }),
   }),
   alter_share_offsets: shape<OperationData['alter_share_offsets']>({

@@ -69,18 +69,18 @@ export class Deliveries {
   readonly #runs: Run[] = [];
 
   /** From what `stored` has returned. */
-  constructor(start: number, metadata = '') {
+  constructor(start: number, runs = '') {
     this.#start = start;
-    for (const { length, state, count } of decodeRuns(metadata)) this.#add(this.#end + length - 1, state, count);
+    for (const { length, state, count } of decodeRuns(runs)) this.#add(this.#end + length - 1, state, count);
   }
 
   /** A delivery that is under way does not count yet, as in Kafka. */
-  get stored(): { readonly offset: number; readonly metadata: string } {
+  get stored(): { readonly offset: number; readonly runs: string } {
     const runs = this.#runs.map(({ first, last, state, count }) => {
       const isHeld = state === 'acquired';
       return { length: last - first + 1, state: isHeld ? 'available' : state, count: count - Number(isHeld) } as const;
     });
-    return { offset: this.#start, metadata: encodeRuns(runs) };
+    return { offset: this.#start, runs: encodeRuns(runs) };
   }
 
   get #end(): number {

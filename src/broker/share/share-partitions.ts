@@ -26,6 +26,8 @@ export interface SharePartition {
   readonly leadership: Leadership;
   /** Null: it is not claimed yet, or no longer. */
   deliveries: Deliveries | null;
+  /** The claim under which they were loaded. */
+  claim: number;
   /** When its locks are checked. */
   checkAt: number;
   isSendingLetters: boolean;
@@ -39,6 +41,7 @@ export class SharePartitions {
   readonly #claims = new Map<SharePartition, Done[]>();
   readonly #writes = new Map<SharePartition, Done[]>();
   #isWriting = false;
+  #sequence = 0;
 
   constructor(host: ShareHost) {
     this.#host = host;
@@ -65,8 +68,8 @@ export class SharePartitions {
   /** Each session claims it again, since an administrator may have changed it while the group was empty. */
   claim(groupId: string, replica: Replica, leadership: Leadership, done: Done): void {
     const key = `${replica.state.key} ${groupId}`;
-    const fresh = { key, groupId, replica, leadership, deliveries: null, checkAt: Infinity, isSendingLetters: false };
-    const partition = this.find(groupId, replica) ?? fresh;
+    const unclaimed = { deliveries: null, claim: 0, checkAt: Infinity, isSendingLetters: false };
+    const partition = this.find(groupId, replica) ?? { key, groupId, replica, leadership, ...unclaimed };
     this.#partitions.set(key, partition);
     this.#queue(this.#claims, partition, done);
   }
@@ -144,7 +147,7 @@ export class SharePartitions {
         const write = this.#describe(partition, queue === this.#claims);
         if (write === null) for (const done of waiting) done(ErrorCode.NOT_LEADER_OR_FOLLOWER);
         else taken.push({ partition, waiting, write });
-        length += WRITE_OVERHEAD + partition.groupId.length + (write?.metadata?.length ?? 0);
+        length += WRITE_OVERHEAD + partition.groupId.length + (write?.runs?.length ?? 0);
       }
     }
     const data = { writes: taken.map(({ write }) => write) };
@@ -159,13 +162,13 @@ export class SharePartitions {
   }
 
   /** Null: this broker no longer leads it. */
-  #describe({ groupId, replica, leadership, deliveries }: SharePartition, isClaim: boolean): ShareWrite | null {
+  #describe({ groupId, replica, leadership, deliveries, claim }: SharePartition, isClaim: boolean): ShareWrite | null {
     const { topic, topicId, partition, leaderEpoch } = replica.state;
-    const offset = isClaim && replica.leadership === leadership ? this.#firstOffset(groupId, replica) : undefined;
-    const state = isClaim
-      ? offset !== undefined && { offset }
-      : replica.leadership === leadership && deliveries?.stored;
-    return state ? { groupId, topic, topicId, partition, leaderEpoch, ...state } : null;
+    if (replica.leadership !== leadership) return null;
+    const names = { groupId, topic, topicId, partition, leaderEpoch, sequence: (this.#sequence += 1) };
+    if (!isClaim) return deliveries && { ...names, ...deliveries.stored, claim };
+    const offset = this.#firstOffset(groupId, replica);
+    return offset === undefined ? null : { ...names, offset };
   }
 
   /** Where a group begins that has never read the partition. Undefined: the disk has failed. */
@@ -180,7 +183,7 @@ export class SharePartitions {
 
   /** `result` undefined: the metadata have not answered. */
   #learn(partition: SharePartition, write: ShareWrite, result: ShareWritten | undefined): ErrorNumber {
-    const isClaim = write.metadata === undefined;
+    const isClaim = write.claim === undefined;
     if (result === undefined) {
       if (!isClaim && !this.#writes.has(partition)) this.#writes.set(partition, []);
       return isClaim ? ErrorCode.NOT_LEADER_OR_FOLLOWER : ErrorCode.COORDINATOR_NOT_AVAILABLE;
@@ -189,14 +192,15 @@ export class SharePartitions {
       this.#forget(partition);
       return isClaim ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.NOT_LEADER_OR_FOLLOWER;
     }
-    if (isClaim && (result.isNew || partition.deliveries === null)) this.#load(partition, result);
+    if (isClaim && (result.claim !== partition.claim || partition.deliveries === null)) this.#load(partition, result);
     return ErrorCode.NONE;
   }
 
-  #load(partition: SharePartition, { offset, metadata }: NonNullable<ShareWritten>): void {
+  #load(partition: SharePartition, { offset, runs, claim }: NonNullable<ShareWritten>): void {
     // What waits to be written belongs to the state that is gone.
     for (const done of this.#writes.get(partition)?.splice(0) ?? []) done(ErrorCode.NOT_LEADER_OR_FOLLOWER);
-    partition.deliveries = new Deliveries(offset, metadata);
+    partition.deliveries = new Deliveries(offset, runs);
+    partition.claim = claim;
     if (partition.replica.leadership === partition.leadership) this.#partitions.set(partition.key, partition);
     this.#sendLetters(partition);
   }

@@ -65,9 +65,9 @@ test('acknowledgements apply together or not at all', () => {
   const send = (...batches: ReturnType<typeof range>[]): number => deliveries.acknowledge('a', batches, RULES);
   assert.is(send(range(0, 3, accept), range(7, 8, accept)), ErrorCode.INVALID_RECORD_STATE);
   assert.is(send(range(0, 3, accept), range(16, 16, accept)), ErrorCode.INVALID_REQUEST);
-  assert.equal(deliveries.stored, { offset: 0, metadata: '' });
+  assert.equal(deliveries.stored, { offset: 0, runs: '' });
   assert.is(send(range(0, 4, accept, reject, release, accept, accept)), ErrorCode.NONE);
-  assert.equal(deliveries.stored, { offset: 2, metadata: 'b2_' });
+  assert.equal(deliveries.stored, { offset: 2, runs: 'b2_' });
   assert.equal(
     [send(range(0, 1, accept)), send(range(3, 3, accept))],
     [ErrorCode.NONE, ErrorCode.INVALID_RECORD_STATE],
@@ -86,7 +86,7 @@ test('aborted messages are skipped, and rejected ones wait for their dead letter
   const deliveries = new Deliveries(0);
   assert.is(shown(fetch(deliveries, 3, { aborted: 1 })), '0-7#1,16-23#1');
   deliveries.acknowledge('a', [range(0, 1, reject), range(2, 7, accept)], { ...RULES, hasDeadLetters: true });
-  const next = new Deliveries(deliveries.stored.offset, deliveries.stored.metadata);
+  const next = new Deliveries(deliveries.stored.offset, deliveries.stored.runs);
   assert.equal([shown(next.dead), shown(fetch(next, 3))], ['0-1#1', '16-23#1']);
   next.finish({ firstOffset: 0, lastOffset: 1 });
   assert.is(next.start, 16);
@@ -120,7 +120,7 @@ test('no message is held twice, none that was accepted comes again, and none is 
       }
     };
     const failOver = (): void => {
-      deliveries = new Deliveries(deliveries.stored.offset, deliveries.stored.metadata);
+      deliveries = new Deliveries(deliveries.stored.offset, deliveries.stored.runs);
       held.clear();
     };
     for (const each of steps) {
@@ -133,7 +133,7 @@ test('no message is held twice, none that was accepted comes again, and none is 
       take({ memberId: 'a' });
       end('a', 1, accept);
     }
-    assert.equal([accepted.size, deliveries.stored], [64, { offset: 64, metadata: '' }]);
+    assert.equal([accepted.size, deliveries.stored], [64, { offset: 64, runs: '' }]);
   });
   fc.assert(property, { seed: 1, numRuns: 200 });
 });

@@ -12,6 +12,10 @@ import { InputReader } from '../../../src/metadata/input-reader.js';
 import { entriesOfChange } from '../../../src/metadata/offsets-topic/entries.js';
 import { createTester } from '../metadata-tester.js';
 import { createNewestMachine } from '../newest-machine.js';
+import { must } from '../../../src/assert.js';
+import type { ShareWrite } from '../../../src/metadata/groups/share/state-operations.js';
+import { findTopic } from '../../../src/metadata/image.js';
+import { topicIdOf } from '../../../src/metadata/topic-id.js';
 
 const groupId = 'workers';
 const YEAR_MS = 365 * 86_400_000;
@@ -128,6 +132,28 @@ test('a share group takes no commits or other members, never expires, and is not
   metadata.accept('commit_offsets', { groupId: 'classic', offsets });
   assert.is(refuse('a', { groupId: 'classic' }), 'GroupNotFound');
   assert.is(refuse('a', { groupId: 'gone', memberEpoch: 2 }), 'UnknownMember', 'so a client joins again after a reset');
+});
+
+test('a write counts only under its own claim, and never after a later one', () => {
+  const { metadata } = createGroup();
+  const partition = { topic: 'jobs', partition: 0 };
+  const moveTo = (offset: number) =>
+    metadata.accept('alter_share_offsets', { groupId, offsets: [{ ...partition, offset }] });
+  const topicId = topicIdOf(must(findTopic(metadata.machine.image(), 'jobs'), 'the topic').info);
+  const leaderEpoch = findTopic(metadata.machine.image(), 'jobs')?.chunks[0]?.[0]?.leaderEpoch ?? 0;
+  const write = (sequence: number, more: Partial<ShareWrite> = {}): unknown => {
+    const writes = [{ groupId, ...partition, topicId, leaderEpoch, offset: 0, sequence, ...more }];
+    return (metadata.accept('write_share_state', { writes }) as unknown[])[0];
+  };
+  moveTo(3);
+  assert.equal(write(1), { offset: 3, runs: '', claim: 1 });
+  assert.ok(write(3, { claim: 1, offset: 7, runs: 'b_' }));
+  assert.is(write(2, { claim: 1, offset: 5, runs: '' }), null, 'it was overtaken');
+  assert.is(write(4, { claim: 1, offset: 9, runs: '', leaderEpoch: leaderEpoch + 1 }), null);
+  assert.equal(write(5), { offset: 7, runs: 'b_', claim: 1 });
+  moveTo(0);
+  assert.equal([write(6), write(8)], Array(2).fill({ offset: 0, runs: '', claim: 6 }), 'the first answer may be lost');
+  assert.is(write(7, { claim: 1, offset: 9, runs: '' }), null);
 });
 
 test.run();

@@ -16,7 +16,10 @@ import { refuseType } from '../group-types.js';
 import { findOffset, NO_OFFSETS, offsetsOfTopic, withOffsets, withoutOffsets } from '../offsets.js';
 import { emptyShareGroup } from './share-groups.js';
 import type { ShareWrite, ShareWritten } from './state-operations.js';
-import { STORED_RUNS } from './stored-deliveries.js';
+import { decodeDeliveries, encodeDeliveries, STORED_RUNS, type StoredDeliveries } from './stored-deliveries.js';
+
+/** Leaves room for the two sequences. */
+const LONGEST_RUNS = LONGEST_OFFSET_METADATA - 40;
 
 export function writeShareState(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const writes = input.readers('writes', MAX_OFFSETS_PER_COMMIT).map(readWrite);
@@ -25,41 +28,46 @@ export function writeShareState(draft: ImageDraft, input: InputReader, context: 
 }
 
 function readWrite(input: InputReader): ShareWrite {
-  const isRuns = (text: string): boolean => text.length <= LONGEST_OFFSET_METADATA && STORED_RUNS.test(text);
+  const isRuns = (text: string): boolean => text.length <= LONGEST_RUNS && STORED_RUNS.test(text);
   return {
     groupId: readGroupId(input),
     ...readTopicPartition(input),
     topicId: input.text('topicId', 'a text', () => true),
     leaderEpoch: input.integer('leaderEpoch', 0, MAX_LEADER_EPOCH),
     offset: input.integer('offset', 0, Number.MAX_SAFE_INTEGER),
-    ...(input.has('metadata') && { metadata: input.text('metadata', 'runs of deliveries', isRuns) }),
+    sequence: input.integer('sequence', 1, Number.MAX_SAFE_INTEGER),
+    ...(input.has('claim') && {
+      claim: input.integer('claim', 1, Number.MAX_SAFE_INTEGER),
+      runs: input.text('runs', 'runs of deliveries', isRuns),
+    }),
   };
 }
 
 function store(draft: ImageDraft, write: ShareWrite, timestamp: number): ShareWritten {
-  const { topic, partition, leaderEpoch, offset, metadata } = write;
+  const { topic, partition, leaderEpoch, sequence, claim, runs = '' } = write;
   const record = findGroup(draft, write.groupId);
   const createdAt = creationOf(draft, write);
   if (record?.group.type !== 'share' || createdAt === null) return null;
   const known = findOffset(record.offsets, write);
-  const isNew = known?.leaderEpoch !== leaderEpoch;
+  const isClaimed = known?.leaderEpoch === leaderEpoch;
   // The time stays that of the first claim, for `isAdded`.
-  const before = known ?? {
-    offset: isAdded(draft, record, topic, createdAt) ? 0 : offset,
+  const { offset, metadata, committedAt } = known ?? {
+    offset: isAdded(draft, record, topic, createdAt) ? 0 : write.offset,
     metadata: '',
     committedAt: timestamp,
   };
-  const put = (changed: object): void => {
-    const offsets = withOffsets(record.offsets, [{ ...before, topic, partition, leaderEpoch, ...changed }]);
-    if (offsets !== record.offsets) putGroup(draft, new GroupRecord(record.group, offsets));
+  const stored = decodeDeliveries(metadata);
+  const put = (start: number, next: StoredDeliveries): void => {
+    const changed = { topic, partition, leaderEpoch, committedAt, offset: start, metadata: encodeDeliveries(next) };
+    putGroup(draft, new GroupRecord(record.group, withOffsets(record.offsets, [changed])));
   };
-  if (metadata === undefined) {
-    put({});
-    return { offset: before.offset, metadata: before.metadata, isNew };
+  if (claim === undefined) {
+    if (!isClaimed) put(offset, { claim: sequence, sequence, runs: stored.runs });
+    return { offset, runs: stored.runs, claim: isClaimed ? stored.claim : sequence };
   }
-  if (isNew) return null;
-  put({ offset, metadata });
-  return { offset, metadata: '', isNew };
+  if (!isClaimed || claim !== stored.claim || sequence <= stored.sequence) return null;
+  put(write.offset, { claim, sequence, runs });
+  return { offset: write.offset, runs: '', claim };
 }
 
 /** Of the partition. Null: it is gone, or has another leader epoch. */

@@ -10,15 +10,19 @@ export interface ShareWrite {
   leaderEpoch: number;
   /** The start offset. In a claim it counts only if the group has none yet. */
   offset: number;
-  /** See `stored-deliveries.ts`. Absent: it is a claim. */
-  metadata?: string;
+  /** Grows with each write of the broker. One that it has given up on may still arrive after a later one. */
+  sequence: number;
+  /** The `claim` of the state that it replaces. Absent: it is a claim. */
+  claim?: number;
+  /** See `stored-deliveries.ts`. */
+  runs?: string;
 }
 
 /**
- * `isNew`: the state is not what this leader has written last. Null: the write is refused, since there is another leader,
- * the partition or the group is gone, or an administrator has changed the state since the claim.
+ * `claim`: the sequence of the claim that took the state over. Null: the write is refused, since there is another leader
+ * or a later write, the partition or the group is gone, or an administrator has changed the state since the claim.
  */
-export type ShareWritten = { readonly offset: number; readonly metadata: string; readonly isNew: boolean } | null;
+export type ShareWritten = { readonly offset: number; readonly runs: string; readonly claim: number } | null;
 
 export interface ShareStateOperationData {
   /** Answer: a `ShareWritten` for each. */

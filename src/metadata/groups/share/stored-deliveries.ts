@@ -1,6 +1,7 @@
 /**
  * What outlives the leader of a share partition. It is stored as the group's offset: `offset` is the first open message,
- * and `metadata` has a letter for each run of messages from there on, after its length if that is more than 1.
+ * and `metadata` has a letter for each run of messages from there on, after its length if that is more than 1. Before
+ * them stand the sequences of the leader's claim and of its last write, as in `4:9:3b_a`.
  */
 
 /** `dead`: the message is finished once the dead-letter topic has it. Locks are not stored. */
@@ -42,7 +43,26 @@ export function decodeRuns(text: string): StoredRun[] {
   });
 }
 
+export interface StoredDeliveries {
+  readonly claim: number;
+  readonly sequence: number;
+  readonly runs: string;
+}
+
+export function encodeDeliveries({ claim, sequence, runs }: StoredDeliveries): string {
+  return `${claim}:${sequence}:${runs}`;
+}
+
+/** An administrator stores an empty text. */
+export function decodeDeliveries(metadata: string): StoredDeliveries {
+  const [claim, sequence = 0, runs = ''] = metadata.split(':');
+  return { claim: Number(claim), sequence: Number(sequence), runs };
+}
+
 /** The number of messages above the start offset that do not count as lag. */
 export function finishedIn(metadata: string): number {
-  return decodeRuns(metadata).reduce((sum, { state, length }) => sum + (state === 'finished' ? length : 0), 0);
+  return decodeRuns(decodeDeliveries(metadata).runs).reduce(
+    (sum, { state, length }) => sum + (state === 'finished' ? length : 0),
+    0,
+  );
 }
