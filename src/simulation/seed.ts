@@ -7,15 +7,18 @@ import { INVARIANTS, type CheckCounts } from './checks/violation.js';
 import { digestWorkload } from './workloads/digest-workload.js';
 import { extendDigest } from './digest.js';
 import { metadataWorkload } from './workloads/metadata-workload.js';
-import { simulateReplication } from './replication/replication.js';
+import { simulateReplication, type ReplicationOptions } from './replication/replication.js';
 import { simulate, type SimulationOptions, type SimulationResult } from './simulation.js';
 
 /** Keeps these numbers separate from those of actions. */
 const WORKLOAD_PURPOSE = -2;
 const BROKERS_PURPOSE = -4;
+const SHARES_PURPOSE = -5;
 /** A run with metadata takes several times as long as one of the core alone, so it is less frequent. */
 const METADATA_RATE = 0.2;
 const BROKERS_RATE = 0.25;
+/** Of the seeds with brokers. */
+const SHARES_RATE = 0.3;
 /** Long enough for rare events: logs compacted many times, members replaced one after another. */
 const MEAN_EVENTS = 30_000;
 
@@ -23,10 +26,11 @@ export function simulateSeed(options: Omit<SimulationOptions, 'workload'>): Simu
   const draws = (purpose: number, rate: number): boolean => drawFraction(randomOf(options.seed, purpose)) < rate;
   const workload = draws(WORKLOAD_PURPOSE, METADATA_RATE) ? metadataWorkload : digestWorkload;
   const result = simulate({ meanEvents: MEAN_EVENTS, ...options, workload });
-  return result.failure !== undefined || !draws(BROKERS_PURPOSE, BROKERS_RATE) ? result : withBrokers(result, options);
+  if (result.failure !== undefined || !draws(BROKERS_PURPOSE, BROKERS_RATE)) return result;
+  return withBrokers(result, { ...options, shares: draws(SHARES_PURPOSE, SHARES_RATE) });
 }
 
-function withBrokers(cluster: SimulationResult, options: Omit<SimulationOptions, 'workload'>): SimulationResult {
+function withBrokers(cluster: SimulationResult, options: ReplicationOptions): SimulationResult {
   const { events, faults, checks, traceDigest, failure } = simulateReplication(options);
   const sums = INVARIANTS.map((check) => [check, cluster.checks[check] + checks[check]] as const);
   return {

@@ -16,7 +16,8 @@ export type DetectorName =
   | 'metadata'
   | 'quorum'
   | 'etcd log'
-  | 'brokers';
+  | 'brokers'
+  | 'share groups';
 
 export interface SeededDefect {
   /** The row in the list of known bugs: see `seeded-rows.ts`. */

@@ -1,6 +1,7 @@
 /** All planted defects, in the order of the rows of the list of known bugs. */
 import type { SeededDefect } from './seeded-defect.js';
 import { BROKER_DEFECTS } from './seeded-broker-defects.js';
+import { SHARE_DEFECTS } from './seeded-share-defects.js';
 import { CONTROLLER_DEFECTS } from './seeded-controller-defects.js';
 import { ELECTION_DEFECTS } from './seeded-election-defects.js';
 import { ETCD_DEFECTS } from './seeded-etcd-defects.js';
@@ -18,4 +19,5 @@ export const SEEDED_DEFECTS: readonly SeededDefect[] = [
   ...CONTROLLER_DEFECTS,
   ...ETCD_DEFECTS,
   ...BROKER_DEFECTS,
+  ...SHARE_DEFECTS,
 ].sort((one, other) => one.row - other.row);

@@ -98,6 +98,7 @@ export const ROWS: readonly string[] = [
   'a healthy follower leaves the ISR',
   'a new leader contradicts what clients have heard from the old one',
   'a damaged log is taken for a whole one',
+  'a share group delivers a message to two members, again after its acceptance, or never',
 ];
 
 /** The reasons why these rows have no defect. */

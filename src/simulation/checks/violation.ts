@@ -71,6 +71,10 @@ export const INVARIANTS = [
   'consumer keeps its position',
   'deleted on all replicas',
   'liveness of brokers',
+  // Share groups.
+  'one holder of a message',
+  'accepted message stays accepted',
+  'shared message is not lost',
   // The end of a run.
   'liveness of a majority',
   'liveness',

@@ -26,6 +26,7 @@ import { LOG_FOLDER, publish, startLife } from './lives.js';
 import { startBrokerNemesis, unfence } from './nemesis.js';
 import { drawReplicationPlan } from './plan.js';
 import { createProducer, startProducers, type Producer } from './producers.js';
+import { ShareGroup } from './share-group.js';
 import { SimulatedMetadata } from './simulated-metadata.js';
 import {
   checkTransactions,
@@ -39,6 +40,8 @@ import { checkInSync, keyOf, ledgerOf, replicaOf } from './watch.js';
 
 export interface ReplicationOptions {
   readonly seed: number;
+  /** A share group reads the topics too. */
+  readonly shares?: boolean;
   readonly only?: ReadonlySet<number>;
   readonly taken?: Map<number, string>;
   readonly log?: (line: string) => void;
@@ -58,6 +61,7 @@ interface Cast {
   readonly producers: readonly Producer[];
   readonly consumers: readonly Consumer[];
   readonly transactors: readonly Transactor[];
+  readonly shareGroup: ShareGroup | null;
   /** What readers of committed messages have seen. */
   readonly visible: ReadonlySet<string>;
 }
@@ -118,20 +122,20 @@ function createCast(options: ReplicationOptions): Cast {
     log,
   };
   const visible = new Set<string>();
+  const targets = plan.topics.flatMap(({ name: topic, partitions }) =>
+    Array.from({ length: partitions }, (_, partition) => ({ topic, partition })),
+  );
   return {
     world,
     visible,
     producers: Array.from({ length: plan.producers }, (_, id) => createProducer(world, random, id)),
-    consumers: plan.topics.flatMap(({ name, partitions }) =>
-      Array.from({ length: partitions }, (_, partition) =>
-        [null, visible].map((seen) => createConsumer({ topic: name, partition }, seen)),
-      ).flat(),
-    ),
+    consumers: targets.flatMap((target) => [null, visible].map((seen) => createConsumer(target, seen))),
     transactors: Array.from({ length: plan.transactors }, (_, id) => createTransactor(random, id)),
+    shareGroup: options.shares === true ? new ShareGroup(world, targets) : null,
   };
 }
 
-function start({ world, producers, consumers, transactors }: Cast): void {
+function start({ world, producers, consumers, transactors, shareGroup }: Cast): void {
   const { seats, metadata, plan } = world;
   metadata.changed = () => {
     publish(world);
@@ -142,6 +146,7 @@ function start({ world, producers, consumers, transactors }: Cast): void {
   startProducers(world, producers);
   startConsumers(world, consumers);
   startTransactors(world, transactors);
+  shareGroup?.start();
   startBrokerNemesis(world);
   if (plan.quiet !== null) countFault(world.faults, 'quietPartitions');
 }
@@ -156,11 +161,12 @@ function runPeace(cast: Cast): void {
     if (queue.nowMs < checkAtMs) continue;
     checkAtMs = queue.nowMs + CHECK_INTERVAL_MS;
     bringBack(world);
-    const left = [...unsettled(cast)];
+    const left = [...unsettled(cast), ...(cast.shareGroup?.unfinished() ?? [])];
     demand(left.length === 0 || queue.nowMs < endMs, 'liveness of brokers', () => left.join('; '));
     if (left.length === 0) break;
   }
   checkFolders(world);
+  cast.shareGroup?.check();
   // Messages of a deleted topic are gone.
   if (world.plan.faultWeights.recreateTopic === 0) checkTransactions(world, cast.transactors, cast.visible);
 }

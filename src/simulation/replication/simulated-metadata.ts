@@ -4,6 +4,8 @@
  */
 import { assert } from '../../assert.js';
 import type { OperationAnswer } from '../../metadata/answer.js';
+import { findGroup } from '../../metadata/groups/group-image.js';
+import { findOffset } from '../../metadata/groups/offsets.js';
 import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 import type { OperationData, OperationType } from '../../metadata/operations.js';
@@ -62,6 +64,11 @@ export class SimulatedMetadata {
     const answer = this.#machine.query(query);
     assert(!(answer instanceof NotYet), 'an answer at once');
     return answer;
+  }
+
+  committedOffset(groupId: string, partition: Readonly<PartitionInfo>): number | undefined {
+    const record = findGroup(this.#machine.image(), groupId);
+    return record && findOffset(record.offsets, partition)?.offset;
   }
 
   partitions(): readonly Readonly<PartitionInfo>[] {

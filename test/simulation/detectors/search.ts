@@ -65,10 +65,11 @@ export async function search({
       return searchSeeds((await import('./metadata.js')).operate, seeds);
     case 'quorum':
       return searchSeeds((await import('./quorum.js')).countByHand, seeds);
-    case 'brokers': {
+    case 'brokers':
+    case 'share groups': {
       const { simulateReplication } = await import('../../../src/simulation/replication/replication.js');
       return searchSeeds((seed) => {
-        throwFailure(simulateReplication({ seed }).failure);
+        throwFailure(simulateReplication({ seed, shares: detector === 'share groups' }).failure);
       }, seeds);
     }
     case 'etcd log': {
