@@ -15,6 +15,7 @@ import {
 import { planTopics } from '../../../src/metadata/groups/streams/topic-plan.js';
 import { createMetadataMachine } from '../../../src/metadata/metadata-state-machine.js';
 import { createTester, TIME, type MetadataTester } from '../metadata-tester.js';
+import { assignTasks } from '../../../src/metadata/groups/streams/task-assignor.js';
 
 const test = suite('groups: streams');
 const groupId = 'counting';
@@ -262,6 +263,18 @@ test('a snapshot contains everything', () => {
   restored.restore(bytes);
   assert.is(restored.digest(), metadata.machine.digest());
   assert.equal(restored.query({ type: 'describe_group', groupId }), { value: describe(metadata) });
+});
+
+test('new members get tasks of every subtopology', () => {
+  const workers = ['a', 'b'].map((memberId) => ({ memberId, processId: 'one', takesAll: false, former: {} }));
+  const tasks = assignTasks(workers, Array(2).fill({ tasks: 2, standbys: 0 }));
+  assert.equal(
+    [...tasks.values()].map((own) => Object.values(own)),
+    [
+      [[0], [0]],
+      [[1], [1]],
+    ],
+  );
 });
 
 test.run();

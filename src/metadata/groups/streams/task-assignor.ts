@@ -72,9 +72,14 @@ function assignActive(seats: readonly Seat[], tasks: readonly Task[]): void {
   const allowed = new Set(seats);
   let spare = tasks.length % seats.length;
   const hasRoom = (seat: Seat): boolean => allowed.has(seat) && seat.tasks.length < share + Math.min(spare, 1);
-  const choices = [(task: Task) => task.former[ACTIVE], (task: Task) => task.former[STANDBY], () => seats];
-  for (const candidatesOf of choices) {
-    for (const task of tasks.filter(({ processes }) => processes.size === 0)) {
+  const choices = [
+    [tasks, (task: Task) => task.former[ACTIVE]],
+    [tasks, (task: Task) => task.former[STANDBY]],
+    // Dealt out in this order, the tasks of each subtopology go to different members.
+    [tasks.toSorted((a, b) => a.position - b.position), () => seats],
+  ] as const;
+  for (const [ordered, candidatesOf] of choices) {
+    for (const task of ordered.filter(({ processes }) => processes.size === 0)) {
       const seat = leastBusy(candidatesOf(task)?.filter(hasRoom) ?? []);
       if (seat === undefined) continue;
       if (seat.tasks.length === share) spare -= 1;
