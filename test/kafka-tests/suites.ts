@@ -25,7 +25,7 @@ export interface Suite {
 
 const WITH_FIXTURES = [
   ...['kafka-clients', 'kafka-server', 'kafka-server-common', 'kafka-storage'],
-  ...['kafka-metadata', 'kafka-group-coordinator', 'connect-runtime'],
+  ...['kafka-metadata', 'kafka-group-coordinator', 'kafka-streams', 'connect-runtime'],
 ];
 
 export const CURRENT: Release = {
@@ -61,6 +61,7 @@ export const SUITES: readonly Suite[] = [
 const LIBRARIES: readonly Artifact[] = [
   ['org.junit.jupiter', 'junit-jupiter', '5.14.4'],
   ['org.junit.platform', 'junit-platform-launcher', '1.14.4'],
+  ['junit', 'junit', '4.13.2'],
   ['org.hamcrest', 'hamcrest', '2.2'],
   ['org.mockito', 'mockito-junit-jupiter', '5.20.0'],
   ['org.bouncycastle', 'bcpkix-jdk18on', '1.80'],
