@@ -25,7 +25,7 @@ import type { Candidate } from './replication/comparison.js';
 import { FollowerSession } from './replication/follower-session.js';
 import { Following } from './replication/following.js';
 import type { Registrations } from './replication/leadership.js';
-import type { FetchedPartition, PeerEndTransaction, PeerMessage } from './replication/peer-messages.js';
+import type { FetchedPartition, PeerEndTransaction, PeerMessage, Question } from './replication/peer-messages.js';
 import { Replica } from './replication/replica.js';
 import { ReplicationThrottle } from './replication/replication-throttle.js';
 import { UnprovenLeaders, type IsrChange } from './replication/unproven-leaders.js';
@@ -113,7 +113,7 @@ export class Broker {
   #nextTickAt = 0;
   #producerIds = 0;
   /** For each question, the brokers that have not answered yet. */
-  readonly #questions = new Map<number, Set<number>>();
+  readonly #questions = new Map<Question, Set<number>>();
   #lastQuestion = 0;
   #nextBeatAt = 0;
   #brokerEpoch = 0;
@@ -284,6 +284,11 @@ export class Broker {
     }
   }
 
+  newQuestion(): Question {
+    this.#lastQuestion += 1;
+    return `${this.options.incarnationId} ${this.#lastQuestion}`;
+  }
+
   askLeader(id: number, message: PeerEndTransaction): void {
     if (id === this.options.id) this.#endTransaction(id, message);
     else this.shell.sendToBroker(id, message);
@@ -402,8 +407,7 @@ export class Broker {
   whenAllKnow(isSo: () => boolean, done: () => void, timeoutMs: number): void {
     const deadline = this.shell.now() + timeoutMs;
     const askOthers = (): void => {
-      this.#lastQuestion += 1;
-      const question = this.#lastQuestion;
+      const question = this.newQuestion();
       const others = this.#image.listBrokers().filter(({ id, status }) => status === 'alive' && this.#peers.has(id));
       const open = new Set(others.map(({ id }) => id));
       this.#questions.set(question, open);

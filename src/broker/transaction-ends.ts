@@ -9,7 +9,7 @@ import type { DescribedTransaction } from '../metadata/transactions/queries.js';
 import type { TransactionPartition } from '../metadata/transactions/transaction.js';
 import type { ViewImage } from '../metadata/watching/view-image.js';
 import type { Deadlines } from './deadlines.js';
-import type { PeerEnded, PeerEndTransaction } from './replication/peer-messages.js';
+import type { PeerEnded, PeerEndTransaction, Question } from './replication/peer-messages.js';
 import type { CallStore } from '../store/broker-calls.js';
 import { agedSince } from '../metadata/ages.js';
 
@@ -22,13 +22,14 @@ export interface TransactionEndsHost {
   readonly deadlines: Deadlines;
   readonly image: ViewImage;
   readonly shell: { now(): number; unixMs(): number; readonly callStore: CallStore };
+  newQuestion(): Question;
   /** `id`: may be this broker itself. */
   askLeader(id: number, message: PeerEndTransaction): void;
 }
 
 interface Ending {
   readonly transactionalId: string;
-  readonly question: number;
+  readonly question: Question;
   readonly number: number;
   /** After a reset of the cluster, another producer uses the same transactional id and numbers. */
   readonly producerId: number;
@@ -48,7 +49,6 @@ export class TransactionEnds {
   readonly #endings = new Map<string, Ending>();
   /** By transactional id: when this broker checks it again. */
   readonly #watched = new Map<string, number>();
-  #lastQuestion = 0;
 
   constructor(host: TransactionEndsHost) {
     this.#host = host;
@@ -65,14 +65,13 @@ export class TransactionEnds {
       known.done.push(done);
       return;
     }
-    this.#lastQuestion += 1;
     const { number, producerId, partitions } = ending;
     const open = new Map(partitions.map((each) => [partitionId(each.topic, each.partition), each]));
     // The earlier transaction is over, but its requests still need their responses.
     const waiting = [...(known?.done.splice(0) ?? []), done];
     const next = {
       transactionalId,
-      question: this.#lastQuestion,
+      question: this.#host.newQuestion(),
       number,
       producerId,
       open,

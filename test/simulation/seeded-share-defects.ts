@@ -1,7 +1,14 @@
-/** Defects in the locks and the stored state of share groups. */
+/** Defects that seeds with a share group find, nearly all in its locks and its stored state. */
 import type { SeededDefect } from './seeded-defect.js';
 
-const defects: readonly Omit<SeededDefect, 'detector' | 'row'>[] = [
+const defects: readonly (Omit<SeededDefect, 'detector' | 'row'> & { readonly row?: number })[] = [
+  {
+    row: 88,
+    name: 'a broker takes the answer to a question of its earlier life',
+    file: 'broker/broker',
+    text: 'this.options.incarnationId} ',
+    replacement: '0} ',
+  },
   {
     name: 'the end of one lock releases all messages',
     file: 'broker/share/deliveries',
@@ -47,7 +54,7 @@ const defects: readonly Omit<SeededDefect, 'detector' | 'row'>[] = [
 ];
 
 export const SHARE_DEFECTS: readonly SeededDefect[] = defects.map((defect) => ({
-  ...defect,
   row: 94,
+  ...defect,
   detector: 'share groups',
 }));

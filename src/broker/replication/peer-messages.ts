@@ -7,6 +7,9 @@ import type { Marker } from '../../kafka/protocol/record-batch.js';
 import type { ProducerEpoch, TransactionPartition } from '../../metadata/transactions/transaction.js';
 import type { PartitionKey } from '../log/partition-state.js';
 
+/** Names a question among those of all lives of a broker, since an answer may arrive after a restart. */
+export type Question = string;
+
 export interface LogPosition {
   /** The end of the log. */
   readonly offset: number;
@@ -63,14 +66,14 @@ export interface PeerFetched {
 /** Answered once the other broker's metadata has reached this index. */
 export interface PeerReach {
   readonly kind: 'reach' | 'reached';
-  readonly question: number;
+  readonly question: Question;
   readonly index: number;
 }
 
 /** Asks the leader of these partitions to write the outcome of a transaction into their logs. */
 export interface PeerEndTransaction extends Marker {
   readonly kind: 'endTransaction';
-  readonly question: number;
+  readonly question: Question;
   readonly partitions: readonly TransactionPartition[];
   readonly writer: ProducerEpoch;
 }
@@ -78,20 +81,20 @@ export interface PeerEndTransaction extends Marker {
 /** All in-sync replicas of these partitions have the outcome. */
 export interface PeerEnded {
   readonly kind: 'ended';
-  readonly question: number;
+  readonly question: Question;
   readonly partitions: readonly TransactionPartition[];
 }
 
 /** Asks the leader of a partition where its committed messages end, after it has appended the batch if there is one. */
 export interface PeerCall extends TransactionPartition {
   readonly kind: 'call';
-  readonly question: number;
+  readonly question: Question;
   readonly batch?: Uint8Array;
 }
 
 export interface PeerCalled {
   readonly kind: 'called';
-  readonly question: number;
+  readonly question: Question;
   /** Null: the broker does not lead, or the batch may not be committed. */
   readonly end: number | null;
 }

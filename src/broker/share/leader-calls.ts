@@ -1,14 +1,13 @@
 /** Asks the leader of a partition, which may be this broker, where the partition ends or to append a batch. */
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
-import type { PeerCall, PeerCalled } from '../replication/peer-messages.js';
+import type { PeerCall, PeerCalled, Question } from '../replication/peer-messages.js';
 import type { ShareHost } from './host.js';
 
 const MAX_WAIT_MS = 5_000;
 
 export class LeaderCalls {
   readonly #host: ShareHost;
-  readonly #open = new Map<number, (end: number | null) => void>();
-  #lastQuestion = 0;
+  readonly #open = new Map<Question, (end: number | null) => void>();
 
   constructor(host: ShareHost) {
     this.#host = host;
@@ -18,7 +17,7 @@ export class LeaderCalls {
   ask(call: Pick<PeerCall, 'topic' | 'partition' | 'batch'>, done: (end: number | null) => void): void {
     const { image, deadlines, shell, options } = this.#host;
     const leader = image.findPartition(call.topic, call.partition)?.leader ?? 0;
-    const question = (this.#lastQuestion += 1);
+    const question = this.#host.newQuestion();
     const stopClock = deadlines.add(shell.now() + MAX_WAIT_MS, () => this.#open.get(question)?.(null));
     this.#open.set(question, (end) => {
       this.#open.delete(question);
