@@ -6,11 +6,7 @@ import { counted } from './words.js';
 const OF_SERVICE = 'service-killed, service-stopped, service-doubled and service-frozen';
 
 /** One sentence each. `own`: how many places of the plan belong to this shard. */
-export function notTried(
-  { steps, unchosen, hasShareConsumers = false }: Plan,
-  own: number,
-  { selection, shard }: Options,
-): string[] {
+export function notTried({ steps, unchosen }: Plan, own: number, { selection, shard }: Options): string[] {
   const namesOf = (isOptional: boolean): string =>
     [
       ...new Set(
@@ -26,7 +22,6 @@ export function notTried(
       `${optional === '' ? 'F' : `${optional}, and f`}aults at a middle and at the last message: --all tries them.`,
     ],
     [selection.owns === undefined, `${OF_SERVICE}: conclave drill --service tries them.`],
-    [hasShareConsumers, 'Faults at the deliveries and acknowledgements of share groups.'],
     [true, `Several faults at once, and the failure of anything but Kafka${selection.owns ? ' and the service' : ''}.`],
   ] as const;
   return sentences.filter(([applies]) => applies).map(([, sentence]) => sentence);

@@ -42,7 +42,7 @@ export function readChoice(text: string, known: readonly string[]): Choice {
       `${JSON.stringify(text)} must be FAULT[:CLIENT[:TOPIC[/PARTITION[@OFFSET]]]], as in ack-lost:billing:bills`,
     );
   if (named === undefined) throw wrongForm();
-  // The fault has three moments, each with a name of its own.
+  // The fault has several moments, each with a name of its own.
   const fault = named === 'service-killed' ? `${named}-*` : named;
   if (!known.some((name) => fits(fault, name))) throw invalid(unknownName(fault, known, 'fault'));
   const number = (digits?: string): number | null => (digits === undefined ? null : Number(digits));

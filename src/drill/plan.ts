@@ -43,8 +43,6 @@ export interface Plan {
   readonly unchosen: readonly Step[];
   /** The ids of all places that the test has, of any client. */
   readonly places: readonly string[];
-  /** No fault is placed at their requests. */
-  readonly hasShareConsumers?: boolean;
 }
 
 interface Found {
@@ -62,14 +60,12 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   const namings = namingsOf(quiet);
   const isDrilled = clientFilter(quiet, namings.client, selection.clients);
   const found = new Map<Site, Found[]>();
-  const hasShareConsumers = quiet.some(({ requests }) => requests.some(({ api }) => api === 'ShareFetch'));
   for (const { site } of faults) {
     if (!found.has(site)) found.set(site, findPlaces(site, quiet, namings, owns));
   }
   if ([...found.values()].every((places) => !places.some(isDrilled))) {
     const who = selection.clients.length > 0 ? 'the chosen clients' : `the ${owns ? 'service' : 'test'}'s clients`;
-    const deed = hasShareConsumers ? 'read only through share groups' : 'connect, but neither write nor read a message';
-    throw invalid(`${who} ${deed}, so there is nothing to drill`);
+    throw invalid(`${who} connect, but neither write nor read a message, so there is nothing to drill`);
   }
   const everywhere = faults.flatMap((fault) => placeFault(fault, found.get(fault.site) ?? [], brokers).steps);
   const parts = faults.map((fault) => placeFault(fault, found.get(fault.site)?.filter(isDrilled) ?? [], brokers));
@@ -85,7 +81,7 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
     idOf(fault.name, { ...place, partition: null, offset: null, moment: 'first' });
   const tried = new Set(steps.map(openId));
   const unchosen = everywhere.filter((step) => step.place.moment === 'first' && !tried.has(openId(step)));
-  return { namings, steps, gaps, unchosen, places: everywhere.map(openId), hasShareConsumers };
+  return { namings, steps, gaps, unchosen, places: everywhere.map(openId) };
 }
 
 function namingsOf([first, second]: QuietRuns): Namings {
@@ -209,9 +205,9 @@ function isGeneral({ client, subject }: Choice): boolean {
   return client === '*' && subject === '*';
 }
 
-function isWanted({ name, isOptional }: Fault, { only, skip, isAll }: Selection): boolean {
+function isWanted({ name, isOptional, site }: Fault, { only, skip, isAll }: Selection): boolean {
   if (skip.some((choice) => isGeneral(choice) && fits(choice.fault, name))) return false;
-  if (isOptional === true && !isAll) return only.some(({ fault }) => fault === name);
+  if (site.isRare === true || (isOptional === true && !isAll)) return only.some(({ fault }) => fault === name);
   return only.length === 0 || only.some((choice) => isGeneral(choice) && fits(choice.fault, name));
 }
 

@@ -1,5 +1,5 @@
 /** Whether a client has got over a fault while the test still ran. A test that ends earlier has checked nothing. */
-import { isCommit, succeeded, textIn, writesOf, type Aftermath } from './traffic.js';
+import { finishedBy, isCommit, succeeded, textIn, writesOf, type Aftermath } from './traffic.js';
 
 /** The client has written to the topic again. With `acks=0` it gets no response, so the broker's word counts. */
 export function hasWrittenAgain({ requests, hit }: Aftermath): boolean {
@@ -34,6 +34,14 @@ export function hasNothingLeft({ requests, hit }: Aftermath): boolean {
     .every(({ topic, partition, to }) =>
       commits.some((each) => each.topic === topic && each.partition === partition && each.offset >= to),
     );
+}
+
+/** The share group has accepted or rejected messages since. */
+export function hasAcceptedAgain({ requests, hit }: Aftermath): boolean {
+  return requests.some(
+    (each) =>
+      each.at >= hit.at && textIn(each, 'groupId') === hit.group && succeeded(each) && finishedBy(each).length > 0,
+  );
 }
 
 /** The producer has ended a transaction since, or has begun again with a new epoch. */

@@ -1,7 +1,17 @@
-/** The four kinds of requests at which faults strike, and where a quiet run has them. */
+/** The kinds of requests at which faults strike, and where a quiet run has them. */
 import type { ClientRequest } from '../broker/host-messages.js';
+import { Acknowledgement, type Acknowledged } from '../broker/share/deliveries.js';
 import type { TopicInfo } from '../metadata/model.js';
-import { COMMIT_APIS, isCommit, isSignOfLife, succeeded, textIn, writesOf, type Traffic } from './traffic.js';
+import {
+  COMMIT_APIS,
+  finishedBy,
+  isCommit,
+  isSignOfLife,
+  succeeded,
+  textIn,
+  writesOf,
+  type Traffic,
+} from './traffic.js';
 
 /** What one request did with one topic, group or transactional id. */
 export interface Visit {
@@ -35,6 +45,8 @@ export interface Site {
   readonly progress: 'messages' | 'offsets' | 'requests';
   /** Why a fault of this site has no place. */
   readonly absence: string;
+  /** Few tests have it, so a report does not mention that it is absent. */
+  readonly isRare?: true;
   visits(traffic: Traffic): Visit[];
   /** The subjects of a request that waits at a broker. Empty: it does not belong to the site. */
   subjectsOf(request: Pick<ClientRequest, 'request'> & { readonly partitions: readonly NamedOffset[] }): string[];
@@ -135,6 +147,32 @@ export const TRANSACTION_COMMITS: Site = {
       .filter((request) => request.api === 'EndTxn' && succeeded(request))
       .flatMap((request) => visitsOf(TRANSACTION_COMMITS, request, [])),
   subjectsOf: (request) => (request.request['committed'] === true ? [textIn(request, 'transactionalId')] : []),
+};
+
+interface Acknowledging {
+  readonly topics?: readonly {
+    readonly partitions: readonly { readonly acknowledgementBatches: readonly Acknowledged[] }[];
+  }[];
+}
+
+/** A member of a share group accepts or rejects messages, in a request of its own or with its next fetch. */
+export const ACCEPTANCES: Site = {
+  api: ['ShareFetch', 'ShareAcknowledge'],
+  subject: 'group',
+  progress: 'requests',
+  absence: 'no member of a share group accepts messages',
+  isRare: true,
+  visits: ({ requests }) =>
+    requests
+      .filter((request) => finishedBy(request).length > 0 && succeeded(request))
+      .flatMap((request) => visitsOf(ACCEPTANCES, request, [])),
+  subjectsOf(request) {
+    const { topics = [] } = request.request as Acknowledging;
+    const batches = topics.flatMap(({ partitions }) => partitions).flatMap((each) => each.acknowledgementBatches);
+    const types = batches.flatMap(({ acknowledgeTypes }) => acknowledgeTypes);
+    const finishes = types.includes(Acknowledgement.accept) || types.includes(Acknowledgement.reject);
+    return finishes ? [textIn(request, 'groupId')] : [];
+  },
 };
 
 function visitsOf(site: Site, request: ClientRequest, partitions: readonly NamedOffset[]): Visit[] {

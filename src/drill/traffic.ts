@@ -1,5 +1,5 @@
 /** What the clients did in one run of the test, and the questions that the drill asks about it. */
-import type { ClientRequest } from '../broker/host-messages.js';
+import type { ClientRequest, DeliveredRange } from '../broker/host-messages.js';
 import type { TopicInfo } from '../metadata/model.js';
 
 /** By these a member of a group with epochs joins, stays and leaves. */
@@ -67,6 +67,16 @@ export function succeeded({ error, closed }: ClientRequest): boolean {
 
 export function isCommit(request: ClientRequest): boolean {
   return COMMIT_APIS.includes(request.api) && request.commits.length > 0;
+}
+
+/** To a consumer, or to a member of a share group. */
+export function deliveredBy({ delivered, shared = [] }: ClientRequest): DeliveredRange[] {
+  return [...delivered, ...shared.filter(({ deliveryCount }) => deliveryCount > 0)];
+}
+
+/** What a member of a share group has accepted or rejected. */
+export function finishedBy({ shared = [] }: ClientRequest): DeliveredRange[] {
+  return shared.filter(({ deeds }) => deeds.includes('accepted') || deeds.includes('rejected'));
 }
 
 export function textIn({ request }: Pick<ClientRequest, 'request'>, field: string): string {

@@ -14,6 +14,7 @@ import {
   type DrillOptions,
   type DrillReport,
 } from '../../src/index.js';
+import * as kafka from '../support/kafka-client.js';
 
 const test = suite('drill()');
 /** No run may time out because the machine is slow. */
@@ -171,6 +172,48 @@ test('a drill that cannot be run says why', async () => {
   assert.match(await refusalOf(onlyHelpers, { clients: [] } as DrillOptions), /the nearest is client/);
   const stop = new AbortController();
   assert.match(await refusalOf(() => new Promise(() => stop.abort()), { signal: stop.signal }), /^Aborted/);
+});
+
+/** Works on one message through a share group, until its acceptance is confirmed. Resolves with how often it has. */
+async function workOnQueue(cluster: Cluster, givesUp: boolean): Promise<number> {
+  await cluster.store().createTopic('jobs', { partitions: 1, replicationFactor: 1 });
+  await cluster.topic('jobs').send('first');
+  const [groupId, address] = ['workers', cluster.bootstrapServers[0] ?? ''];
+  const start = [{ topicName: 'jobs', partitions: [{ partitionIndex: 0, startOffset: 0 }] }];
+  await kafka.ask(address, kafka.alterShareGroupOffsets, { groupId, topics: start });
+  const topicId = (await cluster.store().getTopic('jobs'))?.id ?? '';
+  const requestOf = (memberId: string, shareSessionEpoch: number) => {
+    const acknowledgementBatches =
+      shareSessionEpoch === 0 ? [] : [{ firstOffset: 0, lastOffset: 0, acknowledgeTypes: [1] }];
+    return {
+      groupId,
+      memberId,
+      shareSessionEpoch,
+      topics: [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] }],
+    };
+  };
+  const limits = { maxWaitMs: 60_000, minBytes: 1, maxRecords: 1, batchSize: 1, forgottenTopicsData: [] };
+  for (let times = 1; ; times += 1) {
+    const connection = await kafka.Connection.open(address);
+    await connection.ask(kafka.shareFetch, { ...requestOf(`m${times}`, 0), ...limits });
+    const answer = await connection.ask(kafka.shareAcknowledge, requestOf(`m${times}`, 1)).catch(() => null);
+    connection.close();
+    if (answer?.responses[0]?.partitions[0]?.errorCode === kafka.ErrorCode.NONE) return times;
+    assert.not(givesUp, 'the acknowledgement has failed');
+  }
+}
+
+test('a share consumer gets its message again, and one that gives up is told to keep polling', async () => {
+  const options = { ...PATIENT, cluster: { nodes: 1, brokers: 1 } };
+  const repeating = await drill(async (cluster) => assert.is(await workOnQueue(cluster, false), 1), options);
+  const ran = repeating.results.filter(({ runs }) => runs > 0);
+  assert.equal(
+    ran.map(({ fault, outcome, permitted }) => `${fault} ${outcome} ${permitted}`),
+    ['acceptance-lost failed duplicates', 'lock-expired failed duplicates'],
+  );
+  assert.match(repeating.text, /1 message was delivered again from jobs[^]*A share group can deliver/);
+  const ending = await drill((cluster) => workOnQueue(cluster, true), { ...options, only: 'lock-expired' });
+  assert.match(ending.text, /Share group workers fetched nothing more, with 1 message not[^]*keep\s+polling/);
 });
 
 test.run();

@@ -67,11 +67,13 @@ export function fetchOffsetsOf(broker: Broker, { message }: Request): ReadonlyMa
   );
 }
 
+const ERROR_FIELDS = new Set(['errorCode', 'partitionErrorCode', 'acknowledgeErrorCode']);
+
 /** The name of the first error at any depth. Null: there is none. */
 export function findErrorIn(message: unknown): string | null {
   if (typeof message !== 'object' || message === null || message instanceof Uint8Array) return null;
   for (const [name, value] of Object.entries(message)) {
-    const isCode = (name === 'errorCode' || name === 'partitionErrorCode') && typeof value === 'number';
+    const isCode = ERROR_FIELDS.has(name) && typeof value === 'number';
     const found = isCode && value !== 0 ? errorName(value) : findErrorIn(value);
     if (found !== null) return found;
   }

@@ -60,13 +60,16 @@ Faults:
   tombstone            a compacted input topic gets a key without a value
   end-txn-lost         a transaction is committed, and the response is lost
   transaction-expired  a transaction expires just before its commit
+  acceptance-lost      the connection of a share consumer closes before it accepts
+  lock-expired         the locks of a share consumer expire just before it accepts
   write-denied         a write gets an error that is not retried (with --all)
   offset-expired       retention passes the committed offset of a group (with --all)
 
 Faults of the --service, which the drill starts for each run. Only its clients are disturbed.
   service-killed-after-delivery  kill -9 and a restart, after messages have arrived
   service-killed-before-commit   the same between a write and the commit
-  service-killed-after-commit    the same just after a commit; service-killed names all three
+  service-killed-after-commit    the same just after a commit
+  service-killed-before-acceptance  the same in a share group; service-killed names all four
   service-stopped                SIGTERM in the middle of a batch, and a restart
   service-doubled                a second instance joins during the work
   service-frozen                 it stands still until another has its partitions, and goes on

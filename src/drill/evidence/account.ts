@@ -8,6 +8,7 @@ import { labellerFor, type Namings } from '../plan.js';
 import { WRITES } from '../sites.js';
 import {
   committedRequests,
+  deliveredBy,
   EPOCH_HEARTBEATS,
   isLeave,
   isSignOfLife,
@@ -94,7 +95,7 @@ export class Account {
     for (const { topic, count } of lasting) add(this.sizes, this.topicLabel(topic), count);
     for (const { topic, request } of lasting) this.writtenAt.set(this.topicLabel(topic), request.at);
     for (const request of requests) {
-      for (const range of request.delivered) {
+      for (const range of deliveredBy(request)) {
         const [at, topic] = [request.answeredAt, this.topicLabel(range.topic)];
         const [{ log, position }, end] = [this.locate(range, range.from, at), this.locate(range, range.to, at)];
         append(this.deliveries, topic, { at, topic, log, from: position, to: end.position, ...this.partyOf(request) });

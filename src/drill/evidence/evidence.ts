@@ -5,6 +5,7 @@
  */
 import { seconds } from '../words.js';
 import { errorOfBystander, nameOf, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
+import { ofQueue } from './queues.js';
 import { ofReads } from './reads.js';
 import { ofDeliveries, writtenTwice } from './repetitions.js';
 import { ofWrites } from './writes.js';
@@ -17,7 +18,9 @@ const MAX_OF_KIND = 5;
 export function evidenceIn(comparison: Comparison): Evidence[] {
   if ([comparison.run, comparison.quiet, comparison.earlier].some(({ traffic }) => traffic.isCut))
     return [{ kind: 'note', text: 'A run made more requests than the record keeps, so the runs cannot be compared.' }];
-  const all = [silence, ofWrites, writtenTwice, ofDeliveries, ofReads, bystanders].flatMap((find) => find(comparison));
+  const all = [silence, ofWrites, writtenTwice, ofDeliveries, ofReads, ofQueue, bystanders].flatMap((find) =>
+    find(comparison),
+  );
   return ORDER.flatMap((kind) => all.filter((each) => each.kind === kind).slice(0, MAX_OF_KIND));
 }
 

@@ -3,7 +3,7 @@
  * test may delete a topic and begin again at 0. Positions do, so they can be compared between runs.
  */
 import type { ClientRequest, NamedPartition } from '../../broker/host-messages.js';
-import { isTransactional, type Write } from '../traffic.js';
+import { deliveredBy, isTransactional, type Write } from '../traffic.js';
 
 /** `log` stands for one life of one partition. `position`: how many of its messages come before the offset. */
 export type Locate = (where: NamedPartition, offset: number, at: number) => { log: number; position: number };
@@ -21,7 +21,7 @@ export function createLocator(requests: readonly ClientRequest[], lasting: reado
     logs.set(key, Object.assign(log, { start: Math.min(log.start, offset) }));
     return log;
   };
-  for (const { delivered, answeredAt } of requests) for (const each of delivered) logOf(each, answeredAt, each.from);
+  for (const request of requests) for (const each of deliveredBy(request)) logOf(each, request.answeredAt, each.from);
   const withMarkers = new Set(lasting.filter(isTransactional).map(nameOf));
   for (const write of lasting.toSorted((one, other) => Number(one.offset) - Number(other.offset))) {
     const { runs } = logOf(write, write.request.at, Number(write.offset));

@@ -11,6 +11,8 @@ const GIVE_KEYS =
   'Give each message a key: without one, the client repeats it in another partition, where idempotence cannot help.';
 const EXPECT_AGAIN =
   'Messages can be delivered again, so make the work idempotent, or write the output and the offsets in one transaction.';
+const EXPECT_SHARED =
+  'A share group can deliver a message again until its acceptance is confirmed, so make the work idempotent.';
 const NAME_MEMBER = "Send the offsets of a transaction with the consumer's current group metadata, to fence zombies.";
 const MISSED = 'It waited long for the rest, so it may have begun at the end of the topic after they were written.';
 const COMMIT_AGAIN =
@@ -35,12 +37,22 @@ export function writtenTwice(comparison: Comparison): Evidence[] {
       const text = `${capital(who)} wrote ${counted(all, 'message')} to topic ${topic}, and ${Math.max(...before)} without the fault.`;
       return all > Math.max(...before) ? [{ kind: 'note', text }] : [];
     }
-    const [cause, remedy] = causeOf(comparison, output, inside.length > 0 && isExact ? fencing : EXPECT_AGAIN);
+    const [cause, remedy] = causeOf(
+      comparison,
+      output,
+      inside.length > 0 && isExact ? fencing : repeatedWork(comparison),
+    );
     const text = `${counted(count, 'message', 'was')} written twice to ${topic} by ${who}`;
     if (isExact && (remedy !== undefined || !hasOtherCause))
       return [{ kind: 'harm', text: `${text}, in transactions that were all committed.`, remedy }];
     return [{ kind: 'duplicates', text: `${text}${cause}.`, remedy }];
   });
+}
+
+/** A share group has no offsets that a transaction could take. */
+function repeatedWork({ run, hit }: Comparison): string {
+  const isShared = run.traffic.requests.some((each) => each.shared && textIn(each, 'groupId') === hit.group);
+  return isShared ? EXPECT_SHARED : EXPECT_AGAIN;
 }
 
 /** Looks at the first repetition after the fault. Returns the end of a sentence, and the remedy. `again`: for repeated work. */
@@ -95,7 +107,7 @@ export function ofDeliveries(comparison: Comparison): Evidence[] {
     const ofOthers = (Math.max(1, ...before.map(({ length }) => length)) - 1) * Math.max(0, got - usual);
     const count = sum(repeats) - ofOthers - Math.max(...before.map((each) => sum(each.slice(1))));
     const again = `${counted(count, 'message', 'was')} delivered again from ${topic} to ${reader}.`;
-    if (count > 0) return [{ kind: 'duplicates', text: again, remedy: EXPECT_AGAIN }];
+    if (count > 0) return [{ kind: 'duplicates', text: again, remedy: repeatedWork(comparison) }];
     const text = `${capital(reader)} got ${counted(got, 'message')} from topic ${topic}, and ${usual} without the fault.`;
     return got < usual ? unread(comparison, topic, group, text) : [];
   });

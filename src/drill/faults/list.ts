@@ -1,5 +1,6 @@
 /** All faults, in the order in which a drill injects them. */
 import type { Fault } from '../fault.js';
+import { acceptanceLost, lockExpired } from './acceptances.js';
 import { ackLost } from './ack-lost.js';
 import { coordinatorMoved } from './coordinator-moved.js';
 import { endTxnLost } from './end-txn-lost.js';
@@ -11,7 +12,12 @@ import { outage } from './outage.js';
 import { rebalance } from './rebalance.js';
 import { serviceDoubled } from './service-doubled.js';
 import { serviceFrozen } from './service-frozen.js';
-import { killedAfterCommit, killedAfterDelivery, killedBeforeCommit } from './service-killed.js';
+import {
+  killedAfterCommit,
+  killedAfterDelivery,
+  killedBeforeAcceptance,
+  killedBeforeCommit,
+} from './service-killed.js';
 import { serviceStopped } from './service-stopped.js';
 import { tombstone } from './tombstone.js';
 import { transactionExpired } from './transaction-expired.js';
@@ -32,9 +38,12 @@ export const FAULTS: readonly Fault[] = [
   tombstone,
   endTxnLost,
   transactionExpired,
+  acceptanceLost,
+  lockExpired,
   killedAfterDelivery,
   killedBeforeCommit,
   killedAfterCommit,
+  killedBeforeAcceptance,
   serviceStopped,
   serviceDoubled,
   serviceFrozen,

@@ -1,7 +1,7 @@
-/** The service gets SIGKILL at one of three moments, and is restarted. It exposes work that is lost or done twice. */
+/** The service gets SIGKILL at one of four moments, and is restarted. It exposes work that is lost or done twice. */
 import type { Fault, Scene, Sprung } from '../fault.js';
-import { hasNothingLeft, hasWorkedOn } from '../recovery.js';
-import { COMMITS, GROUP_READS, type Spot } from '../sites.js';
+import { hasAcceptedAgain, hasNothingLeft, hasWorkedOn } from '../recovery.js';
+import { ACCEPTANCES, COMMITS, GROUP_READS, type Spot } from '../sites.js';
 import { textIn, writesOf } from '../traffic.js';
 import { atWork, markWork, momentsOfWork, restart } from './at-work.js';
 
@@ -70,6 +70,17 @@ export const killedAfterCommit: Fault = {
     });
   },
   hasRecovered: (aftermath) => hasWorkedOn(aftermath) || hasNothingLeft(aftermath),
+};
+
+export const killedBeforeAcceptance: Fault = {
+  ...KILLED,
+  name: 'service-killed-before-acceptance',
+  site: ACCEPTANCES,
+  remedy: 'Accept a message only when its output is acknowledged.',
+  describe: ({ client, subject }) =>
+    `The service was killed just before ${client} accepted messages for ${subject}, and was restarted.`,
+  inject: (scene) => killAt(scene, (hold) => scene.watch({ hold, disconnect: true })),
+  hasRecovered: hasAcceptedAgain,
 };
 
 /** `setTrap` resolves with a request about the group, which it must hold with the given function. */

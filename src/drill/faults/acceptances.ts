@@ -1,0 +1,33 @@
+/** A member of a share group has done its work, but its acceptance does not count. They expose work that is done twice. */
+import type { Fault } from '../fault.js';
+import { hasAcceptedAgain } from '../recovery.js';
+import { ACCEPTANCES } from '../sites.js';
+import { succeeded, textIn } from '../traffic.js';
+
+export const acceptanceLost: Fault = {
+  name: 'acceptance-lost',
+  site: ACCEPTANCES,
+  describe: ({ client, subject }) =>
+    `The connection of ${client} closed before it could accept messages for ${subject}, which released them.`,
+  async inject(scene) {
+    await scene.strike({ disconnect: true });
+  },
+  hasRecovered: hasAcceptedAgain,
+};
+
+export const lockExpired: Fault = {
+  name: 'lock-expired',
+  site: ACCEPTANCES,
+  describe: ({ client, subject }) =>
+    `The locks of ${client} in ${subject} expired just before it accepted their messages, as after slow work.`,
+  async inject(scene) {
+    await scene.strike({
+      async hold({ subject }) {
+        const fetches = await scene.record.requests('ShareFetch');
+        const { answer } = fetches.findLast((each) => textIn(each, 'groupId') === subject && succeeded(each)) ?? {};
+        await scene.cluster.age(Number(answer?.['acquisitionLockTimeoutMs'] ?? 0), scene.wait);
+      },
+    });
+  },
+  hasRecovered: hasAcceptedAgain,
+};
