@@ -18,6 +18,12 @@ export interface ParsedSchema {
   readonly canonical: string;
   /** The same for `normalize=true`, where the order of what has no order does not count either. */
   normalized(): string;
+  /** A key that is equal for the schemas that Confluent's registry takes for the same one. */
+  sameness(): string;
+  /** A key that is also equal for other spellings of one meaning, which only a registry without `strict` finds. */
+  likeness(): string;
+  /** Why it would be refused as a new schema. A stored one is read in spite of them. */
+  findFlaws(): Flaw[];
   /** The text for the parameter `format`, such as `serialized` or `resolved`. An unknown format gives `canonical`. */
   formatted(format: string): string;
   /**
@@ -31,11 +37,20 @@ export interface ParsedSchema {
   decode(bytes: Uint8Array): unknown;
 }
 
+export interface Flaw {
+  /** `validation`: unless `validateNewSchemas` is off. `strict`: without that option it is only a finding. */
+  readonly refused: 'always' | 'validation' | 'strict';
+  /** It follows "Invalid schema: ". */
+  readonly reason: string;
+}
+
 export interface Incompatibility {
   /** Confluent's name of the change, such as `READER_FIELD_MISSING_DEFAULT_VALUE`. */
   readonly errorType: string;
   /** A sentence that names the place. It says "the reader" and "the writer", since either may be the new schema. */
   readonly description: string;
+  /** The reader can read all data, but Confluent's registry forbids the change. Without `strict` it is only a finding. */
+  readonly isStrict?: true;
 }
 
 /** The text is not a valid schema of its type, or exceeds a limit. */

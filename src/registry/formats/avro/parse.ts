@@ -1,6 +1,6 @@
 /** Avro as a format of the registry. */
 import { parseJson } from '../../../exact-json.js';
-import { InvalidSchema, type Incompatibility, type ParsedSchema, type SchemaSource } from '../format.js';
+import { InvalidSchema, type Flaw, type Incompatibility, type ParsedSchema, type SchemaSource } from '../format.js';
 import { findExcess } from '../json-text.js';
 import { findIncompatibilities } from './compatibility.js';
 import { decodeAvro } from './decode.js';
@@ -36,6 +36,18 @@ class AvroSchema implements ParsedSchema {
     this.#type = type;
     this.#referred = referred;
     this.canonical = writeSchema(type, referred, false);
+  }
+
+  sameness(): string {
+    return this.canonical;
+  }
+
+  likeness(): string {
+    return this.normalized();
+  }
+
+  findFlaws(): Flaw[] {
+    return [];
   }
 
   normalized(): string {

@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer';
 import { validate, type OutputUnit, type Schema } from '@cfworker/json-schema';
 import { parseJson, writeJson } from '../../../exact-json.js';
 import { InvalidSchema, Undecidable, UnfitData } from '../format.js';
-import type { Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
+import type { Flaw, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
 import { compact, findExcess } from '../json-text.js';
 import { findIncompatibilities } from './compatibility.js';
 import { compile, type Compiled } from './compile.js';
@@ -32,6 +32,18 @@ class JsonSchema implements ParsedSchema {
   constructor(canonical: string, compiled: Compiled) {
     this.canonical = canonical;
     this.#compiled = compiled;
+  }
+
+  sameness(): string {
+    return this.canonical;
+  }
+
+  likeness(): string {
+    return this.normalized();
+  }
+
+  findFlaws(): Flaw[] {
+    return [];
   }
 
   normalized(): string {

@@ -1,5 +1,12 @@
 /** Protobuf as a format of the registry. A schema is .proto text, or a FileDescriptorProto in base64. */
-import { InvalidSchema, UnfitData, type Incompatibility, type ParsedSchema, type SchemaSource } from '../format.js';
+import {
+  InvalidSchema,
+  UnfitData,
+  type Flaw,
+  type Incompatibility,
+  type ParsedSchema,
+  type SchemaSource,
+} from '../format.js';
 import { MAX_DEPTH } from '../limits.js';
 import { findBuiltIn } from './built-in.js';
 import { findIncompatibilities } from './compatibility.js';
@@ -76,6 +83,18 @@ class ProtobufSchema implements ParsedSchema {
   constructor(canonical: string, linked: LinkedFile) {
     this.canonical = canonical;
     this.#linked = linked;
+  }
+
+  sameness(): string {
+    return this.canonical;
+  }
+
+  likeness(): string {
+    return this.canonical;
+  }
+
+  findFlaws(): Flaw[] {
+    return [];
   }
 
   normalized(): string {
