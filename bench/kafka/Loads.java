@@ -5,9 +5,11 @@ import java.util.*;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiConsumer;
 import java.util.stream.*;
+import org.apache.kafka.clients.admin.*;
 import org.apache.kafka.clients.consumer.*;
 import org.apache.kafka.clients.producer.*;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.serialization.*;
 
 /**
@@ -65,6 +67,23 @@ public class Loads {
       for (int read = 0; read < bulkMessages; ) read += consumers.get(number).poll(POLL).count();
     });
     consumers.forEach(Consumer::close);
+  }
+
+  /** The same through share groups. Each has had its first messages before it is measured, since Kafka assigns late. */
+  void share() throws Exception {
+    var consumers = new ArrayList<ShareConsumer<byte[], byte[]>>();
+    for (int number = 0; number < READS; number++) consumers.add(shareConsumer(topic + "-" + number));
+    int[] read = new int[READS];
+    while (IntStream.of(read).anyMatch(count -> count == 0)) {
+      for (int number = 0; number < READS; number++) {
+        if (read[number] == 0) read[number] = consumers.get(number).poll(Duration.ofMillis(50)).count();
+      }
+    }
+    repeat(bulkMessages, READS, Long.MAX_VALUE, number -> {
+      while (read[number] < bulkMessages) read[number] += consumers.get(number).poll(POLL).count();
+      consumers.get(number).commitSync();
+    });
+    consumers.forEach(ShareConsumer::close);
   }
 
   void sendOne() throws Exception {
@@ -129,6 +148,18 @@ public class Loads {
     var settings = new HashMap<>(given);
     settings.put("bootstrap.servers", bootstrap);
     return new KafkaProducer<>(settings, new ByteArraySerializer(), new ByteArraySerializer());
+  }
+
+  ShareConsumer<byte[], byte[]> shareConsumer(String group) throws Exception {
+    try (var admin = Admin.create(Map.of("bootstrap.servers", bootstrap))) {
+      var change = new AlterConfigOp(new ConfigEntry("share.auto.offset.reset", "earliest"), AlterConfigOp.OpType.SET);
+      admin.incrementalAlterConfigs(Map.of(new ConfigResource(ConfigResource.Type.GROUP, group), List.of(change)))
+          .all().get();
+    }
+    var settings = Map.<String, Object>of("bootstrap.servers", bootstrap, "group.id", group);
+    var consumer = new KafkaShareConsumer<>(settings, new ByteArrayDeserializer(), new ByteArrayDeserializer());
+    consumer.subscribe(List.of(topic));
+    return consumer;
   }
 
   /** It has all partitions, is connected to their leaders, and knows its offsets. */

@@ -8,7 +8,7 @@ import { javaArguments } from './jars.js';
 const SOURCE = fileURLToPath(new URL('../../../bench/kafka/Loads.java', import.meta.url));
 const KEPT_CHARACTERS = 2_000;
 
-export type Method = 'produce' | 'consume' | 'sendOne' | 'passOn' | 'commit' | 'transact';
+export type Method = 'produce' | 'consume' | 'share' | 'sendOne' | 'passOn' | 'commit' | 'transact';
 
 export interface Round {
   /** Messages, commits or transactions a second. */

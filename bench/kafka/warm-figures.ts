@@ -84,8 +84,8 @@ function ratioOf(measured: Measured, side: Side, limit: Side | undefined): Figur
     bar,
     note: `${quantity(coldOf(side) / coldOf(kafka), 'x')} in the first round`,
   };
-  if (side.name !== 'Conclave on disk' || limit === undefined) return ratio;
-  const most = warmOf(limit) / warmOf(kafka);
+  if (side.name !== 'Conclave on disk') return ratio;
+  const most = limit === undefined ? Infinity : warmOf(limit) / warmOf(kafka);
   if (goal <= most) return { ...ratio, goal: { atLeast: goal } };
   const remark = `${PERCENT_OF_LIMIT} % of the limit, since ${quantity(goal, 'x')} is beyond it`;
   const atLeast = (most * PERCENT_OF_LIMIT) / 100;

@@ -27,6 +27,7 @@ const UNSYNCED = ["Conclave with durability 'os'", "limit with durability 'os'"]
 const NARROW: readonly Load[] = [
   { work: 'produce 1 KiB', method: 'produce', topic: 'bulk', goal: 2.5 },
   { work: 'consume 1 KiB', method: 'consume', topic: 'bulk', goal: 1.2 },
+  { work: 'consume 1 KiB through a share group', method: 'share', topic: 'bulk', goal: 1.2 },
   { work: 'one message in flight', method: 'sendOne', topic: 'narrow', goal: 2.5 },
   { work: 'producer to consumer, 3 partitions', method: 'passOn', topic: 'narrow', goal: 2 },
   { work: 'offset commits', method: 'commit', topic: 'narrow', goal: 1.2 },
@@ -51,13 +52,22 @@ export async function measureWarmKafka(settings: Settings): Promise<Figure[]> {
     // Apache Kafka reports the partitions as in sync before it has made their logs.
     await sleep(size.settleMs);
     const wide = await untilWarm(client, withAllLoads, [WIDE], size.maxRounds);
-    return [...[...narrow, ...wide].flatMap(figuresOfLoad), ...warmingFigures(narrow)];
+    return [
+      ...[...narrow, ...wide].flatMap(figuresOfLoad),
+      ...warmingFigures(narrow.filter(({ load }) => load.method !== 'share')),
+    ];
   });
   return settings.quick ? figures.map(({ goal: _, ...figure }) => figure) : figures;
 }
 
 function takesAllLoads({ name }: Brokers): boolean {
   return ALL_LOADS.some((each) => each === name);
+}
+
+/** The limit knows no share groups. */
+function takes(brokers: Brokers, { method }: Load): boolean {
+  if (method === 'share') return KAFKA_AND_CONCLAVE.some((name) => name === brokers.name);
+  return method === 'commit' || takesAllLoads(brokers);
 }
 
 async function untilWarm(
@@ -67,7 +77,7 @@ async function untilWarm(
   maxRounds: number,
 ): Promise<Measured[]> {
   const sides = contenders.map((brokers) => {
-    const own = loads.filter(({ method }) => method === 'commit' || takesAllLoads(brokers));
+    const own = loads.filter((load) => takes(brokers, load));
     return { brokers, series: new Map(own.map((load) => [load, [] as Round[]])) };
   });
   const isDone = (): boolean =>
