@@ -12,7 +12,7 @@ import { encode } from './shared/batches.js';
 import { createTopic, TIMEOUT_MS } from './shared/topics.js';
 
 const GROUP_RESOURCE = 32;
-const [ACCEPT, RELEASE, REJECT] = [1, 2, 3];
+const [GAP, ACCEPT, RELEASE, REJECT, RENEW] = [0, 1, 2, 3, 4];
 const groupId = '@g';
 
 interface Session {
@@ -29,9 +29,10 @@ interface State {
 const toCoordinator = async (clients: Clients) => ({ broker: await clients.coordinatorOf('group', groupId) });
 
 /** Setting the start offset creates the group. */
-const start = operation(0, fc.constant(null), async (clients, _, state: State) => {
+const start = operation(0, fc.integer({ min: 2, max: 5 }), async (clients, limit, state: State) => {
   state.topicId = await createTopic(clients, '@a', [[1]]);
-  const configs = [{ name: 'share.record.lock.duration.ms', value: '60000', configOperation: 0 }];
+  const settings = { 'share.record.lock.duration.ms': '60000', 'share.delivery.count.limit': String(limit) };
+  const configs = Object.entries(settings).map(([name, value]) => ({ name, value, configOperation: 0 }));
   const resources = [{ resourceType: GROUP_RESOURCE, resourceName: groupId, configs }];
   await clients.ask(incrementalAlterConfigs, 1, { resources, validateOnly: false });
   const topics = [
@@ -48,48 +49,64 @@ const write = operation(4, fc.integer({ min: 1, max: 4 }), (clients, length) => 
   return clients.ask(produce, 9, { transactionalId: null, acks: -1, timeoutMs: TIMEOUT_MS, topicData });
 });
 
-function requestOf({ topicId }: State, { memberId, epoch, held }: Session, type: number | null) {
-  const acknowledgementBatches =
-    type === null ? [] : held.splice(0, 1).map((range) => ({ ...range, acknowledgeTypes: [type] }));
+/** Acknowledges the first range of `held`, whole with one type, or offset by offset. */
+function requestOf({ topicId }: State, { memberId, epoch }: Session, held: Session['held'], types: readonly number[]) {
+  const acknowledgementBatches = held.slice(0, Math.sign(types.length)).map((range) => {
+    const length = types.length === 1 ? 1 : range.lastOffset - range.firstOffset + 1;
+    return { ...range, acknowledgeTypes: Array.from({ length }, (_, at) => types[at % types.length] ?? ACCEPT) };
+  });
   const topics = [{ topicId, partitions: [{ partitionIndex: 0, acknowledgementBatches }] }];
   return { groupId, memberId, shareSessionEpoch: epoch, topics };
 }
 
 const member = fc.integer({ min: 0, max: 1 });
 const sessionAt = (state: State, at: number): Session => must(state.sessions[at], 'a session');
+const size = fc.constantFrom(1, 2, 3, 500, 500);
+const fetchPlan = fc.record({
+  at: member,
+  version: versionOf(apis.shareFetch),
+  limits: fc.record({ maxRecords: size, batchSize: size, shareAcquireMode: fc.constantFrom(0, 1) }),
+  // In Kafka a release would race with the fetch of the same request.
+  types: fc.array(fc.constantFrom(ACCEPT, REJECT), { maxLength: 1 }),
+});
 
 /** Each gets a message, so that it need not wait in vain. */
-const fetch = operation(
-  6,
-  fc.tuple(member, versionOf(apis.shareFetch)),
-  async (clients, [at, version], state: State) => {
-    await write.run(clients, 1 as never, state);
-    const session = sessionAt(state, at);
-    const limits = { maxWaitMs: 20_000, minBytes: 1, maxRecords: 500, batchSize: 500, forgottenTopicsData: [] };
-    const request = { ...requestOf(state, session, null), ...limits };
-    const response = await clients.ask(apis.shareFetch, version, request, { client: session.memberId });
-    session.epoch += 1;
-    const acquired = response?.responses[0]?.partitions[0]?.acquiredRecords ?? [];
-    session.held.push(...acquired.map(({ firstOffset, lastOffset }) => ({ firstOffset, lastOffset })));
-  },
-);
+const fetch = operation(6, fetchPlan, async (clients, { at, version, limits, types }, state: State) => {
+  await write.run(clients, 1 as never, state);
+  const session = sessionAt(state, at);
+  const request = {
+    ...requestOf(state, session, session.held.splice(0, types.length), types),
+    ...{ ...limits, shareAcquireMode: version < 2 ? 0 : limits.shareAcquireMode },
+    ...{ maxWaitMs: 20_000, minBytes: 1, forgottenTopicsData: [] },
+  };
+  const response = await clients.ask(apis.shareFetch, version, request, { client: session.memberId });
+  session.epoch += 1;
+  const acquired = response?.responses[0]?.partitions[0]?.acquiredRecords ?? [];
+  session.held.push(...acquired.map(({ firstOffset, lastOffset }) => ({ firstOffset, lastOffset })));
+});
 
-const acknowledge = operation(
-  6,
-  fc.tuple(
-    member,
-    versionOf(apis.shareAcknowledge),
-    mostly(fc.constantFrom(ACCEPT, ACCEPT, RELEASE, REJECT), 9),
-    mostly(fc.constant(0), 1),
-  ),
-  async (clients, [at, version, type, ahead], state: State) => {
-    const session = sessionAt(state, at);
-    if (session.held.length === 0) return;
-    const request = { ...requestOf(state, session, type), shareSessionEpoch: session.epoch + ahead };
-    const response = await clients.ask(apis.shareAcknowledge, version, request, { client: session.memberId });
-    if (response?.errorCode === 0) session.epoch += 1;
-  },
-);
+const acknowledgePlan = fc.record({
+  at: member,
+  version: versionOf(apis.shareAcknowledge),
+  types: fc.array(mostly(fc.constantFrom(ACCEPT, RELEASE, RELEASE, REJECT, RENEW), GAP, 9), {
+    minLength: 1,
+    maxLength: 3,
+  }),
+  flaw: mostly(fc.constant('none'), 'wrong epoch', "the other's messages", 'closes'),
+});
+
+const acknowledge = operation(7, acknowledgePlan, async (clients, { at, version, types, flaw }, state: State) => {
+  const session = sessionAt(state, at);
+  const held = flaw === "the other's messages" ? sessionAt(state, 1 - at).held : session.held.splice(0, 1);
+  if (held.length === 0) return;
+  const isRenewAck = version >= 2 && types.includes(RENEW);
+  const shareSessionEpoch = flaw === 'closes' ? -1 : session.epoch + Number(flaw === 'wrong epoch');
+  const request = { ...requestOf(state, session, held, types), shareSessionEpoch, isRenewAck };
+  const response = await clients.ask(apis.shareAcknowledge, version, request, { client: session.memberId });
+  if (response?.errorCode !== 0) return;
+  if (flaw === 'closes') [session.epoch, session.held] = [0, []];
+  else session.epoch += 1;
+});
 
 /** Kafka's start offset may trail once messages are acknowledged, so it is read before that. */
 const describeOffsets = operation(0, fc.constant(null), async (clients) => {
@@ -128,7 +145,7 @@ export const scenarios = [
     operations: { start, write, fetch, acknowledge, describeOffsets, deleteOffsets, askForState },
     opening: ['start', 'write', 'describeOffsets'],
     closing: ['deleteOffsets', 'askForState'],
-    length: [8, 16],
+    length: [10, 24],
     share: 5,
     recordedSeeds: 6,
   }),
