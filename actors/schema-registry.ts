@@ -75,6 +75,15 @@ class RegistryActor implements RegistryControl {
     return json.then((text) => JSON.parse(text) as Members, messageOf);
   }
 
+  async send(method: string, url: string, body: Members = {}): ReturnType<RegistryControl['send']> {
+    try {
+      return { status: 200, body: JSON.parse(await this.#registry.respond({ method, url, body })) };
+    } catch (error) {
+      if (error instanceof RegistryError) return { status: error.status, body: { message: error.message } };
+      throw error;
+    }
+  }
+
   stop(): void {
     this.#server.close().closeAllConnections();
     this.#brokers.close();

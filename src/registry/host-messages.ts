@@ -2,7 +2,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { AskRegistry } from './codec.js';
 import type { Listening } from './http.js';
-import type { Change } from './records.js';
+import type { Change, Members } from './records.js';
 
 export interface RegistryConfig extends Listening {
   /** 0: any free one. */
@@ -10,6 +10,13 @@ export interface RegistryConfig extends Listening {
   /** How long a change may take. */
   readonly timeoutMs: number;
 }
+
+/** A request to the REST API. A refusal has a status of 400 or more, and a `message` in its body. */
+export type SendToRegistry = (
+  method: string,
+  path: string,
+  body?: Members,
+) => Promise<{ readonly status: number; readonly body: unknown }>;
 
 export interface RegistryControl {
   /** Sets the port to a new life of a broker. */
@@ -23,5 +30,6 @@ export interface RegistryControl {
   /** Resolves with the port, or with the system's code of the error. */
   listen(): Promise<number | string>;
   readonly get: AskRegistry;
+  readonly send: SendToRegistry;
   stop(): void;
 }

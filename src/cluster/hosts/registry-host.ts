@@ -29,6 +29,8 @@ export class RegistryHost {
   #actor: Actor<RegistryControl> | null = null;
   /** Where it listens, for a start after a crash. */
   #address: Required<SchemaRegistryOptions> | null = null;
+  /** The records of the schemas from the option `schemas`. */
+  #loaded: readonly Change[] = [];
 
   /** `connectBrokers` calls `connect` for those that serve. */
   constructor(system: ActorSystem, options: ResolvedOptions, connectBrokers: () => void) {
@@ -37,8 +39,8 @@ export class RegistryHost {
     this.#connectBrokers = connectBrokers;
   }
 
-  /** Starts the thread. Call the result once brokers serve: the registry then reads its topic, and listens. */
-  spawn({ host, port }: Required<SchemaRegistryOptions>): () => Promise<string> {
+  /** Starts the thread. Call the result once brokers serve: the registry then reads its topic and its folder, and listens. */
+  spawn({ host, port, schemas }: Required<SchemaRegistryOptions>): () => Promise<string> {
     if (this.#actor !== null) throw invalid('a schema registry runs already');
     const config: RegistryConfig = {
       host,
@@ -56,20 +58,22 @@ export class RegistryHost {
     });
     this.#connectBrokers();
     return () =>
-      this.#listen(actor, config).catch(async (error: unknown) => {
+      this.#listen(actor, config, schemas).catch(async (error: unknown) => {
         await actor.kill();
         throw error;
       });
   }
 
-  async #listen(actor: Actor<RegistryControl>, config: RegistryConfig): Promise<string> {
+  async #listen(actor: Actor<RegistryControl>, config: RegistryConfig, folder?: string): Promise<string> {
     await patiently(OPEN_TIMEOUT_MS, (timeoutMs) => open(actor, timeoutMs));
+    const loaded = folder === undefined ? this.#loaded : await load(actor, folder);
     const { host, isLocal } = config;
     const port = await actor.call('listen', [], MAX_DELAY_MS);
     if (typeof port === 'string') throw cannotListen(NAME, config, port);
     const risk = 'anyone who can reach it may read, change and delete its schemas';
     if (!isLocal) this.#options.brokers.onWarning(`${NAME} listens on ${addressText({ host, port })}: ${risk}`);
-    this.#address = { host, port };
+    this.#address = { host, port, schemas: undefined };
+    this.#loaded = loaded;
     return (this.url = `http://${addressText({ host: ALL_ADDRESSES.includes(host) ? '127.0.0.1' : host, port })}`);
   }
 
@@ -82,7 +86,9 @@ export class RegistryHost {
   }
 
   /** `deleteTopics` also deletes its topic. It gets the baseline first, so that no client misses one of those schemas. */
-  async resetWith(deleteTopics: () => Promise<void>, baseline: readonly Change[]): Promise<void> {
+  async resetWith(deleteTopics: () => Promise<void>, given: readonly Change[]): Promise<void> {
+    // A baseline with schemas was taken after the folder was loaded.
+    const baseline = given.length > 0 ? given : this.#loaded;
     const announce = (): void => void this.#actor?.call('expectReset', [baseline], MAX_DELAY_MS).catch(() => undefined);
     announce();
     await deleteTopics();
@@ -108,6 +114,15 @@ export class RegistryHost {
       this.problems[0] ?? 'no schema registry runs here: start the cluster with schemaRegistry, or --schema-registry',
     );
   }
+}
+
+/** Registers the files, and returns the records of their versions. A data folder may hold other schemas too. */
+async function load(actor: Actor<RegistryControl>, folder: string): Promise<Change[]> {
+  const { loadFolder } = await import('../../registry/files/folder.js');
+  const versions = await loadFolder(folder, (...request) => actor.call('send', request, MAX_DELAY_MS));
+  const keys = new Set(versions.map(({ subject, version }) => `${version} ${subject}`));
+  const all = await actor.call('describe', [], MAX_DELAY_MS);
+  return all.filter((change) => change.keytype === 'SCHEMA' && keys.has(`${change.version} ${change.subject}`));
 }
 
 async function open(actor: Actor<RegistryControl>, timeoutMs = OPEN_TIMEOUT_MS): Promise<void> {

@@ -9,14 +9,26 @@ export interface SchemaRegistryOptions {
   host?: string;
   /** Default: any free port. */
   port?: number;
+  /**
+   * A folder whose .avsc, .proto and JSON Schema files are registered at the start, and are there after each reset.
+   * `orders-value.avsc` becomes the subject `orders-value`. Without `-value` or `-key`, it is the Avro name or the path.
+   */
+  schemas?: string | undefined;
 }
 
 export function registryOptions(given: unknown, brokerCount: number): Required<SchemaRegistryOptions> {
   const options = given === true ? {} : given;
-  if (typeof options !== 'object' || options === null) throw invalid('schemaRegistry must be true, or { host, port }');
-  refuseUnknown(options, ['host', 'port'], 'option of schemaRegistry');
+  if (typeof options !== 'object' || options === null)
+    throw invalid('schemaRegistry must be true, or { host, port, schemas }');
+  refuseUnknown(options, ['host', 'port', 'schemas'], 'option of schemaRegistry');
   if (brokerCount === 0) throw invalid('the schema registry keeps its schemas in a topic, so it needs brokers');
-  const { host = '127.0.0.1', port } = options as Readonly<Record<string, unknown>>;
+  const { host = '127.0.0.1', port, schemas } = options as Readonly<Record<string, unknown>>;
   if (typeof host !== 'string' || host === '') throw invalid('schemaRegistry: host must be a host name or an address');
-  return { host: host.replace(/^\[(.*)\]$/, '$1'), port: integer(port, 'schemaRegistry: port', 0, [0, MAX_PORT]) };
+  if (schemas !== undefined && (typeof schemas !== 'string' || schemas === ''))
+    throw invalid('schemaRegistry: schemas must be the path of a folder');
+  return {
+    host: host.replace(/^\[(.*)\]$/, '$1'),
+    port: integer(port, 'schemaRegistry: port', 0, [0, MAX_PORT]),
+    schemas,
+  };
 }

@@ -1,0 +1,146 @@
+/** Decides which files of a folder are schemas, what their subjects and references are, and in which order they go in. */
+import { posix } from 'node:path';
+import { invalid } from '../../errors.js';
+import type { SchemaType } from '../formats/format.js';
+import { outlineOf, recognize, type Outline } from './outline.js';
+
+export interface TextFile {
+  /** Within the folder, with slashes. */
+  readonly path: string;
+  readonly text: string;
+}
+
+export interface PlannedFile extends TextFile {
+  readonly schemaType: SchemaType;
+  readonly subject: string;
+  /** The paths of the files that it needs, by the names of its references. */
+  readonly references: ReadonlyMap<string, string>;
+  /** What it needs, and no file has. The registry may know it, as with `google/protobuf/any.proto`. */
+  readonly missing: readonly string[];
+}
+
+interface Source extends TextFile, Outline {
+  readonly schemaType: SchemaType;
+  /** False: a .json file that counts only if a schema refers to it. */
+  readonly isSchema: boolean;
+}
+
+type Links = ReadonlyMap<Source, ReadonlyMap<string, Source>>;
+
+/**
+ * Each file follows those that it needs, and the earlier versions of its subject. `folder`: its absolute path, with
+ * slashes, since an import may begin above it. Throws `InvalidArgument`.
+ */
+export function planFiles(files: readonly TextFile[], folder: string): PlannedFile[] {
+  const { compare } = new Intl.Collator('en', { numeric: true });
+  const stem = ({ path }: TextFile): string => path.replace(/\.\w+$/, '');
+  const sources = files.toSorted((one, other) => compare(stem(one), stem(other))).map(sourceOf);
+  const links = new Map<Source, ReadonlyMap<string, Source>>();
+  const add = (source: Source, chain: readonly Source[]): void => {
+    if (links.has(source)) return;
+    if (chain.includes(source)) {
+      const circle = [...chain.slice(chain.indexOf(source)), source].map(({ path }) => path).join(' → ');
+      throw invalid(`a registry cannot hold files that refer to each other: ${circle}; define their types in one file`);
+    }
+    const targets = targetsOf(source, sources, folder);
+    for (const target of targets.values()) add(target, [...chain, source]);
+    links.set(source, targets);
+  };
+  for (const source of sources.filter(({ isSchema }) => isSchema)) add(source, []);
+  const importPaths = new Map([...links.values()].flatMap((targets) => [...targets].map(([name, to]) => [to, name])));
+  const subjects = new Map([...links.keys()].map((source) => [source, subjectOf(source, importPaths.get(source))]));
+  return inOrder(sources, links, subjects).map((source) => {
+    checkNames(source, links);
+    const targets = [...(links.get(source) ?? [])];
+    const isFound = ([name, wanted]: readonly [string, string]): boolean =>
+      targets.some(([each, target]) => each === name || target.defines.has(wanted));
+    return {
+      ...{ path: source.path, text: source.text, schemaType: source.schemaType, subject: subjects.get(source) ?? '' },
+      references: new Map(targets.map(([name, { path }]) => [name, path])),
+      missing: [...source.needs].filter((need) => !isFound(need)).map(([name]) => name),
+    };
+  });
+}
+
+function sourceOf(file: TextFile): Source {
+  const named = /\.avsc$/i.test(file.path) ? 'AVRO' : /\.proto$/i.test(file.path) ? 'PROTOBUF' : undefined;
+  const found = named ?? recognize(file.text);
+  const schemaType = named ?? (found === 'AVRO' ? found : 'JSON');
+  const isSchema = found === schemaType || /[.-]schema\.json$|\.jsonschema$/i.test(file.path);
+  const text = schemaType === 'JSON' ? withoutOwnName(file) : file.text;
+  return { path: file.path, text, ...outlineOf(schemaType, text), schemaType, isSchema };
+}
+
+/** A registry does not know the name of a file, so a `$ref` into the same file keeps only its fragment. */
+function withoutOwnName(file: TextFile): string {
+  return file.text.replace(/("\$ref"\s*:\s*")([^"#]+)#?/g, (whole, start: string, name: string) =>
+    pathFrom(file, name) === file.path ? `${start}#` : whole,
+  );
+}
+
+function pathFrom({ path }: TextFile, reference: string): string {
+  return posix.join(posix.dirname(path), reference.replace(/^file:(\/\/)?/, ''));
+}
+
+/** These are the subjects that Confluent's serializers look for: that of a topic, of a record, or of an import. */
+function subjectOf({ path, schemaType, name }: Source, importPath: string | undefined): string {
+  const ofTopic = /([^/]+-(?:value|key))(?:\.schema)?\.\w+$/.exec(path)?.[1];
+  return ofTopic ?? { AVRO: name, PROTOBUF: importPath, JSON: path }[schemaType] ?? path;
+}
+
+function targetsOf(source: Source, sources: readonly Source[], folder: string): Map<string, Source> {
+  const others = sources.filter((each) => each !== source && each.schemaType === source.schemaType);
+  const targets = new Map<string, Source>();
+  for (const [name, wanted] of source.needs) {
+    // An Avro file brings all its types, which must not be defined twice.
+    if (source.schemaType === 'AVRO' && [...targets.values()].some(({ defines }) => defines.has(wanted))) continue;
+    const beside = pathFrom(source, name);
+    const tests: ((each: Source) => boolean)[] = [
+      (each) => each.name === wanted,
+      (each) => each.defines.has(wanted),
+      (each) => source.schemaType === 'JSON' && [each.path, encodeURI(each.path)].includes(beside),
+      (each) => each.path === name,
+      (each) => `${folder}/${each.path}`.endsWith(posix.join('/', name)),
+    ];
+    const target = nearest(source, tests.map((test) => others.filter(test)).find((all) => all.length > 0) ?? []);
+    if (target !== undefined) targets.set(name, target);
+  }
+  return targets;
+}
+
+/** The one that shares the most folders with the source, and of those the last, which is the latest version. */
+function nearest({ path }: Source, candidates: readonly Source[]): Source | undefined {
+  const shared = (other: Source): number => other.path.split('/').findIndex((part, at) => part !== path.split('/')[at]);
+  return candidates.toSorted((one, other) => shared(one) - shared(other)).at(-1);
+}
+
+function inOrder(sources: readonly Source[], links: Links, subjects: ReadonlyMap<Source, string>): Source[] {
+  const [begun, ordered] = [new Set<Source>(), new Set<Source>()];
+  const add = (source: Source): void => {
+    if (ordered.has(source)) return;
+    begun.add(source);
+    const earlier = sources
+      .slice(0, sources.indexOf(source))
+      .filter((each) => subjects.get(each) === subjects.get(source));
+    for (const each of earlier) if (!begun.has(each)) add(each);
+    for (const target of links.get(source)?.values() ?? []) add(target);
+    ordered.add(source);
+  };
+  for (const source of links.keys()) add(source);
+  return [...ordered];
+}
+
+/** The registry keeps one schema for each name among all that a schema reaches, so it would silently take the wrong one. */
+function checkNames(root: Source, links: Links): void {
+  const reached = new Map<string, Source>();
+  const visit = (source: Source): void => {
+    for (const [name, target] of links.get(source) ?? []) {
+      const known = reached.get(name);
+      reached.set(name, target);
+      if (known === undefined) visit(target);
+      else if (known.text !== target.text)
+        throw invalid(`${root.path} reaches both ${known.path} and ${target.path} as "${name}"; rename one of them`);
+    }
+  };
+  visit(root);
+}

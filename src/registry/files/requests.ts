@@ -1,0 +1,48 @@
+/** Registers and checks a schema over the REST API, and puts the registry's reasons into words for people. */
+import { ClusterError, invalid } from '../../errors.js';
+import type { SchemaText } from '../formats/parse-schema.js';
+import type { SendToRegistry } from '../host-messages.js';
+
+export interface Registered {
+  readonly subject: string;
+  readonly version: number;
+  readonly id: number;
+}
+
+export const subjectPath = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`;
+
+/** Resolves with the version that has the schema, which may be an old one. Rejects with a `ClusterError`. */
+export async function register(
+  send: SendToRegistry,
+  subject: string,
+  text: SchemaText,
+  force = false,
+): Promise<Registered> {
+  const response = await send('POST', `${subjectPath(subject)}/versions${force ? '?force=true' : ''}`, { ...text });
+  const reasons = response.status === 409 ? await findConflicts(send, subject, text) : [];
+  if (reasons.length > 0) throw invalid(`the schema is incompatible with subject ${subject}: ${reasons.join(' ')}`);
+  const { version, id } = bodyOf(response) as Registered;
+  return { subject, version, id };
+}
+
+/** Why the subject would not take the schema, in sentences. Empty: it would. */
+export async function findConflicts(send: SendToRegistry, subject: string, text: SchemaText): Promise<string[]> {
+  const response = await send('POST', `/compatibility${subjectPath(subject)}/versions?verbose=true`, { ...text });
+  const { is_compatible: isCompatible, messages } = bodyOf(response) as { is_compatible: boolean; messages: string[] };
+  if (isCompatible) return [];
+  const detail = (name: string): string | undefined =>
+    messages.map((message) => new RegExp(`^\\{(?:.*, )?${name}: '?(\\w+)'?\\}$`).exec(message)?.[1]).findLast(Boolean);
+  const [version, level] = [detail('oldSchemaVersion'), detail('compatibility')];
+  const reasons = messages
+    .filter((message) => !/^\{(?!errorType)/.test(message))
+    .map((message) => /description:["'](.*?)["'](?:, additionalInfo:.*)?\}$/s.exec(message)?.[1] ?? message);
+  const basis =
+    version === undefined || level === undefined ? [] : [`It was compared with version ${version}, under ${level}`];
+  return [...reasons, ...basis].map((reason) => reason.replace(/\.?$/, '.'));
+}
+
+/** Throws the refusal, if it is one. */
+export function bodyOf({ status, body }: Awaited<ReturnType<SendToRegistry>>): unknown {
+  if (status < 400) return body;
+  throw new ClusterError(status < 500 ? 'InvalidArgument' : 'OutcomeUnknown', (body as { message: string }).message);
+}
