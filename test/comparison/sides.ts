@@ -38,6 +38,7 @@ const KAFKA_SETTINGS: Settings = {
   'group.consumer.assignor.offload.enable': false,
   'auto.leader.rebalance.enable': false,
   'log.retention.check.interval.ms': 2 ** 31,
+  'offsets.retention.check.interval.ms': 2 ** 31,
   'log.initial.task.delay.ms': 0,
   'log.cleaner.dedupe.buffer.size': 2 ** 21,
   // A follower learns of a new partition only when its fetch returns, and would pause after each error.

@@ -13,7 +13,11 @@ const KNOWS_PROTOCOLS = 5;
 
 export const syncGroupHandler = defineHandler({
   api: syncGroup,
-  authorize: ({ groupId }, access) => access.group(Operation.Read, groupId),
+  // Kafka checks the form of the request first.
+  authorize: (request, access, { options }, version) =>
+    options.strict && !hasProtocol(request, version)
+      ? ErrorCode.INCONSISTENT_GROUP_PROTOCOL
+      : access.group(Operation.Read, request.groupId),
   errorResponse: topLevelError,
   handle(exchange) {
     const { broker, request, respond } = exchange;
@@ -40,9 +44,12 @@ export const syncGroupHandler = defineHandler({
   },
 });
 
+function hasProtocol({ protocolType, protocolName }: Exchange<typeof syncGroup>['request'], version: number): boolean {
+  return version < KNOWS_PROTOCOLS || (protocolType !== null && protocolName !== null);
+}
+
 function lacksProtocol(exchange: Exchange<typeof syncGroup>): boolean {
-  const { protocolType, protocolName } = exchange.request;
-  if (exchange.header.version < KNOWS_PROTOCOLS || (protocolType !== null && protocolName !== null)) return false;
+  if (hasProtocol(exchange.request, exchange.header.version)) return false;
   return refusesLikeKafka(exchange, 'sync-without-protocol', () => {
     return 'sent SyncGroup 5 without the protocol and its type; Apache Kafka responds with INCONSISTENT_GROUP_PROTOCOL';
   });

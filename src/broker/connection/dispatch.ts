@@ -59,7 +59,7 @@ function handle(
   const exchange = { broker, header, access, isOwn, refused, connection, request: received.message as Values, respond };
   const isOff = handler.feature !== undefined && !isOwn && releaseOf(broker.options).levelOf(handler.feature) === 0;
   const authorize = access.isUnrestricted ? allowEveryone : handler.authorize;
-  const verdict = isOff ? ErrorCode.UNSUPPORTED_VERSION : authorize(exchange.request, access, broker);
+  const verdict = isOff ? ErrorCode.UNSUPPORTED_VERSION : authorize(exchange.request, access, broker, header.version);
   if (verdict === ErrorCode.NONE) handler.handle(exchange);
   else if (typeof verdict === 'number')
     respond(handler.errorResponse(exchange.request, verdict, received.header.version));

@@ -21,6 +21,13 @@ export function selectFrom(partitions: Assignment, isChosen: Holds): Assignment 
   return Object.fromEntries(selected);
 }
 
+export function unionOf(one: Assignment, other: Assignment): Assignment {
+  const merged = Object.entries(other).map(
+    ([topic, numbers]) => [topic, [...new Set([...(one[topic] ?? []), ...numbers])].sort((a, b) => a - b)] as const,
+  );
+  return { ...one, ...Object.fromEntries(merged) };
+}
+
 export function isEmptySet(partitions: Assignment): boolean {
   return Object.keys(partitions).length === 0;
 }

@@ -207,9 +207,12 @@ export const scenarios = [
       beat: operation(10, fc.record({ ...common, flaw }), (clients, given, state: State) =>
         beat(clients, state, given),
       ),
-      oddBeat: operation(5, fc.record({ ...common, changes: oddChanges }), (clients, given, state: State) =>
-        beat(clients, state, given),
-      ),
+      oddBeat: operation(5, fc.record({ ...common, changes: oddChanges }), async (clients, given, state: State) => {
+        // Kafka takes note of changed topics even in a heartbeat whose tasks it refuses, so two others do that first.
+        const tasks = given.changes.activeTasks ?? given.changes.standbyTasks ?? [];
+        for (const place of tasks.length > 0 ? [given.place, given.place] : []) await beat(clients, state, { place });
+        await beat(clients, state, given);
+      }),
       reconcile: operation(4, fc.constant(null), async (clients, _, state: State) => {
         for (const place of [0, 1, 0, 1])
           if (state.consumers[place]?.epoch !== 0) await beat(clients, state, { place });

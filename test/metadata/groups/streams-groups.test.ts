@@ -165,6 +165,22 @@ test('members keep their tasks, and those of one that leaves go to their standby
     );
 });
 
+test('a task that changes its role never leaves its member', () => {
+  const metadata = prepared();
+  const [first, second] = ['a', 'b'].map((id) => new Thread(metadata, id, { standbyReplicas: 1 })) as [Thread, Thread];
+  const stateful = (thread: Thread): number =>
+    [...thread.names('activeTasks'), ...thread.names('standbyTasks')].filter((name) => name.startsWith('1')).length;
+  settle([first]);
+  second.beat();
+  for (const thread of [first, second, first, second]) {
+    thread.beat();
+    assert.equal([stateful(first), stateful(second) >= 1], [3, true]);
+  }
+  first.beat({ memberEpoch: -1 });
+  second.beat();
+  assert.is(second.names('activeTasks').length, 6, 'its standbys need no revocation');
+});
+
 test('a heartbeat without news changes nothing, and brings the hosts only to a member that lacks them', () => {
   const metadata = prepared();
   const threads = ['a', 'b'].map((id) => new Thread(metadata, id, { userEndpoint: { host: id, port: 80 } }));

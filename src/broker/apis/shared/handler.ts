@@ -45,6 +45,7 @@ export interface Handler<Of = Api> {
     request: RequestOf<Of>,
     access: Access,
     broker: Broker,
+    version: number,
   ) => ErrorNumber | EntryChecks<RequestOf<Of>>;
   /** Refuses everything in `request`. If that is a part of what the client sent, only the response's lists are used. */
   readonly errorResponse: (request: RequestOf<Of>, errorCode: number, version?: number) => Sparse<ResponseOf<Of>>;

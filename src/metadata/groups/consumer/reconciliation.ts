@@ -13,10 +13,11 @@ import {
   lookUpIn,
   NO_PARTITIONS,
   selectFrom,
+  unionOf,
   type Holds,
 } from '../partition-sets.js';
 
-interface Circumstances {
+export interface Circumstances {
   /** The current generation of the group, to which the member's target belongs. */
   readonly generation: number;
   /** What the member says that it reads. Null: it has not said it. */
@@ -70,13 +71,10 @@ function withoutUnsubscribed(
 ): Step | null {
   if (!has(rules, 'kafkaReconciliation') || newTopicIds === null) return null;
   const topicIds = new Set(newTopicIds);
-  const lost = Object.entries(assigned).filter(([topic]) => !topicIds.has(topic));
-  if (lost.length === 0) return null;
-  const more = lost.map(
-    ([topic, numbers]) => [topic, [...numbers, ...(revoking[topic] ?? [])].sort((a, b) => a - b)] as const,
-  );
+  const lost = selectFrom(assigned, (topic) => !topicIds.has(topic));
+  if (isEmptySet(lost)) return null;
   const kept = selectFrom(assigned, (topic) => topicIds.has(topic));
-  return { memberEpoch, assigned: kept, revoking: { ...revoking, ...Object.fromEntries(more) } };
+  return { memberEpoch, assigned: kept, revoking: unionOf(revoking, lost) };
 }
 
 function receivedAfter(

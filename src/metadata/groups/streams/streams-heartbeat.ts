@@ -10,7 +10,6 @@ import type { Refusal } from '../../partitions/assignment.js';
 import type { Consumer } from '../consumer/consumer-groups.js';
 import { changed, findMember, pausedMember, refuseBeat, refuseTakenId } from '../consumer/consumer-heartbeat.js';
 import { LEAVES } from '../consumer/consumer-input.js';
-import { reconciled } from '../consumer/reconciliation.js';
 import { areSameTopics } from '../consumer/subscriptions.js';
 import { groupNotFound, unknownMember } from '../group-input.js';
 import type { Group } from '../group-record.js';
@@ -21,7 +20,7 @@ import type { StreamsHeartbeatAnswer, Topology } from './model.js';
 import { emptyStreamsGroup, finished, inputTopicsOf, isStreamsGroup, withMember } from './streams-groups.js';
 import { withNextEpoch, withoutStreamers, withStreams, withTargets, type StreamsGroup } from './streams-groups.js';
 import { NEW_STREAMS_MEMBER, type StreamsBeat } from './streams-input.js';
-import { assignmentOf, freeTasksFor, tasksOf } from './tasks.js';
+import { assignmentOf, freeTasksFor, reconciledTasks, tasksOf } from './tasks.js';
 import { planTopics, type TopicPlan } from './topic-plan.js';
 
 interface Result {
@@ -58,7 +57,7 @@ export function applyStreamsHeartbeat(
   if (beat.memberEpoch < 0) return { value: left(context) };
   const plan = planTopics(group.streams.topology, (name) => findReadTopic(image, name)?.info.numPartitions);
   if ('error' in plan) return plan;
-  return refuseTasks(context, plan.value) ?? { value: stayed(context, plan.value, known === group) };
+  return refuseTasks(context, plan.value) ?? { value: stayed(context, plan.value, known) };
 }
 
 /** The first member creates the group, or takes over an empty classic one with its offsets. */
@@ -101,11 +100,12 @@ function left({ image, group: known, beat, before, timestamp }: Context): Result
   return { group: finished(withMember(group, pausedMember(before, image.rules)), timestamp), answer };
 }
 
-/** `existed`: as in Kafka, the heartbeat that creates a group does not count its change of the hosts. */
-function stayed(context: Context, plan: TopicPlan, existed: boolean): Result {
+/** As in Kafka, a group does not remember the hosts' epoch or a shutdown from the heartbeat that creates it. */
+function stayed(context: Context, plan: TopicPlan, known: Group | undefined): Result {
   const { beat, before, timestamp } = context;
+  const existed = known === context.group;
   const assigned = withAssignment(withNews(context, plan), context, plan);
-  const { group: moved, member } = withReconciled(withShutdown(assigned, beat), context);
+  const { group: moved, member } = withReconciled(existed ? withShutdown(assigned, beat) : assigned, context);
   const { hasNewTasks, hasNewHosts } = differences(before, member);
   const { topology, endpointEpoch: formerEpoch } = moved.streams;
   const endpointEpoch = hasNewHosts ? (formerEpoch % MAX_GENERATION) + 1 : formerEpoch;
@@ -114,9 +114,9 @@ function stayed(context: Context, plan: TopicPlan, existed: boolean): Result {
   const answer = {
     memberEpoch: member.consumer.memberEpoch,
     tasks: beat.memberEpoch === 0 || hasNewTasks ? tasksOf(topology, member.consumer.assigned) : null,
-    status: statusesOf(group, member, plan, beat.requiredTags),
+    status: statusesOf(withShutdown(group, beat), member, plan, beat.requiredTags),
     missingTopics: plan.missingTopics,
-    endpointEpoch: group.streams.endpointEpoch,
+    endpointEpoch: known === undefined ? 0 : endpointEpoch,
     hosts: endpointEpoch === beat.endpointEpoch ? null : hostsOf(group),
   };
   return { group, answer };
@@ -179,7 +179,7 @@ function withAssignment(group: StreamsGroup, context: Context, { taskCounts }: T
 function withReconciled(group: StreamsGroup, { beat, image }: Context): { group: StreamsGroup; member: Consumer } {
   const member = group.members.find(beat.memberId) as Consumer;
   if (member.ready) return { group, member };
-  const consumer = reconciled(member.consumer, {
+  const consumer = reconciledTasks(member.consumer, {
     ...{ generation: group.assignmentEpoch ?? group.generation, owned: beat.owned, rules: image.rules },
     ...{ newTopicIds: null, isFree: freeTasksFor(group.members, member) },
   });

@@ -4,11 +4,19 @@
  * is the active task 1 of the first subtopology and the standby task 0 of the third.
  */
 import type { Assignment } from '../assignors.js';
-import { freeFor } from '../consumer/reconciliation.js';
-import type { GroupMember } from '../group-member.js';
+import { freeFor, reconciled, type Circumstances } from '../consumer/reconciliation.js';
+import type { ConsumerMember, GroupMember } from '../group-member.js';
 import type { SubscribedTopic } from '../group-record.js';
 import type { MemberList } from '../member-list.js';
-import { lookUpIn, NO_PARTITIONS, type Holds } from '../partition-sets.js';
+import {
+  areSameSets,
+  isEmptySet,
+  lookUpIn,
+  NO_PARTITIONS,
+  selectFrom,
+  unionOf,
+  type Holds,
+} from '../partition-sets.js';
 import { inputsOf, type TaskIds, type Tasks, type Topology } from './model.js';
 
 export const ACTIVE = 'a';
@@ -80,4 +88,37 @@ export function freeTasksFor(members: MemberList, { memberId, streams }: GroupMe
   return (key, task) =>
     (!isActiveKey(key) || isFree(key, task)) &&
     !held.some((holds) => holds(ACTIVE + key.slice(1), task) || holds(STANDBY + key.slice(1), task));
+}
+
+/**
+ * Like `reconciled`, but a task that changes its role keeps its state. An active one becomes a standby at once, and a
+ * standby stays until it becomes active.
+ */
+export function reconciledTasks(member: ConsumerMember, circumstances: Circumstances): ConsumerMember {
+  const usual = reconciled(member, circumstances);
+  const wasRevoking = !isEmptySet(member.revoking);
+  if (usual === member && wasRevoking) return member;
+  const standbysOf = (tasks: Assignment, active: Assignment): Assignment => {
+    const holds = lookUpIn(active);
+    return selectFrom(tasks, (key, task) => !isActiveKey(key) && holds(ACTIVE + key.slice(1), task));
+  };
+  const promoted = standbysOf(member.assigned, member.target);
+  const demoted = selectFrom(standbysOf(member.target, member.assigned), circumstances.isFree);
+  const next = reconciled({ ...member, assigned: unionOf(without(member.assigned, promoted), demoted) }, circumstances);
+  const assigned = unionOf(next.assigned, without(promoted, standbysOf(promoted, next.assigned)));
+  // As in Kafka, a second revocation in a row has an epoch of its own.
+  const memberEpoch =
+    wasRevoking && !isEmptySet(next.revoking)
+      ? Math.min(member.memberEpoch + 1, circumstances.generation)
+      : next.memberEpoch;
+  const isSame =
+    areSameSets(assigned, member.assigned) &&
+    areSameSets(next.revoking, member.revoking) &&
+    [memberEpoch, next.previousMemberEpoch].join() === [member.memberEpoch, member.previousMemberEpoch].join();
+  return isSame ? member : { ...next, assigned, memberEpoch };
+}
+
+function without(tasks: Assignment, others: Assignment): Assignment {
+  const isOther = lookUpIn(others);
+  return selectFrom(tasks, (key, task) => !isOther(key, task));
 }
