@@ -56,9 +56,9 @@ const parts = {
     may: ['cluster', 'drill', 'etcd', 'offline', 'store', 'metadata'],
     types: ['broker', 'consensus', 'messages', 'metrics', 'runtime', 'registry'],
   },
-  service: { may: ['index'] },
+  service: { may: ['index', 'registry/files'], types: ['registry/formats', 'registry/host-messages'] },
   page: { types: ['index', 'service', 'drill/trace'] },
-  cli: { may: ['runtime/load-library', 'index', 'drill', 'service', 'kafka', 'metadata'] },
+  cli: { may: ['runtime/load-library', 'index', 'drill', 'service', 'kafka', 'metadata', 'registry/files'] },
   launchers: { may: ['service/api'], types: ['cli/launch'] },
   build: {},
 };
@@ -224,7 +224,7 @@ const packages = [
     comment: 'A static import would load the libraries of its formats with the public API.',
     from: { path: '^src/', pathNot: '^src/(registry/|cluster/helpers/schema-messages\\.ts$)' },
     to: {
-      path: '^src/(registry/|cluster/helpers/schema-messages\\.ts$)',
+      path: '^src/(registry/(?!files/)|cluster/helpers/schema-messages\\.ts$)',
       dependencyTypesNot: ['dynamic-import', 'type-only'],
     },
   },

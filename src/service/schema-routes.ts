@@ -1,10 +1,16 @@
-/** The subjects of the schema registry, for the page: a browser cannot ask the registry itself. */
+/** The subjects of the schema registry, for the page and the command: a browser cannot ask the registry itself. */
 import { ClusterError, type UsedSchema } from '../index.js';
-import { readWhole } from './body.js';
+import { isObject } from '../objects.js';
+import { recognize } from '../registry/files/outline.js';
+import { bodyOf, findConflicts, register, subjectPath, withReferences } from '../registry/files/requests.js';
+import type { Reference, SchemaText } from '../registry/formats/parse-schema.js';
+import type { SendToRegistry } from '../registry/host-messages.js';
+import { withoutMark } from '../text-input.js';
+import { readFlag, readWhole } from './body.js';
 import { MAX_ROWS, DEFAULT_ROWS } from './browse-routes.js';
-import { Refusal } from './error-response.js';
+import { invalid, Refusal } from './error-response.js';
 import type { Parts } from './parts.js';
-import type { App } from './web.js';
+import type { App, Context } from './web.js';
 
 export interface SchemaVersion {
   readonly subject: string;
@@ -33,27 +39,45 @@ export interface ServedSubject {
   readonly shown: SchemaVersion;
 }
 
+export interface RegisteredSchema extends SubjectRow {
+  /** False: the subject had this version already. */
+  readonly isNew: boolean;
+}
+
+export interface CheckedSchema {
+  readonly subject: string;
+  readonly isCompatible: boolean;
+  readonly reasons: readonly string[];
+  /** False: the subject has no version with which it could conflict. */
+  readonly hasVersions: boolean;
+}
+
 export function addSchemaRoutes(app: App, { served: { cluster } }: Parts): void {
-  const ask = async <Answer>(path: string): Promise<Answer> => {
+  const send: SendToRegistry = async (method, path, body) => {
     const url = cluster?.schemaRegistryUrl;
     if (url === undefined) throw new Refusal('NotFound', 'no schema registry runs here: start with --schema-registry');
-    const response = await fetch(`${url}${path}`).catch(() => {
+    const sent = body && { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
+    const response = await fetch(`${url}${path}`, { method, ...sent }).catch(() => {
       throw new ClusterError('Stopped', 'the schema registry does not respond');
     });
-    const body: unknown = await response.json();
-    if (!response.ok) throw new Refusal('NotFound', (body as { message: string }).message);
-    return body as Answer;
+    return { status: response.status, body: await response.json() };
   };
+  addReading(app, send);
+  addChanging(app, send);
+}
+
+function addReading(app: App, send: SendToRegistry): void {
+  const ask = async <Answer>(path: string): Promise<Answer> => answerOf(await send('GET', path)) as Answer;
   app.get('/v1/schemas', async (context) => {
-    const { find = '', offset = '0', limit = String(DEFAULT_ROWS) } = context.req.query();
+    const { find = '', topic, offset = '0', limit = String(DEFAULT_ROWS) } = context.req.query();
     const [first, count] = [readWhole(offset, 'offset'), Math.min(MAX_ROWS, readWhole(limit, 'limit'))];
-    const found = (await ask<string[]>('/subjects')).filter((name) => name.toLowerCase().includes(find.toLowerCase()));
+    const found = (await ask<string[]>('/subjects?subjectPrefix=:*:'))
+      .filter((name) => name.toLowerCase().includes(find.toLowerCase()))
+      .filter((name) => topic === undefined || name === `${topic}-key` || name === `${topic}-value`);
     const rows: SubjectRow[] = [];
     for (const name of found.slice(first, first + count)) {
       // One that is deleted meanwhile is left out.
-      const latest = await ask<SchemaVersion>(`/subjects/${encodeURIComponent(name)}/versions/latest`).catch(
-        () => null,
-      );
+      const latest = await ask<SchemaVersion>(`${subjectPath(name)}/versions/latest`).catch(() => null);
       if (latest !== null)
         rows.push({ subject: name, version: latest.version, id: latest.id, schemaType: latest.schemaType });
     }
@@ -71,4 +95,56 @@ export function addSchemaRoutes(app: App, { served: { cluster } }: Parts): void 
     ]);
     return context.json({ subject, compatibility, mode, versions, shown } satisfies ServedSubject);
   });
+}
+
+function addChanging(app: App, send: SendToRegistry): void {
+  const versionsOf = async (subject: string): Promise<number[]> => {
+    const { status, body } = await send('GET', `${subjectPath(subject)}/versions`);
+    return status < 400 ? (body as number[]) : [];
+  };
+  app.post('/v1/schemas/:subject', async (context) => {
+    const subject = context.req.param('subject');
+    const text = await withReferences(send, subject, readSchema(context));
+    const before = await versionsOf(subject);
+    const stored = await register(send, subject, text, context.var.body['force'] === true);
+    const isNew = !before.includes(stored.version);
+    return context.json({ ...stored, schemaType: text.schemaType, isNew } satisfies RegisteredSchema);
+  });
+  app.post('/v1/schemas/:subject/check', async (context) => {
+    const subject = context.req.param('subject');
+    const reasons = await findConflicts(send, subject, await withReferences(send, subject, readSchema(context)));
+    const hasVersions = (await versionsOf(subject)).length > 0;
+    return context.json({ subject, isCompatible: reasons.length === 0, reasons, hasVersions } satisfies CheckedSchema);
+  });
+  app.delete('/v1/schemas/:subject', async (context) => {
+    const [subject, version] = [context.req.param('subject'), context.req.query('version')];
+    const path = subjectPath(subject) + (version === undefined ? '' : `/versions/${readWhole(version, 'version')}`);
+    const isPermanent = readFlag(context, 'permanent') === true;
+    // The registry deletes for good only what is soft-deleted, which an earlier call may have done.
+    const soft = await send('DELETE', path);
+    const isSoftDeleted = soft.status < 400 || soft.status === 404;
+    const deleted = answerOf(isPermanent && isSoftDeleted ? await send('DELETE', `${path}?permanent=true`) : soft);
+    return context.json({ subject, versions: [deleted].flat() });
+  });
+}
+
+function answerOf(response: Awaited<ReturnType<SendToRegistry>>): unknown {
+  if (response.status === 404) throw new Refusal('NotFound', (response.body as { message: string }).message);
+  return bodyOf(response);
+}
+
+/** The registry checks the rest. A reference without a version means the latest. */
+function readSchema(context: Context): SchemaText {
+  const { schema: given, schemaType, references = [] } = context.var.body;
+  if (typeof given !== 'string') throw invalid('schema must be the text of a schema');
+  if (!Array.isArray(references) || !references.every(isObject)) throw invalid('references must be a list of objects');
+  const schema = withoutMark(given);
+  const type = schemaType ?? recognize(schema);
+  if (type !== 'AVRO' && type !== 'PROTOBUF' && type !== 'JSON')
+    throw invalid('the text is not clearly a schema in Avro, Protobuf or JSON Schema: correct it, or name its format');
+  return {
+    schema,
+    schemaType: type,
+    references: references.map((each) => ({ version: -1, ...each })) as Reference[],
+  };
 }

@@ -161,7 +161,6 @@ inBrowser('writes a message for a subject, decodes it, and says why another one 
     async (page) => {
       await press(page, 'Write a message');
       await page.locator('datalist option[value="bills-value"]').waitFor({ state: 'attached' });
-      await page.getByLabel('Encode the JSON value for a subject').fill('bills-value');
       await page.getByLabel('To partition').fill('0');
       await page.getByLabel('Value', { exact: true }).fill('{"total":"five"}');
       await press(page, 'Write');
@@ -181,6 +180,51 @@ inBrowser('writes a message for a subject, decodes it, and says why another one 
     },
     /status of 400/,
   );
+});
+
+inBrowser(
+  'registers a schema and its next version, and shows the difference and the reasons of a refusal',
+  async () => {
+    const [grams, text] = [{ name: 'grams', type: 'int' }, 'Text of the schema'];
+    await onPage({ hash: '#/schemas', expected: /status of 400/ }, async (page) => {
+      await press(page, 'Register a schema');
+      await page.getByLabel('Subject', { exact: true }).fill('parcels-value');
+      await page.getByLabel(text).fill(record('Parcel', grams));
+      await press(page, 'Register');
+      await press(page, 'Register a version');
+      await page.getByLabel(text).fill(record('Parcel', grams, { name: 'to', type: 'string' }));
+      await press(page, 'Register');
+      await page
+        .getByRole('alert')
+        .filter({ hasText: /incompatible.*\bto\b.*default/ })
+        .waitFor();
+      await page.getByLabel(text).fill(record('Parcel', grams, { name: 'to', type: 'string', default: '<b>' }));
+      await press(page, 'Register');
+      await page.getByText('From version 1 to 2: 5 lines added, 0 removed.').waitFor();
+      assert.match((await page.locator('.difference ins').allInnerTexts()).join(), /"name": "to".*"default": "<b>"/);
+    });
+  },
+);
+
+inBrowser('encodes keys and values for the subjects of the topic, and marks those without a schema', async () => {
+  await register('tips-key', { schema: '"int"' });
+  await register('tips-value', { schema: record('Tip', { name: 'cents', type: 'int' }) });
+  await onTopic('tips', async (page) => {
+    await press(page, 'Write a message');
+    await page.getByLabel('Message key').fill('7');
+    await page.getByLabel('Value', { exact: true }).fill('{"cents":5}');
+    await press(page, 'Write');
+    await listed(page, 1, '{"cents":5}');
+    const [first] = await cluster.topic('tips').messages({ as: 'schema' });
+    assert.equal([first?.decodedKey, first?.value], [7, { cents: 5 }]);
+    assert.is(await page.getByText('no schema', { exact: true }).count(), 0);
+    await page.getByLabel('Encode the JSON value for a subject').fill('');
+    await press(page, 'Write');
+    await listed(page, 2, 'no schema{"cents":5}');
+    assert.is(await page.getByText('no schema', { exact: true }).count(), 1);
+    await press(page, `Show offset 1 of partition ${first?.partition}`);
+    await page.getByText(/^Written without a schema/).waitFor();
+  });
 });
 
 inBrowser('lists subjects, and shows the versions, references and compatibility level of one', async () => {

@@ -2,6 +2,7 @@
  * Shows what strangers have written as text that cannot deceive the reader: characters that are invisible, or that
  * change the reading direction, are shown by their numbers.
  */
+import { indentJson, type Shown } from '../../indented-json.js';
 import { isBinary } from '../../printable.js';
 import type { ServedMessage } from '../../service/served-messages.js';
 
@@ -52,6 +53,15 @@ export function valueOf({ value, base64, decoded, valueBytes, cut }: ServedMessa
   return { text: decoded?.json ?? value, base64: binary, isEmpty: valueBytes === 0, isCut: cut === true };
 }
 
+/** Whether the keys and the values of a topic should have a schema. */
+export type Expected = Readonly<Record<'key' | 'value', boolean>>;
+
+/** Such a part must not look like a decoded one. Bytes that name an unknown schema are shown as hex instead. */
+export function lacksSchema(message: ServedMessage, part: keyof Expected, expected: Expected): boolean {
+  const decoded = part === 'key' ? message.decodedKey : message.decoded;
+  return expected[part] && decoded === undefined && message[part]?.startsWith('\0') === false;
+}
+
 /** A small number begins with 0, like the wire format of the registry, but has no id of a schema: those begin at 1. */
 export function whyUndecoded(text: string | null, reason: string | undefined): string | undefined {
   const isNumber =
@@ -66,19 +76,13 @@ export function defaultForm({ value, base64, decoded, undecodable }: Value): For
   return /^\s*[[{]/.test(value ?? '') && isJson(value ?? '') ? 'json' : 'text';
 }
 
-export interface Shown {
-  readonly text: string;
-  /** Whether there is more than `most` characters. */
-  readonly hasMore: boolean;
-}
-
 /** Null: the value does not have this form. */
 export function showValue(message: Value, form: Form, most: number): Shown | null {
   const text = message.value ?? '';
   if (form === 'hex') return hexDump(bytesOf(message), most);
   if (form === 'text') return { text: visible(text.slice(0, most)), hasMore: text.length > most };
   const json = message.decoded?.json ?? text;
-  return isJson(json) ? indentJson(json, most) : null;
+  return isJson(json) ? indentJson(json, most, visible) : null;
 }
 
 function isJson(text: string): boolean {
@@ -88,30 +92,6 @@ function isJson(text: string): boolean {
   } catch {
     return false;
   }
-}
-
-/** A text, a bracket, a comma, a colon, or a number or word. */
-const TOKEN = /"(?:[^"\\]+|\\.)*"|[[\]{},:]|[^\s[\]{},:"]+/g;
-/** Deeper parts are not indented further. */
-const MAX_LEVELS = 40;
-
-/** Keeps every character but the spaces: a parsed number may have lost digits, and a parsed object repeated members. */
-function indentJson(text: string, most: number): Shown {
-  let shown = '';
-  let level = 0;
-  let before = '';
-  const line = (): string => `\n${'  '.repeat(Math.min(level, MAX_LEVELS))}`;
-  for (const [token] of text.matchAll(TOKEN)) {
-    if (shown.length > most) return { text: shown.slice(0, most), hasMore: true };
-    const isEnd = token === ']' || token === '}';
-    const isBegun = before === '[' || before === '{';
-    if (isEnd) level -= 1;
-    if (isEnd ? !isBegun : isBegun || before === ',') shown += line();
-    shown += token === ':' ? ': ' : visible(token);
-    if (token === '[' || token === '{') level += 1;
-    before = token;
-  }
-  return { text: shown.slice(0, most), hasMore: shown.length > most };
 }
 
 function bytesOf({ value, base64 }: Value): Uint8Array {

@@ -2,7 +2,7 @@
 import type { SchemaVersion } from '../../service/schema-routes.js';
 import { showValue } from './message-text.js';
 
-const FORMATS: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
+export const FORMATS: Readonly<Record<string, string>> = { AVRO: 'Avro', PROTOBUF: 'Protobuf', JSON: 'JSON Schema' };
 
 export function formatName(schemaType: string): string {
   return FORMATS[schemaType] ?? schemaType;

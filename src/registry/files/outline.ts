@@ -28,16 +28,20 @@ const TEXT_OR_COMMENT = /("(?:[^"\\\n]|\\.)*"?|'(?:[^'\\\n]|\\.)*'?)|\/\/.*|\/\*
 /** Undefined: nothing shows that the text is a schema, as with `package.json` or sample data. */
 export function recognize(text: string): SchemaType | undefined {
   const json = readJson(text);
-  if (json === undefined) {
-    if (/^\s*[[{"]/.test(withoutComments(text)))
-      return /"\$schema"\s*:\s*"[^"]*json-schema\.org/.test(text) ? 'JSON' : undefined;
-    return /\b(syntax|edition|message|enum)\b/.test(text) ? 'PROTOBUF' : undefined;
-  }
+  if (json === undefined) return recognizeOther(withoutComments(text));
   if ([json].flat().some(isNamedType)) return 'AVRO';
   if (!isObject(json)) return undefined;
   const { $schema, type, properties } = json;
   if (typeof $schema === 'string') return $schema.includes('json-schema.org') ? 'JSON' : undefined;
   return type === 'object' && isObject(properties) ? 'JSON' : undefined;
+}
+
+/** A schema with a mistake in its JSON must reach the registry, which names the mistake. */
+function recognizeOther(text: string): SchemaType | undefined {
+  if (!/^\s*[[{"]/.test(text)) return /\b(syntax|edition|message|enum)\b/.test(text) ? 'PROTOBUF' : undefined;
+  if (/"type"\s*:\s*"record"/.test(text) && text.includes('"fields"')) return 'AVRO';
+  const isObjectType = /"type"\s*:\s*"object"/.test(text) && text.includes('"properties"');
+  return isObjectType || text.includes('//json-schema.org/') ? 'JSON' : undefined;
 }
 
 function isNamedType(part: unknown): boolean {

@@ -1,5 +1,6 @@
 /** Decides which files of a folder are schemas, what their subjects and references are, and in which order they go in. */
 import { posix } from 'node:path';
+import { unescape } from 'node:querystring';
 import { invalid } from '../../errors.js';
 import type { SchemaType } from '../formats/format.js';
 import { outlineOf, recognize, type Outline } from './outline.js';
@@ -79,7 +80,7 @@ function withoutOwnName(file: TextFile): string {
 }
 
 function pathFrom({ path }: TextFile, reference: string): string {
-  return posix.join(posix.dirname(path), reference.replace(/^file:(\/\/)?/, ''));
+  return posix.join(posix.dirname(path), unescape(reference.replace(/^file:(\/\/)?/, '')));
 }
 
 /** These are the subjects that Confluent's serializers look for: that of a topic, of a record, or of an import. */
@@ -94,15 +95,16 @@ function targetsOf(source: Source, sources: readonly Source[], folder: string): 
   for (const [name, wanted] of source.needs) {
     // An Avro file brings all its types, which must not be defined twice.
     if (source.schemaType === 'AVRO' && [...targets.values()].some(({ defines }) => defines.has(wanted))) continue;
-    const beside = pathFrom(source, name);
+    const [beside, ending] = [pathFrom(source, name), posix.join('/', name)];
     const tests: ((each: Source) => boolean)[] = [
       (each) => each.name === wanted,
       (each) => each.defines.has(wanted),
-      (each) => source.schemaType === 'JSON' && [each.path, encodeURI(each.path)].includes(beside),
+      (each) => source.schemaType === 'JSON' && each.path === beside,
       (each) => each.path === name,
-      (each) => `${folder}/${each.path}`.endsWith(posix.join('/', name)),
+      (each) => `${folder}/${each.path}`.endsWith(ending),
     ];
-    const target = nearest(source, tests.map((test) => others.filter(test)).find((all) => all.length > 0) ?? []);
+    const test = tests.find((each) => others.some(each));
+    const target = test && nearest(source, others.filter(test));
     if (target !== undefined) targets.set(name, target);
   }
   return targets;

@@ -1,13 +1,17 @@
 /** Registers and checks a schema over the REST API, and puts the registry's reasons into words for people. */
 import { ClusterError, invalid } from '../../errors.js';
-import type { SchemaText } from '../formats/parse-schema.js';
+import type { Reference, SchemaText } from '../formats/parse-schema.js';
 import type { SendToRegistry } from '../host-messages.js';
+import { outlineOf } from './outline.js';
 
 export interface Registered {
   readonly subject: string;
   readonly version: number;
   readonly id: number;
 }
+
+/** No schema may have more references. */
+const MAX_LOOKUPS = 500;
 
 export const subjectPath = (subject: string): string => `/subjects/${encodeURIComponent(subject)}`;
 
@@ -39,6 +43,37 @@ export async function findConflicts(send: SendToRegistry, subject: string, text:
   const basis =
     version === undefined || level === undefined ? [] : [`It was compared with version ${version}, under ${level}`];
   return [...reasons, ...basis].map((reason) => reason.replace(/\.?$/, '.'));
+}
+
+/**
+ * Adds a reference for each name that the schema needs and that has none: to the latest version of the subject which the
+ * previous version used for it, or else of the subject with that name.
+ */
+export async function withReferences(send: SendToRegistry, subject: string, text: SchemaText): Promise<SchemaText> {
+  const context = /^:\.[^:]*:/.exec(subject)?.[0] ?? '';
+  const latest = async (name: string): Promise<(Registered & Partial<SchemaText>) | undefined> => {
+    const { status, body } = await send(
+      'GET',
+      `${subjectPath(name.startsWith(':.') ? name : context + name)}/versions/latest`,
+    );
+    return status < 400 ? (body as Registered) : undefined;
+  };
+  const before = (await latest(subject))?.references ?? [];
+  const references: Reference[] = [...text.references];
+  const refer = async (name: string, target: string): Promise<boolean> => {
+    if (references.some((each) => each.name === name)) return true;
+    const found = await latest(target);
+    if (found !== undefined) references.push({ name, subject: target, version: found.version });
+    return found !== undefined;
+  };
+  let isComplete = true;
+  for (const name of [...outlineOf(text.schemaType, text.schema).needs.keys()].slice(0, MAX_LOOKUPS)) {
+    const target = before.find((each) => each.name === name)?.subject ?? name.replace(/^(\.\.?\/)+/, '');
+    if (!(await refer(name, target))) isComplete = false;
+  }
+  // In Avro, a reference may have any name.
+  if (!isComplete && text.schemaType === 'AVRO') for (const each of before) await refer(each.name, each.subject);
+  return { ...text, references };
 }
 
 /** Throws the refusal, if it is one. */

@@ -61,6 +61,14 @@ const page = { find: text, offset: whole, limit: whole };
 const from = told(whole, 'Only the messages from this node.');
 const broker = told(whole, 'Default: the next one that can.');
 const onBroker = some('Moved', { broker: whole });
+const SCHEMA = {
+  schema: text,
+  schemaType: told(word('AVRO', 'PROTOBUF', 'JSON'), 'Default: what the text shows.'),
+  references: told(
+    list,
+    'Each has a name, a subject and a version. Default: the subjects with the names that it needs.',
+  ),
+};
 const NEW_BROKER: MembersOf<NewBroker> = {
   ...{ id: whole, addr: text, rack: text, resources: object },
   ...{ incarnationId: text, logsId: text, takesOver: flag },
@@ -129,7 +137,14 @@ const ofCluster: Record<string, Operation> = {
   },
   'POST /v1/loans': {
     does: 'lends a cluster of conclave run or drill to a launcher, until the connection closes',
-    body: { brokers: whole, strict: flag, schemaRegistry: flag, topics: listOf(text), settings: mapOf(text) },
+    body: {
+      brokers: whole,
+      strict: flag,
+      schemaRegistry: flag,
+      schemas: text,
+      topics: listOf(text),
+      settings: mapOf(text),
+    },
     gives: 'application/x-ndjson',
   },
   'GET /v1/findings': {
@@ -143,8 +158,29 @@ const ofCluster: Record<string, Operation> = {
     calls: ['clients'],
   },
   'GET /v1/acls': { does: 'returns the access control lists', gives: is.ACCESS, calls: ['acls'] },
-  'GET /v1/schemas': { does: "returns one page of the registry's subjects", query: page, gives: object },
+  'GET /v1/schemas': {
+    does: "returns one page of the registry's subjects",
+    query: { ...page, topic: told(text, 'Only TOPIC-key and TOPIC-value.') },
+    gives: object,
+  },
   'GET /v1/schemas/:subject': { does: 'describes a subject', query: { version: whole }, gives: object },
+  'POST /v1/schemas/:subject': {
+    does: 'registers a schema',
+    body: { ...SCHEMA, force: told(flag, 'Also if it is incompatible.') },
+    needs: ['schema'],
+    gives: object,
+  },
+  'POST /v1/schemas/:subject/check': {
+    does: 'says whether a subject would take a schema, or why not',
+    body: SCHEMA,
+    needs: ['schema'],
+    gives: object,
+  },
+  'DELETE /v1/schemas/:subject': {
+    does: 'deletes a subject, or one of its versions',
+    query: { version: whole, permanent: flag },
+    gives: object,
+  },
 };
 
 const ofTopics: Record<string, Operation> = {

@@ -1,6 +1,7 @@
-/** The view of one subject: its settings, its versions, and the text and the references of one of them. */
+/** The view of one subject: its settings, its versions, and one of them with its references, or what it has changed. */
 import type { JSX } from 'preact';
 import type { SchemaVersion, ServedSubject } from '../../../service/schema-routes.js';
+import { useAbilities } from '../../abilities.js';
 import { pathOf } from '../../api.js';
 import { CopyButton } from '../../components/copy-button.js';
 import { SelectField } from '../../components/fields.js';
@@ -13,16 +14,21 @@ import { go, useQuery, withQuery } from '../../location.js';
 import { whole } from '../../state/numbers.js';
 import { searchOf } from '../../state/route.js';
 import { formatName, schemaText } from '../../state/schema-text.js';
+import { Difference } from './difference.js';
+import { RegisterSchema } from './register-schema.js';
 
 const PARENT = ['Schemas', { view: 'schemas' }] as const;
 
 export function SubjectView({ subject }: { readonly subject: string }): JSX.Element {
   const { version = '' } = useQuery();
   const { value, failure } = usePolled<ServedSubject>(`${pathOf('schemas', subject)}${searchOf({ version })}`);
+  const { mayChange } = useAbilities();
   const served = failure?.code === 'NotFound' ? null : value;
   return (
     <>
-      <ViewHead title={subject} parent={PARENT} facts={served === null ? [] : factsOf(served)} />
+      <ViewHead title={subject} parent={PARENT} facts={served === null ? [] : factsOf(served)}>
+        {mayChange && served !== null && <RegisterSchema from={served.shown} />}
+      </ViewHead>
       <FailureNote failure={failure} />
       {served !== null && <Version {...served} />}
       {served !== null && <References {...served.shown} />}
@@ -40,9 +46,12 @@ function factsOf({ shown, versions, compatibility, mode }: ServedSubject): [stri
 }
 
 function Version({ shown, versions }: ServedSubject): JSX.Element {
+  const { compare = '' } = useQuery();
   const choices = versions
     .toReversed()
     .map((each, index) => [String(each), `${each}${index === 0 ? ' (latest)' : ''}`] as const);
+  const others = choices.filter(([each]) => each !== String(shown.version));
+  const other = others.find(([each]) => each === compare)?.[0] ?? '';
   return (
     <div class="panel schema">
       <div class="toolbar">
@@ -52,12 +61,24 @@ function Version({ shown, versions }: ServedSubject): JSX.Element {
           value={String(shown.version)}
           onValue={(version) => go(withQuery({ version }))}
         />
+        {others.length > 0 && (
+          <SelectField
+            name="Compare with"
+            choices={[['', 'none'], ...others]}
+            value={other}
+            onValue={(each) => go(withQuery({ compare: each }))}
+          />
+        )}
         <span class="note">schema id {shown.id}</span>
         <CopyButton text={shown.schema} what="the schema" />
       </div>
-      <pre class="editor" tabIndex={0} aria-label="Schema">
-        {schemaText(shown)}
-      </pre>
+      {other === '' ? (
+        <pre class="editor" tabIndex={0} aria-label="Schema">
+          {schemaText(shown)}
+        </pre>
+      ) : (
+        <Difference shown={shown} version={other} />
+      )}
     </div>
   );
 }

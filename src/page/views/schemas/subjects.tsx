@@ -10,15 +10,17 @@ import { ViewHead } from '../../components/view.js';
 import { useQuery } from '../../location.js';
 import { plural } from '../../state/numbers.js';
 import { formatName } from '../../state/schema-text.js';
+import { RegisterSchema } from './register-schema.js';
 
 const NO_SUBJECTS =
-  'There are no subjects yet. A producer registers one when it writes its first message with a schema.';
+  'There are no subjects yet. A producer registers one with its first message, and conclave up --schemas loads a folder.';
 
 export function SubjectsView(): JSX.Element {
+  const { hasRegistry, mayChange } = useAbilities();
   return (
     <>
-      <ViewHead title="Schemas" />
-      {useAbilities().hasRegistry ? (
+      <ViewHead title="Schemas">{hasRegistry && mayChange && <RegisterSchema />}</ViewHead>
+      {hasRegistry ? (
         <Subjects />
       ) : (
         <p class="panel none">

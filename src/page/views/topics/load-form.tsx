@@ -6,10 +6,12 @@ import { MAX_PER_SECOND, MAX_SIZE, nextBatch, NOTHING_SENT } from '../../state/l
 import { whole } from '../../state/numbers.js';
 import { NumberField } from '../../components/fields.js';
 import { FailureNote } from '../../components/panel.js';
+import { useTopicSubjects } from './topic-subjects.js';
 
 const EVERY_MS = 100;
 
 export function LoadForm({ topic }: { readonly topic: string }): JSX.Element {
+  const { subjects } = useTopicSubjects(topic);
   const [perSecond, setPerSecond] = useState('100');
   const [size, setSize] = useState('100');
   const [sent, setSent] = useState<number | null>(null);
@@ -62,6 +64,9 @@ export function LoadForm({ topic }: { readonly topic: string }): JSX.Element {
           ? 'This ends when the form is closed.'
           : `${whole(sent)} messages written${runs ? ' so far' : ''}.`}
       </p>
+      {subjects.value !== '' && (
+        <p class="note warn">These messages have no schema, although the topic has a subject.</p>
+      )}
       <FailureNote failure={failure} onDismiss={() => setFailure(null)} />
     </form>
   );

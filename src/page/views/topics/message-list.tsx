@@ -7,10 +7,11 @@ import { usePolled } from '../../components/polling.js';
 import { Table, type Column } from '../../components/table.js';
 import { changeQuery, go, useQuery, withQuery } from '../../location.js';
 import { listEndOf, MAX_COUNT, messageQuery, type ListEnd, type MessageQuery } from '../../state/message-query.js';
-import { keyOf, preview, valueOf, type Field } from '../../state/message-text.js';
+import { keyOf, lacksSchema, preview, valueOf, type Expected, type Field } from '../../state/message-text.js';
 import { moment, plural, whole } from '../../state/numbers.js';
 import { Hex } from './hex.js';
 import { MessageView } from './message-view.js';
+import { useTopicSubjects, type TopicSubjects } from './topic-subjects.js';
 
 const PREVIEW_LENGTH = 300;
 /** Hex breaks into lines instead of ending at the edge of its cell. */
@@ -30,9 +31,11 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
     timeoutMs,
     withHeaders: true,
   });
+  const { subjects } = useTopicSubjects(topic);
+  const expected = expectedOf(subjects, value?.body ?? []);
   const isOpen = (message: ServedMessage): boolean => placeOf(message) === open;
   const view = (listed?: ServedMessage): JSX.Element => (
-    <MessageView key={open} path={path} place={open} listed={listed} />
+    <MessageView key={open} path={path} place={open} listed={listed} expected={expected} />
   );
   if (value === null)
     return failure === null ? <p class="none loading">Loading…</p> : <FailureNote failure={failure} />;
@@ -50,7 +53,7 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
         <Table
           label="messages"
           rows={rows}
-          columns={columnsOf(isOpen, rows)}
+          columns={columnsOf(isOpen, rows, expected)}
           keyOf={placeOf}
           toneOf={(message) => (isOpen(message) ? 'open' : '')}
           detailOf={(message) => (isOpen(message) ? view(message) : null)}
@@ -59,6 +62,14 @@ export function MessageList({ topic }: { readonly topic: string }): JSX.Element 
       <Foot query={query} end={end} shown={rows.length} />
     </div>
   );
+}
+
+/** Under other strategies for the names of subjects, only its messages show that a topic has schemas. */
+function expectedOf(subjects: TopicSubjects, messages: readonly ServedMessage[]): Expected {
+  return {
+    key: subjects.key !== '' || messages.some(({ decodedKey }) => decodedKey !== undefined),
+    value: subjects.value !== '' || messages.some(({ decoded }) => decoded !== undefined),
+  };
 }
 
 function noneText({ isFiltered }: MessageQuery, { withoutLeader }: ListEnd): string {
@@ -91,6 +102,7 @@ function placeOf({ partition, offset }: ServedMessage): string {
 function columnsOf(
   isOpen: (message: ServedMessage) => boolean,
   rows: readonly ServedMessage[],
+  expected: Expected,
 ): Column<ServedMessage>[] {
   const keyShare = rows.some((message) => keyOf(message).base64 !== undefined) ? 45 : 22;
   const nowMs = Date.now();
@@ -98,8 +110,16 @@ function columnsOf(
     { name: 'offset', cell: (message) => <Opener message={message} isOpen={isOpen(message)} /> },
     { name: 'partition', isWideOnly: true, cell: ({ partition }) => partition },
     { name: 'time', isWideOnly: true, cell: ({ timestamp }) => <span class="soft">{moment(timestamp, nowMs)}</span> },
-    { name: 'key', share: keyShare, cell: (message) => previewOf(keyOf(message), 'no key') },
-    { name: 'value', share: 100 - keyShare, cell: (message) => previewOf(valueOf(message), 'no value') },
+    {
+      name: 'key',
+      share: keyShare,
+      cell: (message) => previewOf(keyOf(message), 'no key', lacksSchema(message, 'key', expected)),
+    },
+    {
+      name: 'value',
+      share: 100 - keyShare,
+      cell: (message) => previewOf(valueOf(message), 'no value', lacksSchema(message, 'value', expected)),
+    },
   ];
 }
 
@@ -119,10 +139,11 @@ function Opener({ message, isOpen }: { readonly message: ServedMessage; readonly
 }
 
 /** `missing`: shown if there is no such field. */
-function previewOf({ text, base64, isEmpty, isCut }: Field, missing: string): JSX.Element {
+function previewOf({ text, base64, isEmpty, isCut }: Field, missing: string, isPlain: boolean): JSX.Element {
   if (text === null || isEmpty) return <span class="soft">{text === null ? missing : 'empty'}</span>;
   return (
     <div class="preview">
+      {isPlain && <span class="badge warn">no schema</span>}
       {base64 === undefined ? (
         <bdi>{preview(text, PREVIEW_LENGTH)}</bdi>
       ) : (

@@ -6,7 +6,17 @@ import { CopyButton } from '../../components/copy-button.js';
 import { FailureNote } from '../../components/panel.js';
 import { usePolled } from '../../components/polling.js';
 import { changeQuery } from '../../location.js';
-import { binaryOf, keyOf, showValue, defaultForm, valueOf, whyUndecoded, type Form } from '../../state/message-text.js';
+import {
+  binaryOf,
+  keyOf,
+  showValue,
+  defaultForm,
+  valueOf,
+  whyUndecoded,
+  lacksSchema,
+  type Expected,
+  type Form,
+} from '../../state/message-text.js';
 import { plural, timeInFull, whole } from '../../state/numbers.js';
 import { searchOf } from '../../state/route.js';
 import { formatName } from '../../state/schema-text.js';
@@ -31,9 +41,15 @@ interface MessageViewProps {
   readonly place: string;
   /** The list has only the beginning of long messages. Undefined: it does not have this one. */
   readonly listed: ServedMessage | undefined;
+  readonly expected: Expected;
 }
 
-export function MessageView({ path, place, listed }: MessageViewProps): JSX.Element {
+interface PartProps {
+  readonly message: ServedMessage;
+  readonly expected: Expected;
+}
+
+export function MessageView({ path, place, listed, expected }: MessageViewProps): JSX.Element {
   const [partition = '', offset = ''] = place.split('-');
   const alone = `${path}${searchOf({ partition, offset, limit: '1', as: 'schema' })}`;
   const isWhole = listed !== undefined && listed.cut !== true;
@@ -53,25 +69,25 @@ export function MessageView({ path, place, listed }: MessageViewProps): JSX.Elem
       </div>
       <FailureNote failure={failure} />
       {message === undefined && found !== null && <p class="note">The topic does not have this message.</p>}
-      {message !== undefined && <Content message={message} />}
+      {message !== undefined && <Content message={message} expected={expected} />}
     </section>
   );
 }
 
-function Content({ message }: { readonly message: ServedMessage }): JSX.Element {
+function Content({ message, expected }: PartProps): JSX.Element {
   return (
     <>
-      <Fields message={message} />
+      <Fields message={message} expected={expected} />
       {message.value === null ? (
         <p class="note">This message has no value.</p>
       ) : (
-        <Value key={String(message.cut)} message={message} />
+        <Value key={String(message.cut)} message={message} expected={expected} />
       )}
     </>
   );
 }
 
-function Fields({ message }: { readonly message: ServedMessage }): JSX.Element {
+function Fields({ message, expected }: PartProps): JSX.Element {
   const { decodedKey, headers } = message;
   const key = keyOf(message);
   const headersBase64 = new Map(Object.entries(message.headersBase64 ?? {}));
@@ -80,7 +96,11 @@ function Fields({ message }: { readonly message: ServedMessage }): JSX.Element {
       <dt>key</dt>
       <dd>
         {key.text === null ? <span class="soft">none</span> : fieldOf(key.text, key.base64)}
-        <Decoding decoded={decodedKey} reason={whyUndecoded(message.key, message.undecodableKey)} />
+        <Decoding
+          decoded={decodedKey}
+          reason={whyUndecoded(message.key, message.undecodableKey)}
+          isPlain={lacksSchema(message, 'key', expected)}
+        />
       </dd>
       {Object.entries(headers).flatMap(([name, values]) => {
         const base64 = [headersBase64.get(name)].flat();
@@ -105,10 +125,12 @@ interface DecodingProps {
   readonly decoded: ServedMessage['decoded'];
   /** Why it could not be decoded. */
   readonly reason: string | undefined;
+  readonly isPlain: boolean;
 }
 
-function Decoding({ decoded, reason }: DecodingProps): JSX.Element | null {
+function Decoding({ decoded, reason, isPlain }: DecodingProps): JSX.Element | null {
   if (reason !== undefined) return <p class="note warn">Not decoded: {reason}</p>;
+  if (isPlain) return <p class="note warn">Written without a schema, so a consumer that expects one fails on it.</p>;
   if (decoded === undefined) return null;
   return (
     <p class="note">
@@ -117,7 +139,7 @@ function Decoding({ decoded, reason }: DecodingProps): JSX.Element | null {
   );
 }
 
-function Value({ message }: { readonly message: ServedMessage }): JSX.Element {
+function Value({ message, expected }: PartProps): JSX.Element {
   const [form, setForm] = useState(defaultForm(message));
   const [most, setMost] = useState(FIRST_LENGTH);
   const shown = showValue(message, form, most);
@@ -141,7 +163,11 @@ function Value({ message }: { readonly message: ServedMessage }): JSX.Element {
             </label>
           ))}
         </div>
-        <Decoding decoded={message.decoded} reason={whyUndecoded(message.value, message.undecodable)} />
+        <Decoding
+          decoded={message.decoded}
+          reason={whyUndecoded(message.value, message.undecodable)}
+          isPlain={lacksSchema(message, 'value', expected)}
+        />
         {text !== null && base64 === undefined && message.cut !== true && <CopyButton text={text} what="the value" />}
       </div>
       {shown === null ? (

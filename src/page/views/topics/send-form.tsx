@@ -1,4 +1,4 @@
-/** Writes one message to a topic, as it is typed or encoded for a subject of the schema registry. */
+/** Writes one message to a topic, encoded for the topic's subjects or for others, or as it is typed. */
 import type { JSX } from 'preact';
 import { useEffect, useRef, useState } from 'preact/hooks';
 import type { TracedMessage } from '../../../index.js';
@@ -13,6 +13,9 @@ import { readHeaders } from '../../state/message-text.js';
 import { whole } from '../../state/numbers.js';
 import { searchOf } from '../../state/route.js';
 import { MessagePath } from './message-path.js';
+import { useTopicSubjects, type TopicSubjects } from './topic-subjects.js';
+
+const PARTS = ['value', 'key'] as const;
 
 export function SendForm({ topic }: { readonly topic: string }): JSX.Element {
   const deed = useDeed();
@@ -20,17 +23,21 @@ export function SendForm({ topic }: { readonly topic: string }): JSX.Element {
   const [key, setKey] = useState('');
   const [value, setValue] = useState('');
   const [isTombstone, setTombstone] = useState(false);
-  const [subject, setSubject] = useState('');
+  const { hasRegistry } = useAbilities();
+  const usual = useTopicSubjects(topic);
+  const [chosen, setChosen] = useState<Partial<TopicSubjects>>({});
+  const subjects = { ...usual.subjects, ...chosen };
   const [headers, setHeaders] = useState('');
   const [partition, setPartition] = useState('');
   const [traced, setTraced] = useState<TracedMessage | null>(null);
   useEffect(() => form.current?.querySelector('input')?.focus(), []);
   const send = async (): Promise<void> => {
     setTraced(null);
+    const { value: subject, key: keySubject } = { ...(await usual.read()), ...chosen };
     const message = {
       value: isTombstone ? null : value,
       headers: readHeaders(headers),
-      ...(key === '' ? {} : { key }),
+      ...(key === '' ? {} : { key, ...(keySubject !== '' && { keySubject }) }),
       ...(partition === '' ? {} : { partition: Number(partition) }),
       ...(subject === '' || isTombstone ? {} : { subject }),
     };
@@ -53,7 +60,19 @@ export function SendForm({ topic }: { readonly topic: string }): JSX.Element {
       </div>
       <TextField name="Value" kind="lines" value={value} isDisabled={isTombstone} onValue={setValue} />
       <Checkbox name="No value (deletes the key)" isChecked={isTombstone} onChange={setTombstone} />
-      {useAbilities().hasRegistry && <SubjectField topic={topic} value={subject} onValue={setSubject} />}
+      {hasRegistry && (
+        <div class="fields">
+          {PARTS.filter((part) => part === 'value' || usual.subjects.key !== '').map((part) => (
+            <SubjectField
+              key={part}
+              topic={topic}
+              part={part}
+              value={subjects[part]}
+              onValue={(subject) => setChosen({ ...chosen, [part]: subject })}
+            />
+          ))}
+        </div>
+      )}
       <TextField name="Headers" kind="lines" example="trace: 1" value={headers} onValue={setHeaders} />
       <div class="deeds">
         <button type="submit" class="primary" aria-busy={deed.busy !== null}>
@@ -71,18 +90,19 @@ export function SendForm({ topic }: { readonly topic: string }): JSX.Element {
 
 interface SubjectFieldProps {
   readonly topic: string;
+  readonly part: keyof TopicSubjects;
   readonly value: string;
   readonly onValue: (subject: string) => void;
 }
 
 /** Offers the subjects whose names contain what is typed, and at first those that are named after the topic. */
-function SubjectField({ topic, value, onValue }: SubjectFieldProps): JSX.Element {
+function SubjectField({ topic, part, value, onValue }: SubjectFieldProps): JSX.Element {
   const path = `/v1/schemas${searchOf({ find: value || topic })}`;
   const { value: page } = usePolled<SubjectPage>(path, { isPaused: true });
   const offers = page?.rows.map(({ subject }) => subject) ?? [];
   return (
     <TextField
-      name="Encode the JSON value for a subject"
+      name={`Encode the JSON ${part} for a subject`}
       example="none"
       offers={offers}
       value={value}

@@ -1,0 +1,31 @@
+/** Lays out JSON for people, on the page and in the terminal. */
+
+export interface Shown {
+  readonly text: string;
+  /** Whether there is more than `most` characters. */
+  readonly hasMore: boolean;
+}
+
+/** A text, a bracket, a comma, a colon, or a number or word. */
+const TOKEN = /"(?:[^"\\]+|\\.)*"|[[\]{},:]|[^\s[\]{},:"]+/g;
+/** Deeper parts are not indented further. */
+const MAX_LEVELS = 40;
+
+/** Keeps every character but the spaces: a parsed number may have lost digits, and a parsed object repeated members. */
+export function indentJson(text: string, most: number, visible: (token: string) => string): Shown {
+  let shown = '';
+  let level = 0;
+  let before = '';
+  const line = (): string => `\n${'  '.repeat(Math.min(level, MAX_LEVELS))}`;
+  for (const [token] of text.matchAll(TOKEN)) {
+    if (shown.length > most) return { text: shown.slice(0, most), hasMore: true };
+    const isEnd = token === ']' || token === '}';
+    const isBegun = before === '[' || before === '{';
+    if (isEnd) level -= 1;
+    if (isEnd ? !isBegun : isBegun || before === ',') shown += line();
+    shown += token === ':' ? ': ' : visible(token);
+    if (token === '[' || token === '{') level += 1;
+    before = token;
+  }
+  return { text: shown.slice(0, most), hasMore: shown.length > most };
+}

@@ -1,0 +1,23 @@
+/** The subjects that are named after a topic. Serializers use them unless they are told otherwise. */
+import type { SubjectPage } from '../../../service/schema-routes.js';
+import { useAbilities } from '../../abilities.js';
+import { read } from '../../api.js';
+import { usePolled } from '../../components/polling.js';
+import { searchOf } from '../../state/route.js';
+
+/** Empty: the registry has no such subject. */
+export type TopicSubjects = Readonly<Record<'key' | 'value', string>>;
+
+/** `read` waits for them if they have not arrived yet. */
+export function useTopicSubjects(topic: string): { subjects: TopicSubjects; read: () => Promise<TopicSubjects> } {
+  const path = useAbilities().hasRegistry ? `/v1/schemas${searchOf({ topic })}` : null;
+  const { value } = usePolled<SubjectPage>(path);
+  const subjectsIn = (page: SubjectPage | null): TopicSubjects => {
+    const find = (name: string): string => (page?.rows.some(({ subject }) => subject === name) === true ? name : '');
+    return { key: find(`${topic}-key`), value: find(`${topic}-value`) };
+  };
+  return {
+    subjects: subjectsIn(value),
+    read: async () => subjectsIn(path === null ? null : (value ?? (await read<SubjectPage>(path, {})))),
+  };
+}
