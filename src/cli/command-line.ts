@@ -22,6 +22,7 @@ import { nodeCommands } from './remote/node-commands.js';
 import { expandHome } from './options.js';
 import { partitionCommands } from './remote/partition-commands.js';
 import { runCommand, type RunRequest } from './run/run-command.js';
+import { schemaCommands } from './remote/schema-commands.js';
 import { topicCommands } from './remote/topic-commands.js';
 import type { UpEtcdRequest, UpRequest } from './up/up-command.js';
 import { upgradeCommand } from './data/upgrade-command.js';
@@ -135,7 +136,15 @@ function withSubcommands(command: Command): Command[] {
 /** The commands for a running cluster. */
 function remoteCommands(ask: (request: RemoteRequest) => void): Command[] {
   const askRemote: AskRemote = (options, work) => ask(remoteRequest(options, work));
-  const nouns = [topicCommands, partitionCommands, brokerCommands, groupCommands, nodeCommands, linkCommands];
+  const nouns = [
+    topicCommands,
+    partitionCommands,
+    brokerCommands,
+    groupCommands,
+    schemaCommands,
+    nodeCommands,
+    linkCommands,
+  ];
   return [...clusterCommands(askRemote), ...nouns.map((commands) => commands(askRemote)), ...helperCommands(askRemote)];
 }
 

@@ -26,6 +26,8 @@ const test = suite('bad input');
 const folder = mkdtempSync(join(tmpdir(), 'conclave-bad-'));
 test.after(() => rmSync(folder, { recursive: true }));
 const absent = join(folder, 'absent');
+const schemaFile = join(folder, 'order.avsc');
+writeFileSync(schemaFile, '"string"');
 
 /** Enough arguments for each verb. */
 const REMOTE: Readonly<Record<string, string>> = {
@@ -71,6 +73,11 @@ const REMOTE: Readonly<Record<string, string>> = {
   'group list': '',
   'group describe': 'billing',
   'group delete': 'billing',
+  'schema list': '',
+  'schema show': 'orders-value',
+  'schema register': `orders-value ${schemaFile}`,
+  'schema check': `orders-value ${schemaFile}`,
+  'schema delete': 'orders-value',
   'node list': '',
   'node add': '',
   'node remove': '3',

@@ -1,5 +1,6 @@
 /** `conclave launch`: its options and its help. Turns words into a request. */
 
+import { resolve } from 'node:path';
 import { Command } from 'commander';
 import { unknownName } from '../../known-names.js';
 import { isObject } from '../../objects.js';
@@ -29,6 +30,7 @@ export interface LaunchOptions {
   brokers?: number;
   strict?: boolean;
   schemaRegistry?: boolean;
+  schemas?: string;
   topics?: readonly string[];
   settings?: Readonly<Record<string, string | number | boolean>>;
   arguments?: readonly string[];
@@ -39,6 +41,8 @@ export interface Wanted {
   brokers?: number | undefined;
   strict?: boolean | undefined;
   schemaRegistry?: boolean;
+  /** The absolute path of the folder. */
+  schemas?: string;
   /** Each as `--topic` takes it. */
   topics?: readonly string[];
   settings?: Readonly<Record<string, string>>;
@@ -57,7 +61,7 @@ export const LAUNCH_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, 
 const REFUSED = ['data', 'durability', 'wipe', 'read-only'];
 /** A given cluster is checked for the first ones, and the others do not change what a test sees. */
 const FOR_ANY = [
-  ...['brokers', 'strict', 'no-strict', 'schema-registry', 'topic', 'set'],
+  ...['brokers', 'strict', 'no-strict', 'schema-registry', 'schemas', 'topic', 'set'],
   ...['prefer', 'empty', 'timeout', 'log-level'],
 ];
 
@@ -90,13 +94,20 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     }
     const refused = typed.find((name) => REFUSED.includes(name));
     if (refused !== undefined) throw usageError(`a launcher empties its cluster for each test: remove --${refused}`);
-    const { brokers, strict, schemaRegistry, set = [], prefer = [] } = options;
+    const { brokers, strict, schemaRegistry, schemas, set = [], prefer = [] } = options;
     const settings = Object.fromEntries(set);
     const preferred = prefer.filter(([name]) => !Object.hasOwn(settings, name));
     ask({
       command: 'launch',
       cluster: clusterRequest({ nodes: 1, strict: true, ...options, set: [...preferred, ...set] }),
-      wanted: { brokers, strict, schemaRegistry: schemaRegistry !== undefined, topics, settings },
+      wanted: {
+        brokers,
+        strict,
+        schemaRegistry: schemaRegistry !== undefined,
+        ...(schemas !== undefined && { schemas: resolve(schemas) }),
+        topics,
+        settings,
+      },
       ownFlags: typed.filter((name) => !FOR_ANY.includes(name)).map((name) => `--${name}`),
     });
   });
@@ -107,6 +118,7 @@ function flagsOf(json: string): string[] {
     brokers,
     strict,
     schemaRegistry,
+    schemas,
     topics = [],
     settings = {},
     arguments: words = [],
@@ -115,6 +127,7 @@ function flagsOf(json: string): string[] {
     ...(brokers === undefined ? [] : [`--brokers=${brokers}`]),
     ...(strict === undefined ? [] : [strict ? '--strict' : '--no-strict']),
     ...(schemaRegistry === true ? ['--schema-registry'] : []),
+    ...(schemas === undefined ? [] : [`--schemas=${schemas}`]),
     ...topics.map((topic) => `--topic=${topic}`),
     ...Object.entries(settings).map(([name, value]) => `--set=${name}=${String(value)}`),
     ...words,
@@ -127,6 +140,7 @@ const FORMS: Readonly<Record<keyof LaunchOptions, readonly [string, (value: unkn
   brokers: ['a number', Number.isInteger],
   strict: ['true or false', isFlag],
   schemaRegistry: ['true or false', isFlag],
+  schemas: ['the path of a folder', (value) => typeof value === 'string'],
   topics: ['a list of texts', isTexts],
   settings: ['a map from names to values', isObject],
   arguments: ['a list of texts', isTexts],

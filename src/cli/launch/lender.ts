@@ -4,6 +4,7 @@
  */
 
 import { EventEmitter, once } from 'node:events';
+import { resolve } from 'node:path';
 import { invalid, messageOf } from '../../errors.js';
 import type { Baseline, Cluster, TopicInfo } from '../../index.js';
 import { isObject } from '../../objects.js';
@@ -218,9 +219,14 @@ async function checkOptions(cluster: Cluster, wanted: Wanted, started: ClusterRe
   const lacking = [
     ...(brokers === cluster.brokerIds.length ? [] : [`with --brokers ${brokers}`]),
     ...(strict === started.strict ? [] : [`${strict ? 'with' : 'without'} --strict`]),
+    ...(hasSchemas(started, wanted) ? [] : [`with --schemas ${String(wanted.schemas)}`]),
     ...Object.entries(settings).flatMap((setting) => (holds(setting) ? [] : [`with ${flagOf(setting)}`])),
   ];
   if (lacking.length > 0) throw unmet(lacking.join(', '));
+}
+
+function hasSchemas({ schemas }: ClusterRequest, wanted: Wanted): boolean {
+  return wanted.schemas === undefined || (schemas !== undefined && resolve(schemas) === wanted.schemas);
 }
 
 /** Creates those that are missing. */

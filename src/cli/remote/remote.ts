@@ -223,17 +223,23 @@ function parsed(text: string): unknown {
   }
 }
 
-const ADVICE: Readonly<Record<string, string>> = {
-  Unauthorized: '; give its token with --token or CONCLAVE_TOKEN',
-  NotFound: '; it may be another version of Conclave',
-};
+/** The first pattern that matches the code and the message counts. */
+const ADVICE: readonly (readonly [RegExp, string])[] = [
+  [/^Unauthorized:/, '; give its token with --token or CONCLAVE_TOKEN'],
+  [/^NotFound: no schema registry/, ''],
+  [/^NotFound: Subject .* not found/, ' To see the subjects, run: conclave schema list'],
+  [/^NotFound: Version /, ' To see the versions, run: conclave schema show SUBJECT'],
+  [/^NotFound: Subject .* soft deleted/, ' Here, that is --permanent.'],
+  [/^NotFound:/, '; it may be another version of Conclave'],
+];
 
 /** Returns the error that an answer contains. */
 export function refusalIn(value: unknown): CommandError | undefined {
   const { code, message } = fieldsOf(fieldsOf(value)['error']);
   if (typeof code !== 'string' || typeof message !== 'string') return undefined;
   const exitCode = code === 'Timeout' || code === 'OutcomeUnknown' ? ExitCode.timeout : ExitCode.failure;
-  return new CommandError(`${code}: ${message}${ADVICE[code] ?? ''}`, exitCode);
+  const line = `${code}: ${message}`;
+  return new CommandError(line + (ADVICE.find(([pattern]) => pattern.test(line))?.[1] ?? ''), exitCode);
 }
 
 function fieldsOf(value: unknown): Readonly<Record<string, unknown>> {

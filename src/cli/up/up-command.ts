@@ -59,6 +59,8 @@ export interface ClusterRequest extends UpWork {
   advice: boolean;
   /** True: at the default address. */
   schemaRegistry: boolean | ListenAddress;
+  /** The folder whose schemas the registry starts with. */
+  schemas?: string;
   /** Null: Kafka clients connect without TLS and passwords. */
   security: SecurityFiles | null;
   /** The brokers get a second listener for it, unless their address is fixed. */
@@ -89,6 +91,9 @@ export interface ClusterDefaults {
 
 export const UP_DEFAULTS: ClusterDefaults = { brokers: 6, hasSample: true, hasFreePorts: false };
 
+export const SUBJECT_RULE =
+  'a file NAME-value.* or NAME-key.* gets that subject, and any other its Avro name or its path';
+
 const LOG_LEVELS = ['trace', 'debug', 'info', 'warn', 'error', 'fatal'] as const;
 type LogLevel = (typeof LOG_LEVELS)[number];
 
@@ -98,6 +103,7 @@ Examples:
   $ conclave up --brokers 1 --empty       one broker, no topics
   $ conclave up --topic orders:6          one topic with six partitions
   $ conclave up --schema-registry         with a schema registry at 127.0.0.1:8081
+  $ conclave up --schemas src/main/avro   with a registry that has your schemas
   $ conclave up --config-from-env         in place of a Kafka container, with its KAFKA_* variables
   $ conclave up --topics shop.yaml        your own topics
   $ conclave up --data ./cluster          keep it in a folder; the next start continues
@@ -153,7 +159,11 @@ export function addClusterOptions(command: Command, defaults: ClusterDefaults): 
     '--schema-registry [address]',
     `also run a schema registry (default address: ${defaultValue})`,
   );
-  return addSecurityOptions(command.addOption(registry.argParser(parseListenAddress)));
+  const schemas = new Option(
+    '--schemas <folder>',
+    `run a schema registry with the .avsc, .proto and JSON Schema files of this folder; ${SUBJECT_RULE}`,
+  ).implies({ schemaRegistry: true });
+  return addSecurityOptions(command.addOption(registry.argParser(parseListenAddress)).addOption(schemas));
 }
 
 function addWorkOptions(command: Command, { brokers, hasSample, hasFreePorts }: ClusterDefaults): Command {
@@ -208,19 +218,35 @@ function embeddedRequest(options: ParsedUpOptions): UpRequest {
   if (ofBrokers !== undefined)
     throw usageError(`--check runs brokers with settings and ports of its own: remove ${ofBrokers}`);
   if (check && options.schemaRegistry !== undefined)
-    throw usageError('--check does not use --schema-registry: remove one');
+    throw usageError(`--check does not use ${registryFlag(options)}: remove one`);
   if (check && nodes !== null) checkSurvivors(nodes);
   return { command: 'up', ...clusterRequest(options), output, check };
 }
 
 /** Throws a usage `CommandError`. */
 export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
-  const { nodes = null, data = null, durability = 'fsync', wipe, schemaRegistry = false } = options;
+  const { nodes = null, data = null, durability = 'fsync', wipe, schemaRegistry = false, schemas } = options;
   const work = workOf(options);
+  if (schemas === '') throw usageError('--schemas needs the path of a folder');
   if (data === null && options.durability !== undefined) throw usageError('--durability requires --data');
   if (data === null && wipe.length > 0) throw usageError('--wipe requires --data');
   const [strict, advice, security] = [options.strict === true, options.advice === true, securityFiles(options)];
-  return { ...work, nodes, data, durability, wipe, strict, advice, schemaRegistry, security };
+  return {
+    ...work,
+    nodes,
+    data,
+    durability,
+    wipe,
+    strict,
+    advice,
+    schemaRegistry,
+    security,
+    ...(schemas !== undefined && { schemas }),
+  };
+}
+
+function registryFlag({ schemas }: ParsedClusterOptions): string {
+  return schemas === undefined ? '--schema-registry' : '--schemas';
 }
 
 function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
@@ -235,7 +261,7 @@ function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
     throw usageError('--tls-cert, --tls-key and --sasl-users are for brokers, and none runs with --engine etcd');
   }
   if (options.schemaRegistry !== undefined)
-    throw usageError('--schema-registry needs brokers, and none runs with --engine etcd');
+    throw usageError(`${registryFlag(options)} needs brokers, and none runs with --engine etcd`);
   const check = (['strict', 'advice'] as const).find((flag) => options[flag] === true);
   const ofBrokers = check === undefined ? givenFlag(options, BROKER_FLAGS) : `--${check}`;
   if (ofBrokers !== undefined) throw usageError(`${ofBrokers} is for brokers, and none runs with --engine etcd`);
@@ -273,6 +299,7 @@ export interface ParsedClusterOptions
   extends Pick<ClusterRequest, 'brokerOffset' | 'wipe'>, ParsedSecurityOptions, BrokerConfigOptions {
   strict?: boolean;
   schemaRegistry?: true | ListenAddress;
+  schemas?: string;
   advice?: boolean;
   nodes?: number;
   brokers?: number;

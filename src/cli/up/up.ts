@@ -42,8 +42,10 @@ import {
   type RecordCounts,
 } from '../output/tables.js';
 import type { Terminal } from '../output/terminal.js';
+import { readFolder } from '../../registry/files/folder.js';
 import {
   checkSurvivors,
+  SUBJECT_RULE,
   UP_DEFAULTS,
   type ClusterDefaults,
   type ClusterRequest,
@@ -162,6 +164,7 @@ async function start<Result>(
     onWarning,
   );
   const options = { ...request, data: request.data ?? config.folder };
+  if (options.schemas !== undefined) onWarning(await describeSchemas(options.schemas));
   await checkAddress(options.listen);
   const limit = new TimeLimit(options.timeoutMs, terminal.interrupt);
   const { wait } = limit;
@@ -318,20 +321,30 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
   return { cluster, store, startMs, createMs, recovered: options.data === null ? null : recovered, expected };
 }
 
+/** Reads the folder before anything starts, so that a wrong path or a circle of references is refused at once. */
+async function describeSchemas(folder: string): Promise<string> {
+  const { files, others } = await readFolder(folder).catch((error: unknown) => {
+    throw inWordsOfCommand(error, false);
+  });
+  const more = others.length > 3 ? ` and ${others.length - 3} more` : '';
+  const skipped = others.length === 0 ? '' : ` (not ${others.slice(0, 3).join(', ')}${more})`;
+  return `${folder} has ${plural(files.length, 'schema')}${skipped}; ${SUBJECT_RULE}`;
+}
+
 /** If its default port is taken, it uses a free one. */
 async function runRegistry(
-  { options: { schemaRegistry }, defaults, progress, terminal }: Run,
+  { options: { schemaRegistry, schemas }, defaults, progress, terminal }: Run,
   cluster: Cluster,
 ): Promise<void> {
   if (schemaRegistry === false) return;
   progress.begin('Starting the schema registry');
   const defaultRegistry = { port: defaults.hasFreePorts ? 0 : REGISTRY_PORT };
   const url = await cluster
-    .startSchemaRegistry(schemaRegistry === true ? defaultRegistry : schemaRegistry)
+    .startSchemaRegistry({ ...(schemaRegistry === true ? defaultRegistry : schemaRegistry), schemas })
     .catch((error: unknown) => {
       if (schemaRegistry !== true || !isPortInUse(error)) throw error;
       remark(terminal.stderr, `port ${REGISTRY_PORT} is in use, so the schema registry takes a free one`);
-      return cluster.startSchemaRegistry();
+      return cluster.startSchemaRegistry({ schemas });
     });
   progress.end(`Schema registry at ${url}`);
 }

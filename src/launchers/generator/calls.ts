@@ -74,6 +74,7 @@ const CLUSTER_OPTIONS = record<LaunchOptions>('ClusterOptions', {
   brokers: told(whole, 'Default: 3.'),
   strict: told(orZero(flag), 'The brokers refuse what Apache Kafka refuses. Default: true.'),
   schemaRegistry: flag,
+  schemas: told(text, 'A folder of schemas, which a registry then has in every test.'),
   topics: told(listOf(text), 'Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]].'),
   settings: told(mapOf(any), "Of the brokers, under Kafka's names."),
   arguments: told(listOf(text), 'Further flags of conclave run.'),

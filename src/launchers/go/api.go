@@ -250,6 +250,8 @@ type ClusterOptions struct {
 	// The brokers refuse what Apache Kafka refuses. Default: true.
 	Strict         *bool `json:"strict,omitempty"`
 	SchemaRegistry bool  `json:"schemaRegistry,omitempty"`
+	// A folder of schemas, which a registry then has in every test.
+	Schemas string `json:"schemas,omitempty"`
 	// Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]].
 	Topics []string `json:"topics,omitempty"`
 	// Of the brokers, under Kafka's names.

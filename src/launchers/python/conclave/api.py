@@ -259,6 +259,8 @@ class ClusterOptions(TypedDict, total=False):
     strict: bool
     """The brokers refuse what Apache Kafka refuses. Default: true."""
     schema_registry: bool
+    schemas: str
+    """A folder of schemas, which a registry then has in every test."""
     topics: Sequence[str]
     """Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]]."""
     settings: Mapping[str, Any]

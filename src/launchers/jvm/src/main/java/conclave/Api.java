@@ -118,6 +118,8 @@ public final class Api {
     /** The brokers refuse what Apache Kafka refuses. Default: true. */
     public ClusterOptions strict(boolean value) { set("strict", value); return this; }
     public ClusterOptions schemaRegistry(boolean value) { set("schemaRegistry", value); return this; }
+    /** A folder of schemas, which a registry then has in every test. */
+    public ClusterOptions schemas(String value) { set("schemas", value); return this; }
     /** Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]]. */
     public ClusterOptions topics(String... value) { set("topics", List.of(value)); return this; }
     /** Of the brokers, under Kafka's names. */

@@ -67,6 +67,7 @@ final class ConclaveExtension implements BeforeEachCallback, ParameterResolver {
     if (test.brokers() != 0) words.add("--brokers=" + test.brokers());
     if (!test.strict()) words.add("--no-strict");
     if (test.schemaRegistry()) words.add("--schema-registry");
+    if (!test.schemas().isEmpty()) words.add("--schemas=" + resolve.apply(test.schemas()));
     for (String topic : test.topics()) words.add("--topic=" + resolve.apply(topic));
     Stream.of(test.brokerProperties()).map(resolve).filter(line -> !line.isBlank())
         .forEach(line -> words.add("--set=" + line));

@@ -33,6 +33,9 @@ public @interface ConclaveTest {
 
   boolean schemaRegistry() default false;
 
+  /** A folder of schemas, such as src/main/avro, which a registry then has in every test. */
+  String schemas() default "";
+
   /** Empties the cluster before each test. Listeners then have to join their groups again. */
   boolean reset() default true;
 
