@@ -3,6 +3,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { nextBatch, NOTHING_SENT } from '../../src/page/state/load.js';
 import { hexOf, preview, readHeaders, showValue, defaultForm, visible } from '../../src/page/state/message-text.js';
+import { inContextOf } from '../../src/page/state/schema-text.js';
 
 const test = suite('messages as text');
 
@@ -83,6 +84,11 @@ test('a load has its rate and size, and no batch is larger than a request', () =
     nextBatch({ perSecond: 10_000, size: 100_000 }, most.next, 60_001).messages.length < 20,
     'nothing is made up',
   );
+});
+
+test('a reference leads to a subject in the same context, unless it names another', () => {
+  const found = [inContextOf('a', 'b'), inContextOf(':.team:a', 'b'), inContextOf(':.team:a', ':.other:b')];
+  assert.equal(found, ['b', ':.team:b', ':.other:b']);
 });
 
 test.run();

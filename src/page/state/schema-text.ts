@@ -12,3 +12,8 @@ export function formatName(schemaType: string): string {
 export function schemaText({ schema }: Pick<SchemaVersion, 'schema'>): string {
   return showValue({ value: schema }, 'json', Infinity)?.text ?? schema.replaceAll('\r\n', '\n');
 }
+
+/** A reference that names no context, such as `:.team:`, means that of the subject which has it. */
+export function inContextOf(subject: string, referred: string): string {
+  return referred.startsWith(':.') ? referred : (/^:\.[^:]*:/.exec(subject)?.[0] ?? '') + referred;
+}

@@ -13,7 +13,7 @@ import { ViewHead } from '../../components/view.js';
 import { go, useQuery, withQuery } from '../../location.js';
 import { whole } from '../../state/numbers.js';
 import { searchOf } from '../../state/route.js';
-import { formatName, schemaText } from '../../state/schema-text.js';
+import { formatName, inContextOf, schemaText } from '../../state/schema-text.js';
 import { Difference } from './difference.js';
 import { RegisterSchema } from './register-schema.js';
 
@@ -83,7 +83,7 @@ function Version({ shown, versions }: ServedSubject): JSX.Element {
   );
 }
 
-function References({ references = [] }: SchemaVersion): JSX.Element | null {
+function References({ subject, references = [] }: SchemaVersion): JSX.Element | null {
   if (references.length === 0) return null;
   return (
     <Panel title="References">
@@ -97,7 +97,10 @@ function References({ references = [] }: SchemaVersion): JSX.Element | null {
             name: 'subject',
             share: 45,
             cell: ({ subject: name, version }) => (
-              <Name text={name} to={{ view: 'schemas', name, query: { version: String(version) } }} />
+              <Name
+                text={name}
+                to={{ view: 'schemas', name: inContextOf(subject, name), query: { version: String(version) } }}
+              />
             ),
           },
           { name: 'version', kind: 'number', cell: ({ version }) => version },
