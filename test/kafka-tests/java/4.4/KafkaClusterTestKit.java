@@ -58,11 +58,13 @@ public class KafkaClusterTestKit implements AutoCloseable {
     MetadataVersion version = nodes.bootstrapMetadata().metadataVersion();
     if (version.isLessThan(MetadataVersion.LATEST_PRODUCTION)) format.add("--release-version=" + version);
     for (String feature : nodes.disabledFeatures()) format.add("--feature=" + feature + "=0");
-    var brokers = nodes.brokerNodes().values().stream().map(broker -> settingsOf(broker, common)).toList();
+    // Each call replaces the certificate that clients trust, so all brokers share one.
+    Map<String, Object> tls = sslManager == null ? Map.of() : sslManager.createSslConfig();
+    var brokers = nodes.brokerNodes().values().stream().map(broker -> settingsOf(broker, common, tls)).toList();
     standIn = new StandIn(nodes.clusterId(), brokers, format);
   }
 
-  private Map<String, Object> settingsOf(TestKitNode broker, Map<String, Object> common) {
+  private Map<String, Object> settingsOf(TestKitNode broker, Map<String, Object> common, Map<String, Object> tls) {
     String name = nodes.brokerListenerName().value();
     SecurityProtocol protocol = nodes.brokerListenerProtocol();
     Map<String, Object> settings = new HashMap<>();
@@ -73,7 +75,7 @@ public class KafkaClusterTestKit implements AutoCloseable {
     settings.put("inter.broker.listener.name", first);
     settings.put("listener.security.protocol.map",
         name + ":" + protocol + ",CONTROLLER:PLAINTEXT,STANDIN:" + (hasLogins ? "SASL_PLAINTEXT" : "PLAINTEXT"));
-    if (sslManager != null) settings.putAll(sslManager.createSslConfig());
+    settings.putAll(tls);
     if (hasLogins) {
       settings.putAll(LOGINS);
       for (String each : List.of(first, name)) {
