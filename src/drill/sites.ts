@@ -1,6 +1,6 @@
 /** The kinds of requests at which faults strike, and where a quiet run has them. */
 import type { ClientRequest } from '../broker/host-messages.js';
-import { Acknowledgement, type Acknowledged } from '../broker/share/deliveries.js';
+import type { Acknowledged } from '../broker/share/deliveries.js';
 import type { TopicInfo } from '../metadata/model.js';
 import {
   COMMIT_APIS,
@@ -149,6 +149,8 @@ export const TRANSACTION_COMMITS: Site = {
   subjectsOf: (request) => (request.request['committed'] === true ? [textIn(request, 'transactionalId')] : []),
 };
 
+const [ACCEPT, REJECT] = [1, 3];
+
 interface Acknowledging {
   readonly topics?: readonly {
     readonly partitions: readonly { readonly acknowledgementBatches: readonly Acknowledged[] }[];
@@ -170,7 +172,7 @@ export const ACCEPTANCES: Site = {
     const { topics = [] } = request.request as Acknowledging;
     const batches = topics.flatMap(({ partitions }) => partitions).flatMap((each) => each.acknowledgementBatches);
     const types = batches.flatMap(({ acknowledgeTypes }) => acknowledgeTypes);
-    const finishes = types.includes(Acknowledgement.accept) || types.includes(Acknowledgement.reject);
+    const finishes = types.includes(ACCEPT) || types.includes(REJECT);
     return finishes ? [textIn(request, 'groupId')] : [];
   },
 };

@@ -113,7 +113,9 @@ async function beat(
   { place, version = 1, flaw = null, changes }: Terms,
 ): Promise<void> {
   const member = must(state.consumers[place], 'a member');
-  const { groupId, memberId, groupInstanceId: instanceId, generationId: memberEpoch } = identityOf(state, member, flaw);
+  // With epoch 0, another id would join as a third member.
+  const identity = identityOf(state, member, flaw === 'unknownId' && member.epoch === 0 ? null : flaw);
+  const { groupId, memberId, groupInstanceId: instanceId, generationId: memberEpoch } = identity;
   const first = {
     ...{ ...NO_TASKS, rebalanceTimeoutMs: LONG_MS, processId: `process${place}`, clientTags: [] },
     ...{

@@ -44,7 +44,7 @@ function readWrite(input: InputReader): ShareWrite {
 }
 
 function store(draft: ImageDraft, write: ShareWrite, timestamp: number): ShareWritten {
-  const { topic, partition, leaderEpoch, sequence, claim, runs = '' } = write;
+  const { topic, partition, leaderEpoch, sequence, claim } = write;
   const record = findGroup(draft, write.groupId);
   const createdAt = creationOf(draft, write);
   if (record?.group.type !== 'share' || createdAt === null) return null;
@@ -65,9 +65,13 @@ function store(draft: ImageDraft, write: ShareWrite, timestamp: number): ShareWr
     if (!isClaimed) put(offset, { claim: sequence, sequence, runs: stored.runs });
     return { offset, runs: stored.runs, claim: isClaimed ? stored.claim : sequence };
   }
-  if (!isClaimed || claim !== stored.claim || sequence <= stored.sequence) return null;
-  put(write.offset, { claim, sequence, runs });
+  if (!isClaimed || isOutdated(write, stored)) return null;
+  put(write.offset, { claim, sequence, runs: write.runs ?? '' });
   return { offset: write.offset, runs: '', claim };
+}
+
+function isOutdated({ claim, sequence }: ShareWrite, stored: StoredDeliveries): boolean {
+  return claim !== stored.claim || sequence <= stored.sequence;
 }
 
 /** Of the partition. Null: it is gone, or has another leader epoch. */

@@ -138,7 +138,7 @@ function withNews({ image, group, beat, before }: Context, { problem }: TopicPla
   const now = { isReady: problem === undefined, standbyReplicas: beat.standbyReplicas ?? standbyReplicas };
   const isAsBefore =
     before !== undefined &&
-    isSame(traitsOf(before), traitsOf(member)) &&
+    isSame(traitsOf(before, beat), traitsOf(member, beat)) &&
     isSame(now, { isReady, standbyReplicas }) &&
     areSameTopics(subscribed, group.subscribed);
   return isAsBefore ? next : withNextEpoch(withStreams({ ...next, subscribed }, now));
@@ -155,13 +155,8 @@ function changedMember(beat: StreamsBeat, before: Consumer | undefined, rules: n
 }
 
 /** What begins a generation when it changes. For a static member that is less, so that it can restart unnoticed. */
-function traitsOf({
-  instanceId,
-  client,
-  rebalanceTimeoutMs,
-  consumer,
-  streams = NEW_STREAMS_MEMBER,
-}: Consumer): unknown {
+function traitsOf(member: Consumer, { instanceId }: StreamsBeat): unknown {
+  const { client, rebalanceTimeoutMs, consumer, streams = NEW_STREAMS_MEMBER } = member;
   const { topologyEpoch, processId, clientTags, userEndpoint, takesAll } = streams;
   const always = [topologyEpoch, processId, clientTags, takesAll, consumer.rackId];
   return instanceId === undefined ? [...always, userEndpoint, client, rebalanceTimeoutMs] : always;
