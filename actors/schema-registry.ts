@@ -26,11 +26,15 @@ class RegistryActor implements RegistryControl {
   readonly #registry: Registry;
   readonly #server: Server;
 
-  constructor({ config, log }: ActorContext<RegistryConfig>) {
+  constructor(context: ActorContext<RegistryConfig>) {
+    const { config, log } = context;
     this.#config = config;
+    const findings = context.port('findings');
     this.#registry = new Registry({
       timeoutMs: config.timeoutMs,
       exchange: (broker, request) => this.#brokers.exchange(broker, request),
+      report: config.strict ? null : (finding) => findings.postMessage(finding),
+      unixMs: () => Date.now(),
       now: () => performance.now(),
       sleep: (ms) => setTimeout(ms),
     });
@@ -77,7 +81,7 @@ class RegistryActor implements RegistryControl {
 
   async send(method: string, url: string, body: Members = {}): ReturnType<RegistryControl['send']> {
     try {
-      return { status: 200, body: JSON.parse(await this.#registry.respond({ method, url, body })) };
+      return { status: 200, body: JSON.parse((await this.#registry.respond({ method, url, body })) || 'null') };
     } catch (error) {
       if (error instanceof RegistryError) return { status: error.status, body: { message: error.message } };
       throw error;

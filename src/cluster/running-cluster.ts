@@ -231,6 +231,7 @@ export class RunningCluster implements Cluster {
   }
 
   findings(): Finding[] {
+    this.#host.registry.takeFindings();
     return this.#host.brokers.findings();
   }
 

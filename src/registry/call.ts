@@ -1,10 +1,26 @@
 /** One request to the registry's API as its handlers see it, and what its path and query select. */
+import { DEFAULT_CONTEXT, GLOBAL_CONTEXT, inContext, splitSubject } from './contexts.js';
 import { RegistryError, subjectNotFound } from './errors.js';
 import { isNumber, type Change, type Members, type Version } from './records.js';
-import { RETIRED, type RegistryState } from './state.js';
+import { isRetired, RETIRED, type RegistryState } from './state.js';
 
-export interface Call {
+export interface Surroundings {
   readonly state: RegistryState;
+  /** That of the brokers. */
+  readonly clusterId: string;
+  /** Milliseconds since 1970. */
+  readonly now: number;
+  /** Gets what Confluent's registry would have refused. Null: this one is strict, and refuses it too. */
+  readonly report: ((finding: RegistryFinding) => void) | null;
+}
+
+export interface RegistryFinding {
+  readonly rule: string;
+  readonly subject: string;
+  readonly message: string;
+}
+
+export interface Call extends Surroundings {
   /** The parts of the path. Empty where the route has none. */
   readonly subject: string;
   readonly version: string;
@@ -15,12 +31,34 @@ export interface Call {
 
 /** The response is sent once the changes are committed. */
 export interface Outcome {
+  /** Empty: the response has no content. */
   readonly json: string;
   readonly changes: readonly Change[];
 }
 
 export function respond(body: unknown, changes: readonly Change[] = []): Outcome {
   return { json: JSON.stringify(body), changes };
+}
+
+/** Call this for what Confluent's registry refuses. Returns whether this one does too. `deed` follows "the registry". */
+export function refusesLikeConfluent({ report, subject }: Call, rule: string, deed: string): boolean {
+  report?.({ rule, subject, message: `for subject ${subject}, the schema registry ${deed}` });
+  return report === null;
+}
+
+/** A subject without a context is also looked for in the others. */
+export function inAnyContext(
+  { state, subject }: Pick<Call, 'state' | 'subject'>,
+  find: (subject: string) => Version | undefined,
+): Version | undefined {
+  const { context, name } = splitSubject(subject);
+  const others =
+    context === DEFAULT_CONTEXT && name !== '' ? state.contextsWithIds.map((each) => inContext(each, name)) : [];
+  for (const each of new Set([subject, ...others])) {
+    const found = state.versions(each, true).length > 0 ? find(each) : undefined;
+    if (found !== undefined) return found;
+  }
+  return undefined;
 }
 
 /** Python's client writes `True` and `False`. */
@@ -38,7 +76,7 @@ export function pageOf<Item>({ query }: Call, items: readonly Item[]): Item[] {
 }
 
 /** Throws if the subject has none. */
-export function versionsOf({ state, subject }: Call, withDeleted: boolean): Version[] {
+export function versionsOf({ state, subject }: Call, withDeleted: boolean): readonly Version[] {
   const versions = state.versions(subject, withDeleted);
   if (versions.length === 0) throw subjectNotFound(subject);
   return versions;
@@ -56,12 +94,16 @@ export function versionNumber({ version }: Call): number | null {
 }
 
 /** The version that the path names. `latest` is never a deleted one. */
-export function versionOf(call: Call, withDeleted: boolean): Version {
-  const { state, subject } = call;
+export function versionOf(call: Call, withDeleted: boolean, { isAnywhere = false } = {}): Version {
+  const { state } = call;
   const version = versionNumber(call);
-  const found = version === null ? state.versions(subject).at(-1) : state.find({ subject, version });
-  // Some clients follow a reference without asking for deleted versions.
-  if (found !== undefined && (withDeleted || !found.deleted || subject === RETIRED)) return found;
+  const find = (subject: string): Version | undefined => {
+    const found = version === null ? state.latest(subject) : state.find({ subject, version });
+    // Some clients follow a reference without asking for deleted versions.
+    return found !== undefined && (withDeleted || !found.deleted || isRetired(found)) ? found : undefined;
+  };
+  const found = isAnywhere ? inAnyContext(call, find) : find(call.subject);
+  if (found !== undefined) return found;
   versionsOf(call, withDeleted);
   throw versionNotFound(version);
 }
@@ -76,6 +118,6 @@ export function checkSubject(subject: string): void {
     throw new RegistryError('INVALID_SUBJECT', `The subject ${JSON.stringify(subject)} is not valid: ${reason}.`);
   };
   if (/\p{Cc}/u.test(subject)) refuse('it has a control character');
-  if (subject.startsWith(':.')) refuse('this registry has no contexts');
-  if (['', '*', '__GLOBAL', '__EMPTY', RETIRED].includes(subject)) refuse('the name is reserved');
+  const { context, name } = splitSubject(subject);
+  if (context === GLOBAL_CONTEXT || ['', '__GLOBAL', '__EMPTY', RETIRED].includes(name)) refuse('the name is reserved');
 }

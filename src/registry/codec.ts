@@ -2,6 +2,7 @@
  * Encodes and decodes the keys and values of messages in the registry's wire format: the byte 0, the id of a schema in
  * four bytes, and the data. Newer serializers can put the byte 1 and a GUID into a header instead.
  */
+import { withFullReferences } from './contexts.js';
 import { InvalidSchema, UnfitData, type ParsedSchema, type SchemaType } from './formats/format.js';
 import { MAX_REFERENCES } from './formats/limits.js';
 import { parseSchema, type Reference, type SchemaText } from './formats/parse-schema.js';
@@ -46,12 +47,15 @@ export class SchemaCodec {
     this.#ask = ask;
   }
 
-  async decode(bytes: Uint8Array, header: Uint8Array | null): Promise<Decoded> {
+  /** `subject`: where ids are looked for in other contexts than the default one. */
+  async decode(bytes: Uint8Array, header: Uint8Array | null, subject: string): Promise<Decoded> {
     const whole = Buffer.concat(header === null ? [bytes] : [header, bytes]);
     const hasGuid = header?.[0] === 1 && header.length >= GUID_PREFIX_BYTES;
     if (!hasGuid && !namesSchema(whole, null))
       return { undecodable: 'it does not begin with 0 and the id of a schema' };
-    const name = hasGuid ? `guids/${guidText(whole.subarray(1, GUID_PREFIX_BYTES))}` : `ids/${whole.readUInt32BE(1)}`;
+    const name = hasGuid
+      ? `guids/${guidText(whole.subarray(1, GUID_PREFIX_BYTES))}`
+      : `ids/${whole.readUInt32BE(1)}?subject=${encodeURIComponent(subject)}`;
     const found = await this.#find(`/schemas/${name}`);
     if (typeof found === 'string') return { undecodable: found };
     try {
@@ -88,9 +92,9 @@ export class SchemaCodec {
   async #load(path: string): Promise<FoundSchema | string> {
     const described = await this.#ask(path);
     if (typeof described === 'string') return `the registry says: ${described}`;
-    const root = readContent(described);
+    const root = readText(described);
     if (typeof root === 'string') return `the registry's response is malformed: ${root}`;
-    const id = described['id'] ?? /\/ids\/(\d+)$/.exec(path)?.[1] ?? (await this.#idOf(path));
+    const id = described['id'] ?? /\/ids\/(\d+)/.exec(path)?.[1] ?? (await this.#idOf(path));
     const referred = await this.#loadReferred(root);
     try {
       const parsed = parseSchema(root, (reference) => referred.get(pathOf(reference)));
@@ -113,13 +117,19 @@ export class SchemaCodec {
     for (const path of paths) {
       if (referred.size > MAX_REFERENCES) break;
       const described = await this.#ask(`${path}?deleted=true`);
-      const text = typeof described === 'string' ? described : readContent(described);
+      const text = typeof described === 'string' ? described : readText(described);
       if (typeof text === 'string') continue;
       referred.set(path, text);
       for (const reference of text.references) paths.add(pathOf(reference));
     }
     return referred;
   }
+}
+
+/** Its references are in the context of its subject, unless they name another. */
+function readText(described: Members): SchemaText | string {
+  const [text, { subject }] = [readContent(described), described];
+  return typeof text === 'string' ? text : withFullReferences(text, typeof subject === 'string' ? subject : '');
 }
 
 function pathOf({ subject, version }: Pick<Reference, 'subject'> & Pick<Encoding, 'version'>): string {

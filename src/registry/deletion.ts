@@ -1,9 +1,10 @@
-/** Deletes subjects and versions. A soft deletion hides them, and only a permanent one after it ends their ids. */
+/** Deletes contexts, subjects and versions. A soft deletion hides them, and only a permanent one after it ends their ids. */
 import { checkSubject, isSet, respond, versionOf, versionsOf, type Call, type Outcome } from './call.js';
+import { contextOf } from './contexts.js';
 import { RegistryError } from './errors.js';
 import { removing, storing, type Change, type Version } from './records.js';
 import { checkWritable } from './settings.js';
-import { RETIRED } from './state.js';
+import { isRetired } from './state.js';
 
 const PERMANENTLY = 'Set permanent=true to delete permanently.';
 const FIRST = 'was not deleted first before being permanently deleted.';
@@ -41,8 +42,15 @@ export function deleteVersion(call: Call): Outcome {
   return respond(version.version, [removing(version), ...(isLast ? removeSettings(call) : [])]);
 }
 
+export function deleteContext({ state, subject }: Call): Outcome {
+  const context = contextOf(subject);
+  if (state.subjects.some((each) => contextOf(each) === context))
+    throw new RegistryError('CONTEXT_NOT_EMPTY', `The context ${context} has subjects. Delete them permanently first.`);
+  return { json: '', changes: [{ keytype: 'CONTEXT', subject: context, value: null }] };
+}
+
 function checkDeletable(call: Call, versions: readonly Version[]): void {
-  if (call.subject === RETIRED) checkSubject(RETIRED);
+  if (isRetired(call)) checkSubject(call.subject);
   checkWritable(call);
   const together = new Set(versions);
   const referrer = call.state.referrers(versions, isSet(call, 'permanent')).find((each) => !together.has(each));

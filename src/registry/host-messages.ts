@@ -9,6 +9,8 @@ export interface RegistryConfig extends Listening {
   readonly port: number;
   /** How long a change may take. */
   readonly timeoutMs: number;
+  /** False: what Confluent's registry would refuse is posted to the port `findings`. */
+  readonly strict: boolean;
 }
 
 /** A request to the REST API. A refusal has a status of 400 or more, and a `message` in its body. */

@@ -5,7 +5,7 @@ import { RegistryError } from './errors.js';
 import { readObject, type Members } from './records.js';
 import type { RegistryRequest } from './routes.js';
 
-const MAX_BODY_BYTES = 2 * 1024 * 1024;
+const MAX_BODY_BYTES = 4 * 1024 * 1024;
 const MEDIA_TYPE = 'application/vnd.schemaregistry.v1+json';
 const ACCEPTED = [MEDIA_TYPE, 'application/vnd.schemaregistry+json', 'application/json', 'application/octet-stream'];
 
@@ -34,7 +34,8 @@ export async function serveRequest(
   try {
     checkCaller(headers, options);
     const body = method === 'POST' || method === 'PUT' ? await readBody(request) : {};
-    send(200, await options.respond({ method, url, body }));
+    const json = await options.respond({ method, url, body });
+    send(json === '' && method === 'DELETE' ? 204 : 200, json);
   } catch (error) {
     if (!(error instanceof RegistryError) && request.errored === null) options.report(error);
     const known = error instanceof RegistryError ? error : new RegistryError('INTERNAL', String(error));

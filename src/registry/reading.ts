@@ -1,39 +1,75 @@
 /** The calls that read subjects, versions and schemas. */
-import { isSet, pageOf, respond, versionOf, versionsOf, type Call, type Outcome } from './call.js';
+import { inAnyContext, isSet, pageOf, respond, versionOf, versionsOf, type Call, type Outcome } from './call.js';
+import { contextOf, fullSubject, splitSubject, withFullReferences } from './contexts.js';
+import { propertyOf, rulesOf } from './contracts.js';
 import { RegistryError } from './errors.js';
 import { describeVersion, type Members, type Version } from './records.js';
-import { RETIRED } from './state.js';
+import { aliasedBy } from './settings.js';
+import { isRetired } from './state.js';
+
+/** It stands for all contexts in a prefix. */
+const ANY_CONTEXT = ':*:';
+
+export function listContexts(call: Call): Outcome {
+  const prefix = call.query.get('contextPrefix') ?? '';
+  return respond(
+    pageOf(
+      call,
+      call.state.contexts.filter((context) => context.startsWith(prefix)),
+    ),
+  );
+}
 
 export function listSubjects(call: Call): Outcome {
   const isListed = (subject: string): boolean => {
     const isActive = call.state.versions(subject).length > 0;
     return isSet(call, 'deletedOnly') ? !isActive : isActive || isSet(call, 'deleted');
   };
-  return respond(pageOf(call, subjectsWithPrefix(call).filter(isListed)));
+  return respond(pageOf(call, call.state.subjects.filter(prefixTest(call, ANY_CONTEXT)).filter(isListed)));
 }
 
+/** With `aliases`, a subject is also listed for an alias that has the prefix. */
 export function listSchemas(call: Call): Outcome {
-  const versions = subjectsWithPrefix(call).flatMap((subject) =>
-    call.state.versions(subject, isSet(call, 'deleted')).slice(isSet(call, 'latestOnly') ? -1 : 0),
-  );
-  return respond(pageOf(call, versions).map((version) => showVersion(call, version)));
+  const { state, query } = call;
+  const hasPrefix = prefixTest(call, '');
+  const aliases = new Map<string, string[]>();
+  for (const alias of isSet(call, 'aliases') ? state.settings.CONFIG.keys() : []) {
+    const subject = aliasedBy(state, alias ?? '');
+    if (alias && subject !== alias && hasPrefix(alias)) aliases.set(subject, [...(aliases.get(subject) ?? []), alias]);
+  }
+  const ruleType = query.get('ruleType') ?? '';
+  const versions = state.subjects
+    .filter((subject) => hasPrefix(subject) || aliases.has(subject))
+    .flatMap((subject) => state.versions(subject, isSet(call, 'deleted')).slice(isSet(call, 'latestOnly') ? -1 : 0))
+    .filter((version) => ruleType === '' || rulesOf(version).some(({ type }) => type === ruleType));
+  const show = (each: Version): Members => ({
+    ...showVersion(call, each),
+    aliases: aliases.get(each.subject)?.sort(),
+  });
+  return respond(pageOf(call, versions).map(show));
 }
 
-/** `:*:` stands for all contexts, and `:.:` for the only one that there is. */
-function subjectsWithPrefix({ state, query }: Call): string[] {
-  const prefix = (query.get('subjectPrefix') ?? '').replace(/^:[*.]:/, '');
-  return state.subjects.filter((subject) => subject.startsWith(prefix));
+function prefixTest({ query }: Call, usual: string): (subject: string) => boolean {
+  const prefix = query.get('subjectPrefix') ?? usual;
+  if (prefix.startsWith(ANY_CONTEXT))
+    return (subject) => splitSubject(subject).name.startsWith(prefix.slice(ANY_CONTEXT.length));
+  const { context, name } = splitSubject(prefix);
+  return (subject) => contextOf(subject) === context && splitSubject(subject).name.startsWith(name);
 }
 
 export function listVersions(call: Call): Outcome {
-  const isDeletedOnly = isSet(call, 'deletedOnly');
-  const versions = versionsOf(call, isDeletedOnly || isSet(call, 'deleted'));
-  const numbers = versions.filter(({ deleted }) => deleted || !isDeletedOnly).map(({ version }) => version);
-  return respond(pageOf(call, numbers));
+  const [isDeletedOnly, isSigned] = [isSet(call, 'deletedOnly'), isSet(call, 'deletedAsNegative')];
+  const versions = versionsOf(call, isDeletedOnly || isSigned || isSet(call, 'deleted'));
+  const listed = versions.filter(({ deleted }) => deleted || isSigned || !isDeletedOnly);
+  return respond(pageOf(call, listed).map(({ version, deleted }) => (deleted && isSigned ? -version : version)));
+}
+
+export function namedVersion(call: Call, withDeleted = isSet(call, 'deleted')): Version {
+  return versionOf(call, withDeleted, { isAnywhere: true });
 }
 
 export function listReferrers(call: Call): Outcome {
-  const ids = call.state.referrers([versionOf(call, true)], isSet(call, 'deleted')).map(({ id }) => id);
+  const ids = call.state.referrers([namedVersion(call, true)], isSet(call, 'deleted')).map(({ id }) => id);
   return respond(
     pageOf(
       call,
@@ -45,35 +81,66 @@ export function listReferrers(call: Call): Outcome {
 /** The newest version whose metadata has all properties of the query. */
 export function findByMetadata(call: Call): Outcome {
   const [keys, values] = [call.query.getAll('key'), call.query.getAll('value')];
-  const found = versionsOf(call, isSet(call, 'deleted')).findLast(({ metadata }) =>
-    keys.every((key, index) => (metadata?.['properties'] as Members | undefined)?.[key] === values[index]),
+  const found = versionsOf(call, isSet(call, 'deleted')).findLast((version) =>
+    keys.every((key, index) => propertyOf(version, key) === values[index]),
   );
   if (found === undefined) throw new RegistryError('SCHEMA_NOT_FOUND', 'Schema not found');
   return respond(showVersion(call, found));
 }
 
-/** The versions with the id or GUID of the path. Those of the query's subject are first. */
-export function holdersOf({ state, id, query }: Call, kind: 'id' | 'guid'): [Version, ...Version[]] {
-  const all = kind === 'guid' ? state.withGuid(id) : state.withId(/^\d+$/.test(id) ? Number(id) : -1);
-  const isAsked = ({ subject }: Version): boolean => subject === query.get('subject');
-  const [first, ...others] = [...all.filter(isAsked), ...all.filter((each) => !isAsked(each))];
+/** The versions with the id of the path. The query's subject names the context, and its version is first. */
+export function holdersOfId({ state, id, query }: Call): [Version, ...Version[]] {
+  const subject = aliasedBy(state, fullSubject(query.get('subject') ?? ''));
+  const holdersIn = (place: string): Version[] => state.withId(contextOf(place), /^\d+$/.test(id) ? Number(id) : -1);
+  const own = inAnyContext({ state, subject }, (place) => holdersIn(place).find((each) => each.subject === place));
+  const others = holdersIn(own?.subject ?? subject).filter((each) => each !== own);
+  return found(id, own === undefined ? others : [own, ...others]);
+}
+
+/** Those of the default context are first. */
+export function holdersOfGuid({ state, id }: Call): [Version, ...Version[]] {
+  const all = state.withGuid(id);
+  return found(
+    id,
+    state.contextsWithIds.flatMap((context) => all.filter(({ subject }) => contextOf(subject) === context)),
+  );
+}
+
+function found(id: string, [first, ...others]: readonly Version[]): [Version, ...Version[]] {
   if (first === undefined) throw new RegistryError('SCHEMA_NOT_FOUND', `Schema ${id} not found`);
   return [first, ...others];
 }
 
+export function listIds(call: Call): Outcome {
+  const ids = new Map(
+    holdersOfGuid(call)
+      .reverse()
+      .map(({ subject, id }) => [contextOf(subject), id]),
+  );
+  return respond(Array.from(ids, ([context, id]) => ({ context, id })).reverse());
+}
+
 export function listHolders(call: Call): { subject: string; version: number }[] {
-  return holdersOf(call, 'id')
-    .filter(({ subject, deleted }) => subject !== RETIRED && (!deleted || isSet(call, 'deleted')))
+  return holdersOfId(call)
+    .filter((each) => !isRetired(each) && (!each.deleted || isSet(call, 'deleted')))
     .map(({ subject, version }) => ({ subject, version }));
 }
 
-export function showSchema(call: Call, kind: 'id' | 'guid'): Outcome {
-  const { id: _id, ...schema } = showVersion(call, holdersOf(call, kind)[0]);
-  return respond({ ...schema, ...(isSet(call, 'fetchMaxId') && { maxId: call.state.maxId }) });
+export function showSchema(call: Call, [holder]: readonly [Version, ...Version[]]): Outcome {
+  const { id: _id, ...schema } = showVersion(call, holder);
+  const maxId = isSet(call, 'fetchMaxId') ? call.state.maxIdOf(contextOf(holder.subject)) : undefined;
+  return respond({ ...schema, maxId });
 }
 
 export function showVersion(call: Call, version: Version): Members {
-  return { ...describeVersion(version), schema: textOf(call, version), ...(version.deleted && { deleted: true }) };
+  const isQualified = call.query.get('referenceFormat') === 'qualified' && version.references.length > 0;
+  return {
+    ...describeVersion(version),
+    ...(isQualified && { references: withFullReferences(version, version.subject).references }),
+    schema: textOf(call, version),
+    ts: version.ts,
+    deleted: version.deleted,
+  };
 }
 
 export function textOf({ state, query }: Call, version: Version): string {

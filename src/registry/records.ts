@@ -4,26 +4,30 @@
  */
 import { createHash } from 'node:crypto';
 import { isObject } from '../objects.js';
+import { identityOf, type Contract, type Members } from './contracts.js';
 import type { Reference, SchemaText } from './formats/parse-schema.js';
 
 export const SCHEMAS_TOPIC = '_schemas';
 
-export type Members = Readonly<Record<string, unknown>>;
+export const SETTING_KINDS = ['CONTEXT', 'CONFIG', 'MODE'] as const;
 
-/** What an id stands for. Metadata and rules are for clients, and are only kept here. */
-export interface SchemaContent extends SchemaText {
-  readonly metadata?: Members | undefined;
-  readonly ruleSet?: Members | undefined;
-}
+export type { Members };
+
+/** What an id stands for. */
+export type SchemaContent = SchemaText & Contract;
 
 export interface Version extends SchemaContent {
   readonly subject: string;
   readonly version: number;
   readonly id: number;
   readonly deleted: boolean;
+  /** A stored one stays, whatever rule has made it. Default: the hash of the content. */
+  readonly guid?: string | undefined;
+  /** When it was registered. */
+  readonly ts?: number | undefined;
 }
 
-/** `subject` null: the whole registry. A `value` of null removes what has that key. */
+/** `subject`: null is the default context, and in `CONTEXT` it is the name of one. A `value` of null removes what has that key. */
 export type Change =
   | { readonly keytype: 'SCHEMA'; readonly subject: string; readonly version: number; readonly value: Version | null }
   | {
@@ -31,7 +35,11 @@ export type Change =
       readonly subject: string;
       readonly value: { readonly version: number } | null;
     }
-  | { readonly keytype: 'CONFIG' | 'MODE'; readonly subject: string | null; readonly value: Members | null }
+  | {
+      readonly keytype: (typeof SETTING_KINDS)[number];
+      readonly subject: string | null;
+      readonly value: Members | null;
+    }
   | { readonly keytype: 'NOOP'; readonly subject: null; readonly value: null };
 
 export function storing(value: Version): Change {
@@ -44,11 +52,17 @@ export function removing({ subject, version }: Version): Change {
 
 export function writeRecord(change: Change): { readonly key: string; readonly value: string | null } {
   const { keytype } = change;
+  if (keytype === 'CONTEXT') {
+    const names = { tenant: 'default', context: change.subject };
+    return { key: JSON.stringify({ keytype, ...names, magic: 0 }), value: change.value && JSON.stringify(names) };
+  }
   const subject = change.subject ?? undefined;
   const isSchema = change.keytype === 'SCHEMA';
   const key = JSON.stringify({ keytype, subject, version: isSchema ? change.version : undefined, magic: +isSchema });
   if (change.value === null) return { key, value: null };
-  const value = isSchema ? { ...describeVersion(change.value), deleted: change.value.deleted } : change.value;
+  const value = isSchema
+    ? { ...describeVersion(change.value), ts: change.value.ts, deleted: change.value.deleted }
+    : change.value;
   return { key, value: JSON.stringify({ subject, ...value }) };
 }
 
@@ -63,9 +77,10 @@ export function describeVersion(version: Version): Members {
 export function readRecord(keyBytes: Uint8Array | null, valueBytes: Uint8Array | null): Change | null {
   const [key, value] = [readObject(keyBytes), readObject(valueBytes)];
   if (key === null || (value === null && valueBytes !== null)) return null;
-  const { keytype, subject = null, version } = key;
+  const { keytype, context = null, subject = context, version } = key;
   if (subject !== null && typeof subject !== 'string') return null;
-  if (keytype === 'CONFIG' || keytype === 'MODE') return { keytype, subject, value: value && settingsIn(value) };
+  const kind = SETTING_KINDS.find((each) => each === keytype);
+  if (kind !== undefined) return { keytype: kind, subject, value: value && settingsIn(value) };
   return subject === null ? null : readSubjectRecord(keytype, { subject, version }, value);
 }
 
@@ -78,14 +93,15 @@ function readSubjectRecord(
   if (keytype === 'DELETE_SUBJECT' && isNumber(last)) return { keytype, subject, value: { version: last } };
   if (keytype !== 'SCHEMA' || !isNumber(version)) return null;
   if (value === null) return { keytype, subject, version, value };
-  const { id, deleted } = value;
+  const { id, deleted, guid, ts } = value;
   const content = readContent(value);
   if (!isNumber(id) || typeof content === 'string') return null;
-  return storing({ ...content, subject, version, id, deleted: deleted === true });
+  const known = { guid: typeof guid === 'string' ? guid : undefined, ts: typeof ts === 'number' ? ts : undefined };
+  return storing({ ...content, ...known, subject, version, id, deleted: deleted === true });
 }
 
 function settingsIn({ subject: _subject, offset: _offset, ts: _ts, ...settings }: Members): Members {
-  return settings;
+  return Object.fromEntries(Object.entries(settings).filter(([, value]) => value !== null));
 }
 
 /** Reads the members that a record and a request share. Returns a text if one of them is malformed. */
@@ -93,22 +109,31 @@ export function readContent(given: Members): SchemaContent | string {
   const [schema, schemaType] = [given['schema'] ?? '', given['schemaType'] || 'AVRO'];
   const [references, metadata, ruleSet] = [given['references'] ?? [], given['metadata'], given['ruleSet']];
   if (typeof schema !== 'string' || typeof schemaType !== 'string') return 'schema and schemaType must be strings';
-  if (!Array.isArray(references) || !references.every(isReference)) {
+  const read = Array.isArray(references) ? references.map(readReference) : [null];
+  if (!read.every((each) => each !== null))
     return 'references must be a list of objects with name, subject and version';
-  }
   return {
     schemaType: schemaType as SchemaText['schemaType'],
     schema,
-    references: references.map(({ name, subject, version }) => ({ name, subject, version })),
+    references: read,
     metadata: isObject(metadata) ? metadata : undefined,
     ruleSet: isObject(ruleSet) ? ruleSet : undefined,
   };
 }
 
-function isReference(given: unknown): given is Reference {
-  if (!isObject(given)) return false;
-  const { name, subject, version } = given;
-  return typeof name === 'string' && typeof subject === 'string' && (isNumber(version) || version === -1);
+function readReference(given: unknown): Reference | null {
+  if (!isObject(given)) return null;
+  const [name, subject] = [given['name'], given['subject']].map((each) =>
+    typeof each === 'number' ? String(each) : each,
+  );
+  const version = numberIn(given['version']);
+  if (typeof name !== 'string' || typeof subject !== 'string') return null;
+  return isNumber(version) || version === -1 ? { name, subject, version } : null;
+}
+
+/** Templates and shell scripts write a number as a text. Returns anything else as it is. */
+export function numberIn(given: unknown): unknown {
+  return typeof given === 'string' && /^\s*[+-]?\d+\s*$/.test(given) ? Number(given) : given;
 }
 
 /** Ids and versions have 32 bits. */
@@ -127,21 +152,23 @@ export function readObject(bytes: Uint8Array | null): Members | null {
   }
 }
 
-const guids = new WeakMap<SchemaContent, string>();
+export function guidOf(version: Version): string {
+  return version.guid ?? hashOf(version);
+}
 
-/** Identifies the content. Without metadata and rules, it is the same as in Confluent's registry. */
-export function guidOf(content: SchemaContent): string {
-  const known = guids.get(content);
+const hashes = new WeakMap<SchemaContent, string>();
+
+/** Identifies the content, as the GUIDs of Confluent's registry do. */
+export function hashOf(content: SchemaContent): string {
+  const known = hashes.get(content);
   if (known !== undefined) return known;
-  const { schema, references, metadata, ruleSet } = content;
-  const hash = createHash('md5').update(schema);
-  for (const { name, subject, version } of references) {
+  const hash = createHash('md5').update(content.schema);
+  for (const { name, subject, version } of content.references) {
     hash.update(name).update(subject).update(version.toString(16).padStart(8, '0'), 'hex');
   }
-  if (metadata ?? ruleSet) hash.update(JSON.stringify([metadata, ruleSet]));
-  const guid = guidText(hash.digest());
-  guids.set(content, guid);
-  return guid;
+  const text = guidText(hash.update(identityOf(content)).digest());
+  hashes.set(content, text);
+  return text;
 }
 
 export function guidText(bytes: Uint8Array): string {

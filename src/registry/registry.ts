@@ -1,20 +1,24 @@
 /** The registry without its sockets: it responds to requests, and makes their changes one after the other. */
 import { KafkaClient, KafkaError, MissingTopic, type Transport } from '../kafka/client/client.js';
-import type { Outcome } from './call.js';
+import type { Outcome, Surroundings } from './call.js';
 import { RegistryError } from './errors.js';
 import { SCHEMAS_TOPIC, type Change } from './records.js';
 import { decide, type RegistryRequest } from './routes.js';
 import { RegistryState } from './state.js';
 import { SchemasTopic } from './topic.js';
 
-/** A request waits this long for what others have written to the topic. Then it gets what the registry knows. */
+/** A request waits this long for what others have written to the topic. Then it gets what the registry knows, if that is whole. */
 const REFRESH_MS = 250;
+/** What it does not find may be in the topic, so slow brokers then get this long. */
+const SEARCH_MS = 5_000;
 const RETRY_MS = 20;
+const NOT_FOUND = 404;
 
-export interface RegistryShell extends Pick<Transport, 'exchange'> {
+export interface RegistryShell extends Pick<Transport, 'exchange'>, Pick<Surroundings, 'report'> {
   /** How long a change may take. */
   readonly timeoutMs: number;
   now(): number;
+  unixMs(): number;
   sleep(ms: number): Promise<void>;
 }
 
@@ -26,6 +30,8 @@ export class Registry {
   #last: Promise<unknown> = Promise.resolve();
   /** A read of the topic that has not begun yet. All requests until then share it. */
   #refresh: Promise<unknown> | null = null;
+  /** False: the last request did not wait for the end of its read. */
+  #isCurrent = true;
 
   constructor(shell: RegistryShell) {
     this.#shell = shell;
@@ -42,30 +48,43 @@ export class Registry {
   }
 
   async describe(): Promise<Change[]> {
-    await this.#catchUp();
-    return this.#state.describe();
+    return this.#whenWhole(REFRESH_MS, () => this.#state.describe());
   }
 
   /** Resolves with the JSON of the response. Rejects with a `RegistryError`. */
   async respond(request: RegistryRequest): Promise<string> {
-    await this.#catchUp();
-    const { revision } = this.#state;
-    const first = decide(this.#state, request);
+    const { timeoutMs } = this.#shell;
+    const consider = (): Outcome & { readonly revision: number } => {
+      const around = { clusterId: this.#topic.clusterId, now: this.#shell.unixMs(), report: this.#shell.report };
+      return { ...decide({ state: this.#state, ...around }, request), revision: this.#state.revision };
+    };
+    const first = await this.#whenWhole(REFRESH_MS, consider).catch((error: unknown) => {
+      if (!(error instanceof RegistryError) || error.status !== NOT_FOUND || this.#isCurrent) throw error;
+      return this.#whenWhole(Math.min(timeoutMs, SEARCH_MS), consider);
+    });
     if (first.changes.length === 0) return first.json;
-    return this.#inTurn(this.#shell.timeoutMs, async (client) => {
+    return this.#inTurn(timeoutMs, async (client) => {
       await this.#topic.prepare(client);
-      const { json, changes }: Outcome = this.#state.revision === revision ? first : decide(this.#state, request);
+      const { json, changes } = this.#state.revision === first.revision ? first : consider();
       await this.#topic.write(client, changes);
       return json;
     });
   }
 
-  #catchUp(): Promise<unknown> {
-    this.#refresh ??= this.#inTurn(REFRESH_MS, (client) => {
-      this.#refresh = null;
-      return this.#topic.read(client);
-    }).catch(() => undefined);
-    return Promise.race([this.#refresh, this.#shell.sleep(REFRESH_MS)]);
+  /** Reads what is new for up to this time, and longer if it has begun to. */
+  async #whenWhole<Result>(patienceMs: number, look: () => Result): Promise<Result> {
+    const shell = this.#shell;
+    const endsAt = shell.now() + shell.timeoutMs;
+    for (let waitMs = patienceMs; ; waitMs = REFRESH_MS) {
+      this.#refresh ??= this.#inTurn(REFRESH_MS, (client) => {
+        this.#refresh = null;
+        return this.#topic.read(client);
+      }).catch(() => shell.sleep(RETRY_MS));
+      this.#isCurrent = await Promise.race([this.#refresh.then(() => true), shell.sleep(waitMs).then(() => false)]);
+      if (!this.#topic.isHalfRead) return look();
+      if (shell.now() > endsAt)
+        throw new RegistryError('TIMEOUT', `The registry has not read all of the topic ${SCHEMAS_TOPIC} yet.`);
+    }
   }
 
   /** The time includes the wait for earlier work. */

@@ -1,14 +1,17 @@
 /** The paths of Confluent's REST API. A request becomes a response, and the changes that must be committed first. */
-import { isSet, pageOf, respond, versionOf, type Call, type Outcome } from './call.js';
-import { deleteSubject, deleteVersion } from './deletion.js';
+import { pageOf, respond, type Call, type Outcome, type Surroundings } from './call.js';
+import { testCompatibility } from './compatibility.js';
+import { fullSubject, inContext } from './contexts.js';
+import { deleteContext, deleteSubject, deleteVersion } from './deletion.js';
 import { RegistryError } from './errors.js';
 import { InvalidSchema } from './formats/format.js';
 import { SCHEMA_TYPES } from './formats/parse-schema.js';
+import { lookUp } from './lookup.js';
 import * as reading from './reading.js';
+import { holdersOfGuid, holdersOfId, namedVersion } from './reading.js';
 import type { Members } from './records.js';
-import { lookUp, register, testCompatibility } from './registration.js';
-import { deleteSettings, readSettings, updateConfig, updateMode } from './settings.js';
-import type { RegistryState } from './state.js';
+import { register } from './registration.js';
+import { aliasedBy, deleteSettings, readSettings, updateConfig, updateMode } from './settings.js';
 
 export interface RegistryRequest {
   readonly method: string;
@@ -20,7 +23,10 @@ export interface RegistryRequest {
 type Handlers = Readonly<Partial<Record<string, (call: Call) => Outcome>>>;
 
 const text = (json: string): Outcome => ({ json, changes: [] });
-const namedVersion = (call: Call): ReturnType<typeof versionOf> => versionOf(call, isSet(call, 'deleted'));
+/** The release of Confluent's registry whose API this one follows. Consoles choose their features by it. */
+const RELEASE = { version: '8.5.0', commitId: 'conclave' };
+
+const fixed = (body: unknown): Handlers => ({ GET: () => respond(body) });
 const settings = (kind: 'CONFIG' | 'MODE'): Handlers => ({
   GET: (call) => readSettings(kind, call),
   PUT: kind === 'MODE' ? updateMode : updateConfig,
@@ -28,18 +34,25 @@ const settings = (kind: 'CONFIG' | 'MODE'): Handlers => ({
 });
 
 const ROUTES: Readonly<Record<string, Handlers>> = {
-  '': { GET: () => respond({}) },
-  contexts: { GET: () => respond(['.']) },
+  '': { ...fixed({}), POST: () => respond({}) },
+  'v1/metadata/id': { GET: describeCluster },
+  'v1/metadata/version': fixed(RELEASE),
+  'v1/metadata/deployment': fixed({ attributes: [] }),
+  'associations/subjects/:subject': fixed([]),
+  'associations/resources/:id': fixed([]),
+  'associations/resources/:namespace/:id': fixed([]),
+  contexts: { GET: reading.listContexts },
+  'contexts/:subject': { DELETE: deleteContext },
   schemas: { GET: reading.listSchemas },
-  'schemas/types': { GET: () => respond(SCHEMA_TYPES) },
-  'schemas/ids/:id': { GET: (call) => reading.showSchema(call, 'id') },
-  'schemas/ids/:id/schema': { GET: (call) => text(reading.textOf(call, reading.holdersOf(call, 'id')[0])) },
+  'schemas/types': fixed(SCHEMA_TYPES),
+  'schemas/ids/:id': { GET: (call) => reading.showSchema(call, holdersOfId(call)) },
+  'schemas/ids/:id/schema': { GET: (call) => text(reading.textOf(call, holdersOfId(call)[0])) },
   'schemas/ids/:id/versions': { GET: (call) => respond(pageOf(call, reading.listHolders(call))) },
   'schemas/ids/:id/subjects': {
     GET: (call) => respond(pageOf(call, [...new Set(reading.listHolders(call).map(({ subject }) => subject))])),
   },
-  'schemas/guids/:id': { GET: (call) => reading.showSchema(call, 'guid') },
-  'schemas/guids/:id/ids': { GET: (call) => respond([{ context: '.', id: reading.holdersOf(call, 'guid')[0].id }]) },
+  'schemas/guids/:id': { GET: (call) => reading.showSchema(call, holdersOfGuid(call)) },
+  'schemas/guids/:id/ids': { GET: reading.listIds },
   subjects: { GET: reading.listSubjects },
   'subjects/:subject': { POST: lookUp, DELETE: deleteSubject },
   'subjects/:subject/metadata': { GET: reading.findByMetadata },
@@ -58,22 +71,44 @@ const ROUTES: Readonly<Record<string, Handlers>> = {
   'mode/:subject': settings('MODE'),
 };
 
+function describeCluster({ clusterId }: Call): Outcome {
+  const clusters = { 'kafka-cluster': clusterId, 'schema-registry-cluster': 'schema-registry' };
+  return respond({ scope: { path: [], clusters }, id: '' });
+}
+
 /** Changes nothing. Throws `RegistryError`. */
-export function decide(state: RegistryState, { method, url, body }: RegistryRequest): Outcome {
-  const [path = '', ...query] = url.split('?');
-  const parts = (path.match(/[^/]+/g) ?? ['']).map(decodePart);
+export function decide(surroundings: Surroundings, { method, url, body }: RegistryRequest): Outcome {
+  const [path = '', ...rest] = url.split('?');
+  const query = new URLSearchParams(rest.join('?'));
+  const { scope, parts } = takeContext((path.match(/[^/]+/g) ?? ['']).map(decodePart), query);
   const [route = [], handlers] = findRoute(parts) ?? [];
   if (handlers === undefined) throw new RegistryError('NO_SUCH_PATH', 'HTTP 404 Not Found');
+  if (method === 'OPTIONS') return text('');
   const handle = handlers[method === 'HEAD' ? 'GET' : method];
   if (handle === undefined) throw new RegistryError('WRONG_METHOD', 'HTTP 405 Method Not Allowed');
   const named = (name: string): string => parts[route.indexOf(name)] ?? '';
-  const names = { subject: named(':subject').replace(/^:\.:/, ''), version: named(':version'), id: named(':id') };
+  const given = fullSubject(named(':subject'), scope);
+  const subject = route.includes('subjects') ? aliasedBy(surroundings.state, given) : given;
   try {
-    return handle({ state, ...names, query: new URLSearchParams(query.join('?')), body });
+    return handle({ ...surroundings, subject, version: named(':version'), id: named(':id'), query, body });
   } catch (error) {
     if (!(error instanceof InvalidSchema)) throw error;
     throw new RegistryError('INVALID_SCHEMA', `Invalid schema: ${error.message}`);
   }
+}
+
+/** Any path may follow `/contexts/NAME`. The subjects that it and its query name are then in that context. */
+function takeContext(all: readonly string[], query: URLSearchParams): { scope: string; parts: readonly string[] } {
+  const [first, given, ...parts] = all;
+  if (first !== 'contexts' || given === undefined) return { scope: '', parts: all };
+  const name = given.replace(/^:?\.?|:$/g, '');
+  if (name.includes(':')) throw new RegistryError('BAD_REQUEST', 'The name of a context cannot have a colon.');
+  const scope = inContext(`.${name}`);
+  for (const member of ['subject', 'subjectPrefix']) {
+    const subject = query.get(member) ?? '';
+    query.set(member, /^:[.*]/.test(subject) ? subject : scope + subject);
+  }
+  return { scope, parts: parts.length > 0 ? parts : [first, `:.${name}:`] };
 }
 
 function findRoute(parts: readonly string[]): readonly [string[], Handlers] | undefined {

@@ -1,5 +1,8 @@
-/** The compatibility levels and modes, of the whole registry and of single subjects. */
-import { checkSubject, isSet, respond, type Call, type Outcome } from './call.js';
+/** The configurations and modes: of subjects, of contexts, and of the whole registry. */
+import { isObject } from '../objects.js';
+import { checkSubject, isSet, refusesLikeConfluent, respond, type Call, type Outcome } from './call.js';
+import { contextOf, fullSubject, GLOBAL_CONTEXT, inContext, splitSubject } from './contexts.js';
+import { findInvalidRule, mergeMetadata } from './contracts.js';
 import { RegistryError, subjectNotFound } from './errors.js';
 import { removing, type Change, type Members } from './records.js';
 import type { RegistryState } from './state.js';
@@ -7,35 +10,60 @@ import type { RegistryState } from './state.js';
 const LEVELS = ['NONE', ...['BACKWARD', 'FORWARD', 'FULL'].flatMap((level) => [level, `${level}_TRANSITIVE`])];
 const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'];
 const DEFAULTS = { CONFIG: { compatibilityLevel: 'BACKWARD' }, MODE: { mode: 'READWRITE' } };
-/** Confluent's registry would act on these, so they are refused instead of being ignored. */
-const MISSING_SETTINGS = [
-  'alias',
-  'compatibilityGroup',
-  'compatibilityPolicy',
-  'validateFields',
-  'defaultMetadata',
-  'overrideMetadata',
-  'defaultRuleSet',
-  'overrideRuleSet',
-];
+const EVERYWHERE = inContext(GLOBAL_CONTEXT);
+
+export const CONTRACT_SETTINGS = ['defaultMetadata', 'overrideMetadata', 'defaultRuleSet', 'overrideRuleSet'];
 
 type Kind = keyof typeof DEFAULTS;
+/** Returns what is stored. Undefined: the value has another type. */
+type Reader = (given: unknown, call: Call) => unknown;
 
-/** An empty `subject` is the whole registry, here and below. */
-function inScope({ settings }: RegistryState, kind: Kind, subject: string): Members {
-  return { ...DEFAULTS[kind], ...settings[kind].get(null), ...settings[kind].get(subject) };
+const flag: Reader = (given) =>
+  /^(true|false)$/i.test(String(given)) ? String(given).toLowerCase() === 'true' : undefined;
+const text: Reader = (given) => (typeof given === 'string' || typeof given === 'number' ? String(given) : undefined);
+const metadata: Reader = (given) => mergeMetadata([given]);
+const ruleSet: Reader = (given, call) => checkRules(call, given);
+
+const READERS = new Map<string, Reader>(
+  Object.entries({
+    ...{ alias: text, compatibilityGroup: text, normalize: flag, validateFields: flag, validateNewSchemas: flag },
+    ...{ defaultMetadata: metadata, overrideMetadata: metadata, defaultRuleSet: ruleSet, overrideRuleSet: ruleSet },
+    compatibility: (given) => oneOf(LEVELS, given, 'INVALID_LEVEL'),
+    compatibilityPolicy: (given) => (String(given).toUpperCase() === 'STRICT' ? 'STRICT' : undefined),
+  } satisfies Record<string, Reader>),
+);
+
+/** A `subject` without a name is its context, here and below. That of the default context is empty. */
+function ownOf({ settings }: RegistryState, kind: Kind, subject: string): Members | undefined {
+  return settings[kind].get(subject || null);
 }
 
-export function levelOf({ state, subject }: Call): string {
-  return String(inScope(state, 'CONFIG', subject)['compatibilityLevel']);
+/** As in Confluent's registry, a subject with a configuration inherits no metadata or rules, and none inherits an alias. */
+function inScope(state: RegistryState, kind: Kind, subject: string): Members {
+  const own = ownOf(state, kind, subject);
+  const outer = { ...ownOf(state, kind, EVERYWHERE), ...ownOf(state, kind, inContext(contextOf(subject))) };
+  const inherited = Object.entries(outer).filter(
+    ([name]) => name !== 'alias' && (own === undefined || !CONTRACT_SETTINGS.includes(name)),
+  );
+  return { ...DEFAULTS[kind], ...Object.fromEntries(inherited), ...own };
 }
 
-export function modeOf({ state, subject }: Call): string {
+export function configOf({ state, subject }: Call): Members {
+  return inScope(state, 'CONFIG', subject);
+}
+
+function modeOf({ state, subject }: Call): string {
   return String(inScope(state, 'MODE', subject)['mode']);
 }
 
-export function normalizes(call: Call): boolean {
-  return isSet(call, 'normalize') || inScope(call.state, 'CONFIG', call.subject)['normalize'] === true;
+export function isImporting(call: Call): boolean {
+  return modeOf(call) === 'IMPORT';
+}
+
+/** The subject that requests for this one reach. An alias of an alias is not followed. */
+export function aliasedBy(state: RegistryState, subject: string): string {
+  const alias = splitSubject(subject).name === '' ? '' : ownOf(state, 'CONFIG', subject)?.['alias'];
+  return typeof alias === 'string' && alias !== '' ? fullSubject(alias, subject) : subject;
 }
 
 export function checkWritable(call: Call): void {
@@ -44,59 +72,105 @@ export function checkWritable(call: Call): void {
   throw new RegistryError('NOT_PERMITTED', `${what} is in read-only mode.`);
 }
 
+/** Returns the rule set. Undefined: it is none. */
+export function checkRules(call: Call, given: unknown): Members | undefined {
+  const rules = isObject(given) ? given : undefined;
+  const problem = findInvalidRule(rules);
+  if (problem !== null && refusesLikeConfluent(call, 'invalid-rule', `took what Confluent's refuses: ${problem}`))
+    throw new RegistryError('INVALID_RULES', `Invalid rules: ${problem}.`);
+  return rules;
+}
+
+/** Its own settings, with the level or the mode that is in force. Undefined: it has none. */
+function describe(kind: Kind, { state, subject }: Call): Members | undefined {
+  const [own, all] = [ownOf(state, kind, subject), inScope(state, kind, subject)];
+  if (subject === '' || subject === EVERYWHERE) return all;
+  return own && { ...Object.fromEntries(Object.keys(DEFAULTS[kind]).map((name) => [name, all[name]])), ...own };
+}
+
 export function readSettings(kind: Kind, call: Call): Outcome {
   const { state, subject } = call;
-  if (subject === '' || isSet(call, 'defaultToGlobal')) return respond(inScope(state, kind, subject));
-  const own = state.settings[kind].get(subject);
-  if (own !== undefined) return respond(own);
+  const settings = isSet(call, 'defaultToGlobal') ? inScope(state, kind, subject) : describe(kind, call);
+  if (settings !== undefined) return respond(settings);
   const [code, what] =
     kind === 'MODE' ? (['NO_SUBJECT_MODE', 'mode'] as const) : (['NO_SUBJECT_CONFIG', 'compatibility'] as const);
   throw new RegistryError(code, `Subject '${subject}' does not have subject-level ${what} configured`);
 }
 
+/** With `recursive`, the modes of a context's subjects go with its own. */
 export function deleteSettings(kind: Kind, call: Call): Outcome {
   const { state, subject } = call;
-  const before = subject === '' ? inScope(state, kind, subject) : state.settings[kind].get(subject);
-  if (before === undefined) throw subjectNotFound(subject);
+  const [before, isRecursive] = [describe(kind, call), kind === 'MODE' && isSet(call, 'recursive')];
+  if (before === undefined && !isRecursive) throw subjectNotFound(subject);
   if (kind === 'CONFIG') checkWritable(call);
-  return respond(before, [{ keytype: kind, subject: subject || null, value: null }]);
+  const others = isRecursive ? [...state.settings.MODE.keys()].filter((each) => each && isWithin(each, subject)) : [];
+  const removed = [...new Set([subject || null, ...others])];
+  return respond(
+    before ?? {},
+    removed.map((each) => ({ keytype: kind, subject: each, value: null })),
+  );
 }
 
+function isWithin(subject: string, scope: string): boolean {
+  return subject === scope || inContext(contextOf(subject)) === scope;
+}
+
+/** Null removes a setting. */
 export function updateConfig(call: Call): Outcome {
-  const { state, subject, body } = call;
-  if (subject !== '') checkSubject(subject);
-  const missing = MISSING_SETTINGS.find((name) => Boolean(body[name]));
-  if (missing !== undefined) throw new RegistryError('NOT_PERMITTED', `This registry has no setting ${missing}.`);
-  const { compatibility = null, normalize } = body;
-  const value = { ...state.settings.CONFIG.get(subject || null) };
-  if (compatibility !== null) value['compatibilityLevel'] = oneOf(LEVELS, compatibility, 'INVALID_LEVEL');
-  if (typeof normalize === 'boolean') value['normalize'] = normalize;
+  const { state, subject } = call;
+  checkScope(subject);
+  // Some clients send back what they have read, in which the level has this name.
+  const { compatibilityLevel: echoed, ...body } = call.body;
+  const { compatibilityLevel, ...others } = ownOf(state, 'CONFIG', subject) ?? {};
+  const next: Record<string, unknown> = { compatibility: compatibilityLevel, ...others };
+  for (const [name, given] of Object.entries(body)) next[name] = readSetting(call, name, given);
+  const { compatibility, ...rest } = next;
+  if (echoed && !body['compatibility'] && echoed !== (compatibility ?? configOf(call)['compatibilityLevel']))
+    throw new RegistryError('NOT_PERMITTED', 'To change the level, send it as "compatibility".');
   checkWritable(call);
-  return respond(body, [{ keytype: 'CONFIG', subject: subject || null, value }]);
+  const value = Object.entries({ compatibilityLevel: compatibility, ...rest }).filter(([, each]) => each !== undefined);
+  return respond(next, [{ keytype: 'CONFIG', subject: subject || null, value: Object.fromEntries(value) }]);
+}
+
+/** Clients that send every member of their own type give false or an empty text for those that are not set. */
+function readSetting(call: Call, name: string, given: unknown): unknown {
+  const reader = READERS.get(name);
+  if (given === null || (given === '' && name !== 'compatibility') || (reader === undefined && !given))
+    return undefined;
+  if (reader === undefined) throw new RegistryError('NOT_PERMITTED', `This registry has no setting ${name}.`);
+  const value = reader(given, call);
+  if (value !== undefined) return value;
+  throw new RegistryError('NOT_PERMITTED', `This registry does not take ${JSON.stringify(given)} for ${name}.`);
 }
 
 export function updateMode(call: Call): Outcome {
   const { subject, body } = call;
-  if (subject !== '') checkSubject(subject);
-  const mode = oneOf(MODES, body['mode'], 'INVALID_MODE');
-  const beginsImport = mode === 'IMPORT' && modeOf(call) !== 'IMPORT' && !isSet(call, 'force');
+  checkScope(subject);
+  const mode = (body['mode'] ?? null) === null ? null : oneOf(MODES, body['mode'], 'INVALID_MODE');
+  const beginsImport = mode === 'IMPORT' && !isImporting(call) && !isSet(call, 'force');
   const cleared = beginsImport ? clearForImport(call) : [];
-  return respond({ mode }, [...cleared, { keytype: 'MODE', subject: subject || null, value: { mode } }]);
+  const change: Change = { keytype: 'MODE', subject: subject || null, value: mode === null ? null : { mode } };
+  return respond(change.value ?? {}, [...cleared, change]);
+}
+
+function checkScope(subject: string): void {
+  const { name } = splitSubject(subject);
+  checkSubject(name === '' ? `${subject.slice(1)}context` : subject);
 }
 
 /** Removes the soft-deleted versions. There must be no others. */
 function clearForImport({ state, subject }: Call): Change[] {
-  const versions = (subject === '' ? state.subjects : [subject]).flatMap((each) => state.versions(each, true));
+  const subjects = state.subjects.filter((each) => isWithin(each, subject));
+  const versions = subjects.flatMap((each) => state.versions(each, true));
   if (versions.some(({ deleted }) => !deleted)) {
     throw new RegistryError(
       'NOT_PERMITTED',
       'Cannot import since found existing subjects. Delete them, or add force=true.',
     );
   }
-  if (subject !== '' && state.referrers(versions, true).some((referrer) => referrer.subject !== subject)) {
-    throw new RegistryError('REFERENCE_EXISTS', `Other schemas still refer to subject ${subject}.`);
-  }
-  return versions.map(removing);
+  const referrer = state.referrers(versions, true).find((each) => !isWithin(each.subject, subject));
+  if (referrer === undefined) return versions.map(removing);
+  throw new RegistryError('REFERENCE_EXISTS', `Subject ${referrer.subject} still refers to a deleted version.`);
 }
 
 function oneOf(allowed: readonly string[], given: unknown, code: 'INVALID_LEVEL' | 'INVALID_MODE'): string {

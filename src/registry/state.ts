@@ -1,25 +1,42 @@
 /** What the registry knows: the result of the records in its topic, in their order. */
-import type { ParsedSchema } from './formats/format.js';
+import { contextOf, DEFAULT_CONTEXT, fullSubject, inContext, splitSubject, withFullReferences } from './contexts.js';
+import { InvalidSchema, type ParsedSchema } from './formats/format.js';
 import { parseSchema, type Reference, type SchemaText } from './formats/parse-schema.js';
-import { guidOf, storing, type Change, type Members, type Version } from './records.js';
+import { guidOf, hashOf, SETTING_KINDS, storing, type Change, type Members, type Version } from './records.js';
 
 /**
- * The schemas from before a reset are the soft-deleted versions of this subject, each with its id as its version. No
- * list shows it.
+ * The schemas from before a reset are the soft-deleted versions of this subject in each context, each with its id as its
+ * version. No list shows it.
  */
 export const RETIRED = '_conclave_before_reset';
 
+export function isRetired({ subject }: Pick<Version, 'subject'>): boolean {
+  return splitSubject(subject).name === RETIRED;
+}
+
+interface Subject {
+  /** The oldest is first. */
+  readonly versions: Version[];
+  /** By the keys of their schemas. Those need parsing, so a version enters only when the subject is searched. */
+  readonly byKey: Index;
+  readonly unkeyed: Set<Version>;
+}
+
 export class RegistryState {
-  /** By subject. Null: the whole registry. */
-  readonly settings = { CONFIG: new Map<string | null, Members>(), MODE: new Map<string | null, Members>() };
+  /** By subject, or by the name of a context. Null: the default context. */
+  readonly settings = {
+    CONFIG: new Map<string | null, Members>(),
+    MODE: new Map<string | null, Members>(),
+    CONTEXT: new Map<string | null, Members>(),
+  };
   /** Counts the changes. */
   revision = 0;
-  /** The highest id that was ever seen. */
-  maxId = 0;
-  readonly #bySubject = new Index<string>();
-  readonly #byId = new Index<number>();
-  readonly #byGuid = new Index<string>();
-  readonly #byKey = new Map<string, Version>();
+  /** By context: the highest id that was ever seen. */
+  readonly #maxIds = new Map<string, number>();
+  readonly #subjects = new Map<string, Subject>();
+  readonly #byId = new Index();
+  readonly #byGuid = new Index();
+  readonly #byPlace = new Map<string, Version>();
   readonly #parsed = new WeakMap<Version, ParsedSchema>();
 
   apply(change: Change): void {
@@ -27,91 +44,157 @@ export class RegistryState {
     if (change.keytype === 'SCHEMA') this.#put(change.subject, change.version, change.value);
     else if (change.keytype === 'DELETE_SUBJECT') {
       const ended = this.versions(change.subject).filter(({ version }) => version <= (change.value?.version ?? 0));
-      for (const version of ended) this.apply(storing({ ...version, deleted: true }));
+      for (const version of ended.reverse()) this.apply(storing({ ...version, deleted: true }));
     } else if (change.keytype === 'NOOP') return;
     else if (change.value === null) this.settings[change.keytype].delete(change.subject);
     else this.settings[change.keytype].set(change.subject, change.value);
   }
 
-  #put(subject: string, number: number, version: Version | null): void {
-    const key = `${number} ${subject}`;
-    const replaced = this.#byKey.get(key);
-    if (replaced !== undefined) this.#index('delete', replaced);
-    this.#byKey.delete(key);
+  #put(name: string, number: number, version: Version | null): void {
+    const subject = this.#subjects.get(name) ?? { versions: [], byKey: new Index(), unkeyed: new Set() };
+    const replaced = this.find({ subject: name, version: number });
+    const at = subject.versions.findLastIndex((each) => each.version < number) + 1;
+    subject.versions.splice(at, replaced === undefined ? 0 : 1, ...(version === null ? [] : [version]));
+    if (subject.versions.length === 0) this.#subjects.delete(name);
+    else this.#subjects.set(name, subject);
+    if (replaced !== undefined) {
+      for (const index of [this.#byId, this.#byGuid, subject.byKey, subject.unkeyed]) index.delete(replaced);
+      this.#byPlace.delete(`${number} ${name}`);
+    }
     if (version === null) return;
-    this.#byKey.set(key, version);
-    this.#index('add', version);
-    this.maxId = Math.max(this.maxId, version.id);
+    const context = contextOf(name);
+    this.#byPlace.set(`${number} ${name}`, version);
+    this.#byId.add(version, [`${version.id}${context}`]);
+    this.#byGuid.add(version, [guidOf(version), hashOf(version)]);
+    subject.unkeyed.add(version);
+    this.#maxIds.set(context, Math.max(this.maxIdOf(context), version.id));
   }
 
-  #index(action: 'add' | 'delete', version: Version): void {
-    this.#bySubject[action](version.subject, version);
-    this.#byId[action](version.id, version);
-    this.#byGuid[action](guidOf(version), version);
+  maxIdOf(context: string): number {
+    return this.#maxIds.get(context) ?? 0;
   }
 
-  /** Sorted. Includes those whose versions are all soft-deleted. */
+  /** Sorted, with the default one first. */
+  get contexts(): string[] {
+    const stored = [...this.settings.CONTEXT.keys()].filter((context) => context !== null);
+    return [...new Set([DEFAULT_CONTEXT, ...stored, ...this.subjects.map(contextOf)])].sort();
+  }
+
+  /** The contexts that have, or once had, a schema. */
+  get contextsWithIds(): string[] {
+    return [...this.#maxIds.keys()].sort();
+  }
+
+  /** Sorted, with those of the default context first. Includes those whose versions are all soft-deleted. */
   get subjects(): string[] {
-    return [...this.#bySubject.keys()].filter((subject) => subject !== RETIRED).sort();
+    const all = [...this.#subjects.keys()].filter((subject) => !isRetired({ subject })).sort();
+    const isDefault = (subject: string): boolean => contextOf(subject) === DEFAULT_CONTEXT;
+    return [...all.filter(isDefault), ...all.filter((subject) => !isDefault(subject))];
   }
 
   /** The oldest is first. */
-  versions(subject: string, withDeleted = false): Version[] {
-    const versions = this.#bySubject.get(subject).filter(({ deleted }) => withDeleted || !deleted);
-    return versions.sort((one, other) => one.version - other.version);
+  versions(subject: string, withDeleted = false): readonly Version[] {
+    const all = this.#subjects.get(subject)?.versions ?? [];
+    return withDeleted ? all : all.filter(({ deleted }) => !deleted);
+  }
+
+  latest(subject: string): Version | undefined {
+    return this.versions(subject, true).findLast(({ deleted }) => !deleted);
   }
 
   /** Also finds a soft-deleted one. */
   find({ subject, version }: Omit<Reference, 'name'>): Version | undefined {
-    return this.#byKey.get(`${version} ${subject}`);
+    return this.#byPlace.get(`${version} ${subject}`);
   }
 
   /** The retired one is last. */
-  withId(id: number): Version[] {
-    return retiredLast(this.#byId.get(id));
+  withId(context: string, id: number): Version[] {
+    return retiredLast(this.#byId.get(`${id}${context}`));
   }
 
+  /** Also finds those with this hash, whose GUID may follow an earlier rule. */
   withGuid(guid: string): Version[] {
     return retiredLast(this.#byGuid.get(guid));
   }
 
-  /** The versions that refer to one of these, which belong to one subject. */
-  referrers(targets: readonly Version[], withDeleted: boolean): Version[] {
-    const numbers = new Set(targets.map(({ version }) => version));
-    const isTarget = ({ subject, version }: Reference): boolean =>
-      subject === targets[0]?.subject && numbers.has(version);
-    return [...this.#byKey.values()].filter((each) => (withDeleted || !each.deleted) && each.references.some(isTarget));
+  get retired(): Version[] {
+    return this.contextsWithIds.flatMap((context) => this.versions(inContext(context, RETIRED), true));
   }
 
-  /** Throws `InvalidSchema`. */
-  parse(text: SchemaText): ParsedSchema {
-    return parseSchema(text, (reference) => this.find(reference));
+  /** The versions of a subject whose schema may be this one in some spelling. The oldest is first. */
+  resembling(name: string, { schema, parsed }: { readonly schema: string; readonly parsed: ParsedSchema }): Version[] {
+    const subject = this.#subjects.get(name);
+    if (subject === undefined) return [];
+    for (const version of subject.unkeyed) subject.byKey.add(version, this.#keysOf(version));
+    subject.unkeyed.clear();
+    const found = [schema, parsed.sameness(), parsed.likeness()].flatMap((key) => subject.byKey.get(key));
+    return [...new Set(found)].sort((one, other) => one.version - other.version);
+  }
+
+  #keysOf(version: Version): string[] {
+    try {
+      const parsed = this.parsed(version);
+      return [version.schema, parsed.sameness(), parsed.likeness(), parsed.formatted('resolved')];
+    } catch (error) {
+      if (error instanceof InvalidSchema) return [version.schema];
+      throw error;
+    }
+  }
+
+  /** The versions that refer to one of these. */
+  referrers(targets: readonly Version[], withDeleted: boolean): Version[] {
+    const wanted = new Set<Version | undefined>(targets);
+    const refers = (each: Version): boolean => each.references.some((to) => wanted.has(this.#follow(each, to)));
+    return [...this.#byPlace.values()].filter((each) => (withDeleted || !each.deleted) && refers(each));
+  }
+
+  #follow(from: Version, { subject, version }: Reference): Version | undefined {
+    return this.find({ subject: fullSubject(subject, from.subject), version });
+  }
+
+  /** `subject`: its references are in that context. Throws `InvalidSchema`. */
+  parse(text: SchemaText, subject: string): ParsedSchema {
+    return parseSchema(withFullReferences(text, subject), (reference) => {
+      const found = this.find(reference);
+      return found && withFullReferences(found, found.subject);
+    });
   }
 
   parsed(version: Version): ParsedSchema {
-    const parsed = this.#parsed.get(version) ?? this.parse(version);
+    const parsed = this.#parsed.get(version) ?? this.parse(version, version.subject);
     this.#parsed.set(version, parsed);
     return parsed;
   }
 
   /** The records that make the present subjects and settings. */
   describe(): Change[] {
-    const settings = (['CONFIG', 'MODE'] as const).flatMap((keytype) =>
+    const settings = SETTING_KINDS.flatMap((keytype) =>
       Array.from(this.settings[keytype], ([subject, value]) => ({ keytype, subject, value })),
     );
-    return [...[...this.#byKey.values()].filter(({ subject }) => subject !== RETIRED).map(storing), ...settings];
+    return [...[...this.#byPlace.values()].filter((each) => !isRetired(each)).map(storing), ...settings];
   }
 
   /** Forgets all subjects and settings. Each id keeps its schema, since clients have cached it. */
   retire(): void {
-    const retire = (reference: Reference): Reference => {
-      return { name: reference.name, subject: RETIRED, version: this.find(reference)?.id ?? 0 };
-    };
-    const active = [...this.#byKey.values()].filter(({ subject }) => subject !== RETIRED);
-    const retired = active.map((each) => {
-      return { ...each, subject: RETIRED, version: each.id, deleted: true, references: each.references.map(retire) };
+    const active = [...this.#byPlace.values()].filter((each) => !isRetired(each));
+    const retired = active.map((each): Version => {
+      const references = each.references.map((reference) => {
+        const { subject = each.subject, id = 0 } = this.#follow(each, reference) ?? {};
+        const prefix = contextOf(subject) === contextOf(each.subject) ? '' : `:${contextOf(subject)}:`;
+        return { name: reference.name, subject: prefix + RETIRED, version: id };
+      });
+      // Its former references may soon mean other schemas, so it gives up the GUID that they have made.
+      const guid = references.length === 0 ? each.guid : undefined;
+      return {
+        ...each,
+        subject: fullSubject(RETIRED, each.subject),
+        version: each.id,
+        deleted: true,
+        references,
+        guid,
+      };
     });
-    for (const { subject, version } of active) this.#put(subject, version, null);
+    for (const { subject, version } of active.toReversed()) this.#put(subject, version, null);
     for (const version of retired) this.apply(storing(version));
     for (const settings of Object.values(this.settings)) settings.clear();
     this.revision += 1;
@@ -119,26 +202,28 @@ export class RegistryState {
 }
 
 function retiredLast(versions: Version[]): Version[] {
-  return versions.sort((one, other) => Number(one.subject === RETIRED) - Number(other.subject === RETIRED));
+  return versions.sort((one, other) => Number(isRetired(one)) - Number(isRetired(other)));
 }
 
-class Index<Key> {
-  readonly #versions = new Map<Key, Set<Version>>();
+/** A version may have several keys. */
+class Index {
+  readonly #versions = new Map<string, Set<Version>>();
+  readonly #keys = new Map<Version, readonly string[]>();
 
-  add(key: Key, version: Version): void {
-    this.#versions.set(key, (this.#versions.get(key) ?? new Set<Version>()).add(version));
+  add(version: Version, keys: readonly string[]): void {
+    this.#keys.set(version, keys);
+    for (const key of keys) this.#versions.set(key, (this.#versions.get(key) ?? new Set<Version>()).add(version));
   }
 
-  delete(key: Key, version: Version): void {
-    this.#versions.get(key)?.delete(version);
-    if (this.#versions.get(key)?.size === 0) this.#versions.delete(key);
+  delete(version: Version): void {
+    for (const key of this.#keys.get(version) ?? []) {
+      this.#versions.get(key)?.delete(version);
+      if (this.#versions.get(key)?.size === 0) this.#versions.delete(key);
+    }
+    this.#keys.delete(version);
   }
 
-  get(key: Key): Version[] {
+  get(key: string): Version[] {
     return [...(this.#versions.get(key) ?? [])];
-  }
-
-  keys(): Iterable<Key> {
-    return this.#versions.keys();
   }
 }

@@ -1,21 +1,27 @@
 /** Keeps the registry's state and its topic the same: reads what was added, and writes changes with `acks=all`. */
 import { KafkaError, type KafkaClient } from '../kafka/client/client.js';
 import { findEnd, findStart, readPartition } from '../kafka/client/reading.js';
-import { createProducer, createWriter, inBatches } from '../kafka/client/writing.js';
+import { createProducer, createWriter, inBatches, type WriteBatch } from '../kafka/client/writing.js';
 import { alterSettings, createTopic } from '../kafka/migration/topics.js';
 import { NO_UUID } from '../kafka/protocol/fields.js';
 import { metadata } from '../kafka/protocol/schemas/cluster.js';
-import { readRecord, SCHEMAS_TOPIC, storing, writeRecord, type Change } from './records.js';
-import { RETIRED, type RegistryState } from './state.js';
+import { contextOf } from './contexts.js';
+import { readRecord, SCHEMAS_TOPIC, storing, writeRecord, type Change, type Version } from './records.js';
+import { isRetired, type RegistryState } from './state.js';
 
 const PLACE = { topic: SCHEMAS_TOPIC, partition: 0 };
 const COMPACTED = new Map([['cleanup.policy', 'compact']]);
 const MAX_REPLICAS = 3;
 
+type Written = ReturnType<typeof writeRecord> & { readonly change: Change };
+
 /** Its calls must not overlap. */
 export class SchemasTopic {
   /** What the state begins with when the topic is replaced. */
   baseline: readonly Change[] = [];
+  clusterId = '';
+  /** The state lacks records that the topic is known to have. */
+  isHalfRead = false;
   readonly #state: RegistryState;
   /** The id and the start of the topic that was read. Null: there was none. */
   #identity: string | null = null;
@@ -33,10 +39,12 @@ export class SchemasTopic {
 
   /** A topic that was deleted or emptied counts as a reset. Returns false if there is no topic. */
   async read(client: KafkaClient): Promise<boolean> {
-    const { topics } = await describe(client);
+    const { topics, clusterId } = await describe(client);
+    this.clusterId = clusterId ?? '';
     const topicId = topics.find(({ partitions }) => partitions.length > 0)?.topicId;
     const start = topicId === undefined ? 0 : await findStart(client, PLACE);
     const identity = topicId === undefined ? null : `${topicId} ${start}`;
+    const end = topicId === undefined ? 0 : await findEnd(client, PLACE);
     if (identity !== this.#identity) {
       this.#state.retire();
       this.#unwritten = this.baseline;
@@ -44,10 +52,10 @@ export class SchemasTopic {
       this.#identity = identity;
       this.#next = start;
       this.#isSettled = false;
-      this.#hasRetired = this.#state.versions(RETIRED, true).length === 0;
+      this.#hasRetired = this.#state.retired.length === 0;
     }
+    this.isHalfRead = this.#next < end;
     if (identity === null) return false;
-    const end = await findEnd(client, PLACE);
     for await (const messages of readPartition(client, PLACE, this.#next, end)) {
       for (const { key, value, offset } of messages) {
         const change = readRecord(key, value);
@@ -56,6 +64,7 @@ export class SchemasTopic {
       }
     }
     this.#next = Math.max(this.#next, end);
+    this.isHalfRead = false;
     return true;
   }
 
@@ -71,11 +80,15 @@ export class SchemasTopic {
     // Once this is committed, so is everything before it.
     await this.write(client, [{ keytype: 'NOOP', subject: null, value: null }]);
     await this.read(client);
-    const retired = this.#hasRetired ? [] : this.#state.versions(RETIRED, true);
     // An imported topic may use the same ids.
-    const restored = new Set(this.#unwritten.map((change) => change.keytype === 'SCHEMA' && change.value?.id));
-    const free = retired.filter(({ id }) => restored.has(id) || this.#state.withId(id).length === 1);
-    await this.write(client, [...free.map(storing), ...this.#unwritten]);
+    const idOf = ({ subject, id }: Version): string => `${id}${contextOf(subject)}`;
+    const restored = new Set(
+      this.#unwritten.map((each) => each.keytype === 'SCHEMA' && each.value && idOf(each.value)),
+    );
+    const isFree = (each: Version): boolean =>
+      restored.has(idOf(each)) || this.#state.withId(contextOf(each.subject), each.id).length === 1;
+    const retired = this.#hasRetired ? [] : this.#state.retired.filter(isFree);
+    await this.write(client, [...retired.map(storing), ...this.#unwritten]);
     this.#unwritten = [];
     this.#hasRetired = true;
   }
@@ -84,17 +97,31 @@ export class SchemasTopic {
     if (changes.length === 0) return;
     this.#isSettled = false;
     const write = createWriter(client, PLACE, await createProducer(client));
-    for (const batch of inBatches(changes.map((change) => ({ ...writeRecord(change), change })))) {
+    for (const batch of inBatches(changes.map((change) => ({ ...writeRecord(change), change }))))
+      await this.#writeBatch(write, batch);
+    this.#isSettled = true;
+  }
+
+  /** Halves a batch that the topic finds too large. */
+  async #writeBatch(write: WriteBatch, batch: readonly Written[]): Promise<void> {
+    try {
       const offset = await write(batch);
       // At once, since a client learns the id even if a reset deletes the topic before the next read.
       for (const { change } of batch) this.#state.apply(change);
       if (offset === this.#next) this.#next += batch.length;
+    } catch (error) {
+      if (!(error instanceof KafkaError) || error.code !== 'MESSAGE_TOO_LARGE') throw error;
+      // A retired schema has a longer subject than it had. If it no longer fits, only this process knows it.
+      if (batch.length === 1 && !isRetired({ subject: batch[0]?.change.subject ?? '' })) throw error;
+      const half = batch.length >> 1;
+      for (const part of half === 0 ? [] : [batch.slice(0, half), batch.slice(half)])
+        await this.#writeBatch(write, part);
     }
-    this.#isSettled = true;
   }
 }
 
 function describe(client: KafkaClient): Promise<{
+  readonly clusterId: string | null;
   readonly brokers: readonly { readonly nodeId: number }[];
   readonly topics: readonly { readonly topicId: string; readonly partitions: readonly unknown[] }[];
 }> {

@@ -1,55 +1,8 @@
 /** The registry's API on its pure core: responses, error codes, and the records that rebuild the same state. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { RegistryError } from '../../src/registry/errors.js';
-import { readRecord, writeRecord, type Members } from '../../src/registry/records.js';
-import { decide } from '../../src/registry/routes.js';
-import { RegistryState } from '../../src/registry/state.js';
-
-const bytesOf = (text: string | null): Buffer | null => (text === null ? null : Buffer.from(text));
-
-function record(...fields: readonly (string | object)[]): string {
-  const listed = fields.map((field) => (typeof field === 'string' ? { name: field, type: 'int' } : field));
-  return JSON.stringify({ type: 'record', name: 'Order', fields: listed });
-}
-const optional = (name: string): object => ({ name, type: 'int', default: 0 });
-
-class Api {
-  state = new RegistryState();
-  readonly records: ReturnType<typeof writeRecord>[] = [];
-
-  /** Returns the body, or the code of the error. */
-  ask(call: string, body: Members = {}): unknown {
-    const [method = '', url = ''] = call.split(' ');
-    try {
-      const { json, changes } = decide(this.state, { method, url, body });
-      for (const change of changes) this.state.apply(change);
-      this.records.push(...changes.map(writeRecord));
-      return JSON.parse(json);
-    } catch (error) {
-      if (error instanceof RegistryError) return error.code;
-      throw error;
-    }
-  }
-
-  member(name: string, call: string, body: Members = {}): unknown {
-    const answer = this.ask(call, body);
-    return typeof answer === 'number' ? answer : (answer as Members)[name];
-  }
-
-  /** Returns the id, or the code of the error. */
-  register(subject: string, schema: string, more: Members = {}): unknown {
-    return this.member('id', `POST /subjects/${subject}/versions`, { schema, ...more });
-  }
-
-  load(records: readonly ReturnType<typeof writeRecord>[]): void {
-    this.state = new RegistryState();
-    for (const { key, value } of records) {
-      const change = readRecord(bytesOf(key), bytesOf(value));
-      if (change !== null) this.state.apply(change);
-    }
-  }
-}
+import type { Members } from '../../src/registry/records.js';
+import { Api, optional, record } from './pure-api.js';
 
 const test = suite('the API of the registry');
 
@@ -116,8 +69,9 @@ test('what is no schema, too large, or under no valid subject is refused', () =>
   }
   assert.is(api.register('x', '"int"', { schemaType: 'constructor' }), 42201);
   assert.is(api.register('x', '"int"', { references: [{ name: 'a' }] }), 42201);
-  assert.is(api.register('x', `"int"${' '.repeat(512 * 1024)}`), 42209);
-  for (const subject of ['a%0Ab', ':.other:a', '__GLOBAL']) assert.is(api.register(subject, '"int"'), 42208);
+  assert.is(api.register('x', `"int"${' '.repeat(2 * 1024 * 1024)}`), 42209);
+  for (const subject of ['a%0Ab', ':.__GLOBAL:a', ':.other:', '__GLOBAL'])
+    assert.is(api.register(subject, '"int"'), 42208);
   assert.equal(api.records, []);
 });
 
@@ -152,7 +106,7 @@ test('a test against one version gives its reasons on request', () => {
   const messages = api.member('messages', 'POST /compatibility/subjects/x/versions/1?verbose=true', { schema });
   assert.match(String(messages), /READER_FIELD_MISSING_DEFAULT_VALUE.*\/b, the new schema has no default/);
   assert.is(api.ask('PUT /config', { compatibility: 'SOME' }), 42203);
-  assert.is(api.ask('PUT /config', { compatibilityGroup: 'major' }), 42205);
+  assert.is(api.ask('PUT /config', { compatibilityPolicy: 'LENIENT' }), 42205);
 });
 
 test('a question that is too large to decide is an error, and no yes', () => {

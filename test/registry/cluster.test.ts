@@ -184,7 +184,7 @@ test('web pages, foreign names and malformed bodies are refused', async () => {
     assert.is(await statusOf(url, { 'Content-Type': 'text/plain' }, '{}'), 415);
     for (const body of ['', '[]', `{"a":${'['.repeat(1e5)}${']'.repeat(1e5)}}`])
       assert.is(await statusOf(url, {}, body), 400);
-    assert.is(await statusOf(url, { Connection: 'keep-alive' }, ' '.repeat(3e6)), 413);
+    assert.is(await statusOf(url, { Connection: 'keep-alive' }, ' '.repeat(5e6)), 413);
   });
 });
 
@@ -207,6 +207,43 @@ test('passwords and access lists of the brokers do not keep it out', async () =>
   await withCluster('secured', { ...OPTIONS, brokers }, async (cluster) => {
     assert.is(await register(cluster, 'a', fixed(1)), 1);
     assert.equal(cluster.findings(), []);
+  });
+});
+
+test('no request sees a part of a dump, and a reset fits small messages', async () => {
+  const brokers = { count: 1, config: { 'message.max.bytes': 20_000 } };
+  await withCluster('dump', { ...OPTIONS, brokers }, async (cluster) => {
+    const count = 3_000;
+    const records = Array.from({ length: count }, (_, at) => {
+      const [subject, schema] = [`s${at}`, JSON.stringify(fixed(at))];
+      const key = JSON.stringify({ keytype: 'SCHEMA', subject, version: 1, magic: 1 });
+      return { key, value: JSON.stringify({ subject, version: 1, id: at + 1, schema }) };
+    });
+    for (let at = 0; at < count; at += 50) await cluster.topic('_schemas').send(records.slice(at, at + 50));
+    await cluster.disturbRequests({ api: ['Fetch'], topic: '_schemas', delayMs: 600 });
+    assert.is(((await askRegistry(cluster, 'GET /subjects')) as unknown[]).length, count);
+    await cluster.reset();
+    assert.equal(
+      [await schemaOf(cluster, count), await register(cluster, 'new', '"int"')],
+      [fixed(count - 1), count + 1],
+    );
+    assert.ok((await cluster.topic('_schemas').messages()).length > count, 'the old schemas are stored');
+  });
+});
+
+test('a message is decoded in the context of its topic, and findings are there with the response', async () => {
+  await withCluster('contexts', { ...OPTIONS, brokers: 1 }, async (cluster) => {
+    await register(cluster, 'other', '"string"');
+    await register(cluster, ':.team:Size', { type: 'enum', name: 'Size', symbols: ['S', 'M'] });
+    const references = [{ name: 'Size', subject: 'Size', version: 1 }];
+    await register(cluster, ':.team:shirts-value', ['null', 'Size'], { references, ruleSet: { domainRules: [{}] } });
+    assert.equal(
+      cluster.findings().map(({ rule }) => rule),
+      ['invalid-rule'],
+    );
+    await register(cluster, 'another', '"int"');
+    await cluster.topic('shirts').send({ value: 'M' }, { subject: ':.team:shirts-value' });
+    assert.equal((await cluster.topic('shirts').messages({ as: 'schema' }))[0]?.value, 'M');
   });
 });
 

@@ -38,7 +38,7 @@ export class SchemaMessages {
     checkDeadline(this.#deadline);
     const shown = shownMessage<unknown>(message, 'bytes');
     const [key, value] = partsOf(message);
-    if (key !== null && namesSchema(...key)) Object.assign(shown, keyMembers(await this.#codec.decode(...key)));
+    if (key !== null && namesSchema(key[0], key[1])) Object.assign(shown, keyMembers(await this.#codec.decode(...key)));
     if (value === null) return shown;
     return { ...shown, rawValue: shown.value as Uint8Array, ...(await this.#codec.decode(...value)) };
   }
@@ -47,7 +47,7 @@ export class SchemaMessages {
   async decodeToJson(message: ReadMessage): Promise<string[]> {
     const texts: string[] = [];
     for (const part of partsOf(message)) {
-      if (part === null || !namesSchema(...part)) continue;
+      if (part === null || !namesSchema(part[0], part[1])) continue;
       checkDeadline(this.#deadline);
       const decoded = await this.#codec.decode(...part);
       if ('value' in decoded) texts.push(decodedJson(decoded.value));
@@ -79,9 +79,12 @@ export class SchemaMessages {
 /** The bytes, and the header that may name their schema. Null: there are no bytes. */
 type Part = Parameters<SchemaCodec['decode']> | null;
 
-function partsOf({ key, value, headers }: ReadMessage): readonly [key: Part, value: Part] {
+function partsOf({ topic, key, value, headers }: ReadMessage): readonly [key: Part, value: Part] {
   const headerOf = (name: string): Uint8Array | null => headers.findLast(([each]) => each === name)?.[1] ?? null;
-  return [key && [key, headerOf('__key_schema_id')], value && [value, headerOf('__value_schema_id')]];
+  return [
+    key && [key, headerOf('__key_schema_id'), `${topic}-key`],
+    value && [value, headerOf('__value_schema_id'), `${topic}-value`],
+  ];
 }
 
 function keyMembers(decoded: Decoded): Partial<TopicMessage> {

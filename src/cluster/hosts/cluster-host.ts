@@ -67,7 +67,10 @@ export class ClusterHost {
     });
     this.router = new Router({ proposalTimeoutMs: options.proposalTimeoutMs, random: createRandom(options.seed) });
     const metadata = options.stateMachine === null ? new MetadataCalls(this.router, null) : null;
-    this.registry = new RegistryHost(this.system, options, () => this.brokers.attachRegistry());
+    this.registry = new RegistryHost(this.system, options, {
+      attachRegistry: () => this.brokers.attachRegistry(),
+      addFinding: (finding) => this.brokers.addFinding(finding),
+    });
     this.brokers = new RunningBrokers({
       system: this.system,
       nodes: this.nodes,

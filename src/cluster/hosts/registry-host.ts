@@ -1,7 +1,8 @@
 /** The schema registry as the host sees it: a thread, if one was asked for, with its own port to each broker. */
-import { MessageChannel, type MessagePort } from 'node:worker_threads';
+import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { addressText, cannotListen } from '../../broker/endpoints.js';
 import { ClusterError, invalid } from '../../errors.js';
+import type { RegistryFinding } from '../../registry/call.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import type { RegistryConfig, RegistryControl } from '../../registry/host-messages.js';
 import type { Change } from '../../registry/records.js';
@@ -18,6 +19,12 @@ const OPEN_TIMEOUT_MS = 30_000;
 const NAME = 'the schema registry';
 const ALL_ADDRESSES = ['0.0.0.0', '::'];
 
+interface Brokers {
+  /** Calls `connect` for those that serve. */
+  attachRegistry(): void;
+  addFinding(finding: RegistryFinding): void;
+}
+
 export class RegistryHost {
   /** Undefined until it listens. */
   url: string | undefined;
@@ -25,18 +32,18 @@ export class RegistryHost {
   problems: readonly string[] = [];
   readonly #system: ActorSystem;
   readonly #options: ResolvedOptions;
-  readonly #connectBrokers: () => void;
+  readonly #brokers: Brokers;
+  #findings: MessagePort | null = null;
   #actor: Actor<RegistryControl> | null = null;
   /** Where it listens, for a start after a crash. */
   #address: Required<SchemaRegistryOptions> | null = null;
   /** The records of the schemas from the option `schemas`. */
   #loaded: readonly Change[] = [];
 
-  /** `connectBrokers` calls `connect` for those that serve. */
-  constructor(system: ActorSystem, options: ResolvedOptions, connectBrokers: () => void) {
+  constructor(system: ActorSystem, options: ResolvedOptions, brokers: Brokers) {
     this.#system = system;
     this.#options = options;
-    this.#connectBrokers = connectBrokers;
+    this.#brokers = brokers;
   }
 
   /** Starts the thread. Call the result once brokers serve: the registry then reads its topic and its folder, and listens. */
@@ -47,8 +54,11 @@ export class RegistryHost {
       port,
       isLocal: isLoopback(host),
       timeoutMs: this.#options.proposalTimeoutMs,
+      strict: this.#options.brokers.settings.strict,
     };
-    const options = { life: nextLife(), labels: { schema: 'registry' }, config, ports: {} };
+    const { port1, port2: findings } = new MessageChannel();
+    this.#findings = port1.on('message', (finding: RegistryFinding) => this.#brokers.addFinding(finding));
+    const options = { life: nextLife(), labels: { schema: 'registry' }, config, ports: { findings } };
     const actor = this.#system.spawn<RegistryControl>({ kind: 'schema-registry', ...options });
     this.#actor = actor;
     this.problems = [];
@@ -56,7 +66,7 @@ export class RegistryHost {
       this.#actor = null;
       if (end.kind === 'crashed') this.problems = [`${endError(NAME, end).message}; a reset starts it again`];
     });
-    this.#connectBrokers();
+    this.#brokers.attachRegistry();
     return () =>
       this.#listen(actor, config, schemas).catch(async (error: unknown) => {
         await actor.kill();
@@ -77,6 +87,12 @@ export class RegistryHost {
     return (this.url = `http://${addressText({ host: ALL_ADDRESSES.includes(host) ? '127.0.0.1' : host, port })}`);
   }
 
+  /** Takes the findings that are still on their way. The registry posts each before it responds. */
+  takeFindings(): void {
+    for (let received; (received = this.#findings && receiveMessageOnPort(this.#findings));)
+      this.#brokers.addFinding(received.message as RegistryFinding);
+  }
+
   /** Returns the broker's end of a new channel. Undefined: there is no registry. */
   connect(broker: number): MessagePort | undefined {
     if (this.#actor === null) return undefined;
@@ -91,6 +107,7 @@ export class RegistryHost {
     const baseline = given.length > 0 ? given : this.#loaded;
     const announce = (): void => void this.#actor?.call('expectReset', [baseline], MAX_DELAY_MS).catch(() => undefined);
     announce();
+    this.takeFindings();
     await deleteTopics();
     if (this.#address === null) return;
     if (this.#actor !== null) return open(this.#actor);

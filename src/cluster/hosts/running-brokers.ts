@@ -123,6 +123,11 @@ export class RunningBrokers {
     return (await Promise.all(this.ids.map((id) => this.#hostOf(id).problems(ANSWER_TIMEOUT_MS)))).flat();
   }
 
+  /** One of the schema registry, which reports each rule once for a subject. */
+  addFinding({ rule, subject, message }: Omit<Finding, 'clientId'> & { readonly subject: string }): void {
+    this.#findings.add(rule, null, () => message, subject);
+  }
+
   findings(): Finding[] {
     for (const host of this.#hosts.values()) host.takeFindings();
     this.advisor.conclude();

@@ -31,6 +31,8 @@ export interface ParsedSchema {
    * `Undecidable` where that is not known.
    */
   findIncompatibilities(writer: this): Incompatibility[];
+  /** Those of its outermost records, objects or messages. */
+  fieldNames(): string[];
   /** The bytes that follow the id in a message. `messageType`: which one of a Protobuf file. Throws `UnfitData`. */
   encode(value: unknown, messageType?: string): Uint8Array;
   /** Returns plain data: what JSON has, `Uint8Array`, and `bigint` where a number would be rounded. Throws `UnfitData`. */
@@ -38,8 +40,8 @@ export interface ParsedSchema {
 }
 
 export interface Flaw {
-  /** `validation`: unless `validateNewSchemas` is off. `strict`: without that option it is only a finding. */
-  readonly refused: 'always' | 'validation' | 'strict';
+  /** `validation`: unless `validateNewSchemas` is off. `fields`: with `validateFields`. `strict`: without that option it is only a finding. */
+  readonly refused: 'always' | 'validation' | 'fields' | 'strict';
   /** It follows "Invalid schema: ". */
   readonly reason: string;
 }

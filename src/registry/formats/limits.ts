@@ -1,7 +1,7 @@
 /** The limits of schemas and of decoded messages. */
 
-/** One schema as it is sent. It must fit into one message of the topic, even where JSON escapes much of it. */
-export const MAX_SCHEMA_BYTES = 512 * 1024;
+/** One schema as it is sent. Its stored form must also fit into one message of the topic. */
+export const MAX_SCHEMA_BYTES = 2 * 1024 * 1024;
 /** The nesting of a schema's text, and of a decoded value. */
 export const MAX_DEPTH = 100;
 /** The numbers, texts, lists and objects in one decoded message. A few bytes can announce any number of empty ones. */
@@ -14,7 +14,7 @@ export const MAX_COMPARISONS = 200_000;
  */
 export const MAX_PROTOBUF_FIELDS = 3_000;
 /** The characters of a Protobuf file in the registry's layout, whose indentation can multiply its size. */
-export const MAX_PROTOBUF_TEXT_LENGTH = 4 * MAX_SCHEMA_BYTES;
+export const MAX_PROTOBUF_TEXT_LENGTH = MAX_SCHEMA_BYTES;
 /** The characters of a Protobuf name with its package. The normalized text repeats it for each field of that type. */
 export const MAX_PROTOBUF_NAME_LENGTH = 500;
 /** The schemas that one schema reaches through references, and their texts together. */

@@ -54,6 +54,11 @@ class AvroSchema implements ParsedSchema {
     return writeSchema(this.#type, this.#referred, true);
   }
 
+  fieldNames(): string[] {
+    const { fields = [] } = JSON.parse(this.canonical) as { readonly fields?: readonly { readonly name: string }[] };
+    return fields.map(({ name }) => name);
+  }
+
   formatted(format: string): string {
     return format === 'resolved' ? writeSchema(this.#type, [], false) : this.canonical;
   }

@@ -50,6 +50,10 @@ class JsonSchema implements ParsedSchema {
     return compact(this.canonical, 'sorted');
   }
 
+  fieldNames(): string[] {
+    return Object.keys((JSON.parse(this.canonical) as { readonly properties?: object }).properties ?? {});
+  }
+
   formatted(): string {
     return this.canonical;
   }

@@ -101,6 +101,10 @@ class ProtobufSchema implements ParsedSchema {
     return print(readingOptions(() => normalize(this.#linked)));
   }
 
+  fieldNames(): string[] {
+    return this.#linked.file.messages.flatMap(({ fields }) => fields.map(({ name }) => name));
+  }
+
   formatted(format: string): string {
     if (format !== 'serialized') return this.canonical;
     return encodeDescriptor(toDescriptor(this.#linked, (...options) => encodeOptions(...options).bytes));

@@ -1,0 +1,54 @@
+/** Finds the version of a subject that is the same as a posted schema. */
+import { isDeepStrictEqual } from 'node:util';
+import { inAnyContext, isSet, refusesLikeConfluent, respond, versionsOf, type Call, type Outcome } from './call.js';
+import { identityOf, propertyOf, VERSION_PROPERTY, withVersion } from './contracts.js';
+import { RegistryError } from './errors.js';
+import { InvalidSchema } from './formats/format.js';
+import { checkFlaws, completed, readPosted, type Posted } from './posted.js';
+import { showVersion } from './reading.js';
+import { hashOf, type Version } from './records.js';
+
+export function lookUp(call: Call): Outcome {
+  const withDeleted = isSet(call, 'deleted');
+  const isWanted = ({ deleted }: Version): boolean => withDeleted || !deleted;
+  const known = inAnyContext(call, (subject) => {
+    const there = { ...call, subject };
+    try {
+      const posted = readPosted(there);
+      return findSame(there, posted, isWanted) ?? findSame(there, completed(there, posted), isWanted);
+    } catch (error) {
+      // Its references may exist only in another context.
+      if (error instanceof InvalidSchema) return undefined;
+      throw error;
+    }
+  });
+  if (known !== undefined) return respond(showVersion(call, known));
+  checkFlaws(call, readPosted(call), false);
+  versionsOf(call, withDeleted);
+  throw new RegistryError('SCHEMA_NOT_FOUND', 'Schema not found');
+}
+
+/** The newest one with this very text, or else with the same meaning. */
+export function findSame(call: Call, posted: Posted, isWanted: (version: Version) => boolean): Version | undefined {
+  const { state, subject } = call;
+  const { schemaType, schema, parsed } = posted;
+  const candidates = state
+    .resembling(subject, posted)
+    .filter((each) => each.schemaType === schemaType && isWanted(each) && fits(posted, each));
+  const same =
+    candidates.findLast((each) => hashOf(each) === hashOf(posted)) ??
+    candidates.findLast((each) => each.schema === schema || state.parsed(each).sameness() === parsed.sameness());
+  const alike = candidates.at(-1);
+  if (same !== undefined || alike === undefined) return same;
+  const deed = `found version ${alike.version} by another spelling of its schema; Confluent's does not, unless both are normalized`;
+  return refusesLikeConfluent(call, 'schema-in-other-spelling', deed) ? undefined : alike;
+}
+
+function fits(posted: Posted, version: Version): boolean {
+  // Classes that Avro generates contain the schemas that they refer to.
+  if (posted.references.length > 0 && !isDeepStrictEqual(posted.references, version.references)) return false;
+  const [asked, stored] = [posted, version].map((each) => propertyOf(each, VERSION_PROPERTY));
+  if ((asked === undefined) === (stored === undefined)) return identityOf(posted) === identityOf(version);
+  if (asked !== undefined && asked !== String(version.version)) return false;
+  return identityOf(withVersion(posted, undefined)) === identityOf(withVersion(version, undefined));
+}

@@ -1,0 +1,97 @@
+/** The schema in the body of a request: how it is read, completed from its subject, and checked as a new one. */
+import { isSet, refusesLikeConfluent, type Call } from './call.js';
+import { fullSubject } from './contexts.js';
+import { mergeMetadata, mergeRuleSets, propertyOf, VERSION_PROPERTY, withVersion, type Contract } from './contracts.js';
+import { RegistryError } from './errors.js';
+import { InvalidSchema, type Flaw, type ParsedSchema } from './formats/format.js';
+import { MAX_SCHEMA_BYTES } from './formats/limits.js';
+import type { Reference } from './formats/parse-schema.js';
+import { readContent, type SchemaContent } from './records.js';
+import { configOf, isImporting } from './settings.js';
+
+export interface Posted extends SchemaContent {
+  readonly parsed: ParsedSchema;
+}
+
+/** `inherits`: without a text, it is the latest schema of the subject. */
+export function readPosted(call: Call, { inherits = false } = {}): Posted {
+  const read = readContent(call.body);
+  if (typeof read === 'string') throw new InvalidSchema(read);
+  const latest = inherits && !isImporting(call) ? call.state.latest(call.subject) : undefined;
+  const { schemaType, schema, references: named } = read.schema.trim() === '' ? (latest ?? read) : read;
+  if (schema.trim() === '') throw new InvalidSchema('it is empty');
+  if (Buffer.byteLength(schema) > MAX_SCHEMA_BYTES)
+    throw new RegistryError(
+      'SCHEMA_TOO_LARGE',
+      `A schema has at most ${MAX_SCHEMA_BYTES} bytes. Split it with references.`,
+    );
+  const references = named.map((reference) => pin(call, reference));
+  const parsed = call.state.parse({ schemaType, schema, references }, call.subject);
+  const posted = { schemaType, references, parsed, metadata: mergeMetadata([read.metadata]), ruleSet: read.ruleSet };
+  if (!normalizes(call)) return { ...posted, schema: parsed.canonical };
+  const normal = { schemaType, schema: parsed.normalized(), references: references.toSorted(inOrder) };
+  return {
+    ...posted,
+    ...normal,
+    parsed: normal.schema === parsed.canonical ? parsed : call.state.parse(normal, call.subject),
+  };
+}
+
+function normalizes(call: Call): boolean {
+  return (isSet(call, 'normalize') || configOf(call)['normalize'] === true) && !isImporting(call);
+}
+
+/** Replaces -1 with the latest version. */
+function pin({ state, subject: parent }: Call, reference: Reference): Reference {
+  const { name, version } = reference;
+  const subject = fullSubject(reference.subject, parent);
+  const found = version === -1 ? state.latest(subject) : state.find({ subject, version });
+  if (found !== undefined) return { ...reference, version: found.version };
+  throw new InvalidSchema(
+    `its reference ${name} needs version ${version} of subject "${subject}", which does not exist`,
+  );
+}
+
+function inOrder(one: Reference, other: Reference): number {
+  return one.subject === other.subject ? one.version - other.version : one.subject < other.subject ? -1 : 1;
+}
+
+/**
+ * Without metadata or rules of its own, it takes over those of the latest version. The subject's defaults lie below
+ * them, and its overrides above. `version`: the number that it gets, and whether the request has asked for one.
+ */
+export function completed(call: Call, posted: Posted, version?: { number: number; isWished: boolean }): Posted {
+  if (isImporting(call)) return posted;
+  const [latest, config] = [call.state.latest(call.subject), configOf(call)];
+  const contract: Contract = {
+    metadata: mergeMetadata([
+      config['defaultMetadata'],
+      posted.metadata ?? latest?.metadata,
+      config['overrideMetadata'],
+    ]),
+    ruleSet: mergeRuleSets([config['defaultRuleSet'], posted.ruleSet ?? latest?.ruleSet, config['overrideRuleSet']]),
+  };
+  const isNumbered =
+    version !== undefined && (version.isWished || propertyOf(contract, VERSION_PROPERTY) !== undefined);
+  return { ...posted, ...(isNumbered ? withVersion(contract, version.number) : contract) };
+}
+
+/** Throws for a flaw that the subject does not take. `isNew` false: it is only looked up, or imported. */
+export function checkFlaws(call: Call, { parsed, references }: Posted, isNew: boolean): void {
+  const config = configOf(call);
+  const validates = isNew && config['validateNewSchemas'] !== false;
+  const deleted = references
+    .filter(
+      ({ subject, version }) => call.state.find({ subject: fullSubject(subject, call.subject), version })?.deleted,
+    )
+    .map(({ name }): Flaw => ({
+      refused: 'validation',
+      reason: `its reference ${name} needs a version that is deleted`,
+    }));
+  for (const { refused, reason } of [...deleted, ...parsed.findFlaws()]) {
+    const isRefused = { always: true, validation: validates, fields: isNew && config['validateFields'] === true };
+    const deed = `took a schema that Confluent's refuses: ${reason}`;
+    if (refused === 'strict' ? refusesLikeConfluent(call, 'invalid-schema', deed) : isRefused[refused])
+      throw new InvalidSchema(reason);
+  }
+}
