@@ -103,6 +103,23 @@ test('names of the prototype are ordinary names', () => {
   assert.is(JSON.stringify(schema.decode(schema.encode(JSON.parse(text)))), text);
 });
 
+test('messages are read although their schema has flaws, or only passes on another file', () => {
+  const loose = proto3(
+    'package a-b; message A { Lost first-one = 1; bool old = 2; int32 __proto__ = 2; bool no = 0; }',
+  );
+  assert.equal(Object.entries(loose.decode(bytesOf('00 0a0107 1005')) as object), [
+    ['first-one', Uint8Array.of(7)],
+    ['__proto__', 5],
+    ['no', false],
+  ]);
+  assertRefused(() => loose.encode({ no: true }), UnfitData, /value.no has the number 0/);
+  const ungrouped = parse('message A { optional G g = 1; message G { optional bool b = 1; } }');
+  assert.equal(ungrouped.decode(bytesOf('00 0b 0801 0c')), { g: { b: true } });
+  const passing = parseProtobuf(sourceOf('import public "shop.proto";', { 'shop.proto': SHOP.text }));
+  assert.equal(passing.decode(bytesOf(`00${SHOP.message}`)), SHOP.value);
+  assert.is(hex(passing.encode({}, 'shop.Receipt')), '0202');
+});
+
 test('depth and the number of values are limited', () => {
   const circle: Record<string, unknown> = {};
   circle['next'] = circle;

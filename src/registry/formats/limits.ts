@@ -8,11 +8,6 @@ export const MAX_DEPTH = 100;
 export const MAX_DECODED_VALUES = 1_000_000;
 /** The pairs of types that one question of compatibility may compare before it counts as undecidable. */
 export const MAX_COMPARISONS = 200_000;
-/**
- * The fields and reserved entries of one Protobuf message. The time of protobufjs grows with their square, so the squares
- * of all messages of a file must not add up to more than the square of this number.
- */
-export const MAX_PROTOBUF_FIELDS = 3_000;
 /** The characters of a Protobuf file in the registry's layout, whose indentation can multiply its size. */
 export const MAX_PROTOBUF_TEXT_LENGTH = MAX_SCHEMA_BYTES;
 /** The characters of a Protobuf name with its package. The normalized text repeats it for each field of that type. */

@@ -2,9 +2,10 @@
 import protobuf from 'protobufjs';
 import descriptor from 'protobufjs/ext/descriptor.js';
 import type { ProtoFile } from './file.js';
-import { readBundled, readText } from './read-text.js';
+import { readText } from './read-text.js';
 
 export const DESCRIPTOR_PATH = 'google/protobuf/descriptor.proto';
+export const META_PATH = 'confluent/meta.proto';
 
 /** Each field is a type and a name. They are numbered from 1, and an empty one skips a number. */
 function message(name: string, fields: string, rest = ''): string {
@@ -25,7 +26,7 @@ const meta = (kind: string, name: string): string => `extend google.protobuf.${k
 const DECLARATIONS: Readonly<Record<string, readonly string[]>> = {
   'confluent/meta': [
     uses('descriptor'),
-    message('Meta', 'string doc, , repeated string tags, repeated Rule rules', 'map<string, string> params = 2;'),
+    'message Meta { string doc = 1; map<string, string> params = 2; repeated string tags = 3; repeated Rule rules = 4; }',
     message('Rule', 'string name, string doc, string expr, string sql'),
     ...['File', 'Message', 'Field', 'Enum'].map((kind) => meta(kind, `${kind.toLowerCase()}_meta`)),
     meta('EnumValue', 'enum_value_meta'),
@@ -142,19 +143,55 @@ export function describeDescriptors(): protobuf.INamespace {
   return (descriptor as unknown as protobuf.Namespace).toJSON();
 }
 
+/** The files that protobufjs has as JSON, apart from descriptor.proto. */
+const BUNDLED = ['any', 'duration', 'empty', 'field_mask', 'struct', 'timestamp', 'wrappers'];
+
+export const BUILT_IN_PATHS = [
+  ...[...BUNDLED, 'descriptor'].map((name) => `google/protobuf/${name}`),
+  ...Object.keys(DECLARATIONS),
+].map((name) => `${name}.proto`);
+
+const files = new Map<string, ProtoFile>();
+
 export function findBuiltIn(path: string): ProtoFile | undefined {
-  if (path === DESCRIPTOR_PATH) return readBundled(describeDescriptors(), 'proto2');
-  const [, folder = '', name = ''] = /^([a-z/]+)\/(\w+)\.proto$/.exec(path) ?? [];
-  const declarations = DECLARATIONS[`${folder}/${name}`]?.join('\n');
-  if (declarations !== undefined) {
-    return readText(`syntax = "proto3"; package ${folder.replaceAll('/', '.')}; ${declarations}`);
-  }
-  return folder === 'google/protobuf' ? findBundled(path) : undefined;
+  if (!BUILT_IN_PATHS.includes(path)) return undefined;
+  const file = files.get(path) ?? readText(textOf(path)).file;
+  files.set(path, file);
+  return file;
 }
 
-function findBundled(path: string): ProtoFile | undefined {
-  const root = protobuf.common.get(path);
-  const google: protobuf.INamespace | undefined = root?.nested?.['google'];
-  const types = google?.nested?.['protobuf'];
-  return types === undefined ? undefined : readBundled(types, 'proto3');
+function textOf(path: string): string {
+  const name = `package ${path.slice(0, path.lastIndexOf('/')).replaceAll('/', '.')};`;
+  if (path === DESCRIPTOR_PATH) return name + fromJson(describeDescriptors());
+  const google: protobuf.INamespace | undefined = protobuf.common.get(path)?.nested?.['google'];
+  const declared = DECLARATIONS[path.replace('.proto', '')]?.join('\n');
+  return `syntax = "proto3"; ${name} ${declared ?? fromJson(google?.nested?.['protobuf'] ?? {})}`;
+}
+
+function fromJson({ nested = {} }: protobuf.INamespace): string {
+  const types = Object.entries(nested as Record<string, protobuf.IType | protobuf.IEnum>).map(([name, type]) => {
+    if ('fields' in type) return `message ${name} { ${fieldsFromJson(type)} ${fromJson(type)} }`;
+    return `enum ${name} { ${Object.entries(type.values)
+      .map((value) => `${value.join(' = ')};`)
+      .join('')} }`;
+  });
+  return types.join('');
+}
+
+function fieldsFromJson({ fields, oneofs = {} }: protobuf.IType): string {
+  const write = (name: string): string => {
+    // The names are in camel case, with the real name beside each that differs.
+    const {
+      rule = '',
+      type,
+      id,
+      keyType,
+      protoName = name,
+    } = fields[name] as protobuf.IMapField & { protoName?: string };
+    return `${rule} ${keyType ? `map<${keyType}, ${type}>` : type} ${protoName} = ${id};`;
+  };
+  const members = new Set(Object.values(oneofs).flatMap(({ oneof }) => oneof));
+  const plain = Object.keys(fields).filter((name) => !members.has(name));
+  const grouped = Object.entries(oneofs).map(([name, { oneof }]) => `oneof ${name} { ${oneof.map(write).join('')} }`);
+  return [...plain.map(write), ...grouped].join('');
 }

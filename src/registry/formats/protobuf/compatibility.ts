@@ -59,15 +59,25 @@ export function findIncompatibilities(reader: LinkedFile, writer: LinkedFile): I
 
 function compareDeclared(messages: Pair<readonly MessageType[]>, context: Context): void {
   const readers = new Map(messages.reader.map((type) => [type.declaration.name, type]));
-  for (const writer of messages.writer.filter((type) => !type.isMapEntry)) {
+  for (const writer of messages.writer.filter((type) => !type.isMapEntry && type.declaration.isImplied !== true)) {
     const reader = readers.get(writer.declaration.name);
     if (reader !== undefined) context.enqueue({ reader, writer });
     else context.report('MESSAGE_REMOVED', `The reader lacks the writer's message ${writer.fullName}.`);
   }
 }
 
+/** Confluent compares neither extensions nor groups. */
+function isCompared({ declaration }: LinkedField): boolean {
+  return declaration.extendee === undefined && declaration.isGroup !== true;
+}
+
 function fieldsOf(type: MessageType): LinkedField[] {
-  return [...type.byNumber.values()].filter((field) => field.declaration.extendee === undefined);
+  return [...type.byNumber.values()].filter(isCompared);
+}
+
+function findPartner(type: MessageType, { declaration }: LinkedField): LinkedField | undefined {
+  const field = type.byNumber.get(declaration.number);
+  return field !== undefined && isCompared(field) ? field : undefined;
 }
 
 function nameOf(owner: MessageType, { name, declaration }: LinkedField): string {
@@ -77,23 +87,23 @@ function nameOf(owner: MessageType, { name, declaration }: LinkedField): string 
 function compareMessages({ reader, writer }: Pair<MessageType>, context: Context): void {
   compareOneofs({ reader, writer }, context.report);
   for (const field of fieldsOf(reader)) {
-    const written = writer.byNumber.get(field.declaration.number);
+    const written = findPartner(writer, field);
     const place = nameOf(reader, field);
     if (written !== undefined) compareFields({ reader: field, writer: written }, place, context);
     else if (field.isRequired)
       context.report('REQUIRED_FIELD_ADDED', `The reader requires ${place}, which the writer lacks.`);
   }
-  for (const field of writer.alwaysPresent) {
-    if (!field.isRequired || reader.byNumber.has(field.declaration.number)) continue;
+  for (const field of fieldsOf(writer)) {
+    if (!field.isRequired || findPartner(reader, field) !== undefined) continue;
     context.report('REQUIRED_FIELD_REMOVED', `The reader lacks ${nameOf(writer, field)}, which the writer requires.`);
   }
   compareDeclared({ reader: reader.nested, writer: writer.nested }, context);
 }
 
 function compareOneofs({ reader, writer }: Pair<MessageType>, report: Report): void {
-  const readerOneofs = groupBy(fieldsOf(reader), (field) => field.declaration.oneof);
-  for (const [oneof, members] of readerOneofs) {
-    const written = members.flatMap((field) => writer.byNumber.get(field.declaration.number) ?? []);
+  const names = new Set(reader.declaration.oneofs.map(({ name }) => name));
+  for (const [oneof, members] of groupBy(fieldsOf(reader), (field) => field.declaration.oneof)) {
+    const written = members.flatMap((field) => findPartner(writer, field) ?? []);
     // The writer can set one field from each of these at the same time, and the reader would keep only the last.
     const sources = new Set(written.map((field) => field.declaration.oneof ?? field));
     if (oneof === undefined || sources.size < 2) continue;
@@ -104,9 +114,9 @@ function compareOneofs({ reader, writer }: Pair<MessageType>, report: Report): v
     );
   }
   for (const [oneof, members] of groupBy(fieldsOf(writer), (field) => field.declaration.oneof)) {
-    const lost = members.filter((field) => !reader.byNumber.has(field.declaration.number));
+    const lost = members.filter((field) => findPartner(reader, field) === undefined);
     // A whole oneof may be removed, like any other field.
-    if (oneof === undefined || (lost.length === members.length && !readerOneofs.has(oneof))) continue;
+    if (oneof === undefined || (lost.length === members.length && !names.has(oneof))) continue;
     for (const field of lost) {
       report('ONEOF_FIELD_REMOVED', `The reader lacks ${nameOf(writer, field)} of the writer's oneof ${oneof}.`);
     }
@@ -115,7 +125,7 @@ function compareOneofs({ reader, writer }: Pair<MessageType>, report: Report): v
 
 function kindOf(field: LinkedField): string {
   if (findMapFields(field) !== undefined) return 'map';
-  if (field.type.kind !== 'message') return 'scalar';
+  if (field.type.kind !== 'message' && !field.isUnknown) return 'scalar';
   return field.isDelimited ? 'group' : 'message';
 }
 
@@ -132,19 +142,28 @@ function compareFields({ reader, writer }: Pair<LinkedField>, place: string, con
     const sides = `${describe(reader)} in the reader, but ${describe(writer)} in the writer`;
     context.report(errorType, `The ${what} of ${place} is ${sides}.`);
   };
-  const typeName = (field: LinkedField): string => field.type.fullName;
+  const typeName = (field: LinkedField): string => (field.isUnknown ? field.declaration.type : field.type.fullName);
   const [readerMap, writerMap] = [findMapFields(reader), findMapFields(writer)];
   if (kindOf(reader) !== kindOf(writer)) differ('FIELD_KIND_CHANGED', 'kind', kindOf);
   else if (readerMap !== undefined && writerMap !== undefined) {
     compareFields({ reader: readerMap.key, writer: writerMap.key }, `the key of ${place}`, context);
     compareFields({ reader: readerMap.value, writer: writerMap.value }, `the value of ${place}`, context);
-  } else if (reader.type.kind === 'message' && writer.type.kind === 'message') {
-    if (localNameOf(reader.type) !== localNameOf(writer.type)) differ('FIELD_NAMED_TYPE_CHANGED', 'type', typeName);
-    else context.enqueue({ reader: reader.type, writer: writer.type }, place);
+  } else if (kindOf(reader) !== 'scalar') {
+    if (!matchMessages({ reader, writer }, place, context)) differ('FIELD_NAMED_TYPE_CHANGED', 'type', typeName);
   } else if (familyOf(reader) !== familyOf(writer)) differ('FIELD_SCALAR_KIND_CHANGED', 'type', typeName);
   else if (familyOf(reader) !== 'bytes' && hasOtherLabel({ reader, writer })) {
     differ('FIELD_NUMERIC_LABEL_CHANGED', 'label', (field) => field.declaration.label);
   }
+}
+
+/** Returns whether the types have the same name. If one of them is unknown, the names count as they were written. */
+function matchMessages({ reader, writer }: Pair<LinkedField>, place: string, context: Context): boolean {
+  if (reader.type.kind !== 'message' || writer.type.kind !== 'message') {
+    return reader.declaration.type === writer.declaration.type;
+  }
+  if (localNameOf(reader.type) !== localNameOf(writer.type)) return false;
+  context.enqueue({ reader: reader.type, writer: writer.type }, place);
+  return true;
 }
 
 /** Confluent compares only labels that are written out on both sides. */

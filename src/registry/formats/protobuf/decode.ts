@@ -5,7 +5,7 @@
 import protobuf from 'protobufjs';
 import { UnfitData } from '../format.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';
-import { GROUP_END, shortenFloat, WITH_LENGTH, type Scalar } from './scalars.js';
+import { GROUP_END, GROUP_START, shortenFloat, WITH_LENGTH, type Scalar } from './scalars.js';
 import { findMapFields, wireTypeOf, type LinkedField, type MessageType } from './types.js';
 
 /** The fields that were read. A later part of the bytes can still add to them, or replace them. */
@@ -46,7 +46,7 @@ class Decoder {
       const field = type.byNumber.get(tag >>> 3);
       const wireType = tag & 7;
       if (field === undefined) reader.skipType(wireType, depth, tag >>> 3);
-      else if (wireType === wireTypeOf(field)) this.#readField(field, draft, depth);
+      else if (fits(field, wireType)) this.#readField(field, draft, depth, wireType === GROUP_START);
       else if (wireType === WITH_LENGTH && field.isRepeated && !field.isDelimited) {
         this.#withinLength(() => {
           while (reader.pos < reader.len) this.#readField(field, draft, depth);
@@ -86,7 +86,7 @@ class Decoder {
     return type.names.get(number) ?? number;
   }
 
-  #readField(field: LinkedField, draft: Draft, depth: number): void {
+  #readField(field: LinkedField, draft: Draft, depth: number, isDelimited = false): void {
     this.#count();
     const { values } = draft;
     const { oneof } = field.declaration;
@@ -96,12 +96,12 @@ class Decoder {
       draft.oneofs.set(oneof, field);
     }
     const earlier = values.get(field);
-    const value = this.#readValue(field, field.isRepeated ? undefined : earlier, depth);
+    const value = this.#readValue(field, field.isRepeated ? undefined : earlier, depth, isDelimited);
     if (field.isRepeated && Array.isArray(earlier)) earlier.push(value);
     else values.set(field, field.isRepeated ? [value] : value);
   }
 
-  #readValue({ type, isDelimited, declaration }: LinkedField, earlier: unknown, depth: number): unknown {
+  #readValue({ type, declaration }: LinkedField, earlier: unknown, depth: number, isDelimited: boolean): unknown {
     if (type.kind === 'enum') return this.#reader.int32();
     if (type.kind === 'scalar') return readScalar(this.#reader, type.fullName);
     const draft = (earlier as Draft | undefined) ?? { values: new Map() };
@@ -126,6 +126,11 @@ class Decoder {
     if (this.#values > MAX_DECODED_VALUES)
       throw new UnfitData(`the message has more than ${MAX_DECODED_VALUES} values`);
   }
+}
+
+/** Confluent stores the group of a descriptor as a plain message, so a message can always come as a group. */
+function fits(field: LinkedField, wireType: number): boolean {
+  return wireType === wireTypeOf(field) || (wireType === GROUP_START && field.type.kind === 'message');
 }
 
 function defaultOf(type: Scalar): unknown {

@@ -3,6 +3,7 @@ import { types } from 'node:util';
 import protobuf from 'protobufjs';
 import { UnfitData } from '../format.js';
 import { MAX_DEPTH } from '../limits.js';
+import { MAX_FIELD_NUMBER } from './file.js';
 import { GROUP_END, WITH_LENGTH, type Scalar } from './scalars.js';
 import { findMapFields, wireTypeOf, type LinkedField, type MessageType } from './types.js';
 
@@ -84,8 +85,11 @@ function writeList(field: LinkedField, value: unknown, context: Scope): void {
   if (isPacked) context.writer.ldelim();
 }
 
-function writeTag(field: LinkedField, wireType: number, { writer }: Scope): protobuf.Writer {
-  return writer.uint32(field.declaration.number * 8 + wireType);
+function writeTag(field: LinkedField, wireType: number, context: Scope): protobuf.Writer {
+  const { number } = field.declaration;
+  if (number < 1 || number > MAX_FIELD_NUMBER)
+    throw unfit(context, `has the number ${number}, which cannot be written`);
+  return context.writer.uint32(number * 8 + wireType);
 }
 
 function writeTagged(field: LinkedField, value: unknown, context: Scope): void {

@@ -1,7 +1,7 @@
 /** One .proto file, whether it came as text or as a descriptor. The names of types are as they were written. */
 
-/** A literal as .proto text has it, or the members between braces. A list is a name that repeats. */
-export type OptionValue = string | readonly Option[];
+/** A literal as .proto text has it, a list, or the members between braces, each with a name of its own. */
+export type OptionValue = string | { readonly items: readonly OptionValue[] } | { readonly members: readonly Option[] };
 
 export interface Option {
   /** Such as `packed` or `(my.rule).limit`. Between braces, an extension is `[my.rule]`. */
@@ -19,35 +19,44 @@ export interface Field extends Declaration {
   readonly label: '' | 'optional' | 'required' | 'repeated';
   readonly type: string;
   readonly isGroup?: boolean;
+  /** The message that is written as part of the field: a group, or the entry of `map<…>`. */
+  readonly inline?: Message | undefined;
   readonly oneof?: string | undefined;
   readonly extendee?: string | undefined;
 }
 
 /** Both ends belong to the range. */
-export type Range = readonly [number, number];
+export type Range = readonly [first: number, last?: number];
 
 export interface TypeDeclaration extends Declaration {
   readonly visibility?: 'local' | 'export' | undefined;
-  readonly reservedRanges: readonly Range[];
-  readonly reservedNames: readonly string[];
+  /** A list for each statement. */
+  readonly reserved: readonly (readonly (Range | string)[])[];
 }
 
 export interface Enum extends TypeDeclaration {
   readonly values: readonly (Declaration & { readonly number: number })[];
 }
 
+export interface Extend {
+  readonly extendee: string;
+  readonly fields: readonly Field[];
+}
+
 /** What a file and a message can both declare. */
 export interface Container {
   readonly messages: readonly Message[];
   readonly enums: readonly Enum[];
-  readonly extensions: readonly Field[];
+  readonly extends: readonly Extend[];
 }
 
 /** As in a descriptor, a map is a repeated field of a nested message that has the option `map_entry`. */
 export interface Message extends TypeDeclaration, Container {
   readonly fields: readonly Field[];
   readonly oneofs: readonly Declaration[];
-  readonly extensionRanges: readonly Range[];
+  readonly extensionRanges: readonly { readonly ranges: readonly Range[]; readonly options: readonly Option[] }[];
+  /** It is the `inline` of a field. */
+  readonly isImplied?: boolean;
 }
 
 export interface Method extends Declaration {
@@ -67,6 +76,8 @@ export interface Import {
 export interface ProtoFile extends Container {
   /** `proto2`, `proto3`, or the year of an edition. */
   readonly syntax: string;
+  /** A file that does not name it is of proto2. */
+  readonly namesSyntax: boolean;
   readonly package: string;
   readonly imports: readonly Import[];
   readonly options: readonly Option[];
@@ -77,6 +88,36 @@ export const MAX_FIELD_NUMBER = 2 ** 29 - 1;
 
 export function isEdition(file: Pick<ProtoFile, 'syntax'>): boolean {
   return !file.syntax.startsWith('proto');
+}
+
+export function emptyMessage(name: string): Message {
+  const contents = { messages: [], enums: [], extends: [] };
+  return { ...contents, name, options: [], reserved: [], fields: [], oneofs: [], extensionRanges: [] };
+}
+
+/** Those of one message are together. */
+export function extensionsOf(container: Container): Field[] {
+  return [...groupBy(container.extends, ({ extendee }) => extendee).values()].flat().flatMap(({ fields }) => fields);
+}
+
+export function itemsOf(value: OptionValue): readonly OptionValue[] {
+  return typeof value !== 'string' && 'items' in value ? value.items : [value];
+}
+
+export function membersOf(value: OptionValue): readonly Option[] | undefined {
+  return typeof value !== 'string' && 'members' in value ? value.members : undefined;
+}
+
+/** Puts the values of a name that repeats into one list. */
+export function toMembers(options: readonly Option[]): Option[] {
+  return [...groupBy(options, ({ name }) => name)].flatMap(([name, all]) =>
+    all.length === 1 ? all : [{ name, value: { items: all.flatMap(({ value }) => itemsOf(value)) } }],
+  );
+}
+
+/** Turns `(my.rule).limit` into `my.rule` and `limit`. */
+export function splitName(optionName: string): string[] {
+  return optionName.match(/(?<=[([])[^()[\]]*(?=[)\]])|[^.()[\]]+/g) ?? [];
 }
 
 export function findLiteral(options: readonly Option[], name: string): string | undefined {
@@ -95,6 +136,10 @@ export function jsonNameOf(fieldName: string): string {
 
 export function entryNameOf(fieldName: string): string {
   return `${jsonNameOf(`_${fieldName}`)}Entry`;
+}
+
+export function sortBy<Item>(items: readonly Item[], keyOf: (item: Item) => string | number): Item[] {
+  return items.toSorted((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
 }
 
 /** As `Map.groupBy`, which Node 20 lacks. */

@@ -2,10 +2,10 @@
 import { InvalidSchema } from '../format.js';
 import { EDITIONS, LABELS, TYPE_CODES, VISIBILITIES } from './descriptor.js';
 import type * as described from './descriptor.js';
-import { jsonNameOf } from './file.js';
-import type { Declaration, Enum, Field, Import, Message, Option, ProtoFile, Range } from './file.js';
+import { groupBy, isMapEntry, sortBy } from './file.js';
+import type { Container, Declaration, Enum, Field, Import, Message, Option, ProtoFile, Range } from './file.js';
 import type { Service, TypeDeclaration } from './file.js';
-import { quote, unquote } from './literals.js';
+import { isWord, quote, unquote } from './literals.js';
 import type { OptionKind } from './options.js';
 import { SCALARS } from './scalars.js';
 
@@ -27,14 +27,14 @@ export function fromDescriptor(file: described.FileDescriptor, readOptions: Read
     if (publics.has(index)) return { path, modifier: 'public' };
     return { path, modifier: weaks.has(index) ? 'weak' : '' };
   });
+  const { fields: _none, ...contents } = readContents({ ...file, nestedType: file.messageType }, [], context);
   return {
+    ...contents,
     syntax: context.syntax,
-    package: file.package ?? '',
+    namesSyntax: Boolean(file.syntax),
+    package: file.package === undefined || file.package === '' ? '' : checked(file.package),
     imports,
     options: readOptions('File', file.options),
-    messages: file.messageType.map((message) => readMessage(message, context)),
-    enums: file.enumType.map((type) => readEnum(type, context)),
-    extensions: file.extension.map((field) => readField(field, [], context)),
     services: file.service.map((service) => readService(service, context)),
   };
 }
@@ -48,37 +48,70 @@ function syntaxOf({ syntax = '', edition }: described.FileDescriptor): string {
   );
 }
 
-function readDeclaration(kind: OptionKind, { name = '', options }: described.Described, context: Context): Declaration {
-  return { name, options: context.readOptions(kind, options) };
+/** A name goes into the text as it is, where it must not become a statement. */
+function checked(name = ''): string {
+  if (isWord(name)) return name;
+  throw new InvalidSchema(`${JSON.stringify(name)} is not a valid name`);
+}
+
+function readDeclaration(kind: OptionKind, { name, options }: described.Described, context: Context): Declaration {
+  return { name: checked(name), options: context.readOptions(kind, options) };
 }
 
 function readRanges(ranges: readonly described.RangeDescriptor[], beyondEnd: number): Range[] {
-  return ranges.map(({ start = 0, end = 0 }) => [start, end - beyondEnd]);
+  return ranges.map(({ start = 0, end = 0 }) => (start === end - beyondEnd ? [start] : [start, end - beyondEnd]));
 }
 
 function readType(kind: 'Message' | 'Enum', type: described.TypeDescriptor, context: Context): TypeDeclaration {
   return {
     ...readDeclaration(kind, type, context),
     visibility: VISIBILITIES[type.visibility ?? 0],
-    reservedRanges: readRanges(type.reservedRange, kind === 'Message' ? 1 : 0),
-    reservedNames: type.reservedName,
+    reserved: [...readRanges(type.reservedRange, kind === 'Message' ? 1 : 0), ...type.reservedName].map((one) => [one]),
+  };
+}
+
+/** A group becomes part of its field. The entry of a map stays a message, as in Confluent. */
+function readContents(
+  container: Pick<described.MessageDescriptor, 'nestedType' | 'enumType' | 'extension'>,
+  fields: readonly Field[],
+  context: Context,
+): Container & Pick<Message, 'fields'> {
+  const declared = container.nestedType.map((nested) => readMessage(nested, context));
+  const byName = new Map(declared.map((message) => [message.name, message]));
+  const groups = new Map<Message, Message>();
+  const withGroup = (field: Field): Field => {
+    const group = field.isGroup === true ? byName.get(field.type.slice(field.type.lastIndexOf('.') + 1)) : undefined;
+    if (group === undefined || groups.has(group)) return { ...field, isGroup: false };
+    groups.set(group, { ...group, isImplied: true });
+    return { ...field, options: [], inline: groups.get(group) };
+  };
+  const own = sortBy(fields, ({ oneof }) => Number(oneof !== undefined)).map(withGroup);
+  const extensions = container.extension.map((field) => withGroup(readField(field, [], context)));
+  const others = declared.filter((message) => !groups.has(message));
+  const end = declared.findLastIndex((message) => !isMapEntry(message)) + 1 - groups.size;
+  return {
+    fields: own,
+    messages: [...others.slice(0, end), ...groups.values(), ...others.slice(end)],
+    enums: container.enumType.map((type) => readEnum(type, context)),
+    extends: [...groupBy(extensions, ({ extendee }) => checked(extendee))].map(([extendee, all]) => ({
+      extendee,
+      fields: all,
+    })),
   };
 }
 
 function readMessage(message: described.MessageDescriptor, context: Context): Message {
   // A descriptor puts each optional field of proto3 into a oneof of its own.
-  const synthetic = new Set(message.field.filter((field) => field.proto3Optional).map((field) => field.oneofIndex));
+  const used = new Set(message.field.filter((field) => field.proto3Optional !== true).map((field) => field.oneofIndex));
   const oneofs = message.oneofDecl.map((oneof, index) =>
-    synthetic.has(index) ? undefined : readDeclaration('Oneof', oneof, context),
+    used.has(index) ? readDeclaration('Oneof', oneof, context) : undefined,
   );
+  const fields = message.field.map((field) => readField(field, oneofs, context));
   return {
     ...readType('Message', message, context),
-    fields: message.field.map((field) => readField(field, oneofs, context)),
+    ...readContents(message, fields, context),
     oneofs: oneofs.filter((oneof) => oneof !== undefined),
-    messages: message.nestedType.map((nested) => readMessage(nested, context)),
-    enums: message.enumType.map((type) => readEnum(type, context)),
-    extensions: message.extension.map((field) => readField(field, [], context)),
-    extensionRanges: readRanges(message.extensionRange, 1),
+    extensionRanges: readRanges(message.extensionRange, 1).map((range) => ({ ranges: [range], options: [] })),
   };
 }
 
@@ -89,8 +122,8 @@ function readField(
 ): Field {
   const { name, options } = readDeclaration('Field', field, context);
   const oneof = oneofs[field.oneofIndex ?? -1]?.name;
-  const type = SCALAR_NAMES.get(field.type) ?? field.typeName ?? '';
-  const { jsonName = jsonNameOf(name), defaultValue } = field;
+  const type = SCALAR_NAMES.get(field.type) ?? checked(field.typeName);
+  const { jsonName, defaultValue } = field;
   return {
     name,
     number: field.number ?? 0,
@@ -100,9 +133,9 @@ function readField(
     oneof,
     extendee: field.extendee,
     options: [
-      ...(defaultValue === undefined ? [] : [{ name: 'default', value: defaultLiteralOf(type, defaultValue) }]),
-      ...(jsonName === jsonNameOf(name) ? [] : [{ name: 'json_name', value: quote(jsonName) }]),
       ...options,
+      ...(defaultValue === undefined ? [] : [{ name: 'default', value: defaultLiteralOf(type, defaultValue) }]),
+      ...(jsonName === undefined ? [] : [{ name: 'json_name', value: quote(jsonName) }]),
     ],
   };
 }
@@ -128,8 +161,8 @@ function readEnum(type: described.EnumDescriptor, context: Context): Enum {
 function readService(service: described.ServiceDescriptor, context: Context): Service {
   const methods = service.method.map((method) => ({
     ...readDeclaration('Method', method, context),
-    request: { type: method.inputType ?? '', isStream: method.clientStreaming === true },
-    response: { type: method.outputType ?? '', isStream: method.serverStreaming === true },
+    request: { type: checked(method.inputType), isStream: method.clientStreaming === true },
+    response: { type: checked(method.outputType), isStream: method.serverStreaming === true },
   }));
   return { ...readDeclaration('Service', service, context), methods };
 }

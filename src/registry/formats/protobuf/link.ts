@@ -1,7 +1,6 @@
-/** Resolves the names of types in a file and in its imports, and refuses what a client could not load. */
-import { InvalidSchema } from '../format.js';
-import { findLiteral, isMapEntry, MAX_FIELD_NUMBER } from './file.js';
-import type { Container, Enum, Field, Message, Option, ProtoFile, Service } from './file.js';
+/** Resolves the names of types in a file and in its imports. As in Confluent, each sees the types of all the others. */
+import { extensionsOf, findLiteral, isMapEntry, membersOf } from './file.js';
+import type { Container, Enum, Field, Message, Option, ProtoFile } from './file.js';
 import { isScalar, WITH_LENGTH } from './scalars.js';
 import { Scope } from './scope.js';
 import { wireTypeOf, type LinkedField, type MessageType } from './types.js';
@@ -10,6 +9,9 @@ export interface LinkedFile {
   readonly file: ProtoFile;
   /** The messages at its top level. */
   readonly messages: readonly MessageType[];
+  readonly messagesByFile: ReadonlyMap<ProtoFile, readonly MessageType[]>;
+  /** Whether every name of a type was found. */
+  readonly isComplete: boolean;
   /** The scope of its package. */
   readonly scope: Scope;
   /** The scope of each of its messages. */
@@ -23,33 +25,47 @@ interface Context {
   readonly file: ProtoFile;
   readonly scope: Scope;
   readonly features: Features;
-  readonly scopes: Map<Message, Scope>;
+  readonly types: Map<Message, MessageType>;
+  readonly resolve: (name: string, scope: Scope) => Scope['type'];
   /** The steps that need all names to be declared. */
   readonly later: (() => void)[];
 }
 
+/** Of two types with one name, the later counts. */
 export function link(file: ProtoFile, imported: readonly ProtoFile[]): LinkedFile {
   const root = new Scope();
-  for (const other of imported) linkFile(other, root);
-  return linkFile(file, root);
+  const missing: string[] = [];
+  const resolve: Context['resolve'] = (name, scope) => {
+    const type = scope.findType(name);
+    if (type === undefined) missing.push(name);
+    return type;
+  };
+  const shared: Pick<Context, 'types' | 'resolve' | 'later'> = { types: new Map(), resolve, later: [] };
+  const declare = (each: ProtoFile): MessageType[] =>
+    declareContents(each, { ...shared, file: each, scope: root.enter(each.package), features: featuresOf(each) });
+  const messagesByFile = new Map([...imported, file].map((each) => [each, declare(each)]));
+  for (const step of shared.later) step();
+  const scope = root.enter(file.package);
+  for (const { request, response } of file.services.flatMap(({ methods }) => methods)) {
+    for (const { type } of [request, response]) resolve(type, scope);
+  }
+  const own = [...shared.types.values()].filter((type) => type.file === file);
+  const scopes = new Map(own.map(({ declaration, fullName }) => [declaration, root.enter(fullName)]));
+  const messages = messagesByFile.get(file) ?? [];
+  return { file, messages, messagesByFile, isComplete: missing.length === 0, scope, scopes };
 }
 
-function linkFile(file: ProtoFile, root: Scope): LinkedFile {
+function featuresOf({ syntax, options }: ProtoFile): Features {
   const defaults = {
-    field_presence: file.syntax === 'proto3' ? 'IMPLICIT' : 'EXPLICIT',
-    repeated_field_encoding: file.syntax === 'proto2' ? 'EXPANDED' : 'PACKED',
+    field_presence: syntax === 'proto3' ? 'IMPLICIT' : 'EXPLICIT',
+    repeated_field_encoding: syntax === 'proto2' ? 'EXPANDED' : 'PACKED',
     message_encoding: 'LENGTH_PREFIXED',
   };
-  const scope = root.enterPackage(file.package);
-  const context: Context = { file, scope, features: override(defaults, file.options), scopes: new Map(), later: [] };
-  const messages = declareContents(file, context);
-  for (const step of context.later) step();
-  for (const service of file.services) linkService(service, scope);
-  return { file, messages, scope, scopes: context.scopes };
+  return override(defaults, options);
 }
 
 function override(inherited: Features, options: readonly Option[]): Features {
-  const members = options.flatMap(({ name, value }) => (name === 'features' && typeof value !== 'string' ? value : []));
+  const members = options.flatMap(({ name, value }) => (name === 'features' ? (membersOf(value) ?? []) : []));
   const choose = (name: keyof Features): string =>
     findLiteral(options, `features.${name}`) ?? findLiteral(members, name) ?? inherited[name];
   return {
@@ -61,12 +77,13 @@ function override(inherited: Features, options: readonly Option[]): Features {
 
 function declareContents(container: Container, context: Context): MessageType[] {
   const messages = container.messages.map((message) => declareMessage(message, context));
-  for (const declaration of container.enums) declareEnum(declaration, context.scope);
-  for (const field of container.extensions) {
-    const own = context.scope.declare(field.name);
-    own.isExtension = true;
+  for (const declaration of container.enums) declareEnum(declaration, context);
+  for (const field of extensionsOf(container)) {
+    const own = context.scope.enter(field.name);
+    own.extension = field;
     context.later.push(() => {
-      const extended = resolveMessage(field.extendee ?? '', context.scope, own.fullName);
+      const extended = context.resolve(field.extendee ?? '', context.scope);
+      if (extended?.kind !== 'message' || extended.byNumber.has(field.number)) return;
       addField(extended, { name: `[${own.fullName}]`, field, context });
     });
   }
@@ -74,7 +91,7 @@ function declareContents(container: Container, context: Context): MessageType[] 
 }
 
 function declareMessage(declaration: Message, outer: Context): MessageType {
-  const scope = outer.scope.declare(declaration.name);
+  const scope = outer.scope.enter(declaration.name);
   const context = { ...outer, scope, features: override(outer.features, declaration.options) };
   const type: MessageType = {
     kind: 'message',
@@ -87,72 +104,58 @@ function declareMessage(declaration: Message, outer: Context): MessageType {
     byName: new Map(),
     alwaysPresent: [],
   };
-  scope.type = type;
-  context.scopes.set(declaration, scope);
-  for (const { name } of [...declaration.fields, ...declaration.oneofs]) scope.declare(name);
+  if (declaration.isImplied !== true || scope.type === undefined) scope.type = type;
+  context.types.set(declaration, type);
   context.later.push(() => {
-    for (const field of declaration.fields) addField(type, { name: field.name, field, context });
-    checkMessage(type);
+    // Of two fields with one number, the later counts.
+    const fields = new Map(declaration.fields.map((field) => [field.number, field]));
+    for (const field of fields.values()) addField(type, { name: field.name, field, context });
   });
   for (const nested of declareContents(declaration, context)) type.nested.push(nested);
   return type;
 }
 
-function checkMessage({ declaration, fullName, byNumber, isMapEntry }: MessageType): void {
-  const used = new Set(declaration.fields.map((field) => field.oneof));
-  const empty = declaration.oneofs.find(({ name }) => !used.has(name));
-  if (empty !== undefined) throw new InvalidSchema(`the oneof ${fullName}.${empty.name} has no field`);
-  const ranges = [...declaration.reservedRanges, ...declaration.extensionRanges];
-  if (ranges.some(([first, last]) => first < 1 || last < first || last >= 2 ** 31)) {
-    throw new InvalidSchema(`${fullName} has an invalid range of field numbers`);
-  }
-  const isPair = byNumber.size === 2 && byNumber.get(1)?.type.kind === 'scalar' && byNumber.has(2);
-  if (isMapEntry && (!isPair || declaration.fields.some((field) => field.label === 'repeated'))) {
-    throw new InvalidSchema(`the map entry ${fullName} must have a scalar key as field 1 and a value as field 2`);
-  }
-}
-
-function declareEnum(declaration: Enum, outer: Scope): void {
-  const scope = outer.declare(declaration.name);
+function declareEnum(declaration: Enum, { scope: outer, file }: Context): void {
+  const scope = outer.enter(declaration.name);
   const { values } = declaration;
-  if (values.length === 0) throw new InvalidSchema(`the enum ${scope.fullName} has no value`);
-  for (const { name, number } of values) {
-    // The values of an enum belong to the scope around it, as in C++.
-    outer.declare(name);
-    if (number !== (number | 0)) throw new InvalidSchema(`the number of ${name} does not fit into 32 bits`);
-  }
   const numbers = new Map(values.map(({ name, number }) => [name, number]));
   // The first of several names of one number counts.
   const names = new Map(values.toReversed().map(({ name, number }) => [number, name]));
-  scope.type = { kind: 'enum', fullName: scope.fullName, declaration, numbers, names };
+  scope.type = { kind: 'enum', fullName: scope.fullName, declaration, file, numbers, names };
 }
 
 function addField(
   owner: MessageType,
   { name, field, context }: { name: string; field: Field; context: Context },
 ): void {
-  const { number } = field;
-  const user = `${owner.fullName}.${name}`;
-  if (number < 1 || number > MAX_FIELD_NUMBER) {
-    throw new InvalidSchema(`the number of ${user} must be from 1 to ${MAX_FIELD_NUMBER}`);
-  }
-  if (owner.byNumber.has(number)) throw new InvalidSchema(`${owner.fullName} has two fields with the number ${number}`);
-  const type = isScalar(field.type)
-    ? { kind: 'scalar' as const, fullName: field.type }
-    : resolve(field.type, context.scope, user);
+  const found = resolveType(field, context);
+  const type = found ?? { kind: 'scalar', fullName: 'bytes' };
   const encoding = chooseEncoding(field, type, override(context.features, field.options));
   const isDelimited = encoding.isDelimited && !owner.isMapEntry;
-  const linked = { ...encoding, isDelimited, name, declaration: field, position: owner.byNumber.size, type };
-  owner.byNumber.set(number, linked);
+  const linked = {
+    ...encoding,
+    isDelimited,
+    isUnknown: found === undefined,
+    name,
+    declaration: field,
+    position: owner.byNumber.size,
+    type,
+  };
+  owner.byNumber.set(field.number, linked);
   owner.byName.set(name, linked);
   if (field.extendee === undefined && (linked.isRequired || !linked.hasPresence)) owner.alwaysPresent.push(linked);
+}
+
+function resolveType({ type, inline }: Field, context: Context): LinkedField['type'] | undefined {
+  if (inline !== undefined) return context.types.get(inline);
+  return isScalar(type) ? { kind: 'scalar', fullName: type } : context.resolve(type, context.scope);
 }
 
 function chooseEncoding(
   field: Field,
   type: LinkedField['type'],
   features: Features,
-): Omit<LinkedField, 'name' | 'declaration' | 'position' | 'type'> {
+): Omit<LinkedField, 'name' | 'declaration' | 'position' | 'type' | 'isUnknown'> {
   const isRepeated = field.label === 'repeated';
   const isMessage = type.kind === 'message';
   const isImplicit = field.label === '' && !isMessage && (field.oneof ?? field.extendee) === undefined;
@@ -165,24 +168,4 @@ function chooseEncoding(
     isPacked: isRepeated && packed === 'true' && wireTypeOf({ type, isDelimited: false }) !== WITH_LENGTH,
     isDelimited: isMessage && !type.isMapEntry && isDelimited,
   };
-}
-
-function linkService(service: Service, scope: Scope): void {
-  const own = scope.declare(service.name);
-  for (const { name, request, response } of service.methods) {
-    const { fullName } = own.declare(name);
-    for (const { type } of [request, response]) resolveMessage(type, scope, fullName);
-  }
-}
-
-function resolve(name: string, scope: Scope, user: string): NonNullable<Scope['type']> {
-  const type = scope.findType(name);
-  if (type !== undefined) return type;
-  throw new InvalidSchema(`the type ${JSON.stringify(name)} of ${user} is not declared in the file or in its imports`);
-}
-
-function resolveMessage(name: string, scope: Scope, user: string): MessageType {
-  const type = resolve(name, scope, user);
-  if (type.kind === 'enum') throw new InvalidSchema(`${user} needs a message, but ${type.fullName} is an enum`);
-  return type;
 }

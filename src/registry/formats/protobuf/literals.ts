@@ -3,7 +3,8 @@ import { isUtf8 } from 'node:buffer';
 
 const LETTERS = 'abfnrtv';
 const CONTROLS = '\x07\b\f\n\r\t\v';
-const ESCAPE = /\\(?:([0-7]{1,3})|[xX]([\da-fA-F]{1,2})|(u[\da-fA-F]{4}|U00(?:0[\da-fA-F]|10)[\da-fA-F]{4})|(.))/g;
+const ESCAPE = /\\(?:([0-7]{1,3})|[xX]([\da-fA-F]{1,2})|(u[\da-fA-F]{4}|U00(?:0[\da-fA-F]|10)[\da-fA-F]{4})|([^]))/g;
+const STRING = /"((?:[^"\\]|\\[^])*)"|'((?:[^'\\]|\\[^])*)'/g;
 
 const asLatin1 = (text: string): string => Buffer.from(text).toString('latin1');
 
@@ -11,15 +12,45 @@ export function isQuoted(literal: string): boolean {
   return /^["']/.test(literal);
 }
 
+/** A name or a number. As in Confluent, a hyphen can be part of a name. */
+export function isWord(text: string): boolean {
+  return /^[\w.-]+$/.test(text);
+}
+
+/** Gives each escaped byte as one character. A literal without quotes stays as it is. */
+function unescape(literal: string, readUnicode: (escape: string) => string): string {
+  return literal.replace(STRING, (_, double?: string, single?: string) =>
+    (double ?? single ?? '').replace(ESCAPE, (_escape, ...groups: (string | undefined)[]) => {
+      const [octal, hexadecimal, unicode, other = ''] = groups;
+      if (octal !== undefined) return String.fromCharCode(parseInt(octal, 8));
+      if (hexadecimal !== undefined) return String.fromCharCode(parseInt(hexadecimal, 16));
+      return unicode === undefined ? (CONTROLS[LETTERS.indexOf(other)] ?? other) : readUnicode(unicode);
+    }),
+  );
+}
+
 export function unquote(literal: string): Buffer {
-  const unescaped = asLatin1(literal.slice(1, -1)).replace(ESCAPE, (_, ...groups: (string | undefined)[]) => {
-    const [octal, hexadecimal, unicode, other = ''] = groups;
-    if (octal !== undefined) return String.fromCharCode(parseInt(octal, 8) & 0xff);
-    if (hexadecimal !== undefined) return String.fromCharCode(parseInt(hexadecimal, 16));
-    if (unicode !== undefined) return asLatin1(String.fromCodePoint(parseInt(unicode.slice(1), 16)));
-    return CONTROLS[LETTERS.indexOf(other)] ?? other;
-  });
-  return Buffer.from(unescaped, 'latin1');
+  const readUnicode = (escape: string): string => asLatin1(String.fromCodePoint(parseInt(escape.slice(1), 16)));
+  return Buffer.from(unescape(asLatin1(literal), readUnicode), 'latin1');
+}
+
+/** As Confluent reads a string: an escaped byte is a character, and `\u` is a plain `u`. */
+export function readLoosely(literal: string): string {
+  return unescape(literal, (escape) => escape);
+}
+
+/** As Confluent writes a string. */
+export function quoteLoosely(text: string): string {
+  const escape = (sign: string): string =>
+    CONTROLS.includes(sign) ? `\\${LETTERS.charAt(CONTROLS.indexOf(sign))}` : sign;
+  return `"${text.replace(/["'\\]/g, '\\$&').replace(/[^ -~]/g, escape)}"`;
+}
+
+/** Confluent puts only the default of a `string` between quotes. Other defaults keep them here if they need them. */
+export function spellDefault(type: string, literal: string): string {
+  const text = readLoosely(literal);
+  if (type === 'string') return quoteLoosely(text);
+  return isWord(text) || !isQuoted(literal) ? text : quote(unquote(literal));
 }
 
 /** `isAscii`: letters outside ASCII are escaped too, as a descriptor demands for the default of `bytes`. */

@@ -7,11 +7,13 @@ import { UnfitData } from '../format.js';
 import type { LinkedFile } from './link.js';
 import type { MessageType } from './types.js';
 
+type Indexed = Pick<LinkedFile, 'messages' | 'scope'>;
+
 /** The lowest byte with which a field can begin. As a count, it would announce four levels of nesting. */
 const LOWEST_TAG = 8;
 
 /** `name`: with or without the package. Without a name, it is the first message. */
-export function writeIndexes(linked: LinkedFile, name?: string): { type: MessageType; prefix: Uint8Array } {
+export function writeIndexes(linked: Indexed, name?: string): { type: MessageType; prefix: Uint8Array } {
   const type = name === undefined ? linked.messages[0] : linked.scope.findType(name);
   const path = type?.kind === 'message' ? findPath(linked.messages, type) : undefined;
   if (type?.kind !== 'message' || path === undefined) {
@@ -32,7 +34,7 @@ function findPath(candidates: readonly MessageType[], type: MessageType): number
   return rest && [index, ...rest];
 }
 
-export function readIndexes(linked: LinkedFile, bytes: Uint8Array): { type: MessageType; body: Uint8Array } {
+export function readIndexes(linked: Indexed, bytes: Uint8Array): { type: MessageType; body: Uint8Array } {
   const reader = protobuf.Reader.create(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
   const type = follow(linked.messages, reader);
   if (type !== undefined) return { type, body: bytes.subarray(reader.pos) };

@@ -1,59 +1,102 @@
-/** The form of a file in which equal files are equal: names are complete, and what has no order is sorted. */
-import type { Enum, Field, Message, Option, ProtoFile, Range, TypeDeclaration } from './file.js';
-import { isMapEntry } from './file.js';
-import { fromDescriptor } from './from-descriptor.js';
+/** Confluent's normal form of a file: names are complete, maps are folded, and what has no order is sorted. */
+import { emptyMessage, extensionsOf, groupBy, isMapEntry, sortBy } from './file.js';
+import type { Container, Declaration, Enum, Field, Message, ProtoFile, Range, Service } from './file.js';
+import type { TypeDeclaration } from './file.js';
 import type { LinkedFile } from './link.js';
-import { decodeOptions, encodeOptions } from './options.js';
-import { toDescriptor } from './to-descriptor.js';
+import { spellDefault } from './literals.js';
+import { normalizeOptions } from './normalize-options.js';
+import type { Scope } from './scope.js';
+import { findEntryFields } from './types.js';
 
-/** The way through a descriptor completes the names, and gives each value of an option one spelling. */
-export function normalize(linked: LinkedFile): ProtoFile {
-  const undeclared = new Map<Uint8Array | undefined, Option[]>();
-  const descriptor = toDescriptor(linked, (kind, options, scope) => {
-    const { bytes, unknown } = encodeOptions(kind, options, scope);
-    undeclared.set(bytes, unknown);
-    return bytes;
-  });
-  const file = fromDescriptor(descriptor, (kind, bytes) =>
-    sortBy([...decodeOptions(kind, bytes, linked.scope), ...(undeclared.get(bytes) ?? [])], ({ name }) => name),
-  );
+export function normalize({ file, scope }: LinkedFile): ProtoFile {
+  const imports = new Map(file.imports.map((entry) => [`${entry.modifier} ${entry.path}`, entry]));
   return {
     ...file,
-    imports: sortBy(file.imports, ({ path }) => path),
-    messages: file.messages.map(sortMessage),
-    enums: file.enums.map(sortEnum),
-    extensions: sortFields(file.extensions),
+    ...normalizeContents(file, scope),
+    namesSyntax: file.syntax !== 'proto2',
+    imports: sortBy([...imports.values()], ({ path }) => path),
+    options: normalizeOptions(file.options, scope),
+    services: file.services.map((service) => normalizeService(service, scope)),
   };
 }
 
-function sortBy<Item>(items: readonly Item[], keyOf: (item: Item) => string | number): Item[] {
-  return items.toSorted((a, b) => Number(keyOf(a) > keyOf(b)) - Number(keyOf(a) < keyOf(b)));
-}
-
-const sortFields = (fields: readonly Field[]): Field[] => sortBy(fields, ({ number }) => number);
-const sortRanges = (ranges: readonly Range[]): Range[] => sortBy(ranges, ([first]) => first);
-
-function sortReserved<Type extends TypeDeclaration>(type: Type): Type {
-  return { ...type, reservedRanges: sortRanges(type.reservedRanges), reservedNames: type.reservedNames.toSorted() };
+function withOptions<Kind extends Pick<Declaration, 'options'>>(declaration: Kind, scope: Scope): Kind {
+  return { ...declaration, options: normalizeOptions(declaration.options, scope) };
 }
 
 /** The messages keep their order, because written messages name their type by its index. */
-function sortMessage(message: Message): Message {
-  const fields = sortFields(message.fields);
-  const lowest = new Map(fields.toReversed().map(({ oneof, number }) => [oneof, number]));
+function normalizeContents(container: Container, scope: Scope): Container {
+  const declared = container.messages.filter((message) => message.isImplied !== true && !isMapEntry(message));
+  const byExtendee = groupBy(extensionsOf(container), ({ extendee = '' }) => scope.complete(extendee));
   return {
-    ...sortReserved(message),
-    fields,
-    oneofs: sortBy(message.oneofs, ({ name }) => lowest.get(name) ?? 0),
-    messages: sortBy(message.messages.map(sortMessage), (nested) => Number(isMapEntry(nested))),
-    enums: message.enums.map(sortEnum),
-    extensions: sortFields(message.extensions),
-    extensionRanges: sortRanges(message.extensionRanges),
+    messages: declared.map((message) => normalizeMessage(message, scope)),
+    enums: container.enums.map((type) => normalizeEnum(type, scope)),
+    extends: [...byExtendee].map(([extendee, fields]) => ({ extendee, fields: normalizeFields(fields, scope) })),
   };
 }
 
-/** The first value stays first, because it is the default. */
-function sortEnum(type: Enum): Enum {
-  const values = sortBy(type.values, (value) => (value === type.values[0] ? -Infinity : value.number));
-  return { ...sortReserved(type), values };
+function shorten([first, last = first]: Range): Range {
+  return first === last ? [first] : [first, last];
+}
+
+function normalizeReserved({ reserved }: TypeDeclaration): TypeDeclaration['reserved'] {
+  const entries = reserved.flat();
+  const ranges = entries.filter((entry) => typeof entry !== 'string').map(shorten);
+  const names = entries.filter((entry) => typeof entry === 'string');
+  return [...sortBy(ranges, ([first]) => first), ...names.sort()].map((entry) => [entry]);
+}
+
+function normalizeMessage(message: Message, outer: Scope): Message {
+  const scope = outer.enter(message.name);
+  const fields = normalizeFields(message.fields, scope);
+  const lowest = new Map(fields.toReversed().map(({ oneof, number }) => [oneof, number]));
+  const oneofs = message.oneofs.filter(({ name }) => lowest.has(name)).map((oneof) => withOptions(oneof, scope));
+  const extensionRanges = message.extensionRanges.flatMap(({ ranges, options }) =>
+    ranges.map((range) => withOptions({ ranges: [shorten(range)] as const, options }, scope)),
+  );
+  return {
+    ...withOptions(message, scope),
+    ...normalizeContents(message, scope),
+    reserved: normalizeReserved(message),
+    fields,
+    oneofs: sortBy(oneofs, ({ name }) => lowest.get(name) ?? 0),
+    extensionRanges: sortBy(extensionRanges, ({ ranges }) => ranges[0][0]),
+  };
+}
+
+function normalizeFields(fields: readonly Field[], scope: Scope): Field[] {
+  return sortBy(fields, ({ number }) => number).map((field) => {
+    const options = field.options.map(({ name, value }) => ({
+      name,
+      value: name === 'default' && typeof value === 'string' ? spellDefault(field.type, value) : value,
+    }));
+    return withOptions({ ...field, ...normalizeType(field, scope), options }, scope);
+  });
+}
+
+function normalizeType({ type, inline, isGroup }: Field, scope: Scope): Partial<Field> {
+  if (inline !== undefined && isGroup === true) return { inline: normalizeMessage(inline, scope) };
+  const pair = inline?.fields ?? findEntryFields(scope.findType(type));
+  if (pair?.length !== 2) return { type: scope.complete(type) };
+  return {
+    inline: { ...emptyMessage(type), fields: pair.map((field) => ({ ...field, type: scope.complete(field.type) })) },
+  };
+}
+
+function normalizeEnum(type: Enum, scope: Scope): Enum {
+  const byName = sortBy(type.values, ({ name }) => name).map((value) => withOptions(value, scope));
+  return {
+    ...withOptions(type, scope),
+    reserved: normalizeReserved(type),
+    values: sortBy(byName, ({ number }) => number),
+  };
+}
+
+function normalizeService(service: Service, scope: Scope): Service {
+  const methods = service.methods.map(({ request, response, ...method }) => ({
+    ...withOptions(method, scope),
+    request: { ...request, type: scope.complete(request.type) },
+    response: { ...response, type: scope.complete(response.type) },
+  }));
+  return { ...withOptions(service, scope), methods };
 }

@@ -4,10 +4,10 @@
  */
 import { UnfitData } from '../format.js';
 import { MAX_DEPTH } from '../limits.js';
-import { DESCRIPTOR_PATH, findBuiltIn } from './built-in.js';
+import { DESCRIPTOR_PATH, findBuiltIn, META_PATH } from './built-in.js';
 import { decodeMessage } from './decode.js';
 import { encodeMessage } from './encode.js';
-import type { Option, OptionValue, ProtoFile } from './file.js';
+import { itemsOf, membersOf, type Option, type OptionValue, type ProtoFile } from './file.js';
 import { link } from './link.js';
 import { isQuoted, quote, readFloat, readInteger, unquote, writeNumber } from './literals.js';
 import type { Scope } from './scope.js';
@@ -15,36 +15,33 @@ import { findMapFields, type LinkedField, type MessageType } from './types.js';
 
 export type OptionKind = 'File' | 'Message' | 'Field' | 'Oneof' | 'Enum' | 'EnumValue' | 'Service' | 'Method';
 
+/** Standard options that Confluent's text of a descriptor lacks. */
+const DROPPED = /^(lazy|unverified_lazy|weak|php_generic_services|message_set_wire_format|deprecated_legacy_\w+)$/;
+
 let standardScope: Scope | undefined;
 
-/** Without a scope, or without an import of descriptor.proto, the type has the standard options only. */
+/** Without a scope, or without an import of descriptor.proto, the type has the standard options and Confluent's. */
 function typeOf(kind: OptionKind, scope: Scope | undefined): MessageType {
   const name = `.google.protobuf.${kind}Options`;
   const imported = scope?.findType(name);
   if (imported?.kind === 'message') return imported;
-  standardScope ??= link(findBuiltIn(DESCRIPTOR_PATH) as ProtoFile, []).scope;
+  standardScope ??= link(findBuiltIn(META_PATH) as ProtoFile, [findBuiltIn(DESCRIPTOR_PATH) as ProtoFile]).scope;
   return standardScope.findType(name) as MessageType;
 }
 
-/** `unknown`: the options that are not declared or do not fit their declaration. Confluent accepts those too. */
-export function encodeOptions(
-  kind: OptionKind,
-  options: readonly Option[],
-  scope: Scope,
-): { bytes: Uint8Array; unknown: Option[] } {
-  const unknown: Option[] = [];
+/** Leaves out the options that are not declared or do not fit their declaration. Confluent accepts those too. */
+export function encodeOptions(kind: OptionKind, options: readonly Option[], scope: Scope): Uint8Array {
   // The bytes of two messages, one after the other, are read as one message with the fields of both.
   const parts = options.flatMap((option) => {
     try {
       const type = typeOf(kind, scope);
-      return [encodeMessage(type, toObject(type, [expand(option)], scope))];
+      return [encodeMessage(type, toObject(type, { members: [expand(option)] }, scope))];
     } catch (error) {
       if (!(error instanceof UnfitData)) throw error;
-      unknown.push(option);
       return [];
     }
   });
-  return { bytes: Buffer.concat(parts), unknown };
+  return Buffer.concat(parts);
 }
 
 /** Throws `UnfitData`. */
@@ -52,10 +49,16 @@ export function decodeOptions(kind: OptionKind, bytes: Uint8Array | undefined, s
   if (bytes === undefined || bytes.length === 0) return [];
   const type = typeOf(kind, scope);
   return toMembers(type, decodeMessage(type, bytes, false)).flatMap(({ name, value }) => {
+    if (name !== 'features') return itemsOf(value).map((item) => ({ name: inParentheses(name), value: item }));
     // protobufjs, which some clients use, understands features only in this form.
-    if (name !== 'features' || typeof value === 'string') return [{ name: inParentheses(name), value }];
-    return value.map((feature) => ({ name: `features.${inParentheses(feature.name)}`, value: feature.value }));
+    return (membersOf(value) ?? []).map((feature) => ({ ...feature, name: `features.${inParentheses(feature.name)}` }));
   });
+}
+
+/** The options of a descriptor that Confluent stores: most standard ones, and its own. Throws `UnfitData`. */
+export function decodeKeptOptions(kind: OptionKind, bytes: Uint8Array | undefined): Option[] {
+  const options = decodeOptions(kind, bytes, undefined);
+  return options.filter(({ name, value }) => !DROPPED.test(name) && membersOf(value)?.length !== 0);
 }
 
 function inParentheses(name: string): string {
@@ -68,18 +71,23 @@ function expand({ name, value }: Option): Option {
     part.replace(/^\((.*)\)$/, '[$1]'),
   );
   if (rest.length > MAX_DEPTH) throw new UnfitData();
-  return { name: first, value: rest.reduceRight<OptionValue>((inner, part) => [{ name: part, value: inner }], value) };
+  return {
+    name: first,
+    value: rest.reduceRight<OptionValue>((inner, part) => ({ members: [{ name: part, value: inner }] }), value),
+  };
 }
 
-function toObject(type: MessageType, members: OptionValue, scope: Scope): Record<string, unknown> {
-  if (typeof members === 'string') throw new UnfitData();
+function toObject(type: MessageType, braces: OptionValue, scope: Scope): Record<string, unknown> {
+  const members = membersOf(braces);
+  if (members === undefined) throw new UnfitData();
   const given = new Map<LinkedField, unknown[]>();
   for (const { name, value } of members) {
-    const extension = name.startsWith('[') ? scope.find(name.slice(1, -1), (found) => found.isExtension) : undefined;
+    const extension = name.startsWith('[') ? scope.findExtension(name.slice(1, -1)) : undefined;
     const field = type.byName.get(extension === undefined ? name : `[${extension.fullName}]`);
     if (field === undefined) throw new UnfitData();
     const values = given.get(field) ?? [];
-    values.push(field.type.kind === 'message' ? toObject(field.type, value, scope) : fromLiteral(field.type, value));
+    for (const item of itemsOf(value))
+      values.push(field.type.kind === 'message' ? toObject(field.type, item, scope) : fromLiteral(field.type, item));
     given.set(field, values);
   }
   return Object.fromEntries([...given].map(([field, values]) => [field.name, combine(field, values)]));
@@ -108,26 +116,26 @@ function readLiteral({ kind, fullName }: LinkedField['type'], literal: string): 
 }
 
 function toMembers(type: MessageType, object: object): Option[] {
-  return Object.entries(object).flatMap(([name, value]: [string, unknown]) => {
+  return Object.entries(object).map(([name, value]: [string, unknown]) => {
     const field = type.byName.get(name) as LinkedField;
     const map = findMapFields(field);
-    if (map === undefined) {
-      const items = field.isRepeated ? (value as unknown[]) : [value];
-      return items.map((item) => ({ name, value: toOptionValue(field.type, item) }));
-    }
-    const entries = Object.entries(value as object).sort(([a], [b]) => (a < b ? -1 : 1));
-    return entries.map(([key, item]) => ({
-      name,
-      value: [
+    if (!field.isRepeated) return { name, value: toOptionValue(field.type, value) };
+    if (map === undefined)
+      return { name, value: { items: (value as unknown[]).map((item) => toOptionValue(field.type, item)) } };
+    const items = Object.entries(value as object).map(([key, item]) => {
+      const members = [
         { name: map.key.name, value: toOptionValue(map.key.type, key) },
         { name: map.value.name, value: toOptionValue(map.value.type, item) },
-      ],
-    }));
+      ];
+      // Confluent has always written these two parameters of a decimal with their value first.
+      return { members: key === 'precision' || key === 'scale' ? members.reverse() : members };
+    });
+    return { name, value: { items } };
   });
 }
 
 function toOptionValue(type: LinkedField['type'], value: unknown): OptionValue {
-  if (type.kind === 'message') return toMembers(type, value as object);
+  if (type.kind === 'message') return { members: toMembers(type, value as object) };
   if (type.kind === 'enum') return String(value);
   return ['string', 'bytes'].includes(type.fullName) ? quote(value as string | Uint8Array) : writeNumber(value);
 }

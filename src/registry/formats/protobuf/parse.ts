@@ -7,82 +7,72 @@ import {
   type ParsedSchema,
   type SchemaSource,
 } from '../format.js';
-import { MAX_DEPTH } from '../limits.js';
-import { findBuiltIn } from './built-in.js';
+import { BUILT_IN_PATHS, findBuiltIn } from './built-in.js';
 import { findIncompatibilities } from './compatibility.js';
 import { decodeMessage } from './decode.js';
 import { decodeDescriptor, encodeDescriptor } from './descriptor.js';
 import { encodeMessage } from './encode.js';
-import type { ProtoFile } from './file.js';
-import { fromDescriptor } from './from-descriptor.js';
+import type { Message, Option, ProtoFile } from './file.js';
+import { findFlaws } from './flaws.js';
+import { fromDescriptor, type ReadOptions } from './from-descriptor.js';
+import { likenessOf } from './likeness.js';
 import { link, type LinkedFile } from './link.js';
 import { readIndexes, writeIndexes } from './message-indexes.js';
 import { normalize } from './normalize.js';
-import { decodeOptions, encodeOptions } from './options.js';
+import { decodeKeptOptions, decodeOptions, encodeOptions } from './options.js';
 import { print } from './print.js';
 import { readText } from './read-text.js';
-import type { Scope } from './scope.js';
 import { toDescriptor } from './to-descriptor.js';
 
-export function parseProtobuf({ schema, resolved }: SchemaSource): ParsedSchema {
-  if (schema.trim() === '') throw new InvalidSchema('the schema is empty');
-  const file = readFile(schema);
-  const imported = loadImports(file, resolved);
-  const linked = link(file, imported);
-  if (!isBase64(schema)) return new ProtobufSchema(print(file), linked);
-  // The custom options of a descriptor can be read only once the files that declare them are linked.
-  const canonical = print(readFile(schema, linked.scope));
-  // Only the text is stored, so the schema must be what that text says.
-  return new ProtobufSchema(canonical, link(readText(canonical), imported));
+export function parseProtobuf(source: SchemaSource): ParsedSchema {
+  return new ProtobufSchema(source);
 }
 
 function isBase64(schema: string): boolean {
   return /^[A-Za-z\d+/]+={0,2}$/.test(schema.trim());
 }
 
-function readFile(schema: string, scope?: Scope): ProtoFile {
-  if (!isBase64(schema)) return readText(schema);
-  return readingOptions(() =>
-    fromDescriptor(decodeDescriptor(schema), (kind, bytes) => decodeOptions(kind, bytes, scope)),
-  );
-}
-
-function readingOptions(read: () => ProtoFile): ProtoFile {
+function readDescriptor(base64: string, readOptions: ReadOptions): ProtoFile {
   try {
-    return read();
+    return fromDescriptor(decodeDescriptor(base64), readOptions);
   } catch (error) {
     throw error instanceof UnfitData ? new InvalidSchema(`an option is invalid: ${error.message}`) : error;
   }
 }
 
-/** Returns all files that `file` reaches. Each follows those that it imports. */
-function loadImports(file: ProtoFile, resolved: SchemaSource['resolved']): ProtoFile[] {
-  const loaded = new Map<string, ProtoFile>();
-  const visit = ({ imports }: ProtoFile, importers: readonly string[]): void => {
-    if (importers.length > MAX_DEPTH) throw new InvalidSchema(`the imports are nested deeper than ${MAX_DEPTH} levels`);
-    for (const { path } of imports) {
-      if (loaded.has(path)) continue;
-      const name = JSON.stringify(path);
-      if (importers.includes(path)) throw new InvalidSchema(`the file ${name} imports itself`);
-      const text = resolved.get(path);
-      const next = text === undefined ? findBuiltIn(path) : readFile(text);
-      if (next === undefined)
-        throw new InvalidSchema(`the import ${name} is not found; add a reference with that name`);
-      visit(next, [...importers, path]);
-      loaded.set(path, next);
-    }
-  };
-  visit(file, []);
-  return [...loaded.values()];
+function read(schema: string): { file: ProtoFile; flaws: Flaw[] } {
+  if (!isBase64(schema)) return readText(schema);
+  // Only the text is stored, so the schema must be what that text says.
+  return { file: readText(print(readDescriptor(schema, decodeKeptOptions))).file, flaws: [] };
+}
+
+/** Leaves out extensions, their ranges, and the custom options that are not Confluent's. The result can only be printed. */
+function withoutExtensions(file: ProtoFile): ProtoFile {
+  const text = JSON.stringify(file, (key, value: unknown) => {
+    if (key === 'options') return (value as Option[]).filter(({ name }) => !/^\((?!confluent\.)/.test(name));
+    if (key === 'messages') return (value as Message[]).filter(({ isImplied }) => isImplied !== true);
+    return key === 'extends' || key === 'extensionRanges' ? [] : value;
+  });
+  return JSON.parse(text) as ProtoFile;
 }
 
 class ProtobufSchema implements ParsedSchema {
   readonly canonical: string;
+  readonly #descriptor: string | undefined;
+  readonly #flaws: readonly Flaw[];
+  readonly #referred: ReadonlyMap<string, ProtoFile>;
   readonly #linked: LinkedFile;
 
-  constructor(canonical: string, linked: LinkedFile) {
-    this.canonical = canonical;
-    this.#linked = linked;
+  constructor({ schema, resolved }: SchemaSource) {
+    const { file, flaws } = read(schema);
+    this.canonical = print(file);
+    this.#descriptor = isBase64(schema) ? schema : undefined;
+    this.#flaws = flaws;
+    this.#referred = new Map([...resolved].map(([path, text]) => [path, read(text).file]));
+    const imported = [file, ...this.#referred.values()].flatMap(({ imports }) => imports.map(({ path }) => path));
+    const linked = this.#link(file, imported);
+    // As in Confluent, a built-in file needs no import. To link them all for every schema would take much memory.
+    this.#linked = linked.isComplete ? linked : this.#link(file, BUILT_IN_PATHS);
   }
 
   sameness(): string {
@@ -90,24 +80,30 @@ class ProtobufSchema implements ParsedSchema {
   }
 
   likeness(): string {
-    return this.canonical;
+    if (this.#descriptor === undefined) return likenessOf(this.#linked);
+    // Earlier releases stored a descriptor with all options that its imports declare.
+    const file = readDescriptor(this.#descriptor, (kind, bytes) => decodeOptions(kind, bytes, this.#linked.scope));
+    return likenessOf(this.#link(file, BUILT_IN_PATHS));
   }
 
   findFlaws(): Flaw[] {
-    return [];
+    return [...this.#flaws, ...findFlaws(this.#linked, (path) => this.#find(path))];
   }
 
   normalized(): string {
-    return print(readingOptions(() => normalize(this.#linked)));
+    return print(normalize(this.#link(this.#linked.file, BUILT_IN_PATHS)));
   }
 
   fieldNames(): string[] {
-    return this.#linked.file.messages.flatMap(({ fields }) => fields.map(({ name }) => name));
+    const fields = this.#linked.file.messages.flatMap((message) => message.fields);
+    // Confluent passes over the members of a oneof.
+    return fields.filter(({ oneof }) => oneof === undefined).map(({ name }) => name);
   }
 
   formatted(format: string): string {
+    if (format === 'ignore_extensions') return print(withoutExtensions(this.#linked.file));
     if (format !== 'serialized') return this.canonical;
-    return encodeDescriptor(toDescriptor(this.#linked, (...options) => encodeOptions(...options).bytes));
+    return encodeDescriptor(toDescriptor(this.#link(readText(this.canonical).file, BUILT_IN_PATHS), encodeOptions));
   }
 
   findIncompatibilities(writer: this): Incompatibility[] {
@@ -115,12 +111,34 @@ class ProtobufSchema implements ParsedSchema {
   }
 
   encode(value: unknown, messageType?: string): Uint8Array {
-    const { type, prefix } = writeIndexes(this.#linked, messageType);
+    const { type, prefix } = writeIndexes(this.#indexed(), messageType);
     return Buffer.concat([prefix, encodeMessage(type, value)]);
   }
 
   decode(bytes: Uint8Array): unknown {
-    const { type, body } = readIndexes(this.#linked, bytes);
+    const { type, body } = readIndexes(this.#indexed(), bytes);
     return decodeMessage(type, body);
+  }
+
+  #find(path: string): ProtoFile | undefined {
+    return this.#referred.get(path) ?? findBuiltIn(path);
+  }
+
+  /** Links the file with all references, and with the built-in files that `paths` reach. Other paths are passed over. */
+  #link(file: ProtoFile, paths: readonly string[]): LinkedFile {
+    const builtIn = new Set(paths.filter((path) => !this.#referred.has(path)).map(findBuiltIn));
+    for (const each of builtIn) for (const { path } of each?.imports ?? []) builtIn.add(this.#find(path));
+    return link(
+      file,
+      [...new Set([...builtIn, ...this.#referred.values()])].filter((each) => each !== undefined),
+    );
+  }
+
+  /** A file that only passes on one public import stands for that file. */
+  #indexed(): Pick<LinkedFile, 'messages' | 'scope'> {
+    const { file, messages, scope, messagesByFile } = this.#linked;
+    const [only, ...others] = messages.length === 0 ? file.imports : [];
+    const passed = only?.modifier === 'public' && others.length === 0 ? this.#find(only.path) : undefined;
+    return { messages: messagesByFile.get(passed ?? file) ?? [], scope };
   }
 }

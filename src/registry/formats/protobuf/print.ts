@@ -1,44 +1,41 @@
 /** Writes a file as .proto text, in Confluent's layout: two blanks for a level, and each kind of member together. */
 import { InvalidSchema } from '../format.js';
 import { MAX_PROTOBUF_TEXT_LENGTH } from '../limits.js';
-import { entryNameOf, groupBy, isEdition, isMapEntry, MAX_FIELD_NUMBER } from './file.js';
+import { groupBy, isEdition, MAX_FIELD_NUMBER, sortBy } from './file.js';
 import type { Container, Enum, Field, Message, Method, Option, OptionValue, ProtoFile, Range } from './file.js';
 import type { Service, TypeDeclaration } from './file.js';
-import { quote } from './literals.js';
-import { isName } from './scope.js';
+import { isQuoted, quoteLoosely, readLoosely, spellDefault } from './literals.js';
 
 /** A nested list is indented by one level. */
 type Lines = readonly (string | Lines)[];
 
-interface Context {
-  readonly file: ProtoFile;
-  /** The messages that are written as part of a field: groups, and the entries of maps. */
-  readonly inlined: ReadonlyMap<Field, Message>;
-}
-
 export function print(file: ProtoFile): string {
-  const context = { file, inlined: findInlined(file, file.extensions) };
   const head = [
-    `${isEdition(file) ? 'edition' : 'syntax'} = "${file.syntax}";`,
+    ...(file.namesSyntax ? [`${isEdition(file) ? 'edition' : 'syntax'} = "${file.syntax}";`] : []),
     ...(file.package === '' ? [] : [`package ${file.package};`]),
   ];
-  const imports = file.imports.map(({ modifier, path }) => `import ${prefix(modifier)}${quote(path)};`);
-  const lines = sections([
-    head,
-    imports,
+  const body = sections([
+    printImports(file),
     printOptions(file.options),
-    printTypes(file, context),
-    printExtensions(file.extensions, context),
+    printTypes(file, file),
+    printExtends(file, file),
     file.services.flatMap(printService),
   ]);
-  return render(lines);
+  return render(body.length === 0 ? head : [...head, '', ...body]);
+}
+
+/** Confluent drops weak imports. */
+function printImports({ imports }: ProtoFile): Lines {
+  const kept = sortBy(imports, ({ modifier }) => modifier).filter(({ modifier }) => modifier !== 'weak');
+  return kept.map(({ modifier, path }) => `import ${prefix(modifier)}${quoteLoosely(path)};`);
 }
 
 function render(all: Lines): string {
   let text = '';
   const write = (lines: Lines, indent: string): void => {
     for (const line of lines) {
-      if (typeof line === 'string') text += line === '' ? '\n' : `${indent}${line}\n`;
+      // An empty line has the indentation of the line that opened its block.
+      if (typeof line === 'string') text += `${line === '' ? indent.slice(2) : indent}${line}\n`;
       else write(line, `${indent}  `);
       if (text.length <= MAX_PROTOBUF_TEXT_LENGTH) continue;
       throw new InvalidSchema(`the schema has more than ${MAX_PROTOBUF_TEXT_LENGTH} characters when it is laid out`);
@@ -71,102 +68,104 @@ function separate(items: readonly Lines[]): Lines {
 }
 
 function printValue(value: OptionValue): Lines {
-  if (typeof value === 'string') return [value];
-  const members = [...groupBy(value, ({ name }) => name)].map(([name, repeats]) => {
-    const items = repeats.map((member) => printValue(member.value));
-    return surround(`${name}: `, items.length === 1 ? items.flat() : ['[', separate(items), ']'], '');
-  });
-  return block('', separate(members));
+  if (typeof value === 'string') return [isQuoted(value) ? quoteLoosely(readLoosely(value)) : value];
+  if ('items' in value) return ['[', separate(value.items.map(printValue)), ']'];
+  return [
+    '{',
+    separate(value.members.map((member) => surround(`${member.name}: `, printValue(member.value), ''))),
+    '}',
+  ];
+}
+
+function brackets(items: readonly Lines[]): Lines {
+  return items.length === 1 ? surround('[', items.flat(), ']') : ['[', separate(items), ']'];
+}
+
+/** `type`: that of the field which has the option. */
+function printOption({ name, value }: Option, type?: string): Lines {
+  if (typeof value !== 'string') {
+    return surround(`${name} = `, 'items' in value ? brackets(value.items.map(printValue)) : printValue(value), '');
+  }
+  if (type === undefined || (name !== 'default' && name !== 'json_name')) {
+    return surround(`${name} = `, printValue(value), '');
+  }
+  return [`${name} = ${spellDefault(name === 'default' ? type : 'string', value)}`];
 }
 
 function printOptions(options: readonly Option[]): Lines {
-  return options.flatMap(({ name, value }) => surround(`option ${name} = `, printValue(value), ';'));
+  return options.flatMap((option) => surround('option ', printOption(option), ';'));
 }
 
-function withOptions(text: string, options: readonly Option[]): Lines {
-  const items = options.map(({ name, value }) => surround(`${name} = `, printValue(value), ''));
-  if (items.length === 0) return [`${text};`];
-  return items.length === 1 ? surround(`${text} [`, items.flat(), '];') : [`${text} [`, separate(items), '];'];
+function withOptions(text: string, options: readonly Option[], type?: string): Lines {
+  if (options.length === 0) return [`${text};`];
+  return surround(`${text} `, brackets(options.map((option) => printOption(option, type))), ';');
 }
 
-function printRange([first, last]: Range, max: number): string {
-  return first === last ? String(first) : `${first} to ${last === max ? 'max' : last}`;
+function printRange([first, last]: Range): string {
+  return last === undefined ? String(first) : `${first} to ${last < MAX_FIELD_NUMBER ? last : 'max'}`;
 }
 
-function printReserved(type: TypeDeclaration, max: number, { file }: Context): Lines {
-  const ranges = type.reservedRanges.map((range) => printRange(range, max));
-  const names = type.reservedNames.map((name) => (isEdition(file) && isName(name) ? name : quote(name)));
-  return [ranges, names].filter((list) => list.length > 0).map((list) => `reserved ${list.join(', ')};`);
+function printReserved({ reserved }: TypeDeclaration, file: ProtoFile): Lines {
+  const printEntry = (entry: Range | string): string => {
+    if (typeof entry !== 'string') return printRange(entry);
+    return isEdition(file) && /^[A-Za-z_]\w*$/.test(entry) ? entry : quoteLoosely(entry);
+  };
+  return reserved.map((entries) => `reserved ${entries.map(printEntry).join(', ')};`);
 }
 
-/**
- * `map<…>` puts its entry after the declared messages. So an entry that comes before one of them is written out, as
- * Confluent does: the index of that message must stay what the client counted.
- */
-function findInlined({ messages }: Container, fields: readonly Field[]): Map<Field, Message> {
-  const lastDeclared = messages.findLastIndex((message) => !isMapEntry(message));
-  const indexes = new Map(messages.map(({ name }, index) => [name, index]));
-  const inlined = new Map<Field, Message>();
-  for (const field of fields) {
-    const index = indexes.get(field.type.slice(field.type.lastIndexOf('.') + 1)) ?? -1;
-    const message = messages[index];
-    if (message === undefined) continue;
-    const isMap = index > lastDeclared && field.label === 'repeated' && message.name === entryNameOf(field.name);
-    if (isMap || field.isGroup === true) inlined.set(field, message);
-    if (inlined.has(field)) indexes.delete(message.name);
-  }
-  return inlined;
-}
-
-function printTypes({ messages, enums }: Container, context: Context): Lines {
-  const inlined = new Set(context.inlined.values());
+function printTypes({ messages, enums }: Container, file: ProtoFile): Lines {
   const head = (word: string, type: TypeDeclaration): string => `${prefix(type.visibility)}${word} ${type.name} `;
-  const declared = messages.filter((message) => !inlined.has(message));
+  const declared = messages.filter(({ isImplied }) => isImplied !== true);
   return [
-    ...declared.flatMap((message) => block(head('message', message), printMembers(message, context.file))),
-    ...enums.flatMap((type) => block(head('enum', type), printValues(type, context))),
+    ...declared.flatMap((message) => block(head('message', message), printMembers(message, file))),
+    ...enums.flatMap((type) => block(head('enum', type), printValues(type, file))),
   ];
 }
 
 function printMembers(message: Message, file: ProtoFile): Lines {
-  const context = { file, inlined: findInlined(message, [...message.fields, ...message.extensions]) };
   const byOneof = groupBy(message.fields, ({ oneof }) => oneof);
-  const printFields = (oneof?: string): Lines => (byOneof.get(oneof) ?? []).flatMap((one) => printField(one, context));
+  const printFields = (isGroup: boolean, oneof?: string): Lines =>
+    (byOneof.get(oneof) ?? []).flatMap((field) =>
+      isGroup === (field.isGroup ?? false) ? printField(field, file) : [],
+    );
   return sections([
-    printReserved(message, MAX_FIELD_NUMBER, context),
+    printReserved(message, file),
     printOptions(message.options),
-    printFields(),
-    message.oneofs.flatMap(({ name, options }) =>
-      block(`oneof ${name} `, [...printOptions(options), ...printFields(name)]),
+    printFields(false),
+    message.oneofs.flatMap(({ name, options }) => {
+      const fields = [printFields(false, name), printFields(true, name)];
+      // If two oneofs have one name, the first gets all their fields.
+      byOneof.delete(name);
+      return block(`oneof ${name} `, sections([printOptions(options), ...fields]));
+    }),
+    printFields(true),
+    message.extensionRanges.flatMap(({ ranges, options }) =>
+      withOptions(`extensions ${ranges.map(printRange).join(', ')}`, options),
     ),
-    message.extensionRanges.map((range) => `extensions ${printRange(range, MAX_FIELD_NUMBER)};`),
-    printExtensions(message.extensions, context),
-    printTypes(message, context),
+    printExtends(message, file),
+    printTypes(message, file),
   ]);
 }
 
-function printField(field: Field, { file, inlined }: Context): Lines {
-  const message = inlined.get(field);
-  const label = prefix(field.label);
-  if (message === undefined) return withOptions(`${label}${field.type} ${field.name} = ${field.number}`, field.options);
-  if (field.isGroup === true)
-    return block(`${label}group ${message.name} = ${field.number} `, printMembers(message, file));
-  const types = message.fields.toSorted((a, b) => a.number - b.number).map(({ type }) => type);
-  return withOptions(`map<${types.join(', ')}> ${field.name} = ${field.number}`, field.options);
+function printField({ name, number, label, type, options, inline, isGroup }: Field, file: ProtoFile): Lines {
+  if (inline === undefined) return withOptions(`${prefix(label)}${type} ${name} = ${number}`, options, type);
+  if (isGroup === true) return block(`${prefix(label)}group ${inline.name} = ${number} `, printMembers(inline, file));
+  const types = inline.fields.map((field) => field.type);
+  return withOptions(`map<${types.join(', ')}> ${name} = ${number}`, options);
 }
 
-function printExtensions(extensions: readonly Field[], context: Context): Lines {
-  return [...groupBy(extensions, ({ extendee }) => extendee)].flatMap(([extendee = '', fields]) =>
+function printExtends(container: Container, file: ProtoFile): Lines {
+  return container.extends.flatMap(({ extendee, fields }) =>
     block(
       `extend ${extendee} `,
-      fields.flatMap((field) => printField(field, context)),
+      fields.flatMap((field) => printField(field, file)),
     ),
   );
 }
 
-function printValues(type: Enum, context: Context): Lines {
+function printValues(type: Enum, file: ProtoFile): Lines {
   return [
-    ...printReserved(type, 2 ** 31 - 1, context),
+    ...printReserved(type, file),
     ...printOptions(type.options),
     ...type.values.flatMap(({ name, number, options }) => withOptions(`${name} = ${number}`, options)),
   ];

@@ -1,6 +1,8 @@
-/** The tree of declared names. A name is looked up from the innermost scope outwards, as protoc does. */
+/** The tree of declared names. A name is looked up from the innermost scope outwards. */
 import { InvalidSchema } from '../format.js';
 import { MAX_DEPTH, MAX_PROTOBUF_NAME_LENGTH } from '../limits.js';
+import type { Field } from './file.js';
+import { isScalar } from './scalars.js';
 import type { EnumType, MessageType } from './types.js';
 
 export class Scope {
@@ -8,9 +10,8 @@ export class Scope {
   readonly #parent: Scope | undefined;
   readonly #children = new Map<string, Scope>();
   readonly #depth: number;
-  #isPackage = false;
   type: MessageType | EnumType | undefined;
-  isExtension = false;
+  extension: Field | undefined;
 
   constructor(parent?: Scope, name = '') {
     this.#parent = parent;
@@ -21,31 +22,32 @@ export class Scope {
     throw new InvalidSchema(`the name ${this.fullName.slice(0, 50)}… has more than ${limits}`);
   }
 
-  declare(name: string): Scope {
-    const child = new Scope(this, name);
-    if (!isName(name)) throw new InvalidSchema(`${JSON.stringify(name)} is not a valid name`);
-    if (this.#children.has(name)) throw new InvalidSchema(`${child.fullName} is declared twice`);
-    this.#children.set(name, child);
-    return child;
-  }
-
-  /** Several files can declare the same package. */
-  enterPackage(name: string): Scope {
+  /** Creates the scope if it is new. Several files can declare the same package, and even the same type. */
+  enter(name: string): Scope {
     return (name === '' ? [] : name.split('.')).reduce<Scope>((outer, part) => {
-      const known = outer.#children.get(part);
-      const inner = known !== undefined && known.#isPackage ? known : outer.declare(part);
-      inner.#isPackage = true;
+      const inner = outer.#children.get(part) ?? new Scope(outer, part);
+      outer.#children.set(part, inner);
       return inner;
     }, this);
   }
 
-  find(name: string, accepts: (found: Scope) => boolean): Scope | undefined {
-    const isAbsolute = name.startsWith('.');
-    return this.#search(name.split('.').slice(Number(isAbsolute)), isAbsolute, accepts);
+  findType(name: string): MessageType | EnumType | undefined {
+    return isScalar(name) ? undefined : this.#find(name, (found) => found.type !== undefined)?.type;
   }
 
-  findType(name: string): MessageType | EnumType | undefined {
-    return this.find(name, (found) => found.type !== undefined)?.type;
+  findExtension(name: string): Scope | undefined {
+    return this.#find(name, (found) => found.extension !== undefined);
+  }
+
+  /** The name of a type from the root on. That of a scalar or of an unknown type stays as it is. */
+  complete(name: string): string {
+    const type = this.findType(name);
+    return type === undefined ? name : `.${type.fullName}`;
+  }
+
+  #find(name: string, accepts: (found: Scope) => boolean): Scope | undefined {
+    const isAbsolute = name.startsWith('.');
+    return this.#search(name.split('.').slice(Number(isAbsolute)), isAbsolute, accepts);
   }
 
   #search(parts: readonly string[], isAbsolute: boolean, accepts: (found: Scope) => boolean): Scope | undefined {
@@ -59,8 +61,4 @@ export class Scope {
     const child = this.#children.get(parts[index] ?? '');
     return child === undefined ? undefined : child.#descend(parts, index + 1);
   }
-}
-
-export function isName(name: string): boolean {
-  return /^[A-Za-z_]\w*$/.test(name);
 }

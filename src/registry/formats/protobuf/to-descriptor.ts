@@ -1,7 +1,7 @@
 /** Turns a linked file into a descriptor, in which all names of types are complete. */
 import { EDITIONS, LABELS, TYPE_CODES, VISIBILITIES } from './descriptor.js';
 import type * as described from './descriptor.js';
-import { findLiteral, isEdition, jsonNameOf } from './file.js';
+import { extensionsOf, findLiteral, isEdition, jsonNameOf } from './file.js';
 import type { Declaration, Enum, Field, Import, Message, Option, Range, Service, TypeDeclaration } from './file.js';
 import type { LinkedFile } from './link.js';
 import { isQuoted, quote, readFloat, readInteger, unquote, writeNumber } from './literals.js';
@@ -31,7 +31,7 @@ export function toDescriptor(linked: LinkedFile, writeOptions: WriteOptions): de
     messageType: file.messages.map((message) => describeMessage(message, context)),
     enumType: file.enums.map((type) => describeEnum(type, context)),
     service: file.services.map((service) => describeService(service, context)),
-    extension: file.extensions.map((field) => describeField(field, context)),
+    extension: extensionsOf(file).map((field) => describeField(field, context)),
     syntax: isEdition(file) ? 'editions' : file.syntax,
     edition: EDITIONS.get(file.syntax),
   };
@@ -42,15 +42,19 @@ function describe(kind: OptionKind, { name, options }: Declaration, context: Con
 }
 
 function describeRanges(ranges: readonly Range[], beyondEnd: number): described.RangeDescriptor[] {
-  return ranges.map(([start, last]) => ({ start, end: last + beyondEnd }));
+  return ranges.map(([start, last = start]) => ({ start, end: last + beyondEnd }));
 }
 
 function describeType(kind: 'Message' | 'Enum', type: TypeDeclaration, context: Context): described.TypeDescriptor {
+  const reserved = type.reserved.flat();
   return {
     ...describe(kind, type, context),
     visibility: type.visibility && VISIBILITIES.indexOf(type.visibility),
-    reservedRange: describeRanges(type.reservedRanges, kind === 'Message' ? 1 : 0),
-    reservedName: type.reservedNames,
+    reservedRange: describeRanges(
+      reserved.filter((entry) => typeof entry !== 'string'),
+      kind === 'Message' ? 1 : 0,
+    ),
+    reservedName: reserved.filter((entry) => typeof entry === 'string'),
   };
 }
 
@@ -74,13 +78,12 @@ function describeMessage(message: Message, outer: Context): described.MessageDes
     oneofDecl,
     nestedType: message.messages.map((nested) => describeMessage(nested, context)),
     enumType: message.enums.map((type) => describeEnum(type, context)),
-    extension: message.extensions.map((field) => describeField(field, context)),
-    extensionRange: describeRanges(message.extensionRanges, 1),
+    extension: extensionsOf(message).map((field) => describeField(field, context)),
+    extensionRange: describeRanges(
+      message.extensionRanges.flatMap(({ ranges }) => ranges),
+      1,
+    ),
   };
-}
-
-function completeName(name: string, { scope }: Context): string {
-  return `.${scope.findType(name)?.fullName ?? name}`;
 }
 
 function describeField(field: Field, context: Context): described.FieldDescriptor {
@@ -92,7 +95,7 @@ function describeField(field: Field, context: Context): described.FieldDescripto
     ...describeFieldType(field, context),
     number: field.number,
     label: LABELS.indexOf(field.label || 'optional'),
-    extendee: field.extendee && completeName(field.extendee, context),
+    extendee: field.extendee && context.scope.complete(field.extendee),
     defaultValue: defaultLiteral && describeDefault(field.type, defaultLiteral),
     jsonName: jsonName === undefined ? jsonNameOf(field.name) : unquote(jsonName).toString(),
     proto3Optional: (context.file.syntax === 'proto3' && field.label === 'optional') || undefined,
@@ -102,7 +105,7 @@ function describeField(field: Field, context: Context): described.FieldDescripto
 function describeFieldType({ type, isGroup }: Field, context: Context): described.FieldDescriptor {
   if (isScalar(type)) return { type: SCALARS[type].code };
   const kind = isGroup === true ? 'group' : (context.scope.findType(type)?.kind ?? 'message');
-  return { type: TYPE_CODES[kind], typeName: completeName(type, context) };
+  return { type: TYPE_CODES[kind], typeName: context.scope.complete(type) };
 }
 
 function describeDefault(type: string, literal: string): string {
@@ -121,8 +124,8 @@ function describeEnum(type: Enum, context: Context): described.EnumDescriptor {
 function describeService(service: Service, context: Context): described.ServiceDescriptor {
   const method = service.methods.map(({ request, response, ...declaration }) => ({
     ...describe('Method', declaration, context),
-    inputType: completeName(request.type, context),
-    outputType: completeName(response.type, context),
+    inputType: context.scope.complete(request.type),
+    outputType: context.scope.complete(response.type),
     clientStreaming: request.isStream || undefined,
     serverStreaming: response.isStream || undefined,
   }));

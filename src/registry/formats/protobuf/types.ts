@@ -6,6 +6,7 @@ export interface EnumType {
   readonly kind: 'enum';
   readonly fullName: string;
   readonly declaration: Enum;
+  readonly file: ProtoFile;
   readonly numbers: ReadonlyMap<string, number>;
   readonly names: ReadonlyMap<number, string>;
 }
@@ -31,6 +32,8 @@ export interface LinkedField {
   /** Its place among the fields of its message. */
   readonly position: number;
   readonly type: { readonly kind: 'scalar'; readonly fullName: Scalar } | EnumType | MessageType;
+  /** No file declares its type, so its values are taken as bytes. */
+  readonly isUnknown: boolean;
   readonly isRepeated: boolean;
   readonly isRequired: boolean;
   /** An absent field differs from one with the default value. */
@@ -45,6 +48,12 @@ export function wireTypeOf({ type, isDelimited }: Pick<LinkedField, 'type' | 'is
   if (type.kind === 'scalar') return SCALARS[type.fullName].wireType;
   if (type.kind === 'enum') return VARINT;
   return isDelimited ? GROUP_START : WITH_LENGTH;
+}
+
+/** The key and the value of an entry that is written out as a message. Confluent finds them by their names. */
+export function findEntryFields(type: MessageType | EnumType | undefined): Field[] | undefined {
+  if (type?.kind !== 'message' || !type.isMapEntry) return undefined;
+  return ['key', 'value'].flatMap((name) => type.byName.get(name)?.declaration ?? []);
 }
 
 /** Returns undefined unless the field is a map. */

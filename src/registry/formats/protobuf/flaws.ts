@@ -1,0 +1,110 @@
+/** Finds what is wrong with a linked file. Confluent's registry checks little of it, unless `validateFields` is set. */
+import type { Flaw } from '../format.js';
+import { extensionsOf, findLiteral, groupBy, isMapEntry, MAX_FIELD_NUMBER } from './file.js';
+import type { Container, Field, Message, ProtoFile } from './file.js';
+import type { LinkedFile } from './link.js';
+import { isQuoted, spellDefault } from './literals.js';
+import { isScalar } from './scalars.js';
+import type { Scope } from './scope.js';
+import { findEntryFields } from './types.js';
+
+type FindFile = (path: string) => ProtoFile | undefined;
+
+interface Context {
+  readonly scope: Scope;
+  /** The file itself, its imports, and the files that those import as `public`. */
+  readonly visible: ReadonlySet<ProtoFile | undefined>;
+  /** What to do about a type that is not found. */
+  readonly advice: string;
+  readonly report: (refused: Flaw['refused'], reason: string) => void;
+}
+
+export function findFlaws({ file, scope, scopes }: LinkedFile, find: FindFile): Flaw[] {
+  const found = new Map<Flaw['refused'], Flaw>();
+  const report: Context['report'] = (refused, reason) => found.set(refused, found.get(refused) ?? { refused, reason });
+  const missing = file.imports.find(({ path }) => find(path) === undefined)?.path;
+  const advice = missing === undefined ? '' : `; add a reference with the name ${JSON.stringify(missing)}`;
+  const context = { scope, visible: findVisible(file, find), advice, report };
+  for (const names of [[...file.messages, ...file.enums], file.services]) {
+    const twice = findTwice(names.map(({ name }) => name));
+    if (twice !== undefined) report('always', `${twice} is declared twice`);
+  }
+  checkContents(file, file.services, context);
+  for (const { name, request, response } of file.services.flatMap(({ methods }) => methods)) {
+    for (const { type } of [request, response]) checkUse(type, name, 'always', context);
+  }
+  for (const [message, own] of scopes) checkMessage(message, { ...context, scope: own });
+  return [...found.values()];
+}
+
+function findVisible(file: ProtoFile, find: FindFile): Context['visible'] {
+  const visible = new Set(file.imports.map(({ path }) => find(path)));
+  for (const each of visible) {
+    for (const { path, modifier } of each?.imports ?? []) if (modifier === 'public') visible.add(find(path));
+  }
+  return visible.add(file);
+}
+
+function findTwice<Key>(keys: readonly Key[]): Key | undefined {
+  return [...groupBy(keys, (key) => key)].find(([, group]) => group.length > 1)?.[0];
+}
+
+function checkContents(container: Container, members: readonly { name: string }[], context: Context): void {
+  const { scope, report } = context;
+  const extensions = extensionsOf(container);
+  const names = [container.messages, container.enums, extensions, members].flat().map(({ name }) => name);
+  const invalid = names.find((name) => !/^[A-Za-z_]\w*$/.test(name)) ?? findTwice(names);
+  if (invalid !== undefined) report('fields', `the name ${invalid} is invalid or is declared twice`);
+  const empty = container.enums.find((type) => type.values.length === 0);
+  if (empty !== undefined) report('fields', `the enum ${empty.name} has no value`);
+  for (const field of extensions) {
+    checkUse(field.extendee ?? '', field.name, 'always', context);
+    checkField(field, scope.enter(field.name).fullName, 'always', context);
+  }
+}
+
+function checkMessage(message: Message, context: Context): void {
+  const { fields, oneofs } = message;
+  const { scope, report } = context;
+  checkContents(message, [...fields, ...oneofs], context);
+  const twice = findTwice(fields.map(({ number }) => number));
+  if (twice !== undefined) report('fields', `${scope.fullName} has two fields with the number ${twice}`);
+  const refused = isMapEntry(message) ? 'fields' : 'always';
+  for (const field of fields) checkField(field, `${scope.fullName}.${field.name}`, refused, context);
+}
+
+function checkField(field: Field, user: string, refused: Flaw['refused'], context: Context): void {
+  const { type, number } = field;
+  if (number < 1 || number > MAX_FIELD_NUMBER) {
+    context.report('fields', `the number of ${user} must be from 1 to ${MAX_FIELD_NUMBER}`);
+  }
+  if (type !== 'string' && isQuoted(spellDefault(type, findLiteral(field.options, 'default') ?? '0'))) {
+    context.report('strict', `Confluent's registry does not take the default of ${user}, which is not one word`);
+  }
+  if (!isScalar(type) && field.isGroup !== true) checkType(field, user, refused, context);
+}
+
+function checkType({ type, inline }: Field, user: string, refused: Flaw['refused'], context: Context): void {
+  const found = inline === undefined ? checkUse(type, user, refused, context) : undefined;
+  if (!isValidMap(inline?.fields ?? findEntryFields(found))) {
+    const reason = `the map ${user} needs a value, and a whole number, a bool or a string as its key`;
+    context.report(inline === undefined ? 'strict' : 'always', reason);
+  }
+}
+
+/** What is no map passes. */
+function isValidMap(pair: readonly Field[] | undefined): boolean {
+  const key = pair?.[0]?.type ?? '';
+  return pair === undefined || (pair.length === 2 && isScalar(key) && !/^(bytes|float|double)$/.test(key));
+}
+
+function checkUse(name: string, user: string, refused: Flaw['refused'], context: Context): Scope['type'] {
+  const type = context.scope.findType(name);
+  const reason = `the type ${JSON.stringify(name)} of ${user} is not declared in the file or in its imports`;
+  if (type === undefined) context.report(refused, reason + context.advice);
+  else if (!context.visible.has(type.file)) context.report('fields', reason);
+  if (type?.kind === 'message' && type.declaration.isImplied === true) {
+    context.report('strict', `Confluent's registry does not take a group or the entry of a map as the type of ${user}`);
+  }
+  return type;
+}
