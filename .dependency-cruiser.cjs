@@ -215,7 +215,7 @@ const packages = [
   }),
   packagesOnlyIn({
     name: 'schema-libraries-only-in-formats',
-    packages: ['avsc', 'protobufjs', '@cfworker/json-schema'],
+    packages: ['protobufjs', '@cfworker/json-schema'],
     in: '^src/registry/formats/|^test/',
     comment: 'A cluster without a registry loads none of them.',
   }),

@@ -7,7 +7,7 @@ import { types } from 'node:util';
 import { ClusterError, invalid } from './errors.js';
 
 /** Splits valid JSON into strings, punctuation and other words, and skips the blanks. */
-export const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s"{}[\],:]+/g;
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s"{}[\],:]+/g;
 /** A `bigint` passes through the functions of `JSON` as a string that begins with this. */
 const MARK = randomUUID();
 const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, 'g');

@@ -33,8 +33,13 @@ export function readPosted(call: Call, { inherits = false } = {}): Posted {
   return {
     ...posted,
     ...normal,
-    parsed: normal.schema === parsed.canonical ? parsed : call.state.parse(normal, call.subject),
+    parsed: needsNewParse(parsed, normal.schema) ? call.state.parse(normal, call.subject) : parsed,
   };
+}
+
+/** The normalized text can lack a flaw of the posted one, such as an invalid default. */
+function needsNewParse(parsed: ParsedSchema, normalized: string): boolean {
+  return normalized !== parsed.canonical && parsed.findFlaws().length === 0;
 }
 
 function normalizes(call: Call): boolean {

@@ -47,7 +47,7 @@ const printed = { stdout: "[ 'orders' ]\n3 undefined\n", stderr: '' };
 
 installed('the libraries of the schema registry are installed, and loaded only when they are needed', async () => {
   const text = `
-    const loaded = () => Object.keys(require.cache).some((path) => /avsc|protobufjs|cfworker/.test(path));
+    const loaded = () => Object.keys(require.cache).some((path) => /protobufjs|cfworker/.test(path));
     require('conclave').startCluster({ nodes: 1, brokers: 1, schemaRegistry: true }).then(async (cluster) => {
       await cluster.topic('a').send('plain');
       await cluster.topic('a').messages();

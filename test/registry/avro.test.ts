@@ -4,7 +4,8 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { decodedJson, parseJson } from '../../src/exact-json.js';
 import { parseAvro } from '../../src/registry/formats/avro/parse.js';
-import { InvalidSchema, UnfitData, type ParsedSchema } from '../../src/registry/formats/format.js';
+import { UnfitData, type ParsedSchema } from '../../src/registry/formats/format.js';
+import { flawOf } from './format-checks.js';
 
 const parse = (schema: unknown): ParsedSchema =>
   parseAvro({
@@ -104,18 +105,16 @@ test('names from strangers change no prototype, and run no code', () => {
   );
   const value: unknown = JSON.parse('{"__proto__":{"__proto__":1}}');
   assert.is(JSON.stringify(schema.decode(schema.encode(value))), JSON.stringify(value));
-  for (const wrong of [
-    record({ 'a;throw 1': 'int' }),
-    record({}, 'R(){}'),
-    '"constructor"',
-    { type: 'toString' },
-    '1',
-  ]) {
-    assert.throws(
-      () => parse(wrong),
-      (error: unknown) => error instanceof InvalidSchema,
+  for (const wrong of [record({ 'a;throw 1': 'int' }), record({}, 'R(){}')])
+    assert.match(
+      flawOf(() => parse(wrong)),
+      /^always: the name/,
     );
-  }
+  for (const wrong of ['"constructor"', { type: 'toString' }, '1'])
+    assert.match(
+      flawOf(() => parse(wrong)),
+      /^unreadable/,
+    );
 });
 
 test.run();

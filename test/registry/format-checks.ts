@@ -1,6 +1,6 @@
 /** What the tests of the formats share. */
 import * as assert from 'uvu/assert';
-import type { SchemaSource } from '../../src/registry/formats/format.js';
+import { InvalidSchema, type ParsedSchema, type SchemaSource } from '../../src/registry/formats/format.js';
 
 export function sourceOf(schema: string, references: Readonly<Record<string, string>> = {}): SchemaSource {
   return { schema, references: Object.keys(references), resolved: new Map(Object.entries(references)) };
@@ -15,6 +15,17 @@ export function assertRefused(act: () => unknown, kind: new () => Error, message
   }
   assert.ok(thrown instanceof kind, `expected ${kind.name} with ${String(message)}, but got ${String(thrown)}`);
   assert.match(thrown.message, message);
+}
+
+/** Such as "strict: the reason" for the first flaw, "unreadable: the reason", or "" for none. */
+export function flawOf(parse: () => ParsedSchema): string {
+  try {
+    const [flaw] = parse().findFlaws();
+    return flaw === undefined ? '' : `${flaw.refused}: ${flaw.reason}`;
+  } catch (error) {
+    if (error instanceof InvalidSchema) return `unreadable: ${error.message}`;
+    throw error;
+  }
 }
 
 export function repeat(count: number, write: (index: number) => string): string {

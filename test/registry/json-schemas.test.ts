@@ -1,9 +1,9 @@
 /** JSON Schemas: their texts, their references, and the messages that are written with them. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { InvalidSchema, UnfitData, type ParsedSchema } from '../../src/registry/formats/format.js';
+import { UnfitData, type ParsedSchema } from '../../src/registry/formats/format.js';
 import { parseJsonSchema } from '../../src/registry/formats/json/parse.js';
-import { assertRefused, sourceOf } from './format-checks.js';
+import { assertRefused, flawOf, sourceOf } from './format-checks.js';
 
 const test = suite('JSON Schemas');
 const DRAFT_4 = { $schema: 'http://json-schema.org/draft-04/schema#' };
@@ -64,30 +64,71 @@ test('a $ref finds pointers, anchors, ids and references', () => {
   assertDivides(parse({ ...DRAFT_2020, $dynamicAnchor: 'node', $ref: 'list', maxItems: 1 }, { list }), [[1]], [[1, 2]]);
 });
 
+test('numbers are stored as Java writes decimals, and what follows the schema is dropped', () => {
+  const schema = parse('{"a":[1e2,1.50,15e-1,0.0000001,-0.0,NaN],"b":"\\u001f"} and more');
+  assert.is(schema.canonical, '{"a":[1E+2,1.50,1.5,1E-7,0.0,"NaN"],"b":"\\u001F"}');
+  const [one, other] = [parse({ a: 1, b: 2 }), parse({ b: 2, a: 1 })];
+  assert.equal([one.sameness() === other.sameness(), one.likeness() === other.likeness()], [false, true]);
+});
+
 test('what is not a valid schema is refused with its place', () => {
-  const chain = Object.fromEntries(
-    Array.from({ length: 5_000 }, (_, index) => [index, { $ref: `#/$defs/${index + 1}` }]),
-  );
   const cases: [unknown, RegExp][] = [
-    ['', /not JSON/],
-    [[], /# must be a schema/],
-    [{ properties: { a: { type: 'int' } } }, /#\/properties\/a\/type must be one or several of/],
-    [{ properties: { a: 'string' } }, /#\/properties\/a must be a schema/],
-    [{ required: true }, /list of strings/],
-    [{ minLength: -1 }, /whole number/],
-    [{ exclusiveMinimum: true }, /must be a number/],
-    [{ oneOf: [] }, /at least one/],
-    [{ pattern: '(' }, /regular expression/],
-    [{ ...DRAFT_2020, items: [] }, /items must be a schema/],
-    [{ $ref: '#/definitions/gone' }, /leads nowhere/],
-    [{ $ref: '#/__proto__' }, /leads nowhere/],
-    [{ $ref: 'https://shop.example/order.json' }, /URLs are not fetched/],
-    [{ $id: 'a'.repeat(3_000) }, /more than 2000 characters/],
-    [{ anyOf: [true, { not: { $ref: '#' } }] }, /form a circle/],
-    [{ $defs: { ...chain, 5000: true } }, /chain of more than 100/],
-    [`${'{"not":'.repeat(10_000)}{}${'}'.repeat(10_000)}`, /deeper than 100/],
+    ['', /^unreadable: it is not JSON/],
+    [[], /^always: # must be a schema/],
+    [{ properties: { a: { type: 'int' } } }, /^always: #\/properties\/a\/type must be one or several of/],
+    [{ properties: { a: 'string' } }, /^always: #\/properties\/a must be a schema/],
+    [{ required: true }, /^always.*list of strings/],
+    [{ minLength: 1.5 }, /^always.*whole number/],
+    [{ exclusiveMinimum: true }, /^always.*must be a number/],
+    [{ pattern: '(' }, /^always.*regular expression/],
+    [{ pattern: '[z-a]' }, /^always.*regular expression/],
+    [{ ...DRAFT_2020, items: [] }, /^always.*items must be a schema/],
+    [{ $ref: '#/definitions/gone' }, /^always.*leads nowhere/],
+    [{ $ref: '#/__proto__' }, /^always.*leads nowhere/],
+    [{ $ref: 'https://shop.example/order.json' }, /^always.*URLs are not fetched/],
+    [{ $id: 'a'.repeat(3_000) }, /^unreadable.*more than 2000 characters/],
+    [`${'{"not":'.repeat(10_000)}{}${'}'.repeat(10_000)}`, /^unreadable.*deeper than 100/],
+    ['{"minLength":1.0}', /^strict.*without a point/],
+    [{ pattern: '^{a}$' }, /^strict.*regular expression of Java/],
+    [{ ...DRAFT_2019, items: [true] }, /^strict.*items must be a schema/],
+    [{ properties: { $$id: {} } }, /^fields: its property \$\$id/],
+    [{ readOnly: 'yes' }, /^strict.*true or false/],
+    [{ $ref: './a.json' }, /^strict.*leads nowhere/],
+    [{ $ref: '#/definitions/a b', definitions: { 'a b': {} } }, /^strict.*leads nowhere/],
   ];
-  for (const [schema, message] of cases) assertRefused(() => parse(schema), InvalidSchema, message);
+  for (const [schema, message] of cases)
+    assert.match(
+      flawOf(() => parse(schema, { 'a.json': {} })),
+      message,
+    );
+});
+
+test('what Confluent takes in spite of its draft has no flaw', () => {
+  const chain = Array.from({ length: 5_000 }, (_, index) => ({ $ref: `#/$defs/${index + 1}` }));
+  const circle = { anyOf: [true, { not: { $ref: '#' } }] };
+  const cases = [
+    { minLength: -1 },
+    { oneOf: [] },
+    { definitions: { unused: { type: 'int', $ref: '#/gone' } } },
+    { $ref: '#/definitions/a', type: 'int', definitions: { a: {} } },
+    { $ref: 'http://json-schema.org/draft-04/schema#/definitions/positiveInteger' },
+    { ...DRAFT_2020, items: { $ref: DRAFT_2020.$schema } },
+    { $ref: '#/$defs/0', $defs: Object.fromEntries([...chain, true].entries()) },
+    circle,
+  ];
+  for (const schema of cases)
+    assert.is(
+      flawOf(() => parse(schema)),
+      '',
+    );
+  assertRefused(() => parse(circle).encode(1), UnfitData, /cannot be checked/);
+  const definitions = { a: { type: 'string' } };
+  assertDivides(parse({ $ref: '#/$defs/a', definitions }), 'a', 1);
+  assertDivides(
+    parse({ items: { $id: 'https://shop.example/', items: { $ref: '#/definitions/a' } }, definitions }),
+    [['a']],
+    [[1]],
+  );
 });
 
 test('values keep their digits, and one that does not fit is refused with its path', () => {

@@ -1,5 +1,5 @@
 /**
- * Where two generated JSON Schemas count as compatible, the reader accepts every generated value that the writer accepts.
+ * Where a change between two generated JSON Schemas counts as harmless, the reader accepts every generated value that the writer accepts.
  * The validator judges that from the original schemas. Confluent is lenient in two rules, which are left out here: a
  * newly required property with a `default`, and a value that fits several branches of the reader's `oneOf`.
  * @long It tries many generated cases.
@@ -8,9 +8,9 @@ import { Validator, type Schema } from '@cfworker/json-schema';
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { InvalidSchema, Undecidable } from '../../src/registry/formats/format.js';
-import { parseJsonSchema } from '../../src/registry/formats/json/parse.js';
-import { sourceOf } from './format-checks.js';
+import { compile } from '../../src/registry/formats/json/compile.js';
+import { isIncluded } from '../../src/registry/formats/json/inclusion.js';
+import type { Rule } from '../../src/registry/formats/json/rule.js';
 
 const test = suite('JSON Schema soundness');
 const PAIRS = 1_500;
@@ -80,12 +80,12 @@ function mutate(schema: object, donor: object, [choice = 0, action = 0]: readonl
 }
 
 function isCompatible(writer: string, reader: string): boolean {
-  try {
-    return parseJsonSchema(sourceOf(reader)).findIncompatibilities(parseJsonSchema(sourceOf(writer))).length === 0;
-  } catch (error) {
-    if (error instanceof Undecidable) return false;
-    throw error instanceof InvalidSchema ? new Error(`${error.message} in ${writer} or ${reader}`) : error;
-  }
+  const ruleOf = (text: string): Rule => {
+    const { rule, isValid } = compile(JSON.parse(text), new Map(), new Map());
+    assert.ok(isValid, text);
+    return rule;
+  };
+  return isIncluded(ruleOf(writer), ruleOf(reader));
 }
 
 test('a compatible reader accepts what the writer accepts', () => {

@@ -1,6 +1,35 @@
-/** JSON as text. `JSON.parse` would round long numbers, and move the keys that look like numbers to the front. */
-import { TOKEN } from '../../exact-json.js';
+/**
+ * JSON as Jackson reads and writes it, the library behind Confluent's texts. `JSON.parse` would round long numbers, take
+ * `1.0` for `1`, and move the keys that look like numbers to the front.
+ */
+import { InvalidSchema } from './format.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from './limits.js';
+
+export type Json = null | boolean | string | Numeral | Json[] | Members;
+export type Members = Map<string, Json>;
+
+/** A number as it was written. */
+export class Numeral {
+  readonly text: string;
+  readonly value: number;
+  /** It has neither a point nor an exponent. */
+  readonly isWhole: boolean;
+
+  constructor(text: string) {
+    this.text = text === '-0' ? '0' : text;
+    this.value = Number(text);
+    this.isWhole = !/[.e]/i.test(text);
+  }
+}
+
+export function isMembers(value: unknown): value is Members {
+  return value instanceof Map;
+}
+
+/** Whether Java reads it as an `int`. */
+export function isInt(value: unknown): value is Numeral {
+  return value instanceof Numeral && value.isWhole && value.value >= -(2 ** 31) && value.value < 2 ** 31;
+}
 
 /** Returns the limit that the text exceeds, if any. It does not build the values, so it can run before a parser. */
 export function findExcess(text: string): string | undefined {
@@ -18,19 +47,78 @@ export function findExcess(text: string): string | undefined {
   return undefined;
 }
 
-/** Removes the whitespace from valid JSON. If a key occurs twice, its last value wins. */
-export function compact(text: string, order: 'as written' | 'sorted'): string {
-  const tokens = (text.match(TOKEN) ?? []).filter((token) => token !== ',' && token !== ':');
-  let next = 0;
-  const take = (): string => {
-    const token = tokens[next++] ?? '';
-    if (token !== '[' && token !== '{') return token.startsWith('"') ? JSON.stringify(JSON.parse(token)) : token;
-    const members = new Map<string | number, string>();
-    while (tokens[next] !== ']' && tokens[next] !== '}') members.set(token === '{' ? take() : members.size, take());
-    next += 1;
-    if (token === '[') return `[${[...members.values()].join(',')}]`;
-    const keys = order === 'sorted' ? [...members.keys()].sort() : [...members.keys()];
-    return `{${keys.map((key) => `${key}:${members.get(key) ?? ''}`).join(',')}}`;
+const BLANK = /[ \t\r\n]+/y;
+const BLANK_OR_COMMENT = /[ \t\r\n]+|\/\*[^]*?\*\/|\/\/[^\r\n]*/y;
+const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[-+.\w]+|[^]|$/y;
+const NUMBER = /^-?(0|[1-9]\d*)(\.\d+)?(e[-+]?\d+)?$/i;
+
+/**
+ * Reads the first value, and returns the text after it too. Avro allows comments, and JSON Schema the words `NaN` and
+ * `Infinity`, which become strings. If a key occurs twice, its last value wins. Throws `InvalidSchema`.
+ */
+export function readJson(text: string, allowed: 'comments' | 'NaN'): { readonly value: Json; readonly rest: string } {
+  const gap = allowed === 'comments' ? BLANK_OR_COMMENT : BLANK;
+  let [at, token] = [0, ''];
+  const next = (): string => {
+    for (gap.lastIndex = at; gap.test(text);) at = gap.lastIndex;
+    TOKEN.lastIndex = at;
+    token = TOKEN.exec(text)?.[0] ?? '';
+    at += token.length;
+    return token;
   };
-  return take();
+  const fail = (): never => {
+    const found = token === '' ? 'end' : JSON.stringify(token.slice(0, 40));
+    throw new InvalidSchema(`it is not JSON: unexpected ${found} in line ${text.slice(0, at).split('\n').length}`);
+  };
+  const readWord = (): Json => {
+    if (NUMBER.test(token)) return new Numeral(token);
+    if (allowed === 'NaN' && /^(NaN|[-+]?Infinity)$/.test(token)) return token.replace('+', '');
+    try {
+      return JSON.parse(token) as Json;
+    } catch {
+      return fail();
+    }
+  };
+  const readKey = (): string => {
+    const key = token.startsWith('"') ? (readWord() as string) : fail();
+    if (next() !== ':') fail();
+    next();
+    return key;
+  };
+  const read = (depth: number): Json => {
+    if (token !== '[' && token !== '{') return readWord();
+    if (depth >= MAX_DEPTH) throw new InvalidSchema(`it is nested deeper than ${MAX_DEPTH} levels`);
+    const [whole, end] = token === '[' ? [[] as Json[], ']'] : [new Map<string, Json>(), '}'];
+    if (next() === end) return whole;
+    for (; ; next()) {
+      if (Array.isArray(whole)) whole.push(read(depth + 1));
+      else whole.set(readKey(), read(depth + 1));
+      const after = next();
+      if (after !== ',') return after === end ? whole : fail();
+    }
+  };
+  next();
+  return { value: read(0), rest: text.slice(at) };
+}
+
+export interface Layout {
+  readonly isSorted?: boolean;
+  /** Without it, a number keeps its digits. */
+  readonly spell?: (number: Numeral) => string;
+}
+
+/** Writes without blanks. */
+export function printJson(value: Json, layout: Layout = {}): string {
+  if (value instanceof Numeral) return layout.spell?.(value) ?? value.text;
+  if (Array.isArray(value)) return `[${value.map((item) => printJson(item, layout)).join(',')}]`;
+  if (!isMembers(value))
+    return JSON.stringify(value).replace(/\\(?:u(00..)|.)/g, (all, code?: string) =>
+      code === undefined ? all : `\\u${code.toUpperCase()}`,
+    );
+  const members = [...(layout.isSorted === true ? sortKeys(value) : value)];
+  return `{${members.map(([key, member]) => `${printJson(key)}:${printJson(member, layout)}`).join(',')}}`;
+}
+
+export function sortKeys(members: Members): Members {
+  return new Map([...members].sort(([one], [other]) => (one < other ? -1 : 1)));
 }

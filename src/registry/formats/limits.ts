@@ -18,8 +18,10 @@ export const MAX_REFERRED_BYTES = 4 * 1024 * 1024;
 /** The time for work that runs the patterns of a JSON Schema. A short pattern can take years on a short text. */
 export const MAX_PATTERN_TIME_MS = 2_000;
 /** The nesting of comparisons between two JSON Schemas. Through `$ref`, it can exceed that of their texts. */
-export const MAX_COMPARISON_DEPTH = 200;
+export const MAX_COMPARISON_DEPTH = 400;
 /** The characters of an `$id` or a `$ref` without its fragment, once it is resolved against the ids around it. */
 export const MAX_URL_LENGTH = 2_000;
+/** The characters of one name in the path of a subschema. Paths appear in messages, which a huge name must not inflate. */
+export const MAX_STEP_LENGTH = 200;
 /** The reasons that are given for two incompatible JSON Schemas. */
 export const MAX_FINDINGS = 20;

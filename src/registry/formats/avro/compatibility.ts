@@ -1,16 +1,7 @@
 /** Whether one Avro schema reads the data of another, by the rules of resolution in Avro's specification. */
 import { Undecidable, type Incompatibility } from '../format.js';
 import { MAX_COMPARISONS, MAX_DEPTH } from '../limits.js';
-import {
-  definitionOf,
-  isNamed,
-  nameOf,
-  splitName,
-  type AvroType,
-  type EnumType,
-  type NamedType,
-  type RecordType,
-} from './types.js';
+import { isNamed, nameOf, splitName, type AvroType, type EnumType, type NamedType, type RecordType } from './types.js';
 
 /** The other types of writers that each type of reader takes. */
 const PROMOTIONS: Readonly<Record<string, readonly string[]>> = {
@@ -54,8 +45,8 @@ class Resolution {
   }
 
   #resolve(reader: AvroType, writer: AvroType, path: string): Found {
-    if (writer.typeName === 'union:wrapped') return writer.types.flatMap((each) => this.compare(reader, each, path));
-    if (reader.typeName === 'union:wrapped') {
+    if (writer.typeName === 'union') return writer.types.flatMap((each) => this.compare(reader, each, path));
+    if (reader.typeName === 'union') {
       if (reader.types.some((branch) => this.compare(branch, writer, path).length === 0)) return [];
       return found('MISSING_UNION_BRANCH', path, `no branch of the reader reads the type ${nameOf(writer)}`);
     }
@@ -90,10 +81,10 @@ class Resolution {
     this.#comparisons += reader.fields.length + writer.fields.length;
     return reader.fields.flatMap((field) => {
       const place = `${path}/${field.name}`;
-      const [match, ...more] = [field.name, ...new Set(field.aliases)].flatMap((name) => written.get(name) ?? []);
+      const [match, ...more] = [field.name, ...field.aliases].flatMap((name) => written.get(name) ?? []);
       if (more.length > 0) return found('NAME_MISMATCH', place, 'its aliases match several fields of the writer');
       if (match !== undefined) return this.compare(field.type, match.type, place);
-      if ('default' in definitionOf(field)) return [];
+      if (field.default !== undefined) return [];
       const missing = 'the reader has no default for this field, which the writer lacks';
       return found('READER_FIELD_MISSING_DEFAULT_VALUE', place, missing);
     });

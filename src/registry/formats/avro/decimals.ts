@@ -1,15 +1,23 @@
 /** Avro's decimals as texts, such as "12.50". Their bytes are a whole number in two's complement. */
-import { definitionOf, type AvroType } from './types.js';
+import { isInt, Numeral } from '../json-text.js';
+import type { AvroType } from './types.js';
 
 /** Longer ones stay bytes, since the time to write digits grows faster than their number. */
 const MAX_BYTES = 128;
 const MAX_DIGITS = 300;
 
 /** The digits after the point. Null: the type is not a decimal. */
-export function scaleOf(type: AvroType): number | null {
-  const { logicalType, scale = 0 } = definitionOf(type);
-  const isScale = typeof scale === 'number' && Number.isInteger(scale) && scale >= 0 && scale <= MAX_DIGITS;
-  return logicalType === 'decimal' && isScale ? scale : null;
+export function scaleOf({ properties }: AvroType): number | null {
+  const scale = properties.has('scale') ? properties.get('scale') : new Numeral('0');
+  if (properties.get('logicalType') !== 'decimal' || !(scale instanceof Numeral)) return null;
+  return Number.isInteger(scale.value) && scale.value >= 0 && scale.value <= MAX_DIGITS ? scale.value : null;
+}
+
+/** Whether it is a valid one, whose precision covers its scale and fits into its bytes. */
+export function isDecimal(type: AvroType): boolean {
+  const [scale, precision] = [scaleOf(type), type.properties.get('precision')];
+  if (scale === null || !isInt(precision) || precision.value < Math.max(1, scale)) return false;
+  return 'size' in type ? precision.value <= Math.log10(2) * (8 * type.size - 1) : type.typeName === 'bytes';
 }
 
 export function decimalText(bytes: Buffer, scale: number): string | null {

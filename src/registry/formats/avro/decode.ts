@@ -1,4 +1,4 @@
-/** Reads Avro's binary encoding. avsc would follow any count in the bytes, and round longs. */
+/** Reads Avro's binary encoding. It trusts no count in the bytes, and rounds no long. */
 import { isUtf8 } from 'node:buffer';
 import { UnfitData } from '../format.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';
@@ -50,7 +50,7 @@ class DataReader {
       }
       case 'enum':
         return choose(type.symbols, this.#long(), `symbol of ${type.name}`);
-      case 'union:wrapped':
+      case 'union':
         return this.read(choose(type.types, this.#long(), 'branch of the union'), depth);
       case 'array':
         return this.#blocks(() => this.read(type.itemsType, depth + 1));

@@ -1,10 +1,12 @@
 /** Writes Avro's binary encoding of what `decode.ts` gives, also after a trip through JSON. */
 import { types } from 'node:util';
+import { parseJson } from '../../../exact-json.js';
 import { isPlainObject } from '../../../objects.js';
 import { UnfitData } from '../format.js';
+import { printJson } from '../json-text.js';
 import { MAX_DECODED_VALUES, MAX_DEPTH } from '../limits.js';
 import { decimalBytes, scaleOf } from './decimals.js';
-import { definitionOf, isWhole, nameOf, NOT_FINITE, type AvroType, type RecordType, type UnionType } from './types.js';
+import { isWhole, nameOf, NOT_FINITE, type AvroType, type RecordType, type UnionType } from './types.js';
 
 interface Scope {
   readonly path: string;
@@ -29,7 +31,7 @@ class DataWriter {
   write(type: AvroType, value: unknown, context: Scope): void {
     if (context.depth > MAX_DEPTH) throw new UnfitData(`it is nested more than ${MAX_DEPTH} levels deep`);
     if ((this.#values += 1) > MAX_DECODED_VALUES) throw new UnfitData(`it has more than ${MAX_DECODED_VALUES} values`);
-    if (type.typeName === 'union:wrapped') this.#union(type, value, context);
+    if (type.typeName === 'union') this.#union(type, value, context);
     else if (type.typeName === 'record' && isPlainObject(value)) this.#record(type, value, context);
     else if (type.typeName === 'array' && Array.isArray(value))
       this.#block(type.itemsType, [...value.entries()], context);
@@ -42,10 +44,9 @@ class DataWriter {
     const left = new Map(Object.entries(value).filter(([, member]) => member !== undefined));
     for (const field of fields) {
       const inner = within(context, field.name);
-      const defaultValue = definitionOf(field)['default'];
       if (left.has(field.name)) this.write(field.type, left.get(field.name), inner);
-      else if (defaultValue === undefined) refuse(inner, 'is missing, and has no default');
-      else this.write(field.type, defaultValue, { ...inner, isDefault: true });
+      else if (field.default === undefined) refuse(inner, 'is missing, and has no default');
+      else this.write(field.type, parseJson(printJson(field.default)), { ...inner, isDefault: true });
       left.delete(field.name);
     }
     for (const unknown of context.isDefault ? [] : left.keys())

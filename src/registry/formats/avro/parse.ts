@@ -1,66 +1,60 @@
 /** Avro as a format of the registry. */
-import { parseJson } from '../../../exact-json.js';
-import { InvalidSchema, type Flaw, type Incompatibility, type ParsedSchema, type SchemaSource } from '../format.js';
+import type { Flaw, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
 import { findExcess } from '../json-text.js';
 import { findIncompatibilities } from './compatibility.js';
 import { decodeAvro } from './decode.js';
 import { encodeAvro } from './encode.js';
-import { writeSchema } from './text.js';
-import { AvroTypes, type AvroType } from './types.js';
+import { TypeReader } from './read-types.js';
+import { schemaKey, writeSchema } from './text.js';
+import { isNamed, type AvroType } from './types.js';
 
 export function parseAvro({ schema, resolved }: SchemaSource): ParsedSchema {
-  const types = new AvroTypes();
-  // Two references may lead to one schema, whose names must not be defined twice.
-  for (const text of new Set(resolved.values())) types.read(readJson(text));
-  const { names } = types;
-  return new AvroSchema(types.read(readJson(schema)), names);
-}
-
-function readJson(text: string): unknown {
-  const excess = findExcess(text);
-  if (excess !== undefined) throw new InvalidSchema(`it ${excess}`);
-  try {
-    return parseJson(text);
-  } catch (error) {
-    throw new InvalidSchema(`it is not JSON: ${(error as Error).message}`);
-  }
+  const reader = new TypeReader();
+  const referred = [...new Set(resolved.values())].map((text) => reader.read(text)).filter(isNamed);
+  return new AvroSchema(
+    reader.read(schema),
+    referred.map(({ name }) => name),
+    reader.flaws,
+  );
 }
 
 class AvroSchema implements ParsedSchema {
   readonly canonical: string;
   readonly #type: AvroType;
-  /** The names that its references define. */
+  /** The outermost types of its references. As in Java, its text repeats the inner ones that it uses. */
   readonly #referred: readonly string[];
+  readonly #flaws: readonly Flaw[];
 
-  constructor(type: AvroType, referred: readonly string[]) {
+  constructor(type: AvroType, referred: readonly string[], flaws: readonly Flaw[]) {
     this.#type = type;
     this.#referred = referred;
-    this.canonical = writeSchema(type, referred, false);
+    this.#flaws = flaws;
+    this.canonical = writeSchema(type, referred, 'stored');
   }
 
   sameness(): string {
-    return this.canonical;
+    return schemaKey(this.#type, 'key');
   }
 
   likeness(): string {
-    return this.normalized();
+    return schemaKey(this.#type, 'loose key');
   }
 
   findFlaws(): Flaw[] {
-    return [];
+    const excess = findExcess(this.canonical);
+    return excess === undefined ? [...this.#flaws] : [{ refused: 'always', reason: `its stored text ${excess}` }];
   }
 
   normalized(): string {
-    return writeSchema(this.#type, this.#referred, true);
+    return writeSchema(this.#type, this.#referred, 'normalized');
   }
 
   fieldNames(): string[] {
-    const { fields = [] } = JSON.parse(this.canonical) as { readonly fields?: readonly { readonly name: string }[] };
-    return fields.map(({ name }) => name);
+    return this.#type.typeName === 'record' ? this.#type.fields.map(({ name }) => name) : [];
   }
 
   formatted(format: string): string {
-    return format === 'resolved' ? writeSchema(this.#type, [], false) : this.canonical;
+    return format === 'resolved' ? writeSchema(this.#type, [], 'stored') : this.canonical;
   }
 
   findIncompatibilities(writer: AvroSchema): Incompatibility[] {

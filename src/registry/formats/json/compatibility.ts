@@ -1,146 +1,150 @@
-/**
- * Decides whether a reader accepts every value that a writer accepts. This file takes `allOf`, `anyOf` and `oneOf` apart
- * and follows references, and `compareValues` does the rest.
- */
-import { Undecidable, type Incompatibility } from '../format.js';
-import { MAX_COMPARISON_DEPTH, MAX_COMPARISONS, MAX_FINDINGS } from '../limits.js';
-import { compareValues } from './compare-values.js';
-import { finding, ifIncompatible, isCertain, undecided, type Comparer, type Findings } from './findings.js';
-import { acceptsAll, acceptsNothing, unwrap, type Rule } from './rule.js';
-import { PairMap, Sameness } from './sameness.js';
+/** Finds the changes that Confluent's registry forbids. It compares shapes of the same kind, keyword by keyword. */
+import type { Incompatibility } from '../format.js';
+import { printJson } from '../json-text.js';
+import { MAX_FINDINGS } from '../limits.js';
+import { compareArrays, compareObjects } from './compare-members.js';
+import {
+  compareBounds,
+  compareEnums,
+  compareNumbers,
+  compareStrings,
+  finding,
+  type Findings,
+} from './compare-values.js';
+import { Verdicts } from './pairs.js';
+import { isAnything, isCombination, type Shape } from './shape.js';
 
-export function findIncompatibilities(reader: Rule, writer: Rule): Incompatibility[] {
-  const findings = new Comparison().compare(writer, reader);
-  const [first] = findings;
-  // One certain finding answers the question, whatever else is unknown.
-  if (first === undefined || findings.some(isCertain)) return findings.filter(isCertain);
-  throw new Undecidable(first.description);
+const NONE: Findings = [];
+
+export function findIncompatibilities(reader: Shape, writer: Shape): Incompatibility[] {
+  return [...new Comparison().compare(writer, reader)];
 }
 
-class Comparison implements Comparer {
-  readonly #results = new PairMap<Findings>();
-  /** The pairs that count as compatible, in the order in which their comparisons began. */
-  readonly #assumed: [Rule, Rule][] = [];
-  readonly #sameness = new Sameness(() => this.spend(1));
-  #steps = 0;
-  #depth = 0;
+class Comparison {
+  readonly #verdicts = new Verdicts<Shape, Findings>(NONE);
+  readonly #distinct = new Map<Shape, ReadonlyMap<string, Shape>>();
 
   spend(steps: number): void {
-    this.#steps += steps;
-    if (this.#steps > MAX_COMPARISONS)
-      throw new Undecidable(`the schemas need more than ${MAX_COMPARISONS} comparisons`);
+    this.#verdicts.spend(steps);
   }
 
-  isSame(writer: Rule, reader: Rule): boolean {
-    return this.#sameness.isSame(writer, reader);
+  /** Only one `$ref` is followed on each side. Two that lead to another `$ref` pass, whatever their targets are. */
+  compare(written: Shape, read: Shape): Findings {
+    const [writer, reader] = [written.link?.target ?? written, read.link?.target ?? read];
+    return this.#verdicts.judge(writer, reader, () => {
+      const findings = this.#fitsPart(writer, reader) ? [] : this.#compareKinds(writer, reader);
+      return findings.length === 0 ? NONE : [...new Set(findings)].slice(0, MAX_FINDINGS);
+    });
   }
 
-  /**
-   * A pair counts as compatible while it is compared, which ends the circles of recursive schemas. If it is not, the
-   * pairs that passed in the meantime may have relied on it, so they are forgotten.
-   */
-  compare(wrappedWriter: Rule, wrappedReader: Rule): Findings {
-    this.spend(1);
-    const [writer, reader] = [unwrap(wrappedWriter), unwrap(wrappedReader)];
-    const known = this.#results.get(writer, reader);
-    if (known !== undefined) return known;
-    if (acceptsAll(reader) || acceptsNothing(writer) || this.isSame(writer, reader)) return [];
-    if (this.#depth >= MAX_COMPARISON_DEPTH)
-      throw new Undecidable(`a change is more than ${MAX_COMPARISON_DEPTH} levels deep`);
-    const position = this.#assumed.push([writer, reader]) - 1;
-    this.#results.set(writer, reader, []);
-    this.#depth += 1;
-    const all = [...new Set(this.#takeApart(writer, reader))];
-    this.#depth -= 1;
-    const findings = (all.some(isCertain) ? all.filter(isCertain) : all).slice(0, MAX_FINDINGS);
-    if (findings.length > 0) for (const pair of this.#assumed.splice(position)) this.#results.set(...pair, undefined);
-    this.#results.set(writer, reader, findings);
-    return findings;
+  #fits(writer: Shape, reader: Shape): boolean {
+    return this.compare(writer, reader) === NONE;
   }
 
-  #takeApart(writer: Rule, reader: Rule): Findings {
-    if (hasUnevaluated(reader)) return undecided(reader, UNEVALUATED);
-    if (reader.allOf !== undefined) return this.#compareWithAll(writer, reader, reader.allOf);
-    const branches = branchesOf(writer) ?? (branchesOf(reader) && splitTypes(writer));
-    if (branches !== undefined) return this.#compareBranches(branches, writer, reader);
-    // It is enough that one part of the writer fits, or that one branch of the reader does.
-    const attempts = [
-      ...(branchesOf(reader) ?? []).map((branch): [Rule, Rule] => [writer, branch]),
-      ...(writer.allOf ?? []).map((part): [Rule, Rule] => [part, reader]),
+  /** If only one side is a combination, an alternative of the reader may do, or a part of the writer's `allOf`. */
+  #fitsPart(writer: Shape, reader: Shape): boolean {
+    if (isCombination(writer) === isCombination(reader)) return false;
+    const { parts = [], kind } = isCombination(reader) ? reader : writer;
+    if (parts.length !== 1 && (kind === 'allOf') === isCombination(reader)) return false;
+    return parts.some((part) => (isCombination(reader) ? this.#fits(writer, part) : this.#fits(part, reader)));
+  }
+
+  #compareKinds(writer: Shape, reader: Shape): Findings {
+    if (isCombination(writer) && isCombination(reader)) return this.#compareCombinations(writer, reader);
+    if (writer.kind === reader.kind) return this.#compareAlike(writer, reader);
+    // Kafka Connect has written decimals both as strings and as numbers.
+    if (writer.kind === 'false' || isAnything(reader) || (writer.isBytes === true && reader.isBytes === true))
+      return [];
+    return finding('TYPE_CHANGED', reader, `the writer has ${describe(writer)}, but the reader ${describe(reader)}`);
+  }
+
+  #compareAlike(writer: Shape, reader: Shape): Findings {
+    const pair = { writer, reader, comparer: this };
+    switch (reader.kind) {
+      case 'string':
+        return compareStrings(pair);
+      case 'number':
+        return compareNumbers(pair);
+      case 'array':
+        return [...compareArrays(pair), ...compareBounds('array', pair)];
+      case 'object':
+        return [...compareObjects(pair), ...compareBounds('object', pair)];
+      case 'not':
+        return this.#fits(reader.parts?.[0] ?? reader, writer.parts?.[0] ?? writer)
+          ? []
+          : finding('NOT_TYPE_EXTENDED', reader, 'the reader excludes more with not than the writer');
+      default:
+        return compareEnums(pair);
+    }
+  }
+
+  #compareCombinations(writer: Shape, reader: Shape): Findings {
+    if (!mayReplace(writer, reader))
+      return finding(
+        'COMBINED_TYPE_CHANGED',
+        reader,
+        `the reader has ${describe(reader)} in the place of the writer's ${describe(writer)}`,
+      );
+    const [written, read] = [this.#partsOf(writer), this.#partsOf(reader)];
+    const counts = `the reader combines ${read.size} schemas, and the writer ${written.size}`;
+    const isShort = this.#countPartners(written, read) < Math.min(written.size, read.size);
+    return [
+      ...(written.size < read.size && reader.kind === 'allOf' ? finding('PRODUCT_TYPE_EXTENDED', reader, counts) : []),
+      ...(written.size > read.size && writer.kind !== 'allOf' ? finding('SUM_TYPE_NARROWED', reader, counts) : []),
+      ...(isShort
+        ? finding(
+            'COMBINED_TYPE_SUBSCHEMAS_CHANGED',
+            reader,
+            'a combined schema of the writer has no compatible one of its own in the reader',
+          )
+        : []),
     ];
-    const findings = this.#tryEach(attempts) ?? compareValues({ writer, reader, comparer: this });
-    return hasUnevaluated(writer) ? ifIncompatible(findings, () => undecided(reader, UNEVALUATED)) : findings;
   }
 
-  #compareWithAll(writer: Rule, reader: Rule, parts: readonly Rule[]): Findings {
-    const findings = parts.flatMap((part, index) =>
-      this.#fitsAt(writer.allOf?.[index], part) ? [] : this.compare(writer, part),
-    );
-    if (writer.allOf === undefined) return findings;
-    const errorType = parts.length > writer.allOf.length ? 'PRODUCT_TYPE_EXTENDED' : 'COMBINED_TYPE_SUBSCHEMAS_CHANGED';
-    const text = 'the reader combines schemas that demand more than those of the writer';
-    return ifIncompatible(findings, () => [...finding(errorType, reader, text), ...findings]);
+  /** By their texts, so that equal ones count once. */
+  #partsOf(shape: Shape): ReadonlyMap<string, Shape> {
+    const keyOf = ({ source, kind }: Shape): string => kind + printJson(new Map(source), { isSorted: true });
+    const parts = this.#distinct.get(shape) ?? new Map(shape.parts?.map((part) => [keyOf(part), part]));
+    this.#distinct.set(shape, parts);
+    return parts;
   }
 
-  #compareBranches(branches: readonly Rule[], writer: Rule, reader: Rule): Findings {
-    if (writer.anyOf !== undefined && reader.oneOf !== undefined) {
-      return finding('COMBINED_TYPE_CHANGED', reader, "the reader has oneOf in the place of the writer's anyOf");
-    }
-    const choices = branchesOf(reader);
-    const findings = branches.flatMap((branch, index) =>
-      this.#fitsAt(branch, choices?.[index]) ? [] : this.compare(branch, reader),
-    );
-    if (choices === undefined) return findings;
-    const errorType = choices.length < branches.length ? 'SUM_TYPE_NARROWED' : 'COMBINED_TYPE_SUBSCHEMAS_CHANGED';
-    const text = "an alternative of the writer fits none of the reader's";
-    return ifIncompatible(findings, () => [
-      ...finding(errorType, reader, text),
-      ...findings.filter((one) => !isMismatch(one)),
-    ]);
-  }
-
-  /** Members of lists mostly keep their places. Trying those first saves comparing each with each. */
-  #fitsAt(writer: Rule | undefined, reader: Rule | undefined): boolean {
-    return writer !== undefined && reader !== undefined && this.compare(writer, reader).length === 0;
-  }
-
-  /** Returns no finding if one attempt passes, and otherwise the findings of the attempt that came closest. */
-  #tryEach(attempts: readonly [Rule, Rule][]): Findings | undefined {
-    let closest: Findings | undefined;
-    for (const attempt of attempts) {
-      const findings = this.compare(...attempt);
-      if (findings.length === 0) return findings;
-      if (closest === undefined || distanceOf(findings) < distanceOf(closest)) closest = findings;
-    }
-    return closest;
+  /** The size of the largest matching, by Kuhn's algorithm. Parts that kept their text are tried first. */
+  #countPartners(written: ReadonlyMap<string, Shape>, read: ReadonlyMap<string, Shape>): number {
+    const partners = new Map<Shape, Shape>();
+    const free = new Set(read.values());
+    const pair = (writer: Shape, reader: Shape): true => {
+      partners.set(reader, writer);
+      free.delete(reader);
+      return true;
+    };
+    const place = (writer: Shape, tried: Set<Shape>): boolean => {
+      this.spend(tried.size);
+      for (const reader of free) if (this.#fits(writer, reader)) return pair(writer, reader);
+      for (const [reader, rival] of partners) {
+        if (!tried.has(reader) && this.#fits(writer, reader) && place(rival, tried.add(reader)))
+          return pair(writer, reader);
+      }
+      return false;
+    };
+    const changed = [...written].filter(([key, writer]) => {
+      const reader = read.get(key);
+      return reader === undefined || !this.#fits(writer, reader) || !pair(writer, reader);
+    });
+    for (const [, writer] of changed) if (free.size > 0) place(writer, new Set());
+    return partners.size;
   }
 }
 
-const UNEVALUATED = 'unevaluatedProperties or unevaluatedItems beside other subschemas';
-
-function hasUnevaluated(rule: Rule): boolean {
-  return (rule.unevaluatedProperties ?? rule.unevaluatedItems) !== undefined;
+function mayReplace(writer: Shape, reader: Shape): boolean {
+  if (writer.kind === reader.kind || reader.kind === 'anyOf') return true;
+  const [writesOne, readsOne] = [writer.parts?.length === 1, reader.parts?.length === 1];
+  return (writesOne && (readsOne || reader.kind === 'oneOf')) || (readsOne && writer.kind === 'allOf');
 }
 
-/** As in Confluent, `oneOf` counts as `anyOf`: it is not checked that a value fits only one branch of the reader. */
-function branchesOf(rule: Rule): readonly Rule[] | undefined {
-  return rule.anyOf ?? rule.oneOf;
-}
-
-const splits = new WeakMap<Rule, readonly Rule[]>();
-
-/** A rule with several types has one branch for each. They are kept, so that a circle meets the same pair again. */
-function splitTypes(rule: Rule): readonly Rule[] | undefined {
-  if (rule.type === undefined || rule.type.length === 1) return undefined;
-  const branches = splits.get(rule) ?? rule.type.map((type) => ({ ...rule, type: [type] }));
-  splits.set(rule, branches);
-  return branches;
-}
-
-function isMismatch({ errorType }: Incompatibility): boolean {
-  return errorType === 'TYPE_CHANGED';
-}
-
-function distanceOf(findings: Findings): number {
-  return findings.some(isCertain) ? findings.length + (findings.some(isMismatch) ? MAX_FINDINGS : 0) : 0;
+function describe(shape: Shape): string {
+  if (shape.isImplied === true)
+    return shape.kind === 'anyOf' ? 'a list of types' : `${shape.parts?.map(({ kind }) => kind).join(' with ')}`;
+  if (isAnything(shape)) return 'any value';
+  return shape.isInteger === true ? 'integer' : shape.kind;
 }

@@ -1,7 +1,7 @@
-/** Compiles a schema and its references into rules. A URL is only a name here: nothing is fetched. */
+/** Compiles a schema and its references into rules. What breaks its draft is left out. A URL is only a name here. */
 import { isObject } from '../../../objects.js';
 import { InvalidSchema } from '../format.js';
-import { MAX_DEPTH, MAX_URL_LENGTH } from '../limits.js';
+import { MAX_DEPTH, MAX_STEP_LENGTH, MAX_URL_LENGTH } from '../limits.js';
 import { findDraft, readKeywords, type Draft } from './keywords.js';
 import { own, type Named, type Rule } from './rule.js';
 import { toRule } from './to-rule.js';
@@ -9,8 +9,6 @@ import { toRule } from './to-rule.js';
 /** The draft that Confluent assumes without `$schema`. */
 const DEFAULT_DRAFT = 7;
 const DEFAULT_URL = 'schema:/root/';
-/** A path appears in messages, which a huge name of a property must not inflate. */
-const MAX_STEP_LENGTH = 200;
 const REFERRING = ['$ref', '$recursiveRef', '$dynamicRef'];
 
 /** A document, or a subschema with an `$id`. */
@@ -28,20 +26,27 @@ interface Reference {
   readonly keyword: string;
   readonly text: string;
   readonly from: Resource;
+  /** The schema that has the keyword. */
+  readonly holder: unknown;
   /** It receives the target. */
   readonly rule: { readonly path: string; readonly allOf: Rule[] };
 }
 
 export interface Compiled {
   readonly rule: Rule;
-  readonly hasPatternProperties: boolean;
+  /** It follows its draft, and every reference has a target there. Otherwise the rule is only an approximation. */
+  readonly isValid: boolean;
 }
 
-/** `documents`: the parsed texts of the references, by their names. */
-export function compile(schema: unknown, documents: ReadonlyMap<string, unknown>): Compiled {
-  const compiler = new Compiler();
+/** `documents`: the references by their names. `otherTargets`: for a schema whose `$ref` leads nowhere by its draft. */
+export function compile(
+  schema: unknown,
+  documents: ReadonlyMap<string, unknown>,
+  otherTargets: ReadonlyMap<unknown, unknown>,
+): Compiled {
+  const compiler = new Compiler(otherTargets);
   const rule = compiler.compileAll(schema, documents);
-  return { rule, hasPatternProperties: compiler.hasPatternProperties };
+  return { rule, isValid: compiler.isValid };
 }
 
 class Compiler {
@@ -51,7 +56,12 @@ class Compiler {
   readonly #rules = new Map<unknown, Rule>();
   readonly #references: Reference[] = [];
   readonly #dynamicAnchorCounts = new Map<string, number>();
-  hasPatternProperties = false;
+  readonly #otherTargets: ReadonlyMap<unknown, unknown>;
+  isValid = true;
+
+  constructor(otherTargets: ReadonlyMap<unknown, unknown>) {
+    this.#otherTargets = otherTargets;
+  }
 
   compileAll(schema: unknown, documents: ReadonlyMap<string, unknown>): Rule {
     const root = this.#addDocument(schema, DEFAULT_URL, '#');
@@ -64,7 +74,7 @@ class Compiler {
     // A target under an unknown keyword is compiled only now, and can add references to this list.
     for (const reference of this.#references) reference.rule.allOf.push(this.#resolve(reference, root));
     const heights = new Map<Rule, number>();
-    for (const { rule } of this.#references) measureHeight(rule, heights, 0);
+    this.isValid &&= this.#references.every(({ rule }) => measureHeight(rule, heights, 0) <= 2 * MAX_DEPTH);
     return this.#compile(schema, root, '#');
   }
 
@@ -84,11 +94,11 @@ class Compiler {
 
   #compile(schema: unknown, outer: Resource, path: string): Rule {
     if (typeof schema === 'boolean') return schema ? { path } : { path, enum: [] };
-    if (!isObject(schema)) throw new InvalidSchema(`${path} must be a schema: an object, true or false`);
+    this.isValid &&= isObject(schema);
+    if (!isObject(schema)) return { path };
     const known = this.#rules.get(schema);
     if (known !== undefined) return known;
-    const keywords = readKeywords(schema, outer.draft, path);
-    this.hasPatternProperties ||= keywords.has('patternProperties');
+    const keywords = readKeywords(schema, outer.draft, () => (this.isValid = false));
     // Up to draft 7, the keywords beside a `$ref` are ignored. Generators rely on the id of a document all the same.
     const isOnlyReference = outer.draft <= 7 && keywords.has('$ref');
     const from = isOnlyReference && schema !== outer.schema ? outer : this.#enter(schema, keywords, outer, path);
@@ -96,7 +106,7 @@ class Compiler {
       this.#compile(inner, from, `${path}/${steps.join('/').slice(0, MAX_STEP_LENGTH)}`);
     const references = REFERRING.filter((keyword) => keywords.has(keyword)).map((keyword) => {
       const rule = { path, allOf: [] };
-      this.#references.push({ keyword, text: keywords.get(keyword) as string, from, rule });
+      this.#references.push({ keyword, text: keywords.get(keyword) as string, from, rule, holder: schema });
       return rule;
     });
     const whole = toRule({ keywords, draft: from.draft, path, references, compile: compileInner });
@@ -122,20 +132,17 @@ class Compiler {
     return resource;
   }
 
-  #resolve({ keyword, text, from, rule }: Reference, root: Resource): Rule {
-    const fail = (reason: string): never => {
-      throw new InvalidSchema(`the ${keyword} ${JSON.stringify(text)} at ${rule.path} ${reason}`);
-    };
+  #resolve({ keyword, text, from, rule, holder }: Reference, root: Resource): Rule {
     const [name, fragment] = splitFragment(text);
-    const found = name === '' ? from : (this.#resources.get(resolveUrl(name, from.url)) ?? this.#resources.get(name));
-    let resource = found ?? fail('leads nowhere; add a reference with that name, since URLs are not fetched');
-    if (keyword !== '$ref' && resource.dynamicAnchors.has(fragment)) {
+    let resource = name === '' ? from : (this.#resources.get(resolveUrl(name, from.url)) ?? this.#resources.get(name));
+    if (keyword !== '$ref' && resource?.dynamicAnchors.has(fragment) === true) {
       // The outermost schema with the anchor counts. Unless that is the root, it depends on the way of the validation.
       if (root.dynamicAnchors.has(fragment)) resource = root;
-      else if (this.#dynamicAnchorCounts.get(fragment) !== 1)
-        fail('has several possible targets, which is not supported');
+      else this.isValid &&= this.#dynamicAnchorCounts.get(fragment) === 1;
     }
-    return this.#findTarget(resource, fragment) ?? fail('leads nowhere');
+    const target = resource && this.#findTarget(resource, fragment);
+    this.isValid &&= target !== undefined;
+    return target ?? this.#compile(this.#otherTargets.get(holder) ?? true, from, rule.path);
   }
 
   #findTarget(start: Resource, fragment: string): Rule | undefined {
@@ -171,15 +178,13 @@ function resolveUrl(text: string, base: string): string {
   return url;
 }
 
-/** Returns how many rules apply to the same value, one inside the other. A circle of those would never end. */
+/** Returns how many rules apply to the same value, one inside the other. A circle of those has no end. */
 function measureHeight(rule: Rule, heights: Map<Rule, number>, depth: number): number {
-  let height = heights.get(rule);
-  if (height === undefined && depth <= 2 * MAX_DEPTH) {
+  if (!heights.has(rule) && depth <= 2 * MAX_DEPTH) {
+    heights.set(rule, Infinity);
     const lists = [rule.allOf, rule.anyOf, rule.oneOf, Object.values(rule.dependentSchemas ?? {})];
     const inner = [...lists.flat(), rule.not, rule.if, rule.then, rule.else].filter((one) => one !== undefined);
-    height = 1 + inner.reduce((highest, one) => Math.max(highest, measureHeight(one, heights, depth + 1)), 0);
-    heights.set(rule, height);
+    heights.set(rule, 1 + inner.reduce((highest, one) => Math.max(highest, measureHeight(one, heights, depth + 1)), 0));
   }
-  if (height !== undefined && height <= 2 * MAX_DEPTH) return height;
-  throw new InvalidSchema(`the references at ${rule.path} form a circle, or a chain of more than ${MAX_DEPTH}`);
+  return heights.get(rule) ?? Infinity;
 }

@@ -2,35 +2,63 @@
 import { isUtf8 } from 'node:buffer';
 import { validate, type OutputUnit, type Schema } from '@cfworker/json-schema';
 import { parseJson, writeJson } from '../../../exact-json.js';
-import { InvalidSchema, Undecidable, UnfitData } from '../format.js';
+import { Undecidable, UnfitData } from '../format.js';
 import type { Flaw, Incompatibility, ParsedSchema, SchemaSource } from '../format.js';
-import { compact, findExcess } from '../json-text.js';
+import { findExcess, isMembers, Numeral, printJson, readJson, type Json } from '../json-text.js';
 import { findIncompatibilities } from './compatibility.js';
 import { compile, type Compiled } from './compile.js';
+import { isIncluded } from './inclusion.js';
 import { runBounded } from './patterns.js';
+import { readShapes, type Shapes } from './read-shapes.js';
 
+const LOST_VALUES = { errorType: 'TYPE_CHANGED', description: 'The reader may refuse values that the writer allows.' };
+
+/** A schema is read twice: into shapes for Confluent's verdicts, and into rules for what it means by its draft. */
 export function parseJsonSchema({ schema, resolved }: SchemaSource): ParsedSchema {
-  const documents = new Map([...resolved].map(([name, text]) => [name, readSchema(text)]));
-  const compiled = compile(readSchema(schema), documents);
-  return new JsonSchema(compact(schema, 'as written'), compiled);
+  const root = readJson(schema, 'NaN').value;
+  const documents = new Map([...resolved].map(([name, text]) => [name, readJson(text, 'NaN').value]));
+  const shapes = readShapes(root, documents);
+  const copies = new Map<Json, unknown>();
+  const plain = (json: Json): unknown => toPlain(json, copies);
+  const targets = new Map([...shapes.targets].map(([holder, target]) => [plain(holder), plain(target)]));
+  const compiled = compile(plain(root), new Map([...documents].map(([name, json]) => [name, plain(json)])), targets);
+  const hasPatterns = [...copies.keys()].some((json) => isMembers(json) && json.has('patternProperties'));
+  return new JsonSchema(printJson(root, { spell: spellDecimal }), shapes, compiled, hasPatterns);
 }
 
-function readSchema(text: string): unknown {
-  const excess = findExcess(text);
-  if (excess !== undefined) throw new InvalidSchema(`the schema ${excess}`);
-  try {
-    return JSON.parse(text);
-  } catch (error) {
-    throw new InvalidSchema(`the schema is not JSON: ${(error as Error).message}`);
-  }
+/** Each object is copied once, so that its copy can be a key. */
+function toPlain(json: Json, copies: Map<Json, unknown>): unknown {
+  if (json instanceof Numeral) return json.value;
+  if (Array.isArray(json)) return json.map((item) => toPlain(item, copies));
+  if (!isMembers(json)) return json;
+  if (!copies.has(json))
+    copies.set(json, Object.fromEntries([...json].map(([key, member]) => [key, toPlain(member, copies)])));
+  return copies.get(json);
+}
+
+/** As Java's `BigDecimal` writes it: all digits stay, and an exponent only where zeros would be added or are many. */
+function spellDecimal({ text }: Numeral): string {
+  const [, minus = '', whole = '', fraction = '', power = '0'] = /^(-?)(\d+)(?:\.(\d+))?(?:e(.+))?$/i.exec(text) ?? [];
+  const digits = (whole + fraction).replace(/^0+(?=.)/, '');
+  const [sign, scale] = [digits === '0' ? '' : minus, fraction.length - Number(power)];
+  const exponent = digits.length - 1 - scale;
+  if (!Number.isSafeInteger(exponent)) return text;
+  if (scale < 0 || exponent < -6)
+    return `${sign}${digits.replace(/^.(?=.)/, '$&.')}E${exponent < 0 ? '' : '+'}${exponent}`;
+  const padded = digits.padStart(scale + 1, '0');
+  return scale === 0 ? sign + digits : `${sign}${padded.slice(0, -scale)}.${padded.slice(-scale)}`;
 }
 
 class JsonSchema implements ParsedSchema {
   readonly canonical: string;
+  readonly #shapes: Shapes;
   readonly #compiled: Compiled;
+  readonly #hasPatterns: boolean;
 
-  constructor(canonical: string, compiled: Compiled) {
+  constructor(canonical: string, shapes: Shapes, compiled: Compiled, hasPatterns: boolean) {
+    this.#hasPatterns = hasPatterns;
     this.canonical = canonical;
+    this.#shapes = shapes;
     this.#compiled = compiled;
   }
 
@@ -43,15 +71,20 @@ class JsonSchema implements ParsedSchema {
   }
 
   findFlaws(): Flaw[] {
-    return [];
+    const { refusals, shape } = this.#shapes;
+    const reserved = [...(shape.properties?.keys() ?? [])].filter((name) => name.startsWith('$$'));
+    return [
+      ...refusals.map((reason): Flaw => ({ refused: this.#compiled.isValid ? 'strict' : 'always', reason })),
+      ...reserved.map((name): Flaw => ({ refused: 'fields', reason: `its property ${name} must not begin with $$` })),
+    ];
   }
 
   normalized(): string {
-    return compact(this.canonical, 'sorted');
+    return printJson(readJson(this.canonical, 'NaN').value, { isSorted: true });
   }
 
   fieldNames(): string[] {
-    return Object.keys((JSON.parse(this.canonical) as { readonly properties?: object }).properties ?? {});
+    return Object.keys((JSON.parse(this.canonical) as { readonly properties?: object } | null)?.properties ?? {});
   }
 
   formatted(): string {
@@ -59,10 +92,29 @@ class JsonSchema implements ParsedSchema {
   }
 
   findIncompatibilities(writer: this): Incompatibility[] {
-    const compare = (): Incompatibility[] => findIncompatibilities(this.#compiled.rule, writer.#compiled.rule);
-    // Only these patterns are run. Without them, the verdict must not depend on the speed of the machine.
-    if (!this.#compiled.hasPatternProperties && !writer.#compiled.hasPatternProperties) return compare();
-    return runBounded(compare, (reason) => new Undecidable(`the schemas cannot be compared: ${reason}`));
+    const forbidden = this.#attempt(writer, () => findIncompatibilities(this.#shapes.shape, writer.#shapes.shape));
+    const areValid = writer.#compiled.isValid && this.#compiled.isValid;
+    // The shapes lack the target of a `$ref` that only the drafts can follow, so they may miss a change.
+    const mayMiss = areValid && (this.#shapes.hasLostTarget || writer.#shapes.hasLostTarget);
+    if (!(forbidden instanceof Undecidable) && forbidden.length === 0 && !mayMiss) return [];
+    const isHarmless =
+      areValid && this.#attempt(writer, () => isIncluded(writer.#compiled.rule, this.#compiled.rule)) === true;
+    if (isHarmless)
+      return forbidden instanceof Undecidable ? [] : forbidden.map((each) => ({ ...each, isStrict: true }));
+    if (forbidden instanceof Undecidable) throw forbidden;
+    return forbidden.length > 0 ? forbidden : [LOST_VALUES];
+  }
+
+  /** Returns the error if the comparison exceeds a limit. */
+  #attempt<Result>(writer: this, compare: () => Result): Result | Undecidable {
+    try {
+      // Only these patterns are run. Without them, the verdict must not depend on the speed of the machine.
+      if (!this.#hasPatterns && !writer.#hasPatterns) return compare();
+      return runBounded(compare, (reason) => new Undecidable(`the schemas cannot be compared: ${reason}`));
+    } catch (error) {
+      if (error instanceof Undecidable) return error;
+      throw error;
+    }
   }
 
   encode(value: unknown): Uint8Array {

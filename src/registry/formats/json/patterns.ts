@@ -7,7 +7,31 @@ const ONLY_IN_JAVA = /\(\?[a-zA-Z-]+\)|(?<=\(\?)[a-zA-Z-]+(?=:)|(?<=[+*?}])\+/g;
 
 /** Confluent accepts the patterns of Java, so a schema with one can be registered, though it cannot be run here. */
 export function isPattern(pattern: string): boolean {
-  return compiles(pattern, 'u') || compiles(pattern.replace(ONLY_IN_JAVA, '').replaceAll('(?>', '(?:'), '');
+  return compiles(pattern, 'u') || compiles(withoutJava(pattern), '');
+}
+
+/** Unlike JavaScript, Java refuses a brace that is not a quantifier, an unknown escape, and a class that is left open. */
+export function isJavaPattern(pattern: string): boolean {
+  const known = pattern.replace(/\\Q[^]*?(\\E|$)|\\[pPxN]\{[\w =]{1,60}\}|\\[^gijlmoqyCFIJKLMOTUY]/g, 'x');
+  // Classes can be nested, and one that begins with a bracket contains it.
+  const outside = [1, 2, 3].reduce(
+    (text) => text.replace(/\[\^?\]?[^[\]]*\]/g, (all) => (/^\[\^?\]$/.test(all) ? '[' : 'x')),
+    known,
+  );
+  const isClean = !known.includes('\\') && !/\[|\{(?!\d+(,\d*)?\})/.test(outside);
+  return isClean && (isPattern(pattern) || /\\Q|\\x\{|&&/.test(pattern)) && compiles(withoutJava(outside), '');
+}
+
+/** The closest that JavaScript has to a pattern of Java. */
+export function toRegExp(pattern: string): RegExp {
+  const strict = forUnicodeMode(pattern);
+  return compiles(strict, 'u')
+    ? new RegExp(strict, 'u')
+    : new RegExp(withoutJava(pattern), pattern.startsWith('(?i') ? 'i' : '');
+}
+
+function withoutJava(pattern: string): string {
+  return pattern.replace(ONLY_IN_JAVA, '').replaceAll('(?>', '(?:');
 }
 
 function compiles(pattern: string, flags: string): boolean {

@@ -3,7 +3,7 @@
  * target, so rules can form circles. A rule has either `allOf`, or `anyOf`, or `oneOf`, or the other keywords. Only
  * `unevaluatedProperties` and `unevaluatedItems` can stand beside `allOf`.
  */
-import { compact } from '../json-text.js';
+import { printJson, readJson } from '../json-text.js';
 
 export const BOUNDS = {
   number: ['maximum', 'minimum', 'exclusiveMaximum', 'exclusiveMinimum'],
@@ -75,5 +75,7 @@ export function own<Value>(named: Named<Value> | undefined, name: string): Value
 
 /** Equal JSON values have the same key. */
 export function keyOf(value: unknown): string {
-  return typeof value === 'object' ? compact(JSON.stringify(value), 'sorted') : JSON.stringify(value);
+  return typeof value === 'object'
+    ? printJson(readJson(JSON.stringify(value), 'NaN').value, { isSorted: true })
+    : JSON.stringify(value);
 }

@@ -1,19 +1,6 @@
 /** Finds out whether two rules are the same, with everything that they refer to. That needs no knowledge of keywords. */
+import { PairMap } from './pairs.js';
 import { keyOf, keywordsOf, unwrap, WITH_NAMED_RULES, WITH_ONE_RULE, WITH_RULE_LIST, type Rule } from './rule.js';
-
-/** A value for each pair of rules. */
-export class PairMap<Value> {
-  readonly #rows = new Map<Rule, Map<Rule, Value | undefined>>();
-
-  get(first: Rule, second: Rule): Value | undefined {
-    return this.#rows.get(first)?.get(second);
-  }
-
-  set(first: Rule, second: Rule, value: Value | undefined): void {
-    const row = this.#rows.get(first) ?? new Map<Rule, Value | undefined>();
-    this.#rows.set(first, row.set(second, value));
-  }
-}
 
 interface Outline {
   /** Everything but the subschemas. */
@@ -27,7 +14,7 @@ interface Visit {
 }
 
 export class Sameness {
-  readonly #known = new PairMap<boolean>();
+  readonly #known = new PairMap<Rule, boolean>();
   readonly #outlines = new Map<Rule, Outline>();
   readonly #spend: () => void;
 
