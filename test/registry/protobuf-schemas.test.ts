@@ -4,7 +4,7 @@ import * as assert from 'uvu/assert';
 import { InvalidSchema, type ParsedSchema } from '../../src/registry/formats/format.js';
 import { decodeDescriptor, encodeDescriptor } from '../../src/registry/formats/protobuf/descriptor.js';
 import { parseProtobuf } from '../../src/registry/formats/protobuf/parse.js';
-import { assertRefused, sourceOf } from './format-checks.js';
+import { assertRefused, repeat, sourceOf } from './format-checks.js';
 import { EDITION, OLD, SHOP } from './protobuf-samples.js';
 
 const test = suite('Protobuf schemas');
@@ -91,6 +91,12 @@ test('a descriptor is served with the messages that protoc described', () => {
   }
   assert.match(parse(OLD.descriptor).canonical, /required int64 id = 1 \[\s+default = -9223372036854775808,/);
   assert.match(parse(OLD.descriptor).canonical, String.raw`default = "\000\377",`);
+});
+
+test('optional fields of one name get oneofs with short names of their own', () => {
+  const schema = parse(`${PROTO3} message A { ${repeat(4, (index) => `optional bool f = ${index + 1};`)} }`);
+  const names = decodeDescriptor(schema.formatted('serialized')).messageType[0]?.oneofDecl.map(({ name }) => name);
+  assert.equal(names, ['_f', 'X_f', 'X_f_2', 'X_f_3']);
 });
 
 test('normalizing ignores the order of fields, options and values, but not that of messages', () => {

@@ -68,7 +68,8 @@ function describeMessage(message: Message, outer: Context): described.MessageDes
     if (descriptor.proto3Optional !== true) return { ...descriptor, oneofIndex: indexes.get(field.oneof) };
     // An optional field of proto3 gets a oneof of its own, after the declared ones.
     let name = field.name.replace(/^_?/, '_');
-    while (taken.has(name)) name = `X${name}`;
+    if (taken.has(name)) name = `X${name}`;
+    if (taken.has(name)) name += `_${oneofDecl.length}`;
     taken.add(name);
     return { ...descriptor, oneofIndex: oneofDecl.push({ name }) - 1 };
   });
