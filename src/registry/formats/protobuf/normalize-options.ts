@@ -4,6 +4,8 @@ import { readFloat, readInteger } from './literals.js';
 import { shortenFloat } from './scalars.js';
 import type { Scope } from './scope.js';
 
+let layout: Intl.NumberFormat | undefined;
+
 export function normalizeOptions(options: readonly Option[], scope: Scope): Option[] {
   const parts = options.map((option) => {
     const [first = '', ...rest] = splitName(option.name);
@@ -60,6 +62,6 @@ function normalizeNumber(literal: string): string {
   const number = readFloat(literal);
   if (number === undefined || !Number.isFinite(number)) return literal;
   const read = shortenFloat(Math.fround(number)) === number ? Math.fround(number) : number;
-  const layout = { useGrouping: false, maximumFractionDigits: 3, roundingMode: 'halfEven' } as const;
-  return readInteger(literal) ?? read.toLocaleString('en-US', layout);
+  layout ??= new Intl.NumberFormat('en-US', { useGrouping: false, maximumFractionDigits: 3, roundingMode: 'halfEven' });
+  return readInteger(literal) ?? layout.format(read);
 }
