@@ -144,6 +144,11 @@ test('the fields that a subject can reserve are those outside a oneof', () => {
   assert.equal(parse(message('bool a = 1; oneof o { bool b = 2; } message B { bool c = 1; }')).fieldNames(), ['a']);
 });
 
+test('a served descriptor has only the JSON names that the text has', () => {
+  const schema = parse(message('bool is_on = 1; bool b = 2 [json_name = "b"];'));
+  assert.is(parse(schema.formatted('serialized')).canonical, schema.canonical);
+});
+
 test('the format ignore_extensions leaves out extensions and custom options', () => {
   const schema = parse(`option (a) = 1; option (confluent.file_meta).doc = "d"; option b = 2;
     message A { extensions 5; map<bool, A> m = 1 [(c) = 3]; } extend A { optional bool e = 5; }`);
@@ -158,6 +163,7 @@ test('a text that an earlier release stored is like the file that it came from, 
     'import "google/protobuf/descriptor.proto"; extend google.protobuf.FileOptions { optional bool on = 900; }';
   const custom = parse(`${rule} option (on) = true; message A { map<bool, A> m = 1; }`).formatted('serialized');
   const pairs = [
+    ['option a = { b: [] };', 'syntax = "proto2"; option a = {};'],
     ['message A { reserved 1; reserved 2 to 2; }', 'syntax = "proto2"; message A { reserved 1, 2; }'],
     [String.raw`option a = { b: ["\303\251"] };`, 'syntax = "proto2"; option a = { b: "é" };'],
     [

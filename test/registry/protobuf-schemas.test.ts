@@ -70,13 +70,13 @@ test('every form that the registry serves is read as the same schema', () => {
       }
       const served = parse(schema.formatted('serialized')).normalized();
       // Confluent does not know the escape of the text.
-      assert.fixture(served.replace('cafu00e9', 'café'), parse(descriptor).normalized());
+      assert.is(parse(served.replace('cafu00e9', 'café')).likeness(), parse(parse(descriptor).normalized()).likeness());
     }
   }
 });
 
 test('a default of bytes that are UTF-8 has one spelling', () => {
-  const schema = parse(String.raw`message A { optional bytes b = 1 [default = "\303\251", json_name = "b"]; }`);
+  const schema = parse(String.raw`message A { optional bytes b = 1 [default = "\303\251"]; }`);
   assert.is(parse(schema.formatted('serialized')).canonical, `syntax = "proto2";\n${schema.canonical}`);
 });
 

@@ -9,7 +9,7 @@ export const MAX_DECODED_VALUES = 1_000_000;
 /** The pairs of types that one question of compatibility may compare before it counts as undecidable. */
 export const MAX_COMPARISONS = 200_000;
 /** The characters of a Protobuf file in the registry's layout, whose indentation can multiply its size. */
-export const MAX_PROTOBUF_TEXT_LENGTH = MAX_SCHEMA_BYTES;
+export const MAX_PROTOBUF_TEXT_LENGTH = 2 * 1024 * 1024;
 /** The characters of a Protobuf name with its package. The normalized text repeats it for each field of that type. */
 export const MAX_PROTOBUF_NAME_LENGTH = 500;
 /** The schemas that one schema reaches through references, and their texts together. */

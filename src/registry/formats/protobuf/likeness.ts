@@ -8,17 +8,16 @@ import { extensionsOf, sortBy, splitName, type OptionValue } from './file.js';
 import type { LinkedFile } from './link.js';
 import { isQuoted, quote, readFloat, readInteger, unquote } from './literals.js';
 import type { Scope } from './scope.js';
-import { toDescriptor } from './to-descriptor.js';
+import { toDescriptor, type WriteOptions } from './to-descriptor.js';
 
 const digest = (text: string): string => createHash('sha256').update(text).digest('base64');
 
 export function likenessOf(linked: LinkedFile): string {
   const imports = sortBy(linked.file.imports, ({ path }) => path);
   const file = { ...linked.file, imports, extends: sortBy(linked.file.extends, ({ extendee }) => extendee) };
-  const descriptor = toDescriptor({ ...linked, file }, (_, options, scope) => {
-    const leaves = sortBy(leavesOf({ members: options }, '', scope), ([path]) => path);
-    return Buffer.from(leaves.join('\n'));
-  });
+  const writeOptions: WriteOptions = (_, options, scope) =>
+    Buffer.from(sortBy(leavesOf({ members: options }, '', scope), ([path]) => path).join('\n'));
+  const descriptor = toDescriptor({ ...linked, file }, writeOptions, true);
   // A descriptor completes the names of types. Another spelling of one has always made another schema.
   const names = [...linked.scopes].flatMap(([message, scope]) =>
     [...message.fields, ...extensionsOf(message)].flatMap(({ type, number }) => {
@@ -36,8 +35,7 @@ function leavesOf(value: OptionValue, path: string, scope: Scope): [path: string
     return [[path, isQuoted(value) ? quote(unquote(value)) : String(readInteger(value) ?? readFloat(value) ?? value)]];
   }
   if ('items' in value) return value.items.flatMap((item) => leavesOf(item, path, scope));
-  if (value.members.length === 0) return [[path, '{}']];
-  return value.members.flatMap(({ name, value: inner }) => {
+  const leaves = value.members.flatMap(({ name, value: inner }) => {
     const [first = '', ...rest] = splitName(name);
     const complete = /^[([]/.test(name) ? scope.findExtension(first)?.fullName : undefined;
     return leavesOf(
@@ -46,4 +44,5 @@ function leavesOf(value: OptionValue, path: string, scope: Scope): [path: string
       scope,
     );
   });
+  return leaves.length > 0 ? leaves : [[path, '{}']];
 }

@@ -13,11 +13,17 @@ export type WriteOptions = (kind: OptionKind, options: readonly Option[], scope:
 
 interface Context extends LinkedFile {
   readonly writeOptions: WriteOptions;
+  readonly fillsJsonNames: boolean;
 }
 
-export function toDescriptor(linked: LinkedFile, writeOptions: WriteOptions): described.FileDescriptor {
+/** `fillsJsonNames`: as protoc does. Confluent does not, so that the descriptor gives the stored text again. */
+export function toDescriptor(
+  linked: LinkedFile,
+  writeOptions: WriteOptions,
+  fillsJsonNames = false,
+): described.FileDescriptor {
   const { file } = linked;
-  const context = { ...linked, writeOptions };
+  const context = { ...linked, writeOptions, fillsJsonNames };
   const imports = [...new Map(file.imports.map((entry) => [entry.path, entry])).values()];
   const indexesOf = (modifier: Import['modifier']): number[] =>
     imports.flatMap((entry, index) => (entry.modifier === modifier ? [index] : []));
@@ -90,6 +96,7 @@ function describeMessage(message: Message, outer: Context): described.MessageDes
 function describeField(field: Field, context: Context): described.FieldDescriptor {
   const options = field.options.filter(({ name }) => name !== 'default' && name !== 'json_name');
   const jsonName = findLiteral(field.options, 'json_name');
+  const usualName = context.fillsJsonNames ? jsonNameOf(field.name) : undefined;
   const defaultLiteral = findLiteral(field.options, 'default');
   return {
     ...describe('Field', { name: field.name, options }, context),
@@ -98,7 +105,7 @@ function describeField(field: Field, context: Context): described.FieldDescripto
     label: LABELS.indexOf(field.label || 'optional'),
     extendee: field.extendee && context.scope.complete(field.extendee),
     defaultValue: defaultLiteral && describeDefault(field.type, defaultLiteral),
-    jsonName: jsonName === undefined ? jsonNameOf(field.name) : unquote(jsonName).toString(),
+    jsonName: jsonName === undefined ? usualName : unquote(jsonName).toString(),
     proto3Optional: (context.file.syntax === 'proto3' && field.label === 'optional') || undefined,
   };
 }
