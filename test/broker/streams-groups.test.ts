@@ -1,12 +1,13 @@
 /** What brokers add to streams groups: the internal topics, and the ways in which tests meet such a group. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { NO_UUID } from '../../src/kafka/protocol/fields.js';
 import { streamsGroupHeartbeat } from '../../src/kafka/protocol/schemas/streams-groups.js';
 import { Status } from '../../src/metadata/groups/streams/model.js';
 import type { Cluster } from '../../src/index.js';
-import { withSharedCluster } from '../support/clusters.js';
+import { codeOf, withSharedCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
-import { ask, ErrorCode } from '../support/kafka-client.js';
+import { ask, ErrorCode, offsetCommit } from '../support/kafka-client.js';
 
 const test = suite('brokers: streams groups');
 const OPTIONS = { nodes: 1, brokers: 1 };
@@ -76,6 +77,36 @@ test('a rebalance takes all tasks for a moment, and a member joins again after a
       await remove();
       assert.equal([(await beat()).errorCode, (await beat()).errorCode], [ErrorCode.UNKNOWN_MEMBER_ID, ErrorCode.NONE]);
     }
+  });
+});
+
+test('the waits and the lag follow its commits, and its offsets outlive it until they are old', async () => {
+  await withSharedCluster('streams', OPTIONS, async (cluster) => {
+    const beat = await startMember(cluster);
+    await beat();
+    assert.is(await codeOf(cluster.waitForConsumers(groupId, { timeoutMs: 50 })), 'Timeout', 'it has no tasks yet');
+    const { memberEpoch } = await beat();
+    await cluster.topic('lines').send({ value: 'a', partition: 0 });
+    assert.is(await codeOf(cluster.waitForGroup(groupId, { timeoutMs: 50 })), 'Timeout');
+    const partitions = [1, 0].map((committedOffset, partitionIndex) => ({
+      partitionIndex,
+      committedOffset,
+      committedMetadata: '',
+    }));
+    const commit = {
+      groupId,
+      memberId: 'one',
+      generationIdOrMemberEpoch: memberEpoch,
+      topics: [{ name: 'lines', topicId: NO_UUID, partitions }],
+    };
+    await ask(cluster.bootstrapServers[0], offsetCommit, commit, 9);
+    await cluster.waitForGroup(groupId);
+    await cluster.evictMember(groupId);
+    const shown = async (): Promise<string[]> =>
+      (await cluster.consumerGroups()).map(({ state, lag }) => `${state} ${lag}`);
+    assert.equal(await shown(), ['Empty 0']);
+    await cluster.age(8 * 86_400_000);
+    assert.equal(await shown(), []);
   });
 });
 

@@ -62,8 +62,9 @@ function store(draft: ImageDraft, write: ShareWrite, timestamp: number): ShareWr
     putGroup(draft, new GroupRecord(record.group, withOffsets(record.offsets, [changed])));
   };
   if (claim === undefined) {
-    if (!isClaimed) put(offset, { claim: sequence, sequence, runs: stored.runs });
-    return { offset, runs: stored.runs, claim: isClaimed ? stored.claim : sequence };
+    if (isClaimed) return { offset, runs: stored.runs, claim: stored.claim };
+    put(offset, { claim: sequence, sequence, runs: stored.runs });
+    return { offset, runs: stored.runs, claim: sequence };
   }
   if (!isClaimed || isOutdated(write, stored)) return null;
   put(write.offset, { claim, sequence, runs: write.runs ?? '' });
