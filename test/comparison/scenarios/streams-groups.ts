@@ -139,7 +139,10 @@ async function beat(
 
 function learn(state: State, place: number, response: ResponseOf<typeof apis.streamsGroupHeartbeat>): void {
   const { memberEpoch = 0, activeTasks, standbyTasks, endpointInformationEpoch = 0 } = response;
-  must(state.consumers[place], 'a member').epoch = Math.max(0, memberEpoch);
+  const member = must(state.consumers[place], 'a member');
+  member.epoch = Math.max(0, memberEpoch);
+  // A static member returns with a new id, as a client does. With the old one, Kafka may forget its target.
+  if (memberEpoch === -2) member.id += '+';
   if (activeTasks && standbyTasks) state.tasks[place] = { activeTasks, standbyTasks, warmupTasks: [] };
   state.endpointEpochs[place] = endpointInformationEpoch;
   state.joined.add(place);

@@ -34,6 +34,8 @@ export interface StreamsState {
   readonly topology: Topology;
   /** Whether all topics of the topology existed and fitted at the last heartbeat. Only then are there tasks. */
   readonly isReady: boolean;
+  /** Of all changelogs that exist. No task reads them, but as in Kafka a change begins a generation. */
+  readonly changelogPartitions: number;
   readonly standbyReplicas: number;
   /** Grows when the tasks at a host change. */
   readonly endpointEpoch: number;

@@ -39,7 +39,7 @@ export function emptyStreamsGroup(groupId: string, topology: Topology, timestamp
   return {
     ...emptyGroup(groupId, timestamp),
     ...{ type: 'streams', protocolType: 'streams', protocol: 'sticky', generation: 1, subscribed: [] },
-    streams: { topology, isReady: false, standbyReplicas: 0, endpointEpoch: 0 },
+    streams: { topology, isReady: false, changelogPartitions: 0, standbyReplicas: 0, endpointEpoch: 0 },
   };
 }
 
@@ -74,7 +74,7 @@ export function withTargets(
   }));
   const workers = Array.from(group.members, ({ memberId, streams: own, consumer }) => ({
     ...{ memberId, processId: own?.processId ?? '', takesAll: own?.takesAll === true },
-    former: consumer?.target ?? NO_PARTITIONS,
+    former: consumer?.assigned ?? NO_PARTITIONS,
   }));
   const targets = assignTasks(workers, demand);
   const members = group.members.map((member) => {

@@ -133,13 +133,19 @@ function differences(before: Consumer | undefined, member: Consumer): { hasNewTa
 function withNews({ image, group, beat, before }: Context, { problem }: TopicPlan): StreamsGroup {
   const member = changedMember(beat, before, image.rules);
   const next = member === before ? group : withMember(group, member, before?.memberId);
-  const { topology, isReady, standbyReplicas } = group.streams;
+  const { topology, isReady, standbyReplicas, changelogPartitions } = group.streams;
   const subscribed = inputTopicsOf(image, topology);
-  const now = { isReady: problem === undefined, standbyReplicas: beat.standbyReplicas ?? standbyReplicas };
+  const now = {
+    isReady: problem === undefined,
+    standbyReplicas: beat.standbyReplicas ?? standbyReplicas,
+    changelogPartitions: topology.subtopologies
+      .flatMap(({ stateChangelogTopics }) => stateChangelogTopics)
+      .reduce((sum, { name }) => sum + (findReadTopic(image, name)?.info.numPartitions ?? 0), 0),
+  };
   const isAsBefore =
     before !== undefined &&
     isSame(traitsOf(before, beat), traitsOf(member, beat)) &&
-    isSame(now, { isReady, standbyReplicas }) &&
+    isSame(now, { isReady, standbyReplicas, changelogPartitions }) &&
     areSameTopics(subscribed, group.subscribed);
   return isAsBefore ? next : withNextEpoch(withStreams({ ...next, subscribed }, now));
 }

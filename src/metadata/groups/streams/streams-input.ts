@@ -51,6 +51,7 @@ export function readStreamsState(input: InputReader): StreamsState {
   return Object.freeze({
     topology: readTopology(input.nested('topology')),
     isReady: input.flag('isReady'),
+    changelogPartitions: readInt32(input, 'changelogPartitions'),
     standbyReplicas: input.integer('standbyReplicas', 0, INT32.to),
     endpointEpoch: input.integer('endpointEpoch', 0, MAX_GENERATION),
     ...readWhere(input, 'delayedUntil', (name) => input.integer(name, 0, Number.MAX_SAFE_INTEGER)),

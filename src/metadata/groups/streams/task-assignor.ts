@@ -6,7 +6,7 @@ export interface Worker {
   readonly memberId: string;
   readonly processId: string;
   readonly takesAll: boolean;
-  /** Its tasks so far. */
+  /** The tasks that it has now. */
   readonly former: Assignment;
 }
 

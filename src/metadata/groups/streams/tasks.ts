@@ -79,11 +79,12 @@ export function readerKeyOf({ subtopologies }: Topology, topic: string): string 
 }
 
 /** A task is active at one member. A process has it only once in any role, since its threads share the state's files. */
-export function freeTasksFor(members: MemberList, { memberId, streams }: GroupMember): Holds {
+export function freeTasksFor(members: MemberList, { memberId, streams, consumer: own }: GroupMember): Holds {
   const isFree = freeFor(members, memberId);
   const held = [...members]
     .filter((each) => each.memberId !== memberId && each.streams?.processId === streams?.processId)
     .flatMap(({ consumer }) => [consumer?.assigned ?? NO_PARTITIONS, consumer?.revoking ?? NO_PARTITIONS])
+    .concat(own?.revoking ?? NO_PARTITIONS)
     .map(lookUpIn);
   return (key, task) =>
     (!isActiveKey(key) || isFree(key, task)) &&
