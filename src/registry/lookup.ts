@@ -40,6 +40,8 @@ export function findSame(call: Call, posted: Posted, isWanted: (version: Version
     candidates.findLast((each) => each.schema === schema || state.parsed(each).sameness() === parsed.sameness());
   const alike = candidates.at(-1);
   if (same !== undefined || alike === undefined) return same;
+  // Versions without a time were stored under other rules of spelling, and must still be found.
+  if (alike.ts === undefined) return alike;
   const deed = `found version ${alike.version} by another spelling of its schema; Confluent's does not, unless both are normalized`;
   return refusesLikeConfluent(call, 'schema-in-other-spelling', deed) ? undefined : alike;
 }

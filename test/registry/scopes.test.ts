@@ -115,6 +115,13 @@ test('a stored version keeps its GUID, and is found again', () => {
   );
 });
 
+test('under strict, a version of an earlier release is found in any spelling', () => {
+  const api = Object.assign(new Api(), { report: null });
+  const value = JSON.stringify({ id: 5, schemaType: 'JSON', schema: '{"title":"T","type":"object"}' });
+  api.load([{ key: '{"keytype":"SCHEMA","subject":"x","version":1}', value }]);
+  assert.is(api.member('id', 'POST /subjects/x', { schemaType: 'JSON', schema: '{"type":"object","title":"T"}' }), 5);
+});
+
 test('a registration looks at the same few schemas, however many versions its subject has', () => {
   const api = new Api();
   const parsed = api.state.parsed.bind(api.state);
