@@ -33,7 +33,7 @@ export function findSame(call: Call, posted: Posted, isWanted: (version: Version
   const { state, subject } = call;
   const { schemaType, schema, parsed } = posted;
   const candidates = state
-    .resembling(subject, posted)
+    .resembling(subject, [schema, parsed.sameness(), parsed.likeness(), posted.asSent.likeness()])
     .filter((each) => each.schemaType === schemaType && isWanted(each) && fits(posted, each));
   const same =
     candidates.findLast((each) => hashOf(each) === hashOf(posted)) ??

@@ -11,6 +11,8 @@ import { configOf, isImporting } from './settings.js';
 
 export interface Posted extends SchemaContent {
   readonly parsed: ParsedSchema;
+  /** The same before it was normalized, which can lose details. */
+  readonly asSent: ParsedSchema;
 }
 
 /** `inherits`: without a text, it is the latest schema of the subject. */
@@ -27,7 +29,14 @@ export function readPosted(call: Call, { inherits = false } = {}): Posted {
     );
   const references = named.map((reference) => pin(call, reference));
   const parsed = call.state.parse({ schemaType, schema, references }, call.subject);
-  const posted = { schemaType, references, parsed, metadata: mergeMetadata([read.metadata]), ruleSet: read.ruleSet };
+  const posted = {
+    schemaType,
+    references,
+    parsed,
+    asSent: parsed,
+    metadata: mergeMetadata([read.metadata]),
+    ruleSet: read.ruleSet,
+  };
   if (!normalizes(call)) return { ...posted, schema: parsed.canonical };
   const normal = { schemaType, schema: parsed.normalized(), references: references.toSorted(inOrder) };
   return {

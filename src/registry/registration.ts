@@ -43,7 +43,7 @@ export function register(call: Call): Outcome {
   if (known !== undefined && !refusesRepetition(call, wishes)) return respond(showRegistered(call, known));
   checkMode(call, wishes.id !== null);
   checkFlaws(call, posted, !isImporting(call));
-  const { parsed: _parsed, ...content } = posted;
+  const { parsed: _parsed, asSent: _asSent, ...content } = posted;
   const version = chooseVersion(call, wishes.version, next);
   const stored: Version = {
     ...content,

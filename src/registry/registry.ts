@@ -71,10 +71,10 @@ export class Registry {
     });
   }
 
-  /** Reads what is new for up to this time, and longer if it has begun to. */
+  /** Reads what is new for up to this time, and then for as long as a read that has begun gets further. */
   async #whenWhole<Result>(patienceMs: number, look: () => Result): Promise<Result> {
     const shell = this.#shell;
-    const endsAt = shell.now() + shell.timeoutMs;
+    let [revision, endsAt] = [-1, 0];
     for (let waitMs = patienceMs; ; waitMs = REFRESH_MS) {
       this.#refresh ??= this.#inTurn(REFRESH_MS, (client) => {
         this.#refresh = null;
@@ -82,7 +82,8 @@ export class Registry {
       }).catch(() => shell.sleep(RETRY_MS));
       this.#isCurrent = await Promise.race([this.#refresh.then(() => true), shell.sleep(waitMs).then(() => false)]);
       if (!this.#topic.isHalfRead) return look();
-      if (shell.now() > endsAt)
+      if (revision !== this.#state.revision) [revision, endsAt] = [this.#state.revision, shell.now() + shell.timeoutMs];
+      else if (shell.now() > endsAt)
         throw new RegistryError('TIMEOUT', `The registry has not read all of the topic ${SCHEMAS_TOPIC} yet.`);
     }
   }

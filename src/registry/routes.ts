@@ -38,6 +38,7 @@ const ROUTES: Readonly<Record<string, Handlers>> = {
   'v1/metadata/id': { GET: describeCluster },
   'v1/metadata/version': fixed(RELEASE),
   'v1/metadata/deployment': fixed({ attributes: [] }),
+  associations: fixed([]),
   'associations/subjects/:subject': fixed([]),
   'associations/resources/:id': fixed([]),
   'associations/resources/:namespace/:id': fixed([]),

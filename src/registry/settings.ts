@@ -8,7 +8,7 @@ import { removing, type Change, type Members } from './records.js';
 import type { RegistryState } from './state.js';
 
 const LEVELS = ['NONE', ...['BACKWARD', 'FORWARD', 'FULL'].flatMap((level) => [level, `${level}_TRANSITIVE`])];
-const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT'];
+const MODES = ['READWRITE', 'READONLY', 'READONLY_OVERRIDE', 'IMPORT', 'FORWARD'];
 const DEFAULTS = { CONFIG: { compatibilityLevel: 'BACKWARD' }, MODE: { mode: 'READWRITE' } };
 const EVERYWHERE = inContext(GLOBAL_CONTEXT);
 
@@ -56,8 +56,9 @@ function modeOf({ state, subject }: Call): string {
   return String(inScope(state, 'MODE', subject)['mode']);
 }
 
+/** Under `FORWARD`, too, another registry has given the ids. */
 export function isImporting(call: Call): boolean {
-  return modeOf(call) === 'IMPORT';
+  return ['IMPORT', 'FORWARD'].includes(modeOf(call));
 }
 
 /** The subject that requests for this one reach. An alias of an alias is not followed. */
@@ -146,7 +147,9 @@ function readSetting(call: Call, name: string, given: unknown): unknown {
 export function updateMode(call: Call): Outcome {
   const { subject, body } = call;
   checkScope(subject);
-  const mode = (body['mode'] ?? null) === null ? null : oneOf(MODES, body['mode'], 'INVALID_MODE');
+  const mode = body['mode'] === null ? null : oneOf(MODES, body['mode'], 'INVALID_MODE');
+  if (mode === 'FORWARD' && subject !== EVERYWHERE)
+    throw new RegistryError('INVALID_MODE', 'Forward mode only supported on global level');
   const beginsImport = mode === 'IMPORT' && !isImporting(call) && !isSet(call, 'force');
   const cleared = beginsImport ? clearForImport(call) : [];
   const change: Change = { keytype: 'MODE', subject: subject || null, value: mode === null ? null : { mode } };

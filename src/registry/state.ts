@@ -121,13 +121,13 @@ export class RegistryState {
     return this.contextsWithIds.flatMap((context) => this.versions(inContext(context, RETIRED), true));
   }
 
-  /** The versions of a subject whose schema may be this one in some spelling. The oldest is first. */
-  resembling(name: string, { schema, parsed }: { readonly schema: string; readonly parsed: ParsedSchema }): Version[] {
+  /** The versions of a subject that have one of these texts, or keys of their format. The oldest is first. */
+  resembling(name: string, keys: readonly string[]): Version[] {
     const subject = this.#subjects.get(name);
     if (subject === undefined) return [];
     for (const version of subject.unkeyed) subject.byKey.add(version, this.#keysOf(version));
     subject.unkeyed.clear();
-    const found = [schema, parsed.sameness(), parsed.likeness()].flatMap((key) => subject.byKey.get(key));
+    const found = keys.flatMap((key) => subject.byKey.get(key));
     return [...new Set(found)].sort((one, other) => one.version - other.version);
   }
 
