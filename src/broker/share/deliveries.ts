@@ -121,7 +121,7 @@ export class Deliveries {
       Object.assign(run, { state: 'acquired', memberId: wanted.memberId, lockEnd: rules.lockEnd });
       run.count += 1;
     }
-    const ranges = taken.map(acquiredOf);
+    const ranges = rangesOf(taken);
     const skipped = batches.filter(({ isSkipped }) => isSkipped);
     return skipped.length === 0 ? ranges : this.#withoutSkipped(ranges, skipped);
   }
@@ -186,7 +186,7 @@ export class Deliveries {
     for (const { baseOffset, lastOffset } of skipped)
       for (const run of this.#within(baseOffset, lastOffset)) run.state = 'finished';
     const kept = ranges.flatMap(({ firstOffset, lastOffset }) => this.#within(firstOffset, lastOffset));
-    const acquired = kept.filter(({ state }) => state === 'acquired').map(acquiredOf);
+    const acquired = rangesOf(kept.filter(({ state }) => state === 'acquired'));
     this.#advance();
     return acquired;
   }
@@ -291,6 +291,17 @@ function endOfBatchWith(batches: readonly LogBatch[], offset: number): number {
 
 function sizeOf(runs: readonly Run[]): number {
   return runs.reduce((sum, { first, last }) => sum + last - first + 1, 0);
+}
+
+/** Neighbours of one unit with the same count make one range. */
+function rangesOf(runs: readonly Run[]): Acquired[] {
+  const ranges: Acquired[] = [];
+  for (const [at, run] of runs.entries()) {
+    const before = runs[at - 1];
+    const joins = before?.unit === run.unit && before.count === run.count && before.last + 1 === run.first;
+    ranges.push({ ...acquiredOf(run), firstOffset: (joins ? ranges.pop()?.firstOffset : undefined) ?? run.first });
+  }
+  return ranges;
 }
 
 function acquiredOf({ first, last, count }: Run): Acquired {

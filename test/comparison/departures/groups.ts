@@ -50,6 +50,28 @@ export const departures: readonly Departure[] = [
     endsRun: true,
   },
   {
+    request: 'a heartbeat of a static streams member, after one with its instance id was fenced',
+    kafka: 'may take all its tasks until the next generation',
+    here: 'leaves them',
+    reason: 'a refused request should change nothing',
+    matches: ({ api, path, kafka, earlier }) =>
+      api === 'StreamsGroupHeartbeat' &&
+      /(active|standby)(Tasks|Partitions)$/.test(path) &&
+      kafka === 0 &&
+      earlier.some(({ response }) => JSON.stringify(response).includes(`"errorCode":${ErrorCode.FENCED_INSTANCE_ID}`)),
+    endsRun: true,
+  },
+  {
+    request: 'StreamsGroupDescribe of a new group whose topics exist, before its second heartbeat',
+    kafka: 'gives the internal topics 0 partitions',
+    here: 'gives their number',
+    reason: 'Kafka does so too from the second heartbeat on',
+    matches: ({ path, kafka, responses: [, here] }) =>
+      /^groups.topology.subtopologies.\w+Topics.partitions$/.test(path) &&
+      kafka === 0 &&
+      JSON.stringify(here).includes('"groupEpoch":2,'),
+  },
+  {
     request: 'the offsets of tasks that a member of a streams group has reported',
     kafka: 'may forget them, since it keeps them only in memory',
     here: 'keeps them with the member',

@@ -102,6 +102,8 @@ const flaws = fc.constantFrom(...(Object.keys(FLAWS) as (keyof typeof FLAWS)[]))
 
 /** Brings every member to its target, and compares how the partitions are spread. */
 const spread = operation(3, fc.constant(null), async (clients, _, state: State) => {
+  // The heartbeats of another user may be refused.
+  if (state.user !== 'admin') return;
   for (const member of state.consumers) if (member.epoch > 0) await beat(clients, state, member, {});
   const request = { groupIds: [state.groupId], includeAuthorizedOperations: false };
   const route = { broker: await clients.coordinatorOf('group', state.groupId) };

@@ -70,7 +70,7 @@ test('members get their partitions at once, share them, and take over those of o
   assert.equal(beat('a'), [2, [0, 1]]);
   assert.equal(beat('b'), [3, [1]]);
   assert.equal(beat('a', { memberEpoch: 2 }), [3, [0]]);
-  assert.equal(beat('a', { memberEpoch: 2 }), [3, [0]], 'the response was lost');
+  assert.equal(beat('a', { memberEpoch: 2, topics: ['jobs'] }), [3, [0]], 'the response was lost');
   assert.equal(beat('c'), [4, [0]]);
   assert.is(refuse('a', { memberEpoch: 4 }), 'StaleMemberEpoch');
   assert.is(refuse('d', { memberEpoch: 4 }), 'UnknownMember');

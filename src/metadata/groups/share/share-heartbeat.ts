@@ -31,8 +31,8 @@ export function applyShareHeartbeat(
   }
   const next = withSharer(image, group, { before, member: changed(beat, before, image.rules), isDelayed }, timestamp);
   const { consumer } = next.members.find(memberId) as Consumer;
-  // A member that names its previous epoch has missed a response, and perhaps an assignment.
-  const isFull = memberEpoch !== before?.consumer.memberEpoch || beat.changes.topics !== undefined;
+  // After a lost response, a client names its topics again.
+  const isFull = memberEpoch === 0 || beat.changes.topics !== undefined;
   const isNews = !areSameSets(consumer.assigned, before?.consumer.assigned ?? NO_PARTITIONS);
   const assignment = isFull || isNews ? listed(consumer.assigned) : null;
   return { value: { group: next, answer: { memberId, memberEpoch: consumer.memberEpoch, assignment } } };
