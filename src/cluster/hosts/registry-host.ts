@@ -58,6 +58,7 @@ export class RegistryHost {
     };
     const { port1, port2: findings } = new MessageChannel();
     this.#findings = port1.on('message', (finding: RegistryFinding) => this.#brokers.addFinding(finding));
+    this.#system.hold(port1);
     const options = { life: nextLife(), labels: { schema: 'registry' }, config, ports: { findings } };
     const actor = this.#system.spawn<RegistryControl>({ kind: 'schema-registry', ...options });
     this.#actor = actor;

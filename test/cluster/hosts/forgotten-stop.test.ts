@@ -10,7 +10,7 @@ const program = `
   import { test } from 'node:test';
   import { startCluster } from '${index}';
   test('nobody stops the cluster', async () => {
-    const cluster = await startCluster({ nodes: 3, brokers: 1 });
+    const cluster = await startCluster({ nodes: 3, brokers: 1, schemaRegistry: true });
     cluster.unref();
     const store = cluster.store();
     await store.createTopic('orders', { partitions: 2, replicationFactor: 1 });
@@ -18,7 +18,7 @@ const program = `
     await cluster.broker(1).restart();
     await cluster.node(1).kill();
     await cluster.node(1).restart();
-    console.log((await store.listTopics()).length, 'topic');
+    console.log((await store.listTopics()).map(({ name }) => name).sort().join());
   });
 `;
 
@@ -27,7 +27,7 @@ const test = suite('a forgotten stop');
 test('after unref() the process ends with its tests, and waits for open calls', async () => {
   const words = ['--input-type=module', '--eval', program];
   const { stdout } = await promisify(execFile)(process.execPath, words, { timeout: 60_000 });
-  assert.match(stdout, /^1 topic$/m);
+  assert.match(stdout, /^_schemas,orders$/m);
   assert.match(stdout, /pass 1$/m);
 });
 
