@@ -15,7 +15,7 @@ const test = suite('page: topics, groups and clients');
 
 let cluster: Cluster;
 const { inBrowser, onPage } = browsing(test, async () => {
-  cluster = await startCluster({ nodes: 1, brokers: { count: 2, advice: true } });
+  cluster = await startCluster({ nodes: 1, brokers: { count: 2, advice: true }, proposalTimeoutMs: 60_000 });
   return cluster;
 });
 

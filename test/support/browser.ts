@@ -9,6 +9,7 @@ import type { Test } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../src/index.js';
 import type { ServiceOptions } from '../../src/service/parts.js';
+import { rethrowPrintable } from './clusters.js';
 import { withService } from './service.js';
 
 /** Null if this machine has no Chromium. */
@@ -100,7 +101,8 @@ export function browsing(test: Test, start: () => Promise<Cluster>): Browsing {
     });
   }
   return {
-    inBrowser: (name, body) => (executable === null ? test.skip(name, body) : test(name, body)),
+    inBrowser: (name, body) =>
+      executable === null ? test.skip(name, body) : test(name, () => body().catch(rethrowPrintable)),
     onPage: ({ service = {}, ...opening }, body) =>
       withService(cluster, service, ({ url }) => withPage(browser, { ...opening, url }, body)),
     browser: () => browser,
