@@ -25,7 +25,7 @@ export function listSubjects(call: Call): Outcome {
     const isActive = call.state.versions(subject).length > 0;
     return isSet(call, 'deletedOnly') ? !isActive : isActive || isSet(call, 'deleted');
   };
-  return respond(pageOf(call, call.state.subjects.filter(prefixTest(call, ANY_CONTEXT)).filter(isListed)));
+  return respond(pageOf(call, call.state.subjects.filter(prefixTest(call, ANY_CONTEXT)).filter(isListed).sort()));
 }
 
 /** With `aliases`, a subject is also listed for an alias that has the prefix. */

@@ -146,10 +146,10 @@ function readSetting(call: Call, name: string, given: unknown): unknown {
 
 export function updateMode(call: Call): Outcome {
   const { subject, body } = call;
-  checkScope(subject);
   const mode = body['mode'] === null ? null : oneOf(MODES, body['mode'], 'INVALID_MODE');
   if (mode === 'FORWARD' && subject !== EVERYWHERE)
     throw new RegistryError('INVALID_MODE', 'Forward mode only supported on global level');
+  checkScope(subject);
   const beginsImport = mode === 'IMPORT' && !isImporting(call) && !isSet(call, 'force');
   const cleared = beginsImport ? clearForImport(call) : [];
   const change: Change = { keytype: 'MODE', subject: subject || null, value: mode === null ? null : { mode } };

@@ -17,7 +17,7 @@ test('each context has its own ids, settings and references, also after a restar
     [api.ask('GET /contexts'), api.ask('GET /subjects')],
     [
       ['.', '.a'],
-      ['Order', ':.a:Order', ':.a:list'],
+      [':.a:Order', ':.a:list', 'Order'],
     ],
   );
   assert.equal(api.ask('GET /contexts/.a/subjects'), [':.a:Order', ':.a:list']);
@@ -31,6 +31,13 @@ test('each context has its own ids, settings and references, also after a restar
   assert.equal(schemas(), [record('b'), record('a'), `[${record('a')}]`]);
   api.state.retire();
   assert.equal([schemas(), api.ask('GET /contexts')], [[record('b'), record('a'), `[${record('a')}]`], ['.']]);
+});
+
+test('only the global context takes the mode FORWARD', () => {
+  const api = new Api();
+  const paths = ['/:.__GLOBAL:', '', '/:.a:', '/:.__GLOBAL:x'];
+  const responses = paths.map((path) => api.ask(`PUT /mode${path}`, { mode: 'FORWARD' }));
+  assert.equal(responses, [{ mode: 'FORWARD' }, 42204, 42204, 42204]);
 });
 
 test('an alias leads to its subject until it is removed', () => {
