@@ -7,36 +7,20 @@
  * failure where the variable `CI` is set.
  * The last line is always `N passed, N failed`. The exit code is 1 when a test failed or none ran.
  * The opening comment of a file says what it needs, with the reason. `@long` means more time than `npm test` has, and
- * `@proof` more than CI has: such a file runs only by its whole name.
+ * `@proof` more than CI has: such a file runs only by its whole name, and in `npm run proof`.
  */
-import { readdirSync, readFileSync } from 'node:fs';
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import { runSideBySide } from './support/side-by-side.js';
 import { killTestProcesses, runTestFile, summarizeFailure } from './support/test-process.js';
 import type { TestReport } from './support/test-process.js';
+import { findTestFiles, type TestFile } from './test-files.js';
 
 const compiledTests = new URL('./', import.meta.url);
-const sources = new URL('../../test/', import.meta.url);
 
 /** Ends a file that hangs. On an idle machine, every file should take less than a tenth of this. */
 const timeoutMs = 900_000;
 const isCi = !['', '0', 'false'].includes(process.env['CI'] ?? '');
-
-interface TestFile {
-  /** The path of the source below `test`. `dist` may still hold the output of a deleted test. */
-  readonly path: string;
-  readonly isProof: boolean;
-  readonly isLong: boolean;
-}
-
-function findTestFiles(): TestFile[] {
-  const paths = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.test.ts'));
-  return paths.sort().map((path) => {
-    const [opening = ''] = readFileSync(new URL(path, sources), 'utf8').split('*/', 1);
-    return { path, isProof: / @proof\b/.test(opening), isLong: / @long\b/.test(opening) };
-  });
-}
 
 const startedAt = performance.now();
 const { values, positionals: filters } = parseArgs({

@@ -1,8 +1,9 @@
-/** The tests that take too long for CI: a current etcd, other runtimes, a starved machine, a million writes, git. */
+/** The tests that take too long for CI: a current etcd, Node 22, and each file that is marked for the proof. */
 import { spawnSync } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { buildWithGo } from '../support/downloads.js';
+import { findTestFiles } from '../test-files.js';
 import type { Gate, GateRow } from './gate.js';
 
 /** Debian's etcd is past its end of life. Supported releases differ in their permissions, alarms and responses. */
@@ -22,10 +23,6 @@ export const gate: Gate = async ({ progress, tell }) => {
   return [
     run(`the engine on etcd ${ETCD.version}`, '../run.js', 'consensus/engine/etcd', 'etcd/access', 'etcd/outages'),
     run('a part of the suite on Node 22', '../nodes/run.js', '22'),
-    run('a killed broker on Deno and Bun', '../run.js', 'runtime/deno-and-bun'),
-    run('sixteen starts on a starved machine', '../run.js', 'cluster/hosts/starved'),
-    run('bounded memory while nodes stand still', '../run.js', 'runtime/back-pressure'),
-    run('installs from git', '../run.js', 'project/installed-from-git'),
-    run('the packages that carry Node', '../run.js', 'project/installed-with-node'),
+    ...findTestFiles().flatMap(({ path, isProof }) => (isProof ? [run(`test/${path}`, '../run.js', path)] : [])),
   ];
 };
