@@ -31,7 +31,7 @@ export interface KafkaServersOptions {
   readonly count: number;
   /** Flags of the JVM. */
   readonly flags: readonly string[];
-  /** Of the topics for offsets and for transactions. By default there is one, so that they are ready sooner. */
+  /** Of the topics for offsets, transactions and share groups. By default there is one, so that they are ready sooner. */
   readonly internalPartitions?: number;
 }
 
@@ -55,6 +55,9 @@ function settingsOf(id: number, folder: string, { clients, controllers }: Ports,
     'transaction.state.log.num.partitions': internalPartitions,
     'transaction.state.log.replication.factor': replicas,
     'transaction.state.log.min.isr': 1,
+    'share.coordinator.state.topic.num.partitions': internalPartitions,
+    'share.coordinator.state.topic.replication.factor': replicas,
+    'share.coordinator.state.topic.min.isr': 1,
     'group.initial.rebalance.delay.ms': 0,
     // By default, Kafka assigns partitions at most once per second, and its answers then depend on the time.
     'group.consumer.assignment.interval.ms': 0,

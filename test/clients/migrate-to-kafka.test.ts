@@ -10,9 +10,11 @@ import { SHORT_RUN } from '../../bench/kafka/jars.js';
 import { startKafka } from '../../bench/kafka/server.js';
 import { packageVersion } from '../../src/cli/version.js';
 import { startCluster, type Cluster } from '../../src/index.js';
+import { streamsGroupHeartbeat } from '../../src/kafka/protocol/schemas/streams-groups.js';
 import { withCluster } from '../support/clusters.js';
 import { runCommand, startCommand } from '../support/cli/command.js';
 import { eventually } from '../support/deadline.js';
+import { alterShareGroupOffsets, ask, describeShareGroupOffsets } from '../support/kafka-client.js';
 import { findKafkaJars } from '../support/kafka-jars.js';
 import { withService } from '../support/service.js';
 
@@ -287,6 +289,28 @@ async function latestOf(kafka: Kafka): Promise<ReadonlyMap<string, string>> {
   return new Map([...values].sort());
 }
 
+/** Both stand at the first message after an aborted transaction, which has another offset in the target. */
+async function movesNewerGroups(words: readonly string[], source: Cluster, target: Target): Promise<void> {
+  const [address] = source.bootstrapServers;
+  const start = [{ topicName: 'paid', partitions: [{ partitionIndex: 0, startOffset: 6 }] }];
+  await ask(address, alterShareGroupOffsets, { groupId: 'workers', topics: start });
+  const lists = { sourceTopicRegex: [], copartitionGroups: [], repartitionSinkTopics: [], repartitionSourceTopics: [] };
+  const subtopologies = [{ subtopologyId: '0', sourceTopics: ['paid'], stateChangelogTopics: [], ...lists }];
+  const member = { groupId: 'counting', memberId: 'one', activeTasks: [], standbyTasks: [], warmupTasks: [] };
+  const first = { memberEpoch: 0, rebalanceTimeoutMs: 60_000, topology: { epoch: 0, subtopologies } };
+  await ask(address, streamsGroupHeartbeat, { ...member, ...first });
+  await ask(address, streamsGroupHeartbeat, { ...member, memberEpoch: -1 });
+  await source.resetOffsets('counting', { to: 6, topics: ['paid'] });
+  assert.is((await source.store().groups.describe('counting'))?.type, 'streams');
+  const run = await runCommand(words);
+  assert.is(run.exitCode, 0, run.stderr);
+  const next = (await readAs('counting', clientOf(target.addresses), 'paid', 1)).get(0)?.[0];
+  assert.is(String(next?.value), 'payment 2a');
+  const asked = { groups: [{ groupId: 'workers', topics: null }] };
+  const { groups } = await ask(target.addresses[0], describeShareGroupOffsets, asked);
+  assert.is(groups[0]?.topics[0]?.partitions[0]?.startOffset, Number(next?.offset));
+}
+
 async function moves(source: Cluster, url: string): Promise<void> {
   await fill(source);
   await fillLimited(source);
@@ -328,6 +352,7 @@ async function moves(source: Cluster, url: string): Promise<void> {
   assert.is(await settingOf(there, 'tightened', 'cleanup.policy'), 'compact');
   await keepsOffsetsOfMembers(words, here, there);
   await movesCompacted(words, source, there);
+  await movesNewerGroups(words, source, kafka);
 }
 
 test('topics, messages and groups move, although the first run is killed', () =>
