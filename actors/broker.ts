@@ -150,7 +150,7 @@ class BrokerActor implements BrokerControl {
       broker: this.#broker,
       guard: this.#guard,
       faults: new DisturbedClients(this.#broker, (notice) => host.postMessage(notice)),
-      observers: [this.#consumers, this.#watch, this.#limits],
+      observers: [this.#consumers, this.#watch, this.#limits, ...(options.eager === true ? [this.#broker.waits] : [])],
       flushSoon: () => this.#flushSoon(),
       resets: 0,
       connections: 0,

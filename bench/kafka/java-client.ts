@@ -1,11 +1,10 @@
-/** Runs the loads of `Loads.java`, and measures the CPU time that the brokers take meanwhile. */
+/** Runs programs with Kafka's Java client. For the loads of `Loads.java`, it measures the CPU time that the brokers take meanwhile. */
 import { spawn } from 'node:child_process';
 import { createInterface } from 'node:readline';
 import { fileURLToPath } from 'node:url';
 import type { Brokers } from './contenders.js';
 import { javaArguments } from './jars.js';
 
-const SOURCE = fileURLToPath(new URL('../../../bench/kafka/Loads.java', import.meta.url));
 const KEPT_CHARACTERS = 2_000;
 
 export type Method = 'produce' | 'consume' | 'share' | 'sendOne' | 'passOn' | 'commit' | 'transact';
@@ -34,8 +33,14 @@ function sleepsOf({ processes }: Brokers): number {
   return processes === null ? process.resourceUsage().voluntaryContextSwitches : Number.NaN;
 }
 
-export function startJavaClient(jars: string, { runMs, messages }: RoundSize): JavaClient {
-  const child = spawn('java', javaArguments(jars, [], [SOURCE]));
+interface JavaProgram extends Disposable {
+  write(line: string): void;
+  read(): Promise<string>;
+}
+
+export function startJava(jars: string, file: 'Loads.java' | 'Cycle.java'): JavaProgram {
+  const source = fileURLToPath(new URL(`../../../bench/kafka/${file}`, import.meta.url));
+  const child = spawn('java', javaArguments(jars, [], [source]));
   const lines = createInterface(child.stdout)[Symbol.asyncIterator]();
   let told = '';
   child.stderr.setEncoding('utf8').on('data', (text: string) => (told = (told + text).slice(-KEPT_CHARACTERS)));
@@ -45,21 +50,26 @@ export function startJavaClient(jars: string, { runMs, messages }: RoundSize): J
     process.off('exit', end);
   };
   process.on('exit', end);
-  const next = async (): Promise<string> => {
+  const read = async (): Promise<string> => {
     const line = await lines.next();
     if (line.done) throw new Error(`Kafka's Java client has ended; it said: ${told.trim() || 'nothing'}`);
     return line.value;
   };
+  return { write: (line) => void child.stdin.write(`${line}\n`), read, [Symbol.dispose]: end };
+}
+
+export function startJavaClient(jars: string, { runMs, messages }: RoundSize): JavaClient {
+  const java = startJava(jars, 'Loads.java');
   return {
     async run(method, brokers, topic) {
-      child.stdin.write(`${method} ${brokers.addresses.join()} ${topic} ${runMs} ${messages}\n`);
-      await next();
+      java.write(`${method} ${brokers.addresses.join()} ${topic} ${runMs} ${messages}`);
+      await java.read();
       const [cpuBefore, sleepsBefore] = [brokers.cpuMs(), sleepsOf(brokers)];
-      const [, count, rate] = (await next()).split(' ');
+      const [, count, rate] = (await java.read()).split(' ');
       const [cpuMs, sleeps] = [brokers.cpuMs() - cpuBefore, sleepsOf(brokers) - sleepsBefore];
-      await next();
+      await java.read();
       return { rate: Number(rate), cpuUs: (1_000 * cpuMs) / Number(count), wakeUps: sleeps / Number(count) };
     },
-    [Symbol.dispose]: end,
+    [Symbol.dispose]: () => java[Symbol.dispose](),
   };
 }

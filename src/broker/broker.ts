@@ -13,6 +13,7 @@ import { ViewImage } from '../metadata/watching/view-image.js';
 import { ClientQuotas } from './client-quotas.js';
 import { Coordinators } from './coordinators.js';
 import { Deadlines } from './deadlines.js';
+import { EagerWaits } from './eager-waits.js';
 import type { Endpoint } from './endpoints.js';
 import { FetchSessions } from './fetch-sessions.js';
 import { Findings } from './findings.js';
@@ -72,6 +73,7 @@ export class Broker {
   readonly offsetsTopic = new OffsetsTopic(this);
   readonly sharePartitions = new SharePartitions(this);
   readonly shareSessions = new ShareSessions(this, this.sharePartitions);
+  readonly waits = new EagerWaits(this);
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
   readonly sightings = new Sightings(this);
@@ -278,6 +280,9 @@ export class Broker {
       case 'call':
       case 'called':
         this.sharePartitions.calls.onMessage(id, message);
+        return;
+      case 'left':
+        this.waits.endFetchesOf(message.clientId);
         return;
       case 'ended':
         this.transactionEnds.onEnded(message);

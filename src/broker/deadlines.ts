@@ -11,8 +11,8 @@ export class Deadlines {
   /** Wraps each callback when it is added. The thread uses this to charge an exception to the request that waits. */
   guard: (callback: () => void) => () => void = (callback) => callback;
 
-  /** Returns a function that cancels the deadline. */
-  add(at: number, passed: () => void): () => void {
+  /** Returns a function that cancels the deadline, and says whether that was in time. */
+  add(at: number, passed: () => void): () => boolean {
     const deadline = { at, passed: this.guard(passed) };
     this.#open.add(deadline);
     this.earliest = Math.min(this.earliest, at);

@@ -35,6 +35,8 @@ export interface BrokerOptions {
   readonly keepsTopics?: boolean;
   /** Refuses what Apache Kafka refuses by default. */
   readonly strict: boolean;
+  /** Spares clients the waits from which a test gains nothing. */
+  readonly eager?: boolean;
   /** The release whose APIs, versions and features clients get, such as `3.6`. Default: the newest. */
   readonly kafkaVersion?: string;
   /** `replica.selector.class` is Kafka's RackAwareReplicaSelector. */

@@ -107,11 +107,14 @@ export class TransactionEnds {
     if (!this.#watched.has(transactionalId)) this.take(transactionalId);
   }
 
-  /** Ends this transaction if its outcome is decided, and otherwise when its time is over. */
-  take(transactionalId: string): void {
+  /**
+   * Ends this transaction if its outcome is decided, and otherwise when its time is over. `ended`: called once no
+   * decided outcome is left to write, unless the metadata fail.
+   */
+  take(transactionalId: string, ended = (): void => undefined): void {
     this.#read(transactionalId, (found) => {
       if (found === null) this.watch(transactionalId, ASK_STORE_AGAIN_MS);
-      else this.#take(found.transaction);
+      else this.#take(found.transaction, ended);
     });
   }
 
@@ -126,10 +129,11 @@ export class TransactionEnds {
     });
   }
 
-  #take(transaction: DescribedTransaction | undefined): void {
+  #take(transaction: DescribedTransaction | undefined, ended = (): void => undefined): void {
+    if (transaction?.ending === undefined) ended();
     if (transaction === undefined) return;
     const { transactionalId, number, timeoutMs, startedAt, state, ending } = transaction;
-    if (ending !== undefined) this.finish(transactionalId, ending, () => undefined);
+    if (ending !== undefined) this.finish(transactionalId, ending, ended);
     if (state !== 'Ongoing') return;
     const { image, shell } = this.#host;
     const leftMs = startedAt + timeoutMs - shell.unixMs() - agedSince(image, startedAt);

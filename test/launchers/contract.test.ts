@@ -57,9 +57,10 @@ async function topicsAt(service: { url: string }): Promise<string[]> {
   return topics.map(({ name, numPartitions }) => `${name}:${numPartitions}`);
 }
 
-test('the default is three strict brokers and one node, of which a given cluster needs none', () => {
+test('the default is three strict and eager brokers and one node, of which a given cluster needs none', () => {
   const { cluster, wanted } = parse('launch', '--options', '{"arguments":["--prefer=a=1"]}') as LaunchRequest;
   assert.equal([cluster.brokers, cluster.strict, cluster.nodes, cluster.kafka.set], [null, true, 1, [['a', '1']]]);
+  assert.equal([cluster.eager, (parse('launch', '--no-eager') as LaunchRequest).cluster.eager], [true, undefined]);
   assert.is(JSON.stringify(wanted), '{"schemaRegistry":false,"topics":[],"settings":{}}');
   assert.throws(() => parse('launch', '--options', '{"topics":"a"}'), /topics must be a list of texts/);
   assert.throws(() => parse('launch', '--options', '{"broker":1}'), /no option "broker"/);

@@ -4,7 +4,7 @@ import { startCluster } from 'conclave';
 let cluster;
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: { count: 1, strict: true } });
+  cluster = await startCluster({ brokers: { count: 1, strict: true, eager: true } });
 }, 60_000);
 afterEach(() => cluster.reset());
 afterAll(() => cluster.stop());

@@ -5,7 +5,7 @@ import { startCluster } from 'conclave';
 import { Kafka, logLevel } from 'kafkajs';
 
 test('orders are neither lost nor repeated when the leading broker is killed', async (context) => {
-  const cluster = await startCluster({ brokers: { count: 3, strict: true } });
+  const cluster = await startCluster({ brokers: { count: 3, strict: true, eager: true } });
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
   const producer = kafka.producer({ idempotent: true });
   const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 }); // otherwise its end takes seconds

@@ -7,7 +7,7 @@ let cluster;
 let admin;
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: { count: 2, strict: true } });
+  cluster = await startCluster({ brokers: { count: 2, strict: true, eager: true } });
   admin = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING }).admin();
   await admin.connect();
 }, 60_000);

@@ -159,7 +159,7 @@ function whenDue<Wanted extends WantedPartition>(
     done(reads);
     return true;
   };
-  const stopClock = broker.deadlines.add(broker.shell.now() + request.maxWaitMs, () => {
+  const stopClock = broker.waits.endFetchBy(exchange, broker.shell.now() + request.maxWaitMs, () => {
     stop();
     done(plan(exchange, wanted()));
   });

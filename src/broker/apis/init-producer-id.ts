@@ -1,11 +1,15 @@
 /** InitProducerId: gives each idempotent producer its own number. */
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { initProducerId } from '../../kafka/protocol/schemas/records.js';
+import type { Broker } from '../broker.js';
 import { brokerSetting } from '../settings/catalog.js';
 import { refusesLikeKafka } from '../findings.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, type Exchange } from './shared/handler.js';
 import { coordinatorErrorOf, fencedErrorOf, proposeToTransaction } from './shared/transactions.js';
+
+/** An abort that takes longer waits for a partition without a leader. */
+const MAX_ABORT_WAIT_MS = 1_000;
 
 export const initProducerIdHandler = defineHandler({
   api: initProducerId,
@@ -21,7 +25,7 @@ export const initProducerIdHandler = defineHandler({
       return;
     }
     if (request.transactionalId !== null) {
-      initTransactions(exchange, request.transactionalId);
+      initTransactions(exchange, request.transactionalId, broker.options.eager === true);
       return;
     }
     const producerId = broker.takeProducerId();
@@ -30,8 +34,11 @@ export const initProducerIdHandler = defineHandler({
   },
 });
 
-/** A producer with a transactional id begins: its earlier lives are fenced, and what they left open is aborted. */
-function initTransactions(exchange: Exchange<typeof initProducerId>, transactionalId: string): void {
+/**
+ * A producer with a transactional id begins: its earlier lives are fenced, and what they left open is aborted.
+ * `repeats`: the broker waits for that and repeats the request, as the client would after its back-off.
+ */
+function initTransactions(exchange: Exchange<typeof initProducerId>, transactionalId: string, repeats: boolean): void {
   const { broker, request, respond } = exchange;
   const { transactionTimeoutMs: timeoutMs, producerId, producerEpoch } = request;
   const refuse = (errorCode: ErrorNumber): void => respond({ errorCode, producerId: -1, producerEpoch: -1 });
@@ -55,9 +62,18 @@ function initTransactions(exchange: Exchange<typeof initProducerId>, transaction
       refuse(fencedErrorOf(exchange));
     } else if (next === null) refuse(errorCode);
     else if ('producerId' in next) respond({ errorCode, ...next });
+    else if (repeats) afterAbort(broker, transactionalId, () => initTransactions(exchange, transactionalId, false));
     else {
       broker.transactionEnds.take(transactionalId);
       refuse(ErrorCode.CONCURRENT_TRANSACTIONS);
     }
+  });
+}
+
+function afterAbort({ deadlines, shell, transactionEnds }: Broker, transactionalId: string, done: () => void): void {
+  const stopClock = deadlines.add(shell.now() + MAX_ABORT_WAIT_MS, done);
+  const finish = deadlines.guard(done);
+  transactionEnds.take(transactionalId, () => {
+    if (stopClock()) finish();
   });
 }

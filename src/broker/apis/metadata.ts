@@ -131,7 +131,10 @@ function createTopics(broker: Broker, names: readonly string[], respond: () => v
       return;
     }
     const made = reply.value.filter((result) => !('error' in result)).map(({ name }) => name);
-    broker.awaitImage(() => made.every((name) => isKnown(broker, name)), done, MAX_WAIT_MS);
+    const areKnown = (): boolean => made.every((name) => isKnown(broker, name));
+    // A leader that does not know its partition yet would make the client back off.
+    if (broker.options.eager === true) broker.whenAllKnow(areKnown, done, MAX_WAIT_MS);
+    else broker.awaitImage(areKnown, done, MAX_WAIT_MS);
   });
 }
 

@@ -127,7 +127,7 @@ function awaitMessages(
     done(fetched);
     return true;
   };
-  const stopClock = broker.deadlines.add(deadline, () => poll(true));
+  const stopClock = broker.waits.endFetchBy(exchange, deadline, () => poll(true));
   if (!poll()) broker.awaitMessages(keys, poll);
 }
 

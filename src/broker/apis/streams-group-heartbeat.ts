@@ -8,7 +8,7 @@ import { MIN_SESSION_TIMEOUT_MS } from '../../metadata/limits.js';
 import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
 import { hasStreamsProtocol } from '../settings/consumer-protocol.js';
-import { groupSetting, ownText } from '../settings/group-settings.js';
+import { groupSetting, isGroupSettingGiven } from '../settings/group-settings.js';
 import { createTopicsFor } from './create-topics.js';
 import { isWrongCoordinator } from './shared/brokers.js';
 import { callAsMember, callWithClaims, type Callback } from './shared/groups.js';
@@ -112,11 +112,11 @@ function heartbeatOf(exchange: Heartbeat): StreamsHeartbeat {
   };
 }
 
-/** Only a strict broker waits without having been told to. */
+/** Only a broker that is strict and not eager waits without having been told to. */
 function firstDelayMs(broker: Broker, groupId: string): number {
   const name = 'streams.initial.rebalance.delay.ms';
-  const isSet = ownText(broker, groupId, name) !== undefined || broker.settings.names.includes(`group.${name}`);
-  return isSet || broker.options.strict ? groupSetting(broker, groupId, name) : 0;
+  const { strict, eager = false } = broker.options;
+  return isGroupSettingGiven(broker, groupId, name) || (strict && !eager) ? groupSetting(broker, groupId, name) : 0;
 }
 
 function changesOf(request: Request): Partial<StreamsHeartbeat> {
@@ -135,14 +135,16 @@ function withinSafeRange(offset: number): number {
 }
 
 function responseOf(
-  { broker, request: { groupId, memberId } }: Heartbeat,
+  exchange: Heartbeat,
   { memberEpoch, status, tasks, endpointEpoch, hosts }: StreamsHeartbeatAnswer,
 ): ResponseOf<typeof streamsGroupHeartbeat> {
+  const { broker } = exchange;
+  const { groupId, memberId } = exchange.request;
   const always = { errorCode: ErrorCode.NONE, memberId, memberEpoch, status };
   if (memberEpoch < 0) return always;
   return {
     ...{ ...always, ...tasks, endpointInformationEpoch: endpointEpoch, partitionsByUserEndpoint: hosts },
-    heartbeatIntervalMs: groupSetting(broker, groupId, 'streams.heartbeat.interval.ms'),
+    heartbeatIntervalMs: broker.waits.heartbeatMs(exchange, 'streams', tasks !== null),
     taskOffsetIntervalMs: groupSetting(broker, groupId, 'streams.task.offset.interval.ms'),
     acceptableRecoveryLag: groupSetting(broker, groupId, 'streams.acceptable.recovery.lag'),
   };

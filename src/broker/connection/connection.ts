@@ -84,6 +84,10 @@ export class ClientConnection {
     this.#authentication = authentication;
   }
 
+  get queuedApiKey(): number | null | undefined {
+    return this.#frames.bytes === 0 ? undefined : this.#frames.nextApiKey();
+  }
+
   /** No further request begins, including those that have arrived. */
   abandon(): void {
     this.#isAbandoned = true;

@@ -86,8 +86,15 @@ export class ServedConnection implements Connection {
     return this.#socket.isClosed();
   }
 
+  get queuedApiKey(): number | null | undefined {
+    return this.#requests.queuedApiKey;
+  }
+
   onData(chunk: Uint8Array): void {
-    this.#run(() => this.#requests.receive(chunk));
+    this.#run(() => {
+      this.#requests.receive(chunk);
+      if (this.queuedApiKey !== undefined) for (const observer of this.#serving.observers) observer.queued?.(this);
+    });
   }
 
   onClosed(): void {
@@ -154,7 +161,7 @@ export class ServedConnection implements Connection {
       else send(wantsResponse(request) ? writeResponse(request, response, broker.options.idShift) : []);
     };
     flushSoon();
-    for (const observer of observers) observer.received(request, this);
+    for (const observer of observers) observer.received?.(request, this);
     faults.receive(request, this, handle, guard.bind(respond));
   }
 

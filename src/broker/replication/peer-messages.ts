@@ -99,4 +99,18 @@ export interface PeerCalled {
   readonly end: number | null;
 }
 
-export type PeerMessage = PeerFetch | PeerFetched | PeerReach | PeerEndTransaction | PeerEnded | PeerCall | PeerCalled;
+/** Only between eager brokers: a client with this id has left its group. */
+export interface PeerLeft {
+  readonly kind: 'left';
+  readonly clientId: string | null;
+}
+
+export type PeerMessage =
+  | PeerFetch
+  | PeerFetched
+  | PeerReach
+  | PeerEndTransaction
+  | PeerEnded
+  | PeerCall
+  | PeerCalled
+  | PeerLeft;

@@ -111,6 +111,11 @@ export function ownText({ image }: Holder, groupId: string, name: string): strin
   return text === undefined || row === undefined ? undefined : canonicalGroupText(row, text);
 }
 
+/** Whether a user has set it, for this group or for the brokers. */
+export function isGroupSettingGiven(broker: Holder, groupId: string, name: GroupSettingName): boolean {
+  return ownText(broker, groupId, name) !== undefined || broker.settings.isGiven(synonymOf(name));
+}
+
 /** For a group that has not set it. */
 export function usualText({ settings }: Holder, name: string): string {
   return GROUP_SETTINGS.get(name)?.default ?? settings.text(synonymOf(name));

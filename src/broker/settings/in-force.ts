@@ -99,6 +99,12 @@ export class SettingsInForce {
     return this.find([name]).some(({ source }) => source !== Source.default);
   }
 
+  /** Unlike `isSet`, false where only Conclave's default differs from Kafka's. */
+  isGiven(name: string): boolean {
+    const given: readonly Readonly<Record<string, unknown>>[] = [this.#own, this.#cluster, this.#given.config ?? {}];
+    return given.some((values) => values[name] !== undefined);
+  }
+
   text(name: string): string {
     return this.#layers.find(([, values]) => Object.hasOwn(values, name))?.[1][name]?.trim() ?? '';
   }

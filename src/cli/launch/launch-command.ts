@@ -61,13 +61,13 @@ export const LAUNCH_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, 
 const REFUSED = ['data', 'durability', 'wipe', 'read-only'];
 /** A given cluster is checked for the first ones, and the others do not change what a test sees. */
 const FOR_ANY = [
-  ...['brokers', 'strict', 'no-strict', 'schema-registry', 'schemas', 'topic', 'set'],
+  ...['brokers', 'strict', 'no-strict', 'eager', 'no-eager', 'schema-registry', 'schemas', 'topic', 'set'],
   ...['prefer', 'empty', 'timeout', 'log-level'],
 ];
 
 const LAUNCH_HELP = `
 The launchers for Python, the JVM and Go run this command. It prints the addresses as one
-line of JSON, and ends the cluster when stdin closes. The brokers are strict by default.
+line of JSON, and ends the cluster when stdin closes. The brokers are strict and eager by default.
 Under conclave run or drill, it borrows the cluster that they give.`;
 
 export function launchCommand(ask: (request: LaunchRequest) => void): Command {
@@ -75,6 +75,7 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     .description('start a cluster for the tests of the parent process, and end it with them')
     .option('--options <json>', "a launcher's options, instead of flags")
     .option('--no-strict', 'only report what Apache Kafka refuses')
+    .option('--no-eager', 'let clients wait as long as Apache Kafka does')
     .option('--prefer <name=value>', 'a setting that a given cluster need not have', repeatable(parseSetting))
     .addHelpText('after', LAUNCH_HELP);
   const typed: string[] = [];
@@ -99,7 +100,7 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
     const preferred = prefer.filter(([name]) => !Object.hasOwn(settings, name));
     ask({
       command: 'launch',
-      cluster: clusterRequest({ nodes: 1, strict: true, ...options, set: [...preferred, ...set] }),
+      cluster: clusterRequest({ nodes: 1, strict: true, eager: true, ...options, set: [...preferred, ...set] }),
       wanted: {
         brokers,
         strict,

@@ -56,6 +56,7 @@ export interface ClusterRequest extends UpWork {
   /** The nodes whose files are deleted before they start. */
   wipe: number[];
   strict: boolean;
+  eager?: true;
   advice: boolean;
   /** True: at the default address. */
   schemaRegistry: boolean | ListenAddress;
@@ -207,7 +208,8 @@ function addEmbeddedOptions(command: Command): Command {
         .argParser(parseIds)
         .default([], 'none'),
     )
-    .option('--strict', 'refuse what Apache Kafka refuses by default, instead of only reporting it');
+    .option('--strict', 'refuse what Apache Kafka refuses by default, instead of only reporting it')
+    .option('--eager', 'spare clients the waits from which a test gains nothing');
 }
 
 function embeddedRequest(options: ParsedUpOptions): UpRequest {
@@ -238,6 +240,7 @@ export function clusterRequest(options: ParsedClusterOptions): ClusterRequest {
     durability,
     wipe,
     strict,
+    ...(options.eager === true && { eager: true }),
     advice,
     schemaRegistry,
     security,
@@ -262,7 +265,7 @@ function etcdRequest(options: ParsedUpOptions): UpEtcdRequest {
   }
   if (options.schemaRegistry !== undefined)
     throw usageError(`${registryFlag(options)} needs brokers, and none runs with --engine etcd`);
-  const check = (['strict', 'advice'] as const).find((flag) => options[flag] === true);
+  const check = (['strict', 'eager', 'advice'] as const).find((flag) => options[flag] === true);
   const ofBrokers = check === undefined ? givenFlag(options, BROKER_FLAGS) : `--${check}`;
   if (ofBrokers !== undefined) throw usageError(`${ofBrokers} is for brokers, and none runs with --engine etcd`);
   return { command: 'up etcd', ...workOf(options), output: options.output, etcd: etcdTarget(options) };
@@ -298,6 +301,7 @@ interface ParsedUpOptions extends ParsedClusterOptions, ParsedEtcdOptions {
 export interface ParsedClusterOptions
   extends Pick<ClusterRequest, 'brokerOffset' | 'wipe'>, ParsedSecurityOptions, BrokerConfigOptions {
   strict?: boolean;
+  eager?: boolean;
   schemaRegistry?: true | ListenAddress;
   schemas?: string;
   advice?: boolean;

@@ -74,7 +74,7 @@ export interface BrokerOptions {
   defaultReplicationFactor?: number;
   /**
    * How long the first members of a consumer group wait for others, so that the very first does not receive all
-   * partitions. Default: 50. Kafka's default is 3,000.
+   * partitions. Default: 50, and 0 with `eager`. Kafka's default is 3,000.
    */
   initialRebalanceDelayMs?: number;
   /**
@@ -82,6 +82,11 @@ export interface BrokerOptions {
    * what would have been refused.
    */
   strict?: boolean;
+  /**
+   * Spares clients the waits from which a test gains nothing: empty fetches end early, a first group forms at once, and
+   * members hear of changes sooner. Default: false.
+   */
+  eager?: boolean;
   /**
    * Offers clients only the APIs, versions and features of this release of Apache Kafka, such as `'3.6'` or `'3.6.2'`.
    * From 2.0. Default: 4.4.
@@ -142,6 +147,7 @@ const NAMES = Object.keys({
   defaultReplicationFactor: true,
   initialRebalanceDelayMs: true,
   strict: true,
+  eager: true,
   kafkaVersion: true,
   advice: true,
   config: true,
@@ -241,8 +247,12 @@ function sharedOptions(
     if (options[option] === undefined || (set ?? own) === own) return set ?? own;
     throw wrongSetting(name, `differs from the option ${option}: remove one of them`);
   };
-  const number = (option: keyof BrokerOptions, name: SettingName<{ default: number }>): number => {
-    const own = integer(options[option], `brokers: ${option}`, defaultOf(name), rangeOf(name));
+  const number = (
+    option: keyof BrokerOptions,
+    name: SettingName<{ default: number }>,
+    absent = defaultOf(name),
+  ): number => {
+    const own = integer(options[option], `brokers: ${option}`, absent, rangeOf(name));
     return agreed(option, own, name, given.integer(name));
   };
   const flag = (name: keyof BrokerOptions, absent: boolean): boolean => {
@@ -254,6 +264,7 @@ function sharedOptions(
   if (clusterId !== undefined && !/^[!-~]{1,255}$/.test(clusterId))
     throw wrongSetting('cluster.id', 'must be one word');
   const byDefault = findSetting(creates)?.default === 'true';
+  const eager = flag('eager', false);
   const settings = {
     ...(clusterId !== undefined && { clusterId }),
     config: readLimits(given),
@@ -263,11 +274,16 @@ function sharedOptions(
     keepsTopics: given.flag('delete.topic.enable') === false,
     selectsByRack: selectsByRack(given),
     strict: flag('strict', false),
+    eager,
     ...releaseOption(options.kafkaVersion),
     advice: flag('advice', false),
     defaultPartitions: number('defaultPartitions', 'num.partitions'),
     defaultReplicationFactor: number('defaultReplicationFactor', 'default.replication.factor'),
-    initialRebalanceDelayMs: number('initialRebalanceDelayMs', 'group.initial.rebalance.delay.ms'),
+    initialRebalanceDelayMs: number(
+      'initialRebalanceDelayMs',
+      'group.initial.rebalance.delay.ms',
+      eager ? 0 : undefined,
+    ),
   };
   const sessionMs = given.integer('broker.session.timeout.ms');
   refuseFixed(given);

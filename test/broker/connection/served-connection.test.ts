@@ -1,10 +1,8 @@
 /** When a broker answers a client, lets its writes begin together, and closes its socket. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { DisturbedClients } from '../../../src/broker/connection/disturbance.js';
-import { ExceptionGuard } from '../../../src/broker/connection/exception-guard.js';
 import type { ConnectionObserver } from '../../../src/broker/connection/observer.js';
-import { ServedConnection, type Serving, type Transport } from '../../../src/broker/connection/served-connection.js';
+import { ServedConnection } from '../../../src/broker/connection/served-connection.js';
 import { SaslUsers } from '../../../src/broker/security/sasl-users.js';
 import type { GivenLimits } from '../../../src/broker/settings/catalog.js';
 import type { Api } from '../../../src/kafka/protocol/api.js';
@@ -14,6 +12,7 @@ import { saslAuthenticate, saslHandshake } from '../../../src/kafka/protocol/sch
 import { produce } from '../../../src/kafka/protocol/schemas/records.js';
 import { encode } from '../../comparison/scenarios/shared/batches.js';
 import { BrokerNetwork } from '../broker-network.js';
+import { servingOf, transportOf } from './fake-socket.js';
 
 const test = suite('served connection');
 
@@ -58,24 +57,9 @@ function connect({ users = null, strict = false, config = {} }: Options = {}) {
     refused: (_, reason) => note(`refused: ${reason}`),
     closed: () => note('closed'),
   };
-  const serving: Serving = {
-    ...{ broker, observers: [observer], flushSoon: () => undefined, resets: 0, connections: 0 },
-    guard: new ExceptionGuard((error) => note(`exception: ${String(error)}`)),
-    faults: new DisturbedClients(broker, () => undefined),
-  };
+  const serving = servingOf(broker, [observer], (error) => note(`exception: ${String(error)}`));
   const idleTimers = new Map<number, () => void>();
-  const transport: Transport = {
-    ...{ host: 'client', entrance: { listener: 'MAIN', localHost: 'broker' }, certificate: null },
-    ...{ isClosed: () => false, pause: () => undefined, resume: () => undefined, logClosed: () => undefined },
-    send(chunks, taken) {
-      if (chunks.length > 0) note('sent');
-      taken();
-    },
-    later: (run, work) => run(work),
-    whenIdle: (idleMs, work) => idleTimers.set(idleMs, work),
-    end: (lastResponse) => note(lastResponse.length > 0 ? 'ended with a response' : 'ended'),
-  };
-  const connection = new ServedConnection(serving, transport, users);
+  const connection = new ServedConnection(serving, transportOf(note, idleTimers), users);
   return {
     ...{ connection, serving, idleTimers },
     /** Each of these returns the events since the last one. */

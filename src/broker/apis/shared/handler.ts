@@ -18,7 +18,7 @@ export interface RequestContext {
   /** A fault refuses these partitions of a share session, by their ids. The request must still reach the session. */
   readonly refused?: { readonly ids: ReadonlySet<string>; readonly errorCode: number } | undefined;
   /** On which the request came. */
-  readonly connection?: { readonly isClosed: boolean } | undefined;
+  readonly connection?: { readonly isClosed: boolean; readonly queuedApiKey?: number | null | undefined } | undefined;
 }
 
 export interface Exchange<Of> extends RequestContext {

@@ -11,7 +11,7 @@ let cluster: Cluster;
 let app: INestMicroservice;
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: { count: 1, strict: true } });
+  cluster = await startCluster({ brokers: { count: 1, strict: true, eager: true } });
   await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 1 });
   const module = await Test.createTestingModule({ controllers: [OrdersController] }).compile();
   app = module.createNestMicroservice({

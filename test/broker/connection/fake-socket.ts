@@ -1,0 +1,27 @@
+/** What a `ServedConnection` needs, without a thread or a socket. */
+import type { Broker } from '../../../src/broker/broker.js';
+import { DisturbedClients } from '../../../src/broker/connection/disturbance.js';
+import { ExceptionGuard } from '../../../src/broker/connection/exception-guard.js';
+import type { Serving, Transport } from '../../../src/broker/connection/served-connection.js';
+
+export function servingOf(broker: Broker, observers: Serving['observers'], report: (error: unknown) => void): Serving {
+  return {
+    ...{ broker, observers, flushSoon: () => undefined, resets: 0, connections: 0 },
+    guard: new ExceptionGuard(report),
+    faults: new DisturbedClients(broker, () => undefined),
+  };
+}
+
+export function transportOf(note: (event: string) => void, idleTimers = new Map<number, () => void>()): Transport {
+  return {
+    ...{ host: 'client', entrance: { listener: 'MAIN', localHost: 'broker' }, certificate: null },
+    ...{ isClosed: () => false, pause: () => undefined, resume: () => undefined, logClosed: () => undefined },
+    send(chunks, taken) {
+      if (chunks.length > 0) note('sent');
+      taken();
+    },
+    later: (run, work) => run(work),
+    whenIdle: (idleMs, work) => idleTimers.set(idleMs, work),
+    end: (lastResponse) => note(lastResponse.length > 0 ? 'ended with a response' : 'ended'),
+  };
+}

@@ -1,0 +1,83 @@
+/** What eager brokers spare their clients, and what takes precedence. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import type { Cluster } from '../../../src/index.js';
+import { withCluster, withSharedCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
+import * as kafka from '../../support/kafka-client.js';
+
+const { ask, ErrorCode, NO_UUID } = kafka;
+const test = suite('eager brokers');
+const EAGER = { nodes: 1, brokers: { count: 2, eager: true }, brokerSessionTimeoutMs: 60_000 };
+
+async function settingOf(cluster: Cluster, name: string): Promise<string | null | undefined> {
+  return (await cluster.broker(1).settings()).find(({ key }) => key === name)?.value;
+}
+
+async function firstIntervals(cluster: Cluster): Promise<number[]> {
+  await cluster.topic('t').send('one');
+  const [address] = cluster.bootstrapServers;
+  const member = { memberId: 'm', memberEpoch: 0, subscribedTopicNames: ['t'] };
+  const first = { ...member, groupId: 'consumers', rebalanceTimeoutMs: 60_000, topicPartitions: [] };
+  const responses = [
+    await ask(address, kafka.consumerGroupHeartbeat, first),
+    await ask(address, kafka.shareGroupHeartbeat, { ...member, groupId: 'workers' }),
+  ];
+  return responses.map(({ heartbeatIntervalMs }) => heartbeatIntervalMs);
+}
+
+test('a first group forms at once, and new members are asked back soon', () =>
+  withSharedCluster('groups', EAGER, async (cluster) => {
+    assert.is(await settingOf(cluster, 'group.initial.rebalance.delay.ms'), '0');
+    assert.equal(await firstIntervals(cluster), [10, 10]);
+  }));
+
+test('timers that the user has set take precedence', () => {
+  const config = { 'group.initial.rebalance.delay.ms': 70, 'group.consumer.heartbeat.interval.ms': 500 };
+  return withCluster('timers', { nodes: 1, brokers: { count: 1, eager: true, config } }, async (cluster) => {
+    assert.is(await settingOf(cluster, 'group.initial.rebalance.delay.ms'), '70');
+    assert.equal(await firstIntervals(cluster), [500, 10]);
+  });
+});
+
+test('an empty fetch ends long before its limit, but not before an injected delay', () =>
+  withSharedCluster('fetch', EAGER, async (cluster) => {
+    await cluster.topic('t').send('one');
+    const { address } = cluster.broker((await cluster.store().getPartition('t', 0))?.leader ?? 0);
+    const partitions = [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1_000 }];
+    const topics = [{ topic: 't', topicId: NO_UUID, partitions }];
+    await cluster.disturbRequests({ api: 'Fetch', delayMs: 300 });
+    const begunAt = performance.now();
+    await ask(address, kafka.fetch, { maxWaitMs: 3_600_000, minBytes: 1, topics, forgottenTopicsData: [] }, 12);
+    assert.ok(performance.now() - begunAt >= 300);
+  }));
+
+test('a topic that is created by use is reported only once every broker knows it', () =>
+  withSharedCluster('creation', EAGER, async (cluster) => {
+    await cluster.broker(2).pause();
+    let isAnswered = false;
+    const topics = [{ name: 'new', topicId: NO_UUID }];
+    const asked = ask(cluster.broker(1).address, kafka.metadata, { topics, allowAutoTopicCreation: true });
+    void asked.then(() => (isAnswered = true));
+    const look = () => ask(cluster.broker(1).address, kafka.metadata, { topics, allowAutoTopicCreation: false });
+    await eventually(async () => (await look()).topics[0]?.errorCode === ErrorCode.NONE, 'the topic at broker 1');
+    assert.not(isAnswered);
+    await cluster.broker(2).resume();
+    assert.is((await asked).topics[0]?.errorCode, ErrorCode.NONE);
+  }));
+
+test('a producer that fences an open transaction gets its epoch with its first request', () =>
+  withSharedCluster('fencing', EAGER, async (cluster) => {
+    await cluster.topic('t').send('one');
+    const [address] = cluster.bootstrapServers;
+    const named = { transactionalId: 'x', transactionTimeoutMs: 60_000 };
+    const first = { ...named, ...(await ask(address, kafka.initProducerId, named)) };
+    await ask(address, kafka.addOffsetsToTxn, { ...first, groupId: 'g' }, 3);
+    const second = await ask(address, kafka.initProducerId, named);
+    assert.is(second.errorCode, ErrorCode.NONE);
+    assert.ok(second.producerEpoch > first.producerEpoch);
+    const ended = await ask(address, kafka.endTxn, { ...first, committed: true }, 4);
+    assert.is(ended.errorCode, ErrorCode.PRODUCER_FENCED);
+  }));
+
+test.run();
