@@ -14,7 +14,7 @@ import { addResult, checksRun, createTotals } from '../../src/simulation/totals.
 
 const SEEDS = 100;
 /** Further seeds run only while a kind of fault or an invariant is missing. This one has the rarest fault. */
-const RARE_SEED = 218;
+const RARE_SEED = 244;
 const MOST_SEEDS = 500;
 const SAMPLE_STRIDE = 15;
 
