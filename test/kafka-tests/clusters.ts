@@ -77,7 +77,10 @@ function kafkaServers(brokers: readonly Settings[]): Settings[] {
   const common = {
     'controller.quorum.voters': `${CONTROLLER_ID}@${address}`,
     'controller.listener.names': 'CONTROLLER',
-    'listener.security.protocol.map': [...protocols.split(',').filter((each) => !each.trim().startsWith('CONTROLLER:')), 'CONTROLLER:PLAINTEXT'].join(),
+    'listener.security.protocol.map': [
+      ...protocols.split(',').filter((each) => !each.trim().startsWith('CONTROLLER:')),
+      'CONTROLLER:PLAINTEXT',
+    ].join(),
     'log.cleaner.dedupe.buffer.size': '2097152',
     'server.max.startup.time.ms': '120000',
   };

@@ -376,7 +376,7 @@ export class Leadership {
 
 /**
  * Where an epoch ends, for clients. As in Kafka, that is also known for epochs in which nothing was written. `newest`:
- * the leader's own epoch, or for a follower that of its last batch.
+ * the latest epoch that the replica knows.
  */
 export function endOfEpoch(log: PartitionLog, epoch: number, newest: number): EpochEnd {
   if (epoch === -1 || epoch > newest) return { epoch: -1, endOffset: -1 };

@@ -26,6 +26,8 @@ export class Replica {
   readonly #moved: () => void;
   #state: PartitionState;
   #leadership: Leadership | null = null;
+  /** The last epoch in which this replica has led. */
+  #ledEpoch = -1;
   /** As reported by the leader, while another broker leads. */
   #highWatermark: number;
   #condition: LogPosition['condition'];
@@ -48,6 +50,11 @@ export class Replica {
   /** Null: another broker leads, or none does. */
   get leadership(): Leadership | null {
     return this.#leadership;
+  }
+
+  /** As in Kafka, an epoch that the replica has led counts even without messages. */
+  get newestEpoch(): number {
+    return this.#leadership?.epoch ?? Math.max(this.log.lastEpoch, this.#ledEpoch);
   }
 
   get highWatermark(): number {
@@ -147,6 +154,7 @@ export class Replica {
   }
 
   end(): void {
+    this.#ledEpoch = this.#leadership?.epoch ?? this.#ledEpoch;
     this.#leadership?.end();
     this.#leadership = null;
   }

@@ -44,6 +44,18 @@ export const departures: readonly Departure[] = [
       /^(listener|ssl\.|sasl\.(jaas|enabled)|principal|cordoned).*readOnly$/.test(path),
   },
   {
+    request: 'AlterConfigs of `log.roll.ms` or `log.retention.ms` to 0 for all brokers, at one that has its own value',
+    kafka: 'stores it',
+    here: '`INVALID_REQUEST`',
+    reason: 'Kafka refuses it too at a broker without a value of its own',
+    matches: ({ api, request, kafka, here }) =>
+      api.endsWith('AlterConfigs') &&
+      kafka === ErrorCode.NONE &&
+      here === ErrorCode.INVALID_REQUEST &&
+      /"resourceName":"".*"log\.(roll|retention)\.ms","value":"0"/.test(JSON.stringify(request)),
+    endsRun: true,
+  },
+  {
     request: 'DescribeConfigs of a broker, with documentation',
     kafka: 'explains every setting',
     here: 'only the defaults of topics',

@@ -143,10 +143,9 @@ function endFor(replica: Replica, isCommitted: boolean): number {
 
 /** Returns an error, or where the log departs from what the client has read, or null if the client may read on. */
 function checkPosition(
-  { log, leadership }: Replica,
+  { log, newestEpoch: newest }: Replica,
   { fetchOffset, lastFetchedEpoch }: WantedPartition['request'],
 ): ErrorNumber | EpochEnd | null {
-  const newest = leadership?.epoch ?? log.lastEpoch;
   // Messages of a later epoch can only have come from another log.
   if (fetchOffset < log.startOffset || lastFetchedEpoch > newest) return ErrorCode.OFFSET_OUT_OF_RANGE;
   const end = lastFetchedEpoch < 0 ? null : endOfEpoch(log, lastFetchedEpoch, newest);
