@@ -187,14 +187,13 @@ async function start<Result>(
   };
   try {
     const startedAtMs = performance.now();
-    const { strict, advice } = options;
-    const eager = options.eager === true;
+    const modes = { strict: options.strict, eager: options.eager === true, advice: options.advice };
     const { kafkaVersion } = options.kafka;
     const release = kafkaVersion === undefined ? {} : { kafkaVersion };
     const hasListener = options.hasService === true && !hasFixedAddress(options, config);
     const settings = config.settings.map((each) => (hasListener ? withServiceListener(each, security) : each));
     const firstId = options.kafka.firstBrokerId ?? 1;
-    const brokers = { count: 0, firstId, strict, eager, advice, ...release, ...security, config: settings, onWarning };
+    const brokers = { count: 0, firstId, ...modes, ...release, ...security, config: settings, onWarning };
     // The warnings come at once, so the spinner begins after them.
     const starting = startCluster({ ...clusterOptions(options, log, wait), brokers });
     progress.begin(startingText(options));
