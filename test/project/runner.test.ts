@@ -176,7 +176,7 @@ runner('what was left out is named at the end, and fails the run in CI', async (
   const [tests, built] = [join(folder, 'test'), join(folder, 'dist/test')];
   for (const path of [tests, built]) mkdirSync(path, { recursive: true });
   const compiled = new URL('../', import.meta.url);
-  copyFileSync(new URL('run.js', compiled), join(built, 'run.js'));
+  for (const name of ['run.js', 'test-files.js']) copyFileSync(new URL(name, compiled), join(built, name));
   symlinkSync(fileURLToPath(new URL('support', compiled)), join(built, 'support'));
   writeFileSync(join(folder, 'package.json'), '{ "type": "module" }');
   writeFileSync(join(tests, 'once.test.ts'), '');
