@@ -11,6 +11,7 @@ import { firstLogIndex } from '../src/consensus/raft/log.js';
 import type {
   Input,
   MembershipChange,
+  RaftMessage,
   ReadAnswer,
   RefusalReason,
   TimerCommand,
@@ -25,8 +26,11 @@ import { diskOf } from '../src/consensus/storage/node-memory.js';
 import { openStorage } from '../src/consensus/storage/open-storage.js';
 import type { LogStorage } from '../src/consensus/storage/storage.js';
 import { createEndpoint, type Endpoint } from '../src/consensus/transport/endpoint.js';
-import type { LinkToNode } from '../src/consensus/transport/messages.js';
+import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/flat-frames.js';
+import { LinkLimits } from '../src/consensus/transport/limits.js';
+import type { LinkToNode, NodeToLink } from '../src/consensus/transport/messages.js';
 import { groupByPeer } from '../src/consensus/transport/packing.js';
+import { SpareFollowers } from '../src/consensus/transport/spare-followers.js';
 import { ClusterError } from '../src/errors.js';
 import type {
   ClientToNode,
@@ -80,6 +84,8 @@ class RaftNode implements RaftNodeControl {
   readonly #pace: Pace;
   readonly #deadlines = createDeadlines<TimerName>(() => this.#scheduleTurn());
   readonly #links = new Map<number, PeerLink>();
+  readonly #spare = new SpareFollowers();
+  #spareTimer: NodeJS.Timeout | undefined;
   /** By life. */
   readonly #brokers = new Map<number, AttachedBroker>();
   /** The latest report, for brokers that are attached later. */
@@ -137,6 +143,8 @@ class RaftNode implements RaftNodeControl {
   }
 
   allowRest(isAllowed: boolean): void {
+    this.#spare.isAllowed = isAllowed;
+    this.#sendHeld();
     for (const command of this.#pace.allowRest(isAllowed)) this.#performTimer(command);
   }
 
@@ -150,16 +158,20 @@ class RaftNode implements RaftNodeControl {
 
   attachLink(peer: number, port: MessagePort): void {
     this.detachLink(peer);
-    const endpoint = createEndpoint(this.#context.config.hello, port, {
+    const flatPort = { postMessage: (message: NodeToLink) => port.postMessage(flatten(message)) };
+    const endpoint = createEndpoint(this.#context.config.hello, flatPort, {
       peerUp: (member) => {
         this.#postHost({ kind: 'peer', peer: member, connected: true });
         this.#enqueue({ kind: 'peerUp', member });
       },
-      peerLost: (member) => this.#postHost({ kind: 'peer', peer: member, connected: false }),
+      peerLost: (member) => {
+        this.#postHost({ kind: 'peer', peer: member, connected: false });
+        this.#sendHeld();
+      },
       peerDown: (member) => this.#enqueue({ kind: 'peerDown', member }),
       message: (message) => this.#enqueue({ kind: 'message', message }),
     });
-    port.on('message', (message: LinkToNode) => endpoint.receive(message));
+    port.on('message', (message: LinkToNode | FlatFrame) => endpoint.receive(unflatten(message)));
     this.#links.set(peer, { port, endpoint });
   }
 
@@ -170,6 +182,7 @@ class RaftNode implements RaftNodeControl {
 
   stop(): void {
     this.#stopped = true;
+    this.#sendHeld();
     this.#deadlines.close();
     this.#storage.close();
     for (const link of this.#links.values()) link.port.close();
@@ -274,7 +287,7 @@ class RaftNode implements RaftNodeControl {
   #performEffect(effect: TurnEffect): void {
     switch (effect.kind) {
       case 'send':
-        for (const [peer, messages] of groupByPeer(effect.messages)) this.#links.get(peer)?.endpoint.send(messages);
+        this.#sendOrHold(effect.messages);
         return;
       case 'persist':
         this.#meters.persisting(effect.persist);
@@ -313,6 +326,22 @@ class RaftNode implements RaftNodeControl {
       default:
         unreachable(effect);
     }
+  }
+
+  #sendOrHold(messages: readonly RaftMessage[]): void {
+    const { role, peers } = this.#raft;
+    this.#send(this.#spare.pass(messages, role === 'leader' ? peers : [], performance.now()));
+    if (this.#spare.isHolding) this.#spareTimer ??= setTimeout(this.#sendHeld, LinkLimits.spareDelayMs);
+  }
+
+  readonly #sendHeld = (): void => {
+    clearTimeout(this.#spareTimer);
+    this.#spareTimer = undefined;
+    this.#send(this.#spare.release());
+  };
+
+  #send(all: readonly RaftMessage[]): void {
+    for (const [peer, messages] of groupByPeer(all)) this.#links.get(peer)?.endpoint.send(messages);
   }
 
   #announce(report: Extract<TurnEffect, { kind: 'leadership' }>): void {

@@ -3,6 +3,7 @@
  * the resulting messages, and wakes the policy on time. It makes no decisions about connections or messages.
  */
 import type { MessagePort } from 'node:worker_threads';
+import { flatten, unflatten, type FlatFrame } from '../src/consensus/transport/flat-frames.js';
 import {
   createLink,
   directionsOf,
@@ -42,8 +43,8 @@ class TransportLink implements TransportLinkControl {
     const sender = { end: expected.member.id, life: expected.life };
     this.#ports.get(sender.end)?.close();
     this.#ports.set(sender.end, port);
-    port.on('message', (message: NodeToLink) => {
-      receive(this.#link, sender, message, performance.now());
+    port.on('message', (message: NodeToLink | FlatFrame) => {
+      receive(this.#link, sender, unflatten(message), performance.now());
       this.#perform();
     });
     // The close of a replaced port says nothing about the life attached after it.
@@ -90,7 +91,7 @@ class TransportLink implements TransportLinkControl {
   #perform(): void {
     for (const { end, message, movable } of takePosts(this.#link)) {
       const moved = movable && message.kind === 'frame' ? buffersToMove(bytesIn(message.messages)) : [];
-      this.#ports.get(end)?.postMessage(message, moved);
+      this.#ports.get(end)?.postMessage(flatten(message), moved);
     }
     const { connection, lastError } = this.#link;
     const reason = connection.phase === 'connected' ? null : lastError;

@@ -31,6 +31,12 @@ export const LinkLimits = {
   /** A backlog is passed on in frames of at most this many messages. */
   maxMessagesPerFrame: 256,
 
+  /** A leader is busy after this many turns that have sent something, each within `spareDelayMs` of the one before. */
+  busyAfterTurns: 32,
+  /** How long, and up to which size, a busy leader collects the messages for followers that a commit does not need. */
+  spareDelayMs: 20,
+  maxSpareBytes: 256 * 1024,
+
   /** The longest time that a reordered message, or the second copy of a duplicated one, is held back. */
   maxHoldBackMs: 20,
 } as const;
