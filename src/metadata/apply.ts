@@ -143,14 +143,19 @@ export function dryRun(image: Image, replicas: ReplicaIndex, operation: unknown)
 /** The log may already allow operations that only the newest rules know, and its settings may have raised limits. */
 const nothing = { ...emptyImage(), rules: NEWEST_RULES, settings: WIDEST_SETTINGS };
 const noReplicas = new ReplicaIndex();
+/** An empty image refuses most operations, which leaves their draft as it was. */
+let unusedDraft: ImageDraft | null = null;
 
 /**
  * Whether an operation is malformed, and would be refused in every state, so that it need not enter the log. Runs the
  * same code that applies operations, on an empty image. `operation` is plain JSON data. Null: some state may accept it.
  */
 export function refuseMalformed(operation: unknown): ErrorValue | null {
-  const answer = dryRun(nothing, noReplicas, operation);
+  const draft = unusedDraft ?? draftOf(nothing);
+  unusedDraft = null;
+  const answer = applyOperation(draft, operation, { index: NO_INDEX, replicas: noReplicas });
   if (!('error' in answer)) return null;
+  unusedDraft = draft;
   const { code } = answer.error;
   return code === 'InvalidArgument' || code === 'UnknownOperation' ? answer.error : null;
 }

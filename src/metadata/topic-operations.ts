@@ -211,7 +211,16 @@ const WANTED = `1 to ${MAX_NAME_LENGTH} of a-z, A-Z, 0-9, '.', '_' and '-', and 
 
 /** Checks a topic name by Kafka's rules, in any operation or query. */
 export function readTopicName(input: InputReader, member: string): string {
-  return input.text(member, WANTED, (text) => TOPIC_NAME.test(text) && text !== '.' && text !== '..');
+  return input.text(member, WANTED, isTopicName);
+}
+
+/** Most operations follow one about the same topic. */
+let lastValidName: string | null = null;
+
+function isTopicName(text: string): boolean {
+  if (text !== lastValidName && (!TOPIC_NAME.test(text) || text === '.' || text === '..')) return false;
+  lastValidName = text;
+  return true;
 }
 
 export function topicNotFound(name: string): { readonly error: ErrorValue } {

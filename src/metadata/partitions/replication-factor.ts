@@ -15,11 +15,12 @@ export function replicationFactorOf(record: TopicRecord): number {
 
 /** Updates the records of topics after an operation has changed their partitions. */
 export function followReplicas(draft: ImageDraft, timestamp: number): void {
-  const names = new Set<string>();
+  let names: Set<string> | undefined;
   for (const change of draft.changes) {
     if (change.kind !== 'partition' || change.before?.replicas === change.after?.replicas) continue;
-    if (change.after !== undefined) names.add(change.after.topic);
+    if (change.after !== undefined) (names ??= new Set()).add(change.after.topic);
   }
+  if (names === undefined) return;
   for (const name of names) {
     const record = findTopic(draft, name);
     if (record === undefined) continue;
