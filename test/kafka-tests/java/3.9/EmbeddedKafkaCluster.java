@@ -32,6 +32,8 @@ public class EmbeddedKafkaCluster {
       "offsets.topic.replication.factor", "1",
       "offsets.topic.num.partitions", "5",
       "transaction.state.log.num.partitions", "5",
+      // On the original's clock, no check of retention is ever due. Tests write messages from 1970.
+      "log.initial.task.delay.ms", "3600000",
       // This is the default of Kafka 3.9.
       "log.message.timestamp.after.max.ms", String.valueOf(Long.MAX_VALUE));
 

@@ -80,6 +80,8 @@ public class KafkaClusterTestKit implements AutoCloseable {
       settings.putAll(LOGINS);
       for (String each : List.of(first, name)) {
         settings.put("listener.name." + each.toLowerCase() + ".plain.sasl.jaas.config", USERS);
+        settings.put("listener.name." + each.toLowerCase() + ".scram-sha-256.sasl.jaas.config",
+            "org.apache.kafka.common.security.scram.ScramLoginModule required;");
       }
     }
     settings.putAll(common);
