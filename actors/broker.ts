@@ -39,6 +39,7 @@ import type {
   NamedPartition,
   NodePorts,
 } from '../src/broker/host-messages.js';
+import { flatten, unflatten, type FlatMessage } from '../src/broker/replication/flat-messages.js';
 import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
 import { rulesInWords } from '../src/broker/security/access-rules.js';
 import { SaslUsers } from '../src/broker/security/sasl-users.js';
@@ -139,7 +140,8 @@ class BrokerActor implements BrokerControl {
     this.#watch = new ClientWatch(this.#broker);
     this.#limits = new ConnectionLimits(this.#broker);
     this.#broker.deadlines.guard = (callback) => this.#guard.bind(callback);
-    this.#store = new BrokerStore({ proposalTimeoutMs, random: createRandom(seed) }, (image, index) => {
+    const store = { proposalTimeoutMs, random: createRandom(seed), sessionUuid: options.incarnationId };
+    this.#store = new BrokerStore(store, (image, index) => {
       this.#input(() => this.#broker.learn(image, index));
     });
     this.#broker.findings.onNew = (finding) => host.postMessage(finding);
@@ -200,7 +202,7 @@ class BrokerActor implements BrokerControl {
           if (socket.destroyed) return;
           const connection = new ServedConnection(this.#serving, transport, users);
           socket.on('close', () => connection.onClosed());
-          readChunks(socket, (chunk) => connection.onData(chunk));
+          readChunks(socket, (chunk) => this.#inOwnTurn(() => connection.onData(chunk)));
         };
         const refuse = (reason: string): void => {
           refused(socket, reason);
@@ -310,12 +312,10 @@ class BrokerActor implements BrokerControl {
     this.#brokers.delete(id);
     if (port === null) return;
     this.#brokers.set(id, { port, delayMs });
-    port.on('message', (message: PeerMessage) => {
-      this.#guard.run(null, () => this.#broker.onPeerMessage(id, message));
+    port.on('message', (posted: PeerMessage | FlatMessage) => {
+      const message = unflatten(posted);
+      this.#inOwnTurn(() => this.#guard.run(null, () => this.#broker.onPeerMessage(id, message)));
       freeMemory(recordsIn(message));
-      // The other broker waits. But before any timer is handled, the other ports must be read.
-      if (performance.now() < this.#nextFlushAt) this.#flush();
-      else this.#flushSoon();
     });
     this.#input(() => this.#broker.meet(id));
   }
@@ -375,7 +375,7 @@ class BrokerActor implements BrokerControl {
 
   #sendToBroker(id: number, message: PeerMessage): void {
     const peer = this.#brokers.get(id);
-    const send = (): void => peer?.port.postMessage(message, buffersToMove(recordsIn(message)));
+    const send = (): void => peer?.port.postMessage(flatten(message), buffersToMove(recordsIn(message)));
     if (peer === undefined || peer.delayMs === 0) send();
     else setTimeout(send, peer.delayMs);
   }
@@ -412,6 +412,16 @@ class BrokerActor implements BrokerControl {
   #input(work: () => void): void {
     this.#guard.run(null, work);
     this.#flushSoon();
+  }
+
+  /** For work that someone waits for. But before any timer is handled, the other ports must be read. */
+  #inOwnTurn(work: () => void): void {
+    const isScheduled = this.#isFlushing;
+    this.#isFlushing = true;
+    work();
+    this.#isFlushing = isScheduled;
+    if (performance.now() < this.#nextFlushAt) this.#flush();
+    else this.#flushSoon();
   }
 
   /** Everything that has arrived by now belongs to one turn. */

@@ -11,7 +11,7 @@ import { leaderChanges, registerBrokers } from './load/leader-changes.js';
 
 const size = { topics: 100, partitionsEach: 100 };
 /** Goal: in percent of the floor's rate, for 256 clients. */
-const goals = { throughputPercent: 12 };
+const goals = { throughputPercent: 15 };
 const manyClients = 256;
 
 export async function measureOperations({ quick }: { readonly quick: boolean }): Promise<Figure[]> {

@@ -18,7 +18,7 @@ import org.apache.kafka.common.serialization.*;
  * with the messages or steps, and how many that is a second.
  */
 public class Loads {
-  static final int BULK_BYTES = 1024, SMALL_BYTES = 100, READS = 5;
+  static final int BULK_BYTES = 1024, SMALL_BYTES = 100, READS = 5, SHARED_READS = 3;
   static final Duration POLL = Duration.ofSeconds(1);
 
   interface Step {
@@ -72,14 +72,14 @@ public class Loads {
   /** The same through share groups. Each has had its first messages before it is measured, since Kafka assigns late. */
   void share() throws Exception {
     var consumers = new ArrayList<ShareConsumer<byte[], byte[]>>();
-    for (int number = 0; number < READS; number++) consumers.add(shareConsumer(topic + "-" + number));
-    int[] read = new int[READS];
+    for (int number = 0; number < SHARED_READS; number++) consumers.add(shareConsumer(topic + "-" + number));
+    int[] read = new int[SHARED_READS];
     while (IntStream.of(read).anyMatch(count -> count == 0)) {
-      for (int number = 0; number < READS; number++) {
+      for (int number = 0; number < SHARED_READS; number++) {
         if (read[number] == 0) read[number] = consumers.get(number).poll(Duration.ofMillis(50)).count();
       }
     }
-    repeat(bulkMessages, READS, Long.MAX_VALUE, number -> {
+    repeat(bulkMessages, SHARED_READS, Long.MAX_VALUE, number -> {
       while (read[number] < bulkMessages) read[number] += consumers.get(number).poll(POLL).count();
       consumers.get(number).commitSync();
     });

@@ -16,10 +16,11 @@ import {
   writeFileSync,
 } from 'node:fs';
 import { createRequire } from 'node:module';
-import { basename, dirname, join } from 'node:path';
+import { basename, dirname, sep } from 'node:path';
 import { Script } from 'node:vm';
 import { crc32 } from 'node:zlib';
 import { setTimeout } from '../real-time.js';
+import { freeMemory } from './free-memory.js';
 
 /**
  * V8 compiles a function at its first call, so the code is saved again at each of these ages of a bundle. A later run
@@ -53,11 +54,13 @@ export function createBundleLoader(folder: string | null): (path: string) => unk
     if (!existsSync(path)) return loadPlainly(path);
     const run = compile(path, folder).runInThisContext() as (...parameters: unknown[]) => void;
     const module: Module = { exports: {}, import: (name) => import(name) };
+    const own = dirname(path);
+    // With `join`, these calls would wake V8's optimiser, which costs a start 3 MB and a tenth of its time.
     const require = (name: string): unknown =>
-      name.startsWith('./') ? load(join(dirname(path), name)) : (process.getBuiltinModule(name) ?? loadPlainly(name));
+      name.startsWith('./') ? load(own + sep + name.slice(2)) : (process.getBuiltinModule(name) ?? loadPlainly(name));
     modules.set(path, module);
     try {
-      run(module.exports, require, module, path, dirname(path));
+      run(module.exports, require, module, path, own);
     } catch (error) {
       modules.delete(path);
       throw error;
@@ -74,7 +77,7 @@ function loadPlainly(name: string): unknown {
 function compile(path: string, folder: string): Script {
   const source = readAsFunction(path);
   const file: CacheFile = {
-    path: join(folder, `${basename(dirname(path))}-${basename(path, '.cjs')}`),
+    path: `${folder}${sep}${basename(dirname(path))}-${basename(path, '.cjs')}`,
     sourceChecksum: crc32(source),
   };
   const saved = readSaved(file);
@@ -84,6 +87,7 @@ function compile(path: string, folder: string): Script {
     cachedData: saved?.subarray(CODE_AT),
   });
   const savedAgeMs = script.cachedDataRejected === false ? (saved?.readUInt32LE(AGE_AT) ?? 0) : 0;
+  freeMemory(saved === null ? [source] : [source, saved]);
   for (const ageMs of SAVING_AGES_MS) {
     if (ageMs > savedAgeMs) setTimeout(() => save(file, script, ageMs), ageMs).unref();
   }

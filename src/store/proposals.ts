@@ -57,9 +57,12 @@ export class Proposals {
   #target: Target | null = null;
   /** Counts the targets. 0 before the first. */
   #targetNumber = 0;
+  #unusedUuid: string | undefined;
 
-  constructor(host: ProposalsHost) {
+  /** `uuid` names the first session. */
+  constructor(host: ProposalsHost, uuid?: string) {
     this.#host = host;
+    this.#unusedUuid = uuid;
   }
 
   get idle(): boolean {
@@ -191,7 +194,8 @@ export class Proposals {
    */
   #openSession(writer: Writer): StoreSession<Write> {
     if (writer.session !== null && !writer.session.exhausted) return writer.session;
-    const session = new StoreSession<Write>();
+    const session = new StoreSession<Write>(this.#unusedUuid);
+    this.#unusedUuid = undefined;
     writer.session = session;
     const payload = sealOpening(session.id, this.#knownIndex);
     const position = { writer, session, sequence: session.takeSequence(), payload };

@@ -27,6 +27,8 @@ export interface RouterOptions {
   readonly proposalTimeoutMs: number;
   /** Draws the seeds of placements. */
   readonly random: Random;
+  /** A random UUID for the first session. A thread that gets one starts without loading `node:crypto`. */
+  readonly sessionUuid?: string;
 }
 
 export interface Leader {
@@ -68,7 +70,7 @@ export class Router {
       route: (lane: ReadLane) => this.#route(lane),
       scheduleFlush: () => this.#scheduleFlush(),
     };
-    this.#proposals = new Proposals(host);
+    this.#proposals = new Proposals(host, options.sessionUuid);
     this.#reads = new Reads(host);
     this.#deadlines = new DeadlineWatch((now) => {
       return Math.min(this.#proposals.endDue(now), this.#reads.endDue(now), this.views.endDue(now));

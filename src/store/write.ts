@@ -290,7 +290,7 @@ export class SendWindow {
  */
 export class StoreSession<Pending> {
   /** In the form that envelopes use. */
-  readonly id = sessionOfUuid(randomUUID());
+  readonly id: string;
   /** Writes whose answer has not arrived, settled or not. */
   readonly pending = new PendingWindow<Pending>();
   /**
@@ -300,6 +300,10 @@ export class StoreSession<Pending> {
   readonly #unknown = new Map<number, number>();
   #nextSequence = 0;
   #lowest = 1;
+
+  constructor(uuid: string = randomUUID()) {
+    this.id = sessionOfUuid(uuid);
+  }
 
   takeSequence(): number {
     const sequence = this.#nextSequence;

@@ -5,6 +5,7 @@
 import { must } from '../../src/assert.js';
 import type { AuthorizationConfig, Client } from '../../src/broker/security/access-rules.js';
 import { Broker } from '../../src/broker/broker.js';
+import { flatten, unflatten } from '../../src/broker/replication/flat-messages.js';
 import type { PeerMessage } from '../../src/broker/replication/peer-messages.js';
 import { dispatch } from '../../src/broker/connection/dispatch.js';
 import type { StoreAnswer } from '../../src/store/broker-calls.js';
@@ -51,6 +52,7 @@ export class BrokerNetwork {
   /** For brokers that start from now on. */
   maxLogBytes = 1e9;
   strict = false;
+  onPosted: ((posted: unknown) => void) | null = null;
   config: Broker['options']['config'] = {};
   readonly #disks = new Map<number, FaultyDisk>();
   #image = ViewImage.empty;
@@ -272,9 +274,11 @@ export class BrokerNetwork {
     const receiver = this.lives.get(to)?.broker;
     const sender = this.lives.get(from)?.broker;
     if (receiver === undefined) return;
+    const posted = flatten(message);
+    this.onPosted?.(posted);
     this.#deliver(to, () => {
       // A connection between two lives ends with either of them.
-      if (this.lives.get(from)?.broker === sender) receiver.onPeerMessage(from, message);
+      if (this.lives.get(from)?.broker === sender) receiver.onPeerMessage(from, unflatten(posted));
     });
   }
 

@@ -232,6 +232,9 @@ export const SETTINGS: readonly Setting[] = Array.from(ROWS, ([name, row]) => {
   return { ...row, ...changes, name, default: row.default?.toString() ?? ofTopic?.default };
 });
 const BY_NAME = new Map(SETTINGS.map((setting) => [setting.name, setting]));
+const BY_TOPIC = new Map<string | undefined, Setting[]>();
+for (const setting of SETTINGS.filter(({ topic }) => topic).sort((a, b) => (a.unitMs ?? 1) - (b.unitMs ?? 1)))
+  BY_TOPIC.set(setting.topic, [...synonymsOfTopic(setting.topic ?? ''), setting]);
 
 function withEffect(effect: Effect, ...names: readonly string[]): object {
   return Object.fromEntries(names.map((name) => [name, { effect }]));
@@ -284,8 +287,8 @@ function wholeNumbers(isLong: boolean, [from, to]: Range = isLong ? LONG : ANY):
 }
 
 /** The settings of brokers that give a topic setting its default, in the order in which they count. */
-export function synonymsOfTopic(name: string): Setting[] {
-  return SETTINGS.filter(({ topic }) => topic === name).sort((a, b) => (a.unitMs ?? 1) - (b.unitMs ?? 1));
+export function synonymsOfTopic(name: string): readonly Setting[] {
+  return BY_TOPIC.get(name) ?? [];
 }
 
 export function rangeOf(name: string): Range {

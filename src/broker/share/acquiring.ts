@@ -47,7 +47,7 @@ function batchesOf(host: Host, { groupId, replica }: SharePartition, read: Read)
   const batches: (LogBatch & StoredBatch)[] = [];
   for (const batch of segment.batchesFrom(read.firstOffset)) {
     if (batch.position >= position + length || (batches.length > 0 && batch.baseOffset > read.lastOffset)) break;
-    batches.push({ ...batch, isSkipped: skips && !batch.isControl && replica.log.transactions.isAborted(batch) });
+    batches.push({ isSkipped: skips && !batch.isControl && replica.log.transactions.isAborted(batch), ...batch });
   }
   return batches;
 }

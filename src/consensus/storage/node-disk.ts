@@ -81,7 +81,10 @@ class NodeDiskFile implements DiskFile {
   write(parts: readonly Uint8Array[], offset: number): void {
     this.#attempt('write', this.path, () => {
       const bytes = parts.reduce((sum, part) => sum + part.length, 0);
-      let written = fs.writevSync(this.#descriptor, parts, offset);
+      let written =
+        parts.length === 1
+          ? fs.writeSync(this.#descriptor, parts[0] as Uint8Array, 0, bytes, offset)
+          : fs.writevSync(this.#descriptor, parts, offset);
       if (written === bytes) return;
       // When the disk is almost full, a write may stop early. The next one then fails with the reason.
       const whole = Buffer.concat(parts, bytes);

@@ -38,7 +38,7 @@ export function readName(input: InputReader, member: string, least = 0): string 
   );
 }
 
-const EARLIER_GROUP_ID = new RegExp(`^[^\\p{Cc}]{1,${EARLIER_GROUP_LIMITS.name}}$`, 'u');
+const EARLIER_GROUP_ID = new RegExp(`^[^\\0-\\x1f\\x7f-\\x9f]{1,${EARLIER_GROUP_LIMITS.name}}$`, 'u');
 
 /** As in Kafka, a group with an empty id can have offsets, but no members. The character U+0000 separates keys. */
 export function readGroupId(input: InputReader, { isJoined = false } = {}): string {

@@ -11,7 +11,7 @@ import {
 import { readTopicName } from '../topic-operations.js';
 import type { ProducerEpoch, TransactionPartition } from './transaction.js';
 
-const TRANSACTIONAL_ID = new RegExp(`^[^\\p{Cc}]{1,${MAX_TRANSACTIONAL_ID_LENGTH}}$`, 'u');
+const TRANSACTIONAL_ID = new RegExp(`^[^\\0-\\x1f\\x7f-\\x9f]{1,${MAX_TRANSACTIONAL_ID_LENGTH}}$`, 'u');
 /** Since rules 11, the limits are those of Kafka's protocol. */
 const MAX_STRING_LENGTH = 2 ** 15 - 1;
 const MAX_INT32 = 2 ** 31 - 1;
