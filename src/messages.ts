@@ -127,7 +127,7 @@ export interface StateStoreConfig {
 export interface RaftNodeControl extends EngineControl<RaftStatus> {
   metrics(): RaftNodeMetrics;
   campaign(): void;
-  /** Whether a cluster in which nothing happens may send fewer heartbeats. Begins with true. */
+  /** Whether an idle leader may send fewer heartbeats, and a busy one let spare followers wait. Begins with true. */
   allowRest(isAllowed: boolean): void;
   /** Entries `from` to `to` of the log in memory, as far as they exist. */
   entries(from: number, to: number): LogExcerpt;

@@ -6,7 +6,8 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
-import { startCluster, type Cluster } from '../../src/index.js';
+import type { Cluster } from '../../src/index.js';
+import { startCluster } from '../support/clusters.js';
 import { CLIENTS, fromPypi } from './clients.js';
 import { endAll, startLines } from './line-process.js';
 import { tryClient } from './try-client.js';

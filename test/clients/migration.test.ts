@@ -1,7 +1,7 @@
 /**
  * A group of Apache Kafka's consumers changes from the classic protocol to the consumer protocol and back, one member
  * after the other, while messages come all the time. Each message is read exactly once.
- * @long It starts five Java programs, and fetches them if they are missing.
+ * @proof It starts five Java programs, and fetches them if they are missing.
  */
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';

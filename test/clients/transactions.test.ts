@@ -2,7 +2,8 @@
 import { Kafka, logLevel, type Producer } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { startCluster, type Cluster } from '../../src/index.js';
+import type { Cluster } from '../../src/index.js';
+import { startCluster } from '../support/clusters.js';
 import { eventually } from '../support/deadline.js';
 
 const test = suite('transactions of kafkajs');

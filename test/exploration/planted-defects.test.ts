@@ -2,7 +2,7 @@
  * Can exploration find defects? Each known way to get Raft wrong is planted into a copy of the core. It must be found
  * by the harm that it does to the cluster, since single turns are not checked here. The shortest path to the harm is
  * printed.
- * @long It explores many thousands of states for each defect.
+ * @proof It explores many thousands of states for each defect.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

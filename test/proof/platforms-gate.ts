@@ -1,7 +1,8 @@
-/** The tests that take too long for CI: a current etcd, Node 22, and each file that is marked for the proof. */
+/** The tests that take too long for CI: a current etcd, Node 22, clients on eager brokers, and each file that is marked for the proof. */
 import { spawnSync } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
 import { fileURLToPath } from 'node:url';
+import { EAGER } from '../support/clusters.js';
 import { buildWithGo } from '../support/downloads.js';
 import { findTestFiles } from '../test-files.js';
 import type { Gate, GateRow } from './gate.js';
@@ -13,16 +14,17 @@ export const gate: Gate = async ({ progress, tell }) => {
   progress('etcd is being built');
   const etcd = await buildWithGo('etcd', ETCD);
   const env = { ...process.env, CI: 'true', PATH: [dirname(etcd), process.env['PATH']].join(delimiter) };
-  const run = (goal: string, runner: string, ...words: string[]): GateRow => {
+  const run = (goal: string, runner: string, words: readonly string[], variables = {}): GateRow => {
     progress(goal);
     const script = fileURLToPath(new URL(runner, import.meta.url));
-    const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...words], { env, encoding: 'utf8' });
+    const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...words], { env: { ...env, ...variables }, encoding: 'utf8' });
     if (status !== 0) tell(stdout + stderr);
     return { gate: 'G18', goal, reached: stdout.trim().split('\n').at(-1) ?? '', anchor: '', passed: status === 0 };
   };
   return [
-    run(`the engine on etcd ${ETCD.version}`, '../run.js', 'consensus/engine/etcd', 'etcd/access', 'etcd/outages'),
-    run('a part of the suite on Node 22', '../nodes/run.js', '22'),
-    ...findTestFiles().flatMap(({ path, isProof }) => (isProof ? [run(`test/${path}`, '../run.js', path)] : [])),
+    run(`the engine on etcd ${ETCD.version}`, '../run.js', ['consensus/engine/etcd', 'etcd/access', 'etcd/outages']),
+    run('a part of the suite on Node 22', '../nodes/run.js', ['22']),
+    run('the clients on eager brokers', '../run.js', ['test/clients/'], { [EAGER]: 'true' }),
+    ...findTestFiles().flatMap(({ path, isProof }) => (isProof ? [run(`test/${path}`, '../run.js', [path])] : [])),
   ];
 };

@@ -2,7 +2,7 @@
  * Four clients of Confluent's registry write Avro, Protobuf and JSON with references, and read what all have written:
  * at first, with the leader of `_schemas` killed, and after a restart. Each is a program that takes the lines
  * `write FORMAT TOPIC ITEM` and `read FORMAT TOPIC COUNT`, and knows no schema from an earlier line.
- * @long It fetches and runs programs in three languages.
+ * @proof It fetches and runs programs in three languages.
  */
 import { readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -1,7 +1,7 @@
 /**
  * One fault each breaks a faulty service in kafkajs and in confluent-kafka, and not its fix. The gate `drills` of the
  * proof does this for all services and faults.
- * @long Each drill runs a real client several times.
+ * @proof Each drill runs a real client several times.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
