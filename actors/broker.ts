@@ -140,7 +140,12 @@ class BrokerActor implements BrokerControl {
     this.#watch = new ClientWatch(this.#broker);
     this.#limits = new ConnectionLimits(this.#broker);
     this.#broker.deadlines.guard = (callback) => this.#guard.bind(callback);
-    const store = { proposalTimeoutMs, random: createRandom(seed), sessionUuid: options.incarnationId };
+    const store = {
+      proposalTimeoutMs,
+      random: createRandom(seed),
+      refuseMalformed: null,
+      sessionUuid: options.incarnationId,
+    };
     this.#store = new BrokerStore(store, (image, index) => {
       this.#input(() => this.#broker.learn(image, index));
     });

@@ -7,6 +7,7 @@
  */
 import { encodeOperation } from '../src/store/encode-operation.js';
 import { decodeOperation } from '../src/metadata/operation-codec.js';
+import { refuseMalformed } from '../src/metadata/apply.js';
 import { createRandom } from '../src/random.js';
 import { cpuTimeNs } from './load/cpu-time.js';
 import { median, quantity, type Figure } from './report/figure.js';
@@ -43,7 +44,7 @@ function measureSize(filled: FilledMachine, rounds: number): Figure[] {
 function timeRound(filled: FilledMachine): Record<Work, number> {
   const { machine } = filled;
   const operations = filled.nextOperations(BATCH * BATCHES_A_ROUND);
-  const encode = timeNs(operations, (operation) => encodeOperation(operation, random));
+  const encode = timeNs(operations, (operation) => encodeOperation(operation, { random, refuseMalformed }));
   // These changes are decoded but never applied. Later epochs simply continue after them.
   const decode = timeNs(filled.nextCommands(BATCH * BATCHES_A_ROUND), decodeOperation);
   const batches = Array.from({ length: BATCHES_A_ROUND }, () => filled.nextCommands(BATCH));

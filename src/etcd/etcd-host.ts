@@ -10,6 +10,7 @@ import { Changes, endsBy, type StartDeadline } from '../store/waiting.js';
 import { ClusterError, toClusterError } from '../errors.js';
 import type { StateStoreControl } from '../messages.js';
 import type { MetadataStoreMetrics } from '../metrics/metadata-store-meters.js';
+import { refuseMalformed } from '../metadata/apply.js';
 import { createRandom } from '../random.js';
 import { createActorSystem, nextLife, oneFate, type Actor } from '../runtime/actor-system.js';
 import { endError } from '../runtime/end-error.js';
@@ -45,7 +46,8 @@ export class EtcdHost {
     const { access, proposalTimeoutMs, brokerSessionTimeoutMs, snapshotEntries } = options;
     const { controllerTimeoutMs, trailingEntries } = options;
     this.#options = options;
-    this.router = new Router({ proposalTimeoutMs, random: createRandom(Math.floor(Math.random() * 2 ** 32)) });
+    const random = createRandom(Math.floor(Math.random() * 2 ** 32));
+    this.router = new Router({ proposalTimeoutMs, random, refuseMalformed });
     this.#system = createActorSystem(logger);
     const hostLog = new MessageChannel();
     const hostStore = new MessageChannel();

@@ -3,8 +3,7 @@
  * refuse is refused here, so that it never reaches the log.
  */
 import { crc32 } from 'node:zlib';
-import { invalid, toClusterError } from '../errors.js';
-import { refuseMalformed } from '../metadata/apply.js';
+import { invalid, toClusterError, type ErrorValue } from '../errors.js';
 import { MAX_PLACEMENT_SEED } from '../metadata/limits.js';
 import { operationToText, type PlainOperation } from '../metadata/operation-codec.js';
 import type { OperationType } from '../metadata/operations.js';
@@ -17,13 +16,20 @@ import type { EncodedCommand } from './write.js';
 /** The operations that place replicas, which depends on a seed. */
 const PLACING: ReadonlySet<unknown> = new Set<OperationType>(['create_topic', 'create_topics', 'add_partitions']);
 
-/**
- * `operation`: a plain copy of the caller's argument. `random`: draws the seed if the caller gave none. Throws the
- * error that the operation would cause in any state.
- */
-export function encodeOperation(operation: PlainOperation, random: Random): EncodedCommand {
+export interface Encoding {
+  /** Draws the seed of a placement if the caller gave none. */
+  readonly random: Random;
+  /**
+   * That of `metadata/apply.ts`. Brokers have none, and get the same refusals from the log. The check would make each
+   * of them load and run the code of all operations.
+   */
+  readonly refuseMalformed: ((operation: unknown) => ErrorValue | null) | null;
+}
+
+/** `operation`: a plain copy of the caller's argument. Throws the error that the operation would cause in any state. */
+export function encodeOperation(operation: PlainOperation, { random, refuseMalformed }: Encoding): EncodedCommand {
   if (typeof operation.type !== 'string') throw invalid('the type of an operation must be a text');
-  const refusal = refuseMalformed(operation);
+  const refusal = refuseMalformed?.(operation) ?? null;
   if (refusal !== null) throw toClusterError(refusal);
   const { timestamp = Date.now() } = operation;
   const seeded = withPlacementSeed(operation, random);

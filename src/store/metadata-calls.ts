@@ -131,7 +131,7 @@ export class MetadataCalls {
     try {
       const call = readCallArguments(options, this.#router.options.proposalTimeoutMs);
       const plainData = plainCopy(data(), OPERATIONS[type]);
-      const command = encodeOperation({ type, data: plainData }, this.#router.options.random);
+      const command = encodeOperation({ type, data: plainData }, this.#router.options);
       if (this.#closed) throw stopped();
       return this.#router.propose(this.#writer, command, call, this.#writeForms.valueAlone).then((written) => {
         const { query, failed } = sequel(plainData as never, written as never);
@@ -213,7 +213,7 @@ export class MetadataCalls {
   ): Promise<Value> {
     try {
       const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more);
-      const command = encodeOperation(read(), this.#router.options.random);
+      const command = encodeOperation(read(), this.#router.options);
       if (this.#closed) throw stopped();
       return this.#router.propose(this.#writer, command, call, this.#writeForms[form]) as Promise<Value>;
     } catch (thrown) {

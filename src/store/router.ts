@@ -7,7 +7,7 @@ import type { MessagePort } from 'node:worker_threads';
 import { toClusterError, type ClusterError, type ErrorValue } from '../errors.js';
 import { isControllerRequest } from '../metadata/controller-requests.js';
 import type { NodeToHost, StoreToHost } from '../messages.js';
-import type { Random } from '../random.js';
+import type { Encoding } from './encode-operation.js';
 import { nextTick, performance, setImmediate } from '../real-time.js';
 import { AbortWatch, type AnswerForm, type CallLimits, type Interruption, DeadlineWatch } from './call.js';
 import { readClientMetrics, type ClientMetrics } from './client-metrics.js';
@@ -22,11 +22,9 @@ import { Views } from './view-feed.js';
 import { Watches } from './watches.js';
 import type { EncodedCommand, Write, Writer } from './write.js';
 
-export interface RouterOptions {
+export interface RouterOptions extends Encoding {
   /** The deadline of calls without their own. */
   readonly proposalTimeoutMs: number;
-  /** Draws the seeds of placements. */
-  readonly random: Random;
   /** A random UUID for the first session. A thread that gets one starts without loading `node:crypto`. */
   readonly sessionUuid?: string;
 }

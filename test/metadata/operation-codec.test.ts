@@ -6,11 +6,13 @@ import { Date } from '../../src/real-time.js';
 import { encodeOperation } from '../../src/store/encode-operation.js';
 import type { EncodedCommand } from '../../src/store/write.js';
 import { decodeOperation, operationToText, type PlainOperation } from '../../src/metadata/operation-codec.js';
+import { refuseMalformed } from '../../src/metadata/apply.js';
 import { createRandom } from '../../src/random.js';
 import { createTester, encodeJson, TIME } from './metadata-tester.js';
 
 const encoder = new TextEncoder();
 const random = createRandom(1);
+const encoding = { random, refuseMalformed };
 const CHANGES: readonly PlainOperation[] = [
   { type: 'update_leader', data: { topic: 'orders', partition: 1, leader: 2, leaderEpoch: 2 } },
   { type: 'update_isr', data: { topic: 'orders', partition: 1, isr: [2, 3] } },
@@ -21,7 +23,7 @@ function encodeAt(now: number, operation: PlainOperation, drawnFrom = random): E
   const { now: realNow } = Date;
   Date.now = () => now;
   try {
-    return encodeOperation(operation, drawnFrom);
+    return encodeOperation(operation, { ...encoding, random: drawnFrom });
   } finally {
     Date.now = realNow;
   }
@@ -101,13 +103,13 @@ test('the fingerprint of an operation depends on every member except its time', 
     const [sent, later] = [TIME, TIME * 1_000].map((now) => encodeAt(now, operation));
     assert.is(later?.fingerprint, sent?.fingerprint);
     assert.is.not(
-      encodeOperation({ ...operation, timestamp: TIME }, random).fingerprint,
+      encodeOperation({ ...operation, timestamp: TIME }, encoding).fingerprint,
       sent?.fingerprint,
       'a time given',
     );
   }
-  const other = encodeOperation({ type: 'unregister_broker', data: { id: 2 } }, random);
-  assert.is.not(other.fingerprint, encodeOperation(unlisted, random).fingerprint);
+  const other = encodeOperation({ type: 'unregister_broker', data: { id: 2 } }, encoding);
+  assert.is.not(other.fingerprint, encodeOperation(unlisted, encoding).fingerprint);
 });
 
 test('a placement without a seed gets one that is not part of the fingerprint', () => {

@@ -17,7 +17,10 @@ export const gate: Gate = async ({ progress, tell }) => {
   const run = (goal: string, runner: string, words: readonly string[], variables = {}): GateRow => {
     progress(goal);
     const script = fileURLToPath(new URL(runner, import.meta.url));
-    const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...words], { env: { ...env, ...variables }, encoding: 'utf8' });
+    const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...words], {
+      env: { ...env, ...variables },
+      encoding: 'utf8',
+    });
     if (status !== 0) tell(stdout + stderr);
     return { gate: 'G18', goal, reached: stdout.trim().split('\n').at(-1) ?? '', anchor: '', passed: status === 0 };
   };

@@ -7,6 +7,7 @@ import { createProposer } from '../../src/store/proposer.js';
 import { Router } from '../../src/store/router.js';
 import type { ErrorCode } from '../../src/errors.js';
 import { ClusterError } from '../../src/errors.js';
+import { refuseMalformed } from '../../src/metadata/apply.js';
 import { createRandom } from '../../src/random.js';
 import { createMetadataMachine } from '../../src/metadata/metadata-state-machine.js';
 import { createReplicatedState } from '../../src/consensus/state-machine/exactly-once.js';
@@ -19,7 +20,7 @@ export class Bench {
   /**
    * Calls without a deadline of their own outlast a test, so that no test passes only because of a default deadline.
    */
-  readonly router = new Router({ proposalTimeoutMs: 10 * settleDeadlineMs, random: createRandom(1) });
+  readonly router = new Router({ proposalTimeoutMs: 10 * settleDeadlineMs, random: createRandom(1), refuseMalformed });
   readonly #nodes: FakeNode[] = [];
   readonly #proposer = createProposer(this.router);
 

@@ -10,6 +10,7 @@ import { ClusterError, toClusterError } from '../../errors.js';
 import type { RaftNodeControl } from '../../messages.js';
 import { defaultRaftLimits, type RaftLimits } from '../../consensus/raft/limits.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
+import { refuseMalformed } from '../../metadata/apply.js';
 import { createRandom } from '../../random.js';
 import { createActorSystem, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import type { HostLogger } from '../../runtime/logger.js';
@@ -65,7 +66,8 @@ export class ClusterHost {
       attachTimeoutMs: options.startTimeoutMs ?? MAX_DELAY_MS,
       onRestart: (ends) => this.events.emit('link', { ends, change: 'restarted' }),
     });
-    this.router = new Router({ proposalTimeoutMs: options.proposalTimeoutMs, random: createRandom(options.seed) });
+    const { proposalTimeoutMs, seed } = options;
+    this.router = new Router({ proposalTimeoutMs, random: createRandom(seed), refuseMalformed });
     const metadata = options.stateMachine === null ? new MetadataCalls(this.router, null) : null;
     this.registry = new RegistryHost(this.system, options, {
       attachRegistry: () => this.brokers.attachRegistry(),
