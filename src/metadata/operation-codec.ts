@@ -21,7 +21,7 @@ const LISTED: Listed = {
 const MEMBERS_OF: ReadonlyMap<unknown, readonly string[]> = new Map(Object.entries(LISTED));
 const MEMBERS_BESIDE_DATA = 2;
 
-const LEADER_CHANGE = Buffer.from('["update_leader","');
+const LEADER_CHANGE = new TextEncoder().encode('["update_leader","');
 const [QUOTE, COMMA, ZERO, CLOSING] = [0x22, 0x2c, 0x30, 0x5d];
 const EXACT_DIGITS = 15;
 

@@ -162,7 +162,7 @@ test('the quick reader of leader changes agrees with the reader of JSON', () => 
 });
 
 test('a change of a leader is read without JSON.parse if it follows one of the same topic', () => {
-  const [text, { parse }] = ['["update_leader","orders",1,2,3,4]', JSON];
+  const [text, parse] = ['["update_leader","orders",1,2,3,4]', JSON.parse.bind(JSON)];
   const expected = decodeText(text);
   JSON.parse = () => null;
   try {

@@ -9,7 +9,7 @@ import { runProgram } from '../../support/installed-package.js';
 
 const test = suite('cost of a start');
 const built = fileURLToPath(new URL('../../../', import.meta.url));
-const MAX_LOADED_BYTES = 3_300_000;
+const MAX_LOADED_BYTES = 2_900_000;
 
 test('the bundles that a start loads stay within their size, and have nothing of the registry or of drills', () =>
   withDataDir(async (folder) => {
