@@ -38,7 +38,10 @@ export function changeBrokerSettings(context: RequestContext, wanted: Wanted, do
   const stored = storedSettings(broker.image, name);
   const changes = wanted.changes.map((change) => ({ setting: change.key, value: valueAfter(change, stored) }));
   const problem = /^\d*$/.test(name) ? problemOf(context, name, changes) : 'the name of a broker must be its id';
-  const refusal = problem === null ? refuseMinIsr(context, name, changes) : invalidRequest(problem);
+  const refusal =
+    problem === null
+      ? (refuseRepeatedPolicy(context, wanted.changes, stored) ?? refuseMinIsr(context, name, changes))
+      : invalidRequest(problem);
   if (refusal !== null || wanted.validateOnly) done(refusal ?? SUCCESS);
   else storeSettings(broker, { kind: 'broker', name, changes }, done);
 }
@@ -101,6 +104,23 @@ function reasonOfKafka(name: string, before: SettingsInForce, after: SettingsInF
   if (name === 'log.segment.bytes' && value < MIN_SEGMENT_BYTES) return `must be at least ${MIN_SEGMENT_BYTES}`;
   const isLeap = THREADS.test(name) && (value < Math.floor(old / 2) || value > old * 2);
   return isLeap ? `can at most be halved or doubled, and is ${old}` : null;
+}
+
+/** Kafka trims the appended elements only after it has looked for them in the list. */
+function refuseRepeatedPolicy(
+  context: RequestContext,
+  changes: readonly ConfigChange[],
+  stored: Readonly<Record<string, string>>,
+): Outcome | null {
+  const key = 'log.cleanup.policy';
+  const appended = changes.find((change) => change.key === key && change.op === 'append')?.value;
+  if (appended === undefined) return null;
+  const before = (stored[key] ?? findSetting(key)?.default ?? '').split(',');
+  const after = [...new Set([...before, ...appended.split(',')])].join();
+  if (elementsOf(after).length === elementsOf(after, true).length) return null;
+  const reason = `${key} would have an element twice`;
+  const describe = (): string => `appended to a list; Apache Kafka responds with INVALID_REQUEST: ${reason}`;
+  return refusesLikeKafka(context, `setting-${key}`, describe) ? invalidRequest(reason) : null;
 }
 
 /** Kafka 4 keeps one value for the whole cluster, on which its eligible leader replicas depend. */
