@@ -18,6 +18,8 @@ const PARTITIONS = 6;
 const GROUP = 'readers';
 /** A consumer ends when no message has come for so long. */
 const IDLE_MS = 15_000;
+/** The first consumer ends only after so many messages. */
+const FIRST_READS = 40;
 const START_MS = 60_000;
 
 test.after.each(endAll);
@@ -41,7 +43,7 @@ test("Apache Kafka's consumers share a topic without losing or repeating a messa
         return startLines(kafkaTool(jars, 'consumer.ConsoleConsumer', ...from, ...protocol, ...more));
       };
       const idle = ['--timeout-ms', String(IDLE_MS)];
-      const [first, ...others] = [consume('--max-messages', '40'), consume(...idle), consume(...idle)];
+      const [first, ...others] = [consume('--max-messages', String(FIRST_READS)), consume(...idle), consume(...idle)];
 
       const producer = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING }).producer();
       await producer.connect();
@@ -63,6 +65,7 @@ test("Apache Kafka's consumers share a topic without losing or repeating a messa
         () => others.every(({ lines }, place) => lines.length > (before[place] ?? 0) + PARTITIONS),
         'the others to go on',
       );
+      await sendUntil(() => first.lines.length >= FIRST_READS, 'the first member to have its messages');
       const read = [...(await ending), ...(await Promise.all(others.map((each) => each.end()))).flat()];
       await producer.disconnect();
       assert.equal([...read].sort(), [...sent].sort());
