@@ -55,7 +55,7 @@ export function decodeOperation(bytes: Uint8Array): unknown {
 /** The bytes of the last change of a leader up to its first number, and its topic. Most follow one of the same topic. */
 let known: { readonly head: Uint8Array; readonly topic: string } | null = null;
 
-/** Takes a quarter of the time of `JSON.parse`. Undefined: the bytes are not such a list of plain whole numbers. */
+/** Spares the most frequent operation `JSON.parse`. Undefined: the bytes are not such a list of plain whole numbers. */
 function decodeLeaderChange(bytes: Uint8Array): PlainOperation | undefined {
   if (known === null || !startsWith(bytes, known.head)) {
     if (!startsWith(bytes, LEADER_CHANGE)) return undefined;
