@@ -1,6 +1,6 @@
 /**
- * The test runner: each `test/**` file runs in a process of its own, since uvu alone would run all in one, without
- * time-outs.
+ * The test runner. uvu alone would run all files in one process, without time-outs. Here each long file has a process,
+ * and the short files of each folder in `test` share one: loading and optimising the code took half of their time.
  * `node dist/test/run.js [--all] [part of a path]...` runs the files whose path contains a part. Without a part it
  * leaves out the long files, unless `--all` is given. A part that matches none is a failure.
  * A test that lacks a program prints a line that begins with `skipped:`. The run ends with these lines, and each is a
@@ -12,13 +12,13 @@
 import { basename } from 'node:path';
 import { parseArgs } from 'node:util';
 import { runSideBySide } from './support/side-by-side.js';
-import { killTestProcesses, runTestFile, summarizeFailure } from './support/test-process.js';
+import { killTestProcesses, runTestFiles, summarizeFailure } from './support/test-process.js';
 import type { TestReport } from './support/test-process.js';
 import { findTestFiles, type TestFile } from './test-files.js';
 
 const compiledTests = new URL('./', import.meta.url);
 
-/** Ends a file that hangs. On an idle machine, every file should take less than a tenth of this. */
+/** Ends a process that hangs. On an idle machine, each should take less than a fifth of this. */
 const timeoutMs = 900_000;
 const isCi = !['', '0', 'false'].includes(process.env['CI'] ?? '');
 
@@ -30,8 +30,19 @@ const { values, positionals: filters } = parseArgs({
 
 const reports = new Map<string, TestReport>();
 
-async function runFile({ path }: TestFile): Promise<void> {
-  const report = await runTestFile(new URL(path.replace(/\.ts$/, '.js'), compiledTests).pathname, timeoutMs);
+/** The paths of the files that share a process, by its name. */
+function groupByProcess(files: readonly TestFile[]): Map<string, string[]> {
+  const groups = new Map<string, string[]>();
+  for (const { path, isLong, isProof } of files) {
+    const name = isLong || isProof ? path : path.replace(/\/.*/, '/');
+    groups.set(name, [...(groups.get(name) ?? []), path]);
+  }
+  return groups;
+}
+
+async function runGroup(path: string, members: readonly string[]): Promise<void> {
+  const compiled = members.map((member) => new URL(member.replace(/\.ts$/, '.js'), compiledTests).pathname);
+  const report = await runTestFiles(compiled, timeoutMs);
   reports.set(path, report);
   const summary = `test/${path}  ${report.passed} passed, ${report.elapsedMs} ms, CPU ${report.cpuMs} ms`;
   const problem = report.problem === undefined ? '' : `: ${report.problem}`;
@@ -60,9 +71,9 @@ const isUsual = ({ isLong, isProof }: TestFile): boolean => !isProof && (values.
 const files = allFiles.filter((file) =>
   filters.length === 0 ? isUsual(file) : filters.some((filter) => matches(file, filter)),
 );
-// The long files begin first, so that the short ones keep all cores busy until the end.
-const queue = files.toSorted((one, other) => Number(other.isLong) - Number(one.isLong));
-await runSideBySide(queue.map((file) => () => runFile(file)));
+// The largest groups begin first, so that the small ones keep all cores busy until the end.
+const queue = [...groupByProcess(files)].sort(([, one], [, other]) => other.length - one.length);
+await runSideBySide(queue.map((group) => () => runGroup(...group)));
 
 for (const [path, report] of reports) {
   if (report.failed > 0) console.log(`\nFAIL  test/${path}\n${summarizeFailure(report)}`);
@@ -78,6 +89,6 @@ const sum = (member: 'passed' | 'failed' | 'skipped' | 'cpuMs'): number =>
 const failed = sum('failed') + (isCi ? skipped.size : 0) + unmatched.length;
 const elapsedSeconds = ((performance.now() - startedAt) / 1000).toFixed(1);
 const cpuSeconds = (sum('cpuMs') / 1000).toFixed(1);
-console.log(`\nNode ${process.version}, files: ${reports.size}, seconds: ${elapsedSeconds}, of CPU: ${cpuSeconds}`);
+console.log(`\nNode ${process.version}, files: ${files.length}, seconds: ${elapsedSeconds}, of CPU: ${cpuSeconds}`);
 console.log(`${sum('passed')} passed, ${failed} failed`);
 process.exitCode = failed > 0 || sum('passed') + sum('skipped') === 0 ? 1 : 0;

@@ -1,6 +1,6 @@
 /**
  * `conclave bench`: flags and exit codes are the benchmark's own, and an installation without the benchmark says so.
- * @long It runs a part of the benchmark.
+ * @proof It runs a part of the benchmark.
  */
 import { mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,7 @@
 /**
  * A cluster moves to Apache Kafka with `conclave migrate`, which is killed in the middle and repeated. Then kafkajs
  * goes on there. Without Apache Kafka, a second Conclave cluster is the target.
- * @long It starts Apache Kafka, and fetches it if it is missing.
+ * @proof It starts Apache Kafka, and fetches it if it is missing.
  */
 import kafkajs, { CompressionTypes, Kafka, logLevel, type KafkaMessage, type Message } from 'kafkajs';
 import { suite } from 'uvu';

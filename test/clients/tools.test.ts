@@ -1,6 +1,6 @@
 /**
  * Apache Kafka's command-line tools against three brokers, with the words of their manual.
- * @long It needs the jars of Apache Kafka, which Maven downloads once, and a JDK.
+ * @proof It needs the jars of Apache Kafka, which Maven downloads once, and a JDK.
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

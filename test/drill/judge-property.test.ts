@@ -1,4 +1,7 @@
-/** The judge never reports a loss of a correct service, however the test behaves, and it names a loss that was planted. */
+/**
+ * The judge never reports a loss of a correct service, however the test behaves, and it names a loss that was planted.
+ * @long It tries many generated cases.
+ */
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

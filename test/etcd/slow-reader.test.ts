@@ -1,7 +1,7 @@
 /**
  * A process stops while the others write more than the log keeps, and etcd compacts its history. Afterwards the process
  * reaches the same state, and its watch reports what is missing. A new process then joins by snapshot and log.
- * @long It fills its log in a real etcd several times.
+ * @proof It fills its log in a real etcd several times.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,7 +1,7 @@
 /**
  * Three processes write at once to one log in a real etcd. There is one order, no acknowledged write is lost, and none
  * is applied twice, even while members of etcd or the processes themselves are killed.
- * @long Processes write to a real etcd while its members are killed.
+ * @proof Processes write to a real etcd while its members are killed.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,7 +1,7 @@
 /**
  * Tests of the explorer itself: the shortcuts that it takes skip no state (remembered turns, permuted nodes, hashes in
  * place of states), and a scenario is explored to its end. `planted-defects.test.ts` tests which defects it finds.
- * @long It explores every order of events in many scenarios.
+ * @proof It explores every order of events in many scenarios.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,4 +1,7 @@
-/** No helper ignores a wrong argument, changes what it was given, or waits when it knows that this is in vain. */
+/**
+ * No helper ignores a wrong argument, changes what it was given, or waits when it knows that this is in vain.
+ * @long It starts several clusters.
+ */
 import { runInNewContext } from 'node:vm';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';

@@ -1,6 +1,6 @@
 /**
  * Histories of stores on a real etcd of three members under faults, and reads that are really stale.
- * @long Clients write to a real etcd under faults.
+ * @proof Clients write to a real etcd under faults.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

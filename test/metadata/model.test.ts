@@ -1,6 +1,7 @@
 /**
  * Compares every operation with a naive model of the rules, and checks the invariants after each. Then it replays them
  * and restores snapshots.
+ * @long It tries many generated cases.
  */
 import fc from 'fast-check';
 import { suite } from 'uvu';

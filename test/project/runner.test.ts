@@ -19,16 +19,19 @@ import * as assert from 'uvu/assert';
 import { eventually } from '../support/deadline.js';
 import { runProgram } from '../support/installed-package.js';
 import { runSideBySide } from '../support/side-by-side.js';
-import { runTestFile, summarizeFailure } from '../support/test-process.js';
+import { runTestFiles, summarizeFailure } from '../support/test-process.js';
 import type { TestReport } from '../support/test-process.js';
 
 const folder = mkdtempSync(join(tmpdir(), 'conclave-runner-'));
 const opening = `import { suite } from '${import.meta.resolve('uvu')}';\nconst sample = suite('sample');\n`;
 
-function runSample(code: string, watchdog?: AbortSignal): Promise<TestReport> {
-  const file = join(folder, 'sample.mjs');
-  writeFileSync(file, opening + code);
-  return runTestFile(file, 120_000, watchdog);
+function runSample(codes: string | string[], watchdog?: AbortSignal): Promise<TestReport> {
+  const files = [codes].flat().map((code, place) => {
+    const file = join(folder, `sample-${place}.mjs`);
+    writeFileSync(file, opening + code);
+    return file;
+  });
+  return runTestFiles(files, 120_000, watchdog);
 }
 
 const isAlive = (processId: number): boolean => {
@@ -73,7 +76,6 @@ runner('the summary of a failure names each failing test with its error, and not
   const summary = summarizeFailure(report);
   assert.match(summary, /FAIL {2}sample {2}"a"\n +no a[^]*FAIL {2}sample {2}"b"\n +no b/);
   assert.not.match(summary, 'chatter');
-  assert.match(summarizeFailure(await runSample(`sample('a', () => {});`)), 'run()');
 });
 
 runner('the stack trace of a failure names the line of the TypeScript', async () => {
@@ -115,7 +117,20 @@ runner('files that wait get company, up to three for each core, but not on a bus
 runner('a file that runs nothing is a failure', async () => {
   const report = await runSample(`sample('a', () => {});`);
   assert.equal([report.passed, report.failed], [0, 1]);
-  assert.match(report.problem ?? '', 'run()');
+  assert.match(report.output, 'sample-0.mjs has no test: does it call run()?');
+});
+
+runner('among files that share a process, none hides the failure of another', async () => {
+  const [passing, early] = [`sample('a', () => {}); sample.run();`, 'it ended before its last test'];
+  for (const [code, passed, problem] of [
+    [`sample('a', () => { throw new Error('no'); }); sample.run();`, 2, undefined],
+    [`sample('a', () => {});`, 1, early],
+    [`sample('a', () => new Promise(() => {})); sample.run();`, 1, early],
+    [`process.exit(0);`, 1, early],
+  ] as const) {
+    const report = await runSample([passing, code, passing]);
+    assert.equal([report.passed, report.failed, report.problem?.split(',')[0]], [passed, 1, problem], code);
+  }
 });
 
 runner('an error that uvu cannot print is a failure, and named', async () => {

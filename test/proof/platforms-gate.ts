@@ -24,10 +24,12 @@ export const gate: Gate = async ({ progress, tell }) => {
     if (status !== 0) tell(stdout + stderr);
     return { gate: 'G18', goal, reached: stdout.trim().split('\n').at(-1) ?? '', anchor: '', passed: status === 0 };
   };
+  const marked = findTestFiles().flatMap(({ path, isProof }) => (isProof ? [path] : []));
+  const clients = ['test/clients/', ...marked.filter((path) => path.startsWith('clients/'))];
   return [
     run(`the engine on etcd ${ETCD.version}`, '../run.js', ['consensus/engine/etcd', 'etcd/access', 'etcd/outages']),
     run('a part of the suite on Node 22', '../nodes/run.js', ['22']),
-    run('the clients on eager brokers', '../run.js', ['test/clients/'], { [EAGER]: 'true' }),
-    ...findTestFiles().flatMap(({ path, isProof }) => (isProof ? [run(`test/${path}`, '../run.js', [path])] : [])),
+    run('the clients on eager brokers', '../run.js', clients, { [EAGER]: 'true' }),
+    run(`the ${marked.length} files that are marked for the proof`, '../run.js', marked),
   ];
 };

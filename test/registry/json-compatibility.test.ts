@@ -1,4 +1,7 @@
-/** Which changes of a JSON Schema are compatible, as Confluent's registry judges them. A `?` marks what only `strict` refuses. */
+/**
+ * Which changes of a JSON Schema are compatible, as Confluent's registry judges them. A `?` marks what only `strict` refuses.
+ * @long It parses and compares many schemas.
+ */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { Undecidable, type ParsedSchema } from '../../src/registry/formats/format.js';

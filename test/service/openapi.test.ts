@@ -1,4 +1,7 @@
-/** The OpenAPI document has every route and no other, and real responses fit its schemas. */
+/**
+ * The OpenAPI document has every route and no other, and real responses fit its schemas.
+ * @long It starts a cluster, and calls its routes.
+ */
 import { Validator, type Schema } from '@cfworker/json-schema';
 import { Hono } from 'hono';
 import { Kafka, logLevel } from 'kafkajs';

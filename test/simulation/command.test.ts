@@ -1,6 +1,6 @@
 /**
  * The command `npm run simulate`: its output and exit codes. Other files of this folder test the simulator itself.
- * @long Each command simulates many clusters.
+ * @proof Each command simulates many clusters.
  */
 import { spawnSync } from 'node:child_process';
 import { fileURLToPath } from 'node:url';

@@ -2,7 +2,7 @@
  * The log in etcd in virtual time: several processes over one etcd that loses and delays messages, fills up and is
  * unavailable. `test/simulation/detectors/etcd-log.ts` checks the properties. `test/simulation/seeded-defects.txt`
  * lists the defects that it finds, and after how many seeds.
- * @long It simulates many logs.
+ * @proof It simulates many logs.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

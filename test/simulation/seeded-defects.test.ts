@@ -1,6 +1,6 @@
 /**
  * Every planted defect is found, by its recorded seed or else by a search. The table of these seeds matches the list.
- * @long Each defect is planted into its own copy of the code.
+ * @proof Each defect is planted into its own copy of the code.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,7 +1,7 @@
 /**
  * Simulated clusters of 1 to 7 nodes, as in the swarm: some here, and thousands in `npm run proof`. Every property
  * holds after every event of every seed.
- * @long It simulates a hundred clusters.
+ * @long It simulates forty clusters.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -12,11 +12,11 @@ import { simulateSeed } from '../../src/simulation/seed.js';
 import { counts, type SimulationResult } from '../../src/simulation/simulation.js';
 import { addResult, checksRun, createTotals } from '../../src/simulation/totals.js';
 
-const SEEDS = 100;
+const SEEDS = 40;
 /** Further seeds run only while a kind of fault or an invariant is missing. This one has the rarest fault. */
 const RARE_SEED = 244;
 const MOST_SEEDS = 500;
-const SAMPLE_STRIDE = 15;
+const SAMPLE_STRIDE = 10;
 
 const test = suite('simulation');
 const results: SimulationResult[] = [];

@@ -1,10 +1,9 @@
 /**
- * Runs the test file that its argument names, and prints its CPU time at the end. Source maps stay off: with them, no
- * thread of a cluster uses the code cache. The runner translates the stack traces of a failure instead.
+ * Runs the test files that its arguments name, one after the other, and prints its CPU time at the end. Source maps stay
+ * off: with them, no thread of a cluster uses the code cache. The runner translates the stack traces of a failure instead.
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { pathToFileURL } from 'node:url';
-import { must } from '../../src/assert.js';
 
 /** Only Linux also shows the time of the child processes that have ended, in hundredths of a second. */
 function usedCpuMs(): number {
@@ -15,8 +14,20 @@ function usedCpuMs(): number {
 }
 
 process.on('exit', () => process.stdout.write(`\n  CPU ms: ${usedCpuMs()}\n`));
-process.argv.splice(1, 1);
-const file = must(process.argv[1], 'a test file');
-// Every run tries the same cases of each property. Only files that use fast-check take the time to load it.
-if (readFileSync(file, 'utf8').includes("from 'fast-check'")) (await import('fast-check')).configureGlobal({ seed: 1 });
-await import(pathToFileURL(file).href);
+// As in uvu's own command, `run()` only adds to the queue. Its first entry is the name that uvu prints.
+const queue: unknown[][] = [];
+Object.assign(globalThis, { UVU_DEFER: true, UVU_QUEUE: queue });
+const { exec } = await import('uvu');
+
+let hasFailed = false;
+for (const file of process.argv.splice(2)) {
+  // Every run tries the same cases of each property. Only files that use fast-check take the time to load it.
+  if (readFileSync(file, 'utf8').includes("from 'fast-check'")) (await import('fast-check')).configureGlobal({ seed: 1 });
+  const suites: unknown[] = [file];
+  queue[0] = suites;
+  await import(pathToFileURL(file).href);
+  if (suites.length === 1) throw new Error(`${file} has no test: does it call run()?`);
+  await exec();
+  hasFailed ||= process.exitCode !== 0;
+}
+process.exitCode = hasFailed ? 1 : 0;

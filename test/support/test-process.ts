@@ -1,6 +1,6 @@
 /**
- * One test file as a process of its own, under a watchdog. Its verdict is read from uvu's totals and the exit code,
- * never from the exit code alone: uvu exits 0 when a file forgets `run()`, and when a `before` hook throws.
+ * Test files in a process of their own, under a watchdog. The verdict is read from uvu's totals and the exit code,
+ * never from the exit code alone: uvu exits 0 when a `before` hook throws.
  */
 import { spawn } from 'node:child_process';
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs';
@@ -14,10 +14,10 @@ export interface TestReport {
   failed: number;
   skipped: number;
   elapsedMs: number;
-  /** Of the file's threads and child processes. 0 if the file was killed. */
+  /** Of the process, its threads and its child processes. 0 if it was killed. */
   cpuMs: number;
   output: string;
-  /** The reason why the file failed as a whole, if no single test shows it. */
+  /** The reason why the process failed as a whole, if no single test shows it. */
   problem?: string;
 }
 
@@ -57,16 +57,16 @@ export function killTestProcesses(): void {
   for (const group of liveGroups) killGroup(group);
 }
 
-/** `watchdog` ends the file. Only the test of this function needs to give one. */
-export async function runTestFile(
-  file: string,
+/** `watchdog` ends the process. Only the test of this function needs to give one. */
+export async function runTestFiles(
+  files: readonly string[],
   timeoutMs: number,
   watchdog = AbortSignal.timeout(timeoutMs),
 ): Promise<TestReport> {
   const startedAt = performance.now();
-  const { output, ending } = await execute(file, watchdog);
+  const { output, ending } = await execute(files, watchdog);
   const totals = readTotals(output);
-  const problem = findProblem(totals, ending, timeoutMs);
+  const problem = findProblem(totals, ending, timeoutMs, output.match(/^ {2}Total: /gm)?.length === files.length);
   const report = { ...totals, output: inTypeScript(output), elapsedMs: Math.round(performance.now() - startedAt) };
   if (problem === undefined) return report;
   return { ...report, failed: Math.max(totals.failed, 1), problem };
@@ -84,14 +84,14 @@ function inTypeScript(output: string): string {
   });
 }
 
-function execute(file: string, watchdog: AbortSignal): Promise<{ output: string; ending: Ending }> {
+function execute(files: readonly string[], watchdog: AbortSignal): Promise<{ output: string; ending: Ending }> {
   process.env[PACKAGES] ??= makePackagesFolder();
   // Node reads additional certificates at each start, which takes it three times as long. `runProgram` returns them.
   const { FORCE_COLOR: _, NODE_EXTRA_CA_CERTS: certificates, ...environment } = process.env;
   if (certificates !== undefined) environment[CERTIFICATES] = certificates;
   return new Promise((settle, reject) => {
-    // The file has its own process group, so that everything it starts ends with it.
-    const child = spawn(process.execPath, [launcher, file], {
+    // The process has its own group, so that everything it starts ends with it.
+    const child = spawn(process.execPath, [launcher, ...files], {
       detached: true,
       env: environment,
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -122,7 +122,7 @@ function killGroup(group: number): void {
   }
 }
 
-/** Sums uvu's closing lines; a file that awaits between two `run()`s prints them twice. */
+/** Sums uvu's closing lines of each file. */
 function readTotals(output: string): Totals {
   const sum = (label: string): number => {
     const lines = output.matchAll(new RegExp(`^  ${label}: +(\\d+)$`, 'gm'));
@@ -138,14 +138,13 @@ function readTotals(output: string): Totals {
  */
 const SILENT_FAILURE = 'uvu stopped without a word: at a hook that threw, or an error that it cannot print';
 
-function findProblem(totals: Totals, ending: Ending, timeoutMs: number): string | undefined {
-  const finished = totals.passed + totals.failed + totals.skipped > 0;
+function findProblem(totals: Totals, ending: Ending, timeoutMs: number, finished: boolean): string | undefined {
   if (ending.timedOut) {
     const state = finished ? 'its tests are done, but a thread, port or timer is left' : 'a test does not settle';
     return `killed after ${timeoutMs / 1000} s: ${state}`;
   }
   if (ending.signal !== null) return `ended by ${ending.signal}`;
+  if (!finished) return `it ended before its last test, with exit code ${ending.exitCode ?? 'none'}`;
   if (totals.failed > 0) return ending.exitCode === 0 ? SILENT_FAILURE : undefined;
-  if (ending.exitCode !== 0) return `exit code ${ending.exitCode ?? 'none'}`;
-  return finished ? undefined : 'reported no test: does it call run()?';
+  return ending.exitCode === 0 ? undefined : `exit code ${ending.exitCode ?? 'none'}`;
 }

@@ -1,7 +1,7 @@
 /**
  * The compiled command on a real etcd: two processes on one prefix, members of etcd killed in the meantime, and states
  * moved between engines.
- * @long Each command starts a process that connects to a real etcd.
+ * @proof Each command starts a process that connects to a real etcd.
  */
 import { writeFileSync } from 'node:fs';
 import { suite } from 'uvu';

@@ -1,4 +1,7 @@
-/** The compiled command as a server: its address, what it prints about it, and how it ends. */
+/**
+ * The compiled command as a server: its address, what it prints about it, and how it ends.
+ * @long Each test starts a cluster in a process of its own.
+ */
 import { once } from 'node:events';
 import { existsSync } from 'node:fs';
 import { get, type IncomingMessage } from 'node:http';

@@ -1,6 +1,6 @@
 /**
  * Clusters start reliably, stop from any state, and leave no resources behind.
- * @long It starts dozens of clusters.
+ * @proof It starts dozens of clusters.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -2,6 +2,7 @@
  * Each write is executed exactly once, however often it is sent and however few sessions and answers are kept. Clients
  * send any part of their writes, in order and any number of times, between the entries of others, and the state passes
  * through snapshots.
+ * @long It tries many generated cases.
  */
 import fc from 'fast-check';
 import { suite } from 'uvu';

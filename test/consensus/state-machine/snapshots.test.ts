@@ -1,6 +1,7 @@
 /**
  * Snapshots and digests of the replicated state: a snapshot never changes, and equal states have equal ones, whatever
  * led to them.
+ * @long It tries many generated cases.
  */
 import fc from 'fast-check';
 import { suite } from 'uvu';

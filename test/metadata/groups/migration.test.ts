@@ -1,4 +1,7 @@
-/** Groups that change their protocol while they have members, and the members of both protocols in between. */
+/**
+ * Groups that change their protocol while they have members, and the members of both protocols in between.
+ * @long It tries many generated cases.
+ */
 import fc from 'fast-check';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,7 +1,7 @@
 /**
  * Many operations, each within its limits, can together create a very large record. A JavaScript text ends at 512 MiB,
  * so large records are written in parts. Large records in the older format without parts are read as well.
- * @long Its records are longer than a text of JavaScript may be.
+ * @proof Its records are longer than a text of JavaScript may be.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,7 +1,7 @@
 /**
  * Every reader can read whatever an operation can store. The test applies operations at the limits of validation, in
  * sessions and under request ids, and then tries each way in which a state is copied to another place.
- * @long It fills the metadata up to their limits.
+ * @proof It fills the metadata up to their limits.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';

@@ -1,6 +1,7 @@
 /**
  * Long histories of a few partitions, against the plain model: brokers are fenced, drained and return, leaders report
  * true epochs, and elections and reassignments begin, change, end and are cancelled.
+ * @long It tries many generated cases.
  */
 import fc from 'fast-check';
 import { suite } from 'uvu';
