@@ -56,7 +56,11 @@ function clusterOptionsOf(given: unknown): { options: ClusterOptions; isDefault:
   const isDefault =
     own.defaultPartitions === undefined && ![own.config].flat().some((each) => each?.['num.partitions']);
   return {
-    options: { nodes: 1, ...rest, brokers: { advice: true, ...(isDefault && { defaultPartitions: 3 }), ...own } },
+    options: {
+      nodes: 1,
+      ...rest,
+      brokers: { advice: true, eager: true, ...(isDefault && { defaultPartitions: 3 }), ...own },
+    },
     isDefault,
   };
 }

@@ -42,6 +42,20 @@ async function refusalOf(drilled: DrilledTest, options?: DrillOptions): Promise<
   return error instanceof ClusterError ? `${error.code}: ${error.message}` : 'no refusal';
 }
 
+test('its brokers are eager, unless the options say otherwise', async () => {
+  const delays: unknown[] = [];
+  const drilled: DrilledTest = async (cluster) => {
+    delays.push(
+      (await cluster.broker(1).settings()).find(({ key }) => key === 'group.initial.rebalance.delay.ms')?.value,
+    );
+    await send(cluster, 'orders');
+  };
+  for (const brokers of [{ count: 1 }, { count: 1, eager: false }]) {
+    await drill(drilled, { ...PATIENT, plan: true, cluster: { brokers: { strict: true, ...brokers } } });
+  }
+  assert.equal([delays[0], delays.at(-1) === '0'], ['0', false]);
+});
+
 test('it finds a duplicate in a test that resets the cluster and makes up its names, and repeats it by its id', async () => {
   const drilled: DrilledTest = async (cluster) => {
     await cluster.reset();

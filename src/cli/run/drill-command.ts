@@ -112,13 +112,13 @@ function ownOptions(): Option[] {
 }
 
 export function drillCommand(ask: (request: DrillRequest) => void): Command {
-  const command = commandWithCluster('drill', ownOptions()).description(
-    'run a passing test again under each fault of Kafka, and report which ones break it',
-  );
+  const command = commandWithCluster('drill', ownOptions())
+    .description('run a passing test again under each fault of Kafka, and report which ones break it')
+    .option('--no-eager', 'let clients wait as long as Apache Kafka does');
   const kept: string[] = [];
   for (const option of command.options) {
     const name = option.name();
-    if (OF_FOLDERS.includes(name)) option.hideHelp();
+    if (OF_FOLDERS.includes(name) || name === 'eager') option.hideHelp();
     if (name === 'nodes') option.description = 'Raft nodes (default: 1)';
     if (name === 'timeout') {
       option.description = 'for one run of the test: seconds, or 500ms, 30s, 2m';
@@ -134,7 +134,12 @@ export function drillCommand(ask: (request: DrillRequest) => void): Command {
     const ofFolder = OF_FOLDERS.find(isTyped);
     if (ofFolder !== undefined) throw usageError(`a drill empties its cluster for each run: remove --${ofFolder}`);
     const { timeout, output, report = null } = options;
-    const test = testCommandOf('drill', words, { nodes: 1, ...options, timeout: Math.max(timeout, START_TIMEOUT_MS) });
+    const test = testCommandOf('drill', words, {
+      nodes: 1,
+      eager: true,
+      ...options,
+      timeout: Math.max(timeout, START_TIMEOUT_MS),
+    });
     const drillOptions = { ...drillOptionsOf(options), ...(isTyped('timeout') && { timeoutMs: timeout }) };
     ask({ command: 'drill', ...test, options: drillOptions, known: knownOf(options), report, output, kept });
   });

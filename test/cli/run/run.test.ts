@@ -47,6 +47,15 @@ test('the words after the program are its own, and mistakes are refused', () => 
   assert.throws(() => parse('run --strcit -- go'), /Did you mean --strict/);
 });
 
+test('only a drill has eager brokers by default, and its replays keep the choice', () => {
+  const lines = ['run -- go', 'drill -- go', 'drill --eager -- go', 'drill --no-eager -- go'];
+  assert.equal(
+    lines.map((line) => parse(line).cluster.eager),
+    [undefined, true, true, undefined],
+  );
+  assert.equal(Reflect.get(parse('drill --no-eager -- go'), 'kept'), ['--no-eager']);
+});
+
 test('a template gets all addresses, or the address, host or port of the first broker', () => {
   const templates = [
     'A,B=kafka://{address}',
