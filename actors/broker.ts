@@ -140,12 +140,7 @@ class BrokerActor implements BrokerControl {
     this.#watch = new ClientWatch(this.#broker);
     this.#limits = new ConnectionLimits(this.#broker);
     this.#broker.deadlines.guard = (callback) => this.#guard.bind(callback);
-    const store = {
-      proposalTimeoutMs,
-      random: createRandom(seed),
-      refuseMalformed: null,
-      sessionUuid: options.incarnationId,
-    };
+    const store = { proposalTimeoutMs, random: createRandom(seed), refuseMalformed: null };
     this.#store = new BrokerStore(store, (image, index) => {
       this.#input(() => this.#broker.learn(image, index));
     });

@@ -2,14 +2,14 @@
  * JSON for the values of messages. `JSON.parse` rounds whole numbers of 64 bits, and `JSON.stringify` writes `{}` or
  * `null` for what it cannot express. A test must not send or see anything but the real value.
  */
-import { randomUUID } from 'node:crypto';
 import { types } from 'node:util';
 import { ClusterError, invalid } from './errors.js';
+import { randomUuid } from './random-uuid.js';
 
 /** Splits valid JSON into strings, punctuation and other words, and skips the blanks. */
 const TOKEN = /"[^"\\]*(?:\\.[^"\\]*)*"|[{}[\],:]|[^\s"{}[\],:]+/g;
 /** A `bigint` passes through the functions of `JSON` as a string that begins with this. */
-const MARK = randomUUID();
+const MARK = randomUuid();
 const MARKED = new RegExp(`"${MARK}(-?\\d+)"`, 'g');
 
 /** As `JSON.parse`, but a whole number whose digits would change becomes a `bigint`. */

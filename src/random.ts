@@ -1,6 +1,6 @@
 /**
  * A seeded random generator whose state is plain data. The same seed gives the same numbers in every thread and every
- * version of Node. Identities, sessions and request ids come from `crypto.randomUUID()` instead. The algorithm is sfc32
+ * version of Node. Identities, sessions and request ids are random UUIDs instead. The algorithm is sfc32
  * (Chris Doty-Humphrey's PractRand), seeded with splitmix32.
  */
 

@@ -3,7 +3,7 @@
  * and module of Node that it loads, in time and in memory.
  */
 import fs from 'node:fs';
-import { relative, resolve } from 'node:path';
+import { basename, relative, resolve } from 'node:path';
 
 const ACTORS = ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry'];
 /** The packages that become part of the bundles, each with its file. Those that end in `.js` are CommonJS. */
@@ -16,6 +16,18 @@ const INCLUDED = {
 };
 /** Each takes a millisecond or more to load, and most threads never call it. */
 const LOADED_ON_USE = /^(var \w+ = )(require\(['"]node:(?:crypto|fs\/promises|http2|module|net|os|tls|v8)['"]\));/gm;
+/**
+ * A start needs neither most exports of the library nor the code that applies operations, which are a third of its
+ * bytes. Each is a bundle of its own, and these modules stand in for them: their functions load it at the first call.
+ */
+const STAND_INS = {
+  'dist/src/index.js': {
+    bundle: 'all-exports',
+    atOnce: { startCluster: './cluster/start-cluster.js', ClusterError: './errors.js' },
+  },
+  'dist/src/metadata/apply.js': { bundle: 'apply', importer: 'cluster-host.js' },
+};
+const STAND_IN = '?stand-in';
 /** Without comments. Names and lines stay, so that a stack trace can be read. */
 const ONLY_CODE = { compress: false, mangle: false, codegen: { removeWhitespace: false }, sourcemap: true };
 const COMMONJS = {
@@ -45,12 +57,17 @@ export async function bundleThreads() {
  */
 export async function bundleLibrary(entries, command) {
   for (const folder of ['dist/commonjs', 'dist/library']) fs.rmSync(folder, { recursive: true, force: true });
-  const library = await bundle([...entries, command], { dir: 'dist/commonjs' });
+  const inputs = [
+    ...[...entries, command].map((path) => [basename(path, '.js'), path in STAND_INS ? path + STAND_IN : path]),
+    ...Object.entries(STAND_INS).map(([path, { bundle }]) => [bundle, path]),
+  ];
+  const library = await bundle(Object.fromEntries(inputs), { dir: 'dist/commonjs' });
   // piscina starts each thread with the file of this name beside its own code.
   await bundle('node_modules/piscina/dist/worker.js', { dir: 'dist/commonjs', entryFileNames: 'worker.js' });
   fs.writeFileSync('dist/commonjs/package.json', '{ "type": "commonjs" }\n');
   const loader = await bundle('dist/src/runtime/load-library.js', { dir: 'dist/library' });
-  for (const { name, exports } of library.files.filter(({ isEntry, name }) => isEntry && name !== 'command')) {
+  for (const name of entries.map((path) => basename(path, '.js'))) {
+    const { exports } = library.files.find(({ fileName }) => fileName === `${name}.cjs`);
     const lines = [
       "import { createRequire } from 'node:module';",
       "const { loadLibrary } = createRequire(import.meta.url)('./load-library.cjs');",
@@ -58,7 +75,7 @@ export async function bundleLibrary(entries, command) {
     ];
     fs.writeFileSync(`dist/library/${name}.js`, `${lines.join('\n')}\n`);
   }
-  return [...library.modules, ...loader.modules].map(({ id }) => id);
+  return [...library.modules, ...loader.modules].map(({ id }) => id).filter((id) => !id.endsWith(STAND_IN));
 }
 
 /** `parsed`: the modules of earlier bundles, which need not be parsed again. */
@@ -69,10 +86,14 @@ async function bundle(input, output, parsed = []) {
     resolveId(name, importer) {
       if (Object.hasOwn(INCLUDED, name)) return include(INCLUDED[name], output.dir);
       // The path must keep the name `node_modules`, even if that is a link.
-      if (name.startsWith('.')) return resolve(importer, '..', name);
+      if (name.startsWith('.')) return orStandIn(resolve(importer, '..', name), importer);
       return importer === undefined ? resolve(name) : false;
     },
-    load,
+    async load(id) {
+      if (!id.endsWith(STAND_IN)) return load(id);
+      const path = id.slice(0, -STAND_IN.length);
+      return writeStandIn(standInOf(path), (await this.load({ id: path })).exports);
+    },
     // Modules find other files relative to their own place, which is not that of the bundle.
     resolveImportMeta(property, { moduleId }) {
       const path = JSON.stringify(relative(output.dir, moduleId));
@@ -91,6 +112,20 @@ async function bundle(input, output, parsed = []) {
   const bundled = await rollup({ input, plugins: [plugin], treeshake, cache: { modules: parsed }, logLevel: 'silent' });
   const written = await bundled.write({ ...COMMONJS, ...output, sourcemap: true, sourcemapExcludeSources: true });
   return { modules: bundled.cache.modules, files: written.output };
+}
+
+const standInOf = (path) => STAND_INS[relative('.', path).replaceAll('\\', '/')];
+
+const orStandIn = (path, importer) => (standInOf(path)?.importer === basename(importer) ? path + STAND_IN : path);
+
+/** Every export that is not needed `atOnce` must be a function. */
+function writeStandIn({ bundle, atOnce = {} }, names) {
+  const lines = names.map((name) =>
+    name in atOnce
+      ? `export { ${name} } from '${atOnce[name]}';`
+      : `export function ${name}(...given) { return (loaded ??= require('./${bundle}.cjs')).${name}(...given); }`,
+  );
+  return ['let loaded;', ...lines].join('\n');
 }
 
 /** Puts the licence of the package beside the bundles, and returns the path of its file. */

@@ -13,7 +13,7 @@ import { receiveAnswer } from '../metadata/queries/posted-answer.js';
 import type { ControllerRequestType, QueryType } from '../metadata/queries/queries.js';
 import { Date } from '../real-time.js';
 import type { AnswerForm, Call } from './call.js';
-import { drawPlacementSeed, encodeOperation } from './encode-operation.js';
+import { drawPlacementSeed, encodeOperation, type Encoding } from './encode-operation.js';
 import type { MetadataView } from './metadata-view.js';
 import { readCallArguments, readFlag, readWatchOptions, unreadable } from './options.js';
 import { outcomeUnknown, stopped } from './outcomes.js';
@@ -77,14 +77,16 @@ interface Forms<Asked extends Call> {
 
 export class MetadataCalls {
   readonly #router: Router;
+  readonly #encoding: Encoding;
   readonly #writer: Writer;
   readonly #views: StoreViews;
   readonly #writeForms: Forms<Write>;
   readonly #readForms: Forms<Read>;
   #closed = false;
 
-  constructor(router: Router, nodeId: number | null) {
+  constructor(router: Router, nodeId: number | null, encoding: Encoding = router.options) {
     this.#router = router;
+    this.#encoding = encoding;
     this.#writer = { nodeId, session: null };
     this.#views = new StoreViews(router, nodeId);
     this.#writeForms = this.#forms(holdingWrites);
@@ -131,7 +133,7 @@ export class MetadataCalls {
     try {
       const call = readCallArguments(options, this.#router.options.proposalTimeoutMs);
       const plainData = plainCopy(data(), OPERATIONS[type]);
-      const command = encodeOperation({ type, data: plainData }, this.#router.options);
+      const command = encodeOperation({ type, data: plainData }, this.#encoding);
       if (this.#closed) throw stopped();
       return this.#router.propose(this.#writer, command, call, this.#writeForms.valueAlone).then((written) => {
         const { query, failed } = sequel(plainData as never, written as never);
@@ -213,7 +215,7 @@ export class MetadataCalls {
   ): Promise<Value> {
     try {
       const call = readCallArguments(o, this.#router.options.proposalTimeoutMs, more);
-      const command = encodeOperation(read(), this.#router.options);
+      const command = encodeOperation(read(), this.#encoding);
       if (this.#closed) throw stopped();
       return this.#router.propose(this.#writer, command, call, this.#writeForms[form]) as Promise<Value>;
     } catch (thrown) {

@@ -57,12 +57,9 @@ export class Proposals {
   #target: Target | null = null;
   /** Counts the targets. 0 before the first. */
   #targetNumber = 0;
-  #unusedUuid: string | undefined;
 
-  /** `uuid` names the first session. */
-  constructor(host: ProposalsHost, uuid?: string) {
+  constructor(host: ProposalsHost) {
     this.#host = host;
-    this.#unusedUuid = uuid;
   }
 
   get idle(): boolean {
@@ -194,8 +191,7 @@ export class Proposals {
    */
   #openSession(writer: Writer): StoreSession<Write> {
     if (writer.session !== null && !writer.session.exhausted) return writer.session;
-    const session = new StoreSession<Write>(this.#unusedUuid);
-    this.#unusedUuid = undefined;
+    const session = new StoreSession<Write>();
     writer.session = session;
     const payload = sealOpening(session.id, this.#knownIndex);
     const position = { writer, session, sequence: session.takeSequence(), payload };

@@ -23,6 +23,7 @@ import type {
 } from '../metadata/model.js';
 import type { AlterIsr } from '../metadata/operations.js';
 import type { WatchedChange } from '../metadata/watching/posted-changes.js';
+import type { Encoding } from './encode-operation.js';
 import type { GroupApi } from './group-calls.js';
 import { GroupCalls } from './group-calls.js';
 import type { TopicResult } from './metadata-calls.js';
@@ -42,12 +43,17 @@ export function createMetadataStore(router: Router, options: { readonly node?: n
   return new RoutedStore(router, options.node ?? null);
 }
 
+/** For the host's own operations. The log refuses a malformed one, so a start need not load the code that applies them. */
+export function createHostStore(router: Router): MetadataStore {
+  return new RoutedStore(router, null, { ...router.options, refuseMalformed: null });
+}
+
 export class RoutedStore implements MetadataStore {
   readonly groups: GroupApi;
   readonly #calls: MetadataCalls;
 
-  constructor(router: Router, nodeId: number | null) {
-    this.#calls = new MetadataCalls(router, nodeId);
+  constructor(router: Router, nodeId: number | null, encoding?: Encoding) {
+    this.#calls = new MetadataCalls(router, nodeId, encoding);
     this.groups = new GroupCalls(this.#calls);
   }
 

@@ -25,8 +25,6 @@ import type { EncodedCommand, Write, Writer } from './write.js';
 export interface RouterOptions extends Encoding {
   /** The deadline of calls without their own. */
   readonly proposalTimeoutMs: number;
-  /** A random UUID for the first session. A thread that gets one starts without loading `node:crypto`. */
-  readonly sessionUuid?: string;
 }
 
 export interface Leader {
@@ -68,7 +66,7 @@ export class Router {
       route: (lane: ReadLane) => this.#route(lane),
       scheduleFlush: () => this.#scheduleFlush(),
     };
-    this.#proposals = new Proposals(host, options.sessionUuid);
+    this.#proposals = new Proposals(host);
     this.#reads = new Reads(host);
     this.#deadlines = new DeadlineWatch((now) => {
       return Math.min(this.#proposals.endDue(now), this.#reads.endDue(now), this.views.endDue(now));

@@ -2,12 +2,12 @@
  * One pending write: its payload, sealed once, and its place among all unanswered writes, which form a linked list in
  * call order.
  */
-import { randomUUID } from 'node:crypto';
 import { assert } from '../assert.js';
 import type { AnswerForm, Call, CallLimits, Interruption } from './call.js';
 import { clientLimits } from './limits.js';
 import { ClusterError } from '../errors.js';
 import { generatedRequestId, sessionOfUuid } from '../consensus/state-machine/request-id.js';
+import { randomUuid } from '../random-uuid.js';
 
 /** A command in the form that the state machine receives. */
 export interface EncodedCommand {
@@ -301,8 +301,8 @@ export class StoreSession<Pending> {
   #nextSequence = 0;
   #lowest = 1;
 
-  constructor(uuid: string = randomUUID()) {
-    this.id = sessionOfUuid(uuid);
+  constructor() {
+    this.id = sessionOfUuid(randomUuid());
   }
 
   takeSequence(): number {

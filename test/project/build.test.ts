@@ -46,6 +46,7 @@ test.before(() => {
   write('src/runtime/two.ts', 'export const two = 2;\n');
   write('src/runtime/load-library.ts', 'export {};\n');
   write('src/index.ts', 'export {};\n');
+  write('src/metadata/apply.ts', 'export {};\n');
   write('src/cli/command.ts', 'export {};\n');
   write('src/simulation/testing.ts', 'export {};\n');
   write('src/cli/main.ts', "import { two } from '../runtime/two.js';\nconsole.log(two);\n");
@@ -98,7 +99,7 @@ test('a change reaches the bundles of a copied checkout', async () => {
     writeFileSync(join(copy, 'src/index.ts'), 'export const six = 6;\n');
     await build(copy);
     assert.match(readFileSync(join(copy, 'dist/threads/broker.cjs'), 'utf8'), 'five = 5');
-    assert.match(readFileSync(join(copy, 'dist/commonjs/index.cjs'), 'utf8'), 'six = 6');
+    assert.match(readFileSync(join(copy, 'dist/commonjs/all-exports.cjs'), 'utf8'), 'six = 6');
   } finally {
     rmSync(copy, { recursive: true });
   }

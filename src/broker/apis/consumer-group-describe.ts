@@ -2,7 +2,7 @@
 import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { consumerGroupDescribe } from '../../kafka/protocol/schemas/groups.js';
-import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer/consumer-groups.js';
+import { ASSIGNOR_NAMES } from '../../metadata/groups/assignors.js';
 import type { ConsumerMember } from '../../metadata/groups/group-member.js';
 import type { GroupDescription, GroupMemberDescription } from '../../metadata/groups/queries.js';
 import type { Broker } from '../broker.js';

@@ -220,21 +220,28 @@ export type SettingName<Part = Row> = NameWith<Part>[keyof typeof CATALOG];
 export type LimitName = SettingName<{ effect: 'limit' }>;
 /** Only the limits that the user has given. */
 export type GivenLimits = Readonly<Partial<Record<LimitName, number>>>;
-export type Setting = Row<string | undefined> & { readonly name: string };
+export type Setting = Pick<Row, 'effect'> & { readonly name: string } & {
+  readonly [Member in keyof Row]: Row<string>[Member] | undefined;
+};
 
-const ROWS = new Map<string, Row>(OTHER_SETTINGS);
-for (const [name, row] of Object.entries<Row>(CATALOG)) ROWS.set(name, { ...ROWS.get(name), ...row });
-
-export const SETTINGS: readonly Setting[] = Array.from(ROWS, ([name, row]) => {
-  const ofTopic = row.unitMs === undefined ? TOPIC_SETTINGS.get(row.topic ?? '') : undefined;
-  // Of a time in several units, only the milliseconds can change.
-  const changes = row.topic !== undefined && (row.unitMs ?? 1) === 1 && { changes: 'all' as const };
-  return { ...row, ...changes, name, default: row.default?.toString() ?? ofTopic?.default };
-});
-const BY_NAME = new Map(SETTINGS.map((setting) => [setting.name, setting]));
+const BY_NAME = new Map<string, Setting>(OTHER_SETTINGS.map((setting) => [setting.name, setting]));
+for (const [name, own] of Object.entries<Row>(CATALOG)) BY_NAME.set(name, settingOf(name, own, BY_NAME.get(name)));
+export const SETTINGS: readonly Setting[] = [...BY_NAME.values()];
 const BY_TOPIC = new Map<string | undefined, Setting[]>();
 for (const setting of SETTINGS.filter(({ topic }) => topic).sort((a, b) => (a.unitMs ?? 1) - (b.unitMs ?? 1)))
   BY_TOPIC.set(setting.topic, [...synonymsOfTopic(setting.topic ?? ''), setting]);
+
+function settingOf(name: string, row: Row, other: Partial<Setting> = {}): Setting {
+  const { effect, own, topic, unitMs, type = other.type, range = other.range } = row;
+  const usual = row.default?.toString() ?? other.default ?? defaultOfTopic(row);
+  // Of a time in several units, only the milliseconds can change.
+  const changes = topic !== undefined && (unitMs ?? 1) === 1 ? 'all' : (row.changes ?? other.changes);
+  return { name, effect, type, default: usual, range, changes, own, topic, unitMs };
+}
+
+function defaultOfTopic({ topic = '', unitMs }: Row): string | undefined {
+  return unitMs === undefined ? TOPIC_SETTINGS.get(topic)?.default : undefined;
+}
 
 function withEffect(effect: Effect, ...names: readonly string[]): object {
   return Object.fromEntries(names.map((name) => [name, { effect }]));

@@ -1,5 +1,5 @@
 /** What the settings of a broker say about the consumer protocol (KIP-848) and that of Kafka Streams. */
-import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer/consumer-groups.js';
+import { ASSIGNOR_NAMES } from '../../metadata/groups/assignors.js';
 import { elementsOf } from '../../metadata/settings/setting-values.js';
 import type { SettingsInForce } from './in-force.js';
 

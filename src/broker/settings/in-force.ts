@@ -28,8 +28,13 @@ interface Given {
 }
 
 const NONE: Values = {};
-const valuesOf = (entries: readonly (readonly [string, string | number | undefined])[]): Values =>
-  Object.fromEntries(entries.flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]])));
+/** Without a prototype, V8 keeps the members in a table. Otherwise it would make a class for each of some 300 names. */
+function valuesOf(entries: readonly (readonly [string, string | number | undefined])[]): Values {
+  const values = Object.create(null) as Record<string, string>;
+  for (const [name, value] of entries) if (value !== undefined) values[name] = String(value);
+  return values;
+}
+
 const DEFAULTS = valuesOf(SETTINGS.map((each) => [each.name, each.default]));
 const OWN_DEFAULTS = valuesOf(SETTINGS.filter(({ effect }) => effect === 'limit').map(({ name, own }) => [name, own]));
 

@@ -266,26 +266,26 @@ long unclean.leader.election.interval.ms=300000 1`;
 export type SettingType = 'boolean' | 'string' | 'int' | 'short' | 'long' | 'double' | 'list' | 'class' | 'password';
 
 interface OtherSetting {
+  readonly name: string;
   readonly effect: 'none';
   readonly type: SettingType;
-  readonly default?: string;
-  readonly range?: readonly [number, number];
-  readonly changes?: 'all' | 'one';
+  readonly default: string | undefined;
+  readonly range: readonly [number, number] | undefined;
+  readonly changes: 'all' | 'one' | undefined;
 }
 
-function rowsOf(table: string, changes?: 'all' | 'one'): (readonly [name: string, OtherSetting])[] {
+/** All rows have the same members, since every start builds them, and spreads would take it milliseconds. */
+function rowsOf(table: string, changes?: 'all' | 'one'): OtherSetting[] {
   return Array.from(
     table.matchAll(/^(\w+) ([^=\s]+)(?:=(\S*))?(?: (\d+))?$/gm),
-    ([, type, name = '', usual, least]) => [
+    ([, type, name = '', usual, least]) => ({
       name,
-      {
-        effect: 'none',
-        type: type as SettingType,
-        ...(usual !== undefined && { default: usual }),
-        ...(least !== undefined && { range: [Number(least), type === 'long' ? 2 ** 63 : 2 ** 31 - 1] as const }),
-        ...(changes && { changes }),
-      },
-    ],
+      effect: 'none',
+      type: type as SettingType,
+      default: usual,
+      range: least === undefined ? undefined : [Number(least), type === 'long' ? 2 ** 63 : 2 ** 31 - 1],
+      changes,
+    }),
   );
 }
 

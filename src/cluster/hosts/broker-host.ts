@@ -2,7 +2,6 @@
  * One broker as the host sees it: its thread, and the memory in which its logs outlive that thread. The broker is
  * registered with its address, and fenced once its thread has ended.
  */
-import { randomUUID } from 'node:crypto';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { must } from '../../assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../../broker/endpoints.js';
@@ -41,6 +40,7 @@ import type { BrokerLinkFaults } from './broker-links.js';
 import type { ClientDisturbances } from '../faults/client-disturbances.js';
 import type { BrokerMetrics } from '../metrics/metrics.js';
 import type { NodeHost } from './node-host.js';
+import { randomUuid } from '../../random-uuid.js';
 
 /** Longer than any request of the host waits at a broker. */
 const EXCHANGE_TIMEOUT_MS = 35_000;
@@ -152,7 +152,7 @@ export class BrokerHost {
   async start(): Promise<void> {
     const { system, nodes, config } = this.#options;
     await this.#fenced; // otherwise the end of the previous life would fence this one
-    this.#incarnationId = randomUUID();
+    this.#incarnationId = randomUuid();
     const options = { ...config.options, incarnationId: this.#incarnationId };
     const channel = new MessageChannel();
     const actor = system.spawn<BrokerControl>({

@@ -2,7 +2,6 @@
  * The host's access to a `dataDir`: its lock, `cluster.json`, and the folders of the nodes. Folders are created and
  * removed in an order that stays readable after a crash at any point. The nodes themselves read and write their logs.
  */
-import { randomUUID } from 'node:crypto';
 import { readdirSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
@@ -30,6 +29,7 @@ import { invalid, type ClusterError } from '../../errors.js';
 import { patienceMs } from '../../store/waiting.js';
 import type { ClusterStorage } from './cluster-storage.js';
 import { DEFAULT_NODES, type FileOptions } from '../options/options.js';
+import { randomUuid } from '../../random-uuid.js';
 
 /** What a start asks for. Null: use what is stored. */
 export interface WantedCluster {
@@ -162,7 +162,7 @@ export class ClusterFolder implements ClusterStorage {
 
   /** Gives the node an empty folder and a new identity. */
   makeBlank(id: number): Member {
-    const member = { id, incarnation: randomUUID() };
+    const member = { id, incarnation: randomUuid() };
     this.#makeFolder(member);
     this.#incarnations.set(id, member.incarnation);
     return member;

@@ -2,7 +2,7 @@
  * Assembles a cluster on the host: its nodes, a link for every pair, the router for clients, and what the host knows of
  * leaders and members. It connects the ports of actors, and never relays their messages.
  */
-import { createMetadataStore } from '../../store/routed-store.js';
+import { createHostStore } from '../../store/routed-store.js';
 import { MetadataCalls } from '../../store/metadata-calls.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { Router } from '../../store/router.js';
@@ -78,7 +78,7 @@ export class ClusterHost {
       nodes: this.nodes,
       clusterId: this.clusterId,
       options,
-      store: createMetadataStore(this.router),
+      store: createHostStore(this.router),
       lock: storage.lock,
       connectRegistry: (id) => this.registry.connect(id),
       found: (finding) => this.events.emit('finding', { ...finding }),

@@ -2,13 +2,13 @@
  * Storage for the nodes of a cluster without a `dataDir`: log, term, vote and snapshots, in memory owned by the host. A
  * killed node finds its data again, as on a disk. The data ends with the cluster.
  */
-import { randomUUID } from 'node:crypto';
 import { newClusterId } from '../../consensus/storage/cluster-id.js';
 import { must } from '../../assert.js';
 import type { Configuration, Member } from '../../consensus/raft/messages.js';
 import { createFilesInMemory, releaseFilesInMemory } from '../../consensus/storage/node-memory.js';
 import type { NodeFiles } from '../../consensus/storage/storage.js';
 import type { ClusterStorage } from './cluster-storage.js';
+import { randomUuid } from '../../random-uuid.js';
 
 export class ClusterMemory implements ClusterStorage {
   readonly isNew = true;
@@ -32,7 +32,7 @@ export class ClusterMemory implements ClusterStorage {
 
   makeBlank(id: number): Member {
     this.removeNode(id);
-    const member = { id, incarnation: randomUUID() };
+    const member = { id, incarnation: randomUuid() };
     this.#files.set(id, createFilesInMemory({ clusterId: this.clusterId, member }));
     return member;
   }

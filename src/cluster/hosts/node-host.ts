@@ -3,7 +3,6 @@
  * crashed node stays down until it is restarted. That is possible only after both threads have ended, so its files
  * always have one owner.
  */
-import { randomUUID } from 'node:crypto';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
 import { assert } from '../../assert.js';
 import type { NodePorts } from '../../broker/host-messages.js';
@@ -20,6 +19,7 @@ import type { ActorEnd } from '../../runtime/task.js';
 import type { NodeMetrics } from '../metrics/metrics.js';
 import type { ResolvedOptions } from '../options/options.js';
 import type { NodeStatus } from '../status.js';
+import { randomUuid } from '../../random-uuid.js';
 
 /** One life of the node's threads. */
 export interface NodeLife {
@@ -72,7 +72,7 @@ export class NodeHost {
   constructor(options: NodeHostOptions) {
     this.id = options.id;
     this.#options = options;
-    this.#member = { id: options.id, incarnation: randomUUID() };
+    this.#member = { id: options.id, incarnation: randomUuid() };
   }
 
   /** The identity of the node's current storage. */

@@ -1,7 +1,7 @@
 /** Puts those settings of the brokers into the metadata on which it depends, in place of those of the last start. */
 import type { ResourceSettings } from '../../metadata/model.js';
 import { STATIC_SETTINGS } from '../../metadata/settings/resource-settings.js';
-import { createMetadataStore } from '../../store/routed-store.js';
+import { createHostStore } from '../../store/routed-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
 import type { ClusterHost } from './cluster-host.js';
 
@@ -12,7 +12,7 @@ const WAIT = { timeoutMs: MAX_DELAY_MS };
 export async function storeStaticSettings({ options, router }: ClusterHost, isNew: boolean): Promise<void> {
   const wanted = options.brokers.forMetadata;
   if (options.stateMachine !== null || (isNew && Object.keys(wanted).length === 0)) return;
-  const store = createMetadataStore(router);
+  const store = createHostStore(router);
   try {
     // An empty change is answered with the stored settings.
     const operation = { type: 'alter_settings', data: { ...STATIC_SETTINGS, changes: [] } } as const;

@@ -14,7 +14,7 @@ import {
 import { assignorsIn } from '../../broker/settings/consumer-protocol.js';
 import { problemOfAddressLimits } from '../../broker/settings/address-limits.js';
 import { CLUSTER_SETTINGS } from '../../metadata/settings/cluster-settings.js';
-import { ASSIGNOR_NAMES } from '../../metadata/groups/consumer/consumer-groups.js';
+import { ASSIGNOR_NAMES } from '../../metadata/groups/assignors.js';
 import type { GivenTopicDefaults } from '../../broker/settings/topic-defaults.js';
 import { allowedValues, canonicalText } from '../../metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';

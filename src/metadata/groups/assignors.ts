@@ -19,6 +19,11 @@ export interface Subscriber {
 /** Undefined or 0: the topic does not exist, and its subscribers get nothing of it. */
 export type PartitionCount = (topic: string) => number | undefined;
 
+export const ASSIGNORS = { uniform: assignUniform, range: assignRange } as const;
+export type AssignorName = keyof typeof ASSIGNORS;
+/** The first one is used unless members ask for another. */
+export const ASSIGNOR_NAMES = Object.keys(ASSIGNORS) as AssignorName[];
+
 interface Member {
   readonly memberId: string;
   readonly topics: ReadonlySet<string>;

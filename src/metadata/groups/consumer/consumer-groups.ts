@@ -6,7 +6,7 @@
 import { has } from '../../../rules.js';
 import type { ReadableImage } from '../../image.js';
 import { MAX_GENERATION } from '../../limits.js';
-import { assignRange, assignUniform, type Assignment } from '../assignors.js';
+import { ASSIGNOR_NAMES, ASSIGNORS, type Assignment, type AssignorName } from '../assignors.js';
 import { usesClassicProtocol, type ConsumerMember, type GroupMember } from '../group-member.js';
 import type { Group } from '../group-record.js';
 import { emptyGroup } from '../group-record.js';
@@ -17,11 +17,6 @@ import { withoutMembers } from '../classic/rebalance.js';
 import { freeFor, hasArrived, reconciled } from './reconciliation.js';
 import { areSameTopics, hasSameSubscription, subscribedTopicsOf, topicIdsFor } from './subscriptions.js';
 import { mayMigrate } from '../../settings/cluster-settings.js';
-
-const ASSIGNORS = { uniform: assignUniform, range: assignRange } as const;
-export type AssignorName = keyof typeof ASSIGNORS;
-/** The first one is used unless members ask for another. */
-export const ASSIGNOR_NAMES = Object.keys(ASSIGNORS) as AssignorName[];
 
 /** A member of this protocol. */
 export type Consumer = GroupMember & { readonly consumer: ConsumerMember };

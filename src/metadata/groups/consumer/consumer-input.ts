@@ -12,7 +12,7 @@ import { isTopicId } from '../../topic-id.js';
 import type { Assignment } from '../assignors.js';
 import { readClaims } from '../claims.js';
 import type { Claims } from '../operations.js';
-import { ASSIGNOR_NAMES } from './consumer-groups.js';
+import { ASSIGNOR_NAMES } from '../assignors.js';
 import { limitOf, readClient, readGroupId, readInstanceId, readName, readSessionTimeout } from '../group-input.js';
 import type { ConsumerMember, GroupMember } from '../group-member.js';
 import { isTopicPattern } from './topic-pattern.js';
