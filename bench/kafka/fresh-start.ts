@@ -21,22 +21,28 @@ const PROCESS = fileURLToPath(new URL('./fresh-process.js', import.meta.url));
 /** The first process stays until it has saved its compiled code for the last time. */
 const FIRST_STAY_MS = 2_300;
 const PROCESS_MS = 60_000;
-/** The goals are shares of what this commit takes. */
-const GOAL_COMMIT = '6713551';
+/** The goals are shares of what these released commits take. */
+const GOALS: Readonly<Record<string, Goals>> = {
+  '6713551': { time: 0.6, memory: 0.75 },
+  a9abee2: { time: 1, memory: 1 },
+};
+const COMMIT_DIGITS = 7;
 const MEASURES = [
-  { what: 'time', unit: 'ms', goal: 0.6, of: ({ totalMs }: Started) => totalMs },
-  { what: 'memory', unit: 'MB', goal: 0.75, of: ({ residentBytes }: Started) => residentBytes / 1e6 || Number.NaN },
+  { what: 'time', unit: 'ms', of: ({ totalMs }: Started) => totalMs },
+  { what: 'memory', unit: 'MB', of: ({ residentBytes }: Started) => residentBytes / 1e6 || Number.NaN },
 ] as const;
 const SIZES = [
   { size: 3, name: 'three brokers, three nodes' },
   { size: 1, name: 'one broker, one node' },
 ] as const;
 
+type Goals = Readonly<Partial<Record<'time' | 'memory', number>>>;
+
 interface Side {
   readonly name: string;
   readonly note: string;
-  /** Conclave is also shown in times of this side. */
-  readonly ratio?: 'with goal' | 'without goal';
+  /** Conclave is also shown in times of this side, with these goals. */
+  readonly ratio?: Goals;
   /** `stayMs`: how long the process lives after its message. */
   start(size: number, stayMs: number): Promise<Started>;
 }
@@ -62,14 +68,15 @@ export async function measureFreshStart({ quick, checkout }: Settings): Promise<
 /** The first side is the one that is compared with the others. */
 function figuresOf(cluster: string, results: ReadonlyMap<Side, readonly Started[]>): Figure[] {
   const [own = []] = results.values();
-  return MEASURES.flatMap(({ what, unit, goal, of }) =>
+  return MEASURES.flatMap(({ what, unit, of }) =>
     [...results].flatMap(([{ name, note, ratio }, started]): Figure[] => {
       const work = `${cluster}: ${what} to the first message`;
       const repeats = started.map(of);
       const figure = { name: `${work}, ${name}`, value: median(repeats), unit, repeats, note };
       if (ratio === undefined) return [figure];
       const times = own.map((each, round) => of(each) / must(repeats[round], 'in turns'));
-      const goals = ratio === 'with goal' ? { goal: { atMost: goal } } : {};
+      const atMost = ratio[what];
+      const goals = atMost === undefined ? {} : { goal: { atMost } };
       return [
         figure,
         { name: `${work}, times ${name}`, value: median(times), unit: 'x', repeats: times, ...goals, note: '' },
@@ -89,7 +96,7 @@ function ownSides(folder: string): Side[] {
     {
       name: 'bare threads',
       note: 'as many, which load no code and send no message',
-      ratio: 'without goal',
+      ratio: {},
       start: (size) => run(process.execPath, [PROCESS, 'bare', String(size)]),
     },
   ];
@@ -100,11 +107,11 @@ function otherSide(checkout: string, folder: string): Side {
     throw new Error(`--checkout: ${checkout} has no ${LIBRARY}; run npm ci and npm run build there`);
   }
   const { status, stdout } = spawnSync('git', ['rev-parse', 'HEAD'], { cwd: checkout, encoding: 'utf8' });
-  const commit = status === 0 ? stdout.slice(0, GOAL_COMMIT.length) : null;
+  const commit = status === 0 ? stdout.slice(0, COMMIT_DIGITS) : null;
   return {
     name: commit === null ? 'the other checkout' : `commit ${commit}`,
     note: '',
-    ratio: commit === GOAL_COMMIT ? 'with goal' : 'without goal',
+    ratio: GOALS[commit ?? ''] ?? {},
     start: startIn(checkout, join(folder, 'other')),
   };
 }

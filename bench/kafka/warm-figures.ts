@@ -6,6 +6,8 @@ import type { Method, Round } from './java-client.js';
 
 const WARM_ROUNDS = 3;
 const MAX_RISE = 1.05;
+/** Figures that fall further show a machine that has slowed down, which can hide a rise. */
+const MIN_RISE = 0.9;
 const MB_A_MESSAGE = 1_024 / 1e6;
 /** The goal where the one of the load is beyond its limit. */
 const PERCENT_OF_LIMIT = 80;
@@ -48,7 +50,8 @@ export function isWarm(series: readonly (readonly Pick<Round, 'rate'>[])[]): boo
     if (rates.length < 2 * WARM_ROUNDS) return Number.POSITIVE_INFINITY;
     return median(rates.slice(-WARM_ROUNDS)) / median(rates.slice(-2 * WARM_ROUNDS, -WARM_ROUNDS));
   });
-  return geometricMean(rises) <= MAX_RISE;
+  const rise = geometricMean(rises);
+  return rise >= MIN_RISE && rise <= MAX_RISE;
 }
 
 export function figuresOfLoad(measured: Measured): Figure[] {

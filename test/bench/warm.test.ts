@@ -29,8 +29,9 @@ const find = (figures: readonly Figure[], end: string): Figure =>
   );
 const RATIO = 'Conclave on disk, times a warm Apache Kafka';
 
-test('figures that still rise, or too few of them, are not warm', () => {
+test('figures that still rise or fall, or too few of them, are not warm', () => {
   assert.not.ok(isWarm(series([1, 2, 3, 4, 5, 6])));
+  assert.not.ok(isWarm(series([5, 5, 5, 3, 3, 3])));
   assert.not.ok(isWarm(series([5, 5, 5, 5, 5])));
   assert.not.ok(isWarm(series([5, 5, 5, 5, 5, 5], [1, 1, 1, 2, 2, 2])));
 });
