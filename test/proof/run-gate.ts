@@ -1,6 +1,7 @@
 /** Starts one gate as a process, under a watchdog, and forwards its messages. */
 import { fork, type ChildProcess } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
+import { inTypeScript } from '../support/test-process.js';
 import type { GateMessage } from './gate-process.js';
 import type { GateOptions, GateRow } from './gate.js';
 
@@ -26,7 +27,8 @@ export async function runGate({ name, limitMs, long, progress, tell }: GateRun):
   // table.
   const child = fork(program, [gate, long ? 'long' : 'short'], {
     detached: true,
-    execArgv: ['--enable-source-maps'],
+    // With source maps, no thread of a cluster would use the code cache.
+    execArgv: [],
     stdio: ['ignore', 'ignore', 'inherit', 'ipc'],
     timeout: limitMs,
     killSignal: 'SIGKILL',
@@ -37,7 +39,7 @@ export async function runGate({ name, limitMs, long, progress, tell }: GateRun):
   child.on('message', (message: GateMessage) => {
     if (message.kind === 'rows') rows.push(...message.rows);
     else if (message.kind === 'progress') progress(message.line);
-    else tell(message.line);
+    else tell(inTypeScript(message.line));
     if (message.kind === 'broken') problem = message.line.split('\n')[0] ?? '';
   });
   await new Promise((resolve) => {

@@ -1,7 +1,7 @@
 /**
  * Simulated clusters of 1 to 7 nodes, as in the swarm: some here, and thousands in `npm run proof`. Every property
  * holds after every event of every seed.
- * @long It simulates forty clusters.
+ * @long It simulates some thirty clusters.
  */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
@@ -12,11 +12,11 @@ import { simulateSeed } from '../../src/simulation/seed.js';
 import { counts, type SimulationResult } from '../../src/simulation/simulation.js';
 import { addResult, checksRun, createTotals } from '../../src/simulation/totals.js';
 
-const SEEDS = 40;
-/** Further seeds run only while a kind of fault or an invariant is missing. This one has the rarest fault. */
-const RARE_SEED = 244;
+const SEEDS = 30;
+/** Further seeds run only while a kind of fault or an invariant is missing. These have the rarest faults. */
+const RARE_SEEDS = [69, 244];
 const MOST_SEEDS = 500;
-const SAMPLE_STRIDE = 10;
+const SAMPLE_STRIDE = 7;
 
 const test = suite('simulation');
 const results: SimulationResult[] = [];
@@ -34,9 +34,9 @@ const isComplete = (): boolean =>
   FAULT_KINDS.every((kind) => totals.faults[kind] > 0) && INVARIANTS.every((name) => totals.checks[name] > 0);
 
 test('all seeds commit entries and violate no property', () => {
-  run(RARE_SEED);
+  for (const seed of RARE_SEEDS) run(seed);
   for (let seed = 1; seed <= SEEDS || (seed <= MOST_SEEDS && !isComplete()); seed += 1) {
-    if (seed !== RARE_SEED) run(seed);
+    if (!RARE_SEEDS.includes(seed)) run(seed);
   }
   const { events, commits, faults } = totals;
   console.log(

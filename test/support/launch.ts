@@ -22,7 +22,8 @@ const { exec } = await import('uvu');
 let hasFailed = false;
 for (const file of process.argv.splice(2)) {
   // Every run tries the same cases of each property. Only files that use fast-check take the time to load it.
-  if (readFileSync(file, 'utf8').includes("from 'fast-check'")) (await import('fast-check')).configureGlobal({ seed: 1 });
+  if (readFileSync(file, 'utf8').includes("from 'fast-check'"))
+    (await import('fast-check')).configureGlobal({ seed: 1 });
   const suites: unknown[] = [file];
   queue[0] = suites;
   await import(pathToFileURL(file).href);

@@ -73,7 +73,7 @@ export async function runTestFiles(
 }
 
 /** Replaces each position in a compiled file, as stack traces have them, with that in its source. */
-function inTypeScript(output: string): string {
+export function inTypeScript(output: string): string {
   const positions = /(?:file:\/\/)?(\/[^\s():]+\.[cm]?js):(\d+):(\d+)/g;
   return output.replace(positions, (position, path: string, line: string, column: string) => {
     if (!existsSync(`${path}.map`)) return position;
