@@ -26,15 +26,20 @@ export function makeBatch(records: string | Uint8Array, options: BatchOptions = 
   batch.writeInt8(2, 16);
   batch.writeInt16BE(options.isTransactional === true ? TRANSACTIONAL : 0, 21);
   batch.writeInt32BE(count - 1, 23);
-  batch.writeBigInt64BE(BigInt(timestamp), 27);
-  batch.writeBigInt64BE(BigInt(maxTimestamp), 35);
-  batch.writeBigInt64BE(BigInt(producerId), 43);
+  batch.writeBigInt64BE(int64Of(timestamp), 27);
+  batch.writeBigInt64BE(int64Of(maxTimestamp), 35);
+  batch.writeBigInt64BE(int64Of(producerId), 43);
   batch.writeInt16BE(producerEpoch, 51);
   batch.writeInt32BE(baseSequence, 53);
   batch.writeInt32BE(count, 57);
   batch.set(Buffer.from(records), HEADER_BYTES);
   batch.writeUInt32BE(crc32c(batch, 21), 17);
   return batch;
+}
+
+/** Reading rounds the largest int64 up to 2^63. */
+function int64Of(value: number): bigint {
+  return value >= 2 ** 63 ? 2n ** 63n - 1n : BigInt(value);
 }
 
 export interface KeyedMessage {

@@ -66,4 +66,9 @@ test('its place in the log needs no new checksum, the time of its arrival does',
   assert.ok(hasRightChecksum(batch));
 });
 
+test('a batch can be made with the largest time and producer id, which reading rounds up', () => {
+  const batch = makeBatch('content', { timestamp: 2 ** 63, producerId: 2 ** 63 });
+  for (const at of [27, 35, 43]) assert.is(batch.readBigInt64BE(at), 2n ** 63n - 1n);
+});
+
 test.run();
