@@ -44,6 +44,8 @@ test('all seeds commit entries and violate no property', () => {
   );
 });
 
+test('a share group loses nothing when a leader hears of its settings late', () => run(4050));
+
 test('every size of cluster and every kind of fault occurs', () => {
   for (let nodes = 1; nodes <= 7; nodes += 1) {
     assert.ok(

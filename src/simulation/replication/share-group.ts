@@ -1,6 +1,7 @@
 /** A simulated share group. Several members read each partition, and accept, release, reject or forget its messages. */
 import { must } from '../../assert.js';
 import { partitionKey, type PartitionKey } from '../../broker/log/partition-state.js';
+import { ownText } from '../../broker/settings/group-settings.js';
 import { Acknowledgement, type Acknowledged, type Range } from '../../broker/share/deliveries.js';
 import { CLOSING_EPOCH, OPENING_EPOCH } from '../../broker/share/share-sessions.js';
 import { ErrorCode } from '../../kafka/protocol/error-codes.js';
@@ -112,6 +113,8 @@ export class ShareGroup {
     const connection = connect(world, random, member.target, last?.connection ?? null);
     if (connection === null) return;
     const { life, topicId } = connection;
+    // As in Kafka, a leader that has not heard of the group's settings yet would skip the messages that it has.
+    if (ownText(life.broker, GROUP_ID, 'share.auto.offset.reset') === undefined) return;
     const goesOn = last?.askedAtMs === null && last.connection.life === life && last.connection.topicId === topicId;
     const memberId = `m${(this.#sessions += 1)}`;
     member.session = goesOn ? last : { memberId, connection, held: [], epoch: OPENING_EPOCH, askedAtMs: null };
