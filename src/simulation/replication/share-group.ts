@@ -113,8 +113,7 @@ export class ShareGroup {
     const connection = connect(world, random, member.target, last?.connection ?? null);
     if (connection === null) return;
     const { life, topicId } = connection;
-    // As in Kafka, a leader that has not heard of the group's settings yet would skip the messages that it has.
-    if (ownText(life.broker, GROUP_ID, 'share.auto.offset.reset') === undefined) return;
+    if (leadsWithoutSettings(life, member.target)) return;
     const goesOn = last?.askedAtMs === null && last.connection.life === life && last.connection.topicId === topicId;
     const memberId = `m${(this.#sessions += 1)}`;
     member.session = goesOn ? last : { memberId, connection, held: [], epoch: OPENING_EPOCH, askedAtMs: null };
@@ -187,6 +186,12 @@ export class ShareGroup {
         return type === null ? [] : [{ ...range, acknowledgeTypes: [must(type, 'an outcome')] }];
       });
   }
+}
+
+/** As in Kafka, a leader that has not heard of the group's settings yet would skip the messages that it has. */
+function leadsWithoutSettings({ broker, seat }: Connection['life'], { topic, partition }: Target): boolean {
+  const leads = broker.image.findPartition(topic, partition)?.leader === seat.id;
+  return leads && ownText(broker, GROUP_ID, 'share.auto.offset.reset') === undefined;
 }
 
 function drawLimits(random: Random) {
