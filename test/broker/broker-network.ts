@@ -67,11 +67,13 @@ export class BrokerNetwork {
 
   /** Starts a new life of the broker, with the logs of the one before. */
   start(id: number): void {
+    this.#incarnations += 1;
+    const incarnationId = String(this.#incarnations);
     const options = {
       id,
       clusterId: 'c',
       folder: 'logs',
-      incarnationId: 'i',
+      incarnationId,
       heartbeatEveryMs: 1_000,
       maxLogBytes: this.maxLogBytes,
     };
@@ -108,8 +110,6 @@ export class BrokerNetwork {
       },
     });
     this.lives.set(id, { broker, inbox });
-    this.#incarnations += 1;
-    const incarnationId = String(this.#incarnations);
     this.metadata.accept('register_broker', {
       id,
       addr: `broker-${id}:9092`,

@@ -125,4 +125,11 @@ test('a broker that lost its log enters the ISR with the messages that it has no
   assert.is(isr()?.length, 2);
 });
 
+test('a restarted broker repeats no question of its earlier life, whose answer may still arrive', () => {
+  const network = new BrokerNetwork(1);
+  const earlier = network.broker(1).newQuestion();
+  network.restartAll();
+  assert.is.not(network.broker(1).newQuestion(), earlier);
+});
+
 test.run();
