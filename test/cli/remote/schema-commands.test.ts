@@ -109,7 +109,7 @@ test('the verbs register, check, list, show and delete', async () => {
     assert.match(await schema('register orders-value @next.avsc'), /^0 .* version 2/);
     assert.match(
       await schema('show orders-value'),
-      /Version +2 \(of 1, 2\)[^]*shop\.Money=money@1[^]*"default": "\\u001b\[2J"/,
+      /Version +2 \(of 1, 2\)[^]*shop\.Money=money@1[^]*"default": "\\u001B\[2J"/,
     );
     assert.is(
       await schema('show money 1 --raw').then((text) => (JSON.parse(text.slice(2)) as { name: string }).name),
