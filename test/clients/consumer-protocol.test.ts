@@ -57,7 +57,10 @@ test("Apache Kafka's consumers share a topic without losing or repeating a messa
         eventually(() => send().then(holds), what, START_MS);
 
       await sendUntil(() => [first, ...others].every((each) => each.lines.length > 0), 'each member to read');
-      const ending = first.end();
+      await sendUntil(() => first.lines.length >= FIRST_READS, 'the first member to have its messages');
+      // It ends before the kill: a consumer tries only once to leave, and if its coordinator dies just then, it keeps
+      // its partitions for a whole session, longer than the others wait.
+      await first.end();
       const { leader } = must(await cluster.store().getPartition('orders', 0), 'a partition');
       await cluster.broker(leader).kill();
       const before = others.map(({ lines }) => lines.length);
@@ -65,8 +68,7 @@ test("Apache Kafka's consumers share a topic without losing or repeating a messa
         () => others.every(({ lines }, place) => lines.length > (before[place] ?? 0) + PARTITIONS),
         'the others to go on',
       );
-      await sendUntil(() => first.lines.length >= FIRST_READS, 'the first member to have its messages');
-      const read = [...(await ending), ...(await Promise.all(others.map((each) => each.end()))).flat()];
+      const read = [...first.lines, ...(await Promise.all(others.map((each) => each.end()))).flat()];
       await producer.disconnect();
       assert.equal([...read].sort(), [...sent].sort());
       const [group] = await cluster.consumerGroups();
