@@ -2,12 +2,14 @@
 import type { BrokerLinkHandle } from '../index.js';
 import { longWaitOf, readWhole, waitOf } from './body.js';
 import { linksOf, ownCluster, withBrokers } from './brokers.js';
-import { invalid, Refusal } from './error-response.js';
+import { invalid } from './error-response.js';
 import { addFaultRoutes } from './fault-routes.js';
+import { addIsolationRoutes } from './isolation-routes.js';
 import type { Parts } from './parts.js';
 import type { App, Context } from './web.js';
 
 export function addHelperRoutes(app: App, parts: Parts): void {
+  addIsolationRoutes(app, parts);
   addClusterRoutes(app, parts);
   addWaitRoutes(app, parts);
   addRecordRoutes(app, parts);
@@ -15,17 +17,7 @@ export function addHelperRoutes(app: App, parts: Parts): void {
   addBrokerLinkRoutes(app, parts);
 }
 
-function addClusterRoutes(app: App, { served: { cluster }, options: { aroundReset } }: Parts): void {
-  app.post('/v1/reset', async (context) => {
-    if (cluster === null) throw new Refusal('OtherEngine', 'a store in etcd cannot be reset');
-    await (aroundReset?.(() => cluster.reset()) ?? cluster.reset());
-    return context.body(null, 204);
-  });
-  app.post('/v1/baseline', async (context) => {
-    if (cluster === null) throw new Refusal('OtherEngine', 'a store in etcd cannot be reset, so it has no baseline');
-    await cluster.setBaseline();
-    return context.body(null, 204);
-  });
+function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
   app.post('/v1/topics/:name/empty', async (context) => {
     await withBrokers(cluster)
       .topic(context.req.param('name'))

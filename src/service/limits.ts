@@ -23,6 +23,8 @@ export const serviceLimits = {
   messagesBytes: 1024 * 1024,
   /** Disturbances of requests. Those that have ended make room for new ones. */
   disturbances: 1_000,
+  /** Open scopes of the baseline. */
+  scopes: 1_000,
   /** Open event streams. */
   subscribers: 64,
   /** A stream or large answer ends if its socket accepts nothing for this long. */

@@ -34,6 +34,8 @@ export interface LaunchOptions {
   topics?: readonly string[];
   settings?: Readonly<Record<string, string | number | boolean>>;
   arguments?: readonly string[];
+  /** It does not change the cluster. The launcher sends it before each test. */
+  betweenTests?: 'reset' | 'clear';
 }
 
 /** Only what a test has asked for, and no default. */
@@ -145,6 +147,7 @@ const FORMS: Readonly<Record<keyof LaunchOptions, readonly [string, (value: unkn
   topics: ['a list of texts', isTexts],
   settings: ['a map from names to values', isObject],
   arguments: ['a list of texts', isTexts],
+  betweenTests: ['reset or clear', (value) => value === 'reset' || value === 'clear'],
 };
 
 function readLaunchOptions(json: string): LaunchOptions {

@@ -43,9 +43,10 @@ export async function launch(request: LaunchRequest, terminal: Terminal): Promis
 
 async function startOwn({ cluster: options }: LaunchRequest, terminal: Terminal): Promise<void> {
   const [{ startServed }, { launchedOf }] = await Promise.all([import('../up/up.js'), import('./lender.js')]);
+  const { baselinesOf } = await import('../../service/baselines.js');
   const served = await startServed(options, terminal, LAUNCH_DEFAULTS);
   try {
-    await served.cluster.setBaseline();
+    await baselinesOf(served.cluster).take();
     terminal.stdout.write(`${printableJson(launchedOf(served, { cluster: options, variables: [] }, false))}\n`);
     if (!terminal.interrupt.aborted) await once(terminal.interrupt, 'abort');
   } finally {

@@ -8,6 +8,7 @@ import { resolve } from 'node:path';
 import { invalid, messageOf } from '../../errors.js';
 import type { Baseline, Cluster, TopicInfo } from '../../index.js';
 import { isObject } from '../../objects.js';
+import { baselinesOf } from '../../service/baselines.js';
 import type { AroundReset } from '../../service/parts.js';
 import type { Terminal } from '../output/terminal.js';
 import { RUN_DEFAULTS, type TestCommand } from '../run/run-command.js';
@@ -138,22 +139,23 @@ class Lender {
     const topics = topicsOf(wanted);
     const stock = await this.#take();
     const { cluster } = stock.served;
+    const baselines = baselinesOf(cluster);
     const giveBack = async (): Promise<void> => {
       // The cluster may have stopped.
-      await cluster.setBaseline(null).catch(() => undefined);
+      await baselines.replace(null).catch(() => undefined);
       stock.isLent = false;
       this.#returns.emit('return');
     };
     try {
       if (typeof stock.before === 'string') throw invalid(stock.before);
-      await cluster.setBaseline(stock.before);
+      await baselines.replace(stock.before);
       await this.aroundReset(async () => {
         await cluster.reset();
         await checkOptions(cluster, wanted, this.#naming.cluster);
         if (wanted.schemaRegistry === true && cluster.schemaRegistryUrl === undefined)
           await cluster.startSchemaRegistry();
         await provide(cluster, topics);
-        await cluster.setBaseline();
+        await baselines.take();
       });
       returned.throwIfAborted();
     } catch (error) {

@@ -14,6 +14,7 @@ import {
   text,
   told,
   whole,
+  word,
   type Members,
   type RecordShape,
   type Shape,
@@ -78,6 +79,7 @@ const CLUSTER_OPTIONS = record<LaunchOptions>('ClusterOptions', {
   topics: told(listOf(text), 'Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]].'),
   settings: told(mapOf(any), "Of the brokers, under Kafka's names."),
   arguments: told(listOf(text), 'Further flags of conclave run.'),
+  betweenTests: told(word('reset', 'clear'), 'With clear, a service can stay connected. Default: reset.'),
 });
 
 export const NOTICE = 'Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT.';

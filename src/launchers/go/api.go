@@ -258,6 +258,8 @@ type ClusterOptions struct {
 	Settings map[string]any `json:"settings,omitempty"`
 	// Further flags of conclave run.
 	Arguments []string `json:"arguments,omitempty"`
+	// With clear, a service can stay connected. Default: reset.
+	BetweenTests string `json:"betweenTests,omitempty"`
 }
 
 // WaitForHealthyOptions holds the options of a call.

@@ -128,6 +128,20 @@ const ofCluster: Record<string, Operation> = {
     does: 'makes the present topics, schemas, users and ACLs the state to which resets return',
     calls: ['setBaseline'],
   },
+  'POST /v1/tests': {
+    does: 'prepares the cluster for the next test, and returns the notes that the launcher should show',
+    body: {
+      betweenTests: told(word('reset', 'clear'), 'Default: reset.'),
+      clearOption: told(text, 'How a user of the launcher chooses clear. Notes quote it.'),
+    },
+    gives: some('BegunTest', { notes: listOf(text) }),
+  },
+  'POST /v1/scopes': {
+    does: 'remembers the baseline until the scope ends',
+    gives: some('Scope', { id: whole }),
+    status: 201,
+  },
+  'DELETE /v1/scopes/:id': { does: 'brings back the baseline that the scope remembers, for the next reset or clear' },
   'POST /v1/age': {
     does: 'makes messages, offsets, transactions and logins older, and cleans up',
     body: { ms: told(long, 'By how many milliseconds.') },
@@ -518,6 +532,6 @@ export const OPERATIONS = new Map(Object.values(SUBJECTS).flatMap((operations) =
 
 /** The parameters in a path. The ids of groups and transactions are texts, and the others numbers. */
 export function parametersOf(path: string): Members {
-  const isNumbered = /^\/v1\/(brokers|nodes|disturbances|links|broker-links)\//.test(path);
+  const isNumbered = /^\/v1\/(brokers|nodes|disturbances|scopes|links|broker-links)\//.test(path);
   return Object.fromEntries(Array.from(path.matchAll(/:(\w+)/g), ([, name = '']) => [name, isNumbered ? whole : text]));
 }

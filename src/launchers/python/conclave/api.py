@@ -267,6 +267,8 @@ class ClusterOptions(TypedDict, total=False):
     """Of the brokers, under Kafka's names."""
     arguments: Sequence[str]
     """Further flags of conclave run."""
+    between_tests: Literal["reset", "clear"]
+    """With clear, a service can stay connected. Default: reset."""
 
 
 class WaitForHealthyOptions(TypedDict, total=False):

@@ -126,6 +126,8 @@ public final class Api {
     public ClusterOptions settings(Map<String, ?> value) { set("settings", value); return this; }
     /** Further flags of conclave run. */
     public ClusterOptions arguments(String... value) { set("arguments", List.of(value)); return this; }
+    /** With clear, a service can stay connected. Default: reset. */
+    public ClusterOptions betweenTests(String value) { set("betweenTests", value); return this; }
   }
 
   public static final class WaitForHealthyOptions extends Options {
