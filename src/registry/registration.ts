@@ -20,6 +20,7 @@ import {
   type Version,
 } from './records.js';
 import { checkRules, checkWritable, configOf, CONTRACT_SETTINGS, isImporting } from './settings.js';
+import { isRetired } from './state.js';
 
 /** As a version it asks for the next one, even for a schema that an earlier one has. */
 const NEXT = -1;
@@ -120,7 +121,11 @@ function identify(
   const [holder] = state.withId(context, id);
   if (holder === undefined) return { id };
   if (isEqual(holder)) return { id, guid: guidOf(holder) };
-  throw new RegistryError('NOT_PERMITTED', `Overwrite new schema with id ${id} is not permitted.`);
+  const refusal = `Overwrite new schema with id ${id} is not permitted.`;
+  if (!isRetired(holder)) throw new RegistryError('NOT_PERMITTED', refusal);
+  if (state.meansSame({ ...content, subject }, holder)) return { id };
+  const reason = 'Another schema had this id before the cluster was emptied, and clients may have cached it.';
+  throw new RegistryError('NOT_PERMITTED', `${refusal} ${reason} Import the schema with a free id.`);
 }
 
 /** An import may fill a gap, or replace a version. */

@@ -2,7 +2,16 @@
 import { contextOf, DEFAULT_CONTEXT, fullSubject, inContext, splitSubject, withFullReferences } from './contexts.js';
 import { InvalidSchema, type ParsedSchema } from './formats/format.js';
 import { parseSchema, type Reference, type SchemaText } from './formats/parse-schema.js';
-import { guidOf, hashOf, SETTING_KINDS, storing, type Change, type Members, type Version } from './records.js';
+import {
+  guidOf,
+  hashOf,
+  SETTING_KINDS,
+  storing,
+  type Change,
+  type Members,
+  type SchemaContent,
+  type Version,
+} from './records.js';
 
 /**
  * The schemas from before a reset are the soft-deleted versions of this subject in each context, each with its id as its
@@ -13,6 +22,9 @@ export const RETIRED = '_conclave_before_reset';
 export function isRetired({ subject }: Pick<Version, 'subject'>): boolean {
   return splitSubject(subject).name === RETIRED;
 }
+
+/** Its references are in the context of the subject. */
+type PlacedSchema = SchemaContent & Pick<Version, 'subject'>;
 
 interface Subject {
   /** The oldest is first. */
@@ -148,7 +160,24 @@ export class RegistryState {
     return [...this.#byPlace.values()].filter((each) => (withDeleted || !each.deleted) && refers(each));
   }
 
-  #follow(from: Version, { subject, version }: Reference): Version | undefined {
+  /** Compares references by the schemas that they lead to, since those of a retired version have other subjects. */
+  meansSame(first: PlacedSchema, second: PlacedSchema): boolean {
+    const compared = new Map<PlacedSchema, PlacedSchema>();
+    const isSame = (one: PlacedSchema | undefined, other: PlacedSchema | undefined): boolean => {
+      if (one === undefined || other === undefined) return false;
+      if (compared.get(one) === other) return true;
+      compared.set(one, other);
+      if (one.schemaType !== other.schemaType || one.references.length !== other.references.length) return false;
+      if (hashOf({ ...one, references: [] }) !== hashOf({ ...other, references: [] })) return false;
+      return one.references.every((reference) => {
+        const twin = other.references.find(({ name }) => name === reference.name);
+        return twin !== undefined && isSame(this.#follow(one, reference), this.#follow(other, twin));
+      });
+    };
+    return isSame(first, second);
+  }
+
+  #follow(from: PlacedSchema, { subject, version }: Reference): Version | undefined {
     return this.find({ subject: fullSubject(subject, from.subject), version });
   }
 

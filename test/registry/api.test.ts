@@ -206,6 +206,22 @@ test('after a reset there are no subjects, and each id keeps its schema with its
   assert.equal([api.register('y', money), api.ask('GET /subjects/y/versions')], [1, [1]]);
 });
 
+test('after a reset an import gives a schema with references its id again, unless they lead to another schema', () => {
+  const api = new Api();
+  const importBoth = (moneyText: string, moneyId: number): unknown[] => {
+    api.state.retire();
+    api.ask('PUT /mode', { mode: 'IMPORT' });
+    const ids = [api.register('money', moneyText, { id: moneyId, version: 1 })];
+    return [...ids, api.register('x', priced, { ...toMoney(1), id: 102, version: 1 })];
+  };
+  assert.equal(importBoth(money, 101), [101, 102]);
+  const first = api.member('guid', 'GET /subjects/x/versions/1');
+  assert.equal(importBoth(money, 101), [101, 102]);
+  assert.is(api.member('guid', 'GET /subjects/x/versions/1'), first);
+  assert.equal(importBoth(money, 103), [103, 102]);
+  assert.equal(importBoth(money.replace('long', 'string'), 104), [104, 42205]);
+});
+
 test('its records rebuild the state, also after compaction', () => {
   const api = new Api();
   for (const subject of ['a', 'b', 'c']) for (const type of ['"int"', '"long"']) api.register(subject, type);
