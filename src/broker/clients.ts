@@ -24,6 +24,9 @@ export interface ClientError {
   readonly count: number;
 }
 
+/** `member`: of a group. `transactional`: it has a transactional id. */
+type ClientRole = 'consumer' | 'member' | 'producer' | 'transactional';
+
 export interface ClientInfo {
   /** Null: the client has not named itself. */
   readonly clientId: string | null;
@@ -48,6 +51,8 @@ export interface ClientInfo {
   readonly groups: readonly string[];
   /** The newest first. Repetitions are counted. */
   readonly errors: readonly ClientError[];
+  /** What its open connections have done, also before a reset. Sorted. */
+  readonly roles: readonly ClientRole[];
 }
 
 /** For each client: of the topics that it writes, of those that it reads, and of its groups. */
@@ -95,6 +100,7 @@ export function mergeClient(one: ClientInfo, other: ClientInfo): ClientInfo {
     leftAt: connected.length > 0 ? null : Math.max(...both.map(({ leftAt }) => leftAt ?? 0)),
     lastRequest: (one.lastRequest?.at ?? 0) > (other.lastRequest?.at ?? 0) ? one.lastRequest : other.lastRequest,
     ...{ writes: names('writes'), reads: names('reads'), groups: names('groups'), errors: errors.list() },
+    roles: [...new Set([...one.roles, ...other.roles])].sort(compareCodeUnits),
   };
 }
 

@@ -3,22 +3,30 @@ import type { Cluster } from '../index.js';
 import { baselinesOf } from './baselines.js';
 import { readWhole } from './body.js';
 import { invalid, Refusal } from './error-response.js';
-import type { Parts } from './parts.js';
+import type { AroundReset, Parts } from './parts.js';
+import { TestNotes } from './test-notes.js';
 import type { App } from './web.js';
 
 export function addIsolationRoutes(app: App, { served: { cluster }, options }: Parts): void {
-  const { aroundReset = (reset) => reset() } = options;
+  const aroundReset: AroundReset = options.aroundReset ?? ((work) => work());
+  const notes = new TestNotes();
+  const reset = (own: Cluster): Promise<void> =>
+    aroundReset(async () => {
+      await own.reset();
+      await baselinesOf(own).removeEnded();
+    });
   app.post('/v1/reset', async (context) => {
     const own = resettable(cluster);
-    await aroundReset(() => own.reset());
+    await reset(own);
     return context.body(null, 204);
   });
   app.post('/v1/tests', async (context) => {
     const own = resettable(cluster);
-    const { betweenTests = 'reset' } = context.var.body;
+    const { betweenTests = 'reset', clearOption = 'betweenTests to clear' } = context.var.body;
     if (betweenTests !== 'reset' && betweenTests !== 'clear') throw invalid("betweenTests must be 'reset' or 'clear'");
-    await aroundReset(() => own.reset());
-    return context.json({ notes: [] });
+    if (typeof clearOption !== 'string') throw invalid('clearOption must be a text');
+    await reset(own);
+    return context.json({ notes: await notes.afterReset(own, clearOption) });
   });
   app.post('/v1/baseline', async (context) => {
     await baselinesOf(resettable(cluster)).take();

@@ -1,5 +1,5 @@
 /** The subjects of the schema registry, for the page and the command: a browser cannot ask the registry itself. */
-import { ClusterError, type UsedSchema } from '../index.js';
+import type { UsedSchema } from '../index.js';
 import { isObject } from '../objects.js';
 import { recognize } from '../registry/files/outline.js';
 import { bodyOf, findConflicts, register, subjectPath, withReferences } from '../registry/files/requests.js';
@@ -10,6 +10,7 @@ import { readFlag, readWhole } from './body.js';
 import { MAX_ROWS, DEFAULT_ROWS } from './browse-routes.js';
 import { invalid, Refusal } from './error-response.js';
 import type { Parts } from './parts.js';
+import { registryOf } from './registry-requests.js';
 import type { App, Context } from './web.js';
 
 export interface SchemaVersion {
@@ -53,15 +54,7 @@ export interface CheckedSchema {
 }
 
 export function addSchemaRoutes(app: App, { served: { cluster } }: Parts): void {
-  const send: SendToRegistry = async (method, path, body) => {
-    const url = cluster?.schemaRegistryUrl;
-    if (url === undefined) throw new Refusal('NotFound', 'no schema registry runs here: start with --schema-registry');
-    const sent = body && { headers: { 'Content-Type': 'application/json' }, body: JSON.stringify(body) };
-    const response = await fetch(`${url}${path}`, { method, ...sent }).catch(() => {
-      throw new ClusterError('Stopped', 'the schema registry does not respond');
-    });
-    return { status: response.status, body: await response.json() };
-  };
+  const send = registryOf(cluster);
   addReading(app, send);
   addChanging(app, send);
 }

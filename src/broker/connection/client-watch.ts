@@ -36,8 +36,16 @@ const OF_MEMBERS: ReadonlySet<string> = new Set([
   'ShareGroupHeartbeat',
   'TxnOffsetCommit',
 ]);
+const ROLES: ReadonlyMap<string, Role> = new Map([
+  ['Produce', 'producer'],
+  ['Fetch', 'consumer'],
+  ['ShareFetch', 'consumer'],
+  ...Array.from(OF_MEMBERS, (api) => [api, api === 'TxnOffsetCommit' ? 'transactional' : 'member'] as const),
+  ['EndTxn', 'transactional'],
+]);
 const NO_SUBJECT = { topic: null, partition: null, group: null };
 
+type Role = ClientInfo['roles'][number];
 type Origin = Pick<Connection, 'host' | 'session'> & { readonly entrance: { readonly listener: string } };
 
 /** Tells the host that this life of a broker has had a client. */
@@ -84,7 +92,7 @@ export class ClientWatch implements ConnectionObserver {
     const connection = this.#open.get(origin);
     this.#open.delete(origin);
     if (connection?.isSilent !== false) return;
-    const part = { ...connection.describe(), connections: [], leftAt: this.#broker.shell.unixMs() };
+    const part = { ...connection.describe(), connections: [], roles: [], leftAt: this.#broker.shell.unixMs() };
     const key = keyOfClient(part);
     const known = this.#closed.get(key);
     setNewest(this.#closed, key, known === undefined ? part : mergeClient(known, part), MAX_LEFT_CLIENTS);
@@ -122,6 +130,7 @@ class WatchedConnection {
   readonly #writes = new Names();
   readonly #reads = new Names();
   readonly #groups = new Names();
+  readonly #roles = new Set<Role>();
   #errors: RecentErrors | null = null;
 
   constructor(broker: Broker, origin: Origin) {
@@ -140,6 +149,9 @@ class WatchedConnection {
     this.#lastApi = api.name;
     this.#lastAt = this.#broker.shell.unixMs();
     if (this.#origin.session === null) this.#principal ??= client?.principal ?? null;
+    const role = ROLES.get(api.name);
+    if (role !== undefined) this.#roles.add(role);
+    if (api.name === 'InitProducerId' && hasTransactionalId(message)) this.#roles.add('transactional');
     if (api.key !== apiVersions.key || message === null) return;
     const { clientSoftwareName: name, clientSoftwareVersion: version } = message as RequestOf<typeof apiVersions>;
     if (name !== '') this.#software = { name: keptText(name), version: keptText(version) };
@@ -177,6 +189,7 @@ class WatchedConnection {
       lastRequest: this.#lastApi === null ? null : { api: this.#lastApi, at: this.#lastAt },
       ...{ writes: this.#writes.list(), reads: this.#reads.list(), groups: this.#groups.list() },
       errors: this.#errors?.list() ?? [],
+      roles: [...this.#roles].sort(compareCodeUnits),
     };
   }
 
@@ -235,6 +248,10 @@ interface NamedTopic {
 
 interface Outcome {
   readonly errorCode?: number | undefined;
+}
+
+function hasTransactionalId(message: unknown): boolean {
+  return typeof (message as { transactionalId: string | null } | null)?.transactionalId === 'string';
 }
 
 function isGood({ errorCode = ErrorCode.NONE }: Outcome): boolean {

@@ -41,6 +41,7 @@ type ClientInfo struct {
 	Reads       []string       `json:"reads"`
 	Groups      []string       `json:"groups"`
 	Errors      []ClientError  `json:"errors"`
+	Roles       []string       `json:"roles"`
 }
 
 // AccessControl is a result of a call.

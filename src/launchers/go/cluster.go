@@ -2,6 +2,7 @@ package conclavetest
 
 import (
 	"bufio"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -9,6 +10,7 @@ import (
 	"os/exec"
 	"strings"
 	"sync"
+	"sync/atomic"
 )
 
 // Cluster is a running cluster. Several goroutines may use it.
@@ -25,9 +27,12 @@ type Cluster struct {
 	// It belongs to conclave run or drill.
 	IsGiven bool
 
-	client *client
-	wanted string
-	stop   func()
+	client       *client
+	wanted       string
+	betweenTests string
+	// A test has ended since the cluster was last emptied, so its state is not the set-up of a parent.
+	hasLeftovers atomic.Bool
+	stop         func()
 }
 
 // Ptr returns a pointer to the value, for the options in which 0 or false has a meaning.
@@ -39,6 +44,24 @@ func StartCluster(options ...ClusterOptions) (*Cluster, error) {
 	if err != nil {
 		return nil, err
 	}
+	// Those of conclave run or drill go back, so that they can be borrowed again.
+	stopIdle(func(cluster *Cluster) bool { return cluster.IsGiven })
+	cluster, err := launch(wanted)
+	// An idle cluster may hold a port that this one needs.
+	if err != nil && stopIdle(func(*Cluster) bool { return true }) {
+		cluster, err = launch(wanted)
+	}
+	if err != nil {
+		return nil, err
+	}
+	cluster.betweenTests = "reset"
+	for _, each := range options {
+		cluster.betweenTests = cmp.Or(each.BetweenTests, cluster.betweenTests)
+	}
+	return cluster, nil
+}
+
+func launch(wanted string) (*Cluster, error) {
 	command := exec.Command("conclave", "launch", "--options", wanted)
 	input, err := command.StdinPipe()
 	if err != nil {

@@ -2,19 +2,13 @@
 package conclavetest
 
 import (
-	"slices"
-	"sync"
+	"fmt"
+	"os"
 	"testing"
 )
 
-// idle holds the clusters whose tests have ended. They end with the process.
-var idle struct {
-	sync.Mutex
-	clusters []*Cluster
-}
-
 // Start returns an empty cluster that belongs to this test until it ends. Tests with the same options use one cluster
-// in turn, and those that run at the same time get one each.
+// in turn, and those that run at the same time get one each. A baseline that the test sets ends with it.
 func Start(t testing.TB, options ...ClusterOptions) *Cluster {
 	t.Helper()
 	wanted, err := jsonOf(options)
@@ -24,7 +18,7 @@ func Start(t testing.TB, options ...ClusterOptions) *Cluster {
 	cluster := takeIdle(wanted)
 	if cluster == nil {
 		cluster, err = StartCluster(options...)
-	} else if err = cluster.Reset(); err != nil {
+	} else if err = cluster.empty(); err != nil {
 		// An earlier test may have stopped it.
 		cluster.Stop()
 		cluster, err = StartCluster(options...)
@@ -32,29 +26,47 @@ func Start(t testing.TB, options ...ClusterOptions) *Cluster {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() {
-		idle.Lock()
-		defer idle.Unlock()
-		idle.clusters = append(idle.clusters, cluster)
-	})
+	t.Cleanup(func() { putIdle(cluster) })
+	cluster.openScope(t)
 	return cluster
 }
 
-// takeIdle returns nil if no cluster fits. It then returns those of conclave run or drill, which can be borrowed again.
-func takeIdle(wanted string) *Cluster {
-	idle.Lock()
-	defer idle.Unlock()
-	for at, cluster := range idle.clusters {
-		if cluster.wanted == wanted {
-			idle.clusters = slices.Delete(idle.clusters, at, at+1)
-			return cluster
+// BeginTest empties a cluster that several tests use in turn: the subtests of the test that has called Start, or all
+// tests if TestMain has called StartCluster. The topics, schemas, users and ACLs that were prepared before the first of
+// these tests stay for all of them.
+func (h *Cluster) BeginTest(t testing.TB) {
+	t.Helper()
+	if !h.hasLeftovers.Load() {
+		if err := h.SetBaseline(); err != nil {
+			t.Fatal(err)
 		}
 	}
-	idle.clusters = slices.DeleteFunc(idle.clusters, func(cluster *Cluster) bool {
-		if cluster.IsGiven {
-			cluster.Stop()
-		}
-		return cluster.IsGiven
+	if err := h.empty(); err != nil {
+		t.Fatal(err)
+	}
+	h.openScope(t)
+}
+
+func (h *Cluster) empty() error {
+	body := members{"betweenTests": h.betweenTests, "clearOption": `BetweenTests: "clear" in ClusterOptions`}
+	begun, err := call[struct{ Notes []string }](h.client, request{"POST /v1/tests", nil, body, nil})
+	for _, note := range begun.Notes {
+		fmt.Fprintln(os.Stderr, note)
+	}
+	return err
+}
+
+// openScope brings the present baseline back when the test ends.
+func (h *Cluster) openScope(t testing.TB) {
+	t.Helper()
+	scope, err := call[struct{ ID int }](h.client, request{"POST /v1/scopes", nil, nil, nil})
+	if err != nil {
+		t.Fatal(err)
+	}
+	h.hasLeftovers.Store(false)
+	t.Cleanup(func() {
+		h.hasLeftovers.Store(true)
+		// The test may have stopped the cluster.
+		_, _ = call[any](h.client, request{"DELETE /v1/scopes/{}", []any{scope.ID}, nil, nil})
 	})
-	return nil
 }

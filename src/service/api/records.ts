@@ -234,6 +234,7 @@ export const CLIENT = record<Library.ClientInfo>('ClientInfo', {
   reads: texts,
   groups: texts,
   errors: listOf(CLIENT_ERROR),
+  roles: texts,
 });
 
 // ------------------------------------------------------------ faults

@@ -51,6 +51,7 @@ class ClientInfo:
     reads: list[str]
     groups: list[str]
     errors: list[ClientError]
+    roles: list[str]
 
 
 @dataclass(frozen=True)

@@ -21,9 +21,10 @@ if TYPE_CHECKING:
 class KafkaCluster(ClusterCalls):
     """A running cluster, from start_cluster(). As a context manager, it stops at the end of the block."""
 
-    def __init__(self, process: subprocess.Popen[str], launched: Mapping[str, Any]) -> None:
+    def __init__(self, process: subprocess.Popen[str], launched: Mapping[str, Any], between_tests: str = "reset") -> None:
         super().__init__(Client(launched["url"], launched["token"]))
         self._process = process
+        self._between_tests = between_tests
         self.bootstrap_servers: str = launched["bootstrapServers"]
         """The addresses for a Kafka client, separated by commas."""
         self.schema_registry_url: str | None = launched["schemaRegistryUrl"]
@@ -36,6 +37,12 @@ class KafkaCluster(ClusterCalls):
     def topic(self, name: str) -> Topic:
         """The messages of a topic."""
         return Topic(self._client, name)
+
+    def begin_test(self) -> list[str]:
+        """Empties the cluster as the option between_tests says, and returns notes for the user."""
+        option = '"between_tests": "clear" in the fixture kafka_options'
+        begun = self.call("POST /v1/tests", between_tests=self._between_tests, clear_option=option)
+        return cast("list[str]", begun["notes"])
 
     def call(self, route: str, **members: Any) -> Any:
         """Calls any route of the HTTP service, such as "GET /v1/status", and returns its JSON."""
@@ -70,7 +77,7 @@ def start_cluster(**options: Unpack[ClusterOptions]) -> KafkaCluster:
         raise
     sys.stderr.writelines(said)
     threading.Thread(target=_relay, args=[output], daemon=True).start()
-    return KafkaCluster(process, json.loads(line))
+    return KafkaCluster(process, json.loads(line), options.get("between_tests") or "reset")
 
 
 def _relay(output: IO[str]) -> None:

@@ -1,11 +1,26 @@
 """The fixtures. pytest finds them once the wheel is installed."""
 
 from collections.abc import Iterator
+from typing import cast
 
 import pytest
 
 from .api import ClusterOptions
 from .cluster import KafkaCluster, start_cluster
+from .isolation import Isolation
+
+_ISOLATION = "conclave-isolation"
+
+
+def pytest_configure(config: pytest.Config) -> None:
+    _isolation_of(config)
+
+
+def _isolation_of(config: pytest.Config) -> Isolation:
+    """Also serves a conftest.py that imports the fixtures, with or without the hook above."""
+    if not config.pluginmanager.has_plugin(_ISOLATION):
+        config.pluginmanager.register(Isolation(), _ISOLATION)
+    return cast("Isolation", config.pluginmanager.get_plugin(_ISOLATION))
 
 
 @pytest.fixture(scope="session")
@@ -24,7 +39,7 @@ def kafka_session_cluster(kafka_options: ClusterOptions) -> Iterator[KafkaCluste
 
 
 @pytest.fixture
-def kafka_cluster(kafka_session_cluster: KafkaCluster) -> KafkaCluster:
+def kafka_cluster(kafka_session_cluster: KafkaCluster, request: pytest.FixtureRequest) -> KafkaCluster:
     """A Kafka cluster without messages and faults. It starts once, and is emptied before each test."""
-    kafka_session_cluster.reset()
+    _isolation_of(request.config).begin_test(kafka_session_cluster, request.node)
     return kafka_session_cluster

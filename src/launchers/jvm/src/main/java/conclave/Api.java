@@ -25,7 +25,7 @@ public final class Api {
    * @param connectedAt Milliseconds since 1970.
    * @param leftAt Milliseconds since 1970.
    */
-  public record ClientInfo(String clientId, String host, String listener, String principal, Map<String, String> software, List<Map<String, Integer>> connections, long connectedAt, Long leftAt, Map<String, Object> lastRequest, List<String> writes, List<String> reads, List<String> groups, List<ClientError> errors) {}
+  public record ClientInfo(String clientId, String host, String listener, String principal, Map<String, String> software, List<Map<String, Integer>> connections, long connectedAt, Long leftAt, Map<String, Object> lastRequest, List<String> writes, List<String> reads, List<String> groups, List<ClientError> errors, List<String> roles) {}
 
   public record AccessControl(boolean isEnabled, List<String> superUsers, boolean allowsEveryoneIfNoAclFound, List<Map<String, String>> acls) {}
 

@@ -1,0 +1,51 @@
+/** What a launcher tells its user about the step between two tests. Each kind of note is given once for a cluster. */
+import type { ClientInfo, Cluster } from '../index.js';
+
+interface Casualty {
+  is(client: ClientInfo): boolean;
+  /** Continues a sentence that begins with the client. */
+  readonly fate: string;
+}
+
+/** The clients that a reset cannot carry over. A client is named for the first kind that fits. */
+const CASUALTIES: readonly Casualty[] = [
+  {
+    is: ({ roles, software }) => software?.name === 'kgo' && roles.length > 0,
+    fate: 'uses franz-go, which stops working when a reset replaces its topics',
+  },
+  {
+    is: ({ roles }) => roles.includes('transactional'),
+    fate: 'has a transactional id, which a reset deletes, so its next transaction fails',
+  },
+  {
+    is: ({ roles }) => roles.includes('consumer') && !roles.includes('member'),
+    fate: 'reads without a group, so it can miss messages when a reset begins the offsets again',
+  },
+];
+
+export class TestNotes {
+  #hasNamedCasualty = false;
+  #hasNamedBusy = false;
+
+  /** `clearOption`: how the user chooses `clear()` in the launcher. */
+  async afterReset(cluster: Cluster, clearOption: string): Promise<string[]> {
+    if (this.#hasNamedCasualty) return [];
+    const sentences = (await cluster.clients()).flatMap((client) => {
+      const casualty = CASUALTIES.find((each) => each.is(client));
+      return casualty === undefined ? [] : `The client ${JSON.stringify(client.clientId ?? '')} ${casualty.fate}.`;
+    });
+    if (sentences.length === 0) return [];
+    this.#hasNamedCasualty = true;
+    const advice = `To keep clients working from test to test, set ${clearOption}.`;
+    return [`Conclave resets the cluster before each test. ${sentences.join(' ')} ${advice}`];
+  }
+
+  afterClear(busy: readonly string[], waitedMs: number): string[] {
+    if (this.#hasNamedBusy || busy.length === 0) return [];
+    this.#hasNamedBusy = true;
+    const problem = `Conclave cleared the cluster after waiting ${waitedMs} ms for work in flight: ${busy.join('; ')}.`;
+    return [
+      `${problem} Results of that work may reach the next test, so let each test wait until its service is idle.`,
+    ];
+  }
+}

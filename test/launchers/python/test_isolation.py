@@ -1,0 +1,119 @@
+"""What the pytest plugin keeps between tests, and what it says. Each test runs a small suite in a pytest of its own."""
+
+import subprocess
+import sys
+
+CONFTEST = """
+import pytest
+
+@pytest.fixture(scope="session")
+def kafka_options():
+    return {"brokers": 1, "topics": ["orders"], **OPTIONS}
+
+@pytest.fixture
+def topics(kafka_cluster):
+    return [topic.name for topic in kafka_cluster.list_topics() if topic.name != "orders"]
+
+@pytest.fixture(scope="session")
+def of_session(kafka_session_cluster):
+    kafka_session_cluster.create_topic("session")
+"""
+
+SCOPES = """
+import pytest
+
+@pytest.fixture(scope="module")
+def cluster(kafka_session_cluster):
+    return kafka_session_cluster
+
+@pytest.fixture(scope="module")
+def of_module(cluster):
+    cluster.create_topic("module")
+
+@pytest.fixture(scope="class")
+def of_class(cluster):
+    cluster.create_topic("class")
+    cluster.set_baseline()
+
+def test_leaves_a_topic(kafka_cluster):
+    kafka_cluster.create_topic("module")
+    kafka_cluster.create_topic("leftover")
+
+def test_module(of_module, topics):
+    assert topics == ["module"]
+
+@pytest.mark.usefixtures("of_class")
+class TestPrepared:
+    def test_sets_a_baseline(self, topics, kafka_cluster):
+        assert topics == ["class", "module"]
+        kafka_cluster.create_topic("own")
+        kafka_cluster.set_baseline()
+
+    def test_first_needs_the_session(self, of_session, topics):
+        assert topics == ["class", "module", "own", "session"]
+
+def test_after_the_class(topics):
+    assert topics == ["module", "session"]
+"""
+
+NEXT_MODULE = """
+import pytest
+
+@pytest.fixture(scope="module")
+def late(kafka_session_cluster):
+    kafka_session_cluster.create_topic("late")
+
+def test_after_the_module(topics, kafka_cluster):
+    assert topics == ["session"]
+    kafka_cluster.topic("leftover").send("stays")
+
+def test_set_up_empties_nothing_for_a_test_that_does_not_ask(late, kafka_session_cluster):
+    assert len(kafka_session_cluster.topic("leftover").messages()) == 1
+
+def test_but_that_is_not_in_the_baseline(topics):
+    assert topics == ["late", "session"]
+"""
+
+TRANSACTIONS = """
+import pytest
+from confluent_kafka import Producer
+
+@pytest.fixture(scope="module")
+def producer(kafka_session_cluster):
+    producer = Producer({"bootstrap.servers": kafka_session_cluster.bootstrap_servers, "transactional.id": "shop"})
+    producer.init_transactions(60)
+    return producer
+
+@pytest.mark.parametrize("order", ["tea", "milk", "rice"])
+def test_order(producer, kafka_cluster, order):
+    if SENDS:
+        producer.begin_transaction()
+        producer.produce("orders", order)
+        producer.commit_transaction(60)
+        assert [message.value for message in kafka_cluster.topic("orders").messages()] == [order]
+"""
+
+
+def run_suite(folder, options, *modules):
+    (folder / "conftest.py").write_text(f"OPTIONS = {options!r}\n{CONFTEST}")
+    for number, text in enumerate(modules):
+        (folder / f"test_{number}.py").write_text(text)
+    words = [sys.executable, "-m", "pytest", "-W", "error"]
+    result = subprocess.run(words, cwd=folder, capture_output=True, text=True, check=False)
+    assert result.returncode == 0, result.stdout
+    return result.stdout
+
+
+def test_set_up_lasts_for_its_scope_and_no_longer(tmp_path):
+    assert " 8 passed in " in run_suite(tmp_path, {}, SCOPES, NEXT_MODULE)
+
+
+def test_a_client_that_a_reset_cannot_carry_over_is_named_once(tmp_path):
+    output = run_suite(tmp_path, {}, f"SENDS = False\n{TRANSACTIONS}")
+    assert " 3 passed, 1 warning in " in output
+    assert 'The client "rdkafka" has a transactional id' in output
+    assert '"between_tests": "clear"' in output
+
+
+def test_with_clear_that_client_goes_on(tmp_path):
+    assert " 3 passed in " in run_suite(tmp_path, {"between_tests": "clear"}, f"SENDS = True\n{TRANSACTIONS}")

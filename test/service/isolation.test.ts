@@ -1,0 +1,96 @@
+/** The routes that launchers call between tests: their notes, and the scopes of the baseline. */
+import { Kafka, logLevel } from 'kafkajs';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { startCluster, type Cluster } from '../../src/index.js';
+import { startService, type Service } from '../../src/service/service.js';
+import { eventually } from '../support/deadline.js';
+import { ask } from '../support/service.js';
+
+const test = suite('isolation over HTTP');
+
+let cluster: Cluster;
+let service: Service;
+test.before(async () => {
+  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: 1, schemaRegistry: true });
+  service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' });
+});
+test.after(async () => {
+  await service.close();
+  await cluster.stop();
+});
+
+async function call<Body>(what: string, body?: object): Promise<Body> {
+  const answer = await ask(service, what, { body });
+  assert.ok(answer.status < 300, `${what}: ${answer.text}`);
+  return answer.body as Body;
+}
+
+const notesOf = async (body?: object): Promise<string[]> =>
+  (await call<{ notes: string[] }>('POST /v1/tests', body)).notes;
+
+/** Opens a scope with a topic, a subject and a client's settings of this name, and returns its id. */
+async function prepare(name: string): Promise<number> {
+  const { id } = await call<{ id: number }>('POST /v1/scopes');
+  await call('POST /v1/topics', { name });
+  await call(`POST /v1/schemas/${name}`, { schema: '"int"', schemaType: 'AVRO' });
+  const changes = [{ setting: 'producer_byte_rate', value: '1000000' }];
+  await cluster.store().propose({ type: 'alter_settings', data: { kind: 'client', name, changes } });
+  await call('POST /v1/baseline');
+  return id;
+}
+
+async function expectInNextTest(betweenTests: string, names: string[]): Promise<void> {
+  await notesOf({ betweenTests });
+  const { value } = await cluster.store().query({ type: 'baseline' });
+  const { topics, settings } = value as Record<'topics' | 'settings', { name: string }[]>;
+  const { rows } = await call<{ rows: { subject: string }[] }>('GET /v1/schemas');
+  assert.equal(topics.map(({ name }) => name).sort(), ['_schemas', ...names]);
+  assert.equal(settings.map(({ name }) => name).sort(), names);
+  assert.equal(
+    rows.map(({ subject }) => subject),
+    names,
+  );
+}
+
+for (const betweenTests of ['reset', 'clear']) {
+  test(`with ${betweenTests}, a scope takes its own set-up along, in whatever order the scopes end`, async () => {
+    const first = await prepare('a');
+    const second = await prepare('b');
+    const third = await prepare('c');
+    await expectInNextTest(betweenTests, ['a', 'b', 'c']);
+    await call(`DELETE /v1/scopes/${first}`);
+    await expectInNextTest(betweenTests, ['b', 'c']);
+    await call(`DELETE /v1/scopes/${third}`);
+    await expectInNextTest(betweenTests, ['b']);
+    await call(`DELETE /v1/scopes/${second}`);
+    await expectInNextTest(betweenTests, []);
+    assert.is((await ask(service, `DELETE /v1/scopes/${second}`)).status, 404);
+  });
+}
+
+test('a transactional producer is named once, and only while it is connected', async () => {
+  const kafka = new Kafka({ clientId: 'shop', brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
+  const admin = kafka.admin();
+  const producer = kafka.producer({ transactionalId: 't', retry: { initialRetryTime: 10, retries: 20 } });
+  await admin.listTopics();
+  await producer.connect();
+  await producer.transaction();
+  await producer.disconnect();
+  await eventually(async () => (await cluster.clients())[0]?.roles.length === 0, 'the producer has left');
+  assert.equal(await notesOf(), []);
+  const next = kafka.producer({ transactionalId: 'u', retry: { initialRetryTime: 10, retries: 20 } });
+  await next.connect();
+  await next.transaction();
+  assert.match((await notesOf({ clearOption: 'THE OPTION' })).join(), /"shop" has a transactional id.*set THE OPTION/);
+  assert.equal(await notesOf(), []);
+  await Promise.all([admin.disconnect(), next.disconnect()]);
+});
+
+test('an unknown way between tests is refused', async () => {
+  const { status, text } = await ask(service, 'POST /v1/tests', { body: { betweenTests: 'clean' } });
+  assert.is(status, 400);
+  assert.match(text, "betweenTests must be 'reset' or 'clear'");
+});
+
+test.run();
