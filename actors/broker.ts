@@ -12,6 +12,7 @@ import { findLogEnd } from '../src/broker/apis/list-offsets.js';
 import { listSettings } from '../src/broker/apis/shared/broker-configs.js';
 import { Broker } from '../src/broker/broker.js';
 import { cleanUp } from '../src/broker/clean-up.js';
+import type { ClearedOffsets } from '../src/broker/cleared-offsets.js';
 import type { ClientInfo } from '../src/broker/clients.js';
 import { ClientWatch } from '../src/broker/connection/client-watch.js';
 import { ConnectionLimits } from '../src/broker/connection/connection-limits.js';
@@ -19,7 +20,9 @@ import { ConsumerRequests } from '../src/broker/connection/consumer-requests.js'
 import { dispatch } from '../src/broker/connection/dispatch.js';
 import { DisturbedClients } from '../src/broker/connection/disturbance.js';
 import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
+import { MemberRequests } from '../src/broker/connection/member-requests.js';
 import { ServedConnection, type Serving, type Transport } from '../src/broker/connection/served-connection.js';
+import { UseWatch } from '../src/broker/connection/use-watch.js';
 import { CopyRecords } from '../src/broker/copy-records.js';
 import { boundTo, cannotListen, type Endpoint } from '../src/broker/endpoints.js';
 import type {
@@ -93,6 +96,7 @@ class BrokerActor implements BrokerControl {
   readonly #serving: Serving;
   readonly #copies: CopyRecords;
   readonly #consumers: ConsumerRequests;
+  readonly #members: MemberRequests;
   readonly #watch: ClientWatch;
   readonly #limits: ConnectionLimits;
   readonly #deadlines = createDeadlines<'flush'>(() => {
@@ -137,6 +141,7 @@ class BrokerActor implements BrokerControl {
     });
     this.#copies = new CopyRecords(this.#broker);
     this.#consumers = new ConsumerRequests(this.#broker);
+    this.#members = new MemberRequests(this.#broker);
     this.#watch = new ClientWatch(this.#broker);
     this.#limits = new ConnectionLimits(this.#broker);
     this.#broker.deadlines.guard = (callback) => this.#guard.bind(callback);
@@ -152,7 +157,14 @@ class BrokerActor implements BrokerControl {
       broker: this.#broker,
       guard: this.#guard,
       faults: new DisturbedClients(this.#broker, (notice) => host.postMessage(notice)),
-      observers: [this.#consumers, this.#watch, this.#limits, ...(options.eager === true ? [this.#broker.waits] : [])],
+      observers: [
+        this.#consumers,
+        this.#members,
+        new UseWatch(this.#broker, (notice) => host.postMessage(notice)),
+        this.#watch,
+        this.#limits,
+        ...(options.eager === true ? [this.#broker.waits] : []),
+      ],
       flushSoon: () => this.#flushSoon(),
       resets: 0,
       connections: 0,
@@ -234,7 +246,8 @@ class BrokerActor implements BrokerControl {
     });
   }
 
-  prepareReset(): Promise<boolean> {
+  prepareReset(deletesTopics: boolean): Promise<boolean> {
+    if (deletesTopics) this.#consumers.expectReset();
     this.#serving.resets += 1;
     this.#input(() => this.#serving.faults.releaseAll());
     for (const joins of this.#broker.gatheredJoins.values()) for (const join of joins.splice(0)) this.#input(join);
@@ -252,8 +265,24 @@ class BrokerActor implements BrokerControl {
 
   async completeReset(index: number): Promise<void> {
     await this.reach(index);
+    this.#consumers.reset();
+    this.#resetCounters();
+  }
+
+  clear(cleared: ClearedOffsets): boolean {
+    let isDone = false;
+    this.#input(() => (isDone = this.#broker.clear(cleared)));
+    this.#resetCounters();
+    return isDone;
+  }
+
+  learnCleared(cleared: ClearedOffsets): void {
+    this.#broker.cleared = cleared;
+  }
+
+  #resetCounters(): void {
     const { traffic, quotas, findings, sightings } = this.#broker;
-    for (const part of [traffic, quotas, findings, sightings, ...this.#serving.observers]) part.reset?.();
+    for (const part of [traffic, quotas, findings, sightings, this.#watch]) part.reset();
   }
 
   problems(): readonly string[] {
@@ -261,7 +290,8 @@ class BrokerActor implements BrokerControl {
   }
 
   consumerActivity(): ConsumerActivity {
-    return this.#consumers.describe();
+    const { messages: written } = this.#broker.traffic.written;
+    return { ...this.#consumers.describe(), memberships: this.#members.describe(), written };
   }
 
   clients(): readonly ClientInfo[] {

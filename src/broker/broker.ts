@@ -10,6 +10,7 @@ import { changedPartitionsOf, listPartitionsOf, type TopicRecord } from '../meta
 import type { TopicInfo } from '../metadata/model.js';
 import { topicIdOf } from '../metadata/topic-id.js';
 import { ViewImage } from '../metadata/watching/view-image.js';
+import { NOTHING_CLEARED, type ClearedOffsets } from './cleared-offsets.js';
 import { ClientQuotas } from './client-quotas.js';
 import { Coordinators } from './coordinators.js';
 import { Deadlines } from './deadlines.js';
@@ -17,6 +18,7 @@ import { EagerWaits } from './eager-waits.js';
 import type { Endpoint } from './endpoints.js';
 import { FetchSessions } from './fetch-sessions.js';
 import { Findings } from './findings.js';
+import { FormerTopics } from './former-topics.js';
 import { abortHanging } from './hanging-transactions.js';
 import { LogCleaner } from './log-cleaner.js';
 import { LogFolder } from './log-folder.js';
@@ -78,6 +80,8 @@ export class Broker {
   readonly findings = new Findings();
   readonly sightings = new Sightings(this);
   readonly fetchSessions: FetchSessions;
+  readonly formerTopics = new FormerTopics();
+  cleared = NOTHING_CLEARED;
   readonly #throttle: ReplicationThrottle;
   /** By the id of a consumer group without members: joins that are waiting for others. */
   readonly gatheredJoins = new Map<string, (() => void)[]>();
@@ -246,6 +250,24 @@ export class Broker {
     };
     const isKnown = (): boolean => (this.#image.brokers.get(this.options.id)?.brokerEpoch ?? 0) >= brokerEpoch;
     this.awaitImage(isKnown, registered);
+  }
+
+  /** Deletes the messages before these ends. Returns false if the disk has failed. */
+  clear(cleared: ClearedOffsets): boolean {
+    this.cleared = cleared;
+    let isDone = true;
+    for (const [key, end] of cleared.ends) {
+      const replica = this.#replicas.get(key);
+      if (replica === undefined || replica.log.startOffset >= end) continue;
+      const remove = (): true => {
+        const { bytes } = replica.log;
+        replica.clearBefore(end);
+        this.grew(replica, replica.log.bytes - bytes);
+        return true;
+      };
+      isDone = this.logs.attempt(replica, remove) === true && isDone;
+    }
+    return isDone;
   }
 
   /** There is a new link to this broker, since one of the two has just started. */

@@ -2,6 +2,7 @@
 import type { MessagePort } from 'node:worker_threads';
 import type { ThreadUsage } from '../metrics/thread-meter.js';
 import type { HeldLock } from '../consensus/storage/lock-file.js';
+import type { ClearedOffsets } from './cleared-offsets.js';
 import type { ClientInfo } from './clients.js';
 import type { Endpoint } from './endpoints.js';
 import type { BrokerOptions } from './shell.js';
@@ -243,7 +244,30 @@ export interface ConsumerActivity {
     readonly clientId: string;
     readonly partitions: readonly string[];
     readonly at: number;
+    readonly positions: readonly FetchPosition[];
   }[];
+  readonly memberships: readonly Membership[];
+  /** How many messages were written since the last reset. */
+  readonly written: number;
+}
+
+/** The offset that a connection has last asked for. */
+export interface FetchPosition extends NamedPartition {
+  readonly offset: number;
+  /** Until when it has asked for the partition. */
+  readonly at: number;
+  /** This broker leads the partition. */
+  readonly isLed: boolean;
+}
+
+/** The outcome of a connection's last request as a member of a group. */
+export interface Membership {
+  readonly groupId: string;
+  readonly memberId: string;
+  readonly clientId: string;
+  /** `misplaced`: it was accepted, but the coordinator has moved since. `disconnected`: it was, and the client has closed. */
+  readonly state: 'joining' | 'accepted' | 'refused' | 'misplaced' | 'disconnected';
+  readonly at: number;
 }
 
 export interface BrokerControl {
@@ -255,9 +279,13 @@ export interface BrokerControl {
    * Begins the requests that are held back, so that none takes effect after a reset. Resolves with true once their
    * writes to the metadata are applied, and with false if there is no quorum.
    */
-  prepareReset(): Promise<boolean>;
+  prepareReset(deletesTopics: boolean): Promise<boolean>;
   /** Resolves once the broker knows the metadata up to the index of the reset, and has cleared its counters. */
   completeReset(index: number): Promise<void>;
+  /** Deletes the messages before these ends, and clears its counters. Returns false if its disk has failed. */
+  clear(cleared: ClearedOffsets): boolean;
+  /** Replaces what it knows of the last clear, and deletes nothing. */
+  learnCleared(cleared: ClearedOffsets): void;
   /** Resolves once the broker knows the metadata up to this index. */
   reach(index: number): Promise<void>;
   /** Then deletes and compacts what is old enough. With a topic, it compacts all of that one instead. */

@@ -30,6 +30,26 @@ import type {
 } from './helpers/topic-messages.js';
 import type { ClusterStatus, LinkStatus, NodeStatus } from './status.js';
 
+export interface ResetOptions {
+  /** How long to wait at most until the groups that were reading have joined again and have their positions. Default: 0. */
+  rejoinTimeoutMs?: number;
+}
+
+export interface IdleWait extends Wait {
+  /** How long nothing may be written. Default: 100. */
+  quietMs?: number;
+}
+
+export interface ClearOptions extends IdleWait {
+  /** How long to wait at most for work in flight first, as `waitForIdle()` does. Default: 0. */
+  idleTimeoutMs?: number;
+}
+
+export interface Cleared {
+  /** Who was still busy when `idleTimeoutMs` had passed, in sentences. */
+  busy: string[];
+}
+
 /** The helpers that work on any Kafka: both `startCluster` and `connectKafka` offer them. */
 export interface KafkaHelpers {
   /** Writes and reads messages of a topic without a Kafka client. */
@@ -172,7 +192,18 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * transactions and settings in one step. Members, addresses and connections stay. Resolves once every broker has
    * applied the changes. Rejects if a majority of the nodes has lost its logs.
    */
-  reset(): Promise<void>;
+  reset(options?: ResetOptions): Promise<void>;
+  /**
+   * For use between tests whose service stays connected: ends all faults and deletes all messages, without clients
+   * noticing. The topics of the baseline and those that connected clients use keep their ids, and their offsets go on.
+   * Groups keep their connected members, and producers their ids. The rest returns to the baseline, as in `reset()`.
+   */
+  clear(options?: ClearOptions): Promise<Cleared>;
+  /**
+   * Resolves once all connected consumers have taken every message, no transaction or rebalance is open, and nothing was
+   * written for `quietMs`. It needs no commit. No broker sees what a service still does with messages that it has fetched.
+   */
+  waitForIdle(options?: IdleWait): Promise<void>;
   /**
    * Makes the present topics, schemas, users, ACLs, quotas and settings the state to which `reset()` returns. Messages,
    * groups and transactions are never part of it. With an earlier result it makes that the baseline again, and with

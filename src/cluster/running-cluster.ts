@@ -8,20 +8,22 @@ import type { Rebalance } from '../broker/given-reasons.js';
 import type { AccessControl } from '../broker/host-messages.js';
 import { ClusterError, invalid } from '../errors.js';
 import { consumerGroups, type ConsumerGroup, type GroupOptions } from '../store/consumer-groups.js';
-import type { GroupApi } from '../store/group-calls.js';
 import type { MetadataStore } from '../store/metadata-store.js';
 import { readFlag, readOptions, readSignal, type CallOptions, type ReadOptions, type Wait } from '../store/options.js';
 import { createProposer, type Proposer } from '../store/proposer.js';
 import { createMetadataStore } from '../store/routed-store.js';
-import { callerDeadline, deadlineIn, remainingMs, type Deadline } from '../store/waiting.js';
+import { integer, MAX_DELAY_MS } from '../store/start-options.js';
+import { callerDeadline, checkDeadline, deadlineIn, endsBy, remainingMs, type Deadline } from '../store/waiting.js';
 import type { ClusterHost } from './hosts/cluster-host.js';
 import type {
   AddedBroker,
   Baseline,
   BrokerHandle,
   BrokerLinkHandle,
+  Cleared,
   Cluster,
   ConsumersWait,
+  IdleWait,
   LinkHandle,
   MovedOffset,
   NodeHandle,
@@ -40,13 +42,19 @@ import type { ClusterMetrics } from './metrics/metrics.js';
 import { MAX_NODES } from './options/options.js';
 import { reachOwnCluster } from './helpers/own-cluster.js';
 import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
-import { resetCluster } from './helpers/reset.js';
+import type { WatchedCluster } from './helpers/idle.js';
+import { onRevivedNodes, resetCluster, RETRY_TIMEOUT_MS } from './helpers/reset.js';
 import type { ClusterStatus } from './status.js';
 import { createTopic, withTrace } from './helpers/topic-handle.js';
 import type { GroupWait } from './helpers/topic-messages.js';
 import { waitForHealthy } from './wait-for-healthy.js';
 import { MAX_AGE_MS } from '../metadata/ages.js';
 import type { AgedCluster } from './helpers/ageing.js';
+
+const DEFAULT_QUIET_MS = 100;
+/** A group may have to rebalance first. */
+const IDLE_TIMEOUT_MS = 30_000;
+const ERROR_GRACE_MS = 100;
 
 export class RunningCluster implements Cluster {
   readonly #host: ClusterHost;
@@ -57,12 +65,13 @@ export class RunningCluster implements Cluster {
   /** Resets and changes of the baseline run one after the other. Never rejects. */
   #lastTurn: Promise<unknown> = Promise.resolve();
   #baseline: BaselineContent | null = null;
+  #helperStore: MetadataStore | undefined;
+  readonly #stuckGroups = new Set<string>();
 
   constructor(host: ClusterHost) {
     this.#host = host;
     this.#proposer = createProposer(host.router);
-    let groups: GroupApi | undefined;
-    this.#reached = reachOwnCluster(host, () => (groups ??= this.store().groups));
+    this.#reached = reachOwnCluster(host, () => (this.#helperStore ??= this.store()).groups);
   }
 
   get nodeIds(): readonly number[] {
@@ -135,8 +144,54 @@ export class RunningCluster implements Cluster {
 
   /** A declared parameter would make Jest wait for a callback if this is given to it as a hook. */
   async reset(...more: unknown[]): Promise<void> {
-    if (more[0]?.constructor === Object) readOptions(more[0]);
-    await this.#inTurn(() => resetCluster(this, this.#host, this.#baseline));
+    const options = readOptions(optionsOfHook(more), ['rejoinTimeoutMs']);
+    const rejoinTimeoutMs = integer(options['rejoinTimeoutMs'], 'rejoinTimeoutMs', 0, [0, MAX_DELAY_MS]);
+    const reset = (): Promise<void> => resetCluster(this, this.#host, this.#baseline);
+    await this.#inTurn(async () => {
+      if (rejoinTimeoutMs === 0) return reset();
+      const { resetAndRejoin } = await import('./helpers/rejoin.js');
+      return this.#watch((cluster) => resetAndRejoin(cluster, reset, rejoinTimeoutMs));
+    });
+  }
+
+  async clear(...more: unknown[]): Promise<Cleared> {
+    const given = optionsOfHook(more);
+    const names = ['idleTimeoutMs', 'quietMs'];
+    const options = readOptions(given, names);
+    const idleTimeoutMs = integer(options['idleTimeoutMs'], 'idleTimeoutMs', 0, [0, MAX_DELAY_MS]);
+    const quietMs = readQuietMs(options);
+    const timeoutMs = Math.min(RETRY_TIMEOUT_MS + 2 * idleTimeoutMs, MAX_DELAY_MS);
+    const deadline = callerDeadline(given, timeoutMs, 'cleared cluster', names);
+    const { registry, brokers } = this.#host;
+    const cleared = this.#inTurn(async () => {
+      const { clearCluster } = await import('./helpers/clear.js');
+      checkDeadline(deadline);
+      brokers.clientUses().forgetAbsent();
+      const state = { registry, baseline: this.#baseline, stuckGroups: this.#stuckGroups };
+      const clear = (cluster: WatchedCluster): Promise<string[]> =>
+        clearCluster({ ...cluster, ...state, idleTimeoutMs, quietMs, deadline });
+      return { busy: await onRevivedNodes(this, this.#host, deadline, () => this.#watch(clear)) };
+    });
+    // Its own errors say more, so they get a moment to arrive.
+    return endsBy(cleared, { ...deadline, at: deadline.at + ERROR_GRACE_MS });
+  }
+
+  async waitForIdle(options?: IdleWait): Promise<void> {
+    const quietMs = readQuietMs(readOptions(options, ['quietMs']));
+    const timeoutMs = Math.min(Math.max(IDLE_TIMEOUT_MS, this.#reached.timeoutMs) + quietMs, MAX_DELAY_MS);
+    const deadline = callerDeadline(options, timeoutMs, 'idle cluster', ['quietMs']);
+    const { waitForIdle } = await import('./helpers/idle.js');
+    return this.#watch((cluster) => waitForIdle(cluster, quietMs, deadline));
+  }
+
+  #watch<Result>(work: (cluster: WatchedCluster) => Promise<Result>): Promise<Result> {
+    const { brokers, changes } = this.#host;
+    const rest = (deadline: Deadline): Promise<void> => {
+      this.#checkRuns();
+      return changes.next(deadline);
+    };
+    this.#checkRuns();
+    return work({ store: (this.#helperStore ??= this.store()), brokers, rest });
   }
 
   setBaseline(earlier?: Baseline): Promise<Baseline>;
@@ -432,6 +487,15 @@ export class RunningCluster implements Cluster {
     }
     return createNodeHandle(host, added);
   }
+}
+
+/** A test runner passes its own context to a function that is given to it as a hook. */
+function optionsOfHook([first]: readonly unknown[]): Wait | undefined {
+  return first?.constructor === Object ? first : undefined;
+}
+
+function readQuietMs(options: Readonly<Record<string, unknown>>): number {
+  return integer(options['quietMs'], 'quietMs', DEFAULT_QUIET_MS, [0, MAX_DELAY_MS]);
 }
 
 /** Every pair of nodes from different groups. Checks all ids. */

@@ -16,6 +16,7 @@ import {
   unregisterBroker,
   updateBroker,
 } from './broker-operations.js';
+import { advanceOffsets, clearMetadata } from './clear.js';
 import { electLeaders } from './partitions/election-operations.js';
 import { GROUP_HANDLERS } from './groups/group-handlers.js';
 import { copyOfDraft, draftOf } from './image-draft.js';
@@ -76,6 +77,8 @@ const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
   alter_settings: sinceRule('resourceSettings', alterSettings),
   clear_settings: sinceRule('resourceSettings', clearSettings),
   reset_metadata: sinceRule('resetOperation', resetMetadata),
+  clear_metadata: sinceRule('clearing', clearMetadata),
+  advance_offsets: sinceRule('clearing', advanceOffsets),
   write_share_state: sinceRule('shareGroups', writeShareState),
   alter_share_offsets: sinceRule('shareGroups', alterShareOffsets),
   age_metadata: sinceRule('ageing', ageMetadata),

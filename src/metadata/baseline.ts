@@ -1,7 +1,8 @@
-/** The topics and settings that `reset_metadata` puts back: how they are taken from an image, read and restored. */
+/** The topics and settings that `reset_metadata` and `clear_metadata` put back: how they are taken from an image, read and restored. */
+import { isDeepStrictEqual } from 'node:util';
 import { beginOn } from './broker-states.js';
-import { addTopic } from './image-draft.js';
-import { collisionKey, findPartition, listBrokers, listTopicRecords } from './image.js';
+import { addTopic, replaceTopic } from './image-draft.js';
+import { collisionKey, findCollision, findPartition, listBrokers, listTopicRecords } from './image.js';
 import type { Image, ImageDraft, TopicRecord } from './image.js';
 import type { InputReader } from './input-reader.js';
 import { MAX_BROKER_ID, MAX_REPLICAS_PER_OPERATION } from './limits.js';
@@ -49,8 +50,14 @@ function describeTopic(record: TopicRecord): BaselineTopic {
   return { name, partitions, replicationFactor, config: Object.fromEntries(set), replicas, ...epoch };
 }
 
-/** Checks all of it. The result puts it into the draft once that is empty, and cannot fail. */
-export function readBaseline(input: InputReader, draft: ImageDraft, context: OperationContext): () => void {
+export interface CheckedBaseline {
+  /** By the name of each topic. */
+  readonly partitionCounts: ReadonlyMap<string, number>;
+  /** Puts it into the draft, and cannot fail. A topic that still exists only gets its settings back. */
+  restore(): void;
+}
+
+export function readBaseline(input: InputReader, draft: ImageDraft, context: OperationContext): CheckedBaseline {
   const settings = input.readers('settings', Infinity).map((each) => readSettings(each));
   const topics = input.readers('topics', Infinity).map((topic) => {
     const config = mergeConfig(defaultTopicConfig(), topic.nested('config'), draft.rules);
@@ -66,11 +73,21 @@ export function readBaseline(input: InputReader, draft: ImageDraft, context: Ope
   if (topics.reduce((sum, topic) => sum + topic.partitions * topic.replicationFactor, 0) > MAX_REPLICAS_PER_OPERATION) {
     input.complain(`more than ${MAX_REPLICAS_PER_OPERATION} replicas in one operation`);
   }
-  return () => {
+  const restore = (): void => {
     const brokers = listBrokers(draft).map(({ id }) => id);
-    for (const [turn, topic] of topics.entries()) restoreTopic(draft, topic, place(topic, brokers, turn), context);
+    for (const [turn, topic] of topics.entries()) {
+      const kept = findCollision(draft, topic.name);
+      if (kept === undefined) restoreTopic(draft, topic, place(topic, brokers, turn), context);
+      else if (kept.info.name === topic.name) restoreConfig(draft, kept, topic.config, context);
+    }
     for (const resource of settings) putSettings(draft, resource);
   };
+  return { partitionCounts: new Map(topics.map(({ name, partitions }) => [name, partitions])), restore };
+}
+
+function restoreConfig(draft: ImageDraft, kept: TopicRecord, config: TopicConfig, context: OperationContext): void {
+  if (isDeepStrictEqual(kept.info.config, config)) return;
+  replaceTopic(draft, kept, { ...kept.info, config, modifiedAt: context.timestamp });
 }
 
 /** A partition keeps its brokers, even fenced ones. If one is no longer registered, the others take turns. */

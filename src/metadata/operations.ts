@@ -6,6 +6,7 @@
  * input gives InvalidArgument as the answer, without throwing (`apply.ts`). Changes of missing records give
  * TopicNotFound or PartitionNotFound.
  */
+import type { AdvanceOffsets, ClearMetadata } from './clear.js';
 import type { GroupOperationData } from './groups/operations.js';
 import type { ResetMetadata } from './reset.js';
 import type { AlterSettings } from './settings/resource-settings.js';
@@ -255,6 +256,8 @@ export interface OperationData extends GroupOperationData, ShareStateOperationDa
   alter_settings: AlterSettings;
   clear_settings: object;
   reset_metadata: ResetMetadata;
+  clear_metadata: ClearMetadata;
+  advance_offsets: AdvanceOffsets;
   age_metadata: AgeMetadata;
   age_messages: AgeMessages;
   reserve_records: ReserveRecords;

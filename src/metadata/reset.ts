@@ -29,10 +29,10 @@ export function resetMetadata(draft: ImageDraft, input: InputReader, context: Op
   const readId = (broker: InputReader): number => broker.integer('brokerId', 1, MAX_BROKER_ID);
   const kept = input.has('brokers') ? new Set(input.readers('brokers', MAX_BROKERS_PER_OPERATION).map(readId)) : null;
   const hasBaseline = has(draft.rules, 'resetBaseline') && input.has('baseline');
-  const restore = hasBaseline ? readBaseline(input.nested('baseline'), draft, context) : null;
+  const baseline = hasBaseline ? readBaseline(input.nested('baseline'), draft, context) : null;
   if (input.problem !== undefined) return malformed(input.problem);
   empty(draft, kept);
-  restore?.();
+  baseline?.restore();
   return { value: null };
 }
 
@@ -40,15 +40,20 @@ function empty(draft: ImageDraft, kept: ReadonlySet<number> | null): void {
   for (const { transactionalId } of [...eachTransaction(draft)]) draft.changedTransactions.set(transactionalId, null);
   const groups = listGroups(draft);
   for (const group of groups) removeGroup(draft, group);
-  // Watchers must see the same order on every node.
-  const topics = [...eachTopicRecord(draft)].sort((one, other) => compareCodeUnits(one.info.name, other.info.name));
-  for (const topic of topics) {
-    if (has(draft.rules, 'resetKeepsEpochs')) keepEpochs(draft, topic);
-    removeTopic(draft, topic);
-  }
+  removeTopics(draft, [...eachTopicRecord(draft)]);
   for (const broker of listBrokers(draft)) if (kept?.has(broker.id) === false) removeBroker(draft, broker);
   removeSettings(draft, (resource) => settingsKey(resource) !== OFFSETS_TOPIC_KEY);
   emptyOffsetsTopic(draft, groups.length > 0);
+}
+
+/** Returns them sorted by name, since watchers must see the same order on every node. */
+export function removeTopics(draft: ImageDraft, topics: readonly TopicRecord[]): TopicRecord[] {
+  const sorted = [...topics].sort((one, other) => compareCodeUnits(one.info.name, other.info.name));
+  for (const topic of sorted) {
+    if (has(draft.rules, 'resetKeepsEpochs')) keepEpochs(draft, topic);
+    removeTopic(draft, topic);
+  }
+  return sorted;
 }
 
 /** librdkafka ignores a partition whose leader epoch has fallen, even in a new topic of the same name. */

@@ -330,6 +330,17 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
     brokers: shape<{ brokerId: number }>({ brokerId: null }),
     baseline: null,
   }),
+  clear_metadata: shape<OperationData['clear_metadata']>({
+    baseline: null,
+    topics: null,
+    groups: null,
+    transactionalIds: null,
+    renewedTopics: null,
+  }),
+  advance_offsets: shape<OperationData['advance_offsets']>({
+    groupId: null,
+    offsets: shape<OperationData['advance_offsets']['offsets'][number]>({ topic: null, partition: null, offset: null }),
+  }),
   write_share_state: shape<OperationData['write_share_state']>({
     writes: shape<OperationData['write_share_state']['writes'][number]>({
       ...{ groupId: null, topic: null, topicId: null, partition: null },

@@ -99,6 +99,8 @@ function keyOfOperation({ type, data }: AnyOperation | OffsetOperation): string 
     case 'alter_settings':
     case 'clear_settings':
     case 'reset_metadata':
+    case 'clear_metadata':
+    case 'advance_offsets':
     case 'reserve_records':
     case 'age_metadata':
     case 'age_messages':

@@ -220,7 +220,7 @@ function note(broker: Broker, partition: SessionPartition, { read, response }: R
   Object.assign(partition, { highWatermark, logStartOffset });
   if (errorCode !== ErrorCode.NONE || read.replica === undefined || sendsElsewhere(read)) return true;
   if (partition.request.fetchOffset >= highWatermark) broker.fetchSessions.rest(partition, read.replica.state.key);
-  return hasMoved || read.bytes > 0;
+  return hasMoved || read.bytes > 0 || read.skipsTo !== undefined;
 }
 
 function send(exchange: FetchExchange, sessionId: number, results: readonly Result[]): void {

@@ -7,6 +7,8 @@ import type { GroupQueryValue } from '../../metadata/groups/queries.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { TransactionPartition } from '../../metadata/transactions/transaction.js';
 import type { Broker } from '../broker.js';
+import { raiseCommitted } from '../cleared-offsets.js';
+import { partitionKey } from '../log/partition-state.js';
 import { Operation } from '../security/access-rules.js';
 import type { Access } from '../security/access.js';
 import { isWrongCoordinator } from './shared/brokers.js';
@@ -56,7 +58,7 @@ export const offsetFetchHandler = defineHandler({
           callGroups(broker, 'fetchOffsets', [groupId], (errorCode, all) => {
             // The start offsets of a share group are not commits.
             const committed = (all ?? []).filter(({ finished }) => finished === undefined);
-            const found = markUnstable(topicsOf(broker, topics, committed), pending);
+            const found = markUnstable(topicsOf(broker, topics, afterClear(broker, groupId, committed)), pending);
             fetched({ groupId, errorCode, topics: hideForbidden(access, found, topics !== null) });
           });
         };
@@ -147,6 +149,15 @@ function checkMember(
     if (member === undefined) checked(memberId === null ? ErrorCode.UNKNOWN_SERVER_ERROR : ErrorCode.UNKNOWN_MEMBER_ID);
     else if (member.consumer?.memberEpoch === memberEpoch) checked(ErrorCode.NONE);
     else checked(member.type === 'classic' ? ErrorCode.ILLEGAL_GENERATION : ErrorCode.STALE_MEMBER_EPOCH);
+  });
+}
+
+function afterClear({ cleared, image }: Broker, groupId: string, committed: Committed): Committed {
+  return committed.map((each) => {
+    const info = image.findTopic(each.topic)?.info;
+    const key = info && partitionKey(topicIdOf(info), each.partition);
+    const offset = key === undefined ? each.offset : raiseCommitted(cleared, groupId, key, each.offset);
+    return offset === each.offset ? each : { ...each, offset, leaderEpoch: -1 };
   });
 }
 

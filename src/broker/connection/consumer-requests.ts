@@ -1,66 +1,160 @@
 /**
- * The latest Fetch and SyncGroup of each connection. A consumer that fetches a partition after it has received its
- * assignment has taken its position there.
+ * The Fetch requests and the latest SyncGroup of each connection. A consumer that fetches a partition after it has received
+ * its assignment has taken its position there, and the offset of its fetch shows how much it has taken.
  */
 import type { RequestOf } from '../../kafka/protocol/api.js';
 import { syncGroup } from '../../kafka/protocol/schemas/groups.js';
-import { fetch } from '../../kafka/protocol/schemas/records.js';
+import { fetch, listOffsets } from '../../kafka/protocol/schemas/records.js';
 import type { Request } from '../../kafka/protocol/frames.js';
 import { partitionId } from '../../metadata/model.js';
+import { topicIdOf } from '../../metadata/topic-id.js';
 import type { Broker } from '../broker.js';
-import { isIncremental, wantedIn } from '../fetch-sessions.js';
-import type { ConsumerActivity } from '../host-messages.js';
-import { findLed } from '../apis/shared/topics.js';
+import { skipCleared } from '../cleared-offsets.js';
+import { isIncremental, wantedIn, type WantedPartition } from '../fetch-sessions.js';
+import type { FormerPositions } from '../former-topics.js';
+import type { ConsumerActivity, FetchPosition } from '../host-messages.js';
+import { findLed, findTopic } from '../apis/shared/topics.js';
 import type { Connection, ConnectionObserver } from './observer.js';
+
+type FetchRequest = RequestOf<typeof fetch>;
+
+/** A consumer that has not fetched for longer may be idle between two tests, and seek before it goes on. */
+const READING_MS = 2_000;
+
+interface Fetcher {
+  clientId: string;
+  request: FetchRequest;
+  /** In Unix ms, like all times here. */
+  at: number;
+  /** Null: the request still waits. */
+  answeredAt: number | null;
+  /** By topic id and partition. A consumer leaves a partition out while it works on its messages, or has paused it. */
+  readonly asked: Map<string, Map<number, Pick<FetchPosition, 'offset' | 'at'>>>;
+}
 
 export class ConsumerRequests implements ConnectionObserver {
   readonly #broker: Broker;
-  readonly #fetches = new Map<object, { readonly request: Request; readonly at: number }>();
+  readonly #fetchers = new Map<object, Fetcher>();
   readonly #syncs = new Map<object, ConsumerActivity['syncs'][number]>();
 
   constructor(broker: Broker) {
     this.#broker = broker;
   }
 
-  received(request: Request, connection: Pick<Connection, 'isClosed'>): void {
-    if (request.api.key !== fetch.key || connection.isClosed) return;
-    this.#fetches.set(connection, { request, at: this.#broker.shell.unixMs() });
+  received({ api, header, message }: Request, connection: Pick<Connection, 'isClosed'>): void {
+    if (connection.isClosed) return;
+    if (api.key === fetch.key) this.#noteFetch(connection, header.clientId ?? '', message as FetchRequest);
+    if (api.key !== listOffsets.key) return;
+    for (const { name, partitions } of (message as RequestOf<typeof listOffsets>).topics)
+      for (const { partitionIndex } of partitions) this.#broker.formerTopics.forget(connection, name, partitionIndex);
+  }
+
+  #noteFetch(connection: object, clientId: string, request: FetchRequest): void {
+    const at = this.#broker.shell.unixMs();
+    const asked: Fetcher['asked'] = this.#fetchers.get(connection)?.asked ?? new Map();
+    this.#fetchers.set(connection, { clientId, request, at, answeredAt: null, asked });
+    for (const { topic: name, topicId, partitions } of request.topics) {
+      const info = findTopic(this.#broker, { name, topicId })?.info;
+      if (info === undefined) continue;
+      const offsets = asked.get(topicIdOf(info)) ?? new Map<number, Pick<FetchPosition, 'offset' | 'at'>>();
+      asked.set(topicIdOf(info), offsets);
+      for (const { partition, fetchOffset } of partitions)
+        if (partition >= 0 && partition < info.numPartitions) offsets.set(partition, { offset: fetchOffset, at });
+    }
+    // A session has gone on reading these since they were last named.
+    for (const { topic: name, topicId, partitions } of request.forgottenTopicsData) {
+      const info = findTopic(this.#broker, { name, topicId })?.info;
+      const offsets = info && asked.get(topicIdOf(info));
+      for (const partition of partitions) {
+        const known = offsets?.get(partition);
+        if (known !== undefined) offsets?.set(partition, { offset: known.offset, at });
+      }
+    }
   }
 
   responded({ api, message }: Request, _: object, connection: Connection): void {
+    const fetcher = api.key === fetch.key ? this.#fetchers.get(connection) : undefined;
+    if (fetcher !== undefined) fetcher.answeredAt = this.#broker.shell.unixMs();
     if (api.key !== syncGroup.key || connection.isClosed) return;
     const { memberId, generationId: generation } = message as RequestOf<typeof syncGroup>;
     this.#syncs.set(connection, { memberId, generation, at: this.#broker.shell.unixMs() });
   }
 
   closed(connection: Connection): void {
-    this.#fetches.delete(connection);
+    this.#fetchers.delete(connection);
     this.#syncs.delete(connection);
+  }
+
+  /** A reset is about to delete all topics. */
+  expectReset(): void {
+    const { formerTopics, shell } = this.#broker;
+    if (formerTopics.isResetting) return;
+    const all = Array.from(this.#fetchers, ([connection, fetcher]) => [connection, this.#formerOf(fetcher)] as const);
+    formerTopics.note(new Map(all), shell.now());
+  }
+
+  #formerOf(fetcher: Fetcher): FormerPositions {
+    const { image, shell } = this.#broker;
+    const former: FormerPositions = new Map();
+    for (const { topic, partition, offset, at } of this.#positionsOf(fetcher)) {
+      const info = image.findTopic(topic)?.info;
+      const replica = info && this.#broker.replicaOf(info, partition);
+      if (replica === undefined || shell.unixMs() - at > READING_MS) continue;
+      const { state, log } = replica;
+      former.set(partitionId(topic, partition), { topicId: state.topicId, from: offset, to: log.endOffset });
+    }
+    return former;
   }
 
   /** The generations of groups begin again after a reset, and no fetch session outlives it. */
   reset(): void {
+    this.#broker.formerTopics.isResetting = false;
     this.#syncs.clear();
     this.#broker.fetchSessions.reset();
+    for (const { asked } of this.#fetchers.values())
+      for (const topicId of asked.keys()) if (this.#broker.findTopicById(topicId) === undefined) asked.delete(topicId);
   }
 
-  describe(): ConsumerActivity {
-    const fetches = Array.from(this.#fetches.values(), ({ request: { header, message }, at }) => {
-      const partitions = [...this.#validPartitions(message as RequestOf<typeof fetch>)];
-      return { clientId: header.clientId ?? '', partitions, at };
+  describe(): Pick<ConsumerActivity, 'syncs' | 'fetches'> {
+    const fetches = Array.from(this.#fetchers.values(), (fetcher) => {
+      const { clientId, at } = fetcher;
+      return { clientId, at, partitions: this.#validPartitions(fetcher), positions: this.#positionsOf(fetcher) };
     });
     return { syncs: [...this.#syncs.values()], fetches };
   }
 
-  /** A consumer whose offset is out of range will take another position. */
-  *#validPartitions(request: RequestOf<typeof fetch>): Generator<string, void, void> {
+  #wantedBy({ request }: Fetcher): WantedPartition[] {
     const session = isIncremental(request) ? this.#broker.fetchSessions.find(request.sessionId) : undefined;
-    for (const { topic, request: wanted } of session?.partitions.values() ?? wantedIn(request)) {
-      const { partition, currentLeaderEpoch, fetchOffset } = wanted;
+    return session === undefined ? wantedIn(request) : [...session.partitions.values()];
+  }
+
+  /** A consumer whose offset is out of range will take another position. */
+  #validPartitions(fetcher: Fetcher): string[] {
+    return this.#wantedBy(fetcher).flatMap(({ topic, request: { partition, currentLeaderEpoch, fetchOffset } }) => {
       const led = findLed(this.#broker, topic, partition, currentLeaderEpoch);
-      if (typeof led === 'number') continue;
+      if (typeof led === 'number') return [];
       const { log, state } = led.replica;
-      if (fetchOffset >= log.startOffset && fetchOffset <= log.endOffset) yield partitionId(state.topic, partition);
-    }
+      const offset = skipCleared(this.#broker.cleared, led.replica, fetchOffset);
+      const isValid = offset >= log.startOffset && offset <= log.endOffset;
+      // A request that names its topics may have asked for an earlier one of the same name.
+      return isValid && fetcher.asked.has(state.topicId) ? partitionId(state.topic, partition) : [];
+    });
+  }
+
+  #positionsOf(fetcher: Fetcher): FetchPosition[] {
+    const lastAt = fetcher.answeredAt ?? this.#broker.shell.unixMs();
+    const current = new Set(
+      this.#wantedBy(fetcher).map(({ topic, request }) =>
+        partitionId(findTopic(this.#broker, topic)?.info.name ?? '', request.partition),
+      ),
+    );
+    return [...fetcher.asked].flatMap(([topicId, offsets]) => {
+      const topic = this.#broker.findTopicById(topicId)?.info.name;
+      if (topic === undefined) return [];
+      return Array.from(offsets, ([partition, { offset, at }]) => {
+        const isLed = this.#broker.image.findPartition(topic, partition)?.leader === this.#broker.options.id;
+        return { topic, partition, offset, isLed, at: current.has(partitionId(topic, partition)) ? lastAt : at };
+      });
+    });
   }
 }

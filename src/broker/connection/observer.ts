@@ -21,10 +21,8 @@ export interface ConnectionObserver<Request = ReceivedRequest> {
   received?(request: Request, connection: Connection): void;
   /** Bytes of another request have arrived, and wait for the response to the present one. */
   queued?(connection: Connection): void;
-  responded(request: Request, response: object, connection: Connection): void;
+  responded?(request: Request, response: object, connection: Connection): void;
   /** The broker is about to close the connection. `loginError`: a login has failed with this code. */
   refused?(connection: Connection, reason: string, loginError?: number): void;
   closed?(connection: Connection): void;
-  /** The cluster has been reset. Connections stay open. */
-  reset?(): void;
 }

@@ -154,7 +154,7 @@ export class ServedConnection implements Connection {
   #handle(request: ReceivedRequest, handle: Handle, send: Parameters<HandleFrame>[1]): void {
     const { broker, observers, faults, guard, flushSoon } = this.#serving;
     const respond = (response: object): void => {
-      for (const observer of observers) observer.responded(request, response, this);
+      for (const observer of observers) observer.responded?.(request, response, this);
       // As in Kafka, an error with acks=0 closes the connection, since the client learns of it in no other way.
       const error = wantsResponse(request) ? null : findProduceError(response);
       if (error !== null) this.close(error);

@@ -112,6 +112,11 @@ export class LogTransactions {
     this.#aborted.splice(0, endedBefore(this.#aborted, startOffset));
   }
 
+  /** The producer's open transaction no longer holds readers back. Its next batch opens it again. */
+  forgetOpen(producerId: number): void {
+    this.#open.delete(producerId);
+  }
+
   forgetAll(): void {
     this.#open.clear();
     this.#lastNumbers.clear();

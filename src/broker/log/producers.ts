@@ -87,6 +87,12 @@ export class Producers {
     return this.#known.get(producerId)?.epoch;
   }
 
+  /** The producers whose batches all lie before this offset. */
+  idsBefore(offset: number): number[] {
+    const earlier = [...this.#known].filter(([, { batches }]) => (batches.at(-1)?.lastOffset ?? -1) < offset);
+    return earlier.map(([producerId]) => producerId);
+  }
+
   describe(): DescribedProducer[] {
     return Array.from(this.#known, ([producerId, { epoch, batches, lastTimestamp }]) => {
       return { producerId, epoch, lastTimestamp, lastSequence: batches.at(-1)?.lastSequence ?? -1 };

@@ -153,6 +153,15 @@ export class Replica {
     this.#highWatermark = Math.max(this.log.startOffset, Math.min(known, this.log.endOffset));
   }
 
+  /** Deletes the messages before an offset that the leader has committed, even those of open transactions. */
+  clearBefore(committed: number): void {
+    const { log } = this;
+    if (!this.isWhole) return;
+    log.deleteBefore(Math.min(committed, this.#leadership?.highWatermark ?? log.endOffset));
+    this.#highWatermark = Math.max(this.#highWatermark, log.startOffset);
+    for (const producerId of log.producers.idsBefore(log.startOffset)) log.transactions.forgetOpen(producerId);
+  }
+
   end(): void {
     this.#ledEpoch = this.#leadership?.epoch ?? this.#ledEpoch;
     this.#leadership?.end();

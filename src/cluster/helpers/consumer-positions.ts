@@ -10,22 +10,22 @@ import { readersOf } from '../../metadata/groups/readers.js';
 import { partitionId } from '../../metadata/model.js';
 import { Date } from '../../real-time.js';
 import type { GroupApi } from '../../store/group-calls.js';
-import type { PositionWatch } from './helper-client.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
 
 /** How long the leader of a group has to notice new partitions by itself. */
 const ASSIGNMENT_TIMEOUT_MS = 1_000;
 
+/** The result takes the number of members and the ids of partitions, and returns what is missing. Null: nothing. */
 export function watchFetches(
   brokers: Pick<RunningBrokers, 'consumerActivity'>,
   groups: GroupApi,
   groupId: string,
-): PositionWatch {
+): (members: number, partitions: readonly string[]) => Promise<string | null> {
   let positions: Positions | null = null;
   const rebalance = createRebalancer(groups);
-  return async (_, { members }, partitions) => {
+  return async (members, partitions) => {
     const group = await groups.describe(groupId);
-    if (group?.state !== 'Stable' || group.members.length !== members.length) return 'it is rebalancing';
+    if (group?.state !== 'Stable' || group.members.length !== members) return 'it is rebalancing';
     if (group.type === 'share') return findUnstarted(groups, group, partitions);
     if (positions?.holdFor(group) !== true) positions = new Positions(group);
     if (positions.isOverdue(partitions)) await rebalance(group);

@@ -28,7 +28,8 @@ export function reachOwnCluster(host: ClusterHost, groups: () => GroupApi): Reac
     readOffsets: (_, groupId) => groups().fetchOffsets(groupId),
     async watchPositions(groupId) {
       const { watchFetches } = await import('./consumer-positions.js');
-      return watchFetches(brokers, groups(), groupId);
+      const findMissing = watchFetches(brokers, groups(), groupId);
+      return (_, { members }, partitions) => findMissing(members.length, partitions);
     },
   };
 }

@@ -1,5 +1,5 @@
-/** `cluster.reset()`: brings back links, nodes and brokers, in this order, and empties the cluster. */
-import { deadlineIn, remainingMs } from '../../store/waiting.js';
+/** `cluster.reset()`: brings back links, nodes and brokers, in this order, and empties the cluster. `clear()` begins alike. */
+import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
 import { ClusterError } from '../../errors.js';
 import type { ClusterHost } from '../hosts/cluster-host.js';
 import type { Cluster, NodeHandle } from '../cluster.js';
@@ -7,15 +7,25 @@ import type { NodeHost } from '../hosts/node-host.js';
 import type { BaselineContent } from './baseline.js';
 
 /** No further attempt begins after this time. */
-const RETRY_TIMEOUT_MS = 60_000;
+export const RETRY_TIMEOUT_MS = 60_000;
 
-/** Every step can be repeated. An attempt may fail because of an election, or a call that the last test left running. */
 export async function resetCluster(
   cluster: Cluster,
   host: ClusterHost,
   baseline: BaselineContent | null,
 ): Promise<void> {
-  const deadline = deadlineIn(RETRY_TIMEOUT_MS, null, 'reset');
+  await onRevivedNodes(cluster, host, deadlineIn(RETRY_TIMEOUT_MS, null, 'reset'), () =>
+    host.registry.resetWith(() => host.brokers.reset(baseline?.metadata), baseline?.schemas ?? []),
+  );
+}
+
+/** `work` may be repeated. An attempt may fail because of an election, or a call that the last test left running. */
+export async function onRevivedNodes<Result>(
+  cluster: Cluster,
+  host: ClusterHost,
+  deadline: Deadline,
+  work: () => Promise<Result>,
+): Promise<Result> {
   for (;;) {
     try {
       await cluster.heal();
@@ -25,9 +35,9 @@ export async function resetCluster(
       for (const { id, refusal } of host.nodes.values()) {
         if (refusal?.code === 'CorruptLog') await cluster.node(id).restart({ wipe: true });
       }
-      await host.registry.resetWith(() => host.brokers.reset(baseline?.metadata), baseline?.schemas ?? []);
+      const result = await work();
       await cluster.waitForHealthy();
-      return;
+      return result;
     } catch (error) {
       if (host.stopped || !mayPass(error) || remainingMs(deadline) === 0) throw error;
       await host.changes.next(deadline);

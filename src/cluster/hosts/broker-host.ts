@@ -6,6 +6,8 @@ import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:wor
 import { must } from '../../assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../../broker/endpoints.js';
 import type { FirstClient } from '../../broker/connection/client-watch.js';
+import type { UseNotice } from '../../broker/connection/use-watch.js';
+import type { ClearedOffsets } from '../../broker/cleared-offsets.js';
 import type { ClientInfo } from '../../broker/clients.js';
 import type { Exemption, Finding } from '../../broker/findings.js';
 import type { GivenReason } from '../../broker/given-reasons.js';
@@ -51,7 +53,15 @@ type HostedBrokerConfig = Omit<BrokerConfig, 'options'> & {
 };
 
 /** What a broker posts by itself. */
-type BrokerNotice = Finding | Exemption | Sighting | GivenReason | FirstClient | ChangedTopicDefaults | FaultNotice;
+type BrokerNotice =
+  | UseNotice
+  | Finding
+  | Exemption
+  | Sighting
+  | GivenReason
+  | FirstClient
+  | ChangedTopicDefaults
+  | FaultNotice;
 
 export interface BrokerHostOptions {
   readonly system: ActorSystem;
@@ -66,6 +76,10 @@ export interface BrokerHostOptions {
   readonly connectRegistry: (id: number) => MessagePort | undefined;
   readonly faultsTo: (id: number) => BrokerLinkFaults;
   readonly disturbances: Pick<ClientDisturbances, 'restore' | 'collect' | 'onNotice' | 'loseBroker'>;
+  /** What the last `cluster.clear()` has deleted. */
+  readonly cleared: () => ClearedOffsets;
+  /** A life has ended, and its connections with it. */
+  readonly lost: () => void;
   readonly found: (found: Exclude<BrokerNotice, FaultNotice>) => void;
 }
 
@@ -187,6 +201,7 @@ export class BrokerHost {
     this.#listeners = this.#listeners.map((listener, index) => ({ ...listener, ...endpoints[index] }));
     this.#logsId = logsId;
     this.#isReady = this.#channel === channel.port1;
+    this.shareCleared();
     await this.#options.disturbances.restore(this);
     this.#connectAll();
   }
@@ -251,13 +266,23 @@ export class BrokerHost {
     }
   }
 
-  async prepareReset(): Promise<void> {
-    const isDrained = await this.#running().call('prepareReset', [], this.#options.callTimeoutMs);
+  async prepareReset(deletesTopics: boolean): Promise<void> {
+    const isDrained = await this.#running().call('prepareReset', [deletesTopics], this.#options.callTimeoutMs);
     if (!isDrained) throw new ClusterError('Timeout', `broker ${this.id} does not reach the metadata`);
   }
 
   async completeReset(index: number): Promise<void> {
     await this.#running().call('completeReset', [index], this.#options.callTimeoutMs);
+  }
+
+  async clear(): Promise<void> {
+    const isDone = await this.#running().call('clear', [this.#options.cleared()], this.#options.callTimeoutMs);
+    if (!isDone) throw new ClusterError('StorageFailed', `broker ${this.id} cannot delete its messages; see status()`);
+  }
+
+  /** A paused broker gets the call when it resumes, and an ended one when it starts. */
+  shareCleared(): void {
+    this.#actor?.call('learnCleared', [this.#options.cleared()], MAX_DELAY_MS).catch(() => undefined);
   }
 
   /** Resolves once it knows the metadata up to this index, or does not serve any more. */
@@ -311,7 +336,7 @@ export class BrokerHost {
     const activity = await this.#serving()
       ?.call('consumerActivity', [], timeoutMs)
       .catch(() => null);
-    return activity ?? { syncs: [], fetches: [] };
+    return activity ?? { syncs: [], fetches: [], memberships: [], written: 0 };
   }
 
   async clients(timeoutMs: number): Promise<readonly ClientInfo[]> {
@@ -359,6 +384,7 @@ export class BrokerHost {
     this.#isReady = false;
     this.#hasJoined = false;
     this.#options.disturbances.loseBroker(this.id);
+    this.#options.lost();
     // A heartbeat that is answered after the fence would end it.
     for (const node of nodes.values()) node.detachBroker(life);
     // A thread that never registered must not remove the broker from its ISRs.

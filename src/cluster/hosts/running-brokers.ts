@@ -1,5 +1,6 @@
 /** The brokers that run in this process: those from the cluster's start, and those added since. */
 import { join } from 'node:path';
+import { NOTHING_CLEARED, type ClearedOffsets } from '../../broker/cleared-offsets.js';
 import { listClients, type ClientInfo } from '../../broker/clients.js';
 import { Findings, type Finding } from '../../broker/findings.js';
 import { GivenReasons } from '../../broker/given-reasons.js';
@@ -25,6 +26,7 @@ import { Advisor } from '../helpers/advisor.js';
 import type { TopicDefaults } from '../helpers/effective-settings.js';
 import { BrokerHost, type BrokerHostOptions } from './broker-host.js';
 import { BrokerLinks } from './broker-links.js';
+import { ClientUses } from './client-uses.js';
 import { MAX_RUNNING_BROKERS } from '../../broker/settings/catalog.js';
 import { HEARTBEATS_PER_SESSION } from '../../broker/shell.js';
 import type { BrokerPlan } from '../options/broker-plans.js';
@@ -51,6 +53,12 @@ export interface RunningBrokersOptions extends Pick<BrokerHostOptions, 'connectR
   readonly found: (finding: Finding) => void;
 }
 
+export interface LogRange {
+  readonly start: number;
+  readonly committed: number;
+  readonly written: number;
+}
+
 export class RunningBrokers {
   readonly #hosts = new Map<number, BrokerHost>();
   /** By the id of each broker, its index among the plans. */
@@ -62,6 +70,8 @@ export class RunningBrokers {
   readonly disturbances = new ClientDisturbances(() => [...this.#hosts.values()]);
   /** The starts and stops in progress. */
   readonly #transitions = new Set<Promise<unknown>>();
+  readonly #uses = new ClientUses();
+  #cleared = NOTHING_CLEARED;
   #hasHadClients = false;
   #changed: ChangedTopicDefaults = { kind: 'topicDefaults', index: -1, values: {} };
   readonly #options: RunningBrokersOptions;
@@ -146,7 +156,17 @@ export class RunningBrokers {
 
   async consumerActivity(): Promise<ConsumerActivity> {
     const all = await Promise.all(this.#each((host) => host.consumerActivity(ANSWER_TIMEOUT_MS)));
-    return { syncs: all.flatMap(({ syncs }) => syncs), fetches: all.flatMap(({ fetches }) => fetches) };
+    return {
+      syncs: all.flatMap(({ syncs }) => syncs),
+      fetches: all.flatMap(({ fetches }) => fetches),
+      memberships: all.flatMap(({ memberships }) => memberships),
+      written: all.reduce((sum, { written }) => sum + written, 0),
+    };
+  }
+
+  clientUses(): ClientUses {
+    for (const host of this.#hosts.values()) host.takeFindings();
+    return this.#uses;
   }
 
   async clients(): Promise<ClientInfo[]> {
@@ -237,6 +257,20 @@ export class RunningBrokers {
     });
   }
 
+  /** Null for a partition whose leader does not know its committed messages, or does not run here. */
+  async ranges(partitions: readonly NamedPartition[]): Promise<(LogRange | null)[]> {
+    const sides = partitions.flatMap(({ topic, partition }): LogEnd[] => [
+      { topic, partition, side: 'start' },
+      { topic, partition },
+      { topic, partition, side: 'written' },
+    ]);
+    const offsets = await this.endOffsets(sides);
+    return partitions.map((_, index) => {
+      const [start = null, committed = null, written = null] = offsets.slice(3 * index, 3 * index + 3);
+      return start === null || committed === null || written === null ? null : { start, committed, written };
+    });
+  }
+
   /** The leader records when the replicas of the partition receive new messages. */
   async recordCopies(topicPartition: NamedPartition): Promise<void> {
     await Promise.all(this.#each((host) => host.recordCopies(topicPartition)));
@@ -292,23 +326,52 @@ export class RunningBrokers {
 
   /** Brings every broker back, empties the metadata, and waits until all brokers know that. Needs a quorum. */
   async reset(baseline?: MetadataBaseline): Promise<void> {
+    const broken = await this.#endFaults();
+    if (broken.length > 0) {
+      const running = [...this.#hosts.values()].filter((host) => !broken.includes(host));
+      await Promise.all(running.map((host) => host.prepareReset(true)));
+      // Without the old topics a broker starts at once, whatever state its files were in.
+      await this.#resetMetadata(baseline);
+      await Promise.all(broken.map((host) => this.#track(this.#replace(host, true))));
+    }
+    await Promise.all(this.#each((host) => host.prepareReset(true)));
+    const { index } = await this.#resetMetadata(baseline);
+    await Promise.all(this.#each((host) => host.completeReset(index)));
+    this.#resetFindings();
+  }
+
+  /** Brings every broker back with its messages. Needs a quorum. Returns whether one had to be started. */
+  async revive(): Promise<boolean> {
+    const broken = await this.#endFaults();
+    await Promise.all(broken.map((host) => this.#track(this.#replace(host, false))));
+    await Promise.all(this.#each((host) => host.prepareReset(false)));
+    return broken.length > 0;
+  }
+
+  /** Deletes the messages before these ends on every replica. */
+  async clear(cleared: ClearedOffsets): Promise<void> {
+    this.#cleared = cleared;
+    await Promise.all(this.#each((host) => host.clear()));
+    this.#resetFindings();
+  }
+
+  /** Returns the brokers that need a new life. */
+  async #endFaults(): Promise<BrokerHost[]> {
     this.disturbances.end();
     for (const host of this.#hosts.values()) host.resume();
     await Promise.allSettled(this.#transitions);
     const hosts = [...this.#hosts.values()];
     const restored = await Promise.all(hosts.map((host) => host.restoreRegistration()));
-    const broken = hosts.filter((_, index) => restored[index] !== true);
-    // Without the old topics a broker starts at once, whatever state its files were in.
-    if (broken.length > 0) await this.#resetMetadata(baseline);
-    const replace = async (host: BrokerHost): Promise<void> => {
-      await host.kill();
-      await this.#restart(host, { wipe: true });
-    };
-    await Promise.all(broken.map((host) => this.#track(replace(host))));
-    await Promise.all(hosts.map((host) => host.prepareReset()));
-    const { index } = await this.#resetMetadata(baseline);
-    await Promise.all(hosts.map((host) => host.completeReset(index)));
-    for (const host of hosts) host.takeFindings();
+    return hosts.filter((_, index) => restored[index] !== true);
+  }
+
+  async #replace(host: BrokerHost, wipe: boolean): Promise<void> {
+    await host.kill();
+    await this.#restart(host, { wipe });
+  }
+
+  #resetFindings(): void {
+    for (const host of this.#hosts.values()) host.takeFindings();
     this.#findings.reset();
     this.#reasons.reset();
     this.advisor.reset();
@@ -333,8 +396,16 @@ export class RunningBrokers {
     const deadline = callerDeadline(options, stepMs(this.#options.options.files), `restart of broker ${id}`, ['wipe']);
     const isWiped = readFlag(options, 'wipe');
     if (host.isRunning) throw invalid(`broker ${id} is running; kill or stop it first`);
-    if (isWiped) host.wipe();
+    if (isWiped) this.#wipe(host);
     await endsBy(this.#track(host.launch()), deadline);
+  }
+
+  /** The offsets of a partition may begin again, and commits below a cleared end are then right. */
+  #wipe(host: BrokerHost): void {
+    host.wipe();
+    if (this.#cleared.groups.size === 0) return;
+    this.#cleared = { ends: this.#cleared.ends, groups: new Set() };
+    for (const each of this.#hosts.values()) each.shareCleared();
   }
 
   #hostOf(id: number): BrokerHost {
@@ -361,8 +432,11 @@ export class RunningBrokers {
       callTimeoutMs: proposalTimeoutMs,
       others: () => this.#hosts.values(),
       disturbances: this.disturbances,
+      cleared: () => this.#cleared,
+      lost: () => this.#uses.loseBroker(id),
       found: (found) => {
         if (!('kind' in found)) this.#findings.add(found.rule, found.clientId, () => found.message);
+        else if ('connection' in found) this.#uses.learn(found);
         else if (found.kind === 'exemption') this.#findings.exempt(found.rule, found.clientId);
         else if (found.kind === 'reason') this.#reasons.add(found);
         else if (found.kind === 'firstClient') this.#hasHadClients = true;

@@ -246,6 +246,13 @@ export function emptyBatch(batch: Uint8Array): Uint8Array {
   return bytes;
 }
 
+/** A batch without records and without a producer, which only moves a reader beyond this offset. */
+export function gapBatch(offset: number, leaderEpoch: number): Uint8Array {
+  const bytes = emptyBatch(markerBatch({ commits: false, number: 0 }, { producerId: -1, producerEpoch: -1 }, -1));
+  placeBatch(bytes, offset, leaderEpoch);
+  return bytes;
+}
+
 function int64(view: DataView, at: number): number {
   return view.getInt32(at) * TWO_TO_32 + view.getUint32(at + 4);
 }

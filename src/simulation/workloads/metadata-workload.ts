@@ -121,6 +121,8 @@ type SettingsOperation =
   | 'alter_settings'
   | 'clear_settings'
   | 'reset_metadata'
+  | 'clear_metadata'
+  | 'advance_offsets'
   | 'reserve_records'
   | 'age_metadata'
   | 'age_messages'

@@ -2,8 +2,9 @@
 import { must } from '../../../assert.js';
 import type { ResponseOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
-import { batchesIn, countRecords, endOfBatches, readHeader } from '../../../kafka/protocol/record-batch.js';
+import { batchesIn, countRecords, endOfBatches, gapBatch, readHeader } from '../../../kafka/protocol/record-batch.js';
 import type { fetch } from '../../../kafka/protocol/schemas/records.js';
+import { skipCleared } from '../../cleared-offsets.js';
 import type { WantedPartition } from '../../fetch-sessions.js';
 import { refusesLikeKafka } from '../../findings.js';
 import type { EpochEnd, LogExtent, PartitionLog } from '../../log/partition-log.js';
@@ -40,6 +41,8 @@ export interface PlannedRead<Wanted extends WantedPartition = WantedPartition> {
   readonly wanted: Wanted;
   readonly errorCode: ErrorNumber;
   readonly replica?: Replica;
+  /** Only if the consumer is behind messages that `cluster.clear()` has deleted: where it goes on. */
+  readonly skipsTo?: number;
   readonly diverging?: EpochEnd;
   /** The follower to which the consumer is sent, instead of getting messages. */
   readonly preferred?: number;
@@ -65,14 +68,19 @@ export function planRead<Wanted extends WantedPartition>(
   wanted: Wanted,
   limits: ReadLimits,
 ): PlannedRead<Wanted> {
-  const { access } = context;
+  const { access, broker, connection } = context;
   const { topic, request } = wanted;
   const replica = access.topic(Operation.Read, topic) || findWanted(context, wanted);
   if (typeof replica === 'number') return { wanted, errorCode: replica, bytes: 0 };
-  const empty = { wanted, errorCode: ErrorCode.NONE, replica, bytes: 0 };
-  const preferred = preferredReplica(context, replica, request.fetchOffset);
+  if (broker.formerTopics.takeOutdated(connection, replica.state, request.fetchOffset, broker.shell.now()))
+    return { wanted, errorCode: ErrorCode.OFFSET_OUT_OF_RANGE, bytes: 0 };
+  // The helpers must learn that messages are gone.
+  const offset = context.isOwn ? request.fetchOffset : skipCleared(broker.cleared, replica, request.fetchOffset);
+  const plain = { wanted, errorCode: ErrorCode.NONE, replica, bytes: 0 };
+  const empty = offset === request.fetchOffset ? plain : { ...plain, skipsTo: offset };
+  const preferred = preferredReplica(context, replica, offset);
   if (preferred !== undefined) return { ...empty, preferred };
-  const diverging = checkPosition(replica, request);
+  const diverging = checkPosition(replica, offset, request.lastFetchedEpoch);
   if (typeof diverging === 'number') return { wanted, errorCode: diverging, bytes: 0 };
   return diverging === null ? planMessages(context, empty, limits) : { ...empty, diverging };
 }
@@ -84,18 +92,20 @@ function planMessages<Wanted extends WantedPartition>(
   limits: ReadLimits,
 ): PlannedRead<Wanted> {
   const { broker } = context;
-  const { wanted, replica } = empty;
+  const { wanted, replica, skipsTo } = empty;
   const { request } = wanted;
+  const offset = skipsTo ?? request.fetchOffset;
   const limit = endFor(replica, limits.isCommitted);
-  if (request.fetchOffset >= limit) return empty;
+  if (offset >= limit) return empty;
   const maxBytes = Math.min(limits.maxBytes, request.partitionMaxBytes);
   if (maxBytes < 0 && refusesLikeKafka(context, 'negative-fetch-size', describeNegativeSize)) {
     return { wanted, errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, bytes: 0 };
   }
-  const extent = broker.logs.attempt(replica, () => replica.log.find(request.fetchOffset, maxBytes, limit));
+  const extent = broker.logs.attempt(replica, () => replica.log.find(offset, maxBytes, limit));
   if (extent === undefined) return { wanted, errorCode: broker.logs.errorOf(replica), bytes: 0 };
   if (extent === null) return empty;
-  return { wanted, errorCode: ErrorCode.NONE, replica, extent, ...shareOf(extent, maxBytes, limits.isFirst) };
+  const read = { wanted, errorCode: ErrorCode.NONE, replica, extent, ...shareOf(extent, maxBytes, limits.isFirst) };
+  return skipsTo === undefined ? read : { ...read, skipsTo };
 }
 
 /** As in Kafka, an id keeps its name while a request waits and in a session, even if the topic is deleted. */
@@ -108,6 +118,8 @@ function findWanted(context: FetchContext, wanted: WantedPartition): Replica | E
   if (led === ErrorCode.NOT_LEADER_OR_FOLLOWER && mayReadFollowers(context))
     return findFollower(context, wanted) ?? led;
   if (led !== ErrorCode.UNKNOWN_TOPIC_ID || wanted.knownName === undefined) return led;
+  // librdkafka passes INCONSISTENT_TOPIC_ID on to its program, but recovers from an unknown id by itself.
+  if (broker.formerTopics.isResetting) return led;
   const successor = broker.image.findPartition(wanted.knownName, request.partition);
   if (successor === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
   return successor.replicas.includes(broker.options.id)
@@ -144,7 +156,8 @@ function endFor(replica: Replica, isCommitted: boolean): number {
 /** Returns an error, or where the log departs from what the client has read, or null if the client may read on. */
 function checkPosition(
   { log, newestEpoch: newest }: Replica,
-  { fetchOffset, lastFetchedEpoch }: WantedPartition['request'],
+  fetchOffset: number,
+  lastFetchedEpoch: number,
 ): ErrorNumber | EpochEnd | null {
   // Messages of a later epoch can only have come from another log.
   if (fetchOffset < log.startOffset || lastFetchedEpoch > newest) return ErrorCode.OFFSET_OUT_OF_RANGE;
@@ -158,13 +171,17 @@ export function carryOut(context: RequestContext, read: PlannedRead, isCommitted
   const { wanted, replica, extent, bytes, diverging } = read;
   if (replica === undefined) return refusalOf(context, read);
   const { log, highWatermark, stableEnd } = replica;
-  const { partition, fetchOffset } = wanted.request;
+  const { partition } = wanted.request;
+  const fetchOffset = read.skipsTo ?? wanted.request.fetchOffset;
   const readLog = (found: LogExtent): Uint8Array => {
     // Only a strict broker sends the beginning of a batch that does not fit.
     const batches = found.segment.read(found.position, broker.options.strict ? bytes : found.length);
     return hasMessages(batches, fetchOffset) ? batches : readOn(log, fetchOffset, bytes, endFor(replica, isCommitted));
   };
-  const records = extent === undefined || bytes === 0 ? NOTHING : broker.logs.attempt(replica, () => readLog(extent));
+  const records =
+    extent === undefined || bytes === 0
+      ? withoutMessages(read, replica)
+      : broker.logs.attempt(replica, () => readLog(extent));
   if (records === undefined) return refusalOf(context, { ...read, errorCode: broker.logs.errorOf(replica) });
   const listsAborted = isCommitted && !sendsElsewhere(read) && read.isCrowdedOut !== true;
   const aborted =
@@ -182,6 +199,13 @@ export function carryOut(context: RequestContext, read: PlannedRead, isCommitted
     abortedTransactions: listsAborted ? aborted : null,
     records,
   };
+}
+
+/** A consumer that must reach the end, as Kafka Streams does when it restores a store, passes a gap by an empty batch. */
+function withoutMessages(read: PlannedRead, { state }: Replica): Uint8Array {
+  const { skipsTo, extent } = read;
+  const isAtEnd = skipsTo !== undefined && extent === undefined && !sendsElsewhere(read);
+  return isAtEnd ? gapBatch(skipsTo - 1, state.leaderEpoch) : NOTHING;
 }
 
 function refusalOf({ broker, header: { version } }: RequestContext, read: PlannedRead): PartitionResponse {

@@ -1,0 +1,95 @@
+/**
+ * What the connected clients use, so that `cluster.clear()` can keep it. Kafka's protocol has no identity of a client, and
+ * many clients share a default id. So a use belongs to its connection, and ends when the client closes that.
+ */
+import type { UseKind, UseNotice } from '../../broker/connection/use-watch.js';
+import { setNewest } from '../../recent-map.js';
+
+export type Uses = Readonly<Record<UseKind, Set<string>>>;
+
+interface OpenConnection {
+  readonly broker: number;
+  readonly clientId: string;
+  readonly uses: Uses;
+}
+
+/** The uses of connections that have ended although their client goes on: a broker has cut them, or they were idle. */
+interface Dormant {
+  readonly uses: Uses;
+  /** The client had no connection at the last clear. */
+  wasAbsent: boolean;
+}
+
+const KINDS: readonly UseKind[] = ['topic', 'group', 'transactionalId'];
+const MAX_DORMANT_CLIENTS = 1_000;
+
+export class ClientUses {
+  readonly #open = new Map<string, OpenConnection>();
+  /** The number of open connections of each client id. */
+  readonly #counts = new Map<string, number>();
+  readonly #dormant = new Map<string, Dormant>();
+
+  learn(notice: UseNotice): void {
+    if (notice.kind === 'connected') {
+      const { broker, clientId } = notice;
+      this.#open.set(notice.connection, { broker, clientId, uses: noUses() });
+      this.#counts.set(clientId, (this.#counts.get(clientId) ?? 0) + 1);
+      return;
+    }
+    const connection = this.#open.get(notice.connection);
+    if (connection === undefined) return;
+    if (notice.kind === 'closed') this.#close(notice.connection, connection, notice.by);
+    else {
+      connection.uses[notice.what].add(notice.name);
+      this.#dormant.get(connection.clientId)?.uses[notice.what].delete(notice.name);
+    }
+  }
+
+  loseBroker(id: number): void {
+    for (const [key, connection] of this.#open) if (connection.broker === id) this.#close(key, connection, 'broker');
+  }
+
+  get hasClients(): boolean {
+    return this.#counts.size + this.#dormant.size > 0;
+  }
+
+  /** Whether a client with this id is connected, or may be about to connect again. */
+  hasClient(clientId: string): boolean {
+    return this.#counts.has(clientId) || this.#dormant.has(clientId);
+  }
+
+  all(): Uses {
+    const all = noUses();
+    for (const { uses } of [...this.#open.values(), ...this.#dormant.values()]) addUses(all, uses);
+    return all;
+  }
+
+  /** Call this at the start of each clear. A client that was cut off has one test to come back. */
+  forgetAbsent(): void {
+    for (const [clientId, dormant] of this.#dormant) {
+      const isAbsent = !this.#counts.has(clientId);
+      if (isAbsent && dormant.wasAbsent) this.#dormant.delete(clientId);
+      dormant.wasAbsent = isAbsent;
+    }
+  }
+
+  #close(key: string, { clientId, uses }: OpenConnection, by: 'client' | 'idleClient' | 'broker'): void {
+    this.#open.delete(key);
+    const left = (this.#counts.get(clientId) ?? 1) - 1;
+    if (left > 0) this.#counts.set(clientId, left);
+    else this.#counts.delete(clientId);
+    if (left === 0 && by !== 'broker') this.#dormant.delete(clientId);
+    else if (by !== 'client') {
+      addUses(uses, this.#dormant.get(clientId)?.uses ?? noUses());
+      setNewest(this.#dormant, clientId, { uses, wasAbsent: false }, MAX_DORMANT_CLIENTS);
+    }
+  }
+}
+
+function noUses(): Uses {
+  return { topic: new Set(), group: new Set(), transactionalId: new Set() };
+}
+
+function addUses(into: Uses, added: Uses): void {
+  for (const kind of KINDS) for (const name of added[kind]) into[kind].add(name);
+}

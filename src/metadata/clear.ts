@@ -1,0 +1,86 @@
+/** The two operations of `cluster.clear()`. They do what a reset does, but keep what connected clients depend on. */
+import { malformed, type OperationAnswer } from './answer.js';
+import { readBaseline, type MetadataBaseline } from './baseline.js';
+import { refusePartition } from './groups/commit.js';
+import { findGroup, listGroups, putGroup, removeGroup } from './groups/group-image.js';
+import { readGroupId } from './groups/group-input.js';
+import { GroupRecord } from './groups/group-record.js';
+import { findOffset, withOffsets } from './groups/offsets.js';
+import { removeOffsetsOfTopic } from './groups/retention.js';
+import { eachTopicRecord, type ImageDraft } from './image.js';
+import type { InputReader } from './input-reader.js';
+import { MAX_OFFSETS_PER_COMMIT } from './limits.js';
+import type { OperationContext } from './operation-handler.js';
+import { readTopicPartition } from './partitions/partition-operations.js';
+import { removeTopics } from './reset.js';
+import { removeSettings } from './settings/resource-settings.js';
+import { eachTransaction } from './transactions/transaction-image.js';
+
+/** Answer: null. Groups with members stay, and so do the topics of the baseline that still have its number of partitions. */
+export interface ClearMetadata {
+  baseline?: MetadataBaseline;
+  /** These stay too. */
+  topics: readonly string[];
+  groups: readonly string[];
+  transactionalIds: readonly string[];
+  /** These topics are deleted in any case. Those of the baseline return with a new id. */
+  renewedTopics: readonly string[];
+}
+
+/**
+ * Answer: null. Raises the offsets of a group to these, even while it has members. A share group only gets those that it
+ * lacks, since its leaders own the others. Missing groups and partitions are skipped.
+ */
+export interface AdvanceOffsets {
+  groupId: string;
+  offsets: readonly { topic: string; partition: number; offset: number }[];
+}
+
+export function clearMetadata(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  const topics = readNames(input, 'topics');
+  const groups = readNames(input, 'groups');
+  const transactionalIds = readNames(input, 'transactionalIds');
+  const renewed = readNames(input, 'renewedTopics');
+  const baseline = input.has('baseline') ? readBaseline(input.nested('baseline'), draft, context) : null;
+  if (input.problem !== undefined) return malformed(input.problem);
+  for (const { transactionalId } of [...eachTransaction(draft)]) {
+    if (!transactionalIds.has(transactionalId)) draft.changedTransactions.set(transactionalId, null);
+  }
+  for (const record of listGroups(draft)) {
+    const { groupId, members } = record.group;
+    if (members.length === 0 && !groups.has(groupId)) removeGroup(draft, record);
+  }
+  const removed = [...eachTopicRecord(draft)].filter(({ info: { name, numPartitions } }) => {
+    const stays = topics.has(name) || baseline?.partitionCounts.get(name) === numPartitions;
+    return !stays || renewed.has(name);
+  });
+  for (const { info } of removeTopics(draft, removed)) removeOffsetsOfTopic(draft, info);
+  removeSettings(draft, ({ kind }) => kind !== 'offsetsTopic');
+  baseline?.restore();
+  return { value: null };
+}
+
+function readNames(input: InputReader, member: string): ReadonlySet<unknown> {
+  const names = input.list(member, Infinity);
+  for (const name of names) if (typeof name !== 'string') input.report(member, 'a list of texts', name);
+  return new Set(names);
+}
+
+export function advanceOffsets(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
+  const groupId = readGroupId(input);
+  const given = input
+    .readers('offsets', MAX_OFFSETS_PER_COMMIT)
+    .map((each) => ({ ...readTopicPartition(each), offset: each.integer('offset', 0, Number.MAX_SAFE_INTEGER) }));
+  if (input.problem !== undefined) return malformed(input.problem);
+  const record = findGroup(draft, groupId);
+  if (record === undefined) return { value: null };
+  const { group, offsets } = record;
+  const raised = given.filter((each) => {
+    const known = findOffset(offsets, each);
+    const isHigher = known === undefined || (group.type !== 'share' && known.offset < each.offset);
+    return isHigher && refusePartition(draft, each) === undefined;
+  });
+  const committed = raised.map((each) => ({ ...each, metadata: '', committedAt: context.timestamp }));
+  if (committed.length > 0) putGroup(draft, new GroupRecord(group, withOffsets(offsets, committed)));
+  return { value: null };
+}
