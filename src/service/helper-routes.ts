@@ -53,6 +53,10 @@ function addWaitRoutes(app: App, { served: { cluster } }: Parts): void {
     await ownCluster(cluster).waitForHealthy({ ...context.var.body, ...longWaitOf(context) });
     return context.body(null, 204);
   });
+  app.post('/v1/idle/wait', async (context) => {
+    await ownCluster(cluster).waitForIdle({ ...context.var.body, ...longWaitOf(context) });
+    return context.body(null, 204);
+  });
   app.post('/v1/groups/:id/wait', async (context) => {
     await withBrokers(cluster).waitForGroup(context.req.param('id'), { ...context.var.body, ...longWaitOf(context) });
     return context.body(null, 204);

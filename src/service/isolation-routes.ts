@@ -1,33 +1,59 @@
 /** The routes that keep tests apart: they empty the cluster, and set the baseline to which it returns. */
-import type { Cluster } from '../index.js';
+import type { Cleared, ClearOptions, Cluster, ResetOptions } from '../index.js';
 import { baselinesOf } from './baselines.js';
-import { readWhole } from './body.js';
+import { longWaitOf, readWhole } from './body.js';
 import { invalid, Refusal } from './error-response.js';
 import type { AroundReset, Parts } from './parts.js';
 import { TestNotes } from './test-notes.js';
 import type { App } from './web.js';
 
-export function addIsolationRoutes(app: App, { served: { cluster }, options }: Parts): void {
+/** Before a test, work in flight gets this long. A service that is never idle delays every test by as much. */
+const IDLE_TIMEOUT_MS = 3_000;
+/** Consumers notice a reset at their next heartbeat, which is due after 3 to 5 s by default. */
+const REJOIN_TIMEOUT_MS = 15_000;
+
+export function addIsolationRoutes(app: App, parts: Parts): void {
+  addEmptyingRoutes(app, parts);
+  addBaselineRoutes(app, parts);
+}
+
+function addEmptyingRoutes(app: App, { served: { cluster }, options }: Parts): void {
   const aroundReset: AroundReset = options.aroundReset ?? ((work) => work());
   const notes = new TestNotes();
-  const reset = (own: Cluster): Promise<void> =>
+  const reset = (own: Cluster, given: ResetOptions): Promise<void> =>
     aroundReset(async () => {
-      await own.reset();
+      await own.reset(given);
       await baselinesOf(own).removeEnded();
     });
   app.post('/v1/reset', async (context) => {
-    const own = resettable(cluster);
-    await reset(own);
+    await reset(resettable(cluster), context.var.body);
     return context.body(null, 204);
   });
+  app.post('/v1/clear', async (context) =>
+    context.json(await clear(resettable(cluster), { ...context.var.body, ...longWaitOf(context) })),
+  );
   app.post('/v1/tests', async (context) => {
     const own = resettable(cluster);
     const { betweenTests = 'reset', clearOption = 'betweenTests to clear' } = context.var.body;
     if (betweenTests !== 'reset' && betweenTests !== 'clear') throw invalid("betweenTests must be 'reset' or 'clear'");
     if (typeof clearOption !== 'string') throw invalid('clearOption must be a text');
-    await reset(own);
+    if (betweenTests === 'clear') {
+      const { busy } = await clear(own, { idleTimeoutMs: IDLE_TIMEOUT_MS });
+      return context.json({ notes: notes.afterClear(busy, IDLE_TIMEOUT_MS) });
+    }
+    await reset(own, { rejoinTimeoutMs: REJOIN_TIMEOUT_MS });
     return context.json({ notes: await notes.afterReset(own, clearOption) });
   });
+}
+
+/** Unlike a reset, it leaves the service of `run` or `drill` running. */
+async function clear(cluster: Cluster, options: ClearOptions): Promise<Cleared> {
+  const cleared = await cluster.clear(options);
+  await baselinesOf(cluster).removeEnded();
+  return cleared;
+}
+
+function addBaselineRoutes(app: App, { served: { cluster } }: Parts): void {
   app.post('/v1/baseline', async (context) => {
     await baselinesOf(resettable(cluster)).take();
     return context.body(null, 204);

@@ -76,6 +76,17 @@ test('run gives it a listener with the same login, starts it afresh after a rese
   assert.equal(await instances(), []);
 });
 
+test('a clear leaves it running, and a drill still sets its fault', async () => {
+  const afterClear = AFTER_RESET.map((word) => word.replace(' reset)', ' clear)'));
+  const run = await runCommand(['run', ...CLUSTER, ...service(), ...afterClear]);
+  assert.is(run.exitCode, 0, run.stderr);
+  assert.equal(run.stderr.match(/^\[service[^\]]*\] at/gm), ['[service] at']);
+  const flags = ['-o', 'json', '--only', 'write-denied'];
+  const { stdout } = await runCommand(['drill', ...CLUSTER, ...service(), ...flags, ...afterClear]);
+  const [denied] = (JSON.parse(stdout) as DrillReport).results;
+  assert.is(denied?.evidence.at(-1), 'The service exited with 7 by itself, and was restarted.');
+});
+
 test('a drill disturbs only the service, restarts it after a crash, and says why it cannot run twice', async () => {
   const second = 'throw new Error("locked, password=her-secret")';
   const flags = ['-o', 'json', '--only', 'write-denied,service-doubled'];

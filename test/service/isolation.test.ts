@@ -87,6 +87,17 @@ test('a transactional producer is named once, and only while it is connected', a
   await Promise.all([admin.disconnect(), next.disconnect()]);
 });
 
+test('with clear, a producer that stays busy is named once', async () => {
+  const kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
+  const producer = kafka.producer({ transactionalId: 'slow', retry: { initialRetryTime: 10, retries: 20 } });
+  await call('POST /v1/topics', { name: 'open' });
+  await producer.connect();
+  await (await producer.transaction()).send({ topic: 'open', messages: [{ value: 'a' }] });
+  assert.match((await notesOf({ betweenTests: 'clear' })).join(), /waiting 3000 ms for work in flight: .*slow/);
+  assert.equal(await notesOf({ betweenTests: 'clear' }), []);
+  await producer.disconnect();
+});
+
 test('an unknown way between tests is refused', async () => {
   const { status, text } = await ask(service, 'POST /v1/tests', { body: { betweenTests: 'clean' } });
   assert.is(status, 400);

@@ -107,7 +107,7 @@ test('every call of the launchers gets a response of the described form', async 
     ...['cut', 'heal'].map((deed) => `broker-links/:a=1/:b=2/${deed}`),
     ...deeds.flatMap((deed) => [`nodes/:id=2/${deed}`]),
     ...['heal', 'health/wait', 'brokers/add', ...deeds.map((deed) => `brokers/:id=3/${deed}`)],
-    ...['topics/:name=a/empty', 'baseline', 'reset'],
+    ...['topics/:name=a/empty', 'baseline', 'idle/wait', 'clear', 'reset'],
   ]) {
     await call(`POST /v1/${route}`);
   }

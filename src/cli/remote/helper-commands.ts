@@ -1,10 +1,11 @@
-/** The commands for tests that concern the whole cluster: `reset`, `baseline`, `age`, `clients`, `findings`, `request` and `transaction`. */
+/** The commands for tests that concern the whole cluster: `age`, `clients`, `findings`, `request` and `transaction`. */
 import type { Command } from 'commander';
 import type { ClientError, ClientInfo, ClientRequest, Finding } from '../../index.js';
 import { remark } from '../errors.js';
 import { formatTime, listing, orDash, type Column } from '../output/tables.js';
 import { done, rowsOf, sections, type Answer } from './answer.js';
 import { disturbanceVerbs } from './disturb-commands.js';
+import { isolationCommands } from './isolation-commands.js';
 import { segment } from './remote.js';
 import { noun, readingVerb, verb, type AskRemote, type ParsedRemoteOptions } from './verbs.js';
 import { parseAge } from '../options.js';
@@ -39,22 +40,6 @@ const REQUEST_COLUMNS: readonly Column<ClientRequest>[] = [
 ];
 
 export function helperCommands(ask: AskRemote): Command[] {
-  const reset = verb('reset', 'between tests: delete all topics and groups, and end all faults').action(
-    (options: ParsedRemoteOptions) => {
-      ask(options, async (remote) => {
-        await remote.send('POST', '/reset');
-        return done({ reset: true }, 'cluster reset');
-      });
-    },
-  );
-  const baseline = verb('baseline', 'make resets return to the present topics, schemas, users and ACLs').action(
-    (options: ParsedRemoteOptions) => {
-      ask(options, async (remote) => {
-        await remote.send('POST', '/baseline');
-        return done({ baseline: true }, 'baseline set');
-      });
-    },
-  );
   const findings = readingVerb(
     'findings',
     'list what clients did that Apache Kafka would refuse, and the advice',
@@ -63,7 +48,7 @@ export function helperCommands(ask: AskRemote): Command[] {
   });
   const request = noun('request', 'record, refuse and delay the requests of Kafka clients', EXAMPLES);
   for (const command of [...recordVerbs(ask), ...disturbanceVerbs(ask)]) request.addCommand(command);
-  return [transactionCommands(ask), request, clientsCommand(ask), findings, reset, baseline, ageCommand(ask)];
+  return [transactionCommands(ask), request, clientsCommand(ask), findings, ...isolationCommands(ask), ageCommand(ask)];
 }
 
 function ageCommand(ask: AskRemote): Command {

@@ -76,7 +76,7 @@ const CLUSTER_OPTIONS = record<LaunchOptions>('ClusterOptions', {
   strict: told(orZero(flag), 'The brokers refuse what Apache Kafka refuses. Default: true.'),
   schemaRegistry: flag,
   schemas: told(text, 'A folder of schemas, which a registry then has in every test.'),
-  topics: told(listOf(text), 'Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]].'),
+  topics: told(listOf(text), 'Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]].'),
   settings: told(mapOf(any), "Of the brokers, under Kafka's names."),
   arguments: told(listOf(text), 'Further flags of conclave run.'),
   betweenTests: told(word('reset', 'clear'), 'With clear, a service can stay connected. Default: reset.'),
@@ -113,13 +113,13 @@ export function listOptions(handles: readonly Handle[]): RecordShape[] {
 function methodOf(given: string, operation: Operation, call: Call): Method & { handle: string } {
   const [name = '', handle = 'cluster'] = call.name.split('.').reverse();
   const { needs = [], query, body } = operation;
-  const { sends = {}, spreads, does = operation.does } = call;
+  const { sends = {}, omits = [], spreads, does = operation.does } = call;
   const route = given
     .replace('groups/:id', 'groups/:groupId')
     .replace('transactions/:id', 'transactions/:transactionalId');
   const fields = parametersOf(must(HANDLES[handle], `${handle} is a handle`)[0]);
   const inPath = parametersOf(route.slice(route.indexOf('/')));
-  const members = Object.entries({ ...query, ...body });
+  const members = Object.entries({ ...query, ...body }).filter(([key]) => !omits.includes(key));
   const args = [
     ...Object.entries(inPath).filter(([key]) => !(key in fields)),
     ...members.filter(([key]) => needs.includes(key)),

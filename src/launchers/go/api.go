@@ -2,6 +2,12 @@
 
 package conclavetest
 
+// Cleared is a result of a call.
+type Cleared struct {
+	// Who was still busy when the wait ran out.
+	Busy []string `json:"busy"`
+}
+
 // Finding is a result of a call.
 type Finding struct {
 	Rule     string `json:"rule"`
@@ -253,7 +259,7 @@ type ClusterOptions struct {
 	SchemaRegistry bool  `json:"schemaRegistry,omitempty"`
 	// A folder of schemas, which a registry then has in every test.
 	Schemas string `json:"schemas,omitempty"`
-	// Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]].
+	// Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]].
 	Topics []string `json:"topics,omitempty"`
 	// Of the brokers, under Kafka's names.
 	Settings map[string]any `json:"settings,omitempty"`
@@ -267,6 +273,24 @@ type ClusterOptions struct {
 type WaitForHealthyOptions struct {
 	// Also until every broker serves and all replicas are in sync.
 	Brokers bool `json:"brokers,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// WaitForIdleOptions holds the options of a call.
+type WaitForIdleOptions struct {
+	// For how long nothing must be written. Default: 100.
+	QuietMs *int `json:"quietMs,omitempty"`
+	// How long the call may wait.
+	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// ClearOptions holds the options of a call.
+type ClearOptions struct {
+	// First waits at most this long for work in flight. Default: 0.
+	IdleTimeoutMs int `json:"idleTimeoutMs,omitempty"`
+	// For how long nothing must be written. Default: 100.
+	QuietMs *int `json:"quietMs,omitempty"`
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
 }
@@ -581,13 +605,24 @@ func (h *Cluster) WaitForHealthy(options ...WaitForHealthyOptions) error {
 	return err
 }
 
+// WaitForIdle waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes.
+func (h *Cluster) WaitForIdle(options ...WaitForIdleOptions) error {
+	_, err := call[any](h.client, request{"POST /v1/idle/wait", []any{}, members{}, options})
+	return err
+}
+
+// Clear ends all faults, and empties the cluster down to its baseline, while connected clients go on.
+func (h *Cluster) Clear(options ...ClearOptions) (Cleared, error) {
+	return call[Cleared](h.client, request{"POST /v1/clear", []any{}, members{}, options})
+}
+
 // Reset ends all faults, and empties the cluster down to its baseline.
 func (h *Cluster) Reset() error {
 	_, err := call[any](h.client, request{"POST /v1/reset", []any{}, members{}, nil})
 	return err
 }
 
-// SetBaseline makes the present topics, schemas, users and ACLs the state to which resets return.
+// SetBaseline makes the present topics, schemas, users and ACLs the state to which clear and reset return.
 func (h *Cluster) SetBaseline() error {
 	_, err := call[any](h.client, request{"POST /v1/baseline", []any{}, members{}, nil})
 	return err

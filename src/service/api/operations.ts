@@ -47,6 +47,8 @@ export interface Call {
   readonly does?: string;
   /** Members of the body that the call always sends, and does not take. */
   readonly sends?: Readonly<Record<string, boolean>>;
+  /** Members of the body that the call neither sends nor takes. */
+  readonly omits?: readonly string[];
   /** The call takes these members of the body as one argument, `message`. */
   readonly spreads?: Members;
   /** Returns only this member of the response. */
@@ -60,6 +62,7 @@ const list = listOf(object);
 const page = { find: text, offset: whole, limit: whole };
 const from = told(whole, 'Only the messages from this node.');
 const broker = told(whole, 'Default: the next one that can.');
+const quietMs = told(orZero(whole), 'For how long nothing must be written. Default: 100.');
 const onBroker = some('Moved', { broker: whole });
 const SCHEMA = {
   schema: text,
@@ -123,9 +126,27 @@ const ofCluster: Record<string, Operation> = {
     query: { fromIndex: long, include: text },
     gives: 'text/event-stream',
   },
-  'POST /v1/reset': { does: 'ends all faults, and empties the cluster down to its baseline', calls: ['reset'] },
+  'POST /v1/idle/wait': {
+    does: 'waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes',
+    body: { quietMs },
+    waits: true,
+    calls: ['waitForIdle'],
+  },
+  'POST /v1/clear': {
+    does: 'ends all faults, and empties the cluster down to its baseline, while connected clients go on',
+    body: { idleTimeoutMs: told(whole, 'First waits at most this long for work in flight. Default: 0.'), quietMs },
+    waits: true,
+    gives: some('Cleared', { busy: told(listOf(text), 'Who was still busy when the wait ran out.') }),
+    calls: ['clear'],
+  },
+  'POST /v1/reset': {
+    does: 'ends all faults, and empties the cluster down to its baseline',
+    body: { rejoinTimeoutMs: told(whole, 'Then waits at most this long until connected consumers are back.') },
+    // Options would change the type of the method in Go.
+    calls: [{ name: 'reset', omits: ['rejoinTimeoutMs'] }],
+  },
   'POST /v1/baseline': {
-    does: 'makes the present topics, schemas, users and ACLs the state to which resets return',
+    does: 'makes the present topics, schemas, users and ACLs the state to which clear and reset return',
     calls: ['setBaseline'],
   },
   'POST /v1/tests': {

@@ -49,6 +49,20 @@ test('age takes days, and topic compact keeps the last message of a key', async 
   assert.is(await exitCodeOf('age soon'), 2);
 });
 
+test('clear empties a topic of the baseline in place, and wait-for-idle ends when nobody writes', async () => {
+  await cluster.topic('cleared').send('a');
+  await cluster.setBaseline();
+  assert.equal(await conclave('wait-for-idle --quiet-for 20ms'), { idle: true });
+  const cleared = await conclave('clear --idle-timeout 30s').finally(() => cluster.setBaseline(null));
+  assert.equal(cleared, { cleared: true, busy: [] });
+  await cluster.topic('cleared').send('b');
+  assert.equal(
+    (await cluster.topic('cleared').messages()).map(({ offset }) => offset),
+    [1],
+  );
+  assert.equal(await conclave('reset --rejoin-timeout 30s'), { reset: true });
+});
+
 test('after baseline, a reset keeps the topics of that moment', async () => {
   await cluster.topic('kept').send('a');
   assert.equal(await conclave('baseline'), { baseline: true });

@@ -13,6 +13,12 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True)
+class Cleared:
+    busy: list[str]
+    """Who was still busy when the wait ran out."""
+
+
+@dataclass(frozen=True)
 class Finding:
     rule: str
     client_id: str | None
@@ -263,7 +269,7 @@ class ClusterOptions(TypedDict, total=False):
     schemas: str
     """A folder of schemas, which a registry then has in every test."""
     topics: Sequence[str]
-    """Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]]."""
+    """Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]]."""
     settings: Mapping[str, Any]
     """Of the brokers, under Kafka's names."""
     arguments: Sequence[str]
@@ -275,6 +281,22 @@ class ClusterOptions(TypedDict, total=False):
 class WaitForHealthyOptions(TypedDict, total=False):
     brokers: bool
     """Also until every broker serves and all replicas are in sync."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class WaitForIdleOptions(TypedDict, total=False):
+    quiet_ms: int
+    """For how long nothing must be written. Default: 100."""
+    timeout_ms: int
+    """How long the call may wait."""
+
+
+class ClearOptions(TypedDict, total=False):
+    idle_timeout_ms: int
+    """First waits at most this long for work in flight. Default: 0."""
+    quiet_ms: int
+    """For how long nothing must be written. Default: 100."""
     timeout_ms: int
     """How long the call may wait."""
 
@@ -519,12 +541,20 @@ class ClusterCalls:
         """Waits until the Raft nodes and their links are healthy."""
         self._client.call("POST /v1/health/wait", [], {**options})
 
+    def wait_for_idle(self, **options: Unpack[WaitForIdleOptions]) -> None:
+        """Waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes."""
+        self._client.call("POST /v1/idle/wait", [], {**options})
+
+    def clear(self, **options: Unpack[ClearOptions]) -> Cleared:
+        """Ends all faults, and empties the cluster down to its baseline, while connected clients go on."""
+        return load(Cleared, self._client.call("POST /v1/clear", [], {**options}))
+
     def reset(self) -> None:
         """Ends all faults, and empties the cluster down to its baseline."""
         self._client.call("POST /v1/reset", [], {})
 
     def set_baseline(self) -> None:
-        """Makes the present topics, schemas, users and ACLs the state to which resets return."""
+        """Makes the present topics, schemas, users and ACLs the state to which clear and reset return."""
         self._client.call("POST /v1/baseline", [], {})
 
     def age(self, ms: int, **options: Unpack[WaitOptions]) -> None:

@@ -10,6 +10,13 @@ import java.util.function.Consumer;
 public final class Api {
   private Api() {}
 
+  /**
+   * A result of a call.
+   *
+   * @param busy Who was still busy when the wait ran out.
+   */
+  public record Cleared(List<String> busy) {}
+
   public record Finding(String rule, String clientId, String message) {}
 
   /**
@@ -120,7 +127,7 @@ public final class Api {
     public ClusterOptions schemaRegistry(boolean value) { set("schemaRegistry", value); return this; }
     /** A folder of schemas, which a registry then has in every test. */
     public ClusterOptions schemas(String value) { set("schemas", value); return this; }
-    /** Resets keep these. Each is NAME[:PARTITIONS[:REPLICAS]]. */
+    /** Every test has these. Each is NAME[:PARTITIONS[:REPLICAS]]. */
     public ClusterOptions topics(String... value) { set("topics", List.of(value)); return this; }
     /** Of the brokers, under Kafka's names. */
     public ClusterOptions settings(Map<String, ?> value) { set("settings", value); return this; }
@@ -135,6 +142,22 @@ public final class Api {
     public WaitForHealthyOptions brokers(boolean value) { set("brokers", value); return this; }
     /** How long the call may wait. */
     public WaitForHealthyOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
+  }
+
+  public static final class WaitForIdleOptions extends Options {
+    /** For how long nothing must be written. Default: 100. */
+    public WaitForIdleOptions quietMs(int value) { set("quietMs", value); return this; }
+    /** How long the call may wait. */
+    public WaitForIdleOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
+  }
+
+  public static final class ClearOptions extends Options {
+    /** First waits at most this long for work in flight. Default: 0. */
+    public ClearOptions idleTimeoutMs(int value) { set("idleTimeoutMs", value); return this; }
+    /** For how long nothing must be written. Default: 100. */
+    public ClearOptions quietMs(int value) { set("quietMs", value); return this; }
+    /** How long the call may wait. */
+    public ClearOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
   }
 
   public static final class WaitOptions extends Options {
@@ -395,12 +418,32 @@ public final class Api {
       client.call("POST /v1/health/wait", List.of(), Options.of(new WaitForHealthyOptions(), options, Map.of()));
     }
 
+    /** Waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes. */
+    public void waitForIdle() {
+      waitForIdle(options -> {});
+    }
+
+    /** Waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes. */
+    public void waitForIdle(Consumer<WaitForIdleOptions> options) {
+      client.call("POST /v1/idle/wait", List.of(), Options.of(new WaitForIdleOptions(), options, Map.of()));
+    }
+
+    /** Ends all faults, and empties the cluster down to its baseline, while connected clients go on. */
+    public Cleared clear() {
+      return clear(options -> {});
+    }
+
+    /** Ends all faults, and empties the cluster down to its baseline, while connected clients go on. */
+    public Cleared clear(Consumer<ClearOptions> options) {
+      return Json.load(Cleared.class, client.call("POST /v1/clear", List.of(), Options.of(new ClearOptions(), options, Map.of())));
+    }
+
     /** Ends all faults, and empties the cluster down to its baseline. */
     public void reset() {
       client.call("POST /v1/reset", List.of(), Map.of());
     }
 
-    /** Makes the present topics, schemas, users and ACLs the state to which resets return. */
+    /** Makes the present topics, schemas, users and ACLs the state to which clear and reset return. */
     public void setBaseline() {
       client.call("POST /v1/baseline", List.of(), Map.of());
     }
