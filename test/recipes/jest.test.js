@@ -6,7 +6,7 @@ let cluster;
 beforeAll(async () => {
   cluster = await startCluster({ brokers: { count: 1, strict: true, eager: true } });
 }, 60_000);
-afterEach(() => cluster.reset());
+afterEach(() => cluster.clear());
 afterAll(() => cluster.stop());
 
 test('an order is written and read back', async () => {

@@ -79,8 +79,8 @@ test('pytest: the last step of the CI job, the README, the launcher, and two wor
   const readme = readCodeBlocks(read(join(here().folder, 'node_modules/conclave'), 'README.md'));
   writeFileSync(join(folder, 'test_readme.py'), readme.find(({ language }) => language === 'python')?.code ?? '');
   for (const [place, line, count] of [
-    [folder, must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command'), 3],
-    [own, 'pytest test_helpers.py', 9],
+    [folder, must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command'), 6],
+    [own, 'pytest test_helpers.py test_isolation.py', 12],
     [own, 'conclave run --nodes 1 --brokers 1 -- pytest -n 2 --dist each test_workers.py', 2],
   ] as const) {
     assert.match((await shell(place, line, ...variables)).stdout, ` ${count} passed in `);
@@ -116,7 +116,7 @@ test('NestJS, whose Jest loads the package as CommonJS', async () => {
   const install = ['npm', 'install', '--no-audit', '--no-fund', '--ignore-scripts'] as const;
   symlinkSync(join(await packagesOf(folder, 'package.json', install), 'node_modules'), join(folder, 'node_modules'));
   const { stderr } = await shell(folder, 'npm test', `TMPDIR=${folder}`);
-  assert.match(stderr, /^Tests: +1 passed, 1 total$/m);
+  assert.match(stderr, /^Tests: +2 passed, 2 total$/m);
 });
 
 interface ComposeService {

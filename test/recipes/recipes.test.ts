@@ -40,7 +40,7 @@ recipes('kafkajs against brokers of which one is killed', async () => {
 recipes('kafkajs in Vitest, on one cluster for all tests', async () => {
   const words = ['run', '--reporter=tap-flat', '--dir', 'test/recipes', 'vitest-kafkajs.test.js'];
   const { stdout } = await node('node_modules/vitest/vitest.mjs', ...words);
-  assert.is(stdout.match(/^ok /gm)?.length, 2);
+  assert.is(stdout.match(/^ok /gm)?.length, 3);
 });
 
 /** Jest brings some 270 packages, so only this test installs it. */

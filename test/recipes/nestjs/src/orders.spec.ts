@@ -30,8 +30,10 @@ afterAll(async () => {
   await cluster.stop();
 });
 
-test('an order is billed', async () => {
-  await cluster.topic('orders').send({ value: { total: 5 } });
+beforeEach(() => cluster.clear({ idleTimeoutMs: 3_000 })); // the microservice stays connected
+
+test.each([5, 7])('an order of %d is billed', async (total) => {
+  await cluster.topic('orders').send({ value: { total } });
   await cluster.waitForGroup('billing-server', { timeoutMs: 30_000 });
-  expect(await cluster.topic('invoices').messages({ as: 'json' })).toMatchObject([{ value: { due: 5 } }]);
+  expect(await cluster.topic('invoices').messages({ as: 'json' })).toMatchObject([{ value: { due: total } }]);
 });
