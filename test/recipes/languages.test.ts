@@ -80,7 +80,7 @@ test('pytest: the last step of the CI job, the README, the launcher, and two wor
   writeFileSync(join(folder, 'test_readme.py'), readme.find(({ language }) => language === 'python')?.code ?? '');
   for (const [place, line, count] of [
     [folder, must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command'), 6],
-    [own, 'pytest test_helpers.py test_isolation.py', 12],
+    [own, 'pytest test_helpers.py test_isolation.py', 13],
     [own, 'conclave run --nodes 1 --brokers 1 -- pytest -n 2 --dist each test_workers.py', 2],
   ] as const) {
     assert.match((await shell(place, line, ...variables)).stdout, ` ${count} passed in `);

@@ -93,6 +93,21 @@ def test_order(producer, kafka_cluster, order):
         assert [message.value for message in kafka_cluster.topic("orders").messages()] == [order]
 """
 
+WITHOUT_GROUP = """
+from confluent_kafka import Consumer, TopicPartition
+
+consumers = []
+
+def test_reads(kafka_cluster):
+    kafka_cluster.topic("orders").send("tea")
+    consumers.append(Consumer({"bootstrap.servers": kafka_cluster.bootstrap_servers, "group.id": "unused"}))
+    consumers[0].assign([TopicPartition("orders", 0, 0)])
+    assert consumers[0].poll(60).value() == b"tea"
+
+def test_closes(kafka_cluster):
+    consumers.pop().close()
+"""
+
 
 def run_suite(folder, options, *modules):
     (folder / "conftest.py").write_text(f"OPTIONS = {options!r}\n{CONFTEST}")
@@ -113,6 +128,10 @@ def test_a_client_that_a_reset_cannot_carry_over_is_named_once(tmp_path):
     assert " 3 passed, 1 warning in " in output
     assert 'The client "rdkafka" has a transactional id' in output
     assert '"between_tests": "clear"' in output
+
+
+def test_a_consumer_without_a_group_is_named(tmp_path):
+    assert 'The client "rdkafka" reads without a group' in run_suite(tmp_path, {}, WITHOUT_GROUP)
 
 
 def test_with_clear_that_client_goes_on(tmp_path):
