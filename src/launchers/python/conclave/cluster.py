@@ -21,7 +21,9 @@ if TYPE_CHECKING:
 class KafkaCluster(ClusterCalls):
     """A running cluster, from start_cluster(). As a context manager, it stops at the end of the block."""
 
-    def __init__(self, process: subprocess.Popen[str], launched: Mapping[str, Any], between_tests: str = "reset") -> None:
+    def __init__(
+        self, process: subprocess.Popen[str], launched: Mapping[str, Any], between_tests: str = "reset"
+    ) -> None:
         super().__init__(Client(launched["url"], launched["token"]))
         self._process = process
         self._between_tests = between_tests
