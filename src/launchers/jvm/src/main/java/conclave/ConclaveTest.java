@@ -36,8 +36,14 @@ public @interface ConclaveTest {
   /** A folder of schemas, such as src/main/avro, which a registry then has in every test. */
   String schemas() default "";
 
-  /** Empties the cluster before each test. Listeners then have to join their groups again. */
+  /** Empties the cluster before each test. With false, everything stays from test to test, and from class to class. */
   boolean reset() default true;
+
+  /**
+   * How the cluster is emptied. "reset" deletes topics and groups, and restarts the clients of Spring. "clear" empties
+   * them in place, so that clients stay connected.
+   */
+  String betweenTests() default "reset";
 
   /** Gets the addresses too, beside spring.kafka.bootstrap-servers and spring.embedded.kafka.brokers. */
   String bootstrapServersProperty() default "spring.kafka.bootstrap-servers";

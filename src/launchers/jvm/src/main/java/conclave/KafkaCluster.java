@@ -15,8 +15,6 @@ public final class KafkaCluster extends Api.ClusterCalls implements AutoCloseabl
 
   private final Process process;
   private final Launched launched;
-  /** No test has used it yet. A reset would only make the listeners of the context join again. */
-  volatile boolean isFreshInSpring;
 
   private KafkaCluster(Process process, Launched launched) {
     super(new Client(launched.url, launched.token));

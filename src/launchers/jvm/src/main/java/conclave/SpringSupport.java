@@ -1,9 +1,14 @@
 package conclave;
 
+import static org.springframework.test.annotation.DirtiesContext.HierarchyMode.CURRENT_LEVEL;
+
+import java.lang.reflect.Parameter;
 import java.util.HashMap;
 import java.util.List;
 import org.junit.jupiter.api.extension.ExtensionContext;
+import org.springframework.beans.factory.annotation.ParameterResolutionDelegate;
 import org.springframework.beans.factory.support.DefaultSingletonBeanRegistry;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.event.ContextRefreshedEvent;
 import org.springframework.core.env.MapPropertySource;
@@ -12,11 +17,13 @@ import org.springframework.test.context.ContextCustomizer;
 import org.springframework.test.context.ContextCustomizerFactory;
 import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
+import org.springframework.test.context.cache.DefaultCacheAwareContextLoaderDelegate;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
 
 /** Starts the cluster of a Spring context before its beans. Only a test that uses Spring loads this class. */
 final class SpringSupport implements ContextCustomizerFactory {
   private static final String SERVERS = "spring.kafka.bootstrap-servers";
+  private static final String TEST_CLUSTER = "conclaveTestCluster";
 
   @Override
   public ContextCustomizer createContextCustomizer(Class<?> test, List<ContextConfigurationAttributes> attributes) {
@@ -24,8 +31,15 @@ final class SpringSupport implements ContextCustomizerFactory {
     return annotation == null ? null : new Customizer(annotation);
   }
 
-  static KafkaCluster clusterOf(ExtensionContext context) {
-    return SpringExtension.getApplicationContext(context).getBean(KafkaCluster.class);
+  static TestCluster clusterOf(ExtensionContext context) {
+    return SpringExtension.getApplicationContext(context).getBean(TEST_CLUSTER, TestCluster.class);
+  }
+
+  /** Whether Spring supplies this parameter, for which it loads the context. */
+  static boolean supplies(Parameter parameter) {
+    int index = List.of(parameter.getDeclaringExecutable().getParameters()).indexOf(parameter);
+    return ApplicationContext.class.isAssignableFrom(parameter.getType())
+        || ParameterResolutionDelegate.isAutowirable(parameter, index);
   }
 
   /** Spring shares a context between the classes whose customizers are equal. */
@@ -33,7 +47,7 @@ final class SpringSupport implements ContextCustomizerFactory {
     @Override
     public void customizeContext(ConfigurableApplicationContext context, MergedContextConfiguration configuration) {
       var environment = context.getEnvironment();
-      var cluster = ConclaveExtension.start(test, environment::resolvePlaceholders);
+      var cluster = Clusters.start(test, environment::resolvePlaceholders);
       var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
       beans.registerSingleton("conclaveKafkaCluster", cluster);
       beans.registerDisposableBean("conclaveKafkaCluster", cluster::close);
@@ -43,11 +57,13 @@ final class SpringSupport implements ContextCustomizerFactory {
       }
       properties.computeIfAbsent("spring.kafka.properties.schema.registry.url", name -> cluster.schemaRegistryUrl());
       environment.getPropertySources().addFirst(new MapPropertySource("conclave", properties));
-      // The topics that the application creates at its start must be there in every test.
+      // This serves runners other than JUnit 5. Under that one, a later baseline covers the rest of the start.
       context.addApplicationListener(event -> {
         if (event instanceof ContextRefreshedEvent refreshed && refreshed.getSource() == context) cluster.setBaseline();
       });
-      cluster.isFreshInSpring = true;
+      // A context that stayed in Spring's cache without its cluster would fail the next class that gets it.
+      Runnable evict = () -> new DefaultCacheAwareContextLoaderDelegate().closeContext(configuration, CURRENT_LEVEL);
+      beans.registerSingleton(TEST_CLUSTER, new TestCluster(test, cluster, new SpringClients(beans, cluster), evict));
     }
   }
 }

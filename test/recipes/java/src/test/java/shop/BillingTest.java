@@ -1,4 +1,4 @@
-// Spring Boot. The annotation sets spring.kafka.bootstrap-servers.
+// Spring Boot. The annotation sets spring.kafka.bootstrap-servers, and the listener stays connected between tests.
 package shop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
@@ -16,8 +16,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.messaging.handler.annotation.SendTo;
 
-@SpringBootTest(properties = {"shop.topic=orders", "spring.kafka.consumer.heartbeat-interval=200ms"})
-@ConclaveTest(topics = "${shop.topic}")
+@SpringBootTest(properties = "shop.topic=orders")
+@ConclaveTest(topics = "${shop.topic}", betweenTests = "clear")
 class BillingTest {
   /** Stands for the code under test. */
   @SpringBootApplication
@@ -37,9 +37,8 @@ class BillingTest {
   @ParameterizedTest
   @ValueSource(strings = {"tea", "coffee"})
   void anOrderIsBilled(String order, KafkaCluster cluster) {
-    cluster.waitForConsumers("billing"); // after a reset, the listener joins again
     cluster.topic("orders").send(order);
-    cluster.waitForGroup("billing");
+    cluster.waitForIdle();
     var bills = cluster.topic("bills").messages(only -> only.atLeast(1));
     assertEquals(List.of("bill for " + order), bills.stream().map(Api.Message::value).toList());
     assertEquals(5, cluster.topic("bills").offsets().size());

@@ -1,0 +1,87 @@
+package conclave;
+
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.TestInstance.Lifecycle;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.ExtensionContext;
+import org.junit.platform.commons.support.AnnotationSupport;
+
+/** The use of a cluster by one test class. JUnit closes it after the class, which ends what the class has set up. */
+@SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource.
+final class ClassScope implements AutoCloseable, ExtensionContext.Store.CloseableResource {
+  private static final String SPRING = "org.springframework.test.context.junit.jupiter.SpringExtension";
+  private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(ClassScope.class);
+
+  private final ExtensionContext context;
+  private TestCluster held;
+  private boolean hasSetUp;
+
+  private ClassScope(ExtensionContext context) {
+    this.context = context;
+  }
+
+  /** Takes the context of a class, or of one of its tests. */
+  static ClassScope of(ExtensionContext context) {
+    if (context.getTestMethod().isPresent()) return of(context.getParent().orElseThrow());
+    return context.getStore(NAMESPACE)
+        .getOrComputeIfAbsent(context.getUniqueId(), id -> new ClassScope(context), ClassScope.class);
+  }
+
+  Lifecycle lifecycle() { return context.getTestInstanceLifecycle().orElse(Lifecycle.PER_METHOD); }
+
+  /** Whether this class, or one around it, has asked for its cluster. */
+  boolean hasCluster() { return held != null || outer().map(ClassScope::hasCluster).orElse(false); }
+
+  boolean usesSpring() {
+    return AnnotationSupport.findRepeatableAnnotations(context.getTestClass(), ExtendWith.class).stream()
+            .flatMap(extendWith -> Stream.of(extendWith.value()))
+            .anyMatch(extension -> extension.getName().equals(SPRING))
+        || outer().map(ClassScope::usesSpring).orElse(false);
+  }
+
+  KafkaCluster cluster() { return hold().cluster; }
+
+  synchronized void beginSetUp() {
+    TestCluster cluster = hold();
+    if (!hasSetUp) cluster.beginSetUp();
+    hasSetUp = true;
+  }
+
+  synchronized void keepSetUp() {
+    if (hasSetUp) held.keepSetUp();
+  }
+
+  void beginTest() { hold().beginTest(); }
+
+  @Override
+  public synchronized void close() {
+    if (held == null) return;
+    try {
+      held.leave(this, hasSetUp);
+    } finally {
+      Clusters.release(held, this);
+      held = null;
+      hasSetUp = false;
+    }
+  }
+
+  /** The cluster can change within a class: a test may close it, and DirtiesContext replaces it. */
+  private synchronized TestCluster hold() {
+    if (held != null && held.cluster.isRunning()) return held;
+    close();
+    held = usesSpring() ? Clusters.take(SpringSupport.clusterOf(context), this) : Clusters.take(annotation(), this);
+    held.enter(this);
+    return held;
+  }
+
+  /** A nested class has that of the class around it. */
+  private ConclaveTest annotation() {
+    return AnnotationSupport.findAnnotation(context.getTestClass(), ConclaveTest.class)
+        .orElseGet(() -> outer().orElseThrow().annotation());
+  }
+
+  private Optional<ClassScope> outer() {
+    return context.getParent().filter(parent -> parent.getTestClass().isPresent()).map(ClassScope::of);
+  }
+}

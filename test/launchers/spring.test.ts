@@ -1,0 +1,17 @@
+/**
+ * The JVM launcher keeps tests and classes apart, with Spring's clients and without.
+ * @long Maven starts several Spring applications, each with a cluster.
+ */
+import { suite } from 'uvu';
+import { passInSpring } from './spring-project.js';
+
+const test = suite('the JVM launcher under Spring');
+
+test('clients live from test to test, a set-up ends with its class, and unused clusters end', () => passInSpring(26));
+
+test('a context needs no library of Kafka', () => {
+  const absent = 'org.springframework.kafka:spring-kafka,org.apache.kafka:kafka-clients,org.apache.kafka:kafka-streams';
+  return passInSpring(2, '-Dtest=WithoutKafkaTest', `-Dmaven.test.dependency.excludes=${absent}`);
+});
+
+test.run();
