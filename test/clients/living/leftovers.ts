@@ -1,0 +1,70 @@
+/** What a careless test leaves behind for the next one: unread messages, or a dead broker. */
+import { must } from '../../../src/assert.js';
+import type { Cluster } from '../../../src/index.js';
+import { ask, findCoordinator } from '../../support/kafka-client.js';
+import type { ServiceProcess } from './service-process.js';
+
+export interface Scene {
+  readonly cluster: Cluster;
+  readonly service: ServiceProcess;
+  /** The partition to which this leftover applies. */
+  readonly partition: number;
+}
+
+export interface Leftover {
+  readonly name: string;
+  leave(scene: Scene): Promise<void>;
+  /** The clear() after it does not wait, and the service goes on only once the next orders are there. */
+  readonly freezes?: true;
+  readonly killsBroker?: true;
+}
+
+export const WAIT = { timeoutMs: 60_000 };
+
+async function sendUnwanted({ cluster, partition }: Scene): Promise<void> {
+  await cluster.topic('orders').send(['one', 'two'].map((key) => ({ key, value: `unwanted ${key}`, partition })));
+}
+
+async function delayFetches(scene: Scene): Promise<void> {
+  const { cluster, partition } = scene;
+  const fetches = { api: 'Fetch', topic: 'orders', partition } as const;
+  const fault = await cluster.disturbRequests({ ...fetches, delayMs: 600_000, count: Infinity });
+  await fault.fired(WAIT);
+  await sendUnwanted(scene);
+}
+
+/** The service freezes before it gets an empty response, so no fetch is left that could bring it the orders. */
+async function freezeBehind(scene: Scene): Promise<void> {
+  const { cluster, service, partition } = scene;
+  const fetches = { api: 'Fetch', topic: 'orders', partition } as const;
+  const fault = await cluster.disturbRequests({ ...fetches, afterEffect: true, hold: () => service.freeze() });
+  await fault.answered(WAIT);
+  await sendUnwanted(scene);
+}
+
+async function killLeader({ cluster, partition }: Scene, topic: string): Promise<void> {
+  const { leader } = must(await cluster.store().getPartition(topic, partition), 'a partition');
+  await cluster.broker(leader).kill();
+}
+
+async function killCoordinator({ cluster }: Scene): Promise<void> {
+  const request = { key: 'billing', keyType: 0, coordinatorKeys: [] };
+  const { nodeId } = await ask(cluster.bootstrapServers[0], findCoordinator, request, 3);
+  await cluster.broker(nodeId).kill();
+}
+
+export const LEFTOVERS: readonly Leftover[] = [
+  { name: 'orders in flight', leave: sendUnwanted },
+  { name: 'orders that a frozen service has not read', leave: freezeBehind, freezes: true },
+  { name: 'a dead leader of orders', leave: (scene) => killLeader(scene, 'orders'), killsBroker: true },
+  { name: 'orders behind a delayed fetch', leave: delayFetches },
+  { name: 'a dead coordinator', leave: killCoordinator, killsBroker: true },
+  {
+    name: 'a dead leader of bills, and orders in flight',
+    async leave(scene) {
+      await killLeader(scene, 'bills');
+      await sendUnwanted(scene);
+    },
+    killsBroker: true,
+  },
+];

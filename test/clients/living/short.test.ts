@@ -1,0 +1,24 @@
+/**
+ * Services that stay connected live through each kind of leftover, with `clear()` between the tests.
+ * @long It starts a JVM, and downloads the clients once.
+ */
+import { suite } from 'uvu';
+import { liveThrough } from './driver.js';
+import { LEFTOVERS } from './leftovers.js';
+import { SERVICES } from './services.js';
+
+const test = suite('a living service');
+const PLAN = { tests: 2 * LEFTOVERS.length, carelessEvery: 2 };
+
+for (const name of ['Java', 'confluent-kafka', 'kafkajs', 'franz-go'] as const) {
+  test(`${name}: every test gets exactly its own bills`, async () => {
+    const service = SERVICES[name];
+    const words = await service.find().catch((error: unknown) => {
+      console.log(`skipped: ${name}: ${String(error)}`);
+      return null;
+    });
+    if (words !== null) await liveThrough(words, service, PLAN);
+  });
+}
+
+test.run();
