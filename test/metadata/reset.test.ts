@@ -81,4 +81,31 @@ test('entries under older rules keep their results', () => {
   assert.not.match(apply('reset_metadata', { baseline: 'anything' }), 'error');
 });
 
+test('a clear keeps what it is given and groups with members, and offsets only advance', () => {
+  const metadata = createTester(1);
+  const create = (name: string): unknown =>
+    metadata.accept('create_topic', { name, partitions: 1, replicationFactor: 1 });
+  const offsetsOf = (groupId: string): string[] =>
+    metadata.ask('fetch_offsets', { groupId }).map(({ topic, offset }) => `${topic} ${offset}`);
+  const at = (offset: number, ...topics: string[]) => topics.map((topic) => ({ topic, partition: 0, offset }));
+  for (const name of ['first', 'renewed', 'a.b']) create(name);
+  const baseline = metadata.ask('baseline', {});
+  metadata.accept('delete_topic', { name: 'a.b' });
+  for (const name of ['used', 'other', 'a_b']) create(name);
+  for (const groupId of ['kept', 'ended'])
+    metadata.accept('commit_offsets', { groupId, offsets: at(5, 'used', 'other') });
+  const before = new Set(metadata.ask('list_topics', {}).map(({ id }) => id));
+  const kept = { topics: ['used', 'a_b'], groups: ['kept'], transactionalIds: [], renewedTopics: ['renewed'] };
+  assert.is(metadata.reject('clear_metadata', { ...kept, topics: [1 as unknown as string] }), 'InvalidArgument');
+  metadata.accept('clear_metadata', { ...kept, baseline });
+  assert.equal(
+    metadata.ask('list_topics', {}).map(({ name, id }) => `${name} ${before.has(id) ? 'stays' : 'is new'}`),
+    ['a_b stays', 'first stays', 'renewed is new', 'used stays'],
+  );
+  for (const groupId of ['kept', 'ended'])
+    metadata.accept('advance_offsets', { groupId, offsets: at(3, 'first', 'used', 'other') });
+  assert.equal(offsetsOf('kept'), ['first 3', 'used 5']);
+  assert.equal(offsetsOf('ended'), []);
+});
+
 test.run();

@@ -14,7 +14,7 @@ export * from '../../src/kafka/protocol/schemas/share-groups.js';
 export * from '../../src/kafka/protocol/schemas/share-records.js';
 export * from '../../src/kafka/protocol/schemas/transactions.js';
 export { Connection } from '../../src/kafka/client/connection.js';
-export { ErrorCode } from '../../src/kafka/protocol/error-codes.js';
+export { ErrorCode, errorName } from '../../src/kafka/protocol/error-codes.js';
 export { FrameAssembler } from '../../src/kafka/protocol/frame-assembler.js';
 export { readResponse, writeRequest } from '../../src/kafka/protocol/frames.js';
 export { NO_UUID } from '../../src/kafka/protocol/fields.js';

@@ -52,7 +52,7 @@ async function checkSchemas(cluster: Cluster): Promise<void> {
   assert.is(await register(cluster, 'new', '"int"'), SCHEMAS.length + 1);
 }
 
-for (const commit of ['6713551', 'a9abee24'])
+for (const commit of ['6713551', 'a9abee24', '00084bd7'])
   test(`all that ${commit} wrote is there, and the folder takes more`, () =>
     withDataDir(async (dataDir) => {
       const fixture = new URL(`test/upgrade/brokers-${commit}.json.gz`, repositoryRoot);

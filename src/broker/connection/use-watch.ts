@@ -20,7 +20,7 @@ export type UseNotice = { readonly connection: string } & (
 /** franz-go and kafka-go close a connection that has been idle for 20 to 30 seconds, and open another when they need it. */
 const IDLE_MS = 15_000;
 const MAX_NAMES_PER_CONNECTION = 100_000;
-const COMMITS: readonly string[] = ['OffsetCommit', 'TxnOffsetCommit', 'AddOffsetsToTxn'];
+const GROUP_APIS: readonly string[] = ['ShareFetch', 'OffsetCommit', 'TxnOffsetCommit', 'AddOffsetsToTxn'];
 
 interface NamedTopic {
   readonly name?: string;
@@ -58,7 +58,7 @@ export class UseWatch implements ConnectionObserver {
     const { topicData, topics, groupId, transactionalId } = request.message as UsingRequest;
     if (api === 'Produce') this.#useTopics(connection, topicData);
     else if (api === 'Fetch' || api === 'ShareFetch') this.#useTopics(connection, topics);
-    else if (MEMBER_APIS.has(api) || COMMITS.includes(api)) this.#use(connection, 'group', groupId);
+    if (MEMBER_APIS.has(api) || GROUP_APIS.includes(api)) this.#use(connection, 'group', groupId);
     this.#use(connection, 'transactionalId', transactionalId);
   }
 

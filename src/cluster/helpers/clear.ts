@@ -13,6 +13,7 @@ import type { RegistryHost } from '../hosts/registry-host.js';
 import type { BaselineContent } from './baseline.js';
 import { findBusyAt, lookAtConsumers, repeatUntil, type WatchedCluster } from './idle.js';
 import { planPlacement } from './placement.js';
+import { findStrayGroups } from './unread.js';
 
 /** Members find a coordinator that has moved at their next heartbeat, and some clients pause before they join again. */
 const SETTLE_MS = 15_000;
@@ -42,11 +43,10 @@ export async function clearCluster(clearing: Clearing): Promise<string[]> {
   const hasRestarted = await brokers.revive();
   let busy = await awaitWork(clearing);
   await clearMetadata(clearing);
-  const metadata = await restorePlacement(clearing);
-  const hasWaited = await awaitMembers(clearing);
+  const hasMoved = (await restorePlacement(clearing)) || hasRestarted;
   // A consumer that was cut off has only now received what it had missed.
-  if (hasWaited || hasRestarted) busy = await awaitWork(clearing);
-  await deleteMessages(clearing, hasWaited || hasRestarted ? await clearing.store.metadata() : metadata);
+  if ((await awaitMembers(clearing, hasMoved)) || hasMoved) busy = await awaitWork(clearing);
+  await deleteMessages(clearing, await clearing.store.metadata());
   return busy;
 }
 
@@ -104,14 +104,12 @@ async function findUsedTopics(
   return names.filter((name) => byConnections.has(name) || subscribed.has(name) || isInternal(name));
 }
 
-/** The next test may kill any broker, so it needs the replicas and leaders that the first one had. */
-async function restorePlacement(clearing: Clearing): Promise<ClusterMetadata> {
+/** The next test may kill any broker, so it needs the replicas and leaders of the first. Returns whether any had moved. */
+async function restorePlacement(clearing: Clearing): Promise<boolean> {
   const { store, brokers, baseline, deadline } = clearing;
-  let metadata = await store.metadata();
   let lacking = '';
   const isRestored = await repeatUntil(clearing, deadline, async () => {
-    if (lacking !== '') metadata = await store.metadata();
-    const plan = planPlacement(partitionsOf(metadata), baseline?.metadata, brokers.ids);
+    const plan = planPlacement(partitionsOf(await store.metadata()), baseline?.metadata, brokers.ids);
     const [first] = plan.unfinished;
     if (first === undefined) return true;
     lacking = `partition ${first.partition} of topic ${first.topic} has not got its replicas and its leader back`;
@@ -121,7 +119,9 @@ async function restorePlacement(clearing: Clearing): Promise<ClusterMetadata> {
     return false;
   });
   if (!isRestored) throw late(deadline, lacking);
-  return metadata;
+  if (lacking === '') return false;
+  await brokers.reach((await store.query({ type: 'list_brokers' })).index);
+  return true;
 }
 
 function partitionsOf({ partitions }: ClusterMetadata): PartitionInfo[] {
@@ -132,14 +132,19 @@ function late({ what }: Deadline, reason: string): ClusterError {
   return new ClusterError('Timeout', `no ${what} within the time given: ${reason}; reset() deletes the topic instead`);
 }
 
-/** A member that joins again during the next test would get some of its messages twice. Returns whether there was any. */
-async function awaitMembers(clearing: Clearing): Promise<boolean> {
+/**
+ * A member that joins again during the next test would get some of its messages twice, and one that still looks for a
+ * leader would get them late. Returns whether there was any.
+ */
+async function awaitMembers(clearing: Clearing, haveLeadersMoved: boolean): Promise<boolean> {
   const { brokers, stuckGroups, deadline } = clearing;
   if (!brokers.clientUses().hasClients) return false;
+  const since = Date.now();
   let hasWaited = false;
   let unsettled: string[] = [];
   await repeatUntil(clearing, within(deadline, Math.min(SETTLE_MS, remainingMs(deadline) / 2)), async () => {
-    unsettled = [...(await lookAtConsumers(clearing)).findUnsettled().keys()];
+    const consumers = await lookAtConsumers(clearing);
+    unsettled = [...consumers.findUnsettled().keys(), ...(haveLeadersMoved ? findStrayGroups(consumers, since) : [])];
     const isSettled = unsettled.every((groupId) => stuckGroups.has(groupId));
     hasWaited ||= !isSettled;
     return isSettled;

@@ -66,6 +66,18 @@ export function findUnread(facts: ReadFacts): string[] {
   return ofGroups.length > 0 ? ofGroups : findUnreadWithoutGroup(facts);
 }
 
+/** The ids of the groups with a partition that its member has not asked of the leader since this time in Unix ms. */
+export function findStrayGroups(consumers: Consumers, since: number): string[] {
+  const { groups, activity } = consumers.facts;
+  const asked = activity.fetches.flatMap(({ clientId, positions }) =>
+    positions.filter(({ isLed, at }) => isLed && at >= since).map((position) => keyOf({ clientId, ...position })),
+  );
+  const keys = new Set(asked);
+  const strays = (group: GroupDescription): boolean =>
+    group.type !== 'share' && readersIn(consumers, group).some((reader) => !keys.has(keyOf(reader)));
+  return groups.filter(strays).map(({ groupId }) => groupId);
+}
+
 function isActive({ consumers, activeSince }: ReadFacts, { clientId, group }: Reader): boolean {
   return group?.type === 'share' || consumers.lastFetchOf(clientId) >= activeSince;
 }

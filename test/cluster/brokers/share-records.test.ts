@@ -169,4 +169,21 @@ test('confirmed acknowledgements and delivery counts survive the leader and a re
     });
   }));
 
+shared('a clear ends the locks of deleted messages, and their holder can still acknowledge them', async (cluster) => {
+  const sharer = await Sharer.open(cluster, 1, 'one');
+  assert.is(await sharer.fetch(), '0-3#1');
+  await cluster.clear();
+  await cluster.topic('jobs').send('e');
+  assert.is(await sharer.fetch(), '4-4#1');
+  assert.is(
+    await sharer.acknowledge([
+      [0, 3, RELEASE],
+      [4, 4, ACCEPT],
+    ]),
+    ErrorCode.NONE,
+  );
+  assert.is((await cluster.store().groups.fetchOffsets('g'))[0]?.offset, 5);
+  sharer.disconnect();
+});
+
 test.run();

@@ -1,0 +1,113 @@
+/** `waitForIdle()`, and the wait of `reset()` for groups. */
+import { Kafka, logLevel } from 'kafkajs';
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { messageOf } from '../../../src/errors.js';
+import type { Cluster } from '../../../src/index.js';
+import { codeOf, withSharedCluster } from '../../support/clusters.js';
+import { eventually } from '../../support/deadline.js';
+import * as kafka from '../../support/kafka-client.js';
+import { PartitionClient } from '../../support/partition-client.js';
+
+const test = suite('cluster: idle');
+
+const OPTIONS = { nodes: 1, brokers: 1, proposalTimeoutMs: 120_000 };
+
+function withClient(name: string, body: (cluster: Cluster, client: PartitionClient) => Promise<void>): void {
+  test(name, () =>
+    withSharedCluster(name, OPTIONS, async (cluster) => {
+      await cluster.topic('orders').send(['a', 'b']);
+      const client = await PartitionClient.open(cluster, 'orders');
+      await body(cluster, client).finally(() => client.connection.close());
+    }),
+  );
+}
+
+/** A loaded machine may need several attempts to look at the cluster in time. */
+function expectBusy(cluster: Cluster, reason: string, before?: () => Promise<unknown>): Promise<unknown> {
+  return eventually(async () => {
+    await before?.();
+    const message = await cluster.waitForIdle({ timeoutMs: 200, quietMs: 20 }).then(() => 'it is idle', messageOf);
+    assert.is.not(message, 'it is idle');
+    return message.includes(reason);
+  }, reason);
+}
+
+withClient('messages that nobody reads keep nothing busy', async (cluster) => {
+  assert.is(await codeOf(cluster.waitForIdle()), '');
+  assert.is(await codeOf(cluster.waitForIdle({ quietMs: -1 })), 'InvalidArgument');
+  assert.is(await codeOf(cluster.waitForIdle({ quietMs: 60_000, timeoutMs: 50 })), 'Timeout');
+});
+
+withClient('a member is busy until it fetches at the end, without any commit', async (cluster, client) => {
+  await client.join('billing', 'one');
+  await expectBusy(cluster, 'of group billing has not taken partition 0 of topic orders from offset 0 to 1');
+  await client.fetch(1);
+  await expectBusy(cluster, 'from offset 1 to 1');
+  await client.fetch(2);
+  await cluster.waitForIdle();
+});
+
+withClient('the fetch of one group does not count for another with the same client id', async (cluster, client) => {
+  const other = await PartitionClient.open(cluster, 'orders');
+  await Promise.all([client.join('billing', 'one'), other.join('audit', 'two')]);
+  await client.fetch(2);
+  await expectBusy(cluster, 'of group audit has not taken');
+  other.connection.close();
+  await cluster.waitForIdle();
+});
+
+withClient('a consumer without a group counts too', async (cluster, client) => {
+  await expectBusy(cluster, 'has not taken partition 0 of topic orders from offset 1', () => client.fetch(1));
+  await client.fetch(2);
+  await cluster.waitForIdle();
+});
+
+withClient('an open transaction is busy', async (cluster, { connection }) => {
+  const transactionalId = 'payer';
+  const producer = await connection.ask(kafka.initProducerId, { transactionalId, transactionTimeoutMs: 600_000 });
+  await connection.ask(kafka.addOffsetsToTxn, { ...producer, transactionalId, groupId: 'payers' });
+  await expectBusy(cluster, 'producer payer has an open transaction');
+  await connection.ask(kafka.endTxn, { ...producer, transactionalId, committed: false });
+  await cluster.waitForIdle();
+});
+
+withClient('a member that does not know of its eviction yet is busy', async (cluster, client) => {
+  await client.join('billing', 'one');
+  await client.fetch(2);
+  await cluster.evictMember('billing');
+  await expectBusy(cluster, 'is about to join group billing');
+});
+
+withClient('a producer that goes on writing is named', async (cluster, client) => {
+  const state = { isWriting: true };
+  const writing = (async () => {
+    while (state.isWriting) await client.produce(kafka.batchOf(['a']));
+  })();
+  const message = await cluster.waitForIdle({ quietMs: 1_000, timeoutMs: 2_000 }).then(() => '', messageOf);
+  state.isWriting = false;
+  await writing;
+  assert.match(message, /messages are still being written by client .* \(to orders\)/);
+});
+
+withClient('a reset can wait until a consumer at the end of its topic gets the next message', async (cluster) => {
+  const client = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
+  const consumer = client.consumer({ groupId: 'billing', maxWaitTimeInMs: 50, heartbeatInterval: 300 });
+  const read: string[] = [];
+  await consumer.subscribe({ topic: 'orders' });
+  await consumer.run({ eachMessage: ({ message }) => Promise.resolve(void read.push(String(message.value))) });
+  try {
+    await cluster.waitForConsumers('billing');
+    await cluster.setBaseline();
+    await cluster.reset({ rejoinTimeoutMs: 100_000 });
+    assert.is((await cluster.store().groups.describe('billing'))?.state, 'Stable');
+    await cluster.topic('orders').send('c');
+    await cluster.waitForIdle();
+    assert.equal(read, ['c']);
+  } finally {
+    await consumer.disconnect();
+    await cluster.setBaseline(null);
+  }
+});
+
+test.run();

@@ -1,0 +1,42 @@
+/** Which uses of clients outlast their connections. */
+import { suite } from 'uvu';
+import * as assert from 'uvu/assert';
+import { ClientUses } from '../../../src/cluster/hosts/client-uses.js';
+
+const test = suite('the uses of clients');
+
+/** Each connection has the same client id, and uses the topic of its name. */
+function connected(...names: string[]): ClientUses {
+  const uses = new ClientUses();
+  for (const name of names) {
+    uses.learn({ kind: 'connected', connection: name, broker: name.length, clientId: 'shared' });
+    uses.learn({ kind: 'used', connection: name, what: 'topic', name });
+  }
+  return uses;
+}
+
+test('a client that closes takes its uses along, although others have its id', () => {
+  const uses = connected('service', 'test');
+  uses.learn({ kind: 'closed', connection: 'test', by: 'client' });
+  assert.equal([...uses.all().topic], ['service']);
+});
+
+test('the use of an idle connection lasts as long as its client has another', () => {
+  const uses = connected('orders', 'rare');
+  uses.learn({ kind: 'closed', connection: 'rare', by: 'idleClient' });
+  assert.equal([...uses.all().topic], ['orders', 'rare']);
+  uses.learn({ kind: 'closed', connection: 'orders', by: 'client' });
+  assert.not.ok(uses.hasClients);
+});
+
+test('a use at a dead broker passes to the next connection that has it', () => {
+  const uses = connected('service', 'test');
+  uses.loseBroker('test'.length);
+  assert.equal([...uses.all().topic], ['service', 'test']);
+  uses.learn({ kind: 'connected', connection: 'again', broker: 1, clientId: 'shared' });
+  uses.learn({ kind: 'used', connection: 'again', what: 'topic', name: 'test' });
+  uses.learn({ kind: 'closed', connection: 'again', by: 'client' });
+  assert.equal([...uses.all().topic], ['service']);
+});
+
+test.run();
