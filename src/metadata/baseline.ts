@@ -1,5 +1,4 @@
 /** The topics and settings that `reset_metadata` and `clear_metadata` put back: how they are taken from an image, read and restored. */
-import { isDeepStrictEqual } from 'node:util';
 import { beginOn } from './broker-states.js';
 import { addTopic, replaceTopic } from './image-draft.js';
 import { collisionKey, findCollision, findPartition, listBrokers, listTopicRecords } from './image.js';
@@ -86,7 +85,7 @@ export function readBaseline(input: InputReader, draft: ImageDraft, context: Ope
 }
 
 function restoreConfig(draft: ImageDraft, kept: TopicRecord, config: TopicConfig, context: OperationContext): void {
-  if (isDeepStrictEqual(kept.info.config, config)) return;
+  if (JSON.stringify(kept.info.config) === JSON.stringify(config)) return;
   replaceTopic(draft, kept, { ...kept.info, config, modifiedAt: context.timestamp });
 }
 

@@ -1,6 +1,6 @@
 /** The two operations of `cluster.clear()`. They do what a reset does, but keep what connected clients depend on. */
 import { malformed, type OperationAnswer } from './answer.js';
-import { readBaseline, type MetadataBaseline } from './baseline.js';
+import { readBaseline } from './baseline.js';
 import { refusePartition } from './groups/commit.js';
 import { findGroup, listGroups, putGroup, removeGroup } from './groups/group-image.js';
 import { readGroupId } from './groups/group-input.js';
@@ -15,26 +15,6 @@ import { readTopicPartition } from './partitions/partition-operations.js';
 import { removeTopics } from './reset.js';
 import { removeSettings } from './settings/resource-settings.js';
 import { eachTransaction } from './transactions/transaction-image.js';
-
-/** Answer: null. Groups with members stay, and so do the topics of the baseline that still have its number of partitions. */
-export interface ClearMetadata {
-  baseline?: MetadataBaseline;
-  /** These stay too. */
-  topics: readonly string[];
-  groups: readonly string[];
-  transactionalIds: readonly string[];
-  /** These topics are deleted in any case. Those of the baseline return with a new id. */
-  renewedTopics: readonly string[];
-}
-
-/**
- * Answer: null. Raises the offsets of a group to these, even while it has members. A share group only gets those that it
- * lacks, since its leaders own the others. Missing groups and partitions are skipped.
- */
-export interface AdvanceOffsets {
-  groupId: string;
-  offsets: readonly { topic: string; partition: number; offset: number }[];
-}
 
 export function clearMetadata(draft: ImageDraft, input: InputReader, context: OperationContext): OperationAnswer {
   const topics = readNames(input, 'topics');

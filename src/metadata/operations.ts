@@ -6,7 +6,7 @@
  * input gives InvalidArgument as the answer, without throwing (`apply.ts`). Changes of missing records give
  * TopicNotFound or PartitionNotFound.
  */
-import type { AdvanceOffsets, ClearMetadata } from './clear.js';
+import type { MetadataBaseline } from './baseline.js';
 import type { GroupOperationData } from './groups/operations.js';
 import type { ResetMetadata } from './reset.js';
 import type { AlterSettings } from './settings/resource-settings.js';
@@ -226,6 +226,26 @@ export interface AlterReassignments {
     /** Null cancels. */
     replicas: readonly number[] | null;
   }[];
+}
+
+/** Answer: null. Groups with members stay, and so do the topics of the baseline that still have its number of partitions. */
+export interface ClearMetadata {
+  baseline?: MetadataBaseline;
+  /** These stay too. */
+  topics: readonly string[];
+  groups: readonly string[];
+  transactionalIds: readonly string[];
+  /** These topics are deleted in any case. Those of the baseline return with a new id. */
+  renewedTopics: readonly string[];
+}
+
+/**
+ * Answer: null. Raises the offsets of a group to these, even while it has members. A share group only gets those that it
+ * lacks, since its leaders own the others. Missing groups and partitions are skipped.
+ */
+export interface AdvanceOffsets {
+  groupId: string;
+  offsets: readonly { topic: string; partition: number; offset: number }[];
 }
 
 /** The type of each operation's `data`. */

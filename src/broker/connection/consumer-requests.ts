@@ -17,6 +17,8 @@ import { findLed, findTopic } from '../apis/shared/topics.js';
 import type { Connection, ConnectionObserver } from './observer.js';
 
 type FetchRequest = RequestOf<typeof fetch>;
+type AskedOffset = Pick<FetchPosition, 'offset' | 'at'>;
+type AskedOffsets = Map<number, AskedOffset>;
 
 /** A consumer that has not fetched for longer may be idle between two tests, and seek before it goes on. */
 const READING_MS = 2_000;
@@ -29,7 +31,7 @@ interface Fetcher {
   /** Null: the request still waits. */
   answeredAt: number | null;
   /** By topic id and partition. A consumer leaves a partition out while it works on its messages, or has paused it. */
-  readonly asked: Map<string, Map<number, Pick<FetchPosition, 'offset' | 'at'>>>;
+  readonly asked: Map<string, AskedOffsets>;
 }
 
 export class ConsumerRequests implements ConnectionObserver {
@@ -51,18 +53,22 @@ export class ConsumerRequests implements ConnectionObserver {
 
   #noteFetch(connection: object, clientId: string, request: FetchRequest): void {
     const at = this.#broker.shell.unixMs();
-    const asked: Fetcher['asked'] = this.#fetchers.get(connection)?.asked ?? new Map();
+    const asked = this.#fetchers.get(connection)?.asked ?? new Map<string, AskedOffsets>();
     this.#fetchers.set(connection, { clientId, request, at, answeredAt: null, asked });
     for (const { topic: name, topicId, partitions } of request.topics) {
       const info = findTopic(this.#broker, { name, topicId })?.info;
       if (info === undefined) continue;
-      const offsets = asked.get(topicIdOf(info)) ?? new Map<number, Pick<FetchPosition, 'offset' | 'at'>>();
+      const offsets = asked.get(topicIdOf(info)) ?? new Map<number, AskedOffset>();
       asked.set(topicIdOf(info), offsets);
       for (const { partition, fetchOffset } of partitions)
         if (partition >= 0 && partition < info.numPartitions) offsets.set(partition, { offset: fetchOffset, at });
     }
-    // A session has gone on reading these since they were last named.
-    for (const { topic: name, topicId, partitions } of request.forgottenTopicsData) {
+    this.#noteForgotten(asked, request, at);
+  }
+
+  /** A session has gone on reading these partitions since they were last named. */
+  #noteForgotten(asked: Fetcher['asked'], { forgottenTopicsData }: FetchRequest, at: number): void {
+    for (const { topic: name, topicId, partitions } of forgottenTopicsData) {
       const info = findTopic(this.#broker, { name, topicId })?.info;
       const offsets = info && asked.get(topicIdOf(info));
       for (const partition of partitions) {

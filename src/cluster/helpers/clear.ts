@@ -1,7 +1,7 @@
 /** `cluster.clear()`: empties the cluster around the clients that are connected. Loaded by the first call. */
 import { partitionKey } from '../../broker/log/partition-state.js';
 import { ClusterError } from '../../errors.js';
-import type { AdvanceOffsets, ClearMetadata } from '../../metadata/clear.js';
+import type { AdvanceOffsets, ClearMetadata } from '../../metadata/operations.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
 import { subscriptionOf } from '../../metadata/groups/readers.js';
 import type { ClusterMetadata, PartitionInfo } from '../../metadata/model.js';

@@ -20,20 +20,28 @@ export function planPlacement(
   const plan: PlacementPlan = { leaderless: [], reassignments: [], ledByOthers: [], unfinished: [] };
   const places = new Map(baseline?.topics.map(({ name, replicas }) => [name, replicas]));
   const runs = (id: number): boolean => running.includes(id);
-  for (const { topic, partition, leader, isr, replicas, removingReplicas = [] } of partitions) {
-    const named = { topic, partition };
-    const target = replicas.filter((id) => !removingReplicas.includes(id));
+  for (const info of partitions.filter(({ replicas }) => replicas.some(runs))) {
+    const { topic, partition } = info;
     const first = places.get(topic)?.[partition] ?? [];
-    const wanted = first.length > 0 && first.every(runs) ? first : target;
-    if (!replicas.some(runs)) continue;
-    if (leader === 0) plan.leaderless.push(named);
-    else if (wanted.join() !== target.join()) plan.reassignments.push({ ...named, replicas: wanted });
-    else if (target.filter(runs).every((id) => isr.includes(id))) {
-      const [preferred = leader] = replicas;
-      if (preferred === leader || !runs(preferred)) continue;
-      plan.ledByOthers.push(named);
-    }
-    plan.unfinished.push(named);
+    const step = nextStep(info, first.every(runs) ? first : [], runs);
+    if (step !== 'none') plan.unfinished.push({ topic, partition });
+    if (step === 'elect') plan.leaderless.push({ topic, partition });
+    if (step === 'reassign') plan.reassignments.push({ topic, partition, replicas: first });
+    if (step === 'prefer') plan.ledByOthers.push({ topic, partition });
   }
   return plan;
+}
+
+/** `wanted` is empty if the partition keeps the replicas that it has, or is moving to. */
+function nextStep(
+  { leader, isr, replicas, removingReplicas = [] }: PartitionInfo,
+  wanted: readonly number[],
+  runs: (id: number) => boolean,
+): 'elect' | 'reassign' | 'wait' | 'prefer' | 'none' {
+  const target = replicas.filter((id) => !removingReplicas.includes(id));
+  const [preferred = leader] = replicas;
+  if (leader === 0) return 'elect';
+  if (wanted.length > 0 && wanted.join() !== target.join()) return 'reassign';
+  if (!target.filter(runs).every((id) => isr.includes(id))) return 'wait';
+  return preferred !== leader && runs(preferred) ? 'prefer' : 'none';
 }
