@@ -265,6 +265,8 @@ class BrokerActor implements BrokerControl {
 
   async completeReset(index: number): Promise<void> {
     await this.reach(index);
+    // The turn that has learned of the reset still answers the fetches that were waiting.
+    await new Promise((resolve) => setImmediate(resolve));
     this.#consumers.reset();
     this.#resetCounters();
   }

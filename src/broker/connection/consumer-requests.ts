@@ -142,8 +142,9 @@ export class ConsumerRequests implements ConnectionObserver {
       const { log, state } = led.replica;
       const offset = skipCleared(this.#broker.cleared, led.replica, fetchOffset);
       const isValid = offset >= log.startOffset && offset <= log.endOffset;
-      // A request that names its topics may have asked for an earlier one of the same name.
-      return isValid && fetcher.asked.has(state.topicId) ? partitionId(state.topic, partition) : [];
+      // A request outside a session may have waited since there was an earlier topic of the same name.
+      const isMeant = isIncremental(fetcher.request) || fetcher.asked.has(state.topicId);
+      return isValid && isMeant ? partitionId(state.topic, partition) : [];
     });
   }
 

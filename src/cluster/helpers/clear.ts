@@ -7,7 +7,6 @@ import { subscriptionOf } from '../../metadata/groups/readers.js';
 import type { ClusterMetadata, PartitionInfo } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import { Date } from '../../real-time.js';
-import { SCHEMAS_TOPIC } from '../../registry/records.js';
 import { deadlineIn, remainingMs, type Deadline } from '../../store/waiting.js';
 import type { RegistryHost } from '../hosts/registry-host.js';
 import type { BaselineContent } from './baseline.js';
@@ -79,7 +78,7 @@ async function clearMetadata(clearing: Clearing): Promise<void> {
     topics: await findUsedTopics(clearing, uses.topic, living),
     groups: [...uses.group],
     transactionalIds: [...uses.transactionalId],
-    renewedTopics: registry.url === undefined ? [] : [SCHEMAS_TOPIC],
+    renewedTopics: await registry.topics(),
   };
   await registry.resetWith(async () => {
     await brokers.reach((await store.propose({ type: 'clear_metadata', data })).index);
@@ -170,9 +169,9 @@ async function deleteMessages(clearing: Clearing, metadata: ClusterMetadata): Pr
 /** Resolves once the messages that the leaders have now are committed, since no others may be deleted. */
 async function readEnds(clearing: Clearing, metadata: ClusterMetadata): Promise<End[]> {
   const { brokers, registry, deadline } = clearing;
-  const isRegistrys = (topic: string): boolean => topic === SCHEMAS_TOPIC && registry.url !== undefined;
+  const renewed = await registry.topics();
   let open = partitionsOf(metadata)
-    .filter(({ topic, leader }) => brokers.ids.includes(leader) && !isRegistrys(topic))
+    .filter(({ topic, leader }) => brokers.ids.includes(leader) && !renewed.includes(topic))
     .map(({ topic, partition }) => ({ topic, partition, offset: Infinity }));
   const ends: End[] = [];
   await repeatUntil(clearing, deadline, async () => {

@@ -117,6 +117,11 @@ export class RegistryHost {
     await listen();
   }
 
+  /** Those that it owns. None if there is no registry. */
+  async topics(): Promise<string[]> {
+    return this.#address === null ? [] : [(await import('../../registry/records.js')).SCHEMAS_TOPIC];
+  }
+
   /** The records that make its present subjects and settings. */
   async describe(): Promise<readonly Change[]> {
     if (this.#address === null) return [];
