@@ -23,6 +23,7 @@ import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
 import { MemberRequests } from '../src/broker/connection/member-requests.js';
 import { ServedConnection, type Serving, type Transport } from '../src/broker/connection/served-connection.js';
 import { UseWatch } from '../src/broker/connection/use-watch.js';
+import { WriteRequests } from '../src/broker/connection/write-requests.js';
 import { CopyRecords } from '../src/broker/copy-records.js';
 import { boundTo, cannotListen, type Endpoint } from '../src/broker/endpoints.js';
 import type {
@@ -97,6 +98,7 @@ class BrokerActor implements BrokerControl {
   readonly #copies: CopyRecords;
   readonly #consumers: ConsumerRequests;
   readonly #members: MemberRequests;
+  readonly #writes: WriteRequests;
   readonly #watch: ClientWatch;
   readonly #limits: ConnectionLimits;
   readonly #deadlines = createDeadlines<'flush'>(() => {
@@ -142,6 +144,7 @@ class BrokerActor implements BrokerControl {
     this.#copies = new CopyRecords(this.#broker);
     this.#consumers = new ConsumerRequests(this.#broker);
     this.#members = new MemberRequests(this.#broker);
+    this.#writes = new WriteRequests(this.#broker);
     this.#watch = new ClientWatch(this.#broker);
     this.#limits = new ConnectionLimits(this.#broker);
     this.#broker.deadlines.guard = (callback) => this.#guard.bind(callback);
@@ -160,6 +163,7 @@ class BrokerActor implements BrokerControl {
       observers: [
         this.#consumers,
         this.#members,
+        this.#writes,
         new UseWatch(this.#broker, (notice) => host.postMessage(notice)),
         this.#watch,
         this.#limits,
@@ -293,7 +297,12 @@ class BrokerActor implements BrokerControl {
 
   consumerActivity(): ConsumerActivity {
     const { messages: written } = this.#broker.traffic.written;
-    return { ...this.#consumers.describe(), memberships: this.#members.describe(), written };
+    return {
+      ...this.#consumers.describe(),
+      memberships: this.#members.describe(),
+      writes: this.#writes.describe(),
+      written,
+    };
   }
 
   clients(): readonly ClientInfo[] {

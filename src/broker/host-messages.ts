@@ -247,8 +247,16 @@ export interface ConsumerActivity {
     readonly positions: readonly FetchPosition[];
   }[];
   readonly memberships: readonly Membership[];
+  readonly writes: readonly LastWrite[];
   /** How many messages were written since the last reset. */
   readonly written: number;
+}
+
+export interface LastWrite {
+  readonly clientId: string;
+  /** `open`: it has no response yet. `done`: it will not be repeated. Otherwise the name of its error. */
+  readonly outcome: string;
+  readonly at: number;
 }
 
 /** The offset that a connection has last asked for. */

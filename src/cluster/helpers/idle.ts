@@ -7,10 +7,12 @@ import { Date, performance } from '../../real-time.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 import type { RunningBrokers } from '../hosts/running-brokers.js';
-import { Consumers } from './consumers.js';
+import { Consumers, type ConsumerFacts } from './consumers.js';
 import { findUnread, topicsRead, type PartitionRange } from './unread.js';
 
 const MAX_NAMED = 5;
+/** The Java client, librdkafka and kafka-go pause for up to a second before they repeat a write. */
+const BACK_OFF_MS = 1_500;
 
 export interface WatchedCluster {
   readonly store: MetadataStore;
@@ -101,8 +103,20 @@ async function findBusy(cluster: WatchedCluster, consumers: Consumers, { activeS
   );
   return [
     ...open.map(({ transactionalId }) => `producer ${transactionalId} has an open transaction`),
+    ...findUnwritten(consumers.facts),
     ...findUnread({ consumers, ranges, committed: new Map(committed), activeSince }),
   ];
+}
+
+function findUnwritten({ activity: { writes }, unixMs }: ConsumerFacts): string[] {
+  const doneAt = new Map<string, number>();
+  for (const { clientId, outcome, at } of writes)
+    if (outcome === 'done') doneAt.set(clientId, Math.max(at, doneAt.get(clientId) ?? 0));
+  return writes.flatMap(({ clientId, outcome, at }) => {
+    if (outcome === 'open') return `client ${clientId} waits for the response to a write`;
+    const mayRepeat = outcome !== 'done' && unixMs - at < BACK_OFF_MS && at > (doneAt.get(clientId) ?? 0);
+    return mayRepeat ? `client ${clientId} may repeat a write that was refused with ${outcome}` : [];
+  });
 }
 
 async function readRanges(

@@ -336,7 +336,7 @@ export class BrokerHost {
     const activity = await this.#serving()
       ?.call('consumerActivity', [], timeoutMs)
       .catch(() => null);
-    return activity ?? { syncs: [], fetches: [], memberships: [], written: 0 };
+    return activity ?? { syncs: [], fetches: [], memberships: [], writes: [], written: 0 };
   }
 
   async clients(timeoutMs: number): Promise<readonly ClientInfo[]> {

@@ -160,6 +160,7 @@ export class RunningBrokers {
       syncs: all.flatMap(({ syncs }) => syncs),
       fetches: all.flatMap(({ fetches }) => fetches),
       memberships: all.flatMap(({ memberships }) => memberships),
+      writes: all.flatMap(({ writes }) => writes),
       written: all.reduce((sum, { written }) => sum + written, 0),
     };
   }

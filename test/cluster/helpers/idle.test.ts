@@ -90,6 +90,23 @@ withClient('a producer that goes on writing is named', async (cluster, client) =
   assert.match(message, /messages are still being written by client .* \(to orders\)/);
 });
 
+withClient(
+  'a producer is busy while its write waits, and until it has repeated a refused one',
+  async (cluster, client) => {
+    const write = () => client.produce(kafka.batchOf(['a']));
+    const refusing = await cluster.disturbRequests({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: Infinity });
+    await expectBusy(cluster, 'may repeat a write that was refused with NOT_ENOUGH_REPLICAS', write);
+    await refusing.end();
+    const delaying = await cluster.disturbRequests({ api: 'Produce', delayMs: 600_000 });
+    const waiting = write();
+    await eventually(() => delaying.left === 0, 'the write has arrived');
+    await expectBusy(cluster, 'waits for the response to a write');
+    assert.equal(await cluster.clear({ idleTimeoutMs: 60_000 }), { busy: [] });
+    await waiting;
+    assert.equal(await cluster.countMessages(['orders']), [0]);
+  },
+);
+
 withClient('a reset can wait until a consumer at the end of its topic gets the next message', async (cluster) => {
   const client = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
   const consumer = client.consumer({ groupId: 'billing', maxWaitTimeInMs: 50, heartbeatInterval: 300 });
