@@ -2,7 +2,6 @@
 package shop;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -14,10 +13,10 @@ import java.io.IOException;
 import java.io.PrintStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
@@ -53,7 +52,7 @@ import org.springframework.kafka.core.KafkaTemplate;
 
 class ClassesTest {
   /** The cluster of each test that has run. */
-  static final List<KafkaCluster> USED = new ArrayList<>();
+  static final List<KafkaCluster> USED = new CopyOnWriteArrayList<>();
 
   @BeforeEach
   void forgetClusters() { USED.clear(); }
@@ -224,9 +223,9 @@ class ClassesTest {
 
     @Test
     void hasItsOwnCluster(KafkaCluster cluster) throws Exception {
-      cluster.createTopic("mine");
       BOTH.await(2, TimeUnit.MINUTES);
-      assertFalse(cluster.listTopics().isEmpty());
+      cluster.createTopic("mine");
+      assertTopics(cluster, "mine");
     }
   }
 
