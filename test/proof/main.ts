@@ -35,7 +35,7 @@ const GATES: readonly GatePlan[] = [
   { name: 'swarm', minutes: 20 },
   { name: 'drills', minutes: 45 },
   { name: 'kafka-tests', minutes: 45 },
-  { name: 'platforms', minutes: 25 },
+  { name: 'platforms', minutes: 32 },
 ];
 
 interface Settings {

@@ -25,7 +25,9 @@ export const gate: Gate = async ({ progress, tell }) => {
     return { gate: 'G18', goal, reached: stdout.trim().split('\n').at(-1) ?? '', anchor: '', passed: status === 0 };
   };
   const marked = findTestFiles().flatMap(({ path, isProof }) => (isProof ? [path] : []));
-  const clients = ['test/clients/', ...marked.filter((path) => path.startsWith('clients/'))];
+  // The living services always have eager brokers.
+  const ofClients = marked.filter((path) => path.startsWith('clients/') && !path.startsWith('clients/living/'));
+  const clients = ['test/clients/', ...ofClients];
   return [
     run(`the engine on etcd ${ETCD.version}`, '../run.js', ['consensus/engine/etcd', 'etcd/access', 'etcd/outages']),
     run('a part of the suite on Node 22', '../nodes/run.js', ['22']),

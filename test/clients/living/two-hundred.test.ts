@@ -4,7 +4,8 @@
  */
 import { suite } from 'uvu';
 import { median } from '../../../bench/report/figure.js';
-import { liveThrough } from './driver.js';
+import { must } from '../../../src/assert.js';
+import { liveThrough, type TestTime } from './driver.js';
 import { SERVICES } from './services.js';
 
 const test = suite('a living service');
@@ -12,9 +13,20 @@ const PLAN = { tests: 200, carelessEvery: 5 };
 
 const inMs = (times: readonly number[]): string => `${Math.round(median(times))} ms`;
 
-for (const [name, service] of Object.entries(SERVICES)) {
+const lives = new Map<string, Promise<TestTime[]>>();
+
+// The services mostly wait. One after another, they would take longer than a test file may.
+test.before(() => {
+  for (const [name, service] of Object.entries(SERVICES)) {
+    const life = service.find().then((words) => liveThrough(words, service, PLAN));
+    life.catch(() => undefined); // reported by its test
+    lives.set(name, life);
+  }
+});
+
+for (const name of Object.keys(SERVICES)) {
   test(`${name}: each of ${PLAN.tests} tests gets exactly its own bills`, async () => {
-    const times = await liveThrough(await service.find(), service, PLAN);
+    const times = await must(lives.get(name), 'a life');
     const ofTests = times.map(({ testMs }) => testMs);
     const ofClears = times.filter(({ found }) => found?.killsBroker).map(({ clearMs }) => clearMs);
     console.log(`${name}: a test takes ${inMs(ofTests)}, and a clear() after a dead broker ${inMs(ofClears)}`);
