@@ -28,7 +28,7 @@ const VERSIONS = [
   'Topics, settings, groups and transactions follow Kafka 4.4 in the cases that the comparison with it has found.',
   'A reset can restore a baseline.',
   'Clients can read `__consumer_offsets`, data can be aged, there are share groups and streams groups, and brokers and topics have more settings that take effect.',
-  'A cluster can be cleared around the topics, groups and transactions of connected clients.',
+  'A cluster can be cleared around the topics, groups and transactions of connected clients, and the ages of messages name their leader epochs.',
 ] as const;
 
 /** The version that introduced each rule. Those that begin with `kafka` replace an earlier rule with Kafka 4.4's. */
@@ -91,6 +91,7 @@ export const RULES = {
   brokerSettings: 13,
   internalSegmentBytes: 13,
   clearing: 14,
+  agesOfEpochs: 14,
 } as const;
 
 export type RuleName = keyof typeof RULES;

@@ -23,6 +23,7 @@ import { abortHanging } from './hanging-transactions.js';
 import { LogCleaner } from './log-cleaner.js';
 import { LogFolder } from './log-folder.js';
 import { partitionKey, stateOf, type PartitionKey, type PartitionState } from './log/partition-state.js';
+import { RetentionChecks } from './log/retention.js';
 import { ProducerExpiry } from './producer-expiry.js';
 import type { Candidate } from './replication/comparison.js';
 import { FollowerSession } from './replication/follower-session.js';
@@ -40,7 +41,8 @@ import { TopicDefaults } from './settings/topic-defaults.js';
 import { Traffic } from './traffic.js';
 import { TransactionEnds } from './transaction-ends.js';
 import { OffsetsTopic } from './offsets-topic.js';
-import { agedSince, agesIn, agesKey } from '../metadata/ages.js';
+import { agedSince, agesKey } from '../metadata/ages.js';
+import { messageAgesIn } from '../metadata/message-ages.js';
 import { SharePartitions } from './share/share-partitions.js';
 import { ShareSessions } from './share/share-sessions.js';
 
@@ -97,6 +99,7 @@ export class Broker {
   /** Another object after each change. */
   settings: SettingsInForce;
   #topicDefaults: TopicDefaults;
+  readonly #retention: RetentionChecks;
   readonly #producerExpiry = new ProducerExpiry();
   readonly cleaner: LogCleaner;
   readonly #unproven = new UnprovenLeaders(this);
@@ -136,6 +139,7 @@ export class Broker {
     this.logs = new LogFolder(options, disk, shell);
     this.cleaner = new LogCleaner(this.logs);
     this.shell = shell;
+    this.#retention = new RetentionChecks(options.config ?? {}, shell.now());
     this.settings = SettingsInForce.of(options, this.#image, String(options.id));
     this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults);
     this.fetchSessions = new FetchSessions(`${options.id} ${options.incarnationId}`);
@@ -215,7 +219,7 @@ export class Broker {
 
   #learnAges(before: ViewImage): void {
     const { settings } = this.#image;
-    for (const { log, state } of this.#replicas.values()) log.ages = agesIn(settings.get(agesKey(state.key)));
+    for (const { log, state } of this.#replicas.values()) log.ages = messageAgesIn(settings.get(agesKey(state.key)));
     const addedMs = agedSince(this.#image, 0) - agedSince(before, 0);
     if (addedMs <= 0) return;
     // Open transactions and locks have less time left.
@@ -504,7 +508,7 @@ export class Broker {
     for (const replica of this.#replicas.values()) this.#reportIsr(replica, now);
     abortHanging(this, this.#newLeaders);
     this.sharePartitions.sweep();
-    this.logs.expire(this.#replicas.values());
+    this.logs.expire(this.#replicas.values(), this.#retention.take(now));
     this.#producerExpiry.check(this.#replicas.values(), this.settings, this.shell.unixMs());
     if (this.settings.flag('log.cleaner.enable'))
       this.cleaner.choose(
@@ -615,7 +619,7 @@ export class Broker {
       return;
     }
     this.#unopened.delete(key);
-    opened.log.ages = agesIn(this.#image.settings.get(agesKey(key)));
+    opened.log.ages = messageAgesIn(this.#image.settings.get(agesKey(key)));
     const options = { brokerId: this.options.id, moved, isNew: origin === 'new', ...opened };
     this.#begin(new Replica(options, state, this.shell.now()), origin === 'again');
   }

@@ -233,6 +233,8 @@ export interface DeliveredRange extends NamedPartition {
 export interface LogEnd extends NamedPartition {
   /** `start`: the oldest message that is kept. `written`: the end of all. Default: the end of the committed messages. */
   readonly side?: 'start' | 'written';
+  /** Only the leader of this epoch answers. */
+  readonly leaderEpoch?: number;
 }
 
 /** The latest requests of the consumers that are connected to one broker. Times are in Unix ms. */

@@ -6,7 +6,7 @@ import { Checkpoints, type Checkpoint } from './log/checkpoints.js';
 import { limitOpenFiles } from './log/open-files.js';
 import { PartitionLog } from './log/partition-log.js';
 import type { PartitionKey, PartitionState } from './log/partition-state.js';
-import { expire } from './log/retention.js';
+import { expire, type RetentionTurn } from './log/retention.js';
 import type { Replica } from './replication/replica.js';
 import type { BrokerOptions, BrokerShell } from './shell.js';
 
@@ -198,7 +198,7 @@ export class LogFolder {
     if (bytes !== 0) this.#recover(key);
   }
 
-  expire(replicas: Iterable<Replica>): void {
+  expire(replicas: Iterable<Replica>, turn: RetentionTurn = 'frequent'): void {
     const [unixMs, isFull, before] = [this.#shell.unixMs(), this.#isFull, this.#bytes];
     if (this.#failure !== null && this.#shell.now() - this.#failure.at > FAILURE_LASTS_MS) this.#failure = null;
     this.#bytes = 0;
@@ -206,7 +206,7 @@ export class LogFolder {
       const { log, state, highWatermark, isWhole } = replica;
       const tick = (): void => {
         log.tick(unixMs, state);
-        if (isWhole) expire(log, state, { unixMs, highWatermark, isFull, isStrict: this.#options.strict });
+        if (isWhole) expire(log, state, { unixMs, highWatermark, isFull, isStrict: this.#options.strict, turn });
       };
       if (log.bytes > 0) this.attempt(replica, tick);
       this.#bytes += log.bytes;

@@ -1,13 +1,24 @@
 /** The two operations of `cluster.age()`. Messages come second, so that the markers of aborted transactions age too. */
+import { has } from '../rules.js';
 import { agesIn, agesKey, MAX_AGE_MS, withMark, type AgedMetadata, type AgeMark } from './ages.js';
 import { malformed, type OperationAnswer } from './answer.js';
+import { compareCodeUnits } from './code-units.js';
 import { listGroups } from './groups/group-image.js';
 import { expireGroup } from './groups/retention.js';
-import { eachTopicRecord, findPartition, type ImageDraft } from './image.js';
+import { eachTopicRecord, findPartition, type ImageDraft, type TopicRecord } from './image.js';
 import type { InputReader } from './input-reader.js';
-import { MAX_PARTITIONS_PER_TOPIC } from './limits.js';
-import type { OperationContext } from './operation-handler.js';
-import { findSettings, putSettings, removeSettings } from './settings/resource-settings.js';
+import { MAX_LEADER_EPOCH, MAX_PARTITIONS_PER_TOPIC } from './limits.js';
+import {
+  isOfOlderRules,
+  messageAgesIn,
+  storedAges,
+  UNBOUNDED,
+  withMessageMark,
+  type MessageMark,
+} from './message-ages.js';
+import type { PartitionInfo, ResourceSettings } from './model.js';
+import type { OperationContext, OperationHandler } from './operation-handler.js';
+import { findSettings, listSettings, putSettings, removeSettings } from './settings/resource-settings.js';
 import { topicIdOf } from './topic-id.js';
 import { forgetExpiredIds } from './transactions/expiry.js';
 import { abortLateTransactions } from './transactions/transaction-handlers.js';
@@ -25,25 +36,91 @@ export function ageMetadata(draft: ImageDraft, input: InputReader, { timestamp }
 
 export function ageMessages(draft: ImageDraft, input: InputReader): OperationAnswer {
   const ms = input.integer('ms', 1, MAX_AGE_MS);
+  const namesEpochs = has(draft.rules, 'agesOfEpochs');
+  const readOptional = (topic: InputReader, name: string): number[] =>
+    namesEpochs && topic.has(name) ? topic.integers(name, { from: 0, to: UNBOUNDED }, MAX_PARTITIONS_PER_TOPIC) : [];
   const topics = input.readers('topics', Infinity).map((topic) => ({
     topicId: topic.text('topicId', 'a text', () => true),
-    ends: topic.integers('ends', { from: -1, to: Number.MAX_SAFE_INTEGER }, MAX_PARTITIONS_PER_TOPIC),
+    ends: topic.integers('ends', { from: -1, to: UNBOUNDED }, MAX_PARTITIONS_PER_TOPIC),
+    starts: readOptional(topic, 'starts'),
+    leaderEpochs: readOptional(topic, 'leaderEpochs'),
   }));
   if (input.problem !== undefined) return malformed(input.problem);
-  const records = new Map(Array.from(eachTopicRecord(draft), (record) => [topicIdOf(record.info), record]));
+  const records = recordsById(draft);
   removeSettings(draft, ({ kind, name }) => kind === 'age' && name !== '' && !records.has(name.split(':')[0] ?? ''));
-  for (const { topicId, ends } of topics) {
+  for (const { topicId, ends, starts, leaderEpochs } of topics) {
     const record = records.get(topicId);
     for (const [partition, end] of ends.entries()) {
       const info = record && findPartition(record, partition);
       if (info === undefined || end === 0) continue;
-      // A leader that was elected meanwhile has an epoch of its own.
-      const before =
-        end > 0 ? { before: end } : { before: info.leaderEpoch + Number(info.leader === 0), isEpoch: true as const };
-      mark(draft, `${topicId}:${partition}`, { ...before, ms });
+      const name = `${topicId}:${partition}`;
+      const log = { end, start: starts[partition] ?? 0, leaderEpoch: leaderEpochs[partition] ?? epochOf(info) };
+      if (namesEpochs) markMessages(draft, name, { info, log, ms });
+      else mark(draft, name, olderMark(info, end, ms));
     }
   }
   return { value: null };
+}
+
+interface AgedPartition {
+  readonly info: PartitionInfo;
+  readonly log: { readonly start: number; readonly end: number; readonly leaderEpoch: number };
+  readonly ms: number;
+}
+
+/** Without an end from the present leader, all earlier epochs are meant. A leader that was elected meanwhile has its own. */
+function markMessages(draft: ImageDraft, name: string, { info, log, ms }: AgedPartition): void {
+  const epoch = epochOf(info);
+  const isCurrent = log.end > 0 && log.leaderEpoch === epoch;
+  const added: MessageMark = isCurrent ? [log.end, epoch, ms] : [UNBOUNDED, epoch - Number(info.leader !== 0), ms];
+  const known = messageAgesIn(findSettings(draft, agesKey(name)));
+  putSettings(draft, storedAges(name, withMessageMark(known, added, isCurrent ? log.start : 0)));
+}
+
+function olderMark({ leader, leaderEpoch }: PartitionInfo, end: number, ms: number): AgeMark {
+  return end > 0 ? { before: end, ms } : { before: leaderEpoch + Number(leader === 0), isEpoch: true, ms };
+}
+
+/**
+ * Wraps the registration of a broker. Marks of rules 13 get the present epochs of their partitions then, since all
+ * messages that they mean exist by now, and no other has been written.
+ */
+export function bindingOlderAges(register: OperationHandler): OperationHandler {
+  return (draft, input, context) => {
+    const bound = has(draft.rules, 'agesOfEpochs') ? bindOlderAges(draft) : [];
+    const answer = register(draft, input, context);
+    if ('value' in answer) for (const stored of bound) putSettings(draft, stored);
+    return answer;
+  };
+}
+
+function bindOlderAges(draft: ImageDraft): ResourceSettings[] {
+  const older = listSettings(draft).filter((each) => each.kind === 'age' && each.name !== '' && isOfOlderRules(each));
+  if (older.length === 0) return [];
+  const records = recordsById(draft);
+  // Watchers must see the same order on every node.
+  older.sort((one, other) => compareCodeUnits(one.name, other.name));
+  return older.map((stored) => {
+    const [topicId = '', partition] = stored.name.split(':');
+    const record = records.get(topicId);
+    const info = record && findPartition(record, Number(partition));
+    if (info === undefined) return storedAges(stored.name, []);
+    const bind = ([before, lastEpoch, ms]: MessageMark): MessageMark => [
+      before,
+      Math.min(lastEpoch, epochOf(info)),
+      ms,
+    ];
+    return storedAges(stored.name, messageAgesIn(stored).map(bind));
+  });
+}
+
+function recordsById(draft: ImageDraft): Map<string, TopicRecord> {
+  return new Map(Array.from(eachTopicRecord(draft), (record) => [topicIdOf(record.info), record]));
+}
+
+/** As batches carry it. */
+function epochOf({ leaderEpoch }: PartitionInfo): number {
+  return leaderEpoch % (MAX_LEADER_EPOCH + 1);
 }
 
 function mark(draft: ImageDraft, name: string, added: AgeMark): void {

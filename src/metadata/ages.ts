@@ -1,6 +1,6 @@
 /**
  * What `cluster.age()` has made older. No stored time changes. Each call leaves a mark instead, and what lies before
- * the mark counts as older: offsets, transactions and logins by their time, and messages by their place in the log.
+ * the mark counts as older: offsets, transactions and logins by their time. `message-ages.ts` has the marks of messages.
  */
 import { settingsKey, type ResourceSettings } from './model.js';
 import type { Image, ReadableImage } from './image.js';
@@ -9,13 +9,13 @@ import { findSettings } from './settings/resource-settings.js';
 /** A thousand years. */
 export const MAX_AGE_MS = 31_557_600_000_000;
 /** Beyond them, the second oldest call no longer counts for what came after the oldest. */
-const MAX_MARKS = 500;
+export const MAX_MARKS = 500;
 
 export interface AgeMark {
-  /** A time in Unix ms, or an offset. */
+  /** A time in Unix ms. Under rules 13 also an offset. */
   readonly before: number;
   readonly ms: number;
-  /** `before` is a leader epoch, since the partition had no leader that could name its end. */
+  /** Only under rules 13: `before` is a leader epoch, since the partition had no leader that could name its end. */
   readonly isEpoch?: true;
 }
 
@@ -32,14 +32,22 @@ export interface AgedMetadata {
 /** Answer: null. */
 export interface AgeMessages {
   ms: number;
-  /** `ends`: for each partition, or -1 if it has no leader. Topics that are gone are skipped. */
-  topics: readonly { topicId: string; ends: readonly number[] }[];
+  /** Topics that are gone are skipped. */
+  topics: readonly {
+    topicId: string;
+    /** For each partition, or -1 if it has no leader. */
+    ends: readonly number[];
+    /** Where the logs begin. Default: 0. */
+    starts?: readonly number[];
+    /** Of the leaders that have named the ends. Default: the present ones. */
+    leaderEpochs?: readonly number[];
+  }[];
 }
 
 /** The oldest first. */
 export type Ages = readonly AgeMark[];
 
-export const NO_AGES: Ages = [];
+const NO_AGES: Ages = [];
 
 const TIME_KEY = agesKey();
 const parsed = new WeakMap<ResourceSettings, Ages>();
@@ -56,10 +64,10 @@ export function agesIn(stored: ResourceSettings | undefined): Ages {
   return ages;
 }
 
-/** By how much something at this time or offset is older. `epoch`: the leader epoch of a message. */
-export function agedMs(ages: Ages, position: number, epoch = Infinity): number {
+/** By how much something from this time is older. */
+function agedMs(ages: Ages, since: number): number {
   let sum = 0;
-  for (const { before, ms, isEpoch } of ages) if ((isEpoch ? epoch : position) < before) sum += ms;
+  for (const { before, ms } of ages) if (since < before) sum += ms;
   return sum;
 }
 

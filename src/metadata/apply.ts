@@ -46,12 +46,12 @@ import { createTopic, createTopics, deleteTopic } from './topic-operations.js';
 import { TRANSACTION_HANDLERS } from './transactions/transaction-handlers.js';
 import { has, NEWEST_RULES } from '../rules.js';
 import { noteGroups, reserveRecords } from './offsets-topic/state.js';
-import { ageMessages, ageMetadata } from './age-operations.js';
+import { ageMessages, ageMetadata, bindingOlderAges } from './age-operations.js';
 import { WIDEST_SETTINGS } from './settings/cluster-settings.js';
 import { alterShareOffsets, writeShareState } from './groups/share/share-state.js';
 
 const HANDLERS: Readonly<Record<OperationType, OperationHandler>> = {
-  register_broker: registerBroker,
+  register_broker: bindingOlderAges(registerBroker),
   unregister_broker: unregisterBroker,
   update_broker: updateBroker,
   fence_broker: fenceBroker,

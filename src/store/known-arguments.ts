@@ -358,7 +358,12 @@ export const OPERATIONS: { readonly [Type in OperationType]: Shape } = {
   age_metadata: shape<OperationData['age_metadata']>({ ms: null }),
   age_messages: shape<OperationData['age_messages']>({
     ms: null,
-    topics: shape<OperationData['age_messages']['topics'][number]>({ topicId: null, ends: null }),
+    topics: shape<OperationData['age_messages']['topics'][number]>({
+      topicId: null,
+      ends: null,
+      starts: null,
+      leaderEpochs: null,
+    }),
   }),
   reserve_records: shape<OperationData['reserve_records']>({ counts: null }),
   init_producer: shape<OperationData['init_producer']>({

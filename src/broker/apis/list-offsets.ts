@@ -150,8 +150,8 @@ function isUnreadable({ broker }: ListExchange, { log, state }: Replica, found: 
 }
 
 /** Null: another broker leads the partition, or this one does not know the end of the committed messages yet. */
-export function findLogEnd(broker: Broker, { topic, partition, side }: LogEnd): number | null {
-  const led = findLed(broker, { name: topic, topicId: NO_UUID }, partition);
+export function findLogEnd(broker: Broker, { topic, partition, side, leaderEpoch }: LogEnd): number | null {
+  const led = findLed(broker, { name: topic, topicId: NO_UUID }, partition, leaderEpoch);
   if (typeof led === 'number') return null;
   if (side === 'written') return led.replica.log.endOffset;
   if (!led.leadership.knowsItsEnd) return null;

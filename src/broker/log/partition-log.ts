@@ -13,7 +13,7 @@ import { LogTransactions } from './log-transactions.js';
 import { Producers } from './producers.js';
 import { Rolling, type RollingSettings } from './rolling.js';
 import { isIntact, offsetName, Segment, type Extent } from './segment.js';
-import { agedMs, NO_AGES } from '../../metadata/ages.js';
+import { messageAgedMs, NO_MESSAGE_AGES } from '../../metadata/message-ages.js';
 
 export interface EpochStart {
   readonly epoch: number;
@@ -59,7 +59,7 @@ export class PartitionLog {
   readonly producers = new Producers();
   readonly transactions = new LogTransactions();
   /** What `cluster.age()` has made older. The metadata keep it. */
-  ages = NO_AGES;
+  ages = NO_MESSAGE_AGES;
   readonly #disk: Disk;
   readonly #folder: string;
   readonly #segments: Segment[] = [];
@@ -208,7 +208,7 @@ export class PartitionLog {
 
   /** By how much the message at this offset counts as older than its timestamp. */
   agedMs(offset: number): number {
-    return this.ages.length === 0 ? 0 : agedMs(this.ages, offset, this.epochAt(offset));
+    return this.ages.length === 0 ? 0 : messageAgedMs(this.ages, offset, this.epochAt(offset) ?? Infinity);
   }
 
   /** Whether ageing has made the newest segment so old that the next message would close it. */
@@ -458,7 +458,7 @@ export class PartitionLog {
     if (last === undefined) this.#disk.makeFolder(this.#folder);
     else {
       if (this.#rolling?.segment !== last) this.#rolling = new Rolling(last, settings);
-      const gapMs = this.agedMs(last.baseOffset) - this.agedMs(header.baseOffset);
+      const gapMs = this.agedMs(last.baseOffset) - messageAgedMs(this.ages, header.baseOffset, header.leaderEpoch);
       if (this.#rolling.hasRoomFor(header, settings, gapMs)) return this.#rolling;
     }
     this.#rolling = new Rolling(Segment.create(this.#disk, this.#folder, this.#endOffset), settings);

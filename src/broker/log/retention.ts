@@ -12,12 +12,44 @@ export interface RetentionCheck {
   readonly isFull: boolean;
   /** The broker also deletes messages that Kafka would have deleted by now, and that a program may still expect. */
   readonly isStrict?: boolean;
+  /** Default: `frequent`. */
+  readonly turn?: RetentionTurn;
 }
+
+/**
+ * `frequent`: one of this broker's own checks, which spare old timestamps. `scheduled`: a check at the interval that the
+ * user has set, which spares nothing, as in Kafka. `between`: the time between two of those.
+ */
+export type RetentionTurn = 'frequent' | 'scheduled' | 'between';
+
+type Schedule = Partial<Record<'log.retention.check.interval.ms' | 'log.initial.task.delay.ms', number>>;
 
 /** Kafka's default of `log.retention.check.interval.ms`. */
 const KAFKA_CHECKS_EVERY_MS = 300_000;
+/** Kafka's default of `log.initial.task.delay.ms`. */
+const KAFKA_BEGINS_AFTER_MS = 30_000;
 /** With `retention.bytes=0`, consumers that keep up still get each message, as they do between Kafka's checks. */
 const NEWEST_STAYS_MS = 2_000;
+
+/** Kafka's sample `server.properties` sets the default interval, so that value counts as none. */
+export class RetentionChecks {
+  /** Null: the user has set none. */
+  readonly #intervalMs: number | null;
+  #nextAt: number;
+
+  constructor(given: Schedule, now: number) {
+    const { 'log.retention.check.interval.ms': intervalMs = KAFKA_CHECKS_EVERY_MS } = given;
+    this.#intervalMs = intervalMs === KAFKA_CHECKS_EVERY_MS ? null : intervalMs;
+    this.#nextAt = now + (given['log.initial.task.delay.ms'] ?? Math.min(intervalMs, KAFKA_BEGINS_AFTER_MS));
+  }
+
+  take(now: number): RetentionTurn {
+    if (this.#intervalMs === null) return 'frequent';
+    if (now < this.#nextAt) return 'between';
+    this.#nextAt = now + this.#intervalMs;
+    return 'scheduled';
+  }
+}
 
 export function expire(log: PartitionLog, retention: Retention, check: RetentionCheck): void {
   const { segments } = log;
@@ -25,23 +57,39 @@ export function expire(log: PartitionLog, retention: Retention, check: Retention
   for (let index = segments.length - 1; segments[index]?.heldSinceMs === null; index -= 1) {
     (segments[index] as Segment).heldSinceMs = check.unixMs;
   }
+  if (check.turn !== 'between' || check.isFull) log.deleteBefore(endOfExpired(log, retention, check));
+  if (check.isFull) expireBatches(log, retention, check);
+}
+
+function endOfExpired(log: PartitionLog, retention: Retention, check: RetentionCheck): number {
+  const { segments } = log;
   let start = 0;
   for (let [index, excess] = [0, excessOf(log, retention)]; index < segments.length; index += 1) {
     const [segment, next] = [segments[index] as Segment, segments[index + 1]];
     const agedMs = log.agedMs(segment.endOffset - 1);
     const then = agedMs === 0 ? check : { ...check, unixMs: check.unixMs + agedMs };
     const isExcess = segment.bytes <= excess && (next !== undefined || mayDeleteNewest(segment, then));
-    const isDue = isExcess || hasExpired(segment, next, retention, then);
+    const isDue =
+      isExcess || isAgedOut(segment, retention, check.unixMs, agedMs) || hasExpired(segment, next, retention, then);
     if (!isDue || segment.endOffset > check.highWatermark) break;
     excess -= segment.bytes;
     start = segment.endOffset;
   }
-  log.deleteBefore(start);
-  if (check.isFull) expireBatches(log, retention, check);
+  return start;
 }
 
-function mayDeleteNewest({ heldSinceMs }: Segment, { unixMs, isStrict = false }: RetentionCheck): boolean {
-  return isStrict && unixMs - (heldSinceMs ?? unixMs) >= NEWEST_STAYS_MS;
+/**
+ * Whether a test has aged the segment beyond its retention, or beyond one of Kafka's checks. It is then no fixture that
+ * must stay readable.
+ */
+function isAgedOut({ maxTimestamp }: Segment, { retentionMs }: Retention, unixMs: number, agedMs: number): boolean {
+  if (agedMs === 0 || retentionMs < 0 || maxTimestamp < 0) return false;
+  const ownMs = unixMs - maxTimestamp;
+  return ownMs + agedMs > retentionMs && (ownMs <= retentionMs || agedMs >= KAFKA_CHECKS_EVERY_MS);
+}
+
+function mayDeleteNewest({ heldSinceMs }: Segment, { unixMs, isStrict = false, turn }: RetentionCheck): boolean {
+  return turn === 'scheduled' || (isStrict && unixMs - (heldSinceMs ?? unixMs) >= NEWEST_STAYS_MS);
 }
 
 function excessOf({ bytes }: PartitionLog, { retentionBytes }: Retention): number {
@@ -68,8 +116,8 @@ function hasExpired(
   return next !== undefined && (next.firstTimestamp - segment.firstTimestamp <= segmentMs || heldMs > segmentMs);
 }
 
-function isUrgent(heldMs: number, { isFull, isStrict = false }: RetentionCheck): boolean {
-  return isFull || (isStrict && heldMs > KAFKA_CHECKS_EVERY_MS);
+function isUrgent(heldMs: number, { isFull, isStrict = false, turn }: RetentionCheck): boolean {
+  return isFull || turn === 'scheduled' || (isStrict && heldMs > KAFKA_CHECKS_EVERY_MS);
 }
 
 /** A segment of the default size can fill the whole memory of a broker. */

@@ -104,6 +104,9 @@ const CATALOG = {
   // Producers are forgotten only if it is given.
   'producer.id.expiration.ms': { effect: 'limit', type: 'int', default: 86_400_000, range: POSITIVE, changes: 'all' },
   'producer.id.expiration.check.interval.ms': { effect: 'limit', type: 'int', default: 600_000, range: POSITIVE },
+  'log.retention.check.interval.ms': { effect: 'limit', type: 'long', default: 300_000, range: [1, 2 ** 63] },
+  // Kafka does not show it.
+  'log.initial.task.delay.ms': { effect: 'limit', default: 30_000, range: UNSIGNED },
   ...readByName('log.cleaner.enable', 'group.consumer.assignors', 'group.coordinator.rebalance.protocols'),
   'log.message.timestamp.difference.max.ms': { effect: 'read' },
   'alter.config.policy.class.name': { effect: 'fixed' },

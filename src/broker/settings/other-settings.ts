@@ -118,7 +118,6 @@ long log.dir.failure.timeout.ms=30000
 int log.flush.offset.checkpoint.interval.ms=60000
 long log.flush.scheduler.interval.ms=9223372036854775807
 int log.flush.start.offset.checkpoint.interval.ms=60000
-long log.retention.check.interval.ms=300000
 int max.incremental.fetch.session.cache.slots=1000
 string metadata.log.dir
 long metadata.log.max.record.bytes.between.snapshots=20971520

@@ -1,7 +1,7 @@
 /** `cluster.age()` and `topic.compact()`. Loaded by the first call. */
+import { agedTopics, endsToAsk } from '../../broker/aged-ends.js';
 import { ClusterError, invalid } from '../../errors.js';
 import type { AgedMetadata, AgeMessages } from '../../metadata/ages.js';
-import { topicIdOf } from '../../metadata/topic-id.js';
 import type { DescribedTransaction } from '../../metadata/transactions/queries.js';
 import { isEnding } from '../../metadata/transactions/transaction.js';
 import { Date } from '../../real-time.js';
@@ -39,20 +39,8 @@ export async function age(cluster: AgedCluster, ms: number): Promise<void> {
 async function endsOf({ store, brokers }: AgedCluster): Promise<AgeMessages['topics'] | null> {
   const { topics, partitions } = await store.metadata();
   const stored = Object.values(partitions).filter(({ replicas }) => replicas.some((id) => brokers.ids.includes(id)));
-  const ends = await brokers.endOffsets(stored.map(({ topic, partition }) => ({ topic, partition, side: 'written' })));
-  const byTopic = new Map(
-    Object.values(topics).map((info) => [
-      info.name,
-      { topicId: topicIdOf(info), ends: Array<number>(info.numPartitions).fill(0) },
-    ]),
-  );
-  for (const [index, { topic, partition, leader }] of stored.entries()) {
-    const end = ends[index] ?? (brokers.ids.includes(leader) ? null : -1);
-    if (end === null) return null;
-    const known = byTopic.get(topic);
-    if (known !== undefined) known.ends[partition] = end;
-  }
-  return [...byTopic.values()].filter((topic) => topic.ends.some((end) => end !== 0));
+  const answers = await brokers.endOffsets(endsToAsk(stored));
+  return agedTopics(Object.values(topics), stored, answers, (id) => brokers.ids.includes(id));
 }
 
 export async function compact(

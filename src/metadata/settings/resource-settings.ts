@@ -69,10 +69,14 @@ export function clearSettings(draft: ImageDraft): OperationAnswer {
   return { value: null };
 }
 
+export function listSettings(draft: ImageDraft): ResourceSettings[] {
+  const keys = new Set([...draft.base.settings.keys(), ...draft.changedSettings.keys()]);
+  return [...keys].flatMap((key) => findSettings(draft, key) ?? []);
+}
+
 export function removeSettings(draft: ImageDraft, isMeant: (resource: ResourceSettings) => boolean): void {
-  for (const key of new Set([...draft.base.settings.keys(), ...draft.changedSettings.keys()])) {
-    const resource = findSettings(draft, key);
-    if (resource === undefined || (has(draft.rules, 'brokerSettings') && isStatic(resource))) continue;
+  for (const resource of listSettings(draft)) {
+    if (has(draft.rules, 'brokerSettings') && isStatic(resource)) continue;
     if (isMeant(resource)) replaceSettings(draft, resource, undefined);
   }
 }

@@ -8,6 +8,9 @@ import { differingPart } from '../groups/offsets.js';
 import type { RecordChange } from '../image.js';
 import { MetadataChange } from '../metadata-change.js';
 
+/** Long settings, such as the marks of `cluster.age()`, count as several records, since they take as much memory. */
+const CHARACTERS_PER_RECORD = 32;
+
 export type KeptChange = RecordChange | readonly RecordChange[];
 
 export function keepChange({ records }: MetadataChange): KeptChange {
@@ -38,6 +41,10 @@ export function sizeOfChange(kept: KeptChange): number {
 }
 
 function sizeOfRecord(change: RecordChange): number {
+  if (change.kind === 'settings') {
+    const texts = Object.values((change.after ?? change.before)?.values ?? {});
+    return 1 + Math.floor(texts.reduce((sum, { length }) => sum + length, 0) / CHARACTERS_PER_RECORD);
+  }
   if (change.kind !== 'topicAndPartitions') return 1;
   return 1 + must(change.after ?? change.before, 'a side of the change').info.numPartitions;
 }

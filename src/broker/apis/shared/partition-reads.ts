@@ -7,6 +7,7 @@ import type { fetch } from '../../../kafka/protocol/schemas/records.js';
 import { skipCleared } from '../../cleared-offsets.js';
 import type { WantedPartition } from '../../fetch-sessions.js';
 import { refusesLikeKafka } from '../../findings.js';
+import { foldEmptyBatches } from '../../log/folded-batches.js';
 import type { EpochEnd, LogExtent, PartitionLog } from '../../log/partition-log.js';
 import { endOfEpoch } from '../../replication/leadership.js';
 import type { Replica } from '../../replication/replica.js';
@@ -176,7 +177,10 @@ export function carryOut(context: RequestContext, read: PlannedRead, isCommitted
   const readLog = (found: LogExtent): Uint8Array => {
     // Only a strict broker sends the beginning of a batch that does not fit.
     const batches = found.segment.read(found.position, broker.options.strict ? bytes : found.length);
-    return hasMessages(batches, fetchOffset) ? batches : readOn(log, fetchOffset, bytes, endFor(replica, isCommitted));
+    const enough = hasMessages(batches, fetchOffset)
+      ? batches
+      : readOn(log, fetchOffset, bytes, endFor(replica, isCommitted));
+    return context.isOwn ? enough : foldEmptyBatches(log, fetchOffset, enough);
   };
   const records =
     extent === undefined || bytes === 0
