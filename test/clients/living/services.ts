@@ -63,6 +63,7 @@ export const SERVICES = {
   },
   'kafka-go': {
     find: () => inGo('kafka-go', KAFKA_GO),
-    deadBrokerErrors: LOST_CONNECTION_IN_GO,
+    // The group returns to its restarted coordinator, and a commit looks for no other.
+    deadBrokerErrors: new RegExp(`${LOST_CONNECTION_IN_GO.source}|committing message: .*Not Coordinator`),
   },
 } satisfies Record<string, Service>;
