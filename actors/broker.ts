@@ -23,6 +23,7 @@ import { ExceptionGuard } from '../src/broker/connection/exception-guard.js';
 import { MemberRequests } from '../src/broker/connection/member-requests.js';
 import { ServedConnection, type Serving, type Transport } from '../src/broker/connection/served-connection.js';
 import { UseWatch } from '../src/broker/connection/use-watch.js';
+import { LoneStarts } from '../src/broker/lone-starts.js';
 import { WriteRequests } from '../src/broker/connection/write-requests.js';
 import { CopyRecords } from '../src/broker/copy-records.js';
 import { boundTo, cannotListen, type Endpoint } from '../src/broker/endpoints.js';
@@ -168,6 +169,7 @@ class BrokerActor implements BrokerControl {
         this.#watch,
         this.#limits,
         ...(options.eager === true ? [this.#broker.waits] : []),
+        ...(options.eager === true && options.advice ? [new LoneStarts(this.#broker)] : []),
       ],
       flushSoon: () => this.#flushSoon(),
       resets: 0,

@@ -77,7 +77,7 @@ export class Broker {
   readonly offsetsTopic = new OffsetsTopic(this);
   readonly sharePartitions = new SharePartitions(this);
   readonly shareSessions = new ShareSessions(this, this.sharePartitions);
-  readonly waits = new EagerWaits(this);
+  readonly waits: EagerWaits = new EagerWaits(this);
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
   readonly sightings = new Sightings(this);
@@ -309,6 +309,9 @@ export class Broker {
         return;
       case 'left':
         this.waits.endFetchesOf(message.clientId);
+        return;
+      case 'assigned':
+        this.waits.members.learn(message);
         return;
       case 'ended':
         this.transactionEnds.onEnded(message);

@@ -1,50 +1,45 @@
 /**
- * How long a fetch waits for messages, and a member for its next heartbeat. An eager broker shortens both where a
- * client would wait in vain. It follows the connections only if it is eager.
+ * How long a fetch waits for messages. An eager broker ends it early only if its client will fetch again, since a
+ * client that fetches once takes an empty response for a timeout. It follows the connections only if it is eager.
  */
+import type { RequestOf } from '../kafka/protocol/api.js';
 import type { Request, RequestHeader } from '../kafka/protocol/frames.js';
 import { leaveGroup } from '../kafka/protocol/schemas/groups.js';
 import { fetch } from '../kafka/protocol/schemas/records.js';
 import { shareFetch } from '../kafka/protocol/schemas/share-records.js';
-import type { ViewImage } from '../metadata/watching/view-image.js';
-import type { Deadlines } from './deadlines.js';
-import { groupSetting, isGroupSettingGiven } from './settings/group-settings.js';
-import type { SettingsInForce } from './settings/in-force.js';
-import type { BrokerOptions, BrokerShell } from './shell.js';
+import type { Broker } from './broker.js';
+import type { Connection as Observed } from './connection/observer.js';
+import { isIncremental } from './fetch-sessions.js';
+import { MemberConnections } from './member-connections.js';
 
 const SHORTEST_MS = 10;
 /** Idle consumers ask at this interval, which decides what they cost. */
 const LONGEST_MS = 500;
 const FETCH_KEYS: readonly number[] = [fetch.key, shareFetch.key];
 
-interface Broker {
-  readonly options: BrokerOptions;
-  readonly shell: BrokerShell;
-  readonly deadlines: Deadlines;
-  readonly image: ViewImage;
-  readonly settings: SettingsInForce;
-  readonly runningIds: ReadonlySet<number>;
+type Connection = Pick<Observed, 'isClosed' | 'queuedApiKey'>;
+
+interface Fetch {
+  readonly minBytes: number;
+  readonly maxWaitMs: number;
+  readonly sessionEpoch?: number;
 }
 
-interface Connection {
-  readonly isClosed: boolean;
-  readonly queuedApiKey?: number | null | undefined;
-}
-
-interface Asked<Fields> {
+interface Asked {
   readonly header: RequestHeader;
-  readonly request: Fields;
+  readonly request: Fetch;
   readonly connection?: Connection | undefined;
 }
 
 interface Pace {
-  /** When the connection last got messages or an assignment. */
+  /** When the connection last got messages. */
   newsAt: number;
   /** The fetch before this one made way for a fetch. Two that took turns would never rest. */
   holdsOut: boolean;
 }
 
 export class EagerWaits {
+  readonly members: MemberConnections;
   readonly #broker: Broker;
   readonly #paces = new WeakMap<Connection, Pace>();
   /** A connection has at most one fetch that waits. */
@@ -52,16 +47,14 @@ export class EagerWaits {
 
   constructor(broker: Broker) {
     this.#broker = broker;
+    this.members = new MemberConnections(broker);
   }
 
   /** Calls `end` at the deadline at the latest, but not during this call. Returns a function that cancels that. */
-  endFetchBy(
-    { connection, header, request }: Asked<{ readonly minBytes: number }>,
-    deadline: number,
-    end: () => void,
-  ): () => void {
+  endFetchBy({ connection, header, request }: Asked, deadline: number, end: () => void): () => void {
     const { deadlines, options, shell } = this.#broker;
-    if (options.eager !== true || connection === undefined || request.minBytes > 1) return deadlines.add(deadline, end);
+    if (options.eager !== true || connection === undefined || !this.#mayEndEarly(connection, header, request))
+      return deadlines.add(deadline, end);
     const waitMs = this.#makesWay(connection) ? 0 : this.#patienceMs(connection);
     const cancel = (): void => {
       stopClock();
@@ -79,18 +72,22 @@ export class EagerWaits {
     return cancel;
   }
 
-  /** `hasNews`: the response has an assignment, so that more changes may follow. */
-  heartbeatMs(
-    { connection, request }: Asked<{ readonly groupId: string }>,
-    type: 'consumer' | 'share' | 'streams',
-    hasNews: boolean,
-  ): number {
-    const name = `${type}.heartbeat.interval.ms` as const;
-    const broker = this.#broker;
-    if (broker.options.eager !== true || connection === undefined || isGroupSettingGiven(broker, request.groupId, name))
-      return groupSetting(broker, request.groupId, name);
-    if (hasNews) this.#noteNews(connection);
-    return this.#patienceMs(connection);
+  #mayEndEarly(connection: Connection, { apiKey }: RequestHeader, request: Fetch): boolean {
+    const { minBytes, maxWaitMs, sessionEpoch = 0 } = request;
+    if (minBytes > 1) return false;
+    if (apiKey === shareFetch.key) return true;
+    const timeoutMs = this.members.timeoutOf(connection);
+    if (timeoutMs === undefined) return isIncremental({ sessionEpoch }) && maxWaitMs <= LONGEST_MS;
+    // kafkajs sends heartbeats only between fetches, so a longer wait can cost it its place in the group.
+    return maxWaitMs <= timeoutMs / 2;
+  }
+
+  received({ api, header, message }: Request, connection: Connection): void {
+    if (api.key === fetch.key) this.members.fetched(connection, header.clientId, message as RequestOf<typeof fetch>);
+  }
+
+  closed(connection: Observed): void {
+    this.members.closed(connection);
   }
 
   queued(connection: Connection): void {
@@ -98,15 +95,17 @@ export class EagerWaits {
     if (waiting !== undefined && this.#makesWay(connection)) waiting.end();
   }
 
-  responded({ api, header }: Request, response: object, connection: Connection): void {
+  responded(request: Request, response: object, connection: Observed): void {
+    const { api, header, message } = request;
     const { errorCode = 0, memberEpoch = 0 } = response as { errorCode?: number; memberEpoch?: number };
     if (FETCH_KEYS.includes(api.key) && hasMessages(response)) this.#noteNews(connection);
     else if (errorCode === 0 && (api.key === leaveGroup.key || memberEpoch < 0)) {
       const { options, runningIds, shell } = this.#broker;
+      this.members.left(connection, (message as RequestOf<typeof leaveGroup>).groupId);
       this.endFetchesOf(header.clientId);
       for (const id of runningIds)
         if (id !== options.id) shell.sendToBroker(id, { kind: 'left', clientId: header.clientId });
-    }
+    } else if (errorCode === 0) this.members.accepted(request, response, connection);
   }
 
   /** A client with this id has left its group. It may fetch once more before it closes. */

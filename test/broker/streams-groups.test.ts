@@ -110,4 +110,14 @@ test('the waits and the lag follow its commits, and its offsets outlive it until
   });
 });
 
+test('while a source topic is missing, a member gets the interval of Kafka, from which it derives its patience', async () => {
+  await withSharedCluster('missing source', OPTIONS, async (cluster) => {
+    const beat = await startMember(cluster);
+    await cluster.store().deleteTopic('lines');
+    assert.is((await beat()).heartbeatIntervalMs, 5_000);
+    await cluster.store().createTopic('lines', { partitions: 2, replicationFactor: 1 });
+    assert.is((await beat()).heartbeatIntervalMs, 500);
+  });
+});
+
 test.run();

@@ -25,7 +25,7 @@ export const initProducerIdHandler = defineHandler({
       return;
     }
     if (request.transactionalId !== null) {
-      initTransactions(exchange, request.transactionalId, broker.options.eager === true);
+      initTransactions(exchange, request.transactionalId, broker.options.eager === true && !broker.options.strict);
       return;
     }
     const producerId = broker.takeProducerId();

@@ -35,7 +35,8 @@ export const shareGroupHeartbeatHandler = defineHandler({
         const { memberId, memberEpoch, assignment } = result;
         respond({
           ...{ errorCode, memberId, memberEpoch },
-          heartbeatIntervalMs: memberEpoch < 0 ? 0 : broker.waits.heartbeatMs(exchange, 'share', assignment !== null),
+          heartbeatIntervalMs:
+            memberEpoch < 0 ? 0 : groupSetting(broker, request.groupId, 'share.heartbeat.interval.ms'),
           assignment: assignment === null ? null : { topicPartitions: assignment },
         });
       });

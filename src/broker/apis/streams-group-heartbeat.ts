@@ -24,6 +24,8 @@ const KNOWS_MISSING_TAGS = 1;
 /** A creation that takes longer goes on, and a later heartbeat finds its topics. */
 const CREATION_TIMEOUT_MS = 5_000;
 const MOST_FAILURES = 3;
+/** The default of `group.streams.heartbeat.interval.ms`. */
+const KAFKA_INTERVAL_MS = 5_000;
 
 export const streamsGroupHeartbeatHandler = defineHandler({
   api: streamsGroupHeartbeat,
@@ -119,6 +121,14 @@ function firstDelayMs(broker: Broker, groupId: string): number {
   return isGroupSettingGiven(broker, groupId, name) || (strict && !eager) ? groupSetting(broker, groupId, name) : 0;
 }
 
+/** Kafka Streams gives up on a missing source topic after two intervals, so it then gets Kafka's interval. */
+function intervalMs(broker: Broker, groupId: string, status: StreamsHeartbeatAnswer['status']): number {
+  const name = 'streams.heartbeat.interval.ms';
+  const missesSource = status.some(({ statusCode }) => statusCode === Status.MISSING_SOURCE_TOPICS);
+  if (missesSource && !isGroupSettingGiven(broker, groupId, name)) return KAFKA_INTERVAL_MS;
+  return groupSetting(broker, groupId, name);
+}
+
 function changesOf(request: Request): Partial<StreamsHeartbeat> {
   const { rackId, processId, userEndpoint, clientTags, activeTasks, standbyTasks, warmupTasks } = request;
   const [taskOffsets, taskEndOffsets] = [request.taskOffsets, request.taskEndOffsets].map(
@@ -144,7 +154,7 @@ function responseOf(
   if (memberEpoch < 0) return always;
   return {
     ...{ ...always, ...tasks, endpointInformationEpoch: endpointEpoch, partitionsByUserEndpoint: hosts },
-    heartbeatIntervalMs: broker.waits.heartbeatMs(exchange, 'streams', tasks !== null),
+    heartbeatIntervalMs: intervalMs(broker, groupId, status),
     taskOffsetIntervalMs: groupSetting(broker, groupId, 'streams.task.offset.interval.ms'),
     acceptableRecoveryLag: groupSetting(broker, groupId, 'streams.acceptable.recovery.lag'),
   };

@@ -105,6 +105,17 @@ export interface PeerLeft {
   readonly clientId: string | null;
 }
 
+/** Only between eager brokers: a member of a group has these partitions from now on. */
+export interface PeerAssigned {
+  readonly kind: 'assigned';
+  /** The same in each message about a member. */
+  readonly key: string;
+  readonly clientId: string | null;
+  readonly partitions: readonly string[];
+  /** The group may remove the member after so long a silence. */
+  readonly timeoutMs: number;
+}
+
 export type PeerMessage =
   | PeerFetch
   | PeerFetched
@@ -113,4 +124,5 @@ export type PeerMessage =
   | PeerEnded
   | PeerCall
   | PeerCalled
-  | PeerLeft;
+  | PeerLeft
+  | PeerAssigned;

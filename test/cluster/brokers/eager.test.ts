@@ -26,30 +26,47 @@ async function firstIntervals(cluster: Cluster): Promise<number[]> {
   return responses.map(({ heartbeatIntervalMs }) => heartbeatIntervalMs);
 }
 
-test('a first group forms at once, and new members are asked back soon', () =>
+test('a first group forms at once, and heartbeats have time for a slow response', () =>
   withSharedCluster('groups', EAGER, async (cluster) => {
     assert.is(await settingOf(cluster, 'group.initial.rebalance.delay.ms'), '0');
-    assert.equal(await firstIntervals(cluster), [10, 10]);
+    assert.equal(await firstIntervals(cluster), [500, 500]);
+  }));
+
+test('a second member that would have been there from the start in Kafka is advice', () =>
+  withCluster('lone start', { nodes: 1, brokers: { count: 1, eager: true, advice: true } }, async (cluster) => {
+    const address = cluster.broker(1).address;
+    const protocols = [{ name: 'any', metadata: new Uint8Array(0) }];
+    const join = { groupId: 'g', memberId: '', sessionTimeoutMs: 60_000, protocolType: 'test', protocols };
+    const first = await kafka.Connection.open(address);
+    await first.ask(kafka.joinGroup, join, 3);
+    await ask(address, kafka.joinGroup, join);
+    await eventually(() => cluster.findings().some(({ rule }) => rule === 'lone-start'), 'the finding');
+    first.close();
   }));
 
 test('timers that the user has set take precedence', () => {
-  const config = { 'group.initial.rebalance.delay.ms': 70, 'group.consumer.heartbeat.interval.ms': 500 };
+  const config = { 'group.initial.rebalance.delay.ms': 70, 'group.consumer.heartbeat.interval.ms': 700 };
   return withCluster('timers', { nodes: 1, brokers: { count: 1, eager: true, config } }, async (cluster) => {
     assert.is(await settingOf(cluster, 'group.initial.rebalance.delay.ms'), '70');
-    assert.equal(await firstIntervals(cluster), [500, 10]);
+    assert.equal(await firstIntervals(cluster), [700, 500]);
   });
 });
 
-test('an empty fetch ends long before its limit, but not before an injected delay', () =>
+test('an empty fetch of a member ends long before its limit, but not before an injected delay', () =>
   withSharedCluster('fetch', EAGER, async (cluster) => {
     await cluster.topic('t').send('one');
     const { address } = cluster.broker((await cluster.store().getPartition('t', 0))?.leader ?? 0);
     const partitions = [{ partition: 0, fetchOffset: 1, partitionMaxBytes: 1_000 }];
     const topics = [{ topic: 't', topicId: NO_UUID, partitions }];
+    const member = { groupId: 'g', memberId: 'm', memberEpoch: 0, rebalanceTimeoutMs: 60_000 };
+    const heartbeats = await kafka.Connection.open(address);
+    await heartbeats.ask(kafka.consumerGroupHeartbeat, { ...member, subscribedTopicNames: ['t'], topicPartitions: [] });
     await cluster.disturbRequests({ api: 'Fetch', delayMs: 300 });
     const begunAt = performance.now();
-    await ask(address, kafka.fetch, { maxWaitMs: 3_600_000, minBytes: 1, topics, forgottenTopicsData: [] }, 12);
-    assert.ok(performance.now() - begunAt >= 300);
+    await ask(address, kafka.fetch, { maxWaitMs: 20_000, minBytes: 1, topics, forgottenTopicsData: [] }, 12);
+    const waitedMs = performance.now() - begunAt;
+    heartbeats.close();
+    assert.ok(waitedMs >= 300 && waitedMs < 20_000, `${waitedMs} ms`);
   }));
 
 test('a topic that is created by use is reported only once every broker knows it', () =>
@@ -78,6 +95,15 @@ test('a producer that fences an open transaction gets its epoch with its first r
     assert.ok(second.producerEpoch > first.producerEpoch);
     const ended = await ask(address, kafka.endTxn, { ...first, committed: true }, 4);
     assert.is(ended.errorCode, ErrorCode.PRODUCER_FENCED);
+  }));
+
+test('a strict broker tells that producer to try again, as Kafka does', () =>
+  withCluster('strict fencing', { nodes: 1, brokers: { count: 1, eager: true, strict: true } }, async (cluster) => {
+    const [address] = cluster.bootstrapServers;
+    const named = { transactionalId: 'x', transactionTimeoutMs: 60_000 };
+    const first = { ...named, ...(await ask(address, kafka.initProducerId, named)) };
+    await ask(address, kafka.addOffsetsToTxn, { ...first, groupId: 'g' }, 3);
+    assert.is((await ask(address, kafka.initProducerId, named)).errorCode, ErrorCode.CONCURRENT_TRANSACTIONS);
   }));
 
 test.run();
