@@ -219,7 +219,10 @@ export class Broker {
 
   #learnAges(before: ViewImage): void {
     const { settings } = this.#image;
-    for (const { log, state } of this.#replicas.values()) log.ages = messageAgesIn(settings.get(agesKey(state.key)));
+    for (const { log, state } of this.#replicas.values()) {
+      const key = agesKey(state.key);
+      if (settings.get(key) !== before.settings.get(key)) log.ages = messageAgesIn(settings.get(key));
+    }
     const addedMs = agedSince(this.#image, 0) - agedSince(before, 0);
     if (addedMs <= 0) return;
     // Open transactions and locks have less time left.

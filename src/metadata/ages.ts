@@ -50,7 +50,8 @@ export type Ages = readonly AgeMark[];
 const NO_AGES: Ages = [];
 
 const TIME_KEY = agesKey();
-const parsed = new WeakMap<ResourceSettings, Ages>();
+/** Only the last ones, since a store keeps thousands of earlier records for its watchers. */
+let parsed: { readonly stored: ResourceSettings; readonly ages: Ages } | null = null;
 
 /** `name`: the key of a partition. Default: the marks in time. */
 export function agesKey(name = ''): string {
@@ -59,9 +60,8 @@ export function agesKey(name = ''): string {
 
 export function agesIn(stored: ResourceSettings | undefined): Ages {
   if (stored === undefined) return NO_AGES;
-  const ages = parsed.get(stored) ?? (JSON.parse(stored.values['marks'] ?? '[]') as Ages);
-  parsed.set(stored, ages);
-  return ages;
+  if (parsed?.stored !== stored) parsed = { stored, ages: JSON.parse(stored.values['marks'] ?? '[]') as Ages };
+  return parsed.ages;
 }
 
 /** By how much something from this time is older. */

@@ -15,16 +15,8 @@ export const NO_MESSAGE_AGES: MessageAges = [];
 /** As an offset or an epoch of a mark: it has no such bound. */
 export const UNBOUNDED = Number.MAX_SAFE_INTEGER;
 
-const parsed = new WeakMap<ResourceSettings, MessageAges>();
-
 export function messageAgesIn(stored: ResourceSettings | undefined): MessageAges {
   if (stored === undefined) return NO_MESSAGE_AGES;
-  const ages = parsed.get(stored) ?? parse(stored);
-  parsed.set(stored, ages);
-  return ages;
-}
-
-function parse(stored: ResourceSettings): MessageAges {
   if (!isOfOlderRules(stored)) return JSON.parse(stored.values['messages'] ?? '[]') as MessageAges;
   return agesIn(stored).map(({ before, ms, isEpoch }) =>
     isEpoch ? [UNBOUNDED, before - 1, ms] : [before, UNBOUNDED, ms],

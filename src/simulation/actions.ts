@@ -13,11 +13,13 @@ const ACTORS = ['nemesis', 'writer', 'reader', 'administrator', 'lastWriter'] as
 /** These exist only in some seeds. They are numbered separately, after all others. */
 const BROKER_ACTORS = ['brokers', 'brokerNemesis', 'producers', 'consumers', 'transactors'] as const;
 const FIRST_OF_BROKERS = 2 ** 30;
-type Actor = (typeof ACTORS | typeof BROKER_ACTORS)[number] | 'shareMembers';
+const HELPER_ACTORS = ['helperWrites', 'helperCalls', 'helperFaults'] as const;
+type Actor = (typeof ACTORS | typeof BROKER_ACTORS | typeof HELPER_ACTORS)[number] | 'shareMembers';
 const FIRST_NUMBERS = new Map<Actor, number>([
   ...ACTORS.map((actor, position) => [actor, position] as const),
   ...BROKER_ACTORS.map((actor, position) => [actor, FIRST_OF_BROKERS + position] as const),
   ['shareMembers', FIRST_OF_BROKERS * 1.5],
+  ...HELPER_ACTORS.map((actor, position) => [actor, FIRST_OF_BROKERS * 1.75 + position] as const),
 ]);
 
 export interface Action {

@@ -57,6 +57,7 @@ export const FAULT_KINDS = [
   'brokerMessageHeld',
   'quickElection',
   'quickMove',
+  'uncleanElection',
   'topicCreatedAgain',
   'lostIsrAnswer',
 ] as const;

@@ -6,8 +6,10 @@ import { randomOf } from './actions.js';
 import { INVARIANTS, type CheckCounts } from './checks/violation.js';
 import { digestWorkload } from './workloads/digest-workload.js';
 import { extendDigest } from './digest.js';
+import { FAULT_KINDS } from './faults.js';
 import { metadataWorkload } from './workloads/metadata-workload.js';
-import { simulateReplication, type ReplicationOptions } from './replication/replication.js';
+import { simulateReplication, type ReplicationResult } from './replication/replication.js';
+import { simulateHelpers } from './replication/helper-calls.js';
 import { simulate, type SimulationOptions, type SimulationResult } from './simulation.js';
 
 /** Keeps these numbers separate from those of actions. */
@@ -27,16 +29,18 @@ export function simulateSeed(options: Omit<SimulationOptions, 'workload'>): Simu
   const workload = draws(WORKLOAD_PURPOSE, METADATA_RATE) ? metadataWorkload : digestWorkload;
   const result = simulate({ meanEvents: MEAN_EVENTS, ...options, workload });
   if (result.failure !== undefined || !draws(BROKERS_PURPOSE, BROKERS_RATE)) return result;
-  return withBrokers(result, { ...options, shares: draws(SHARES_PURPOSE, SHARES_RATE) });
+  const replicated = merge(result, simulateReplication({ ...options, shares: draws(SHARES_PURPOSE, SHARES_RATE) }));
+  return replicated.failure === undefined ? merge(replicated, simulateHelpers(options)) : replicated;
 }
 
-function withBrokers(cluster: SimulationResult, options: ReplicationOptions): SimulationResult {
-  const { events, faults, checks, traceDigest, failure } = simulateReplication(options);
+function merge(cluster: SimulationResult, brokers: ReplicationResult): SimulationResult {
+  const { events, faults, checks, traceDigest, failure } = brokers;
+  const counts = FAULT_KINDS.map((kind) => [kind, (cluster.faults[kind] ?? 0) + (faults[kind] ?? 0)] as const);
   const sums = INVARIANTS.map((check) => [check, cluster.checks[check] + checks[check]] as const);
   return {
     ...cluster,
     events: cluster.events + events,
-    faults: { ...cluster.faults, ...faults },
+    faults: Object.fromEntries(counts.filter(([, count]) => count > 0)),
     checks: Object.fromEntries(sums) as CheckCounts,
     traceHash: extendDigest(parseInt(cluster.traceHash, 16), traceDigest).toString(16).padStart(8, '0'),
     ...(failure === undefined ? {} : { failure }),

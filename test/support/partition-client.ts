@@ -20,7 +20,7 @@ export class PartitionClient {
     return new PartitionClient(await kafka.Connection.open(cluster.broker(brokerId).address), topic);
   }
 
-  /** Resolves with the name of the error, or with each batch as `FIRST OFFSET+COUNT`. */
+  /** Resolves with the name of the error, or with each batch as `FIRST OFFSET+COUNT`, and `..LAST OFFSET` after a compaction. */
   async fetch(fetchOffset: number, { maxWaitMs = 0, isolationLevel = 0, topicId = kafka.NO_UUID } = {}) {
     const partitions = [{ partition: 0, fetchOffset, partitionMaxBytes: 100_000 }];
     const topics = [{ topic: this.#topic, topicId, partitions }];
@@ -28,8 +28,13 @@ export class PartitionClient {
     const { responses } = await this.connection.ask(kafka.fetch, request, topicId === kafka.NO_UUID ? BY_NAME : 13);
     const { errorCode, records } = must(responses[0]?.partitions[0], 'a partition');
     if (errorCode !== kafka.ErrorCode.NONE) return kafka.errorName(errorCode);
-    const headers = Array.from(batchesIn(records ?? new Uint8Array(0)), (batch) => readHeader(batch));
-    return headers.map((header) => `${header?.baseOffset}+${header?.count}`).join();
+    const headers = Array.from(batchesIn(records ?? new Uint8Array(0)), (batch) => must(readHeader(batch), 'a batch'));
+    return headers
+      .map(
+        ({ baseOffset, count, lastOffset }) =>
+          `${baseOffset}+${count}${lastOffset > baseOffset + Math.max(0, count - 1) ? `..${lastOffset}` : ''}`,
+      )
+      .join();
   }
 
   /** Resolves with the name of the error, or with the offset. */

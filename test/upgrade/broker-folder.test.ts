@@ -11,7 +11,7 @@ import { eventually } from '../support/deadline.js';
 import { ask } from '../support/kafka-client.js';
 import { repositoryRoot } from '../support/repository.js';
 import { askRegistry, register } from '../support/registry.js';
-import { restoreFiles, SCHEMAS, type FolderFixture } from './fixture.js';
+import { AGED, restoreFiles, SCHEMAS, type FolderFixture } from './fixture.js';
 
 const test = suite('a data folder with brokers');
 
@@ -52,6 +52,19 @@ async function checkSchemas(cluster: Cluster): Promise<void> {
   assert.is(await register(cluster, 'new', '"int"'), SCHEMAS.length + 1);
 }
 
+/** Its marks name only offsets, which the wiped broker uses again. */
+async function checkAges(cluster: Cluster): Promise<void> {
+  const read = (): Promise<unknown> =>
+    Promise.all(AGED.topics.map(async (name) => (await cluster.topic(name).messages(WAIT)).map(({ value }) => value)));
+  assert.equal(await read(), [['old'], ['old']]);
+  await cluster.broker(1).kill();
+  await cluster.broker(1).restart({ wipe: true });
+  await cluster.store().electLeaders('unclean');
+  await cluster.topic('wiped').send('new', WAIT);
+  await cluster.age(20 * AGED.yearMs, WAIT);
+  assert.equal(await read(), [['new'], []]);
+}
+
 for (const commit of ['6713551', 'a9abee24', '00084bd7'])
   test(`all that ${commit} wrote is there, and the folder takes more`, () =>
     withDataDir(async (dataDir) => {
@@ -75,6 +88,7 @@ for (const commit of ['6713551', 'a9abee24', '00084bd7'])
         if (commit !== '6713551') await checkSchemas(cluster);
         const [sent] = await cluster.topic('trimmed').send(['new'], WAIT);
         assert.is(sent?.offset, 20);
+        if (commit === '00084bd7') await checkAges(cluster);
       });
     }));
 

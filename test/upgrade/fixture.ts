@@ -91,3 +91,6 @@ export const SCHEMAS = [
   ['payments-value', '{ "type": "object", "properties": { "sum": { "type": "number" } } }', 'JSON'],
   ['deleted', '"string"', 'AVRO'],
 ] as const;
+
+/** These topics keep a hundred years, and have one message that is aged by ninety. The first is on broker 1. */
+export const AGED = { topics: ['wiped', 'aged'], yearMs: 365 * 86_400_000 };

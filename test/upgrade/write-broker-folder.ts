@@ -12,7 +12,7 @@ import type { startCluster } from '../../src/index.js';
 import { withDataDir } from '../support/data-dirs.js';
 import { eventually } from '../support/deadline.js';
 import { askRegistry, register } from '../support/registry.js';
-import { keepFiles, SCHEMAS } from './fixture.js';
+import { AGED, keepFiles, SCHEMAS } from './fixture.js';
 
 const [clone = '', file = ''] = process.argv.slice(2);
 const old = (await import(pathToFileURL(resolve(clone, 'dist/library/index.js')).href)) as {
@@ -30,6 +30,13 @@ await withDataDir(async (dataDir) => {
   }
   const create = (name: string, config: object, partitions = 1): Promise<unknown> =>
     cluster.store().createTopic(name, { partitions, replicationFactor: 3, config });
+  // Commit 00084bd7 is the first that can age. This comes first, so that nothing else is older.
+  for (const [index, name] of Reflect.has(cluster, 'age') ? AGED.topics.entries() : []) {
+    const shape = { partitions: 1, replicationFactor: 1, assignment: [[index + 1]] };
+    await cluster.store().createTopic(name, { ...shape, config: { retentionMs: 100 * AGED.yearMs } });
+    await cluster.topic(name).send('old');
+    if (index === AGED.topics.length - 1) await cluster.age(90 * AGED.yearMs);
+  }
   const small = { segmentBytes: 300, retentionMs: -1 };
   await create('orders', small, 2);
   await create('trimmed', small);

@@ -4,7 +4,7 @@
  * before it takes them over, as if compaction had removed its last messages.
  */
 import { must } from '../../assert.js';
-import { batchesIn, endOfBatches, readHeader, setLastOffset } from '../../kafka/protocol/record-batch.js';
+import { batchesIn, endOfBatches, placeBatch, readHeader, setLastOffset } from '../../kafka/protocol/record-batch.js';
 import type { PartitionLog } from './partition-log.js';
 
 /** A batch stores its last offset as a distance of 32 bits. */
@@ -20,11 +20,13 @@ export function foldEmptyBatches(log: PartitionLog, offset: number, batches: Uin
   // Clients skip the messages before their offset.
   const last = filled.pop() ?? lastFilledBefore(log, offset);
   if (last === null) return batches;
-  const { baseOffset, isControl } = must(readHeader(last), 'a batch');
+  const { baseOffset, leaderEpoch, isControl } = must(readHeader(last), 'a batch');
   const lastOffset = endOfBatches(batches, offset) - 1;
   if (isControl || lastOffset - baseOffset > MAX_SPAN) return batches;
   const widened = Uint8Array.from(last);
   setLastOffset(widened, lastOffset);
+  // A client checks the epoch of its position with a new leader, and would take an earlier one for a truncation.
+  placeBatch(widened, baseOffset, log.epochAt(lastOffset) ?? leaderEpoch);
   return Buffer.concat([...filled, widened]);
 }
 

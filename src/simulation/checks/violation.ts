@@ -75,6 +75,11 @@ export const INVARIANTS = [
   'one holder of a message',
   'accepted message stays accepted',
   'shared message is not lost',
+  // The test helpers.
+  'later message is young',
+  'earlier message is aged',
+  'helpers take only what they may',
+  'cleared message is gone',
   // The end of a run.
   'liveness of a majority',
   'liveness',

@@ -1,11 +1,14 @@
 /** The complete state of one simulation of brokers. */
 import type { Broker } from '../../broker/broker.js';
 import type { PartitionKey } from '../../broker/log/partition-state.js';
-import type { FaultyDisk } from '../disk/faulty-disk.js';
+import type { Random } from '../../random.js';
+import { EMPTY_DIGEST } from '../digest.js';
+import { FaultyDisk } from '../disk/faulty-disk.js';
+import { createEventQueue } from '../event-queue.js';
 import type { Stage } from '../world.js';
 import type { Ledger } from './ledger.js';
 import type { ReplicationPlan } from './plan.js';
-import type { SimulatedMetadata } from './simulated-metadata.js';
+import { SimulatedMetadata } from './simulated-metadata.js';
 
 /** The connection between two lives. If it breaks, messages in flight are lost, and a new link replaces it. */
 export interface Link {
@@ -51,9 +54,55 @@ export interface BrokerWorld extends Stage {
   readonly seats: readonly Seat[];
   readonly metadata: SimulatedMetadata;
   readonly ledgers: Map<PartitionKey, Ledger>;
+  /** Checks a broker after each input, and at the end of each turn. */
+  readonly watch: (world: BrokerWorld, life: Life, hasFlushed: boolean) => void;
   lives: number;
   /** The one broker whose files may be damaged in this run. Null: none has been chosen yet. */
   victim: Seat | null;
+}
+
+export interface RunOptions {
+  readonly seed: number;
+  readonly only?: ReadonlySet<number>;
+  readonly taken?: Map<number, string>;
+  readonly log?: (line: string) => void;
+}
+
+export function createWorld(
+  options: RunOptions,
+  random: Random,
+  plan: ReplicationPlan,
+  watch: BrokerWorld['watch'],
+): BrokerWorld {
+  const { seed, only = null, taken = null, log = null } = options;
+  const queue = createEventQueue();
+  const seats = Array.from({ length: plan.brokers }, (_, position): Seat => ({
+    id: position + 1,
+    disk: new FaultyDisk(),
+    highWatermarks: new Map(),
+    backups: new Map(),
+    life: null,
+    isEnding: false,
+    slowFactor: 1,
+    metadataFactor: 1,
+  }));
+  return {
+    plan,
+    random,
+    queue,
+    seats,
+    watch,
+    metadata: new SimulatedMetadata(() => queue.nowMs),
+    ledgers: new Map(),
+    lives: 0,
+    victim: null,
+    faults: {},
+    actions: { seed, only, taken },
+    events: 0,
+    traceDigest: EMPTY_DIGEST,
+    phase: 'faults',
+    log,
+  };
 }
 
 export function isQuiet({ plan: { quiet }, queue }: BrokerWorld): boolean {

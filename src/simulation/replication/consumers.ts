@@ -126,7 +126,10 @@ function follow(world: BrokerWorld, consumer: Consumer, key: PartitionKey, place
   const ledger = ledgerOf(world, key);
   const { baseOffset, lastOffset } = placed;
   const isCompacted = deleteRetentionOf(world.plan, consumer.target.topic) !== null;
-  const isNext = isCompacted ? baseOffset >= consumer.offset : baseOffset === consumer.offset;
+  // A batch that has taken over the offsets of empty ones may begin earlier, but has no message to read again.
+  const offsets = messagesIn(placed.batch).map(({ offset }) => offset);
+  const isPastOwn = baseOffset >= consumer.offset || offsets.every((offset) => offset < consumer.offset);
+  const isNext = isCompacted ? lastOffset >= consumer.offset && isPastOwn : baseOffset === consumer.offset;
   demand(
     isNext && (ledger.has(placed) || (isCompacted && ledger.hasMore(placed))),
     'read message stays',

@@ -54,10 +54,10 @@ export class Ledger {
     return known?.length === batch.length && known.every((byte, position) => byte === batch[position]);
   }
 
-  /** Whether compaction may have made this batch from the one that was committed at its offset. */
+  /** Whether compaction may have made this batch from the one that was committed at its offset, and emptied those after it. */
   hasMore({ baseOffset, lastOffset, isControl, batch }: PlacedBatch): boolean {
     const known = this.#batches.get(baseOffset);
-    if (known?.lastOffset !== lastOffset) return false;
+    if (known === undefined || lastOffset < known.lastOffset || lastOffset >= this.endOffset) return false;
     const textOf = ({ offset, key, value, timestamp }: Message): string =>
       JSON.stringify([offset, key, value, isControl ? null : timestamp]);
     const texts = new Set(messagesIn(known.batch).map(textOf));

@@ -14,11 +14,9 @@ import {
   type CheckCounts,
   type SimulationFailure,
 } from '../checks/violation.js';
-import { EMPTY_DIGEST } from '../digest.js';
-import { createEventQueue, happenNext } from '../event-queue.js';
-import { FaultyDisk } from '../disk/faulty-disk.js';
+import { happenNext } from '../event-queue.js';
 import { countFault, type FaultCounts } from '../faults.js';
-import type { BrokerWorld, Seat } from './broker-world.js';
+import { createWorld, type BrokerWorld, type RunOptions } from './broker-world.js';
 import { ask, connect } from './clients.js';
 import { createConsumer, startConsumers, type Consumer } from './consumers.js';
 import { linkAgain } from './links.js';
@@ -27,7 +25,6 @@ import { startBrokerNemesis, unfence } from './nemesis.js';
 import { drawReplicationPlan } from './plan.js';
 import { createProducer, startProducers, type Producer } from './producers.js';
 import { ShareGroup } from './share-group.js';
-import { SimulatedMetadata } from './simulated-metadata.js';
 import {
   checkTransactions,
   createTransactor,
@@ -36,15 +33,11 @@ import {
   type Transactor,
 } from './transactors.js';
 import { resumeLife } from './turns.js';
-import { checkInSync, keyOf, ledgerOf, replicaOf } from './watch.js';
+import { checkInSync, keyOf, ledgerOf, replicaOf, watchReplicas } from './watch.js';
 
-export interface ReplicationOptions {
-  readonly seed: number;
+export interface ReplicationOptions extends RunOptions {
   /** A share group reads the topics too. */
   readonly shares?: boolean;
-  readonly only?: ReadonlySet<number>;
-  readonly taken?: Map<number, string>;
-  readonly log?: (line: string) => void;
 }
 
 export interface ReplicationResult {
@@ -91,36 +84,9 @@ export function simulateReplication(options: ReplicationOptions): ReplicationRes
 }
 
 function createCast(options: ReplicationOptions): Cast {
-  const { seed, only = null, taken = null, log = null } = options;
-  const random = randomOf(seed, REPLICATION_PURPOSE);
+  const random = randomOf(options.seed, REPLICATION_PURPOSE);
   const plan = drawReplicationPlan(random);
-  const queue = createEventQueue();
-  const seats = Array.from({ length: plan.brokers }, (_, position): Seat => ({
-    id: position + 1,
-    disk: new FaultyDisk(),
-    highWatermarks: new Map(),
-    backups: new Map(),
-    life: null,
-    isEnding: false,
-    slowFactor: 1,
-    metadataFactor: 1,
-  }));
-  const world: BrokerWorld = {
-    plan,
-    random,
-    queue,
-    seats,
-    metadata: new SimulatedMetadata(() => queue.nowMs),
-    ledgers: new Map(),
-    lives: 0,
-    victim: null,
-    faults: {},
-    actions: { seed, only, taken },
-    events: 0,
-    traceDigest: EMPTY_DIGEST,
-    phase: 'faults',
-    log,
-  };
+  const world = createWorld(options, random, plan, watchReplicas);
   const visible = new Set<string>();
   const targets = plan.topics.flatMap(({ name: topic, partitions }) =>
     Array.from({ length: partitions }, (_, partition) => ({ topic, partition })),

@@ -6,6 +6,7 @@ import { assert } from '../../assert.js';
 import type { OperationAnswer } from '../../metadata/answer.js';
 import { findGroup } from '../../metadata/groups/group-image.js';
 import { findOffset } from '../../metadata/groups/offsets.js';
+import type { Image } from '../../metadata/image.js';
 import { createMetadataMachine } from '../../metadata/metadata-state-machine.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 import type { OperationData, OperationType } from '../../metadata/operations.js';
@@ -69,6 +70,11 @@ export class SimulatedMetadata {
   committedOffset(groupId: string, partition: Readonly<PartitionInfo>): number | undefined {
     const record = findGroup(this.#machine.image(), groupId);
     return record && findOffset(record.offsets, partition)?.offset;
+  }
+
+  /** As the state machine has it. */
+  get stored(): Image {
+    return this.#machine.image();
   }
 
   partitions(): readonly Readonly<PartitionInfo>[] {

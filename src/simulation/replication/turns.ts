@@ -9,7 +9,6 @@ import { DiskCrash } from '../disk/faulty-disk.js';
 import { happened, log } from '../world.js';
 import type { BrokerWorld, Life, Seat } from './broker-world.js';
 import { drawDelayMs } from './plan.js';
-import { watchReplicas } from './watch.js';
 
 /** Delivers an input to this life, after all earlier ones. Does nothing once the life has ended. */
 export function deliver(world: BrokerWorld, life: Life, input: () => void): void {
@@ -23,7 +22,7 @@ export function deliver(world: BrokerWorld, life: Life, input: () => void): void
 function take(world: BrokerWorld, life: Life, kind: 'input' | 'flush', input: () => void): void {
   try {
     input();
-    watchReplicas(world, life, kind === 'flush');
+    world.watch(world, life, kind === 'flush');
   } catch (error) {
     if (!(error instanceof DiskCrash)) throw error;
     countFault(world.faults, 'brokerKilledAtDiskCall');

@@ -5,10 +5,11 @@
 import kafkajs from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import type { Cluster } from '../../../src/index.js';
+import { restoreSnapshot, saveSnapshot, type Cluster } from '../../../src/index.js';
 import { codeOf, withCluster, withSharedCluster } from '../../support/clusters.js';
 import { withDataDir } from '../../support/data-dirs.js';
 import { eventually } from '../../support/deadline.js';
+import { PartitionClient } from '../../support/partition-client.js';
 
 const test = suite('cluster: ageing');
 const [HOUR, DAY] = [3_600_000, 86_400_000];
@@ -116,6 +117,81 @@ shared('an open transaction is aborted once it is older than its timeout', async
   } finally {
     await producer.disconnect();
   }
+});
+
+shared('a message is young although it has the offset of an aged one', async (cluster) => {
+  await create(cluster, 'unclean', {});
+  await create(cluster, 'wiped', {}, [1]);
+  await cluster.broker(2).kill();
+  for (const name of ['unclean', 'wiped']) await cluster.topic(name).send(['a', 'b']);
+  await cluster.age(6 * DAY);
+  await cluster.broker(1).kill();
+  await cluster.broker(2).restart();
+  await cluster.store().electLeaders('unclean');
+  await cluster.broker(1).restart({ wipe: true });
+  await cluster.store().electLeaders('unclean');
+  for (const name of ['unclean', 'wiped']) await cluster.topic(name).send('young');
+  await cluster.age(2 * DAY);
+  assert.equal([await valuesIn(cluster, 'unclean'), await valuesIn(cluster, 'wiped')], [['young'], ['young']]);
+});
+
+test('so is one in a cluster that was restored from a snapshot, without the messages', () =>
+  withDataDir(async (folder) => {
+    const options = { nodes: 1, brokers: 1, proposalTimeoutMs: 60_000 };
+    await withCluster('aged', { ...options, dataDir: `${folder}/first` }, async (cluster) => {
+      await cluster.topic('t').send('old');
+      await cluster.age(6 * DAY);
+      await cluster.node(1).takeSnapshot();
+    });
+    await saveSnapshot(`${folder}/first`, `${folder}/saved`);
+    await restoreSnapshot(`${folder}/saved`, `${folder}/second`, { nodes: 1 });
+    await withCluster('restored', { ...options, dataDir: `${folder}/second` }, async (cluster) => {
+      await cluster.store().electLeaders('unclean');
+      await cluster.topic('t').send('young');
+      await cluster.age(2 * DAY);
+      assert.equal(await valuesIn(cluster, 't'), ['young']);
+    });
+  }));
+
+shared('ageing adds to an old timestamp, and a moment of it leaves an old fixture readable', async (cluster) => {
+  for (const [name, days] of [
+    ['recent', 6],
+    ['fixture', 30],
+  ] as const) {
+    await create(cluster, name, {});
+    await cluster.topic(name).send({ value: 'old', timestamp: Date.now() - days * DAY });
+  }
+  await cluster.age(1_000);
+  assert.equal([await valuesIn(cluster, 'recent'), await valuesIn(cluster, 'fixture')], [['old'], ['old']]);
+  await cluster.age(2 * DAY);
+  assert.equal([await valuesIn(cluster, 'recent'), await valuesIn(cluster, 'fixture')], [[], []]);
+});
+
+shared('consumers get no batch without messages, and still reach the end', async (cluster) => {
+  await create(cluster, 't', COMPACT);
+  for (const [key, value] of [
+    ['a', '1'],
+    ['b', '2'],
+    ['b', null],
+  ] as const)
+    await cluster.topic('t').send({ key, value });
+  await cluster.topic('t').compact();
+  await cluster.age(2 * DAY);
+  const client = await PartitionClient.open(cluster, 't');
+  assert.equal([await client.fetch(0), await client.fetch(1), await client.fetch(3)], ['0+1..2', '0+1..2', '']);
+  client.connection.close();
+});
+
+test('with a given interval of retention, a message with an old timestamp goes at the next check', () => {
+  const config = { 'log.retention.check.interval.ms': 100, 'log.initial.task.delay.ms': 0 };
+  return withCluster(
+    'interval',
+    { nodes: 1, brokers: { count: 1, config }, proposalTimeoutMs: 60_000 },
+    async (cluster) => {
+      await cluster.topic('t').send({ value: 'old', timestamp: Date.now() - 30 * DAY });
+      await eventually(async () => (await valuesIn(cluster, 't')).length === 0, 'the message is deleted');
+    },
+  );
 });
 
 shared('wrong calls are refused', async (cluster) => {

@@ -5,7 +5,6 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import type { Cluster } from '../../../src/index.js';
-import type { DescribedTransaction } from '../../../src/metadata/transactions/queries.js';
 import { codeOf, withSharedCluster } from '../../support/clusters.js';
 import { eventually } from '../../support/deadline.js';
 import * as kafka from '../../support/kafka-client.js';
@@ -53,7 +52,9 @@ async function topicsOf(cluster: Cluster): Promise<Record<string, unknown>> {
 
 async function transactionsOf(cluster: Cluster): Promise<string[]> {
   const { value } = await cluster.store().query({ type: 'list_transactions' });
-  return (value as DescribedTransaction[]).map(({ transactionalId, state }) => `${transactionalId} ${state}`);
+  return (value as { transactionalId: string; state: string }[]).map(
+    ({ transactionalId, state }) => `${transactionalId} ${state}`,
+  );
 }
 
 withOrders(

@@ -1,0 +1,232 @@
+/**
+ * One seed in which a test calls `age()`, `compact()` and `clear()` while brokers are killed, wiped and elected uncleanly.
+ * Those faults lose messages and use their offsets again, so this run has no ledger. It checks that the helpers take only
+ * what they may, and nothing that was written after them.
+ */
+import { agedTopics, endsToAsk } from '../../broker/aged-ends.js';
+import { findLogEnd } from '../../broker/apis/list-offsets.js';
+import { cleanUp } from '../../broker/clean-up.js';
+import type { LogEnd } from '../../broker/host-messages.js';
+import type { Replica } from '../../broker/replication/replica.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
+import { batchOf } from '../../kafka/protocol/records.js';
+import { produce } from '../../kafka/protocol/schemas/records.js';
+import { baselineOf } from '../../metadata/baseline.js';
+import { drawChance, drawInteger, type Random } from '../../random.js';
+import { noteAction, randomOf, repeat } from '../actions.js';
+import { describeFailure, startCountingChecks } from '../checks/violation.js';
+import { FaultyDisk } from '../disk/faulty-disk.js';
+import { happenNext, schedule } from '../event-queue.js';
+import { countFault } from '../faults.js';
+import { happened } from '../world.js';
+import { createWorld, type BrokerWorld, type Life, type RunOptions } from './broker-world.js';
+import { ask, connect, drawTarget } from './clients.js';
+import { publish, startLife } from './lives.js';
+import { MessageFates, RETENTION_MS } from './message-fates.js';
+import { drawDelayMs, drawReplicationPlan, type ReplicationPlan } from './plan.js';
+import type { ReplicationResult } from './replication.js';
+import { deliver, endLife } from './turns.js';
+import { keyOf } from './watch.js';
+
+/** Keeps these numbers separate from those of actions. */
+const HELPERS_PURPOSE = -6;
+const DURATION_MS = 20_000;
+const WRITE_EVERY_MS = 100;
+const CALL_EVERY_MS = 700;
+const FAULT_EVERY_MS = 600;
+const RETRY_MS = 10;
+const KEYS = 4;
+
+interface Run {
+  readonly world: BrokerWorld;
+  readonly fates: MessageFates;
+  /** As in a cluster, the helpers run one after the other. */
+  isCalling: boolean;
+}
+
+export function simulateHelpers(options: RunOptions): ReplicationResult {
+  const checks = startCountingChecks();
+  const random = randomOf(options.seed, HELPERS_PURPOSE);
+  const fates = new MessageFates();
+  const world = createWorld(options, random, planOf(drawReplicationPlan(random)), (_, life) => fates.watch(life));
+  const run = { world, fates, isCalling: false };
+  const resultOf = (): ReplicationResult => {
+    const { events, faults, traceDigest } = world;
+    return { events, committed: fates.acknowledged, faults, checks, traceDigest };
+  };
+  try {
+    world.metadata.changed = () => publish(world);
+    for (const seat of world.seats) startLife(world, seat);
+    for (const topic of world.plan.topics) world.metadata.apply('create_topic', topic);
+    startActors(run);
+    while (world.queue.nowMs < DURATION_MS && happenNext(world.queue));
+  } catch (error) {
+    return { ...resultOf(), failure: describeFailure(error) };
+  }
+  return resultOf();
+}
+
+/** Only ageing makes a message or a tombstone expire, and one replica is enough for a write. */
+function planOf(plan: ReplicationPlan): ReplicationPlan {
+  const topics = plan.topics.map(({ config, ...topic }) => {
+    const isCompacted = 'cleanup.policy' in config.extra;
+    const extra = isCompacted ? { 'cleanup.policy': 'compact', 'delete.retention.ms': String(RETENTION_MS) } : {};
+    return { ...topic, config: { ...config, minInsyncReplicas: 1, retentionMs: RETENTION_MS, extra } };
+  });
+  return { ...plan, topics, linkMs: Math.min(plan.linkMs, 20), metadataMs: Math.min(plan.metadataMs, 50) };
+}
+
+function startActors(run: Run): void {
+  const { world } = run;
+  const actors = [
+    ['helperWrites', WRITE_EVERY_MS, write],
+    ['helperCalls', CALL_EVERY_MS, call],
+    ['helperFaults', FAULT_EVERY_MS, strike],
+  ] as const;
+  for (const [actor, everyMs, act] of actors) {
+    repeat(world, actor, everyMs, (action) => {
+      const deed = act(run, action.random);
+      if (deed === null) return true;
+      happened(world, actor, action.number, 0);
+      noteAction(world, action, () => deed);
+      return true;
+    });
+  }
+}
+
+function write({ world, fates }: Run, random: Random): string | null {
+  const target = drawTarget(world, random);
+  const connection = connect(world, random, target, null);
+  if (connection === null) return null;
+  const fate = fates.create();
+  const value = drawChance(random, 0.2) ? null : 'value';
+  const message = { key: `k${drawInteger(random, 0, KEYS)}`, value };
+  const records = batchOf([message], { timestamp: fate.number });
+  const topicData = [
+    { name: target.topic, topicId: connection.topicId, partitionData: [{ index: target.partition, records }] },
+  ];
+  ask(world, connection, { api: produce, message: { acks: -1, timeoutMs: 1_000, topicData } }, ({ responses }) => {
+    if (responses[0]?.partitionResponses[0]?.errorCode === ErrorCode.NONE) fates.acknowledge(fate);
+  });
+  return `the test writes message ${fate.number} to ${target.topic}`;
+}
+
+function strike({ world }: Run, random: Random): string | null {
+  const { seats, metadata, faults } = world;
+  const seat = seats[drawInteger(random, 0, seats.length)];
+  if (seat === undefined || seat.isEnding) return null;
+  if (seat.life !== null) {
+    countFault(faults, 'brokerKilled');
+    endLife(world, seat);
+    return `broker ${seat.id} is killed`;
+  }
+  const isWiped = drawChance(random, 0.4);
+  if (isWiped) {
+    countFault(faults, 'brokerWiped');
+    seat.disk = new FaultyDisk();
+  }
+  startLife(world, seat);
+  const elected = metadata.apply('elect_leaders', { kind: 'unclean' });
+  if ('value' in elected && (elected.value as unknown[]).length > 0) countFault(faults, 'uncleanElection');
+  return `broker ${seat.id} starts${isWiped ? ' without its logs' : ''}, with an unclean election`;
+}
+
+function call(run: Run, random: Random): string | null {
+  if (run.isCalling) return null;
+  run.isCalling = true;
+  const done = (): void => {
+    run.isCalling = false;
+  };
+  const choice = drawInteger(random, 0, 6);
+  if (choice === 0) {
+    clear(run, done);
+    return 'clear()';
+  }
+  if (choice === 1) {
+    const { topic } = drawTarget(run.world, random);
+    onAllBrokers(run.world, ({ broker }, ended) => cleanUp(broker, topic, ended), done);
+    return `compact() of ${topic}`;
+  }
+  const ms = (drawInteger(random, 1, 7) * RETENTION_MS) / 5 + RETENTION_MS / 100;
+  age(run, ms, done);
+  return `age(${ms})`;
+}
+
+/** The steps of `src/cluster/helpers/ageing.ts`. */
+function age(run: Run, ms: number, done: () => void): void {
+  const { world, fates } = run;
+  const { metadata } = world;
+  const aged = fates.beginAge(ms);
+  metadata.apply('age_metadata', { ms });
+  const attempt = (): void => {
+    const topics = metadata.image.listTopics();
+    const partitions = metadata.partitions();
+    askLeaders(world, endsToAsk(partitions), (answers) => {
+      const found = agedTopics(topics, partitions, answers, (id) => id !== 0 && world.seats[id - 1]?.life !== null);
+      if (found === null) {
+        schedule(world.queue, RETRY_MS, attempt);
+        return;
+      }
+      metadata.apply('age_messages', { ms, topics: found });
+      const ended = (): void => {
+        aged(metadata.index);
+        done();
+      };
+      onAllBrokers(world, ({ broker }, cleaned) => cleanUp(broker, null, cleaned), ended);
+    });
+  };
+  attempt();
+}
+
+/** The steps of `src/cluster/helpers/clear.ts` that concern logs. Faults go on meanwhile. */
+function clear({ world, fates }: Run, done: () => void): void {
+  const { metadata } = world;
+  const cleared = fates.beginClear();
+  const kept = { topics: [], groups: [], transactionalIds: [], renewedTopics: [] };
+  metadata.apply('clear_metadata', { ...kept, baseline: baselineOf(metadata.stored) });
+  const partitions = metadata.partitions();
+  askLeaders(world, partitions, (committed) => {
+    const ends = new Map(partitions.map((info, index) => [keyOf(world, info), committed[index] ?? 0]));
+    const remove = ({ broker }: Life, removed: () => void): void => {
+      broker.clear({ ends, groups: new Set() });
+      for (const replica of broker.replicas) fates.checkCleared(replica, endOf(replica, ends));
+      removed();
+    };
+    onAllBrokers(world, remove, () => {
+      cleared();
+      done();
+    });
+  });
+}
+
+/** A leader deletes only what it has committed itself. */
+function endOf({ state, leadership, log, isWhole }: Replica, ends: ReadonlyMap<string, number>): number {
+  return isWhole ? Math.min(ends.get(state.key) ?? 0, leadership?.highWatermark ?? log.endOffset) : 0;
+}
+
+function askLeaders(world: BrokerWorld, asked: readonly LogEnd[], done: (answers: (number | null)[]) => void): void {
+  const answers = asked.map((): number | null => null);
+  const answer = ({ broker }: Life, answered: () => void): void => {
+    for (const [index, end] of asked.entries()) answers[index] = findLogEnd(broker, end) ?? answers[index] ?? null;
+    answered();
+  };
+  onAllBrokers(world, answer, () =>
+    schedule(world.queue, drawDelayMs(world.random, world.plan.metadataMs), () => done(answers)),
+  );
+}
+
+/** Each broker first learns the present metadata. One that ends meanwhile is not waited for. */
+function onAllBrokers(world: BrokerWorld, work: (life: Life, done: () => void) => void, done: () => void): void {
+  const { index } = world.metadata;
+  const open = new Set(world.seats.flatMap(({ life }) => life ?? []));
+  publish(world);
+  for (const life of open) {
+    const { broker } = life;
+    deliver(world, life, () => broker.awaitImage(broker.reaching(index), () => work(life, () => open.delete(life))));
+  }
+  const look = (): void => {
+    if ([...open].some((life) => life.seat.life === life)) schedule(world.queue, RETRY_MS, look);
+    else done();
+  };
+  look();
+}

@@ -1,0 +1,148 @@
+/** What the test helpers have done to each simulated message, and the checks that the logs agree with that. */
+import { must } from '../../assert.js';
+import type { Leadership } from '../../broker/replication/leadership.js';
+import type { Replica } from '../../broker/replication/replica.js';
+import { readStoredRecords } from '../../kafka/protocol/stored-records.js';
+import { demand } from '../checks/violation.js';
+import { batchesOf } from './batches.js';
+import type { Life } from './broker-world.js';
+
+/** Of messages and of tombstones. It is far longer than a run. */
+export const RETENTION_MS = 1_000_000_000;
+
+export interface Fate {
+  /** Also its timestamp, since a tombstone has no value that could identify it. */
+  readonly number: number;
+  /** The sum of the calls of `age()` that had not ended when it was sent. */
+  mostMs: number;
+  /** A call of `clear()` had not ended when it was sent. */
+  mayBeCleared: boolean;
+  isAcknowledged: boolean;
+}
+
+interface Stored {
+  readonly fate: Fate;
+  readonly offset: number;
+  readonly key: string;
+  readonly isTombstone: boolean;
+}
+
+interface Seen {
+  /** The log has not changed as long as this is the same. */
+  readonly shape: string;
+  readonly messages: readonly Stored[];
+}
+
+/** A call of `age()` that has ended, with the messages that were acknowledged before it began. */
+interface EndedAge {
+  readonly ms: number;
+  readonly index: number;
+  readonly fates: ReadonlySet<Fate>;
+  readonly leaderships: ReadonlySet<Leadership>;
+}
+
+const decoder = new TextDecoder();
+
+export class MessageFates {
+  acknowledged = 0;
+  readonly #all: Fate[] = [];
+  readonly #seen = new WeakMap<Leadership, Seen>();
+  #leaderships = new Set<Leadership>();
+  #running = { ms: 0, clears: false };
+  /** Null: there was none, or a clear has removed its marks. */
+  #lastAge: EndedAge | null = null;
+
+  create(): Fate {
+    const { ms, clears } = this.#running;
+    const fate = { number: this.#all.length, mostMs: ms, mayBeCleared: clears, isAcknowledged: false };
+    this.#all.push(fate);
+    return fate;
+  }
+
+  acknowledge(fate: Fate): void {
+    fate.isAcknowledged = true;
+    this.acknowledged += 1;
+  }
+
+  /** Call the result at the end, with an index of the metadata that has the marks. */
+  beginAge(ms: number): (index: number) => void {
+    for (const fate of this.#all) fate.mostMs += ms;
+    this.#running = { ms, clears: false };
+    const fates = new Set(this.#all.filter(({ isAcknowledged }) => isAcknowledged));
+    const leaderships = new Set(this.#leaderships);
+    return (index) => {
+      this.#running = { ms: 0, clears: false };
+      this.#lastAge = { ms, index, fates, leaderships };
+    };
+  }
+
+  beginClear(): () => void {
+    for (const fate of this.#all) fate.mayBeCleared = true;
+    this.#running = { ms: 0, clears: true };
+    this.#lastAge = null;
+    return () => {
+      this.#running = { ms: 0, clears: false };
+    };
+  }
+
+  checkCleared({ log, state }: Replica, end: number): void {
+    demand(
+      log.startOffset >= end,
+      'cleared message is gone',
+      () => `${state.key} begins at ${log.startOffset}, before ${end}`,
+    );
+  }
+
+  /** A leader loses messages only by its own decision, so its log is compared with what it had before. */
+  watch({ broker }: Life): void {
+    for (const replica of broker.replicas) {
+      const { leadership, log } = replica;
+      if (leadership === null) continue;
+      this.#leaderships.add(leadership);
+      const before = this.#seen.get(leadership);
+      const shape = `${log.startOffset} ${log.endOffset} ${log.bytes} ${broker.imageIndex} ${this.#lastAge?.index ?? 0}`;
+      if (before?.shape === shape) continue;
+      const messages = this.#messagesOf(replica);
+      this.#seen.set(leadership, { shape, messages });
+      checkGone(replica, before?.messages ?? [], messages);
+      for (const message of messages) this.#checkAge(replica, message, broker.imageIndex);
+    }
+  }
+
+  #checkAge({ log, state, leadership }: Replica, { fate, offset }: Stored, imageIndex: number): void {
+    const agedMs = log.agedMs(offset);
+    const describe = (): string => `${state.key}: message ${fate.number} at offset ${offset} is older by ${agedMs} ms`;
+    demand(agedMs <= fate.mostMs, 'later message is young', () => `${describe()}, and not by ${fate.mostMs}`);
+    const age = this.#lastAge;
+    // Another leader may have messages that the one at the time of the call had lost.
+    if (
+      age === null ||
+      imageIndex < age.index ||
+      !age.fates.has(fate) ||
+      !age.leaderships.has(must(leadership, 'a leader'))
+    )
+      return;
+    demand(agedMs >= age.ms, 'earlier message is aged', () => `${describe()}, after a call with ${age.ms}`);
+  }
+
+  #messagesOf({ log }: Replica): Stored[] {
+    const records = [...batchesOf(log, log.startOffset, log.endOffset)].flatMap(({ batch }) =>
+      readStoredRecords(batch),
+    );
+    return records.map(({ offset, key, value, timestamp }) => {
+      const fate = must(this.#all[timestamp], 'a message that was sent');
+      return { fate, offset, key: decoder.decode(key ?? undefined), isTombstone: value === null };
+    });
+  }
+}
+
+function checkGone({ state }: Replica, before: readonly Stored[], after: readonly Stored[]): void {
+  const kept = new Set(after.map(({ offset }) => offset));
+  for (const { fate, offset, key, isTombstone } of before.filter((each) => !kept.has(each.offset))) {
+    const isCompacted = state.compaction !== null;
+    const isReplaced = isCompacted && [...before, ...after].some((each) => each.key === key && each.offset > offset);
+    const hasExpired = fate.mostMs > RETENTION_MS && (isTombstone || !isCompacted);
+    const describe = (): string => `${state.key}: message ${fate.number} at offset ${offset} is gone`;
+    demand(fate.mayBeCleared || isReplaced || hasExpired, 'helpers take only what they may', describe);
+  }
+}
