@@ -266,8 +266,8 @@ export interface FetchPosition extends NamedPartition {
   readonly offset: number;
   /** Until when it has asked for the partition. */
   readonly at: number;
-  /** This broker leads the partition. */
-  readonly isLed: boolean;
+  /** This broker responds with messages, so the consumer need not look for another. */
+  readonly isServed: boolean;
 }
 
 /** The outcome of a connection's last request as a member of a group. */

@@ -5,14 +5,15 @@
 import type { RequestOf } from '../../kafka/protocol/api.js';
 import { syncGroup } from '../../kafka/protocol/schemas/groups.js';
 import { fetch, listOffsets } from '../../kafka/protocol/schemas/records.js';
-import type { Request } from '../../kafka/protocol/frames.js';
+import type { Request, RequestHeader } from '../../kafka/protocol/frames.js';
 import { partitionId } from '../../metadata/model.js';
 import { topicIdOf } from '../../metadata/topic-id.js';
 import type { Broker } from '../broker.js';
 import { skipCleared } from '../cleared-offsets.js';
 import { isIncremental, wantedIn, type WantedPartition } from '../fetch-sessions.js';
 import type { FormerPositions } from '../former-topics.js';
-import type { ConsumerActivity, FetchPosition } from '../host-messages.js';
+import type { ConsumerActivity, FetchPosition, NamedPartition } from '../host-messages.js';
+import { NAMES_RACK } from '../apis/shared/follower-reads.js';
 import { findLed, findTopic } from '../apis/shared/topics.js';
 import type { Connection, ConnectionObserver } from './observer.js';
 
@@ -25,6 +26,7 @@ const READING_MS = 2_000;
 
 interface Fetcher {
   clientId: string;
+  version: number;
   request: FetchRequest;
   /** In Unix ms, like all times here. */
   at: number;
@@ -45,16 +47,23 @@ export class ConsumerRequests implements ConnectionObserver {
 
   received({ api, header, message }: Request, connection: Pick<Connection, 'isClosed'>): void {
     if (connection.isClosed) return;
-    if (api.key === fetch.key) this.#noteFetch(connection, header.clientId ?? '', message as FetchRequest);
+    if (api.key === fetch.key) this.#noteFetch(connection, header, message as FetchRequest);
     if (api.key !== listOffsets.key) return;
     for (const { name, partitions } of (message as RequestOf<typeof listOffsets>).topics)
       for (const { partitionIndex } of partitions) this.#broker.formerTopics.forget(connection, name, partitionIndex);
   }
 
-  #noteFetch(connection: object, clientId: string, request: FetchRequest): void {
+  #noteFetch(connection: object, header: RequestHeader, request: FetchRequest): void {
     const at = this.#broker.shell.unixMs();
     const asked = this.#fetchers.get(connection)?.asked ?? new Map<string, AskedOffsets>();
-    this.#fetchers.set(connection, { clientId, request, at, answeredAt: null, asked });
+    this.#fetchers.set(connection, {
+      clientId: header.clientId ?? '',
+      version: header.version,
+      request,
+      at,
+      answeredAt: null,
+      asked,
+    });
     for (const { topic: name, topicId, partitions } of request.topics) {
       const info = findTopic(this.#broker, { name, topicId })?.info;
       if (info === undefined) continue;
@@ -150,18 +159,31 @@ export class ConsumerRequests implements ConnectionObserver {
 
   #positionsOf(fetcher: Fetcher): FetchPosition[] {
     const lastAt = fetcher.answeredAt ?? this.#broker.shell.unixMs();
-    const current = new Set(
-      this.#wantedBy(fetcher).map(({ topic, request }) =>
+    const current = new Map(
+      this.#wantedBy(fetcher).map(({ topic, request }) => [
         partitionId(findTopic(this.#broker, topic)?.info.name ?? '', request.partition),
-      ),
+        request.currentLeaderEpoch,
+      ]),
     );
     return [...fetcher.asked].flatMap(([topicId, offsets]) => {
       const topic = this.#broker.findTopicById(topicId)?.info.name;
       if (topic === undefined) return [];
       return Array.from(offsets, ([partition, { offset, at }]) => {
-        const isLed = this.#broker.image.findPartition(topic, partition)?.leader === this.#broker.options.id;
-        return { topic, partition, offset, isLed, at: current.has(partitionId(topic, partition)) ? lastAt : at };
+        const epoch = current.get(partitionId(topic, partition));
+        const isServed = this.#serves(fetcher, { topic, partition }, epoch);
+        return { topic, partition, offset, isServed, at: epoch === undefined ? at : lastAt };
       });
     });
+  }
+
+  /** As in Kafka, a follower serves a newer consumer that names no outdated epoch, which then never looks for the leader. */
+  #serves({ version }: Fetcher, { topic, partition }: NamedPartition, epoch: number | undefined): boolean {
+    const info = this.#broker.image.findTopic(topic)?.info;
+    const replica = info && this.#broker.replicaOf(info, partition);
+    if (replica === undefined) return false;
+    if (epoch === undefined) return replica.leadership !== null;
+    return (
+      (epoch === -1 || epoch === replica.state.leaderEpoch) && (replica.leadership !== null || version >= NAMES_RACK)
+    );
   }
 }

@@ -66,11 +66,11 @@ export function findUnread(facts: ReadFacts): string[] {
   return ofGroups.length > 0 ? ofGroups : findUnreadWithoutGroup(facts);
 }
 
-/** The ids of the groups with a partition that its member has not asked of the leader since this time in Unix ms. */
+/** The ids of the groups with a partition that its member has not asked of the right broker since this time in Unix ms. */
 export function findStrayGroups(consumers: Consumers, since: number): string[] {
   const { groups, activity } = consumers.facts;
   const asked = activity.fetches.flatMap(({ clientId, positions }) =>
-    positions.filter(({ isLed, at }) => isLed && at >= since).map((position) => keyOf({ clientId, ...position })),
+    positions.filter(({ isServed, at }) => isServed && at >= since).map((position) => keyOf({ clientId, ...position })),
   );
   const keys = new Set(asked);
   const strays = (group: GroupDescription): boolean =>
@@ -120,9 +120,9 @@ function findUnreadWithoutGroup(facts: ReadFacts): string[] {
     return positions.filter(({ at }) => unixMs - at < readingMs).map((position) => ({ clientId, ...position }));
   });
   // A position at a former leader counts only until the consumer has found the new one.
-  const atLeaders = new Set(readers.filter(({ isLed }) => isLed).map(keyOf));
+  const atLeaders = new Set(readers.filter(({ isServed }) => isServed).map(keyOf));
   return readers
-    .filter((reader) => reader.isLed || !atLeaders.has(keyOf(reader)))
+    .filter((reader) => reader.isServed || !atLeaders.has(keyOf(reader)))
     .flatMap((reader) => describeUnread(facts, reader, reader.offset));
 }
 

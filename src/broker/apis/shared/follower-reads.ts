@@ -6,7 +6,7 @@ import { isServing } from '../../coordinators.js';
 import type { Replica } from '../../replication/replica.js';
 import type { RequestContext } from './handler.js';
 
-const NAMES_RACK = 11;
+export const NAMES_RACK = 11;
 
 export type FetchContext = RequestContext & { readonly request: RequestOf<typeof fetch> };
 
