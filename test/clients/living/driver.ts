@@ -40,7 +40,7 @@ async function createTopics(cluster: Cluster, { outsideBaseline }: Service): Pro
 }
 
 async function clearAfter(cluster: Cluster, found: Leftover | undefined): Promise<void> {
-  const { busy } = await (found?.freezes ? cluster.clear() : cluster.clear({ idleTimeoutMs: 5_000 }));
+  const { busy } = await (found?.freezes ? cluster.clear() : cluster.clear({ idleTimeoutMs: WAIT.timeoutMs }));
   assert.equal(busy, []);
 }
 

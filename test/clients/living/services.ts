@@ -50,6 +50,8 @@ export const SERVICES = {
     find: async () => inPython('with-aiokafka.py', await installWithPip('aiokafka==0.15.0')),
   },
   kafkajs: {
+    // Its consumer counts lost connections until the next rebalance, and restarts itself after the sixth.
+    deadBrokerErrors: /KafkaJSNumberOfRetriesExceeded/,
     find: async () => [process.execPath, sourceOf('kafkajs.js')],
   },
   'franz-go': {
