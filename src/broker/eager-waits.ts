@@ -10,11 +10,14 @@ import { shareFetch } from '../kafka/protocol/schemas/share-records.js';
 import type { Broker } from './broker.js';
 import type { Connection as Observed } from './connection/observer.js';
 import { isIncremental } from './fetch-sessions.js';
+import { nameClient } from './findings.js';
 import { MemberConnections } from './member-connections.js';
 
 const SHORTEST_MS = 10;
 /** Idle consumers ask at this interval, which decides what they cost. */
 const LONGEST_MS = 500;
+/** A request that waits no longer behind a fetch is within the usual timeouts. */
+const HARMLESS_MS = 1_000;
 const FETCH_KEYS: readonly number[] = [fetch.key, shareFetch.key];
 
 type Connection = Pick<Observed, 'isClosed' | 'queuedApiKey'>;
@@ -62,6 +65,7 @@ export class EagerWaits {
     };
     const finish = deadlines.guard(() => {
       cancel();
+      this.#noteOvertaking(connection, header, deadline);
       end();
     });
     const stopClock = deadlines.add(Math.min(deadline, shell.now() + waitMs), () => {
@@ -115,6 +119,18 @@ export class EagerWaits {
       this.#noteNews(connection);
       waiting.end();
     }
+  }
+
+  /** In Kafka, the request behind a fetch waits until the deadline, and may time out. */
+  #noteOvertaking({ queuedApiKey }: Connection, { clientId }: RequestHeader, deadline: number): void {
+    const { findings, options, shell } = this.#broker;
+    const savedMs = Math.round(deadline - shell.now());
+    const isOther = typeof queuedApiKey === 'number' && !FETCH_KEYS.includes(queuedApiKey);
+    if (!options.advice || !isOther || savedMs <= HARMLESS_MS) return;
+    const describe = (): string =>
+      `${nameClient(clientId)} sent a request behind a fetch that an eager broker ended early; ` +
+      `in Apache Kafka it waits up to ${savedMs} ms, and may time out; lower the client's fetch.max.wait.ms`;
+    findings.add('request-behind-fetch', clientId, describe);
   }
 
   /** Decides whether the connection's fetch ends for the request behind it. */

@@ -131,6 +131,20 @@ test('another request ends a fetch, whether it comes later or with it', () => {
   assert.equal([send(fetchOf()), send(OTHER), send(fetchOf(), OTHER), send(fetchOf()), send(OTHER)], [0, 2, 2, 0, 2]);
 });
 
+test('a request that Kafka would keep waiting for more than a second is advice', () => {
+  const { network, id, send, wait } = connectMember();
+  const { options, findings } = network.broker(id);
+  const rules = (): string[] => findings.list().map(({ rule }) => rule);
+  send(fetchOf(), OTHER);
+  Object.assign(options, { advice: true });
+  send(fetchOf({ maxWaitMs: 1_000 }), OTHER);
+  send(fetchOf(), fetchOf());
+  wait();
+  assert.equal(rules(), []);
+  send(fetchOf(), OTHER);
+  assert.equal(rules(), ['request-behind-fetch']);
+});
+
 test('a fetch ends the one before it, but two that take turns do not spin', () => {
   const { send, wait } = connectMember();
   assert.equal([send(fetchOf()), send(fetchOf()), send(fetchOf())], [0, 1, 0]);
