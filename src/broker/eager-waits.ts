@@ -1,9 +1,11 @@
 /**
- * How long a fetch waits for messages. An eager broker ends it early only if its client will fetch again, since a
- * client that fetches once takes an empty response for a timeout. It follows the connections only if it is eager.
+ * How long a fetch waits for messages, and a member for its next heartbeat. An eager broker shortens both where that
+ * changes no result: a client that fetches only once takes an empty response for a timeout, and some derive deadlines
+ * from the heartbeat interval. It follows the connections only if it is eager.
  */
 import type { RequestOf } from '../kafka/protocol/api.js';
 import type { Request, RequestHeader } from '../kafka/protocol/frames.js';
+import { apiVersions } from '../kafka/protocol/schemas/cluster.js';
 import { leaveGroup } from '../kafka/protocol/schemas/groups.js';
 import { fetch } from '../kafka/protocol/schemas/records.js';
 import { shareFetch } from '../kafka/protocol/schemas/share-records.js';
@@ -12,12 +14,15 @@ import type { Connection as Observed } from './connection/observer.js';
 import { isIncremental } from './fetch-sessions.js';
 import { nameClient } from './findings.js';
 import { MemberConnections } from './member-connections.js';
+import { groupSetting, isGroupSettingGiven } from './settings/group-settings.js';
 
 const SHORTEST_MS = 10;
 /** Idle consumers ask at this interval, which decides what they cost. */
 const LONGEST_MS = 500;
 /** A request that waits no longer behind a fetch is within the usual timeouts. */
 const HARMLESS_MS = 1_000;
+/** Java and franz-go only pause for the interval. librdkafka takes it as the timeout of its next heartbeat. */
+const PATIENT_SOFTWARE: readonly string[] = ['apache-kafka-java', 'kgo'];
 const FETCH_KEYS: readonly number[] = [fetch.key, shareFetch.key];
 
 type Connection = Pick<Observed, 'isClosed' | 'queuedApiKey'>;
@@ -28,14 +33,14 @@ interface Fetch {
   readonly sessionEpoch?: number;
 }
 
-interface Asked {
+interface Asked<Fields> {
   readonly header: RequestHeader;
-  readonly request: Fetch;
+  readonly request: Fields;
   readonly connection?: Connection | undefined;
 }
 
 interface Pace {
-  /** When the connection last got messages. */
+  /** When the connection last got messages or an assignment. */
   newsAt: number;
   /** The fetch before this one made way for a fetch. Two that took turns would never rest. */
   holdsOut: boolean;
@@ -45,6 +50,7 @@ export class EagerWaits {
   readonly members: MemberConnections;
   readonly #broker: Broker;
   readonly #paces = new WeakMap<Connection, Pace>();
+  readonly #patient = new WeakSet<Connection>();
   /** A connection has at most one fetch that waits. */
   readonly #waiting = new Map<Connection, { readonly clientId: string | null; readonly end: () => void }>();
 
@@ -54,7 +60,7 @@ export class EagerWaits {
   }
 
   /** Calls `end` at the deadline at the latest, but not during this call. Returns a function that cancels that. */
-  endFetchBy({ connection, header, request }: Asked, deadline: number, end: () => void): () => void {
+  endFetchBy({ connection, header, request }: Asked<Fetch>, deadline: number, end: () => void): () => void {
     const { deadlines, options, shell } = this.#broker;
     if (options.eager !== true || connection === undefined || !this.#mayEndEarly(connection, header, request))
       return deadlines.add(deadline, end);
@@ -76,6 +82,24 @@ export class EagerWaits {
     return cancel;
   }
 
+  /** `hasNews`: the response has an assignment, so that more changes may follow. */
+  heartbeatMs(
+    { connection, request }: Asked<{ readonly groupId: string }>,
+    type: 'consumer' | 'share' | 'streams',
+    hasNews: boolean,
+  ): number {
+    const name = `${type}.heartbeat.interval.ms` as const;
+    const broker = this.#broker;
+    if (
+      connection === undefined ||
+      !this.#patient.has(connection) ||
+      isGroupSettingGiven(broker, request.groupId, name)
+    )
+      return groupSetting(broker, request.groupId, name);
+    if (hasNews) this.#noteNews(connection);
+    return this.#patienceMs(connection);
+  }
+
   #mayEndEarly(connection: Connection, { apiKey }: RequestHeader, request: Fetch): boolean {
     const { minBytes, maxWaitMs, sessionEpoch = 0 } = request;
     if (minBytes > 1) return false;
@@ -88,6 +112,9 @@ export class EagerWaits {
 
   received({ api, header, message }: Request, connection: Connection): void {
     if (api.key === fetch.key) this.members.fetched(connection, header.clientId, message as RequestOf<typeof fetch>);
+    if (api.key !== apiVersions.key || message === null) return;
+    const { clientSoftwareName } = message as RequestOf<typeof apiVersions>;
+    if (PATIENT_SOFTWARE.includes(clientSoftwareName)) this.#patient.add(connection);
   }
 
   closed(connection: Observed): void {

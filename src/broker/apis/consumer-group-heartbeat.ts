@@ -64,7 +64,7 @@ export const consumerGroupHeartbeatHandler = defineHandler({
           const response = {
             ...{ errorCode, memberId, memberEpoch },
             heartbeatIntervalMs:
-              memberEpoch < 0 ? 0 : groupSetting(broker, request.groupId, 'consumer.heartbeat.interval.ms'),
+              memberEpoch < 0 ? 0 : broker.waits.heartbeatMs(exchange, 'consumer', assignment !== null),
             assignment: assignment === null ? null : { topicPartitions: assignment },
           };
           noteEpoch(exchange, request.groupId, memberEpoch, () => respond(response));

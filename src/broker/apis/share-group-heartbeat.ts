@@ -35,8 +35,7 @@ export const shareGroupHeartbeatHandler = defineHandler({
         const { memberId, memberEpoch, assignment } = result;
         respond({
           ...{ errorCode, memberId, memberEpoch },
-          heartbeatIntervalMs:
-            memberEpoch < 0 ? 0 : groupSetting(broker, request.groupId, 'share.heartbeat.interval.ms'),
+          heartbeatIntervalMs: memberEpoch < 0 ? 0 : broker.waits.heartbeatMs(exchange, 'share', assignment !== null),
           assignment: assignment === null ? null : { topicPartitions: assignment },
         });
       });

@@ -122,11 +122,12 @@ function firstDelayMs(broker: Broker, groupId: string): number {
 }
 
 /** Kafka Streams gives up on a missing source topic after two intervals, so it then gets Kafka's interval. */
-function intervalMs(broker: Broker, groupId: string, status: StreamsHeartbeatAnswer['status']): number {
+function intervalMs(exchange: Heartbeat, status: StreamsHeartbeatAnswer['status'], hasTasks: boolean): number {
+  const { broker, request } = exchange;
   const name = 'streams.heartbeat.interval.ms';
   const missesSource = status.some(({ statusCode }) => statusCode === Status.MISSING_SOURCE_TOPICS);
-  if (missesSource && !isGroupSettingGiven(broker, groupId, name)) return KAFKA_INTERVAL_MS;
-  return groupSetting(broker, groupId, name);
+  if (missesSource && !isGroupSettingGiven(broker, request.groupId, name)) return KAFKA_INTERVAL_MS;
+  return broker.waits.heartbeatMs(exchange, 'streams', hasTasks);
 }
 
 function changesOf(request: Request): Partial<StreamsHeartbeat> {
@@ -154,7 +155,7 @@ function responseOf(
   if (memberEpoch < 0) return always;
   return {
     ...{ ...always, ...tasks, endpointInformationEpoch: endpointEpoch, partitionsByUserEndpoint: hosts },
-    heartbeatIntervalMs: intervalMs(broker, groupId, status),
+    heartbeatIntervalMs: intervalMs(exchange, status, tasks !== null),
     taskOffsetIntervalMs: groupSetting(broker, groupId, 'streams.task.offset.interval.ms'),
     acceptableRecoveryLag: groupSetting(broker, groupId, 'streams.acceptable.recovery.lag'),
   };

@@ -14,22 +14,26 @@ async function settingOf(cluster: Cluster, name: string): Promise<string | null 
   return (await cluster.broker(1).settings()).find(({ key }) => key === name)?.value;
 }
 
-async function firstIntervals(cluster: Cluster): Promise<number[]> {
+async function firstIntervals(cluster: Cluster, clientSoftwareName: string): Promise<number[]> {
   await cluster.topic('t').send('one');
-  const [address] = cluster.bootstrapServers;
-  const member = { memberId: 'm', memberEpoch: 0, subscribedTopicNames: ['t'] };
+  const connection = await kafka.Connection.open(cluster.broker(1).address);
+  const member = { memberId: clientSoftwareName, memberEpoch: 0, subscribedTopicNames: ['t'] };
   const first = { ...member, groupId: 'consumers', rebalanceTimeoutMs: 60_000, topicPartitions: [] };
+  await connection.ask(kafka.apiVersions, { clientSoftwareName, clientSoftwareVersion: '1' }, 3);
   const responses = [
-    await ask(address, kafka.consumerGroupHeartbeat, first),
-    await ask(address, kafka.shareGroupHeartbeat, { ...member, groupId: 'workers' }),
+    await connection.ask(kafka.consumerGroupHeartbeat, first),
+    await connection.ask(kafka.shareGroupHeartbeat, { ...member, groupId: 'workers' }),
   ];
+  connection.close();
   return responses.map(({ heartbeatIntervalMs }) => heartbeatIntervalMs);
 }
 
-test('a first group forms at once, and heartbeats have time for a slow response', () =>
+test('a first group forms at once, and members that derive no timeout from the interval are asked back soon', () =>
   withSharedCluster('groups', EAGER, async (cluster) => {
     assert.is(await settingOf(cluster, 'group.initial.rebalance.delay.ms'), '0');
-    assert.equal(await firstIntervals(cluster), [500, 500]);
+    assert.equal(await firstIntervals(cluster, 'apache-kafka-java'), [10, 10]);
+    assert.equal(await firstIntervals(cluster, 'librdkafka'), [500, 500]);
+    assert.equal(await firstIntervals(cluster, 'unknown'), [500, 500]);
   }));
 
 test('a second member that would have been there from the start in Kafka is advice', () =>
@@ -40,15 +44,15 @@ test('a second member that would have been there from the start in Kafka is advi
     const first = await kafka.Connection.open(address);
     await first.ask(kafka.joinGroup, join, 3);
     await ask(address, kafka.joinGroup, join);
-    await eventually(() => cluster.findings().some(({ rule }) => rule === 'lone-start'), 'the finding');
     first.close();
+    await eventually(() => cluster.findings().some(({ rule }) => rule === 'lone-start'), 'the finding');
   }));
 
 test('timers that the user has set take precedence', () => {
   const config = { 'group.initial.rebalance.delay.ms': 70, 'group.consumer.heartbeat.interval.ms': 700 };
   return withCluster('timers', { nodes: 1, brokers: { count: 1, eager: true, config } }, async (cluster) => {
     assert.is(await settingOf(cluster, 'group.initial.rebalance.delay.ms'), '70');
-    assert.equal(await firstIntervals(cluster), [700, 500]);
+    assert.equal(await firstIntervals(cluster, 'kgo'), [700, 10]);
   });
 });
 
