@@ -77,7 +77,7 @@ export class Broker {
   readonly offsetsTopic = new OffsetsTopic(this);
   readonly sharePartitions = new SharePartitions(this);
   readonly shareSessions = new ShareSessions(this, this.sharePartitions);
-  readonly waits: EagerWaits = new EagerWaits(this);
+  readonly waits = new EagerWaits(this);
   readonly quotas = new ClientQuotas();
   readonly findings = new Findings();
   readonly sightings = new Sightings(this);

@@ -9,11 +9,10 @@ import { apiVersions } from '../kafka/protocol/schemas/cluster.js';
 import { leaveGroup } from '../kafka/protocol/schemas/groups.js';
 import { fetch } from '../kafka/protocol/schemas/records.js';
 import { shareFetch } from '../kafka/protocol/schemas/share-records.js';
-import type { Broker } from './broker.js';
-import type { Connection as Observed } from './connection/observer.js';
+import type { Deadlines } from './deadlines.js';
 import { isIncremental } from './fetch-sessions.js';
-import { nameClient } from './findings.js';
-import { MemberConnections } from './member-connections.js';
+import { nameClient, type Findings } from './findings.js';
+import { MemberConnections, type MemberConnection, type MembersBroker } from './member-connections.js';
 import { groupSetting, isGroupSettingGiven } from './settings/group-settings.js';
 
 const SHORTEST_MS = 10;
@@ -25,7 +24,15 @@ const HARMLESS_MS = 1_000;
 const PATIENT_SOFTWARE: readonly string[] = ['apache-kafka-java', 'kgo'];
 const FETCH_KEYS: readonly number[] = [fetch.key, shareFetch.key];
 
-type Connection = Pick<Observed, 'isClosed' | 'queuedApiKey'>;
+interface Broker extends MembersBroker {
+  readonly deadlines: Deadlines;
+  readonly findings: Findings;
+}
+
+interface Connection {
+  readonly isClosed: boolean;
+  readonly queuedApiKey?: number | null | undefined;
+}
 
 interface Fetch {
   readonly minBytes: number;
@@ -117,7 +124,7 @@ export class EagerWaits {
     if (PATIENT_SOFTWARE.includes(clientSoftwareName)) this.#patient.add(connection);
   }
 
-  closed(connection: Observed): void {
+  closed(connection: MemberConnection): void {
     this.members.closed(connection);
   }
 
@@ -126,7 +133,7 @@ export class EagerWaits {
     if (waiting !== undefined && this.#makesWay(connection)) waiting.end();
   }
 
-  responded(request: Request, response: object, connection: Observed): void {
+  responded(request: Request, response: object, connection: MemberConnection): void {
     const { api, header, message } = request;
     const { errorCode = 0, memberEpoch = 0 } = response as { errorCode?: number; memberEpoch?: number };
     if (FETCH_KEYS.includes(api.key) && hasMessages(response)) this.#noteNews(connection);

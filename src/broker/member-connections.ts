@@ -9,18 +9,33 @@ import { consumerGroupHeartbeat, joinGroup, syncGroup } from '../kafka/protocol/
 import type { fetch } from '../kafka/protocol/schemas/records.js';
 import { bytesToText } from '../metadata/groups/bytes-as-text.js';
 import { readAssignment } from '../metadata/groups/consumer-data.js';
+import type { TopicRecord } from '../metadata/image.js';
 import { partitionId } from '../metadata/model.js';
+import type { ViewImage } from '../metadata/watching/view-image.js';
 import { setNewest } from '../recent-map.js';
-import { findTopic } from './apis/shared/topics.js';
-import type { Broker } from './broker.js';
-import type { Connection } from './connection/observer.js';
 import type { PeerAssigned } from './replication/peer-messages.js';
 import { groupSetting } from './settings/group-settings.js';
+import type { SettingsInForce } from './settings/in-force.js';
+import type { BrokerOptions, BrokerShell } from './shell.js';
 
 /** The fetches of older members wait in full. */
 const MAX_MEMBERS = 1_000;
 
-type Reader = Pick<Connection, 'isClosed'>;
+export interface MembersBroker {
+  readonly options: BrokerOptions;
+  readonly shell: BrokerShell;
+  readonly image: ViewImage;
+  readonly settings: SettingsInForce;
+  readonly runningIds: ReadonlySet<number>;
+  findTopicById(topicId: string): TopicRecord | undefined;
+}
+
+export interface MemberConnection {
+  readonly id: string;
+  readonly isClosed: boolean;
+}
+
+type Reader = Pick<MemberConnection, 'isClosed'>;
 
 interface Member extends PeerAssigned {
   /** The connection that reads each partition. */
@@ -28,14 +43,14 @@ interface Member extends PeerAssigned {
 }
 
 export class MemberConnections {
-  readonly #broker: Broker;
+  readonly #broker: MembersBroker;
   readonly #members = new Map<string, Member>();
   /** Null: the connection has fetched outside a group. */
   readonly #owners = new WeakMap<Reader, Member | null>();
   /** The members that this broker coordinates: by connection and group, the lower of their two timeouts. */
-  readonly #timeouts = new Map<Connection, Map<string, number>>();
+  readonly #timeouts = new Map<MemberConnection, Map<string, number>>();
 
-  constructor(broker: Broker) {
+  constructor(broker: MembersBroker) {
     this.#broker = broker;
   }
 
@@ -48,7 +63,7 @@ export class MemberConnections {
     const known = this.#owners.get(connection);
     if (known === null || topics.length === 0) return;
     const wanted = topics.flatMap(({ topic: name, topicId, partitions }) => {
-      const topic = findTopic(this.#broker, { name, topicId })?.info.name ?? name;
+      const topic = this.#broker.findTopicById(topicId)?.info.name ?? name;
       return partitions.map(({ partition }) => partitionId(topic, partition));
     });
     const owner = known === undefined ? this.#findOwner(clientId, wanted) : (this.#members.get(known.key) ?? known);
@@ -65,7 +80,7 @@ export class MemberConnections {
   }
 
   /** Call this with each response that has no error. */
-  accepted({ api, header, message }: Request, response: object, connection: Connection): void {
+  accepted({ api, header, message }: Request, response: object, connection: MemberConnection): void {
     if (connection.isClosed) return;
     if (api.key === joinGroup.key) {
       const { groupId, sessionTimeoutMs, rebalanceTimeoutMs } = message as RequestOf<typeof joinGroup>;
@@ -87,12 +102,12 @@ export class MemberConnections {
     }
   }
 
-  left(connection: Connection, groupId: string): void {
+  left(connection: MemberConnection, groupId: string): void {
     this.#announce(connection, groupId, null, []);
     this.#timeouts.get(connection)?.delete(groupId);
   }
 
-  closed(connection: Connection): void {
+  closed(connection: MemberConnection): void {
     for (const groupId of this.#timeouts.get(connection)?.keys() ?? []) this.left(connection, groupId);
     this.#timeouts.delete(connection);
   }
@@ -103,13 +118,18 @@ export class MemberConnections {
     else setNewest(this.#members, assigned.key, { ...assigned, readers }, MAX_MEMBERS);
   }
 
-  #groupsOf(connection: Connection): Map<string, number> {
+  #groupsOf(connection: MemberConnection): Map<string, number> {
     const groups = this.#timeouts.get(connection) ?? new Map<string, number>();
     this.#timeouts.set(connection, groups);
     return groups;
   }
 
-  #announce(connection: Connection, groupId: string, clientId: string | null, partitions: readonly string[]): void {
+  #announce(
+    connection: MemberConnection,
+    groupId: string,
+    clientId: string | null,
+    partitions: readonly string[],
+  ): void {
     const { options, runningIds, shell } = this.#broker;
     const timeoutMs = this.#timeouts.get(connection)?.get(groupId);
     if (timeoutMs === undefined) return;
