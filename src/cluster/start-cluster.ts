@@ -71,7 +71,7 @@ async function begin(host: ClusterHost, deadline: StartDeadline): Promise<void> 
   deadline.advance('brokers that have read their messages');
   await host.brokers.register();
   deadline.advance('schema registry that has read its topic');
-  await openRegistry?.();
+  await openRegistry?.(() => deadline.advance('schema registry that has loaded its folder'));
 }
 
 /**

@@ -31,6 +31,8 @@ export function lookUp(call: Call): Outcome {
 /** The newest one with this very text, or else with the same meaning. */
 export function findSame(call: Call, posted: Posted, isWanted: (version: Version) => boolean): Version | undefined {
   const { state, subject } = call;
+  // The keys of a schema cost more than all the rest of its registration.
+  if (state.versions(subject, true).length === 0) return undefined;
   const { schemaType, schema, parsed } = posted;
   const candidates = state
     .resembling(subject, [schema, parsed.sameness(), parsed.likeness(), posted.asSent.likeness()])

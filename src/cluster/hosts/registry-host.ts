@@ -4,6 +4,7 @@ import { addressText, cannotListen } from '../../broker/endpoints.js';
 import { ClusterError, invalid } from '../../errors.js';
 import type { RegistryFinding } from '../../registry/call.js';
 import type { AskRegistry } from '../../registry/codec.js';
+import type { LoadObserver } from '../../registry/files/folder.js';
 import type { RegistryConfig, RegistryControl } from '../../registry/host-messages.js';
 import type { Change } from '../../registry/records.js';
 import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
@@ -47,7 +48,7 @@ export class RegistryHost {
   }
 
   /** Starts the thread. Call the result once brokers serve: the registry then reads its topic and its folder, and listens. */
-  spawn({ host, port, schemas }: Required<SchemaRegistryOptions>): () => Promise<string> {
+  spawn({ host, port, schemas }: Required<SchemaRegistryOptions>): (onProgress?: () => void) => Promise<string> {
     if (this.#actor !== null) throw invalid('a schema registry runs already');
     const config: RegistryConfig = {
       host,
@@ -68,16 +69,22 @@ export class RegistryHost {
       if (end.kind === 'crashed') this.problems = [`${endError(NAME, end).message}; a reset starts it again`];
     });
     this.#brokers.attachRegistry();
-    return () =>
-      this.#listen(actor, config, schemas).catch(async (error: unknown) => {
+    return (onProgress = () => undefined) =>
+      this.#listen(actor, config, schemas, onProgress).catch(async (error: unknown) => {
         await actor.kill();
         throw error;
       });
   }
 
-  async #listen(actor: Actor<RegistryControl>, config: RegistryConfig, folder?: string): Promise<string> {
+  async #listen(
+    actor: Actor<RegistryControl>,
+    config: RegistryConfig,
+    folder: string | undefined,
+    onProgress: () => void,
+  ): Promise<string> {
     await patiently(OPEN_TIMEOUT_MS, (timeoutMs) => open(actor, timeoutMs));
-    const loaded = folder === undefined ? this.#loaded : await load(actor, folder);
+    const observer = { onProgress, onWarning: this.#options.brokers.onWarning };
+    const loaded = folder === undefined ? this.#loaded : await load(actor, folder, observer);
     const { host, isLocal } = config;
     const port = await actor.call('listen', [], MAX_DELAY_MS);
     if (typeof port === 'string') throw cannotListen(NAME, config, port);
@@ -140,9 +147,9 @@ export class RegistryHost {
 }
 
 /** Registers the files, and returns the records of their versions. A data folder may hold other schemas too. */
-async function load(actor: Actor<RegistryControl>, folder: string): Promise<Change[]> {
+async function load(actor: Actor<RegistryControl>, folder: string, observer: LoadObserver): Promise<Change[]> {
   const { loadFolder } = await import('../../registry/files/folder.js');
-  const versions = await loadFolder(folder, (...request) => actor.call('send', request, MAX_DELAY_MS));
+  const versions = await loadFolder(folder, (...request) => actor.call('send', request, MAX_DELAY_MS), observer);
   const keys = new Set(versions.map(({ subject, version }) => `${version} ${subject}`));
   const all = await actor.call('describe', [], MAX_DELAY_MS);
   return all.filter((change) => change.keytype === 'SCHEMA' && keys.has(`${change.version} ${change.subject}`));

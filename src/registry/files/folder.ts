@@ -1,7 +1,7 @@
 /** Reads the schema files of a project's folder, and registers them. */
 import { readdir, readFile, realpath, stat } from 'node:fs/promises';
 import { join, resolve, sep } from 'node:path';
-import { ClusterError, invalid, messageOf } from '../../errors.js';
+import { ClusterError, invalid } from '../../errors.js';
 import { causeOf } from '../../system-errors.js';
 import { decodeText } from '../../text-input.js';
 import type { SendToRegistry } from '../host-messages.js';
@@ -10,28 +10,49 @@ import { register, type Registered } from './requests.js';
 
 const MAX_ENTRIES = 50_000;
 const MAX_FILES = 2_000;
-/** A larger .json file counts as data. */
+/** A larger .json or .avro file counts as data. */
 const MAX_FILE_MIB = 4;
 const NAMED_PROBLEMS = 5;
+const NAMED_FILES = 100;
+/** These count against `MAX_FILES`. Most .avro files are data. */
 const CANDIDATE = /\.(avsc|proto|json|jsonschema)$/i;
+const READABLE = /\.(avsc|avro|proto|json|jsonschema)$/i;
+/** Schemas in forms that no registry takes, and files with the name of a subject. */
+const UNREADABLE = /\.(avdl|avpr)$|[.-]schema\.ya?ml$|-(key|value)(\.[^/]*)?$/i;
+/** The registry has most of these imports itself. */
+const BUILT_IN = /^(google\/(protobuf|type)|confluent)\//;
+/** An Avro container file begins with this. It holds data. */
+const CONTAINER_START = 'Obj\x01';
 /** The registry has Protobuf's own files, of which projects often keep a copy. */
 const SKIPPED = /(^|\/)(\.[^/]*|node_modules|google\/protobuf)$/;
 
 export interface SchemaFolder {
   readonly files: readonly PlannedFile[];
-  /** The paths of the .json files that are no schemas. */
+  /** The paths of the files that might be schemas by their names, but are not loaded. */
   readonly others: readonly string[];
 }
 
+export interface LoadObserver {
+  /** A file has been read or registered. */
+  readonly onProgress: () => void;
+  readonly onWarning: (line: string) => void;
+}
+
 /** Rejects with `InvalidArgument`. */
-export async function readFolder(folder: string): Promise<SchemaFolder> {
+export async function readFolder(folder: string, onProgress?: () => void): Promise<SchemaFolder> {
   try {
-    const paths = await findFiles(folder);
+    const paths = await findFiles(folder, onProgress);
     const texts: TextFile[] = [];
-    for (const path of paths) texts.push({ path, text: await readText(join(folder, path)) });
+    for (const path of paths.filter((each) => READABLE.test(each))) {
+      texts.push({ path, text: await readText(join(folder, path)) });
+      onProgress?.();
+    }
     const files = planFiles(texts, resolve(folder).replaceAll(sep, '/'));
-    if (files.length === 0) throw invalid('it has no .avsc or .proto file, and no .json file with a schema');
-    return { files, others: paths.filter((path) => !files.some((file) => file.path === path)) };
+    const planned = new Set(files.map(({ path }) => path));
+    const others = paths.filter((path) => !planned.has(path)).sort();
+    if (files.length > 0) return { files, others };
+    const found = others.length === 0 ? '' : `, only ${listOf(others, NAMED_FILES, ', ')}`;
+    throw invalid(`it has no .avsc or .proto file, and no .json or .avro file with a schema${found}`);
   } catch (error) {
     const { path = folder } = error as NodeJS.ErrnoException;
     const cause = error instanceof ClusterError ? error.message : causeOf(error);
@@ -40,36 +61,72 @@ export async function readFolder(folder: string): Promise<SchemaFolder> {
 }
 
 /** Tries every file whose references went in, so that one start names several mistakes. */
-export async function loadFolder(folder: string, send: SendToRegistry): Promise<Registered[]> {
+export async function loadFolder(folder: string, send: SendToRegistry, observer: LoadObserver): Promise<Registered[]> {
+  const { files, others } = await readFolder(folder, observer.onProgress);
   const loaded = new Map<string, Registered>();
   const problems: string[] = [];
-  for (const { path, text: schema, schemaType, subject, missing, ...file } of (await readFolder(folder)).files) {
+  const leftOut: string[] = [];
+  for (const file of files) {
+    observer.onProgress();
+    const { path, text: schema, schemaType, subject } = file;
     const references = [...file.references].flatMap(([name, target]) => {
       const found = loaded.get(target);
       return found === undefined ? [] : [{ name, subject: found.subject, version: found.version }];
     });
-    if (references.length < file.references.size) continue;
+    const lost = [...file.references.values()].find((target) => !loaded.has(target));
     try {
-      loaded.set(path, await register(send, subject, { schemaType, schema, references }));
+      if (lost === undefined) loaded.set(path, await register(send, subject, { schemaType, schema, references }));
+      else leftOut.push(`${path}: it needs ${lost}`);
     } catch (error) {
       if (!(error instanceof ClusterError) || error.code !== 'InvalidArgument') throw error;
       const earlier = [...loaded].findLast(([, each]) => each.subject === subject)?.[0];
-      problems.push(`${path}: ${messageOf(error).replace(/\.$/, '')}${adviceOn(error.message, missing, earlier)}`);
+      (file.isGuess ? leftOut : problems).push(`${path}: ${explain(error.message, file, files, earlier)}`);
     }
   }
-  if (problems.length === 0) return [...loaded.values()];
-  const rest = problems.length > NAMED_PROBLEMS ? [`and ${problems.length - NAMED_PROBLEMS} more`] : [];
-  throw refusal(folder, [...problems.slice(0, NAMED_PROBLEMS), ...rest].join('; '));
+  if (problems.length > 0 || loaded.size === 0)
+    throw refusal(folder, listOf(problems.length > 0 ? problems : leftOut, NAMED_PROBLEMS, '; '));
+  for (const line of warningsOf(files, others, leftOut)) observer.onWarning(`the schemas of ${folder} ${line}`);
+  return [...loaded.values()];
+}
+
+function warningsOf(files: readonly PlannedFile[], others: readonly string[], leftOut: readonly string[]): string[] {
+  const lacking = files.filter(({ schemaType }) => schemaType === 'PROTOBUF').flatMap((file) => lackOf(file));
+  const advice = 'to load a schema among them, give it a subject of its own and the ending .avsc or .schema.json';
+  return [
+    ...(others.length > 0 ? [`are loaded without ${listOf(others, NAMED_FILES, ', ')}; ${advice}`] : []),
+    ...(leftOut.length > 0 ? [`are loaded without ${listOf(leftOut, NAMED_FILES, '; ')}`] : []),
+    ...(lacking.length > 0 ? [`are loaded, but ${listOf(lacking, NAMED_FILES, '; ')}`] : []),
+  ];
 }
 
 /** `earlier`: another file with the same subject. */
-function adviceOn(problem: string, missing: readonly string[], earlier: string | undefined): string {
+function explain(message: string, file: PlannedFile, files: readonly PlannedFile[], earlier?: string): string {
+  // A folder has no references to add.
+  const problem = message.replace(/\.$/, '').replace(/; add a reference with the name .*/, '');
   if (problem.startsWith('the schema is incompatible')) {
-    if (earlier !== undefined) return ` (it counts as the next version after ${earlier})`;
-    return ' (the data folder has that version: start without the schemas, and delete the subject)';
+    if (earlier !== undefined) return `${problem} (it counts as the next version after ${earlier})`;
+    return `${problem} (the data folder has that version: start without the schemas, and delete the subject)`;
   }
-  const named = missing.find((name) => problem.includes(name));
-  return named === undefined ? '' : ` (no file of the folder provides ${named})`;
+  // An import may pass on the types of its own imports.
+  const reached = new Set([file]);
+  for (const { references } of reached) {
+    const paths = [...references.values()];
+    for (const each of files) if (paths.includes(each.path)) reached.add(each);
+  }
+  const lacking = [...reached].flatMap((each) => lackOf(each, message));
+  const isCause = problem.includes(' is not declared ') || file.missing.some((name) => problem.includes(name));
+  return isCause && lacking.length > 0 ? `${problem} (${lacking.join('; ')})` : problem;
+}
+
+/** `message`: the registry's refusal, which names an import that it lacks in spite of its path. */
+function lackOf({ path, missing }: PlannedFile, message = ''): string[] {
+  const names = missing.filter((name) => !BUILT_IN.test(name) || message.includes(name));
+  return names.length === 0 ? [] : [`no file of the folder provides ${names.join(' or ')}, which ${path} needs`];
+}
+
+function listOf(texts: readonly string[], most: number, separator: string): string {
+  const rest = texts.length > most ? [`and ${texts.length - most} more`] : [];
+  return [...texts.slice(0, most), ...rest].join(separator);
 }
 
 function refusal(folder: string, reason: string): ClusterError {
@@ -77,21 +134,27 @@ function refusal(folder: string, reason: string): ClusterError {
 }
 
 /** Follows links, but enters no folder twice. */
-async function findFiles(folder: string): Promise<string[]> {
+async function findFiles(folder: string, onProgress?: () => void): Promise<string[]> {
   const [paths, entered] = [[] as string[], new Set<string>()];
   let entries = 0;
+  let candidates = 0;
+  const note = (path: string): void => {
+    if (READABLE.test(path) || UNREADABLE.test(path)) paths.push(path);
+    if (CANDIDATE.test(path)) candidates += 1;
+  };
   const enter = async (prefix: string): Promise<void> => {
     const real = await realpath(join(folder, prefix));
     if (entered.has(real)) return;
     entered.add(real);
+    onProgress?.();
     for (const entry of await readdir(join(folder, prefix), { withFileTypes: true })) {
       const path = prefix + entry.name;
-      if ((entries += 1) > MAX_ENTRIES || paths.length > MAX_FILES)
+      if ((entries += 1) > MAX_ENTRIES || candidates > MAX_FILES)
         throw invalid(`it has over ${MAX_FILES} possible schemas or ${MAX_ENTRIES} files; name a folder further down`);
       if (SKIPPED.test(path)) continue;
       const found = entry.isSymbolicLink() ? await stat(join(folder, path)).catch(() => entry) : entry;
       if (found.isDirectory()) await enter(`${path}/`);
-      else if (found.isFile() && CANDIDATE.test(path)) paths.push(path);
+      else if (found.isFile()) note(path);
     }
   };
   await enter('');
@@ -101,10 +164,11 @@ async function findFiles(folder: string): Promise<string[]> {
 /** What is not Unicode is Latin-1, which older editors write. */
 async function readText(path: string): Promise<string> {
   if ((await stat(path)).size > MAX_FILE_MIB * 2 ** 20) {
-    if (/(?<!schema)\.json$/i.test(path)) return '';
+    if (/(?<!schema)\.json$|\.avro$/i.test(path)) return '';
     throw invalid(`${path} has more than ${MAX_FILE_MIB} MiB`);
   }
   const bytes = await readFile(path);
+  if (/\.avro$/i.test(path) && bytes.toString('latin1', 0, CONTAINER_START.length) === CONTAINER_START) return '';
   try {
     return decodeText(bytes);
   } catch {

@@ -21,6 +21,12 @@ interface Names {
 
 const PRIMITIVES = ['null', 'boolean', 'int', 'long', 'float', 'double', 'bytes', 'string'];
 const NAMED = ['record', 'error', 'enum', 'fixed'];
+const JSON_TYPES = ['null', 'boolean', 'integer', 'number', 'string', 'array', 'object'];
+const RULE_KEYWORD =
+  /^(type|enum|const|\$ref|\$defs|definitions|(all|any|one)Of|not|if|properties|(additional|pattern)Properties|items|prefixItems)$/;
+/** With those that generators add, such as `connect.type` and `x-owner`. */
+const OTHER_KEYWORD =
+  /^(\$\w+|id|title|description|default|examples|deprecated|(read|write)Only|nullable|format|pattern|required|then|else|contains|multipleOf|propertyNames|(min|max|exclusive|unique|additional|unevaluated|dependen|content)\w+|javaType|(x-|connect\.|confluent:).+)$/;
 /** The registry refuses a schema long before it is so deep. */
 const MAX_LEVELS = 500;
 const TEXT_OR_COMMENT = /("(?:[^"\\\n]|\\.)*"?|'(?:[^'\\\n]|\\.)*'?)|\/\/.*|\/\*[^]*?(?:\*\/|$)/g;
@@ -34,6 +40,15 @@ export function recognize(text: string): SchemaType | undefined {
   const { $schema, type, properties } = json;
   if (typeof $schema === 'string') return $schema.includes('json-schema.org') ? 'JSON' : undefined;
   return type === 'object' && isObject(properties) ? 'JSON' : undefined;
+}
+
+/** For a text that `recognize` does not know, such as `{"type":"string"}`: it has nothing but keywords of JSON Schema. */
+export function mayBeJsonSchema(text: string): boolean {
+  const json = readJson(text);
+  if (!isObject(json) || !Object.keys(json).every((key) => RULE_KEYWORD.test(key) || OTHER_KEYWORD.test(key)))
+    return false;
+  const hasRule = Object.keys(json).some((key) => RULE_KEYWORD.test(key));
+  return hasRule && [json['type'] ?? []].flat().every((type) => JSON_TYPES.includes(type as string));
 }
 
 /** A schema with a mistake in its JSON must reach the registry, which names the mistake. */

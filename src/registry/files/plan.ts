@@ -1,9 +1,9 @@
 /** Decides which files of a folder are schemas, what their subjects and references are, and in which order they go in. */
 import { posix } from 'node:path';
 import { unescape } from 'node:querystring';
-import { invalid } from '../../errors.js';
+import { ClusterError, invalid } from '../../errors.js';
 import type { SchemaType } from '../formats/format.js';
-import { outlineOf, recognize, type Outline } from './outline.js';
+import { mayBeJsonSchema, outlineOf, recognize, type Outline } from './outline.js';
 
 export interface TextFile {
   /** Within the folder, with slashes. */
@@ -18,12 +18,14 @@ export interface PlannedFile extends TextFile {
   readonly references: ReadonlyMap<string, string>;
   /** What it needs, and no file has. The registry may know it, as with `google/protobuf/any.proto`. */
   readonly missing: readonly string[];
+  /** It may be data, so the folder loads without it if the registry refuses it. */
+  readonly isGuess: boolean;
 }
 
 interface Source extends TextFile, Outline {
   readonly schemaType: SchemaType;
-  /** False: a .json file that counts only if a schema refers to it. */
-  readonly isSchema: boolean;
+  /** Whether it is a schema. With `no`, it counts only if a schema refers to it. */
+  readonly isSchema: 'yes' | 'perhaps' | 'no';
 }
 
 type Links = ReadonlyMap<Source, ReadonlyMap<string, Source>>;
@@ -47,29 +49,56 @@ export function planFiles(files: readonly TextFile[], folder: string): PlannedFi
     for (const target of targets.values()) add(target, [...chain, source]);
     links.set(source, targets);
   };
-  for (const source of sources.filter(({ isSchema }) => isSchema)) add(source, []);
+  for (const source of sources.filter(({ isSchema }) => isSchema === 'yes')) add(source, []);
+  const sure = new Set(links.keys());
+  // A guess comes last and adds no version, so it changes nothing about the others.
+  const taken = new Set([...sure].map((source) => subjectOf(source, undefined)));
+  for (const source of sources.filter(({ isSchema }) => isSchema === 'perhaps'))
+    if (!taken.has(subjectOf(source, undefined))) unlessRefused(() => add(source, []));
   const importPaths = new Map([...links.values()].flatMap((targets) => [...targets].map(([name, to]) => [to, name])));
   const subjects = new Map([...links.keys()].map((source) => [source, subjectOf(source, importPaths.get(source))]));
-  return inOrder(sources, links, subjects).map((source) => {
-    checkNames(source, links);
+  return inOrder(sources, links, subjects).flatMap((source) => {
+    if (sure.has(source)) checkNames(source, links);
+    else if (!unlessRefused(() => checkNames(source, links))) return [];
     const targets = [...(links.get(source) ?? [])];
     const isFound = ([name, wanted]: readonly [string, string]): boolean =>
       targets.some(([each, target]) => each === name || target.defines.has(wanted));
     return {
-      ...{ path: source.path, text: source.text, schemaType: source.schemaType, subject: subjects.get(source) ?? '' },
+      path: source.path,
+      text: source.text,
+      schemaType: source.schemaType,
+      subject: subjects.get(source) ?? '',
+      isGuess: !sure.has(source),
       references: new Map(targets.map(([name, { path }]) => [name, path])),
       missing: [...source.needs].filter((need) => !isFound(need)).map(([name]) => name),
     };
   });
 }
 
+/** Returns false if the step has thrown `InvalidArgument`. */
+function unlessRefused(step: () => void): boolean {
+  try {
+    step();
+    return true;
+  } catch (error) {
+    if (error instanceof ClusterError) return false;
+    throw error;
+  }
+}
+
 function sourceOf(file: TextFile): Source {
-  const named = /\.avsc$/i.test(file.path) ? 'AVRO' : /\.proto$/i.test(file.path) ? 'PROTOBUF' : undefined;
+  const named = /\.(avsc|avro)$/i.test(file.path) ? 'AVRO' : /\.proto$/i.test(file.path) ? 'PROTOBUF' : undefined;
   const found = named ?? recognize(file.text);
   const schemaType = named ?? (found === 'AVRO' ? found : 'JSON');
-  const isSchema = found === schemaType || /[.-]schema\.json$|\.jsonschema$/i.test(file.path);
+  const isSchema = judge(file, found === schemaType);
   const text = schemaType === 'JSON' ? withoutOwnName(file) : file.text;
   return { path: file.path, text, ...outlineOf(schemaType, text), schemaType, isSchema };
+}
+
+function judge({ path, text }: TextFile, isRecognized: boolean): Source['isSchema'] {
+  if (/\.avro$/i.test(path)) return /^\s*[[{"/]/.test(text) ? 'perhaps' : 'no';
+  if (isRecognized || /[.-]schema\.json$|\.jsonschema$/i.test(path)) return 'yes';
+  return mayBeJsonSchema(text) ? 'perhaps' : 'no';
 }
 
 /** A registry does not know the name of a file, so a `$ref` into the same file keeps only its fragment. */
@@ -85,7 +114,7 @@ function pathFrom({ path }: TextFile, reference: string): string {
 
 /** These are the subjects that Confluent's serializers look for: that of a topic, of a record, or of an import. */
 function subjectOf({ path, schemaType, name }: Source, importPath: string | undefined): string {
-  const ofTopic = /([^/]+-(?:value|key))(?:\.schema)?\.\w+$/.exec(path)?.[1];
+  const ofTopic = /([^/]+-(?:value|key))(?:\.schema|\.SCHEMA|\.Schema)?\.\w+$/.exec(path)?.[1];
   return ofTopic ?? { AVRO: name, PROTOBUF: importPath, JSON: path }[schemaType] ?? path;
 }
 
@@ -103,8 +132,9 @@ function targetsOf(source: Source, sources: readonly Source[], folder: string): 
       (each) => each.path === name,
       (each) => `${folder}/${each.path}`.endsWith(ending),
     ];
-    const test = tests.find((each) => others.some(each));
-    const target = test && nearest(source, others.filter(test));
+    const found = others.filter(tests.find((each) => others.some(each)) ?? (() => false));
+    const sure = found.filter(({ schemaType, isSchema }) => schemaType !== 'AVRO' || isSchema === 'yes');
+    const target = nearest(source, sure.length > 0 ? sure : found);
     if (target !== undefined) targets.set(name, target);
   }
   return targets;
@@ -118,13 +148,14 @@ function nearest({ path }: Source, candidates: readonly Source[]): Source | unde
 
 function inOrder(sources: readonly Source[], links: Links, subjects: ReadonlyMap<Source, string>): Source[] {
   const [begun, ordered] = [new Set<Source>(), new Set<Source>()];
+  const bySubject = new Map<string | undefined, Source[]>();
+  for (const source of sources.filter((each) => links.has(each)))
+    bySubject.set(subjects.get(source), [...(bySubject.get(subjects.get(source)) ?? []), source]);
   const add = (source: Source): void => {
     if (ordered.has(source)) return;
     begun.add(source);
-    const earlier = sources
-      .slice(0, sources.indexOf(source))
-      .filter((each) => subjects.get(each) === subjects.get(source));
-    for (const each of earlier) if (!begun.has(each)) add(each);
+    const versions = bySubject.get(subjects.get(source)) ?? [];
+    for (const each of versions.slice(0, versions.indexOf(source))) if (!begun.has(each)) add(each);
     for (const target of links.get(source)?.values() ?? []) add(target);
     ordered.add(source);
   };

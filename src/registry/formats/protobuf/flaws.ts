@@ -22,8 +22,9 @@ interface Context {
 export function findFlaws({ file, scope, scopes }: LinkedFile, find: FindFile): Flaw[] {
   const found = new Map<Flaw['refused'], Flaw>();
   const report: Context['report'] = (refused, reason) => found.set(refused, found.get(refused) ?? { refused, reason });
-  const missing = file.imports.find(({ path }) => find(path) === undefined)?.path;
-  const advice = missing === undefined ? '' : `; add a reference with the name ${JSON.stringify(missing)}`;
+  const missing = file.imports.filter(({ path }) => find(path) === undefined).map(({ path }) => JSON.stringify(path));
+  // Any of them may declare the type.
+  const advice = missing.length === 0 ? '' : `; add a reference with the name ${missing.join(' or ')}`;
   const context = { scope, visible: findVisible(file, find), advice, report };
   for (const names of [[...file.messages, ...file.enums], file.services]) {
     const twice = findTwice(names.map(({ name }) => name));
