@@ -8,8 +8,9 @@ import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
 import { releaseOf } from '../../kafka/protocol/releases.js';
 import { subjectOf } from '../security/certificate-name.js';
+import { NAME_RULES, readNameRules } from '../security/name-rules.js';
 import type { SaslUsers } from '../security/sasl-users.js';
-import { MAX_INT } from '../settings/catalog.js';
+import { brokerSetting, isForListener, MAX_INT } from '../settings/catalog.js';
 import { ClientConnection, ClientRefused, type ClientSocket, type HandleFrame } from './connection.js';
 import { dispatch, listIn, type ReceivedRequest, type Values } from './dispatch.js';
 import type { DisturbedClients, Handle } from './disturbance.js';
@@ -19,8 +20,6 @@ import { SaslSession, type DisturbLogin, type Refuses } from './sasl-session.js'
 
 /** A client that has not authenticated by then is disconnected. */
 const AUTHENTICATION_TIMEOUT_MS = 10_000;
-/** Kafka's default of `connection.failed.authentication.delay.ms`. It slows down clients that guess passwords. */
-const REFUSAL_DELAY_MS = 100;
 /** This much of its incarnation id distinguishes the connections of a broker's lives. */
 const LIFE_DIGITS = 8;
 
@@ -46,13 +45,19 @@ export interface Transport extends Omit<ClientSocket, 'refuse' | 'later'>, Pick<
   logClosed(reason: string): void;
 }
 
+interface CertifiedUser {
+  readonly name: string;
+  /** Whether the listener has its own rules for names. */
+  readonly isMapped: boolean;
+}
+
 export class ServedConnection implements Connection {
   readonly id: string;
   readonly host: string;
   readonly entrance: Connection['entrance'];
   readonly session: SaslSession | null;
-  /** The subject of its certificate. As in Kafka, it counts only on listeners without SASL. */
-  subject: string | null = null;
+  /** Whom its certificate names. As in Kafka, that counts only on listeners without SASL. */
+  certified: CertifiedUser | null = null;
   readonly #serving: Serving;
   readonly #socket: Transport;
   readonly #requests: ClientConnection;
@@ -114,7 +119,9 @@ export class ServedConnection implements Connection {
 
   readonly #refuse: ClientSocket['refuse'] = (reason, lastResponse, loginError) => {
     this.#reportRefusal(reason, loginError);
-    if (this.session?.isComplete === false) this.#after(REFUSAL_DELAY_MS, () => this.#socket.end(lastResponse));
+    // The delay slows down clients that guess passwords.
+    const delayMs = brokerSetting(this.#serving.broker.options, 'connection.failed.authentication.delay.ms');
+    if (this.session?.isComplete === false) this.#after(delayMs, () => this.#socket.end(lastResponse));
     else this.#socket.end(lastResponse);
   };
 
@@ -134,7 +141,8 @@ export class ServedConnection implements Connection {
   readonly #handleFrame: HandleFrame = (frame, send) => {
     const { broker, faults } = this.#serving;
     const { certificate } = this.#socket;
-    if (certificate !== null && this.session === null) this.subject ??= subjectOf(certificate);
+    if (certificate !== null && this.session === null)
+      this.certified ??= userOf(broker, this.entrance.listener, subjectOf(certificate));
     const request = admit(broker, frame, this);
     this.#handle(request, this.#dispatch, send);
     return isWrittenAtOnce(request) && faults.isIdle && !broker.options.strict;
@@ -173,13 +181,22 @@ export class ServedConnection implements Connection {
   }
 }
 
+/** Throws `ClientRefused`, since Kafka closes the connection of a client for which no rule has a name. */
+function userOf({ settings }: Broker, listener: string, subject: string): CertifiedUser {
+  const setting = settings.names.find((name) => isForListener(name, listener, NAME_RULES)) ?? NAME_RULES;
+  const rules = settings.text(setting);
+  const name = readNameRules(rules)(subject);
+  if (name !== null) return { name, isMapped: rules !== 'DEFAULT' };
+  throw new ClientRefused(`no rule of ${setting} applies to ${subject}; add one, or DEFAULT`, []);
+}
+
 function readOffered({ options }: Broker, frame: Uint8Array): Request {
   return readRequest(frame, APIS, options.idShift, releaseOf(options).newestOf);
 }
 
 /** Reads a request, and decides under which principal it is handled. Throws `MalformedMessage` and `ClientRefused`. */
 function admit(broker: Broker, frame: Uint8Array, connection: ServedConnection): ReceivedRequest {
-  const { host, entrance, session, subject } = connection;
+  const { host, entrance, session, certified } = connection;
   const { api, header, message } = readOffered(broker, frame);
   const checked = { broker, header };
   if (message !== null && header.version < oldestInKafka(api, releaseOf(broker.options))) {
@@ -193,7 +210,7 @@ function admit(broker: Broker, frame: Uint8Array, connection: ServedConnection):
     if (refusesLikeKafka(checked, 'unknown-acl-code', describe))
       throw new ClientRefused('an ACL has an unknown code', []);
   }
-  const client = { principal: `User:${session?.user ?? nameOf(checked, subject)}`, host, entrance };
+  const client = { principal: `User:${session?.user ?? nameOf(checked, certified)}`, host, entrance };
   return {
     api,
     header,
@@ -202,16 +219,17 @@ function admit(broker: Broker, frame: Uint8Array, connection: ServedConnection):
   };
 }
 
-function nameOf(checked: Pick<RequestContext, 'broker' | 'header'>, subject: string | null): string {
-  if (subject === null) return 'ANONYMOUS';
+function nameOf(checked: Pick<RequestContext, 'broker' | 'header'>, certified: CertifiedUser | null): string {
+  if (certified === null) return 'ANONYMOUS';
   const describe = (): string =>
-    `has a certificate, but is User:ANONYMOUS in ACLs; in Apache Kafka it is User:${subject}`;
+    `has a certificate, but is User:ANONYMOUS in ACLs; in Apache Kafka it is User:${certified.name}`;
   const { authorization } = checked.broker.options;
   const counts =
+    certified.isMapped ||
     authorization === null ||
     authorization.namesSubjects === true ||
     refusesLikeKafka(checked, 'certificate-principal', describe);
-  return counts ? subject : 'ANONYMOUS';
+  return counts ? certified.name : 'ANONYMOUS';
 }
 
 /** Before a login, Kafka does not compare the cluster and the broker that ApiVersions names with its own. */

@@ -1,6 +1,6 @@
 /**
  * The settings of Kafka's brokers, from 2.x to 4.4, and what each does here. A new setting needs one row. Those without
- * a row are not needed, and `other-settings.ts` has what a row leaves out.
+ * a row have no effect: `ignored-settings.ts` says what follows from that. `other-settings.ts` has what a row leaves out.
  */
 import { must } from '../../assert.js';
 import { MAX_OFFSETS_PARTITIONS } from '../../metadata/limits.js';
@@ -20,7 +20,7 @@ type Effect =
   | 'fixed' // Any value but the default is refused, since ignoring it would change results.
   | 'cluster' // The metadata reads it with `clusterSetting`.
   | 'dynamic' // It counts only if a client sets it while the cluster runs.
-  | 'none'; // It is not needed, and only shown.
+  | 'none'; // It is only shown.
 
 interface Row<Default = string | number | boolean> {
   readonly effect: Effect;
@@ -51,6 +51,12 @@ const LIMIT = { effect: 'limit', type: 'int', range: POSITIVE } as const;
 const PROTOCOL_MAP = 'SASL_SSL:SASL_SSL,PLAINTEXT:PLAINTEXT,SSL:SSL,SASL_PLAINTEXT:SASL_PLAINTEXT';
 const PRINCIPAL_BUILDER = 'org.apache.kafka.common.security.authenticator.DefaultKafkaPrincipalBuilder';
 
+/** They limit what a client may set for a group. */
+export const ASSIGNMENT_BOUNDS = ['consumer', 'share', 'streams'].flatMap((type) => [
+  `group.${type}.min.assignment.interval.ms`,
+  `group.${type}.max.assignment.interval.ms`,
+]);
+
 const CATALOG = {
   ...withEffect('cluster', ...CLUSTER_SETTINGS),
   'group.min.session.timeout.ms': { effect: 'limit', type: 'int', default: 6_000, range: ANY },
@@ -78,6 +84,10 @@ const CATALOG = {
   'group.share.partition.max.record.locks': { ...LIMIT, default: 2_000 },
   'group.share.record.lock.duration.ms': { ...LIMIT, default: 30_000 },
   'group.share.session.timeout.ms': { ...LIMIT, default: 45_000 },
+  // Kafka does not show these two.
+  'group.streams.acceptable.recovery.lag': { effect: 'limit', default: 10_000, range: LONG },
+  'group.streams.task.offset.interval.ms': { effect: 'limit', default: 60_000, range: ANY },
+  ...readByName('group.streams.rack.aware.assignment.tags', ...ASSIGNMENT_BOUNDS),
   'group.streams.heartbeat.interval.ms': { ...LIMIT, default: 5_000, own: 500 },
   'group.streams.initial.rebalance.delay.ms': { ...LIMIT, default: 3_000, range: [0, MAX_INT] },
   'group.streams.max.heartbeat.interval.ms': { ...LIMIT, default: 15_000 },
@@ -95,6 +105,7 @@ const CATALOG = {
   'replica.lag.time.max.ms': { effect: 'limit', type: 'long', default: 30_000, range: UNSIGNED },
   // Idle connections are closed only if it is given, and positive.
   'connections.max.idle.ms': { effect: 'limit', type: 'long', default: 600_000, range: LONG },
+  'connection.failed.authentication.delay.ms': { ...LIMIT, default: 100, range: ANY },
   'max.connections': COUNT,
   'max.connections.per.ip': COUNT,
   'max.connections.per.ip.overrides': { effect: 'read', type: 'string', default: '', changes: 'all' },
@@ -189,34 +200,6 @@ const CATALOG = {
   'follower.replication.throttled.rate': { effect: 'dynamic', type: 'long', range: UNSIGNED, changes: 'all' },
   'replica.alter.log.dirs.io.max.bytes.per.second': { effect: 'none', type: 'long', range: UNSIGNED, changes: 'all' },
 } as const satisfies Record<string, Row>;
-
-/** Families of settings that need no rows. Ignoring them changes only how fast things happen. */
-export const NOT_NEEDED: readonly RegExp[] = [
-  // ZooKeeper, controllers, and how brokers find each other.
-  /^(zookeeper|controller|control\.plane|controlled\.shutdown|(internal\.)?metadata|inter\.broker|leader\.imbalance)\./,
-  /^(security\.inter\.broker\.protocol|early\.start\.listeners|reserved\.broker\.max\.id|server\.max\.startup\.time\.ms)$/,
-  /^(broker\.(heartbeat|id\.generation)|initial\.broker\.registration|unclean\.leader\.election\.interval)\./,
-  /^(eligible\.leader\.replicas\.enable$|config\.providers\.)/,
-  // Threads, buffers and metrics of the JVM.
-  /^(num\.[a-z.]*threads|background\.threads|queued\.|socket\.(send|receive|listen|connection)\.|request\.timeout\.ms)/,
-  /^((kafka\.)?metrics?|telemetry|jmx|log4j|auto\.include\.jmx|security\.providers|password\.encoder|unstable)(\.|$)/,
-  /\.purgatory\.|^([a-z.]+\.)?quota\.window\.|^max\.incremental\.fetch\.|^connection\.failed\./,
-  // What the images of Kafka read from variables for themselves and for the JVM.
-  /^((heap|gc\.log|jvm\.performance|extra)\.)?opts$|^(tools\.log4j|kraft|enable\.kraft|tls\.type|version|home|skip\.kraft)(\.|$)/,
-  /^(client\.listener\.name|zookeeper|ssl\.(key|keystore|truststore)\.(filename|credentials))$/,
-  // Replication, files and internal topics.
-  /^(replica\.(fetch|socket|high)|follower\.fetch|offsets\.(topic|commit|load|retention\.check))\./,
-  /^log\.(cleaner\.(backoff|dedupe|io|threads)|flush\.(offset|scheduler|start)|dir\.failure|initial\.task)/,
-  /^log\.message\.(format\.version|downconversion\.enable)$/,
-  /^(transaction\.(state\.log|abort|remove)|add\.partitions\.to\.txn|producer\.id\.expiration\.check)\./,
-  /^group\.(coordinator\.|consumer\.((min\.|max\.)?assignment|assignor|regex)\.)/,
-  /^(group\.(share|streams)|share)\./,
-  // Features that Conclave does not offer to clients.
-  /^(remote|rlmm|rsm|delegation\.token|confluent)\./,
-  // The listeners check those of them that protect anything.
-  /^(listener\.name|sasl\.(client|kerberos|login|mechanism|oauthbearer|server))\./,
-  /^ssl\.(allow|endpoint|engine|keymanager|protocol|provider|secure|trustmanager)(\.|$)/,
-];
 
 type NameWith<Part> = { [Name in keyof typeof CATALOG]: (typeof CATALOG)[Name] extends Part ? Name : never };
 export type SettingName<Part = Row> = NameWith<Part>[keyof typeof CATALOG];

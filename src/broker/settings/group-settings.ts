@@ -61,13 +61,13 @@ const ROWS = {
   'streams.initial.rebalance.delay.ms': COUNT,
   'streams.assignment.interval.ms': COUNT,
   'streams.assignor.offload.enable': OFFLOAD,
-  'streams.task.offset.interval.ms': { type: 'int', least: 15_000, default: '60000', isInternal: true },
+  'streams.task.offset.interval.ms': { type: 'int', least: 15_000, isInternal: true },
   'streams.num.warmup.replicas': { ...COUNT, most: 20, default: '2', isInternal: true },
   'streams.rack.aware.assignment.tags': {
     type: 'list',
     valid: [(text) => elementsOf(text).filter(Boolean).length === elementsOf(text, true).length, 'distinct names'],
   },
-  'streams.acceptable.recovery.lag': { type: 'long', least: 0, default: '10000', isInternal: true },
+  'streams.acceptable.recovery.lag': { type: 'long', least: 0, isInternal: true },
   'streams.assignor.name': {
     type: 'string',
     synonym: 'group.streams.assignors',

@@ -61,7 +61,6 @@ int alter.log.dirs.replication.quota.window.size.seconds=1
 boolean auto.leader.rebalance.enable=true
 int broker.heartbeat.interval.ms=2000
 class client.quota.callback.class
-int connection.failed.authentication.delay.ms=100
 long connections.max.reauth.ms=0
 boolean controlled.shutdown.enable=true
 list controller.listener.names

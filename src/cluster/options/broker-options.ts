@@ -33,6 +33,7 @@ import {
   refuseFixed,
   STANDARD_AUTHORIZER,
 } from './shared-settings.js';
+import { warningsOfUnread } from './unread-settings.js';
 
 /** Settings of a Kafka broker under their own names, as in `server.properties`. */
 type KafkaSettings = Readonly<Record<string, number | string | boolean | undefined>>;
@@ -100,7 +101,7 @@ export interface BrokerOptions {
   advice?: boolean;
   /**
    * Settings of Kafka's brokers under their own names, such as `{ 'log.retention.hours': 1 }`, or a list with those of
-   * each broker. Each takes effect, is named in a warning as not needed, or is refused. A limit that is given here is
+   * each broker. Each takes effect, is named in a warning, or is refused. A limit that is given here is
    * enforced even without `strict`.
    */
   config?: KafkaSettings | readonly KafkaSettings[];
@@ -174,7 +175,7 @@ export function brokerOptions(given: unknown = 0, dataDir?: unknown): ResolvedBr
   if (!shared.every((each) => isDeepStrictEqual(each, shared[0]))) throw differenceOf(configs);
   const givenTexts = securityTexts(settings.authorization !== null, plans.at(0));
   const folder = folderOf(first, dataDir);
-  const warnings = [...leftOver(configs), ...plans.warnings];
+  const warnings = [...warningsOfUnread(configs), ...plans.warnings];
   return {
     initial,
     plans,
@@ -329,12 +330,6 @@ function folderOf(settings: SettingReader, dataDir: unknown): string | undefined
     name,
     `names ${folder}, which has the files of Apache Kafka; Conclave cannot read them, so name another folder`,
   );
-}
-
-/** Call this once all settings that take effect have been read. */
-function leftOver(configs: readonly SettingReader[]): string[] {
-  const names = [...new Set(configs.flatMap(({ left }) => left))].sort();
-  return names.length === 0 ? [] : [`settings that are not needed here: ${names.join(', ')}`];
 }
 
 function listOf(name: string, given: unknown, count: number): readonly unknown[] {

@@ -3,22 +3,24 @@
  * cannot take effect is refused. Errors never contain secrets.
  */
 import { readFileSync } from 'node:fs';
-import { createSecureContext } from 'node:tls';
+import { createSecureContext, type TlsOptions } from 'node:tls';
 import type { Endpoint } from '../../broker/endpoints.js';
 import type { BrokerTls, Listener } from '../../broker/host-messages.js';
+import { NAME_RULES, readNameRules } from '../../broker/security/name-rules.js';
 import { SASL_MECHANISMS, type SaslConfig, type SaslMechanism } from '../../broker/security/sasl-users.js';
 import { jaasOptions } from '../../kafka/client/jaas-config.js';
 import { readKeystore, readTruststore } from '../../kafka/client/stores/read-stores.js';
 import { UnreadableStore } from '../../kafka/client/stores/store.js';
 import { keptFiles } from '../../kept-files.js';
 import { causeOf } from '../../system-errors.js';
+import { findCipherSuite } from './cipher-suites.js';
 import { listIn, wrongSetting, type SettingReader } from './setting-reader.js';
 
 /** From the options `tls` and `sasl`. They serve the listeners whose settings lack a certificate, and add users. */
 export type GivenSecurity = Pick<Listener, 'tls' | 'sasl'>;
 
 /** With each, the only value that it can have. */
-const FIXED_FOR_TLS = { 'ssl.cipher.suites': null, 'ssl.engine.factory.class': null };
+const FIXED_FOR_TLS = { 'ssl.engine.factory.class': null };
 const FIXED_FOR_SASL = { 'sasl.server.callback.handler.class': null };
 const FIXED_FOR_TOKENS = {
   'sasl.oauthbearer.jwks.endpoint.url': null,
@@ -67,9 +69,9 @@ class ListenerSettings {
 
 function readTls(own: ListenerSettings, given: BrokerTls | null): BrokerTls {
   own.refuseOthers(FIXED_FOR_TLS);
-  if (own.all.texts.has('authorizer.class.name')) own.refuseOthers({ 'ssl.principal.mapping.rules': 'DEFAULT' });
   const keystore = given ?? readOwnCertificate(own);
-  const tls = { ...keystore, ...readClientAuth(own, keystore), ...readVersions(own) };
+  const tls = { ...keystore, ...readClientAuth(own, keystore), ...readProtocols(own) };
+  if (own.endpoint.protocol === 'SSL') checkNameRules(own);
   try {
     createSecureContext(tls);
   } catch (error) {
@@ -115,11 +117,37 @@ function readAuthorities(own: ListenerSettings, neededBy: string, { ca }: Broker
   );
 }
 
-function readVersions(own: ListenerSettings): Partial<BrokerTls> {
-  const versions = listIn(own.text('ssl.enabled.protocols') ?? 'TLSv1.2,TLSv1.3');
-  const [hasOlder, hasNewer] = [versions.includes('TLSv1.2'), versions.includes('TLSv1.3')];
-  if (!hasOlder && !hasNewer) throw wrongSetting(own.nameOf('ssl.enabled.protocols'), 'must have TLSv1.2 or TLSv1.3');
-  return { ...(!hasOlder && { minVersion: 'TLSv1.3' }), ...(!hasNewer && { maxVersion: 'TLSv1.2' }) };
+/** The broker reads the rules again, from the texts of its settings. */
+function checkNameRules(own: ListenerSettings): void {
+  try {
+    readNameRules(own.text(NAME_RULES) ?? 'DEFAULT');
+  } catch (error) {
+    throw error instanceof SyntaxError ? wrongSetting(own.nameOf(NAME_RULES), error.message) : error;
+  }
+}
+
+function readProtocols(own: ListenerSettings): Partial<BrokerTls> & Pick<TlsOptions, 'ciphers' | 'dhparam'> {
+  const enabled = listIn(own.text('ssl.enabled.protocols') ?? 'TLSv1.2,TLSv1.3');
+  if (!enabled.includes('TLSv1.2') && !enabled.includes('TLSv1.3'))
+    throw wrongSetting(own.nameOf('ssl.enabled.protocols'), 'must have TLSv1.2 or TLSv1.3');
+  const setting = own.nameOf('ssl.cipher.suites');
+  const names = listIn(own.all.text(setting));
+  if (names.length === 0) return limitedTo(enabled);
+  const suites = names.flatMap((name) => {
+    const suite = findCipherSuite(name);
+    if (suite !== 'unknown') return suite !== 'unused' && enabled.includes(suite.version) ? [suite] : [];
+    throw wrongSetting(setting, `has ${name}, which Java does not know; use names such as TLS_AES_256_GCM_SHA384`);
+  });
+  if (suites.length === 0)
+    throw wrongSetting(setting, `has no suite that can be used here with ${enabled.join(' or ')}: add one`);
+  // As in Java, a version for which the list has no suite is not offered. The suites with DHE need `dhparam`.
+  const versions = limitedTo(suites.map(({ version }) => version));
+  return { ...versions, ciphers: suites.map(({ name }) => name).join(':'), dhparam: 'auto' };
+}
+
+function limitedTo(versions: readonly string[]): Partial<BrokerTls> {
+  if (!versions.includes('TLSv1.2')) return { minVersion: 'TLSv1.3' };
+  return versions.includes('TLSv1.3') ? {} : { maxVersion: 'TLSv1.2' };
 }
 
 /** `inline`: the settings that may have the content, instead of a file. Undefined: there is no such store. */

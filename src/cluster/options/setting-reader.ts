@@ -1,12 +1,6 @@
 /** Reads the settings of one of Kafka's brokers, and remembers which of them have taken effect. */
-import {
-  findSetting,
-  isForListener,
-  NOT_NEEDED,
-  rangeOf,
-  SETTINGS,
-  settingsWith,
-} from '../../broker/settings/catalog.js';
+import { findSetting, isForListener, rangeOf, SETTINGS, settingsWith } from '../../broker/settings/catalog.js';
+import { isIgnoredSetting } from '../../broker/settings/ignored-settings.js';
 import { invalid, type ClusterError } from '../../errors.js';
 import { unknownName } from '../../known-names.js';
 
@@ -15,7 +9,7 @@ const SETTING_NAMES = [...settingsWith('limit'), ...settingsWith('topic'), ...SE
 
 /** Whether Kafka's brokers have such a setting. `brokers.config` refuses other names. */
 export function isBrokerSetting(name: string): boolean {
-  return findSetting(name) !== undefined || NOT_NEEDED.some((pattern) => pattern.test(name));
+  return findSetting(name) !== undefined || isIgnoredSetting(name);
 }
 
 /** `details.setting` has the name. `problem` follows the name in the message, and must not contain a secret. */

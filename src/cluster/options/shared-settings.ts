@@ -2,6 +2,7 @@
 import { must } from '../../assert.js';
 import type { AuthorizationConfig } from '../../broker/security/access-rules.js';
 import {
+  ASSIGNMENT_BOUNDS,
   findSetting,
   isSecret,
   rangeOf,
@@ -54,6 +55,8 @@ export function checkTexts(settings: SettingReader): void {
   settings.flag('errors.deadletterqueue.auto.create.topics.enable');
   settings.text('errors.deadletterqueue.topic.name.prefix');
   settings.text('group.coordinator.rebalance.protocols');
+  settings.text('group.streams.rack.aware.assignment.tags');
+  for (const name of ASSIGNMENT_BOUNDS) settings.text(name);
   const known: readonly string[] = ASSIGNOR_NAMES;
   if (!assignorsIn(settings.text('group.consumer.assignors')).every((name) => known.includes(name))) {
     throw wrongSetting(

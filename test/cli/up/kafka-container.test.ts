@@ -78,9 +78,9 @@ test("Confluent's image with ZooKeeper: a name for containers, and localhost", a
     assert.equal([state.brokers.map(({ id }) => id), state.topics], [[2], []]);
     await useAll(state, { PLAINTEXT: CONTAINER, PLAINTEXT_HOST: 'localhost' });
   });
-  const unneeded =
-    'confluent.support.metrics.enable, heap.opts, jmx.port, offsets.topic.replication.factor, zookeeper.connect';
+  const unneeded = 'confluent.support.metrics.enable, heap.opts, jmx.port, zookeeper.connect';
   assert.match(stderr, `conclave: settings that are not needed here: ${unneeded}\n`);
+  assert.match(stderr, 'Conclave ignores offsets.topic.replication.factor: groups and transactions');
   assert.match(stderr, 'does not know either are ignored: num.partitons\n');
   assert.match(stderr, /other machines can reach the listener PLAINTEXT_HOST on .* without a password/);
 });

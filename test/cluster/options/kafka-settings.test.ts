@@ -34,7 +34,6 @@ test('settings take effect, tools see them, and the others are named in one line
     'log.retention.minutes': 5,
     'message.max.bytes': 1_000,
     'delete.topic.enable': false,
-    'offsets.topic.replication.factor': 1,
     'zookeeper.connect': 'zookeeper:2181',
     'ssl.keystore.password': 'hidden',
   };
@@ -42,8 +41,7 @@ test('settings take effect, tools see them, and the others are named in one line
     'effects',
     { nodes: 1, brokers: { config, onWarning: (line) => warnings.push(line) } },
     async (cluster) => {
-      const unneeded =
-        'log.retention.hours, offsets.topic.replication.factor, ssl.keystore.password, zookeeper.connect';
+      const unneeded = 'log.retention.hours, ssl.keystore.password, zookeeper.connect';
       assert.equal(warnings, [`settings that are not needed here: ${unneeded}`]);
       assert.equal(
         (await cluster.store().listBrokers()).map(({ id, rack }) => [id, rack]),

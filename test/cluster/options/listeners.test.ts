@@ -3,7 +3,9 @@
  * @long It starts a cluster for each test.
  */
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
+import { connect, type ConnectionOptions } from 'node:tls';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { startCluster, type Cluster } from '../../../src/index.js';
@@ -167,6 +169,71 @@ test('a listener may request a certificate without requiring it, and may refuse 
     assert.match(await attempt(address, { ssl: { ca } }), /authoriz/i);
     assert.match(await attempt(address, { ssl: { ca, cert, key, maxVersion: 'TLSv1.2' } }), /protocol version/);
   }).finally(() => certificates.remove());
+});
+
+test('each listener has its own rules for the names of certificates, and admits nobody whom none names', async () => {
+  const openssl = opensslProgram('listeners with TLS');
+  if (openssl === null) return;
+  const certificates = makeCertificates(openssl, '/O=Example/CN=Billing');
+  const { caFile, certFile, keyFile } = certificates;
+  const [ca = '', cert = '', key = ''] = [caFile, certFile, keyFile].map((path) => readFileSync(path, 'utf8'));
+  const config = {
+    listeners: 'LOWER://127.0.0.1:0,UPPER://127.0.0.1:0,NONE://127.0.0.1:0',
+    'listener.security.protocol.map': 'LOWER:SSL,UPPER:SSL,NONE:SSL',
+    'ssl.principal.mapping.rules': 'RULE:^CN=([^,]+),.*$/$1/L,DEFAULT',
+    'listener.name.upper.ssl.principal.mapping.rules': 'RULE:^CN=([^,]+),.*$/$1/U',
+    'listener.name.none.ssl.principal.mapping.rules': 'RULE:^OU=(.*)$/$1/',
+  };
+  const brokers = { config, tls: { ca, cert, key, requestCert: true }, authorization: { superUsers: ['billing'] } };
+  await withCluster('names', { nodes: 1, brokers }, async (cluster) => {
+    const at = (name: string): Promise<string> =>
+      attempt(addressesOf(cluster, name).join(), { ssl: { ca, cert, key } });
+    assert.is(await at('LOWER'), 'allowed');
+    assert.match(await at('UPPER'), /authoriz/i);
+    assert.match(await at('NONE'), /connection/i);
+  }).finally(() => certificates.remove());
+  assert.match(await refusalOf({ 'ssl.principal.mapping.rules': 'RULE:a/b' }), /mapping\.rules must be a list/);
+});
+
+function refusalOf(config: Record<string, string>): Promise<string> {
+  const starting = startCluster({ nodes: 1, brokers: { count: 1, tls: true, config } });
+  return starting.then((cluster) => cluster.stop().then(() => 'started'), String);
+}
+
+test('a listener offers only its cipher suites, and only the versions of TLS that they belong to', async () => {
+  const older = ['ECDSA', 'RSA'].map((key) => `TLS_ECDHE_${key}_WITH_AES_256_GCM_SHA384`);
+  const config = {
+    listeners: 'OLD://127.0.0.1:0,NEW://127.0.0.1:0',
+    'listener.security.protocol.map': 'OLD:SSL,NEW:SSL',
+    'ssl.cipher.suites': `SSL_RSA_WITH_3DES_EDE_CBC_SHA, ${older.join()}`,
+    'listener.name.new.ssl.cipher.suites': 'TLS_CHACHA20_POLY1305_SHA256',
+  };
+  await withCluster('ciphers', { nodes: 1, brokers: { config, tls: true } }, async (cluster) => {
+    const agreed = async (listener: string, options: ConnectionOptions = {}): Promise<string> => {
+      const { hostname: host, port } = new URL(`tcp://${addressesOf(cluster, listener).join()}`);
+      const socket = connect({ host, port: Number(port), ca: cluster.caCertificate, ...options });
+      const name = await once(socket, 'secureConnect').then(() => socket.getCipher().standardName, String);
+      socket.destroy();
+      return name;
+    };
+    assert.ok(older.includes(await agreed('OLD')));
+    assert.is(await agreed('NEW'), 'TLS_CHACHA20_POLY1305_SHA256');
+    assert.match(await agreed('NEW', { maxVersion: 'TLSv1.2' }), /protocol version/);
+    assert.match(await agreed('NEW', { ciphers: 'TLS_AES_128_GCM_SHA256' }), /handshake failure/);
+  });
+  assert.match(await refusalOf({ 'ssl.cipher.suites': 'AES128-SHA' }), /has AES128-SHA, which Java does not know/);
+  assert.match(await refusalOf({ 'ssl.cipher.suites': 'TLS_RSA_WITH_NULL_SHA256' }), /has no suite that can be used/);
+});
+
+test('a wrong password is refused after connection.failed.authentication.delay.ms', () => {
+  const config = { 'connection.failed.authentication.delay.ms': 600 };
+  const brokers = { count: 1, config, sasl: { users: { alice: 'one' } } };
+  return withCluster('delay', { nodes: 1, brokers }, async ({ bootstrapServers: [address = ''] }) => {
+    const startedAt = performance.now();
+    const outcome = await attempt(address, { sasl: { mechanism: 'plain', username: 'alice', password: 'two' } });
+    assert.match(outcome, /authentication failed/i);
+    assert.ok(performance.now() - startedAt > 550);
+  });
 });
 
 test.run();
