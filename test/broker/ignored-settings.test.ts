@@ -1,12 +1,12 @@
 /** The settings of Kafka that have no effect here: each is either not needed, or a warning says what differs. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { groupSetting } from '../../../src/broker/settings/group-settings.js';
-import { settingsWith } from '../../../src/broker/settings/catalog.js';
-import { isIgnoredSetting } from '../../../src/broker/settings/ignored-settings.js';
-import { SettingsInForce } from '../../../src/broker/settings/in-force.js';
-import { brokerOptions } from '../../../src/cluster/options/broker-options.js';
-import type { ViewImage } from '../../../src/metadata/watching/view-image.js';
+import { groupSetting } from '../../src/broker/settings/group-settings.js';
+import { settingsWith } from '../../src/broker/settings/catalog.js';
+import { isIgnoredSetting } from '../../src/broker/settings/ignored-settings.js';
+import { SettingsInForce } from '../../src/broker/settings/in-force.js';
+import { brokerOptions } from '../../src/cluster/options/broker-options.js';
+import type { ViewImage } from '../../src/metadata/watching/view-image.js';
 
 const test = suite('ignored settings');
 
