@@ -1,5 +1,5 @@
 /** Turns the names that Java and the IANA have for cipher suites into those of OpenSSL. */
-import { getCiphers } from 'node:tls';
+import { createSecureContext } from 'node:tls';
 
 const OF_TLS_1_3 = /^TLS_(AES_128_GCM_SHA256|AES_256_GCM_SHA384|CHACHA20_POLY1305_SHA256)$/;
 const OF_TLS_1_2 =
@@ -19,6 +19,16 @@ export function findCipherSuite(javaName: string): CipherSuite | 'unknown' | 'un
   const [, exchange, cipher = ''] = OF_TLS_1_2.exec(javaName) ?? [];
   const short = cipher.replace('AES_', 'AES').replace('_CBC', '').replace('POLY1305_SHA256', 'POLY1305');
   const name = (exchange === undefined ? short : `${exchange}_${short}`).replaceAll('_', '-');
-  if (getCiphers().includes(name.toLowerCase())) return { name, version: 'TLSv1.2' };
+  if (name !== '' && isAvailable(name)) return { name, version: 'TLSv1.2' };
   return UNUSED.test(javaName) ? 'unused' : 'unknown';
+}
+
+/** `getCiphers()` may leave out suites that work, such as those with DHE. */
+function isAvailable(name: string): boolean {
+  try {
+    createSecureContext({ ciphers: name });
+    return true;
+  } catch {
+    return false;
+  }
 }

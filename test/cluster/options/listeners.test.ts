@@ -221,6 +221,7 @@ test('a listener offers only its cipher suites, and only the versions of TLS tha
     assert.match(await agreed('NEW', { maxVersion: 'TLSv1.2' }), /protocol version/);
     assert.match(await agreed('NEW', { ciphers: 'TLS_AES_128_GCM_SHA256' }), /handshake failure/);
   });
+  assert.is(await refusalOf({ 'ssl.cipher.suites': 'TLS_DHE_RSA_WITH_AES_128_GCM_SHA256' }), 'started');
   assert.match(await refusalOf({ 'ssl.cipher.suites': 'AES128-SHA' }), /has AES128-SHA, which Java does not know/);
   assert.match(await refusalOf({ 'ssl.cipher.suites': 'TLS_RSA_WITH_NULL_SHA256' }), /has no suite that can be used/);
 });
