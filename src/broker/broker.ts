@@ -141,7 +141,7 @@ export class Broker {
     this.shell = shell;
     this.#retention = new RetentionChecks(options.config ?? {}, shell.now());
     this.settings = SettingsInForce.of(options, this.#image, String(options.id));
-    this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults);
+    this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults, this.settings.release);
     this.fetchSessions = new FetchSessions(`${options.id} ${options.incarnationId}`);
     this.logsId = this.logs.id;
     this.runningIds = new Set([options.id]);
@@ -213,7 +213,7 @@ export class Broker {
 
   #learnSettings(): void {
     this.settings = SettingsInForce.of(this.options, this.#image, String(this.options.id));
-    this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults);
+    this.#topicDefaults = new TopicDefaults(this.settings.topicDefaults, this.settings.release);
     this.shell.onSettings?.(this.#imageIndex);
   }
 

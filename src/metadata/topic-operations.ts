@@ -72,7 +72,7 @@ export function createTopic(draft: ImageDraft, input: InputReader, context: Oper
   return { value: info };
 }
 
-export function collisionText(name: string, existing: string): string {
+function collisionText(name: string, existing: string): string {
   return `topic ${name} collides with ${existing}: '.' and '_' are the same in metric names`;
 }
 

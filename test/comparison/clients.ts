@@ -5,12 +5,13 @@ import { Connection, ConnectionLost } from '../../src/kafka/client/connection.js
 import type { Api } from '../../src/kafka/protocol/api.js';
 import { NO_UUID, type Draft, type Fields, type Message } from '../../src/kafka/protocol/fields.js';
 import { readResponse, writeRequest } from '../../src/kafka/protocol/frames.js';
+import { releaseOf } from '../../src/kafka/protocol/releases.js';
 import { apiVersions, metadata } from '../../src/kafka/protocol/schemas/cluster.js';
 import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
 import { alterClientQuotas, describeClientQuotas } from '../../src/kafka/protocol/schemas/quotas.js';
 import { pause, within } from '../support/pause.js';
 import { Names, PASSWORD } from './names.js';
-import { Normaliser } from './normaliser.js';
+import { messagesIn, Normaliser } from './normaliser.js';
 import { Transcript } from './transcript.js';
 
 export const BROKER_IDS = [1, 2, 3] as const;
@@ -51,6 +52,8 @@ export interface ClientsTerms {
   readonly transcript?: Transcript;
   /** How long Kafka may take before a request counts as waiting. */
   readonly patienceMs?: number;
+  /** The release of both clusters. A request in a version that it does not have is sent in its newest one. */
+  readonly kafkaVersion?: string | undefined;
 }
 
 type Outcome<Response> = Response | 'closed' | 'waiting';
@@ -67,7 +70,7 @@ export class Clients {
   #marks = 0;
 
   constructor(terms: ClientsTerms) {
-    this.#terms = { transcript: new Transcript(), patienceMs: 0, ...terms };
+    this.#terms = { transcript: new Transcript(), patienceMs: 0, kafkaVersion: undefined, ...terms };
     this.names = new Names(terms.lane);
     this.#normaliser = new Normaliser(this.names);
   }
@@ -79,14 +82,16 @@ export class Clients {
     request: Draft<Request>,
     route: Route<Message<Response>> = {},
   ): Promise<Message<Response> | null> {
+    if (!this.offers(api)) return null;
     const { outcome } = await this.#send(api, version, request, route);
     const response = this.#record(
-      `${api.name} ${version}`,
+      `${api.name} ${this.#versionOf(api, version)}`,
       request,
       route,
       await within(outcome, RESPONSE_TIMEOUT_MS, 'waiting'),
     );
-    if (CHANGES_METADATA.test(api.name)) await this.settle();
+    const isTrial = (request as { readonly validateOnly?: boolean }).validateOnly === true;
+    if (CHANGES_METADATA.test(api.name) && !isTrial) await this.settle();
     return response === 'waiting' ? null : response;
   }
 
@@ -100,7 +105,12 @@ export class Clients {
     const { outcome, connection } = await this.#send(api, version, request, route);
     const { transcript, patienceMs } = this.#terms;
     const take = async (timeoutMs: number): Promise<Message<Response> | 'waiting' | null> =>
-      this.#record(`${api.name} ${version}`, request, route, await within(outcome, timeoutMs, 'waiting'));
+      this.#record(
+        `${api.name} ${this.#versionOf(api, version)}`,
+        request,
+        route,
+        await within(outcome, timeoutMs, 'waiting'),
+      );
     // The broker has taken the request once it has responded to a later one.
     const passBy = (): Promise<unknown> => this.look(apiVersions, 0, {}, { broker: route.broker ?? 1 });
     return {
@@ -134,6 +144,11 @@ export class Clients {
     const response = await within(outcome, RESPONSE_TIMEOUT_MS, 'waiting');
     if (typeof response === 'string') throw new Error(`${api.name} ${version} has no response: ${response}`);
     return response;
+  }
+
+  /** Whether the release has the API. `ask` leaves out a request of one that it lacks. */
+  offers(api: Pick<Api, 'name' | 'newest'>): boolean {
+    return this.#versionOf(api, 0) >= 0;
   }
 
   /** Records something that an operation has worked out itself. */
@@ -190,12 +205,20 @@ export class Clients {
     for (const connection of this.#all) connection.close();
   }
 
+  /** -1: the release does not have the API. A version that Conclave does not have either is meant, and stays. */
+  #versionOf(api: Pick<Api, 'name' | 'newest'>, wanted: number): number {
+    const { kafkaVersion } = this.#terms;
+    if (kafkaVersion === undefined || wanted > api.newest) return wanted;
+    return Math.min(wanted, releaseOf({ kafkaVersion }).newestOf(api));
+  }
+
   async #send<Request extends Fields, Response extends Fields>(
     api: Api<Request, Response>,
-    version: number,
+    wanted: number,
     request: Draft<Request>,
     { broker = 1, user = 'admin', client = 'client' }: Omit<Route, 'normalise'>,
   ): Promise<{ readonly connection: Connection; readonly outcome: Promise<Outcome<Message<Response>>> }> {
+    const version = this.#versionOf(api, wanted);
     const frame = withClientId(
       writeRequest(api as unknown as Api<Request>, version, this.names.forCluster(request)),
       this.names.forCluster(client),
@@ -239,7 +262,7 @@ export class Clients {
       sender: `${client}${user === 'admin' ? '' : ` as ${user ?? 'nobody'}`} to broker ${broker}`,
       request: this.#normaliser.request(request),
       response: this.#normaliser.response(isResponse ? normalise(outcome) : outcome),
-      remark: messagesIn(outcome).join('; '),
+      messages: messagesIn(outcome),
     });
     return outcome === 'closed' ? null : outcome;
   }
@@ -252,10 +275,4 @@ function withClientId(chunks: readonly Uint8Array[], clientId: string): Uint8Arr
   const [frame, id] = [Buffer.concat(chunks), Buffer.from(clientId)];
   frame.writeInt16BE(id.length, CLIENT_ID_AT);
   return Buffer.concat([frame.subarray(4, CLIENT_ID_AT + 2), id, frame.subarray(CLIENT_ID_AT + 2)]);
-}
-
-function messagesIn(value: unknown, name = ''): string[] {
-  if (typeof value === 'string') return /errorMessage$/i.test(name) && value !== '' ? [value] : [];
-  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
-  return Object.entries(value).flatMap(([field, each]) => messagesIn(each, field));
 }

@@ -40,8 +40,14 @@ export async function importAll<Export>(folder: string, name: string): Promise<E
   return (await Promise.all(modules)).flatMap((module) => module[name] ?? []);
 }
 
-export function loadDepartures(): Promise<Departure[]> {
-  return importAll('departures', 'departures');
+/** With an older `release`, also those that only older releases have. */
+export async function loadDepartures(release?: string): Promise<Departure[]> {
+  const older = release === undefined ? [] : await loadOlderDepartures();
+  return [...(await importAll<Departure>('departures', 'departures')), ...older];
+}
+
+export function loadOlderDepartures(): Promise<Departure[]> {
+  return importAll('departures', 'olderDepartures');
 }
 
 export function hasSucceeded(response: Json): boolean {

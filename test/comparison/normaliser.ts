@@ -55,7 +55,7 @@ export class Normaliser {
     if (typeof value !== 'object' || value === null) return this.#scalar(value as Json, name, use);
     // Only a version that Kafka 4 has dropped has `isDefault`.
     const fields = Object.entries(value).filter(([field, each]) => each !== undefined && field !== 'isDefault');
-    // The wording of errors is a listed departure.
+    // The messages of errors are compared apart, since Conclave's may go on.
     const hasFailed = fields.some(([field, each]) => /errorCode$|^batchIndex$/i.test(field) && each !== 0);
     const kept = fields.filter(
       ([field]) => !(hasFailed && /errorMessage$/i.test(field)) && !/.ErrorMessage$/.test(field),
@@ -111,6 +111,20 @@ export class Normaliser {
       return 'malformed';
     }
   }
+}
+
+/** The error messages of a response, each once, without ids and times. */
+export function messagesIn(value: unknown, name = ''): string[] {
+  if (typeof value === 'string') return /errorMessage$/i.test(name) && value !== '' ? [withoutArbitrary(value)] : [];
+  if (typeof value !== 'object' || value === null || value instanceof Uint8Array) return [];
+  return [...new Set(Object.entries(value).flatMap(([field, each]) => messagesIn(each, field)))].sort();
+}
+
+function withoutArbitrary(message: string): string {
+  return message
+    .replace(UUID, 'ID')
+    .replace(/\b1\d{12}\b/g, 'TIME')
+    .replace(/(producer(?: ?id)?[ =])\d+/gi, '$1ID');
 }
 
 /** Looks at the entry's own strings, and at a quota's entity. */

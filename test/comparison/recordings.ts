@@ -1,6 +1,6 @@
 /**
  * The files in `recordings`. `NAME.jsonl` has the kept scripts of a scenario, which once showed a difference or a new error.
- * `NAME.json.br` has these and the first seeds with the responses of Apache Kafka.
+ * `NAME.json.br` has these and the first seeds with the responses of Apache Kafka. `3.6/NAME.json.br` has those of that release.
  */
 import { appendFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { brotliCompressSync, brotliDecompressSync, constants } from 'node:zlib';
@@ -17,7 +17,7 @@ export interface Recording extends Script {
   readonly responses: readonly Observation[];
 }
 
-function fileOf({ name }: Scenario, ending: string): URL {
+function fileOf({ name }: Pick<Scenario, 'name'>, ending: string): URL {
   return new URL(`../../../test/comparison/recordings/${name}.${ending}`, import.meta.url);
 }
 
@@ -32,11 +32,15 @@ export function keepScript(scenario: Scenario, script: Script): void {
   appendFileSync(fileOf(scenario, 'jsonl'), `${JSON.stringify(script)}\n`);
 }
 
-export function readRecordings(scenario: Scenario): Recording[] {
-  return JSON.parse(brotliDecompressSync(readFileSync(fileOf(scenario, 'json.br'))).toString()) as Recording[];
+function recordingsOf({ name }: Scenario, release?: string): URL {
+  return fileOf({ name: release === undefined ? name : `${release}/${name}` }, 'json.br');
 }
 
-export function writeRecordings(scenario: Scenario, recordings: readonly Recording[]): void {
+export function readRecordings(scenario: Scenario, release?: string): Recording[] {
+  return JSON.parse(brotliDecompressSync(readFileSync(recordingsOf(scenario, release))).toString()) as Recording[];
+}
+
+export function writeRecordings(scenario: Scenario, recordings: readonly Recording[], release?: string): void {
   const params = { [constants.BROTLI_PARAM_QUALITY]: 9 };
-  writeFileSync(fileOf(scenario, 'json.br'), brotliCompressSync(JSON.stringify(recordings), { params }));
+  writeFileSync(recordingsOf(scenario, release), brotliCompressSync(JSON.stringify(recordings), { params }));
 }

@@ -4,19 +4,13 @@
  */
 import { test } from 'uvu';
 import * as assert from 'uvu/assert';
-import { loadDepartures } from './departure.js';
 import { Reach } from './reach.js';
 import { readRecordings } from './recordings.js';
+import { assertReplay } from './replay.js';
 import { loadScenarios } from './scenario.js';
-import { inLanes, runSequence, scriptOf } from './sequence.js';
 import { startConclave, type Side } from './sides.js';
-import { Transcript } from './transcript.js';
-
-const LANES = 8;
-const MAX_SHOWN_SCRIPTS = 3;
 
 const scenarios = await loadScenarios();
-const departures = await loadDepartures();
 let conclave: Side;
 
 test.before(async () => {
@@ -25,28 +19,12 @@ test.before(async () => {
 test.after(() => conclave[Symbol.asyncDispose]() as Promise<void>);
 
 for (const scenario of scenarios) {
-  test(`${scenario.name}: the responses are those of Apache Kafka`, async () => {
-    const recordings = readRecordings(scenario).map((recording) => ({ ...recording, scenario }));
-    assert.ok(recordings.length > 0);
-    const scripts: string[] = [];
-    await inLanes(recordings, LANES, async (recording, lane) => {
-      const transcript = new Transcript(recording.responses, departures);
-      await runSequence(recording, { addresses: conclave.addresses, lane, transcript });
-      const [difference] = transcript.differences;
-      if (difference !== undefined)
-        scripts.push(`${recording.title}\n${scriptOf(transcript, difference).split('\n').slice(-20).join('\n')}`);
-    });
-    assert.is(
-      scripts.length,
-      0,
-      `${scripts.length} sequences differ\n${scripts.slice(0, MAX_SHOWN_SCRIPTS).join('\n')}`,
-    );
-  });
+  test(`${scenario.name}: the responses are those of Apache Kafka`, () => assertReplay(conclave, scenario));
 }
 
 test('the recordings have every API in every version', () => {
   const reach = new Reach();
-  for (const { responses } of scenarios.flatMap(readRecordings)) reach.add(responses);
+  for (const { responses } of scenarios.flatMap((scenario) => readRecordings(scenario))) reach.add(responses);
   assert.equal(reach.missed, []);
 });
 

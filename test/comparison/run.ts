@@ -2,9 +2,9 @@
 import { randomInt } from 'node:crypto';
 import { Command, Option } from 'commander';
 import { countUpTo } from '../../src/cli/options.js';
-import { findKafkaJars } from '../support/kafka-jars.js';
 import { loadDepartures } from './departure.js';
 import { MAX_LANES } from './names.js';
+import { jarsOf, OLDER_RELEASES, scenariosOf } from './older-releases.js';
 import { Reach } from './reach.js';
 import { keepScript, readRecordings, readScripts, writeRecordings, type Recording } from './recordings.js';
 import { drawSequence, loadScenarios, type Scenario } from './scenario.js';
@@ -22,9 +22,12 @@ interface Options {
   readonly serve?: true;
   readonly kafka?: string;
   readonly jars?: string;
+  readonly release?: string;
 }
 
 const USUAL_SHARE = 10;
+/** Their replay must take only seconds. */
+const SEEDS_OF_OLDER_RELEASE = 6;
 const PROGRESS_EVERY = 100;
 
 const all = await loadScenarios();
@@ -43,18 +46,23 @@ const command = new Command('npm run compare --')
   .option('--record', "record Kafka's responses for npm test instead")
   .option('--serve', 'only start Kafka for --kafka, until Ctrl-C')
   .option('--kafka <addresses>', 'use the Kafka of --serve')
-  .option('--jars <folder>', 'use another release of Kafka')
+  .option('--jars <folder>', 'use another build of Kafka')
+  .addOption(new Option('--release <name>', 'compare with an older release').choices(Object.keys(OLDER_RELEASES)))
   .parse();
 const options = command.opts<Options>();
-const chosen = all.filter(({ name }) => command.args.length === 0 || command.args.includes(name));
+const { release } = options;
+const offered = scenariosOf(all, release);
+const chosen = offered.filter(({ name }) => command.args.length === 0 || command.args.includes(name));
 for (const name of command.args) {
   if (!chosen.some((scenario) => scenario.name === name)) command.error(`there is no scenario ${name}; see --help`);
 }
 
 async function record(search: Search, scenario: Scenario): Promise<void> {
-  const seeds = Array.from({ length: scenario.recordedSeeds }, (_, place) => place + 1);
+  const length = Math.min(scenario.recordedSeeds, release === undefined ? Infinity : SEEDS_OF_OLDER_RELEASE);
+  const kept = release === undefined || length === 0 ? readScripts(scenario) : [];
+  const seeds = Array.from({ length }, (_, place) => place + 1);
   const drawn = seeds.map((seed) => ({ title: `seed ${seed}`, steps: drawSequence(scenario, seed) }));
-  const scripts = [...readScripts(scenario), ...drawn].map((script, place) => ({ ...script, scenario, place }));
+  const scripts = [...kept, ...drawn].map((script, place) => ({ ...script, scenario, place }));
   const recordings: (Recording | null)[] = [];
   await inLanes(scripts, options.lanes, async (script, lane) => {
     const responses = (await search.record(script, lane)) ?? (await search.record(script, lane));
@@ -62,7 +70,7 @@ async function record(search: Search, scenario: Scenario): Promise<void> {
     if (responses === null) console.log(`${scenario.name}, ${script.title}: left out, since Kafka does not repeat it`);
   });
   const repeated = recordings.filter((recording) => recording !== null);
-  writeRecordings(scenario, repeated);
+  writeRecordings(scenario, repeated, release);
   console.log(`${scenario.name}: ${repeated.length} sequences recorded`);
 }
 
@@ -81,7 +89,7 @@ async function explore(search: Search): Promise<Map<string, Compared & { readonl
   }));
   const found = new Map<string, Compared & { readonly seed: number }>();
   const [reach, recorded] = [new Reach(), new Reach()];
-  if (options.keep) for (const { responses } of all.flatMap(readRecordings)) recorded.add(responses);
+  if (options.keep) for (const { responses } of all.flatMap((each) => readRecordings(each))) recorded.add(responses);
   const counts = { done: 0, differing: 0, cutShort: 0, unrepeatable: [] as string[] };
   await inLanes(items, options.lanes, async ({ scenario, seed }, lane) => {
     const sequence = { scenario, steps: drawSequence(scenario, seed) };
@@ -130,14 +138,15 @@ async function compare(search: Search): Promise<void> {
 }
 
 if (options.kafka === undefined) console.error('Starting Apache Kafka');
-const kafka = options.kafka === undefined ? await startKafka(options.jars ?? (await findKafkaJars()), all) : null;
+const kafka =
+  options.kafka === undefined ? await startKafka(options.jars ?? (await jarsOf(release)), offered, release) : null;
 const addresses = kafka?.addresses ?? options.kafka?.split(',') ?? [];
 if (options.serve)
   console.log(`--kafka ${addresses.join()}\nWithout a password: ${kafka?.plainAddresses.join() ?? ''}`);
 else {
-  await using conclave = await startConclave(all);
+  await using conclave = await startConclave(offered, release);
   await using _kafka = kafka;
-  const search = new Search(addresses, conclave.addresses, await loadDepartures());
+  const search = new Search(addresses, conclave.addresses, await loadDepartures(release), release);
   if (options.record) for (const scenario of chosen) await record(search, scenario);
   else await compare(search);
 }

@@ -16,12 +16,23 @@ export interface Compared extends Sequence {
   readonly isUnrepeatable: boolean;
 }
 
+function withoutMessages([label, response]: Observation): Observation {
+  return [label, response];
+}
+
 export class Search {
   readonly #kafka: readonly string[];
   readonly #conclave: readonly string[];
   readonly #departures: readonly Departure[];
+  readonly #kafkaVersion: string | undefined;
 
-  constructor(kafka: readonly string[], conclave: readonly string[], departures: readonly Departure[]) {
+  constructor(
+    kafka: readonly string[],
+    conclave: readonly string[],
+    departures: readonly Departure[],
+    kafkaVersion?: string,
+  ) {
+    this.#kafkaVersion = kafkaVersion;
     this.#kafka = kafka;
     this.#conclave = conclave;
     this.#departures = departures;
@@ -46,11 +57,17 @@ export class Search {
     return first;
   }
 
-  /** Kafka's responses. Null: they were not the same in two runs. */
+  /** Kafka's responses. Null: they were not the same in two runs. Only messages that both runs have are kept. */
   async record(sequence: Sequence, lane: number): Promise<Observation[] | null> {
     const one = await this.#onKafka(sequence, lane, PATIENCE_MS[0]);
     const other = await this.#onKafka(sequence, lane, PATIENCE_MS[1]);
-    return isDeepStrictEqual(one.observations, other.observations) ? one.observations : null;
+    const [first, second] = [one.observations, other.observations];
+    if (!isDeepStrictEqual(first.map(withoutMessages), second.map(withoutMessages))) return null;
+    return first.map(([label, response, messages = []], place) => [
+      label,
+      response,
+      messages.filter((message) => second[place]?.[2]?.includes(message)),
+    ]);
   }
 
   /** Removes ever smaller runs of steps, as long as the same difference remains. */
@@ -80,11 +97,22 @@ export class Search {
   async #compareOnce(sequence: Sequence, lane: number, patienceMs: number): Promise<Compared> {
     const kafka = await this.#onKafka(sequence, lane, patienceMs);
     const transcript = new Transcript(kafka.observations, this.#departures);
-    const here = await runSequence(sequence, { addresses: this.#conclave, lane, transcript });
+    const here = await runSequence(sequence, {
+      addresses: this.#conclave,
+      lane,
+      transcript,
+      kafkaVersion: this.#kafkaVersion,
+    });
     return { ...sequence, kafka, here, isUnrepeatable: false };
   }
 
   #onKafka(sequence: Sequence, lane: number, patienceMs: number): Promise<Transcript> {
-    return runSequence(sequence, { addresses: this.#kafka, lane, patienceMs, transcript: new Transcript() });
+    return runSequence(sequence, {
+      addresses: this.#kafka,
+      lane,
+      patienceMs,
+      transcript: new Transcript(),
+      kafkaVersion: this.#kafkaVersion,
+    });
   }
 }

@@ -22,6 +22,7 @@ export async function runSequence(
   terms: ClientsTerms & { readonly transcript: Transcript },
 ): Promise<Transcript> {
   const { transcript } = terms;
+  transcript.comparesMessages = scenario.comparesMessages === true;
   const clients = new Clients(terms);
   const state = scenario.state();
   try {
@@ -80,13 +81,13 @@ export function scriptOf({ exchanges }: Transcript, difference: FoundDifference,
     const outcome = place === at ? '' : ` → ${errorsIn(response).map(errorName).join(', ') || 'ok'}`;
     return `  ${label}, ${sender}: ${shown(request)}${outcome}`;
   });
-  const side = (name: string, value: Json | undefined, remark = ''): string =>
-    `    ${name} ${path.endsWith('errorCode') ? brief(value) : shown(value)}${remark === '' ? '' : ` (${remark})`}`;
+  const side = (name: string, value: Json | undefined, messages: readonly string[] = []): string =>
+    `    ${name} ${path.endsWith('errorCode') ? brief(value) : shown(value)}${messages.length === 0 ? '' : ` (${messages.join('; ')})`}`;
   return [
     ...lines,
     `  differs in ${path || 'the whole response'}:`,
-    side('Kafka:', difference.kafka, kafka?.exchanges[at]?.remark),
-    side('here: ', difference.here, exchanges[at]?.remark),
+    side('Kafka:', difference.kafka, kafka?.exchanges[at]?.messages),
+    side('here: ', difference.here, exchanges[at]?.messages),
   ].join('\n');
 }
 

@@ -7,6 +7,7 @@ import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { ServerProcesses } from '../../bench/peers/server-processes.js';
 import { SASL_MECHANISMS } from '../../src/broker/security/sasl-users.js';
 import { startCluster } from '../../src/index.js';
+import { releaseOf } from '../../src/kafka/protocol/releases.js';
 import { findCoordinator } from '../../src/kafka/protocol/schemas/groups.js';
 import { initProducerId } from '../../src/kafka/protocol/schemas/records.js';
 import { eventually } from '../support/deadline.js';
@@ -22,7 +23,6 @@ const CLUSTER_ID = 'Y29uY2xhdmUtdGVzdHMwMA';
 const CONTROLLER_ID = 100;
 const START_MS = 300_000;
 const JVM_FLAGS = ['-Xmx2g', '-XX:TieredStopAtLevel=1', '-XX:+UseSerialGC'];
-const LAUNCHER = fileURLToPath(new URL('../../../test/comparison/Brokers.java', import.meta.url));
 const SECURITY = 'org.apache.kafka.common.security';
 
 /** Kafka's defaults, except where Conclave has others, and where a timer would make responses depend on the time. */
@@ -51,7 +51,6 @@ const KAFKA_SETTINGS: Settings = {
 };
 
 const BROKER_SETTINGS: Settings = {
-  'process.roles': 'broker',
   'inter.broker.listener.name': 'PLAINTEXT',
   'sasl.enabled.mechanisms': 'PLAIN,SCRAM-SHA-256,SCRAM-SHA-512,OAUTHBEARER',
   'listener.name.sasl_plaintext.plain.sasl.jaas.config': [
@@ -64,6 +63,10 @@ const BROKER_SETTINGS: Settings = {
   'listener.name.sasl_plaintext.scram-sha-512.sasl.jaas.config': `${SECURITY}.scram.ScramLoginModule required;`,
 };
 
+function launcher(name: string): string {
+  return fileURLToPath(new URL(`../../../test/comparison/${name}.java`, import.meta.url));
+}
+
 function merged(settings: readonly (Settings | undefined)[]): Settings {
   return Object.fromEntries(settings.flatMap((each) => Object.entries(each ?? {})));
 }
@@ -72,20 +75,33 @@ function merged(settings: readonly (Settings | undefined)[]): Settings {
 export async function startKafka(
   jars: string,
   scenarios: readonly Scenario[],
+  release?: string,
 ): Promise<Side & { readonly plainAddresses: readonly string[] }> {
   const processes = new ServerProcesses('kafka');
   const [controller, ...others] = (await findFreePorts(7)).map((port) => `127.0.0.1:${port}`);
   const [addresses, plainAddresses] = [others.slice(0, 3), others.slice(3)];
+  const hasZooKeeper = releaseOf({ kafkaVersion: release }).isBefore('3.3');
+  const quorum: Settings = hasZooKeeper
+    ? { 'zookeeper.connect': controller ?? '', 'authorizer.class.name': 'kafka.security.authorizer.AclAuthorizer' }
+    : {
+        'controller.quorum.voters': `${CONTROLLER_ID}@${controller ?? ''}`,
+        'controller.listener.names': 'CONTROLLER',
+        'process.roles': 'broker',
+      };
   const common = {
     ...KAFKA_SETTINGS,
     ...merged(scenarios.flatMap(({ settings, kafkaSettings }) => [settings, kafkaSettings])),
-    'controller.quorum.voters': `${CONTROLLER_ID}@${controller ?? ''}`,
-    'controller.listener.names': 'CONTROLLER',
+    ...quorum,
     'listener.security.protocol.map': 'CONTROLLER:PLAINTEXT,PLAINTEXT:PLAINTEXT,SASL_PLAINTEXT:SASL_PLAINTEXT',
   };
   const fileOf = (id: number, own: Settings): string => {
     const path = join(processes.folder, `${id}.properties`);
-    const settings = { ...common, ...own, 'node.id': id, 'log.dirs': join(processes.folder, `logs-${id}`) };
+    const settings: Settings = {
+      ...common,
+      ...own,
+      [hasZooKeeper ? 'broker.id' : 'node.id']: id,
+      'log.dirs': join(processes.folder, `logs-${id}`),
+    };
     const lines = Object.entries(settings).map(([name, value]) => `${name}=${String(value)}\n`);
     writeFileSync(path, lines.join(''));
     return path;
@@ -97,15 +113,18 @@ export async function startKafka(
       return fileOf(id, { ...BROKER_SETTINGS, listeners });
     }),
   ];
-  processes.start('java', javaArguments(jars, JVM_FLAGS, [LAUNCHER, CLUSTER_ID, ...files]));
-  const isReady = (): Promise<boolean> => hasCoordinators(addresses).catch(() => false);
+  const words = hasZooKeeper
+    ? [launcher('ZooKeeperBrokers'), controller ?? '', join(processes.folder, 'zookeeper'), ...files.slice(1)]
+    : [launcher('Brokers'), CLUSTER_ID, ...files];
+  processes.start('java', javaArguments(jars, JVM_FLAGS, words));
+  const isReady = (): Promise<boolean> => hasCoordinators(addresses, release).catch(() => false);
   await processes.whenReady(() => eventually(isReady, 'Apache Kafka serves', START_MS), START_MS);
   return { addresses, plainAddresses, [Symbol.asyncDispose]: () => processes[Symbol.asyncDispose]() };
 }
 
 /** Kafka creates its internal topics, and takes its first producer ids, only when a client needs them. */
-async function hasCoordinators(addresses: readonly string[]): Promise<boolean> {
-  const clients = new Clients({ addresses, lane: 0 });
+async function hasCoordinators(addresses: readonly string[], kafkaVersion?: string): Promise<boolean> {
+  const clients = new Clients({ addresses, lane: 0, kafkaVersion });
   try {
     const responses = [];
     for (const broker of BROKER_IDS) {
@@ -120,7 +139,7 @@ async function hasCoordinators(addresses: readonly string[]): Promise<boolean> {
   }
 }
 
-export async function startConclave(scenarios: readonly Scenario[]): Promise<Side> {
+export async function startConclave(scenarios: readonly Scenario[], kafkaVersion?: string): Promise<Side> {
   const config = merged(scenarios.map(({ settings }) => settings));
   const cluster = await startCluster({
     nodes: 1,
@@ -129,6 +148,7 @@ export async function startConclave(scenarios: readonly Scenario[]): Promise<Sid
     brokers: {
       count: BROKER_IDS.length,
       strict: true,
+      ...(kafkaVersion === undefined ? {} : { kafkaVersion }),
       initialRebalanceDelayMs: 0,
       sasl: { users: Object.fromEntries(USERS.map((user) => [user, PASSWORD])), mechanisms: SASL_MECHANISMS },
       authorization: { superUsers: ['admin'] },

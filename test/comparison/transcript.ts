@@ -3,7 +3,7 @@ import type { Departure, Difference } from './departure.js';
 import type { Json } from './normaliser.js';
 
 /** `label`: an API with its version, such as `Produce 9`, or what a scenario has observed. */
-export type Observation = readonly [label: string, response: Json];
+export type Observation = readonly [label: string, response: Json, messages?: readonly string[]];
 
 export interface Exchange {
   readonly label: string;
@@ -12,8 +12,8 @@ export interface Exchange {
   readonly sender: string;
   readonly request: Json;
   readonly response: Json;
-  /** The error messages of the response, which are not compared. */
-  readonly remark: string;
+  /** The error messages of the response. With `comparesMessages`, each of Kafka's must begin one of Conclave's. */
+  readonly messages: readonly string[];
 }
 
 export interface FoundDifference extends Difference {
@@ -29,6 +29,7 @@ export class Transcript {
   readonly differences: FoundDifference[] = [];
   readonly departures = new Set<Departure>();
   step = 0;
+  comparesMessages = false;
   readonly #expected: readonly Observation[] | null;
   readonly #listed: readonly Departure[];
 
@@ -38,7 +39,7 @@ export class Transcript {
   }
 
   get observations(): Observation[] {
-    return this.exchanges.map(({ label, response }) => [label, response]);
+    return this.exchanges.map(({ label, response, messages }) => [label, response, messages]);
   }
 
   /** Kafka's next response. Undefined while Kafka itself runs. */
@@ -51,7 +52,7 @@ export class Transcript {
     const at = this.exchanges.length;
     this.exchanges.push({ ...given, step: this.step });
     if (this.#expected === null) return;
-    const [label, wanted] = this.#expected[at] ?? ['the end', null];
+    const [label, wanted, messages] = this.#expected[at] ?? ['the end', null];
     const [api = '', version = ''] = given.label.split(' ');
     const exchange = {
       api,
@@ -61,7 +62,7 @@ export class Transcript {
     };
     const found =
       label === given.label
-        ? [...compare(wanted, given.response, '')]
+        ? [...compare(wanted, given.response, ''), ...this.#compareMessages(given.messages, messages)]
         : [['next request', label, given.label] as const];
     const unlisted: FoundDifference[] = [];
     for (const [path, kafka, here] of found) {
@@ -77,10 +78,16 @@ export class Transcript {
     if (outcomes.length > 0) throw new Diverged();
   }
 
+  #compareMessages(here: readonly string[], kafka: readonly string[] = []): Found[] {
+    if (!this.comparesMessages) return [];
+    const missing = kafka.filter((sentence) => !here.some((message) => message.startsWith(sentence)));
+    return missing.map((sentence) => ['message', sentence, here.join(' | ')]);
+  }
+
   /** Notes a difference if Kafka's run had more exchanges. */
   end(): void {
     if (this.#expected === null || this.exchanges.length >= this.#expected.length) return;
-    this.add({ label: 'the end', sender: '', request: null, response: null, remark: '' });
+    this.add({ label: 'the end', sender: '', request: null, response: null, messages: [] });
   }
 }
 

@@ -17,7 +17,7 @@ test('the compatibility page is current', async () => {
 
 test('a missing end marker is reported, so that the text after a table is not overwritten', async () => {
   const outcome = await withCurrentTables(page.replace('<!-- end -->', '')).catch(String);
-  assert.match(outcome, 'lacks a marker of the table apis');
+  assert.match(outcome, 'lacks a marker of the table older-departures');
 });
 
 test('the effect of every setting is stated', () => {

@@ -7,7 +7,7 @@ import { format } from 'oxfmt';
 import { APIS } from '../../src/broker/apis/handlers.js';
 import { MAX_LONG, MIN_LONG, type ValueRule } from '../../src/metadata/settings/setting-values.js';
 import { TOPIC_SETTINGS } from '../../src/metadata/settings/topic-settings.js';
-import { loadDepartures } from '../comparison/departure.js';
+import { loadDepartures, loadOlderDepartures, type Departure } from '../comparison/departure.js';
 import { repositoryRoot } from '../support/repository.js';
 import { SETTING_EFFECTS } from './setting-effects.js';
 
@@ -19,7 +19,8 @@ type Table = readonly [headings: Row, ...rows: Row[]];
 const TABLES: Readonly<Record<string, () => Table | Promise<Table>>> = {
   apis,
   'topic-settings': topicSettings,
-  departures,
+  departures: async () => departures(await loadDepartures()),
+  'older-departures': async () => departures(await loadOlderDepartures()),
 };
 
 /** Returns the page with current tables, formatted as `npm run fix` would. Throws if a marker is missing. */
@@ -57,8 +58,8 @@ function topicSettings(): Table {
   return [['setting', 'effect', 'default', 'values'], ...rows];
 }
 
-async function departures(): Promise<Table> {
-  const rows = (await loadDepartures()).map(({ request, kafka, here, reason }) => [request, kafka, here, reason]);
+function departures(listed: readonly Departure[]): Table {
+  const rows = listed.map(({ request, kafka, here, reason }) => [request, kafka, here, reason]);
   return [['request', 'Apache Kafka', 'here', 'reason'], ...rows];
 }
 

@@ -32,6 +32,11 @@ export function findKafkaJars(): Promise<string> {
   return findJars(kafkaJarsFolder(), tools);
 }
 
+/** The same for the broker of an older release, such as `3.6.2`. */
+export function findBrokerJars(version: string): Promise<string> {
+  return findJars(`kafka-${version}`, [['org.apache.kafka', 'kafka_2.13', version], logging]);
+}
+
 /** The same for applications of Kafka Streams. */
 export function findStreamsJars(): Promise<string> {
   return findJars(`${kafkaJarsFolder()}-streams`, streams);

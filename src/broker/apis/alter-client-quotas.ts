@@ -12,6 +12,7 @@ import { defineHandler } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { invalidRequest, type Outcome } from './shared/outcome.js';
 import { groupBy, onceEach } from './shared/repeated-entries.js';
+import { standardError } from './shared/kafka-messages.js';
 
 type Entry = RequestOf<typeof alterClientQuotas>['entries'][number];
 type Altered = ResponseOf<typeof alterClientQuotas>['entries'][number];
@@ -29,7 +30,9 @@ const OF_CLIENTS: Quotas = new Map([
 export const alterClientQuotasHandler = defineHandler({
   api: alterClientQuotas,
   authorize: (_, access) => access.cluster(Operation.AlterConfigs),
-  errorResponse: ({ entries }, errorCode) => ({ entries: entries.map(({ entity }) => ({ entity, errorCode })) }),
+  errorResponse: ({ entries }, errorCode) => ({
+    entries: entries.map(({ entity }) => ({ entity, ...standardError(errorCode) })),
+  }),
   handle(exchange) {
     const { broker, request, respond } = exchange;
     const refuses = (problem: string): boolean =>

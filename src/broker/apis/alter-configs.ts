@@ -6,12 +6,17 @@ import type { Broker } from '../broker.js';
 import { Operation } from '../security/access-rules.js';
 import { alterResources, authorizeResource, RESOURCE_KINDS } from './shared/config-resources.js';
 import { defineHandler } from './shared/handler.js';
+import { standardError } from './shared/kafka-messages.js';
 
 export const alterConfigsHandler = defineHandler({
   api: alterConfigs,
   authorize: (_, access) => ({ resources: (resource) => authorizeResource(access, Operation.AlterConfigs, resource) }),
   errorResponse: ({ resources }, errorCode) => ({
-    responses: resources.map(({ resourceType, resourceName }) => ({ errorCode, resourceType, resourceName })),
+    responses: resources.map(({ resourceType, resourceName }) => ({
+      ...standardError(errorCode),
+      resourceType,
+      resourceName,
+    })),
   }),
   handle(exchange) {
     const { broker, request } = exchange;

@@ -2,7 +2,6 @@
 import { must } from '../../assert.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
 import { alterPartitionReassignments } from '../../kafka/protocol/schemas/administration.js';
-import { checkRegistered } from '../../metadata/partitions/assignment.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 import { isReassigning } from '../../metadata/partitions/reassignment.js';
 import type { Broker } from '../broker.js';
@@ -11,6 +10,7 @@ import { defineHandler, errorForEachPartition } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
 import { errorNumberOf } from './shared/outcome.js';
 import { whenChanged } from './shared/topics.js';
+import { wrongReplicas } from './shared/kafka-messages.js';
 
 export const alterPartitionReassignmentsHandler = defineHandler({
   api: alterPartitionReassignments,
@@ -51,7 +51,8 @@ export const alterPartitionReassignmentsHandler = defineHandler({
       const changed = results.flatMap(({ partition }) => partition ?? []);
       // Kafka responds to an empty request with the defaults of all fields.
       const echo = topics.length === 0 ? { errorMessage: '' } : { allowReplicationFactorChange };
-      const finish = (): void => respond({ ...echo, errorCode: ErrorCode.NONE, responses });
+      const errorMessage = broker.settings.release.has('kraft') ? null : '';
+      const finish = (): void => respond({ errorMessage, ...echo, errorCode: ErrorCode.NONE, responses });
       whenChanged(broker, changed, finish, timeoutMs);
     });
   },
@@ -70,22 +71,32 @@ interface Reassigned {
   readonly partition?: PartitionInfo;
 }
 
+const NO_MOVE: Reassigned = {
+  errorCode: ErrorCode.NO_REASSIGNMENT_IN_PROGRESS,
+  errorMessage: 'No partition reassignment is in progress.',
+};
+
 /** Errors that the metadata would not report, or not under the same code. */
-function refusal(
-  { image }: Broker,
-  { topic, partition, replicas }: Reassignment,
-  mayResize: boolean,
-): Reassigned | null {
+function refusal(broker: Broker, reassignment: Reassignment, mayResize: boolean): Reassigned | null {
+  const { image } = broker;
+  const { topic, partition, replicas } = reassignment;
   const refuse = (errorCode: ErrorNumber, errorMessage: string): Reassigned => ({ errorCode, errorMessage });
   const known = image.findPartition(topic, partition);
-  if (known === undefined) return refuse(ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, 'there is no such topic or partition');
+  if (known === undefined) return refuseMissing(broker, reassignment);
   if (replicas === null) {
-    return isReassigning(known) ? null : refuse(ErrorCode.NO_REASSIGNMENT_IN_PROGRESS, 'there is no move to cancel');
+    return isReassigning(known) ? null : NO_MOVE;
   }
-  const unknown = checkRegistered(replicas, (id) => image.brokers.has(id));
-  if (unknown !== undefined) return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, unknown.error.message);
+  const wrong = wrongReplicas(replicas, replicas.length, (id) => image.brokers.has(id));
+  if (wrong !== null) return refuse(ErrorCode.INVALID_REPLICA_ASSIGNMENT, wrong);
   const size = known.replicas.length - (known.removingReplicas?.length ?? 0);
   if (mayResize || replicas.length === size) return null;
   const change = `the replication factor would change from ${size} to ${replicas.length}`;
   return refuse(ErrorCode.INVALID_REPLICATION_FACTOR, `${change}, and the request does not allow that`);
+}
+
+function refuseMissing({ image, settings }: Broker, { topic, partition, replicas }: Reassignment): Reassigned {
+  // With ZooKeeper, Kafka does not look for the partition of a cancellation.
+  if (replicas === null && !settings.release.has('kraft')) return NO_MOVE;
+  const missing = image.findTopic(topic) === undefined ? `a topic named ${topic}` : `partition ${topic}:${partition}`;
+  return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage: `Unable to find ${missing}.` };
 }

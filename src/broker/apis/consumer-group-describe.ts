@@ -64,7 +64,12 @@ function hideForbidden(exchange: RequestContext, group: DescribedGroup): Describ
     `described group ${groupId} without permission to describe all its topics; Apache Kafka responds with TOPIC_AUTHORIZATION_FAILED`;
   if (errorCode === ErrorCode.NONE || !refusesLikeKafka(exchange, 'forbidden-group-topics', describeFinding))
     return group;
-  return { groupId, errorCode, errorMessage: 'the group has topics that this client may not describe', members: [] };
+  return {
+    groupId,
+    errorCode,
+    errorMessage: 'The group has described topic(s) that the client is not authorized to describe.',
+    members: [],
+  };
 }
 
 function describe(broker: Broker, group: GroupDescription): DescribedGroup {

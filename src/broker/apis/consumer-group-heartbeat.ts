@@ -15,6 +15,8 @@ import { isWrongCoordinator } from './shared/brokers.js';
 import { callAsMember, callWithClaims, type Callback } from './shared/groups.js';
 import { defineHandler, topLevelError, type Exchange, type RequestContext } from './shared/handler.js';
 import { makeMemberId, senderOf } from './shared/member-ids.js';
+import { withAdvice } from './shared/kafka-messages.js';
+import type { ErrorValue } from '../../errors.js';
 
 type Request = RequestOf<typeof consumerGroupHeartbeat>;
 type Problem = readonly [error: ErrorNumber, message: string];
@@ -55,7 +57,7 @@ export const consumerGroupHeartbeatHandler = defineHandler({
       { ...request, memberId, groupInstanceId: request.instanceId },
       beat,
       (errorCode, result, error) => {
-        const errorMessage = error?.message ?? null;
+        const errorMessage = error === undefined ? null : messageOf(errorCode, error, { ...request, memberId });
         if (error?.details?.['rule'] === UPGRADE_RULE)
           respond({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage });
         else if (result === null) respond({ errorCode, errorMessage });
@@ -73,6 +75,19 @@ export const consumerGroupHeartbeatHandler = defineHandler({
     );
   },
 });
+
+/** Kafka's message, followed by that of the metadata. */
+function messageOf(errorCode: ErrorNumber, { message, details }: ErrorValue, request: Request): string {
+  const { groupId, memberId, memberEpoch } = request;
+  const epoch = details?.['memberEpoch'];
+  if (errorCode === ErrorCode.FENCED_MEMBER_EPOCH && typeof epoch === 'number') {
+    const has = `The consumer group member has a ${memberEpoch > epoch ? 'greater' : 'smaller'} member epoch (${memberEpoch})`;
+    return `${has} than the one known by the group coordinator (${epoch}). The member must abandon all its partitions and rejoin.`;
+  }
+  if (errorCode === ErrorCode.UNKNOWN_MEMBER_ID)
+    return withAdvice(`Member ${memberId} is not a member of group ${groupId}.`, message);
+  return message;
+}
 
 /** Under ACLs, an expression stands only for the topics that the client may describe. */
 function send(exchange: RequestContext, call: ConsumerHeartbeat, done: Callback<ConsumerHeartbeatAnswer>): void {
@@ -111,7 +126,10 @@ function problemOfFirst(request: Request): Problem | undefined {
     return [ErrorCode.INVALID_REQUEST, 'TopicPartitions must be empty when (re-)joining.'];
   }
   if (subscribedTopicNames !== null || subscribedTopicRegex !== null) return undefined;
-  return [ErrorCode.INVALID_REQUEST, 'SubscribedTopicNames or SubscribedTopicRegex must be set in first request.'];
+  return [
+    ErrorCode.INVALID_REQUEST,
+    'Either SubscribedTopicNames or SubscribedTopicRegex must be non-null when (re-)joining.',
+  ];
 }
 
 function problemOfChoice({

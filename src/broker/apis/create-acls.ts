@@ -39,7 +39,8 @@ export const createAclsHandler = defineHandler({
       ];
       if (failsAll) done({ errorCode: ErrorCode.UNKNOWN_SERVER_ERROR, errorMessage: wildcard });
       else if (problem !== null) done(problem);
-      else if (!isHost && refuses(wrongHost)) done(invalidRequest(wrongHost));
+      else if (!isHost && refuses(wrongHost))
+        done(invalidRequest(host === '' ? 'Host pattern cannot be null or empty' : wrongHost));
       else storeSettings(broker, changeOfRule(rule, true), (outcome) => done({ errorMessage: '', ...outcome }));
     };
     mapConcurrently(request.creations, create, (results) => respond({ results }));
@@ -58,9 +59,9 @@ function isAmong(known: Readonly<Record<string, number>>, value: number): boolea
 function problemOf(creation: Creation): Outcome | null {
   const { resourceType, resourceName, resourcePatternType, operation, permissionType, principal } = creation;
   if (resourceType === ResourceType.Cluster && resourceName !== CLUSTER_NAME) {
-    return invalidRequest(`the only name of a cluster is ${CLUSTER_NAME}`);
+    return invalidRequest(`The only valid name for the CLUSTER resource is ${CLUSTER_NAME}`);
   }
-  if (resourceName === '') return invalidRequest('the name of the resource is empty');
+  if (resourceName === '') return invalidRequest('Invalid empty resource name');
   if (!isAmong(ResourceType, resourceType))
     return invalidRequest(`rules for resources of type ${resourceType} are impossible`);
   if (!isAmong(PatternType, resourcePatternType)) return invalidRequest('the pattern must be literal or prefixed');

@@ -6,10 +6,11 @@ import { replicationFactorOf } from '../../metadata/partitions/replication-facto
 import { Operation } from '../security/access-rules.js';
 import { defineHandler, type RequestContext } from './shared/handler.js';
 import { mapConcurrently } from './shared/map-concurrently.js';
-import { outcomeOf, SUCCESS, type Outcome } from './shared/outcome.js';
+import { invalidRequest, outcomeOf, SUCCESS, type Outcome } from './shared/outcome.js';
 import { PartitionReservation } from './shared/partition-limits.js';
-import { LISTED_TWICE, splitRepeated } from './shared/repeated-entries.js';
+import { splitRepeated } from './shared/repeated-entries.js';
 import { AS_IN_KAFKA, assignmentRefusal } from './shared/topics.js';
+import { missingAssignments, noGrowth, standardError } from './shared/kafka-messages.js';
 
 type RequestedGrowth = RequestOf<typeof createPartitions>['topics'][number];
 type Grown = ResponseOf<typeof createPartitions>['results'][number];
@@ -17,7 +18,9 @@ type Grown = ResponseOf<typeof createPartitions>['results'][number];
 export const createPartitionsHandler = defineHandler({
   api: createPartitions,
   authorize: (_, access) => ({ topics: ({ name }) => access.topic(Operation.Alter, name) }),
-  errorResponse: ({ topics }, errorCode) => ({ results: topics.map(({ name }) => ({ name, errorCode })) }),
+  errorResponse: ({ topics }, errorCode) => ({
+    results: topics.map(({ name }) => ({ name, ...standardError(errorCode) })),
+  }),
   handle(exchange) {
     const { broker, request, respond } = exchange;
     const { validateOnly, timeoutMs } = request;
@@ -44,7 +47,12 @@ export const createPartitionsHandler = defineHandler({
         () => grown.every(isGrown),
         () => {
           reservation.release();
-          respond({ results: [...repeated.map(([{ name }]) => ({ name, ...LISTED_TWICE })), ...results] });
+          respond({
+            results: [
+              ...repeated.map(([{ name }]) => ({ name, ...invalidRequest('Duplicate topic name.') })),
+              ...results,
+            ],
+          });
         },
         timeoutMs,
       );
@@ -58,16 +66,20 @@ function refusalOf(
   reservation: PartitionReservation,
 ): Outcome | null {
   const record = context.broker.image.findTopic(name);
-  if (record === undefined) return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION };
+  const { release } = context.broker.settings;
+  if (record === undefined) {
+    const errorMessage = release.has('kraft') ? null : `The topic '${name}' does not exist.`;
+    return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage };
+  }
   const present = record.info.numPartitions;
   if (count <= present) {
-    return { errorCode: ErrorCode.INVALID_PARTITIONS, errorMessage: `topic ${name} already has ${present} partitions` };
+    return { errorCode: ErrorCode.INVALID_PARTITIONS, errorMessage: noGrowth(name, present, count, release) };
   }
   const added = count - present;
   if (assignments !== null && assignments.length !== added) {
     return {
       errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT,
-      errorMessage: `${assignments.length} replica lists for ${added} more partitions`,
+      errorMessage: missingAssignments(added, assignments.length, release),
     };
   }
   const lists = assignments?.map(({ brokerIds }) => brokerIds) ?? [];

@@ -6,11 +6,9 @@ import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../kafka/protocol/fields.js';
 import { createTopics } from '../../kafka/protocol/schemas/administration.js';
 import { collisionKey } from '../../metadata/image.js';
-import { InputReader } from '../../metadata/input-reader.js';
 import { topicConfigOf } from '../../metadata/settings/kafka-settings.js';
 import { CLUSTER_METADATA_TOPIC, type NewTopic, type TopicInfo } from '../../metadata/model.js';
 import { makeTopicId, topicIdOf } from '../../metadata/topic-id.js';
-import { collisionText, readTopicName } from '../../metadata/topic-operations.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import type { Broker } from '../broker.js';
 import { refusesLikeKafka } from '../findings.js';
@@ -22,7 +20,16 @@ import { MAX_REQUEST_PARTITIONS, PartitionReservation, TOO_MANY_IN_REQUEST } fro
 import { groupBy } from './shared/repeated-entries.js';
 import { refuseSettings } from './shared/setting-checks.js';
 import { settingsOf } from './shared/topic-configs.js';
-import { AS_IN_KAFKA, assignmentRefusal } from './shared/topics.js';
+import { AS_IN_KAFKA, assignmentRefusal, TOPIC_NAME } from './shared/topics.js';
+import {
+  collidingName,
+  countedAssignment,
+  invalidName,
+  tooFewBrokers,
+  tooFewPartitions,
+  tooFewReplicas,
+  withAdvice,
+} from './shared/kafka-messages.js';
 
 type RequestedTopic = RequestOf<typeof createTopics>['topics'][number];
 type CreatedTopic = ResponseOf<typeof createTopics>['topics'][number];
@@ -33,7 +40,10 @@ const AS_CONFIGURED = -1;
 export const createTopicsHandler = defineHandler({
   api: createTopics,
   authorize: (_, access) => ({ topics: ({ name }) => access.createTopic(name) }),
-  errorResponse: ({ topics }, errorCode) => ({ topics: topics.map(({ name }) => ({ name, errorCode })) }),
+  errorResponse: ({ topics }, errorCode) => {
+    const errorMessage = errorCode === ErrorCode.TOPIC_AUTHORIZATION_FAILED ? 'Authorization failed.' : null;
+    return { topics: topics.map(({ name }) => ({ name, errorCode, errorMessage })) };
+  },
   handle: createTopicsFor,
 });
 
@@ -46,8 +56,7 @@ export function createTopicsFor(exchange: Exchange<typeof createTopics>): void {
   const candidates: RequestedTopic[] = [];
   for (const [topic, repeated] of topics.values()) {
     const { name } = topic;
-    const refusal =
-      repeated === undefined ? refuseReserved(exchange, name) : invalidRequest('the topic is listed twice');
+    const refusal = repeated === undefined ? refuseReserved(exchange, name) : invalidRequest('Duplicate topic name.');
     if (refusal === null) candidates.push(topic);
     else results.set(name, refused(name, refusal));
   }
@@ -83,7 +92,11 @@ export function createTopicsFor(exchange: Exchange<typeof createTopics>): void {
     }
     for (const result of reply.value) {
       const { name } = result;
-      if ('error' in result) results.set(name, refused(name, outcomeOfTopic(broker, name, result.error)));
+      if ('error' in result)
+        results.set(
+          name,
+          refused(name, outcomeOfTopic(broker, must(topics.get(name), 'a requested topic')[0], result.error)),
+        );
       else results.set(name, created(exchange, result.topic, topics.get(name)?.[0].configs ?? []));
     }
     const made = reply.value.filter((result) => !validateOnly && !('error' in result)).map(({ name }) => name);
@@ -96,14 +109,14 @@ function isStored({ image, offsetsTopic }: Broker, name: string): boolean {
 }
 
 function refuseReserved(context: RequestContext, name: string): Outcome | null {
-  if (name === CLUSTER_METADATA_TOPIC) return invalidRequest('the name is reserved');
+  if (name === CLUSTER_METADATA_TOPIC) return invalidRequest(`Creation of internal topic ${name} is prohibited.`);
   const describe = (): string => `created a topic named ${name}; Apache Kafka has that one already`;
   const isTaken = context.broker.offsetsTopic.isNamed(name) && refusesLikeKafka(context, 'internal-topic', describe);
   return isTaken ? alreadyExists(name) : null;
 }
 
 function alreadyExists(name: string): Outcome {
-  return { errorCode: ErrorCode.TOPIC_ALREADY_EXISTS, errorMessage: `topic ${name} already exists` };
+  return { errorCode: ErrorCode.TOPIC_ALREADY_EXISTS, errorMessage: `Topic '${name}' already exists.` };
 }
 
 /** Kafka refuses all topics of such a request. Otherwise only those beyond the limit are refused. */
@@ -118,43 +131,40 @@ function refuseTotal(context: RequestContext, total: number): Outcome | null {
 /** The names of the topics by their collision key. It is made only for requests with faults. */
 const namesByKey = new WeakMap<ViewImage, ReadonlyMap<string, string>>();
 
-function nameRefusal({ image }: Broker, name: string): Outcome | null {
-  const reader = new InputReader({ name });
-  readTopicName(reader, 'name');
+function nameRefusal({ image, settings: { release } }: Broker, name: string): Outcome | null {
+  const errorCode = ErrorCode.INVALID_TOPIC_EXCEPTION;
+  if (!TOPIC_NAME.test(name)) return { errorCode, errorMessage: invalidName(name, release) };
   const names =
     namesByKey.get(image) ?? new Map(image.listTopics().map((topic) => [collisionKey(topic.name), topic.name]));
   namesByKey.set(image, names);
   const existing = names.get(collisionKey(name));
   if (existing === name) return alreadyExists(name);
-  const errorMessage = reader.problem ?? (existing === undefined ? undefined : collisionText(name, existing));
-  return errorMessage === undefined ? null : { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage };
+  return existing === undefined ? null : { errorCode, errorMessage: collidingName(name, existing, release) };
 }
 
 /** The checks are in Kafka's order. */
 function refusalOf(context: RequestContext, topic: RequestedTopic): Outcome | null {
   const { numPartitions, replicationFactor, assignments, configs } = topic;
+  const { release } = context.broker.settings;
   const refusal = refuseSettings(context, configs);
   if (refusal !== null) return refusal;
   if (assignments.length > 0) {
     const isCounted = numPartitions !== AS_CONFIGURED || replicationFactor !== AS_CONFIGURED;
-    if (isCounted) return invalidRequest('with an assignment, numPartitions and replicationFactor must be -1');
+    if (isCounted) return invalidRequest(countedAssignment(replicationFactor, release));
     const lists = assignments.map(({ brokerIds }) => brokerIds);
     return assignmentRefusal(context.broker, lists, lists[0]?.length ?? 0) ?? refuseGaps(context, topic);
   }
   if (replicationFactor < 1 && replicationFactor !== AS_CONFIGURED) {
-    return {
-      errorCode: ErrorCode.INVALID_REPLICATION_FACTOR,
-      errorMessage: 'each partition needs at least one replica',
-    };
+    return { errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, errorMessage: tooFewReplicas(release) };
   }
   if (numPartitions >= 1 || numPartitions === AS_CONFIGURED) return null;
-  return { errorCode: ErrorCode.INVALID_PARTITIONS, errorMessage: 'a topic needs at least one partition' };
+  return { errorCode: ErrorCode.INVALID_PARTITIONS, errorMessage: tooFewPartitions(release) };
 }
 
 function refuseGaps(context: RequestContext, { name, assignments }: RequestedTopic): Outcome | null {
   const indexes = new Set(assignments.map(({ partitionIndex }) => partitionIndex));
   if (assignments.every((_, index) => indexes.has(index))) return null;
-  const errorMessage = `the partitions of topic ${name} must be numbered from 0, without gaps`;
+  const errorMessage = 'partitions should be a consecutive 0-based integer sequence';
   const describe = (): string =>
     `created topic ${name} with gaps in its partitions; Apache Kafka responds with INVALID_REPLICA_ASSIGNMENT`;
   return refusesLikeKafka(context, 'partition-numbers', describe)
@@ -163,7 +173,15 @@ function refuseGaps(context: RequestContext, { name, assignments }: RequestedTop
 }
 
 /** Everything but the name has been checked, so an invalid argument is a problem with the name. */
-function outcomeOfTopic(broker: Broker, name: string, error: ErrorValue): Outcome {
+function outcomeOfTopic(broker: Broker, topic: RequestedTopic, error: ErrorValue): Outcome {
+  const { name } = topic;
+  if (error.code === 'TopicExists') return alreadyExists(name);
+  if (error.code === 'NotEnoughBrokers') {
+    const factor =
+      topic.replicationFactor === AS_CONFIGURED ? defaultReplicationFactor(broker) : topic.replicationFactor;
+    const message = tooFewBrokers(factor, broker.image.brokers.size, broker.settings.release);
+    return { errorCode: ErrorCode.INVALID_REPLICATION_FACTOR, errorMessage: withAdvice(message, error.message) };
+  }
   if (error.code !== 'InvalidArgument') return outcomeOf({ error });
   return nameRefusal(broker, name) ?? { errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: error.message };
 }

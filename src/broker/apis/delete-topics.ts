@@ -12,6 +12,7 @@ import { invalidRequest, outcomeOf } from './shared/outcome.js';
 import { LISTED_TWICE, splitRepeated } from './shared/repeated-entries.js';
 import { findTopic, type NamedTopic } from './shared/topics.js';
 import { OFFSETS_TOPIC_ID } from '../../metadata/offsets-topic/state.js';
+import { standardError } from './shared/kafka-messages.js';
 
 type RequestedDeletion = RequestOf<typeof deleteTopics>['topics'][number];
 type Deleted = ResponseOf<typeof deleteTopics>['responses'][number];
@@ -32,7 +33,10 @@ export const deleteTopicsHandler = defineHandler({
     );
   },
   errorResponse: ({ topics, topicNames }, errorCode) => ({
-    responses: [...topics, ...topicNames.map((name) => ({ name }))].map((topic) => ({ ...topic, errorCode })),
+    responses: [...topics, ...topicNames.map((name) => ({ name }))].map((topic) => ({
+      ...topic,
+      ...standardError(errorCode),
+    })),
   }),
   handle(exchange) {
     const { broker, access, request, respond, header } = exchange;
@@ -68,10 +72,14 @@ export const deleteTopicsHandler = defineHandler({
     const refusals = [
       ...unclear.map((topic) => ({ ...topic, ...invalidRequest('name a topic either by name or by id') })),
       ...[...byText.repeated, ...repeated].map(([topic]) => ({ ...topic, ...LISTED_TWICE })),
-      ...forbidden.map((topic) => ({ ...topic, name: infoOf(topic)?.name ?? null, errorCode: refusalOf(topic) })),
+      ...forbidden.map((topic) => ({
+        ...topic,
+        name: infoOf(topic)?.name ?? null,
+        ...standardError(refusalOf(topic)),
+      })),
       ...unknown.map((topic) => ({
         ...topic,
-        errorCode: topic.name === null ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION,
+        ...standardError(topic.name === null ? ErrorCode.UNKNOWN_TOPIC_ID : ErrorCode.UNKNOWN_TOPIC_OR_PARTITION),
       })),
     ];
     const deleteOne = (topic: NamedTopic, done: (deleted: Deleted) => void): void => {

@@ -18,7 +18,8 @@ import { defineHandler, type Exchange } from './shared/handler.js';
 import { invalidRequest } from './shared/outcome.js';
 import { onceEach } from './shared/repeated-entries.js';
 import { settingsOf, synonymsOf, TOPIC_NAMES } from './shared/topic-configs.js';
-import { errorOfName } from './shared/topics.js';
+import { refuseMissing } from './shared/topics.js';
+import { standardError } from './shared/kafka-messages.js';
 
 type Described = ResponseOf<typeof describeConfigs>['results'][number];
 type RequestedResource = RequestOf<typeof describeConfigs>['resources'][number];
@@ -32,7 +33,11 @@ export const describeConfigsHandler = defineHandler({
     resources: (resource) => authorizeResource(access, Operation.DescribeConfigs, resource),
   }),
   errorResponse: ({ resources }, errorCode) => ({
-    results: resources.map(({ resourceType, resourceName }) => ({ errorCode, resourceType, resourceName })),
+    results: resources.map(({ resourceType, resourceName }) => ({
+      ...standardError(errorCode),
+      resourceType,
+      resourceName,
+    })),
   }),
   handle(exchange) {
     const { request, respond } = exchange;
@@ -79,7 +84,7 @@ function describe(exchange: Exchange<typeof describeConfigs>, requested: Request
   if (resourceType !== TOPIC_RESOURCE)
     return { ...resource, errorCode: ErrorCode.INVALID_REQUEST, errorMessage: NO_SETTINGS };
   const info = broker.image.findTopic(resourceName)?.info;
-  if (info === undefined) return { ...resource, errorCode: errorOfName(resourceName) };
+  if (info === undefined) return { ...resource, ...refuseMissing(broker, resourceName) };
   return {
     ...resource,
     errorCode: ErrorCode.NONE,

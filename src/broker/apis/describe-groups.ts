@@ -1,6 +1,7 @@
 /** DescribeGroups: the members and assignments of classic groups. */
 import type { ResponseOf } from '../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import type { Release } from '../../kafka/protocol/releases.js';
 import { describeGroups } from '../../kafka/protocol/schemas/groups.js';
 import { textToBytes } from '../../metadata/groups/bytes-as-text.js';
 import type { GroupDescription } from '../../metadata/groups/queries.js';
@@ -33,12 +34,17 @@ export const describeGroupsHandler = defineHandler({
         if (found === undefined && header.version >= KNOWS_MISSING_GROUPS) {
           const errorMessage = `Group ${groupId} ${group ? 'is not a classic group' : 'not found'}.`;
           described({ ...describe(groupId, ErrorCode.GROUP_ID_NOT_FOUND, null), errorMessage });
-        } else described(describe(groupId, errorCode, found));
+        } else described(inRelease(describe(groupId, errorCode, found), broker.settings.release));
       });
     };
     mapConcurrently([...new Set(request.groups)], describeOne, (all) => respond(withOperations(exchange, all)));
   },
 });
+
+function inRelease(group: DescribedGroup, release: Release): DescribedGroup {
+  if (release.has('newCoordinator') || group.groupState === 'Stable') return group;
+  return { ...group, members: group.members.map((member) => ({ ...member, memberAssignment: new Uint8Array(0) })) };
+}
 
 /** As in Kafka, only a stable group shows its protocol and the subscriptions. */
 function describe(groupId: string, errorCode: ErrorNumber, found: GroupDescription | null | undefined): DescribedGroup {

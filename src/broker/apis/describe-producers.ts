@@ -7,7 +7,8 @@ import type { PartitionLog } from '../log/partition-log.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
 import { mergeTopics } from './shared/repeated-entries.js';
-import { errorOfName } from './shared/topics.js';
+import { refuseMissing } from './shared/topics.js';
+import { standardError } from './shared/kafka-messages.js';
 
 type Response = ResponseOf<typeof describeProducers>;
 type DescribedPartition = Response['topics'][number]['partitions'][number];
@@ -18,7 +19,7 @@ export const describeProducersHandler = defineHandler({
   errorResponse: ({ topics }, errorCode) => ({
     topics: topics.map(({ name, partitionIndexes }) => ({
       name,
-      partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, errorCode })),
+      partitions: partitionIndexes.map((partitionIndex) => ({ partitionIndex, ...standardError(errorCode) })),
     })),
   }),
   handle({ broker, request, respond }) {
@@ -38,8 +39,8 @@ function describe(broker: Broker, topic: string, partitionIndex: number): Descri
     return { partitionIndex, errorCode: ErrorCode.NONE, activeProducers: producersOf(replica.log) };
   }
   const isKnown = broker.image.findPartition(topic, partitionIndex) !== undefined;
-  const errorCode = isKnown ? ErrorCode.NOT_LEADER_OR_FOLLOWER : errorOfName(topic);
-  return { partitionIndex, errorCode, activeProducers: [] };
+  const refusal = isKnown ? { errorCode: ErrorCode.NOT_LEADER_OR_FOLLOWER } : refuseMissing(broker, topic);
+  return { partitionIndex, ...refusal, activeProducers: [] };
 }
 
 function producersOf({ producers, transactions }: PartitionLog): DescribedPartition['activeProducers'] {

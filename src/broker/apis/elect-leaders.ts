@@ -1,14 +1,15 @@
 /** ElectLeaders: preferred and unclean elections. Responds once every running broker knows the new leaders. */
 import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
-import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import { ErrorCode } from '../../kafka/protocol/error-codes.js';
 import { electLeaders } from '../../kafka/protocol/schemas/administration.js';
 import { needsElection } from '../../metadata/partitions/elections.js';
 import type { PartitionInfo } from '../../metadata/model.js';
 import { Operation } from '../security/access-rules.js';
 import { defineHandler } from './shared/handler.js';
-import { errorNumberOf } from './shared/outcome.js';
+import { errorNumberOf, type Outcome } from './shared/outcome.js';
 import { indexByPartition } from './shared/partition-index.js';
 import { allPartitions, whenChanged } from './shared/topics.js';
+import { standardError } from './shared/kafka-messages.js';
 
 /** Indexed by Kafka's numbers. */
 const ELECTIONS = [
@@ -51,16 +52,23 @@ export const electLeadersHandler = defineHandler({
     broker.shell.callStore('electLeaders', [kind, partitions, { timeoutMs: Math.max(1, timeoutMs) }], (reply) => {
       const elected = 'error' in reply ? [] : reply.value;
       const [findKnown, findElected] = [indexByPartition(known), indexByPartition(elected)];
-      const errorOf = (topic: string, partition: number): ErrorNumber => {
+      const outcomeOf = (topic: string, partition: number): Outcome => {
         const before = findKnown(topic, partition);
-        if (before === undefined) return ErrorCode.UNKNOWN_TOPIC_OR_PARTITION;
-        if ('error' in reply) return errorNumberOf(reply.error);
-        if (findElected(topic, partition) !== undefined) return ErrorCode.NONE;
-        return isDue(before) ? noCandidate : ErrorCode.ELECTION_NOT_NEEDED;
+        if (before === undefined) {
+          const missing =
+            broker.image.findTopic(topic) === undefined ? `topic as ${topic}` : `partition as ${topic}-${partition}`;
+          const errorMessage = broker.settings.release.has('kraft')
+            ? `No such ${missing}`
+            : 'The partition does not exist.';
+          return { errorCode: ErrorCode.UNKNOWN_TOPIC_OR_PARTITION, errorMessage };
+        }
+        if ('error' in reply) return standardError(errorNumberOf(reply.error));
+        if (findElected(topic, partition) !== undefined) return { errorCode: ErrorCode.NONE };
+        return standardError(isDue(before) ? noCandidate : ErrorCode.ELECTION_NOT_NEEDED);
       };
       const replicaElectionResults = wanted.map(({ topic, partitions }) => ({
         topic,
-        partitionResult: partitions.map((partitionId) => ({ partitionId, errorCode: errorOf(topic, partitionId) })),
+        partitionResult: partitions.map((partitionId) => ({ partitionId, ...outcomeOf(topic, partitionId) })),
       }));
       whenChanged(broker, elected, () => respond({ replicaElectionResults }), timeoutMs);
     });

@@ -5,6 +5,7 @@ import { COORDINATOR_KINDS } from '../../metadata/settings/resource-settings.js'
 import { Operation } from '../security/access-rules.js';
 import { addressOf } from './shared/brokers.js';
 import { defineHandler } from './shared/handler.js';
+import { standardError } from './shared/kafka-messages.js';
 
 /** The key types for coordinators of transactions, and of the state of share groups, which only Kafka's brokers ask for. */
 const TRANSACTION_KEY = 1;
@@ -23,7 +24,7 @@ export const findCoordinatorHandler = defineHandler({
     return coordinatorKeys.length > 0 ? { coordinatorKeys: check } : check(key);
   },
   errorResponse: ({ coordinatorKeys }, errorCode) => ({
-    errorCode,
+    ...standardError(errorCode),
     coordinators: coordinatorKeys.map((key) => ({ key, ...NO_NODE, errorCode })),
   }),
   handle({ broker, access, request, respond, header }) {

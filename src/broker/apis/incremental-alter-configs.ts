@@ -5,6 +5,7 @@ import { incrementalAlterConfigs } from '../../kafka/protocol/schemas/administra
 import { Operation } from '../security/access-rules.js';
 import { alterResources, authorizeResource } from './shared/config-resources.js';
 import { defineHandler } from './shared/handler.js';
+import { standardError } from './shared/kafka-messages.js';
 
 const OPERATIONS = ['set', 'delete', 'append', 'subtract'] as const;
 
@@ -12,7 +13,11 @@ export const incrementalAlterConfigsHandler = defineHandler({
   api: incrementalAlterConfigs,
   authorize: (_, access) => ({ resources: (resource) => authorizeResource(access, Operation.AlterConfigs, resource) }),
   errorResponse: ({ resources }, errorCode) => ({
-    responses: resources.map(({ resourceType, resourceName }) => ({ errorCode, resourceType, resourceName })),
+    responses: resources.map(({ resourceType, resourceName }) => ({
+      ...standardError(errorCode),
+      resourceType,
+      resourceName,
+    })),
   }),
   handle(exchange) {
     const { request } = exchange;

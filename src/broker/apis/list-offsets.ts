@@ -45,15 +45,19 @@ export const listOffsetsHandler = defineHandler({
   readsOffsetsTopic: ({ topics }, { offsetsTopic }) => topics.some(({ name }) => offsetsTopic.isNamed(name)),
   handle(exchange) {
     const { broker, request, respond, header } = exchange;
+    const { release } = broker.settings;
     const list = (
       name: string,
       { partitionIndex, currentLeaderEpoch, timestamp }: RequestedPartition,
     ): ListedPartition => {
-      const isKnown = timestamp >= 0 || header.version >= (SINCE[timestamp] ?? Infinity);
-      if (!isKnown) return { partitionIndex, errorCode: ErrorCode.UNSUPPORTED_VERSION };
+      const since = timestamp >= 0 ? 0 : (SINCE[timestamp] ?? Infinity);
+      if (header.version < since && release.has('checksSpecialTimes'))
+        return { partitionIndex, errorCode: ErrorCode.UNSUPPORTED_VERSION };
       const replica = findListed(exchange, name, partitionIndex, currentLeaderEpoch);
       if (typeof replica === 'number') return { partitionIndex, errorCode: replica };
-      const position = broker.logs.attempt(replica, () => positionOf(exchange, replica, timestamp));
+      // To a release that does not know it, a special time is a time before all messages.
+      const time = since > Math.max(header.version, release.newestOf(listOffsets)) ? 0 : timestamp;
+      const position = broker.logs.attempt(replica, () => positionOf(exchange, replica, time));
       return { partitionIndex, ...(position ?? { errorCode: broker.logs.errorOf(replica) }) };
     };
     const topics = new Map<string, Map<number, ListedPartition>>();

@@ -8,6 +8,7 @@ import { isWrongCoordinator } from './shared/brokers.js';
 import { callAsMember, callWithClaims, instanceOf, type Callback } from './shared/groups.js';
 import { defineHandler, errorForEachPartition } from './shared/handler.js';
 import { readCommit } from './shared/offset-commits.js';
+import { refusesOffsetsInZooKeeper } from './shared/old-versions.js';
 
 /** From this version on, clients know the error for a missing group. Older ones get ILLEGAL_GENERATION. */
 const KNOWS_MISSING_GROUPS = 9;
@@ -28,6 +29,10 @@ export const offsetCommitHandler = defineHandler({
     const { offsets, reachesGroup, resultsOf } = readCommit(broker, request.topics);
     const done = (errorCode: ErrorNumber, refused: readonly RefusedOffset[] = []): void =>
       respond({ topics: resultsOf(errorCode, refused) });
+    if (refusesOffsetsInZooKeeper(exchange)) {
+      done(ErrorCode.UNSUPPORTED_VERSION);
+      return;
+    }
     if (!reachesGroup || isWrongCoordinator(exchange, 'group', groupId)) {
       done(ErrorCode.NOT_COORDINATOR);
       return;

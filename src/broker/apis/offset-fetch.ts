@@ -18,6 +18,7 @@ import { mapConcurrently } from './shared/map-concurrently.js';
 import { indexByPartition } from './shared/partition-index.js';
 import { groupBy, mergeTopics } from './shared/repeated-entries.js';
 import { findTopic, type NamedTopic } from './shared/topics.js';
+import { refusesOffsetsInZooKeeper } from './shared/old-versions.js';
 
 type Committed = GroupQueryValue['fetch_offsets'];
 type FetchResponse = ResponseOf<typeof offsetFetch>;
@@ -41,6 +42,11 @@ export const offsetFetchHandler = defineHandler({
   }),
   handle(exchange) {
     const { broker, access, request, respond, header } = exchange;
+    if (refusesOffsetsInZooKeeper(exchange)) {
+      const errorCode = ErrorCode.UNSUPPORTED_VERSION;
+      respond({ topics: refusedTopics(request.topics, errorCode), errorCode, groups: [] });
+      return;
+    }
     const byName = request.topics?.map((topic) => ({ ...topic, topicId: NO_UUID })) ?? null;
     const wanted = header.version >= 8 ? mergeGroups(request.groups) : [{ groupId: request.groupId, topics: byName }];
     const fetchGroup = (group: RequestedGroup, fetched: (group: FetchedGroup) => void): void => {

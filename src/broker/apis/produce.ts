@@ -314,7 +314,8 @@ function append(
   if (given.length < HEADER_BYTES) return { errorCode: ErrorCode.CORRUPT_MESSAGE };
   const unixMs = broker.shell.unixMs();
   const refuses = (rule: string, describe: () => string): boolean => refusesLikeKafka(exchange, rule, describe);
-  const batch = takeIn(given, state, { unixMs, isStrict: broker.options.strict, refuses });
+  const release = exchange.isOwn ? null : broker.settings.release;
+  const batch = takeIn(given, state, { unixMs, isStrict: broker.options.strict, release, refuses });
   if ('errorCode' in batch) return batch;
   if (transaction === null && isHeldUp(exchange, replica, batch))
     return { errorCode: ErrorCode.OUT_OF_ORDER_SEQUENCE_NUMBER };

@@ -10,7 +10,13 @@ import { framed, writeResponse, type Request, type RequestHeader } from '../../k
 import { saslAuthenticate, saslHandshake } from '../../kafka/protocol/schemas/authentication.js';
 import { apiVersions } from '../../kafka/protocol/schemas/cluster.js';
 import { isValidRequest } from '../apis/api-versions.js';
-import { beginExchange, WrongCredentials, type SaslAnswer, type SaslExchange } from '../security/sasl-exchange.js';
+import {
+  INVALID_TOKEN,
+  beginExchange,
+  WrongCredentials,
+  type SaslAnswer,
+  type SaslExchange,
+} from '../security/sasl-exchange.js';
 import type { SaslMechanism, SaslUsers } from '../security/sasl-users.js';
 import { ClientRefused, type Authentication, type HandleFrame } from './connection.js';
 import { handlerOf, type Values } from './dispatch.js';
@@ -159,10 +165,9 @@ export class SaslSession implements Authentication {
       return answer;
     } catch (error) {
       if (!(error instanceof WrongCredentials)) throw error;
-      const forClient = error.forClient ?? `wrong user name or password (${mechanism})`;
       throw new ClientRefused(
         `authentication failed: ${error.message}`,
-        refusal(forClient),
+        refusal(messageOf(error, mechanism)),
         ErrorCode.SASL_AUTHENTICATION_FAILED,
       );
     }
@@ -183,4 +188,14 @@ export class SaslSession implements Authentication {
     this.#login = { user, mechanism, at: this.#users.unixMs(), expiresAt: end === Infinity ? null : end };
     this.#begun = null;
   }
+}
+
+/** Programs match Kafka's message, so it comes first. */
+function messageOf({ forClient }: WrongCredentials, mechanism: string): string {
+  if (forClient === INVALID_TOKEN) return forClient;
+  const message =
+    mechanism === 'PLAIN'
+      ? 'Authentication failed: Invalid username or password'
+      : `Authentication failed during authentication due to invalid credentials with SASL mechanism ${mechanism}`;
+  return `${message}; ${forClient ?? `wrong user name or password (${mechanism})`}`;
 }

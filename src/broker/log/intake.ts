@@ -16,17 +16,20 @@ import {
   type BatchHeader,
 } from '../../kafka/protocol/record-batch.js';
 import { checkRecords } from '../../kafka/protocol/record-checks.js';
+import type { Release } from '../../kafka/protocol/releases.js';
 import { findUnkeyed, MAX_NAMED_RECORDS, renumberRecords } from '../../kafka/protocol/stored-records.js';
 import type { PartitionState } from './partition-state.js';
+import { missingKey, refuseRecords, timestampOutOfRange, type RecordError } from './record-errors.js';
 
 /** Reading the records of a batch up to this size takes a small part of the time for writing it. */
 const SMALL_BATCH_BYTES = 1_024;
 const NO_TIMESTAMP = -1;
-const NEEDS_KEY = 'A compacted topic takes no messages without a key.';
 
 export interface IntakeOptions {
   readonly unixMs: number;
   readonly isStrict: boolean;
+  /** Whose messages the errors have. Null: the writer is a helper of the cluster, and gets short ones. */
+  readonly release: Release | null;
   /** See `refusesLikeKafka`. */
   readonly refuses: (rule: string, describe: () => string) => boolean;
 }
@@ -35,7 +38,7 @@ export interface Refusal {
   readonly errorCode: ErrorNumber;
   readonly errorMessage?: string;
   /** The records that are to blame, so that the producer can send the others again. */
-  readonly recordErrors?: readonly { readonly batchIndex: number; readonly batchIndexErrorMessage: string }[];
+  readonly recordErrors?: readonly RecordError[];
 }
 
 /** Returns the batch to append, which may be the given one with a corrected header. It must be a complete batch. */
@@ -121,11 +124,15 @@ class Intake {
 
   #takeUnread(): Uint8Array | Refusal {
     const [batch, { compaction }] = [this.#batch, this.#state];
+    const { release } = this.#options;
     const unkeyed = compaction === null ? [] : findUnkeyed(batch);
     if (unkeyed === null) return { errorCode: ErrorCode.INVALID_RECORD };
     if (unkeyed.length > 0) {
-      const recordErrors = unkeyed.map((batchIndex) => ({ batchIndex, batchIndexErrorMessage: NEEDS_KEY }));
-      return { errorCode: ErrorCode.INVALID_RECORD, errorMessage: NEEDS_KEY, recordErrors };
+      const recordErrors = unkeyed.map((batchIndex) => ({
+        batchIndex,
+        batchIndexErrorMessage: missingKey(this.#state, release),
+      }));
+      return refuseRecords(ErrorCode.INVALID_RECORD, recordErrors, release);
     }
     const { baseTimestamp, maxTimestamp, deleteHorizonMs } = this.#header;
     const flaw = this.#judgeTime(maxTimestamp) ?? (deleteHorizonMs === null ? this.#judgeTime(baseTimestamp) : null);
@@ -172,10 +179,11 @@ class Intake {
 
   #takeRecords(records: Uint8Array): Uint8Array | Refusal {
     const [header, { intake, compaction }] = [this.#header, this.#state];
+    const { release } = this.#options;
     const isCompressed = header.compression !== UNCOMPRESSED;
     const target = intake.compression ?? header.compression;
     const checksLengths = !isCompressed || target !== header.compression;
-    const recordErrors: NonNullable<Refusal['recordErrors']>[number][] = [];
+    const recordErrors: RecordError[] = [];
     const found = {
       errorCode: ErrorCode.INVALID_RECORD as ErrorNumber,
       earliest: 0,
@@ -191,17 +199,24 @@ class Intake {
       const flaw = lacksKey ? null : this.#judgeTime(timestamp);
       if (flaw !== null) found.errorCode = ErrorCode.INVALID_TIMESTAMP;
       if ((lacksKey || flaw !== null) && recordErrors.length < MAX_NAMED_RECORDS) {
-        recordErrors.push({ batchIndex, batchIndexErrorMessage: flaw === null ? NEEDS_KEY : `The message ${flaw}.` });
+        const batchIndexErrorMessage =
+          flaw === null ? missingKey(this.#state, release) : this.#describeTime(batchIndex, timestamp, flaw);
+        recordErrors.push({ batchIndex, batchIndexErrorMessage });
       }
     });
-    const [first] = recordErrors;
-    if (first !== undefined)
-      return { errorCode: found.errorCode, errorMessage: first.batchIndexErrorMessage, recordErrors };
+    if (recordErrors.length > 0) return refuseRecords(found.errorCode, recordErrors, release);
     if (target !== header.compression)
       return this.#refuseRecompression(found.earliest) ?? this.#recompress(records, target, found.latest);
     if (isCompressed && !found.isInOrder) return failure('The offsets in a compressed batch must count up from 0.');
     if (header.hasAppendTime || header.maxTimestamp !== found.latest) setMaxTimestamp(this.#batch, found.latest);
     return this.#checkSegment(header.bytes) ?? this.#batch;
+  }
+
+  #describeTime(batchIndex: number, timestamp: number, flaw: string): string {
+    if (this.#options.release === null) return `The message ${flaw}.`;
+    const advice = `the message ${flaw}`;
+    if (this.#state.stampsOnAppend || timestamp === NO_TIMESTAMP) return `Invalid timestamp type in message: ${advice}`;
+    return `${timestampOutOfRange(batchIndex, timestamp, this.#options.unixMs, this.#state.intake)} (${advice})`;
   }
 
   /** A frame of uncompressed blocks must not be refused for its size, so it counts as large as with gzip. */

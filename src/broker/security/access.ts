@@ -97,7 +97,11 @@ export class Access {
   operations(isRequested: boolean, resource: keyof typeof OPERATIONS, name = CLUSTER_NAME): number {
     if (!isRequested) return NOT_REQUESTED;
     if (resource === 'Cluster' && !this.mayDescribe(resource)) return 0;
-    const allowed = OPERATIONS[resource].filter((operation) => this.#may(operation, resource, name));
+    const hasSettings = resource !== 'Group' || this.#broker.settings.release.has('newCoordinator');
+    const offered = OPERATIONS[resource].filter(
+      (operation) => hasSettings || !SETTINGS.some((each) => each === operation),
+    );
+    const allowed = offered.filter((operation) => this.#may(operation, resource, name));
     return allowed.reduce<number>((bits, operation) => bits | (1 << operation), 0);
   }
 

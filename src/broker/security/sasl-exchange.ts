@@ -87,7 +87,7 @@ const BEARER_PAIR = /^[A-Za-z]+=[ -~\t\r\n]+$/;
 const BEARER_TOKEN = /^auth=bearer +([\w~+/.-]+=*)$/i;
 const SEPARATOR = '\x01';
 /** Clients read this text. */
-const INVALID_TOKEN = '{"status":"invalid_token"}';
+export const INVALID_TOKEN = '{"status":"invalid_token"}';
 
 /** An invalid token is answered with a challenge. The exchange fails once the client has confirmed that. */
 function bearer(users: SaslUsers): SaslExchange {

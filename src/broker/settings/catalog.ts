@@ -119,7 +119,7 @@ const CATALOG = {
   // Kafka does not show it.
   'log.initial.task.delay.ms': { effect: 'limit', default: 30_000, range: UNSIGNED },
   ...readByName('log.cleaner.enable', 'group.consumer.assignors', 'group.coordinator.rebalance.protocols'),
-  'log.message.timestamp.difference.max.ms': { effect: 'read' },
+  'log.message.timestamp.difference.max.ms': { effect: 'topic', topic: 'message.timestamp.difference.max.ms' },
   'alter.config.policy.class.name': { effect: 'fixed' },
   'authorizer.class.name': { effect: 'read', type: 'string', default: '' },
   'client.quota.callback.class': { effect: 'fixed' },

@@ -2,15 +2,17 @@
  * The settings of one broker as Kafka ranks them: what a client has set for this broker, what it has set for all, what
  * was given at the start, and Kafka's default.
  */
+import { releaseOf, type Release } from '../../kafka/protocol/releases.js';
 import { settingsKey } from '../../metadata/model.js';
 import { canonicalText } from '../../metadata/settings/setting-values.js';
+import { TOPIC_SETTINGS } from '../../metadata/settings/topic-settings.js';
 import type { ViewImage } from '../../metadata/watching/view-image.js';
 import { findSetting, ruleOf, SETTINGS, type GivenLimits } from './catalog.js';
 import type { GivenTopicDefaults } from './topic-defaults.js';
 
 /** Kafka's numbers for where a value comes from. */
 export const Source = { topic: 1, broker: 2, cluster: 3, option: 4, default: 5, group: 8 } as const;
-/** A new Kafka 4 cluster sets this one for all its brokers. */
+/** A new cluster with eligible leader replicas sets this one for all its brokers. */
 export const SET_FOR_CLUSTER = 'min.insync.replicas';
 
 export interface Synonym {
@@ -25,6 +27,7 @@ interface Given {
   readonly config?: GivenLimits;
   readonly topicDefaults?: GivenTopicDefaults;
   readonly givenTexts?: Values;
+  readonly kafkaVersion?: string;
 }
 
 const NONE: Values = {};
@@ -35,14 +38,29 @@ function valuesOf(entries: readonly (readonly [string, string | number | undefin
   return values;
 }
 
-const DEFAULTS = valuesOf(SETTINGS.map((each) => [each.name, each.default]));
 const OWN_DEFAULTS = valuesOf(SETTINGS.filter(({ effect }) => effect === 'limit').map(({ name, own }) => [name, own]));
+
+const knownDefaults = new Map<Release, Values>();
+
+/** The synonym of a former topic setting is its name after `log.`. */
+function defaultsIn(release: Release): Values {
+  const former = [...TOPIC_SETTINGS].filter(([name, { isFormer }]) => isFormer && release.hasTopicSetting(name));
+  const defaults =
+    knownDefaults.get(release) ??
+    valuesOf([
+      ...SETTINGS.map((each) => [each.name, release.formerDefaultOf(each.topic ?? '') ?? each.default] as const),
+      ...former.map(([name, setting]) => [`log.${name}`, release.formerDefaultOf(name) ?? setting.default] as const),
+    ]);
+  knownDefaults.set(release, defaults);
+  return defaults;
+}
 
 export function storedSettings({ settings }: ViewImage, name: string): Values {
   return settings.get(settingsKey({ kind: 'broker', name }))?.values ?? NONE;
 }
 
 export class SettingsInForce {
+  readonly release: Release;
   /** What is set for all brokers. */
   readonly ofCluster: Values;
   /** These three have the names that topics use. The sources are only for what clients have set. */
@@ -63,12 +81,14 @@ export class SettingsInForce {
   constructor(given: Given, id: string, own: Values, cluster: Values) {
     [this.#given, this.#id, this.#own, this.#cluster] = [given, id, own, cluster];
     const started = { ...OWN_DEFAULTS, ...given.givenTexts, ...valuesOf(Object.entries(given.config ?? {})) };
-    this.ofCluster = { [SET_FOR_CLUSTER]: given.topicDefaults?.[SET_FOR_CLUSTER] ?? '1', ...cluster };
+    this.release = releaseOf(given);
+    const minIsr = given.topicDefaults?.[SET_FOR_CLUSTER] ?? '1';
+    this.ofCluster = this.release.has('eligibleLeaders') ? { [SET_FOR_CLUSTER]: minIsr, ...cluster } : cluster;
     this.#layers = [
       [Source.broker, own],
       [Source.cluster, this.ofCluster],
       [Source.option, started],
-      [Source.default, DEFAULTS],
+      [Source.default, defaultsIn(this.release)],
     ];
     const ofBroker = forTopics(own);
     this.changedTopicDefaults = forTopics(cluster);

@@ -4,6 +4,7 @@
  * KRaft, together with the APIs that only ZooKeeper had then.
  */
 import type { Api } from './api.js';
+import { CHANGES, SETTING_CHANGES } from './release-changes.js';
 
 const NEWEST_MINORS = { 2: 8, 3: 9, 4: 4 };
 
@@ -137,6 +138,22 @@ export class Release {
 
   levelOf(feature: string): number {
     return this.features.find(({ name }) => name === feature)?.level ?? 0;
+  }
+
+  has(change: keyof typeof CHANGES): boolean {
+    return !this.isBefore(CHANGES[change]);
+  }
+
+  /** `name`: a topic setting of any release. */
+  hasTopicSetting(name: string): boolean {
+    const { added, removed } = SETTING_CHANGES[name] ?? {};
+    return (added === undefined || !this.isBefore(added)) && (removed === undefined || this.isBefore(removed));
+  }
+
+  /** Undefined: the topic setting has its newest default. */
+  formerDefaultOf(name: string): string | undefined {
+    const steps = SETTING_CHANGES[name]?.defaultBefore?.split(' ').map((step) => step.split('='));
+    return steps?.find(([release = '']) => this.isBefore(release))?.[1];
   }
 
   isBefore(other: string): boolean {

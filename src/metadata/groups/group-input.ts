@@ -105,7 +105,8 @@ export function illegalGeneration({ groupId, generation }: Group, given: number)
 }
 
 export function staleMemberEpoch(memberId: string, epoch: number, given: number): NonNullable<Refusal> {
-  return rejected('StaleMemberEpoch', `member ${memberId} is at epoch ${epoch}, not ${given}`);
+  const { error } = rejected('StaleMemberEpoch', `member ${memberId} is at epoch ${epoch}, not ${given}`);
+  return { error: { ...error, details: { memberEpoch: epoch } } };
 }
 
 export function rebalanceInProgress({ groupId }: Group): NonNullable<Refusal> {

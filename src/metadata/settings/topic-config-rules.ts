@@ -17,7 +17,11 @@ const UNLIMITED = -1;
 export function conflictIn(config: Readonly<TopicConfig>, before?: Readonly<TopicConfig>): string | undefined {
   const least = amountOf(config, 'min.compaction.lag.ms');
   const most = amountOf(config, 'max.compaction.lag.ms');
-  if (least > most) return `min.compaction.lag.ms (${least}) must not be above max.compaction.lag.ms (${most})`;
+  if (least > most) {
+    // Programs match the first part, which is Kafka's.
+    const conflict = `conflict topic config setting min.compaction.lag.ms (${least}) > max.compaction.lag.ms (${most})`;
+    return `${conflict}: the first must not be above the second`;
+  }
   if (isSet(config, 'remote.storage.enable')) {
     return (
       compactedConflict(config) ??

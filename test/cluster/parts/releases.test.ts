@@ -9,6 +9,8 @@ import { Release, releaseOf, RELEASES } from '../../../src/kafka/protocol/releas
 import * as operators from '../../../src/kafka/protocol/schemas/operators.js';
 import { codeOf, withCluster } from '../../support/clusters.js';
 import * as kafka from '../../support/kafka-client.js';
+import { CHANGES, SETTING_CHANGES } from '../../../src/kafka/protocol/release-changes.js';
+import { TOPIC_SETTINGS } from '../../../src/metadata/settings/topic-settings.js';
 
 const { apiVersions, ask, ErrorCode } = kafka;
 const test = suite('releases');
@@ -28,6 +30,15 @@ test('the newest release has every API in its newest version, and no release tak
       api.name,
     );
   }
+});
+
+test('the changes name only releases and settings that exist, and the newest release lacks only the former settings', () => {
+  const named = JSON.stringify([CHANGES, SETTING_CHANGES]).match(/(?<=[" ])\d\.\d+(?=["=])/g) ?? [];
+  assert.ok(named.length > 0);
+  for (const release of named) assert.ok(RELEASES.includes(release), release);
+  for (const name of Object.keys(SETTING_CHANGES)) assert.ok(TOPIC_SETTINGS.has(name), name);
+  for (const [name, { isFormer = false }] of TOPIC_SETTINGS)
+    assert.is(releaseOf({}).hasTopicSetting(name), !isFormer, name);
 });
 
 test('an unknown release is refused', async () => {

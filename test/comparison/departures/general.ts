@@ -4,7 +4,13 @@ import type { Departure } from '../departure.js';
 
 export const departures: readonly Departure[] = [
   {
-    request: 'any that fails',
+    request: 'any that fails with a common error',
+    kafka: 'its own message, or none',
+    here: "the same code, and Kafka's message, which advice may follow",
+    reason: 'programs match the message, and people need to know what to do',
+  },
+  {
+    request: 'any that fails with a rare error, as for quotas or damaged batches, or that has several faults',
     kafka: 'its own message, or none',
     here: 'the same code with another message',
     reason: 'the message says what to do in Conclave',

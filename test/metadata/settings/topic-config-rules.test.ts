@@ -18,7 +18,7 @@ const CONFLICTS: readonly (readonly [
     'the least compaction lag above the most',
     { extra: { 'min.compaction.lag.ms': '11', 'max.compaction.lag.ms': '10' } },
     set('max.compaction.lag.ms', '11'),
-    /^min.compaction.lag.ms \(11\) must not be above max.compaction.lag.ms \(10\)$/,
+    /^conflict .* min.compaction.lag.ms \(11\) > max.compaction.lag.ms \(10\): the first must not be above the second$/,
   ],
   [
     'compacted tiered storage',

@@ -9,7 +9,9 @@ import { SET_FOR_CLUSTER, SettingsInForce, storedSettings } from '../../settings
 import { storeSettings } from './alter-settings.js';
 import type { RequestContext } from './handler.js';
 import { invalidRequest, SUCCESS, type Outcome } from './outcome.js';
-import { MIN_SEGMENT_BYTES } from './setting-checks.js';
+import { ruleIn } from './setting-checks.js';
+import { invalidValue } from './setting-messages.js';
+import { withAdvice } from './kafka-messages.js';
 
 const OF_LISTENERS_FOR_ALL =
   /^listener\.name\.[^.]*\.(max\.connections|max\.connection\.creation\.rate|num\.network\.threads)$/;
@@ -72,8 +74,8 @@ function problemOf(context: RequestContext, name: string, changes: readonly Chan
   ];
   for (const { setting, value } of changes) {
     if (value === null) continue;
-    const problem = problemOfValue(setting, value);
-    if (problem !== null) return `${setting} ${problem}`;
+    const problem = problemOfValue(context, setting, value);
+    if (problem !== null) return problem;
     const reason =
       name === '' && isForOneBroker(setting) ? 'can be set only for one broker' : reasonOfKafka(setting, before, after);
     const describe = (): string => `set ${setting}; Apache Kafka responds with INVALID_REQUEST: it ${reason ?? ''}`;
@@ -85,13 +87,25 @@ function problemOf(context: RequestContext, name: string, changes: readonly Chan
 }
 
 /** As in Kafka, an unknown name may have any value. */
-function problemOfValue(name: string, value: string): string | null {
+function problemOfValue(context: RequestContext, name: string, value: string): string | null {
   const setting = findBaseSetting(name);
   if (setting === undefined) return null;
-  if (setting.changes === undefined) return 'cannot be changed while the cluster runs; give it at the start';
+  const { release } = context.broker.settings;
+  if (setting.changes === undefined) {
+    const names = release.isBefore('4.0') ? `Set(${name})` : `[${name}]`;
+    const advice = `${name} cannot be changed while the cluster runs; give it at the start`;
+    return withAdvice(`Cannot update these configs dynamically: ${names}`, advice);
+  }
   const rule = ruleOf(setting);
-  if (rule !== undefined && canonicalText(rule, value) === undefined) return `must be ${allowedValues(rule)}`;
-  return name === 'log.retention.ms' && Number(value) === 0 ? 'must be -1 or at least 1' : null;
+  if (rule === undefined) return null;
+  const ofKafka = ruleIn(release, setting.topic, rule);
+  if (canonicalText(ofKafka, value) === undefined) {
+    const message = invalidValue(name, ofKafka, value, release);
+    if (canonicalText(rule, value) === undefined) return withAdvice(message, `${name} must be ${allowedValues(rule)}`);
+    const describe = (): string => `set ${name}; Apache Kafka responds with INVALID_REQUEST: ${message}`;
+    if (refusesLikeKafka(context, `setting-${name}`, describe)) return message;
+  }
+  return name === 'log.retention.ms' && Number(value) === 0 ? `${name} must be -1 or at least 1` : null;
 }
 
 function isForOneBroker(name: string): boolean {
@@ -101,7 +115,6 @@ function isForOneBroker(name: string): boolean {
 /** For what would work here. */
 function reasonOfKafka(name: string, before: SettingsInForce, after: SettingsInForce): string | null {
   const [old, value] = [before.number(name), after.number(name)];
-  if (name === 'log.segment.bytes' && value < MIN_SEGMENT_BYTES) return `must be at least ${MIN_SEGMENT_BYTES}`;
   const isLeap = THREADS.test(name) && (value < Math.floor(old / 2) || value > old * 2);
   return isLeap ? `can at most be halved or doubled, and is ${old}` : null;
 }
@@ -123,11 +136,17 @@ function refuseRepeatedPolicy(
   return refusesLikeKafka(context, `setting-${key}`, describe) ? invalidRequest(reason) : null;
 }
 
-/** Kafka 4 keeps one value for the whole cluster, on which its eligible leader replicas depend. */
+/** Newer releases keep one value for the whole cluster, on which their eligible leader replicas depend. */
 function refuseMinIsr(context: RequestContext, name: string, changes: readonly Change[]): Outcome | null {
+  if (!context.broker.settings.release.has('eligibleLeaders')) return null;
   if (!changes.some(({ setting, value }) => setting === SET_FOR_CLUSTER && (name !== '' || value === null)))
     return null;
-  const errorMessage = `${SET_FOR_CLUSTER} can be set only for all brokers, and cannot be removed`;
+  const change =
+    name === ''
+      ? `Cluster-level ${SET_FOR_CLUSTER} cannot be removed`
+      : `Broker-level ${SET_FOR_CLUSTER} cannot be altered`;
+  const advice = `${SET_FOR_CLUSTER} can be set only for all brokers, and cannot be removed`;
+  const errorMessage = withAdvice(`${change} while ELR is enabled.`, advice);
   const describe = (): string =>
     `changed the settings of brokers; Apache Kafka responds with INVALID_CONFIG: ${errorMessage}`;
   const isRefused = refusesLikeKafka(context, `setting-${SET_FOR_CLUSTER}`, describe);

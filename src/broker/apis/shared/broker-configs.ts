@@ -45,7 +45,8 @@ export function settingsOfBroker(broker: Broker, id: string): DescribedBrokerSet
     .filter(([name, value]) => value !== findSetting(name)?.default || name in (options.givenTexts ?? {}));
   const givenTexts = { ...options.givenTexts, ...Object.fromEntries(used) };
   const settings = SettingsInForce.of({ ...options, givenTexts }, image, id);
-  const names = new Set([...LISTED.map(({ name }) => name), ...settings.names]);
+  const listed = LISTED.filter(({ topic }) => topic === undefined || settings.release.hasTopicSetting(topic));
+  const names = new Set([...listed.map(({ name }) => name), ...settings.names]);
   return Array.from(names, (name) => describe(name, synonymsOf(settings, name)));
 }
 

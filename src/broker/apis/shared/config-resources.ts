@@ -12,9 +12,10 @@ import { changeBrokerSettings, isListOfBrokers } from './broker-changes.js';
 import type { Exchange, RequestContext } from './handler.js';
 import { mapConcurrently } from './map-concurrently.js';
 import { invalidRequest, outcomeOf, type Outcome } from './outcome.js';
-import { LISTED_TWICE, splitRepeated } from './repeated-entries.js';
+import { splitRepeated } from './repeated-entries.js';
 import { refuseChanges } from './setting-checks.js';
 import { TOPIC_NAME } from './topics.js';
+import { invalidName, withAdvice } from './kafka-messages.js';
 
 type Altered = ResponseOf<typeof alterConfigs>['responses'][number];
 
@@ -29,6 +30,8 @@ export const RESOURCE_KINDS: Readonly<Partial<Record<number, 'broker' | 'group'>
 /** Kafka also has the loggers of brokers, and subscriptions to the metrics of clients. */
 const TYPES_OF_KAFKA = new Set([TOPIC_RESOURCE, BROKER_RESOURCE, GROUP_RESOURCE, 8, 16]);
 export const NO_SETTINGS = 'only topics, brokers and groups have settings';
+
+const ABOUT_A_VALUE = /^(Invalid value|Cannot update these)/;
 
 interface Alteration {
   readonly resourceType: number;
@@ -46,9 +49,12 @@ export function alterResources(
   const repeated = new Set(splitRepeated(exchange, wanted, keyOf).repeated.flat());
   const alterOne = (alteration: Alteration, done: (altered: Altered) => void): void => {
     const { resourceType, resourceName, changes } = alteration;
-    const finish = (outcome: Outcome): void => done({ resourceType, resourceName, ...outcome });
+    const finish = (outcome: Outcome): void =>
+      done({ resourceType, resourceName, ...inRelease(exchange, alteration, outcome) });
     const kind = RESOURCE_KINDS[resourceType];
-    const refusal = repeated.has(alteration) ? LISTED_TWICE : refusalOf(exchange, alteration);
+    const refusal = repeated.has(alteration)
+      ? invalidRequest('Each resource must appear at most once.')
+      : refusalOf(exchange, alteration);
     if (refusal !== null) finish(refusal);
     else if (kind === undefined) alterTopic(exchange, alteration, validateOnly, finish);
     else if (kind === 'broker') changeBrokerSettings(exchange, { name: resourceName, changes, validateOnly }, finish);
@@ -63,30 +69,42 @@ export function alterResources(
   mapConcurrently<Alteration, Altered>(wanted, alterOne, (responses) => respond({ responses }));
 }
 
+/** A release with ZooKeeper has another code for an invalid value, and names the resource. */
+function inRelease({ broker }: RequestContext, { resourceType, resourceName }: Alteration, outcome: Outcome): Outcome {
+  const { errorMessage } = outcome;
+  if (broker.settings.release.has('kraft') || !ABOUT_A_VALUE.test(errorMessage ?? '')) return outcome;
+  const resource = `ConfigResource(type=${resourceType === TOPIC_RESOURCE ? 'TOPIC' : 'BROKER'}, name='${resourceName}')`;
+  return invalidRequest(`Invalid config value for resource ${resource}: ${errorMessage ?? ''}`);
+}
+
 /** The checks are in Kafka's order. */
 function refusalOf(context: RequestContext, alteration: Alteration): Outcome | null {
   const { resourceType, resourceName, changes } = alteration;
   const kind = RESOURCE_KINDS[resourceType];
   const isTwice = new Set(changes.map(({ key }) => key)).size < changes.length;
   if (isTwice && (kind === undefined || splitRepeated(context, changes, ({ key }) => key).repeated.length > 0))
-    return invalidRequest('a setting is listed more than once');
-  if (changes.some(({ op, value }) => op !== 'delete' && value === undefined)) {
-    return invalidRequest('the value of a setting must not be null');
-  }
-  if (resourceType !== TOPIC_RESOURCE && kind === undefined) return invalidRequest(NO_SETTINGS);
+    return invalidRequest('Error due to duplicate config keys');
+  const missing = changes.filter(({ op, value }) => op !== 'delete' && value === undefined).map(({ key }) => key);
+  if (missing.length > 0) return invalidRequest(`Null value not supported for : ${missing.join(', ')}`);
+  if (resourceType !== TOPIC_RESOURCE && kind === undefined)
+    return invalidRequest(withAdvice(`Unknown resource type ${resourceType}`, NO_SETTINGS));
   const other = refuseOtherBroker(context, alteration);
   if (other !== null) return other;
   const takesElements = (key: string): boolean =>
     kind === 'broker' ? isListOfBrokers(key) : kind === undefined && isListSetting(key);
   const notList = changes.find(({ key, op }) => (op === 'append' || op === 'subtract') && !takesElements(key));
-  if (notList !== undefined) {
-    return {
-      errorCode: ErrorCode.INVALID_CONFIG,
-      errorMessage: `${notList.key} is not a list: it can only be set or deleted`,
-    };
-  }
-  if (kind !== 'broker' && resourceName === '') return invalidRequest('there are no settings for all topics or groups');
+  if (notList !== undefined) return refuseElements(notList, kind === 'broker');
+  if (kind !== 'broker' && resourceName === '')
+    return invalidRequest(`Default ${kind ?? 'topic'} resources are not allowed.`);
   return null;
+}
+
+function refuseElements({ key, op }: ConfigChange, isOfBroker: boolean): Outcome {
+  const message = isOfBroker
+    ? `Config value ${op} is not allowed for config key: ${key}`
+    : `Can't ${op.toUpperCase()} to key ${key} because its type is not LIST.`;
+  const errorMessage = withAdvice(message, `${key} is not a list: it can only be set or deleted`);
+  return { errorCode: ErrorCode.INVALID_CONFIG, errorMessage };
 }
 
 function isListSetting(name: string): boolean {
@@ -116,7 +134,10 @@ function alterTopic(
 ): void {
   const { broker } = context;
   if (!TOPIC_NAME.test(resourceName)) {
-    done({ errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION, errorMessage: 'this is not a valid name for a topic' });
+    done({
+      errorCode: ErrorCode.INVALID_TOPIC_EXCEPTION,
+      errorMessage: invalidName(resourceName, broker.settings.release),
+    });
     return;
   }
   if (broker.offsetsTopic.isNamed(resourceName)) {
@@ -134,7 +155,10 @@ function alterTopic(
   }
   broker.shell.callStore('alterTopicConfigs', [resourceName, changes, { validateOnly }], (reply) => {
     const isInvalid = 'error' in reply && reply.error.code === 'InvalidArgument';
-    done({ ...outcomeOf(reply), ...(isInvalid && { errorCode: ErrorCode.INVALID_CONFIG }) });
+    const outcome = outcomeOf(reply);
+    if (isInvalid) done({ ...outcome, errorCode: ErrorCode.INVALID_CONFIG });
+    else if (outcome.errorCode !== ErrorCode.UNKNOWN_TOPIC_OR_PARTITION) done(outcome);
+    else done({ ...outcome, errorMessage: `The topic '${resourceName}' does not exist.` });
   });
 }
 

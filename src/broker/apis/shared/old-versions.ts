@@ -1,6 +1,8 @@
 /** The versions that Kafka 4 has removed (KIP-896). Older clients still send them, so only strict brokers refuse them. */
 import type { Api } from '../../../kafka/protocol/api.js';
 import type { Release } from '../../../kafka/protocol/releases.js';
+import { refusesLikeKafka } from '../../findings.js';
+import type { RequestContext } from './handler.js';
 
 const OLDEST_IN_KAFKA: Readonly<Partial<Record<string, number>>> = {
   Produce: 3,
@@ -32,4 +34,12 @@ export function oldestInKafka({ name, oldest }: Api, release?: Release): number 
 /** Kafka lists Produce from version 0, since librdkafka would otherwise not compress. */
 export function oldestListedByKafka(api: Api, release: Release): number {
   return api.name === 'Produce' ? 0 : oldestInKafka(api, release);
+}
+
+/** Version 0 of OffsetCommit and OffsetFetch means offsets in ZooKeeper. Some releases list it, but have no ZooKeeper. */
+export function refusesOffsetsInZooKeeper(context: RequestContext): boolean {
+  const { release } = context.broker.settings;
+  if (context.header.version > 0 || !release.has('kraft') || !release.isBefore('4.0')) return false;
+  const describe = (): string => 'used offsets in ZooKeeper; Apache Kafka responds with UNSUPPORTED_VERSION';
+  return refusesLikeKafka(context, 'old-version', describe);
 }

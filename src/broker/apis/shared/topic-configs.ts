@@ -1,13 +1,14 @@
 /** All settings of a topic in the form that clients expect, with the source of each value. */
 import { must } from '../../../assert.js';
+import { releaseOf, type Release } from '../../../kafka/protocol/releases.js';
 import { changedSettingsOf } from '../../../metadata/settings/kafka-settings.js';
 import type { TopicConfig } from '../../../metadata/model.js';
 import type { ValueRule } from '../../../metadata/settings/setting-values.js';
-import { isAlwaysShown, TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
+import { TOPIC_SETTINGS } from '../../../metadata/settings/topic-settings.js';
 import { SETTINGS, synonymsOfTopic } from '../../settings/catalog.js';
 import { Source, SET_FOR_CLUSTER, type SettingsInForce, type Synonym } from '../../settings/in-force.js';
 
-type Defaults = Pick<SettingsInForce, 'topicDefaults' | 'topicSources'>;
+type Defaults = Pick<SettingsInForce, 'topicDefaults' | 'topicSources'> & { readonly release?: Release };
 
 export interface DescribedSetting {
   readonly name: string;
@@ -45,24 +46,30 @@ const BROKER_SYNONYMS = new Map(
 /** `onlyGiven`: only those that the topic or a setting of the brokers gives a value. */
 export function settingsOf(config: Readonly<TopicConfig>, defaults: Defaults, onlyGiven = false): DescribedSetting[] {
   const changed = changedSettingsOf(config);
+  const { release = releaseOf({}) } = defaults;
   const present = onlyGiven
     ? Object.keys({ ...changed, ...defaults.topicDefaults }).map(
         (name) => [name, must(TOPIC_SETTINGS.get(name), 'a setting')] as const,
       )
-    : [...TOPIC_SETTINGS].filter(([name, setting]) => isAlwaysShown(setting) || name in changed);
+    : [...TOPIC_SETTINGS].filter(
+        ([name, setting]) => (release.hasTopicSetting(name) && !setting.isInternal) || name in changed,
+      );
   return present.map(([name, setting]) => ({
     name,
-    value: asInJava(setting.rule, changed[name] ?? defaults.topicDefaults[name] ?? setting.default),
+    value: asInJava(
+      setting.rule,
+      changed[name] ?? defaults.topicDefaults[name] ?? release.formerDefaultOf(name) ?? setting.default,
+    ),
     readOnly: false,
     isSensitive: false,
-    configSource: name in changed ? Source.topic : sourceOfDefault(name, defaults),
+    configSource: name in changed ? Source.topic : sourceOfDefault(name, defaults, release),
     configType: TYPES[setting.rule.type],
   }));
 }
 
-function sourceOfDefault(name: string, { topicDefaults, topicSources }: Defaults): number {
+function sourceOfDefault(name: string, { topicDefaults, topicSources }: Defaults, release: Release): number {
   if (name in topicSources) return must(topicSources[name], 'a source');
-  if (name === SET_FOR_CLUSTER) return Source.cluster;
+  if (name === SET_FOR_CLUSTER && release.has('eligibleLeaders')) return Source.cluster;
   return name in topicDefaults ? Source.option : Source.default;
 }
 
@@ -77,7 +84,7 @@ export function asInJava(rule: ValueRule, text: string): string {
 /** Where the value of a topic setting comes from, and what it would be without that. */
 export function synonymsOf({ name, value, configSource }: DescribedSetting, settings: SettingsInForce): Synonym[] {
   const own = configSource === Source.topic ? [{ name, value, source: Source.topic }] : [];
-  const names = BROKER_SYNONYMS.get(name) ?? [];
+  const names = TOPIC_SETTINGS.get(name)?.isFormer ? [`log.${name}`] : (BROKER_SYNONYMS.get(name) ?? []);
   const inherited = settings.find(names);
   // Kafka leaves out a default in hours, unless something overrides it.
   const isOnlyInHours = inherited[0]?.source === Source.default && inherited[0].name !== names[0];

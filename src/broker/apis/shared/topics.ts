@@ -3,7 +3,6 @@ import type { ResponseOf } from '../../../kafka/protocol/api.js';
 import { ErrorCode, type ErrorNumber } from '../../../kafka/protocol/error-codes.js';
 import { NO_UUID } from '../../../kafka/protocol/fields.js';
 import type { metadata } from '../../../kafka/protocol/schemas/cluster.js';
-import { checkCount, checkRegistered } from '../../../metadata/partitions/assignment.js';
 import type { TopicRecord } from '../../../metadata/image.js';
 import type { PartitionInfo, TopicInfo } from '../../../metadata/model.js';
 import type { Broker } from '../../broker.js';
@@ -14,6 +13,7 @@ import type { Access } from '../../security/access.js';
 import type { RequestContext } from './handler.js';
 import type { Outcome } from './outcome.js';
 import { OFFSETS_TOPIC, OFFSETS_TOPIC_ID, OFFSETS_TOPIC_USE_KEY } from '../../../metadata/offsets-topic/state.js';
+import { invalidName, standardError, wrongReplicas } from './kafka-messages.js';
 
 /** Kafka's partitions begin with this leader epoch. */
 export const AS_IN_KAFKA = { firstLeaderEpoch: 0 } as const;
@@ -92,8 +92,8 @@ export function assignmentRefusal(
   size: number,
 ): Outcome | null {
   for (const replicas of lists) {
-    const error = (checkCount(replicas, size) ?? checkRegistered(replicas, (id) => image.brokers.has(id)))?.error;
-    if (error !== undefined) return { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT, errorMessage: error.message };
+    const errorMessage = wrongReplicas(replicas, size, (id) => image.brokers.has(id));
+    if (errorMessage !== null) return { errorCode: ErrorCode.INVALID_REPLICA_ASSIGNMENT, errorMessage };
   }
   return null;
 }
@@ -101,6 +101,14 @@ export function assignmentRefusal(
 /** The error for a topic that does not exist. */
 export function errorOfName(name: string): ErrorNumber {
   return TOPIC_NAME.test(name) ? ErrorCode.UNKNOWN_TOPIC_OR_PARTITION : ErrorCode.INVALID_TOPIC_EXCEPTION;
+}
+
+/** The same with Kafka's message. */
+export function refuseMissing({ settings }: Broker, name: string): Outcome {
+  const errorCode = errorOfName(name);
+  return TOPIC_NAME.test(name)
+    ? standardError(errorCode)
+    : { errorCode, errorMessage: invalidName(name, settings.release) };
 }
 
 export function describePartition(

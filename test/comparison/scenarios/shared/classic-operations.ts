@@ -87,6 +87,7 @@ async function returnsToEmptyGroup(
   if (memberId === '') return false;
   const request = { groupIds: [groupId], includeAuthorizedOperations: false };
   const route = { broker: await clients.coordinatorOf('group', groupId) };
+  if (!clients.offers(apis.consumerGroupDescribe)) return false;
   return (await clients.look(apis.consumerGroupDescribe, 1, request, route)).groups[0]?.groupState === 'Empty';
 }
 

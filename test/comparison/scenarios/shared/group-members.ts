@@ -5,6 +5,7 @@ import * as apis from '../../../../src/kafka/protocol/schemas/groups.js';
 import type { Clients, Pending, Route } from '../../clients.js';
 import { mostly, operation } from '../../scenario.js';
 import { createTopic } from './topics.js';
+import { findConsumerGroup } from './group-situations.js';
 
 /** Partitions by the name of their topic. */
 export type Partitions = Record<string, readonly number[]>;
@@ -168,13 +169,11 @@ export interface Census {
 export async function takeCensus(clients: Clients, { groupId }: GroupState): Promise<Census> {
   const route = { broker: await clients.coordinatorOf('group', groupId) };
   const [classic] = (await clients.look(apis.describeGroups, 5, { groups: [groupId] }, route)).groups;
-  const request = { groupIds: [groupId], includeAuthorizedOperations: false };
-  const described =
-    classic?.groupState === 'Dead' ? await clients.look(apis.consumerGroupDescribe, 1, request, route) : null;
-  const members = described?.groups[0]?.members ?? [];
+  const described = classic?.groupState === 'Dead' ? await findConsumerGroup(clients, groupId) : undefined;
+  const members = described?.members ?? [];
   return {
     state: classic?.groupState ?? '',
-    isSettled: described?.groups[0]?.groupState === 'Stable',
+    isSettled: described?.groupState === 'Stable',
     classicIds: [...(classic?.members ?? []), ...members.filter(({ memberType }) => memberType === 0)].map(
       ({ memberId }) => memberId,
     ),

@@ -19,14 +19,20 @@ interface Named {
 
 const CLASSIC_MEMBER = 0;
 
+/** Undefined: the release has no consumer protocol. */
+export async function findConsumerGroup(clients: Clients, groupId: string): Promise<Group | undefined> {
+  if (!clients.offers(consumerGroupDescribe)) return undefined;
+  const route = { broker: await clients.coordinatorOf('group', groupId) };
+  const request = { groupIds: [groupId], includeAuthorizedOperations: false };
+  return (await clients.look(consumerGroupDescribe, 1, request, route)).groups[0];
+}
+
 async function note(
   clients: Clients,
   groupId: string,
   situationsIn: (group: Group) => Partial<Record<Situation, boolean>>,
 ): Promise<void> {
-  const route = { broker: await clients.coordinatorOf('group', groupId) };
-  const request = { groupIds: [groupId], includeAuthorizedOperations: false };
-  const [group] = (await clients.look(consumerGroupDescribe, 1, request, route)).groups;
+  const group = await findConsumerGroup(clients, groupId);
   if (group === undefined || group.errorCode) return;
   for (const [situation, isSo] of Object.entries(situationsIn(group))) if (isSo) clients.observe(SITUATION, situation);
 }

@@ -1,0 +1,56 @@
+/** Kafka's messages about the records that a topic refuses. Programs match them. Without a release, they are short. */
+import { ErrorCode, type ErrorNumber } from '../../kafka/protocol/error-codes.js';
+import type { Release } from '../../kafka/protocol/releases.js';
+import { MAX_LONG } from '../../metadata/settings/setting-values.js';
+import type { IntakeSettings, PartitionState } from './partition-state.js';
+
+export interface RecordError {
+  readonly batchIndex: number;
+  readonly batchIndexErrorMessage: string;
+}
+
+interface RefusedRecords {
+  readonly errorCode: ErrorNumber;
+  readonly errorMessage: string;
+  readonly recordErrors: readonly RecordError[];
+}
+
+const LISTED_ERRORS = 3;
+
+export function missingKey({ topic, partition }: PartitionState, release: Release | null): string {
+  if (release === null) return 'A compacted topic takes no messages without a key.';
+  const end = release.has('recordErrorsWithoutStop') ? '' : '.';
+  return `Compacted topic cannot accept message without key in topic partition ${topic}-${partition}${end}`;
+}
+
+/** As in Kafka, the end of a range without a limit overflows. */
+export function timestampOutOfRange(offset: number, timestamp: number, unixMs: number, limits: IntakeSettings): string {
+  const long = (ms: number): bigint => (ms >= Number(MAX_LONG) ? MAX_LONG : BigInt(Math.floor(ms)));
+  const [from, to] = [long(unixMs) - long(limits.beforeMaxMs), long(unixMs) + long(limits.afterMaxMs)];
+  const range = `[${from}, ${BigInt.asIntN(64, to)}]`;
+  return `Timestamp ${timestamp} of message with offset ${offset} is out of range. The timestamp should be within ${range}`;
+}
+
+/** Many clients show only the message of the batch, so it always has that of the first record. */
+export function refuseRecords(
+  errorCode: ErrorNumber,
+  recordErrors: readonly RecordError[],
+  release: Release | null,
+): RefusedRecords {
+  const first = recordErrors[0]?.batchIndexErrorMessage ?? '';
+  if (release === null) return { errorCode, errorMessage: first, recordErrors };
+  const start = 'One or more records have been rejected';
+  const isOfTime = errorCode === ErrorCode.INVALID_TIMESTAMP;
+  if (isOfTime || !release.has('listsRecordErrors')) {
+    return {
+      errorCode,
+      errorMessage: `${start}${isOfTime ? ' due to invalid timestamp' : ''}: ${first}`,
+      recordErrors,
+    };
+  }
+  const listed = recordErrors
+    .slice(0, LISTED_ERRORS)
+    .map((each) => `RecordError(batchIndex=${each.batchIndex}, message='${each.batchIndexErrorMessage}')`);
+  const count = `${recordErrors.length} record errors in total, and only showing the first three errors at most`;
+  return { errorCode, errorMessage: `${start} due to ${count}: [${listed.join(', ')}]`, recordErrors };
+}

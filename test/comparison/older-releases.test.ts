@@ -1,0 +1,18 @@
+/** Brokers with an older `kafkaVersion` respond to the recorded sequences as that release did. */
+import { test } from 'uvu';
+import { OLDER_RELEASES, scenariosOf } from './older-releases.js';
+import { assertReplay } from './replay.js';
+import { loadScenarios } from './scenario.js';
+import { startConclave } from './sides.js';
+
+const all = await loadScenarios();
+
+for (const release of Object.keys(OLDER_RELEASES)) {
+  test(`the responses are those of Apache Kafka ${release}`, async () => {
+    const scenarios = scenariosOf(all, release);
+    await using conclave = await startConclave(scenarios, release);
+    for (const scenario of scenarios) await assertReplay(conclave, scenario, release);
+  });
+}
+
+test.run();

@@ -1,0 +1,27 @@
+/** Replays Kafka's recorded responses on Conclave. */
+import * as assert from 'uvu/assert';
+import { loadDepartures } from './departure.js';
+import { readRecordings } from './recordings.js';
+import type { Scenario } from './scenario.js';
+import { inLanes, runSequence, scriptOf } from './sequence.js';
+import type { Side } from './sides.js';
+import { Transcript } from './transcript.js';
+
+const LANES = 8;
+const MAX_SHOWN_SCRIPTS = 3;
+
+/** Fails for a difference that is no listed departure. `kafkaVersion`: that of `side`, if it is an older one. */
+export async function assertReplay({ addresses }: Side, scenario: Scenario, kafkaVersion?: string): Promise<void> {
+  const departures = await loadDepartures(kafkaVersion);
+  const recordings = readRecordings(scenario, kafkaVersion).map((recording) => ({ ...recording, scenario }));
+  assert.ok(recordings.length > 0);
+  const scripts: string[] = [];
+  await inLanes(recordings, LANES, async (recording, lane) => {
+    const transcript = new Transcript(recording.responses, departures);
+    await runSequence(recording, { addresses, lane, transcript, kafkaVersion });
+    const [difference] = transcript.differences;
+    if (difference !== undefined)
+      scripts.push(`${recording.title}\n${scriptOf(transcript, difference).split('\n').slice(-20).join('\n')}`);
+  });
+  assert.is(scripts.length, 0, `${scripts.length} sequences differ\n${scripts.slice(0, MAX_SHOWN_SCRIPTS).join('\n')}`);
+}
