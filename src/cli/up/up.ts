@@ -323,12 +323,10 @@ async function prepare(run: Run, cluster: Cluster, requested: UpFilling, startMs
 
 /** Reads the folder before anything starts, so that a wrong path or a circle of references is refused at once. */
 async function describeSchemas(folder: string): Promise<string> {
-  const { files, others } = await readFolder(folder).catch((error: unknown) => {
+  const { files } = await readFolder(folder).catch((error: unknown) => {
     throw inWordsOfCommand(error, false);
   });
-  const more = others.length > 3 ? ` and ${others.length - 3} more` : '';
-  const skipped = others.length === 0 ? '' : ` (not ${others.slice(0, 3).join(', ')}${more})`;
-  return `${folder} has ${plural(files.length, 'schema')}${skipped}; ${SUBJECT_RULE}`;
+  return `${folder} has ${plural(files.length, 'schema')}; ${SUBJECT_RULE}`;
 }
 
 /** If its default port is taken, it uses a free one. */
