@@ -42,7 +42,8 @@ test('a launcher borrows the cluster of run only if that has its schemas', async
       });
     }).pipe(process.stderr);`;
   const { stdout, stderr } = await runCommand([...words, script]);
-  assert.match(stderr, /has 6 schemas \(not package\.json\); a file NAME-value/);
+  assert.match(stderr, /has 6 schemas; a file NAME-value/);
+  assert.is(stderr.match(/package\.json/g)?.length, 1, stderr);
   assert.match(stderr, `start it with --schemas ${root}\n`);
   assert.is(stdout, `${JSON.stringify(SUBJECTS)}\n`);
 });
