@@ -121,7 +121,7 @@ function alreadyExists(name: string): Outcome {
 
 /** Kafka refuses all topics of such a request. Otherwise only those beyond the limit are refused. */
 function refuseTotal(context: RequestContext, total: number): Outcome | null {
-  if (total <= MAX_REQUEST_PARTITIONS) return null;
+  if (total <= MAX_REQUEST_PARTITIONS || !context.broker.settings.release.has('limitsNewPartitions')) return null;
   const describe = (): string =>
     `created ${total} partitions in one request; Apache Kafka responds with POLICY_VIOLATION`;
   if (!refusesLikeKafka(context, 'too-many-partitions', describe)) return null;

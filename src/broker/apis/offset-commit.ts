@@ -29,8 +29,14 @@ export const offsetCommitHandler = defineHandler({
     const { offsets, reachesGroup, resultsOf } = readCommit(broker, request.topics);
     const done = (errorCode: ErrorNumber, refused: readonly RefusedOffset[] = []): void =>
       respond({ topics: resultsOf(errorCode, refused) });
-    if (refusesOffsetsInZooKeeper(exchange)) {
-      done(ErrorCode.UNSUPPORTED_VERSION);
+    if (reachesGroup && refusesOffsetsInZooKeeper(exchange)) {
+      const errorCode = ErrorCode.UNSUPPORTED_VERSION;
+      respond({
+        topics: request.topics.map((topic) => ({
+          ...topic,
+          partitions: topic.partitions.map(({ partitionIndex }) => ({ partitionIndex, errorCode })),
+        })),
+      });
       return;
     }
     if (!reachesGroup || isWrongCoordinator(exchange, 'group', groupId)) {

@@ -15,6 +15,8 @@ export const CHANGES = {
   checksSpecialTimes: '3.9',
   /** Groups have settings, and DescribeGroups shows the assignments of a group that rebalances. */
   newCoordinator: '4.0',
+  /** A request that creates too many partitions fails as a whole. */
+  limitsNewPartitions: '4.0',
   /** The message about an unreachable replication factor mentions cordoned folders. */
   cordonedFolders: '4.3',
   /** `min.insync.replicas` has one value for all brokers. */

@@ -90,4 +90,19 @@ export const olderDepartures: readonly Departure[] = [
       kafka === ErrorCode.UNKNOWN_SERVER_ERROR &&
       here === ErrorCode.INVALID_CONFIG,
   },
+  {
+    request: 'in 3.6, OffsetFetch of all topics in version 0',
+    kafka: 'closes the connection',
+    here: 'no offsets',
+    reason: 'that version cannot ask for all topics',
+    matches: ({ api, version, kafka }) => api === 'OffsetFetch' && version === 0 && kafka === 'closed',
+  },
+  {
+    request: 'in 3.6, some JoinGroup that fail',
+    kafka: "repeats the member's id",
+    here: 'an empty id, as in 4.4',
+    reason: 'the client knows the id that it has sent',
+    matches: ({ api, path, here, responses: [kafka] }) =>
+      api === 'JoinGroup' && path === 'memberId' && here === '' && !/"errorCode":(0|79)\b/.test(JSON.stringify(kafka)),
+  },
 ];
