@@ -105,6 +105,8 @@ const REMOTE: Readonly<Record<string, string>> = {
   findings: '',
   reset: '',
   baseline: '',
+  clear: '',
+  'wait-for-idle': '',
   age: '8d',
 };
 
