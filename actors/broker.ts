@@ -144,7 +144,7 @@ class BrokerActor implements BrokerControl {
     });
     this.#copies = new CopyRecords(this.#broker);
     this.#consumers = new ConsumerRequests(this.#broker);
-    this.#members = new MemberRequests(this.#broker);
+    this.#members = new MemberRequests(this.#broker, (notice) => host.postMessage(notice));
     this.#writes = new WriteRequests(this.#broker);
     this.#watch = new ClientWatch(this.#broker);
     this.#limits = new ConnectionLimits(this.#broker);

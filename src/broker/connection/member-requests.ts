@@ -16,7 +16,12 @@ export const MEMBER_APIS: ReadonlySet<string> = new Set([
   'StreamsGroupHeartbeat',
 ]);
 const MAX_GROUPS_PER_CONNECTION = 1_000;
-const MAX_DISCONNECTED = 1_000;
+
+/** The host keeps it, since the member stays in its group beyond the life of this broker. */
+export interface Disconnection {
+  readonly kind: 'disconnection';
+  readonly membership: Membership;
+}
 
 interface MemberRequest {
   readonly groupId: string;
@@ -33,11 +38,11 @@ export class MemberRequests implements ConnectionObserver {
   readonly #broker: Broker;
   /** By connection and group. */
   readonly #open = new Map<object, Map<string, Membership>>();
-  /** By member id. */
-  readonly #disconnected = new Map<string, Membership>();
+  readonly #post: (notice: Disconnection) => void;
 
-  constructor(broker: Broker) {
+  constructor(broker: Broker, post: (notice: Disconnection) => void) {
     this.#broker = broker;
+    this.#post = post;
   }
 
   opened(connection: Connection): void {
@@ -68,14 +73,14 @@ export class MemberRequests implements ConnectionObserver {
     for (const known of this.#open.get(connection)?.values() ?? []) {
       // After a refusal a client may close the connection only to look for the coordinator.
       if (this.#stateOf(known) !== 'accepted') continue;
-      setNewest(this.#disconnected, known.memberId, { ...known, state: 'disconnected', at }, MAX_DISCONNECTED);
+      this.#post({ kind: 'disconnection', membership: { ...known, state: 'disconnected', at } });
     }
     this.#open.delete(connection);
   }
 
   describe(): Membership[] {
     const open = [...this.#open.values()].flatMap((groups) => [...groups.values()]);
-    return [...this.#disconnected.values(), ...open.map((known) => ({ ...known, state: this.#stateOf(known) }))];
+    return open.map((known) => ({ ...known, state: this.#stateOf(known) }));
   }
 
   #stateOf({ groupId, state }: Membership): Membership['state'] {

@@ -114,7 +114,8 @@ function findUnassigned({ ranges }: ReadFacts, group: GroupDescription): string[
 
 function findUnreadWithoutGroup(facts: ReadFacts): string[] {
   const { activity, unixMs } = facts.consumers.facts;
-  const ofMembers = new Set(activity.memberships.map(({ clientId }) => clientId));
+  const connected = activity.memberships.filter(({ state }) => state !== 'disconnected');
+  const ofMembers = new Set(connected.map(({ clientId }) => clientId));
   const readers = activity.fetches.flatMap(({ clientId, positions }) => {
     const readingMs = ofMembers.has(clientId) ? NAMESAKE_READING_MS : READING_MS;
     return positions.filter(({ at }) => unixMs - at < readingMs).map((position) => ({ clientId, ...position }));

@@ -6,6 +6,7 @@ import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:wor
 import { must } from '../../assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../../broker/endpoints.js';
 import type { FirstClient } from '../../broker/connection/client-watch.js';
+import type { Disconnection } from '../../broker/connection/member-requests.js';
 import type { UseNotice } from '../../broker/connection/use-watch.js';
 import type { ClearedOffsets } from '../../broker/cleared-offsets.js';
 import type { ClientInfo } from '../../broker/clients.js';
@@ -55,6 +56,7 @@ type HostedBrokerConfig = Omit<BrokerConfig, 'options'> & {
 /** What a broker posts by itself. */
 type BrokerNotice =
   | UseNotice
+  | Disconnection
   | Finding
   | Exemption
   | Sighting

@@ -2,7 +2,9 @@
  * What the connected clients use, so that `cluster.clear()` can keep it. Kafka's protocol has no identity of a client, and
  * many clients share a default id. So a use belongs to its connection, and ends when the client closes that.
  */
+import type { Disconnection } from '../../broker/connection/member-requests.js';
 import type { UseKind, UseNotice } from '../../broker/connection/use-watch.js';
+import type { Membership } from '../../broker/host-messages.js';
 import { setNewest } from '../../recent-map.js';
 
 export type Uses = Readonly<Record<UseKind, Set<string>>>;
@@ -22,14 +24,26 @@ interface Dormant {
 
 const KINDS: readonly UseKind[] = ['topic', 'group', 'transactionalId'];
 const MAX_DORMANT_CLIENTS = 1_000;
+const MAX_DISCONNECTED_MEMBERS = 1_000;
 
 export class ClientUses {
   readonly #open = new Map<string, OpenConnection>();
   /** The number of open connections of each client id. */
   readonly #counts = new Map<string, number>();
   readonly #dormant = new Map<string, Dormant>();
+  /** By member id. */
+  readonly #disconnected = new Map<string, Membership>();
 
-  learn(notice: UseNotice): void {
+  /** The members whose client has closed its connection without leaving the group. */
+  get disconnectedMembers(): Iterable<Membership> {
+    return this.#disconnected.values();
+  }
+
+  learn(notice: UseNotice | Disconnection): void {
+    if (notice.kind === 'disconnection') {
+      setNewest(this.#disconnected, notice.membership.memberId, notice.membership, MAX_DISCONNECTED_MEMBERS);
+      return;
+    }
     if (notice.kind === 'connected') {
       const { broker, clientId } = notice;
       this.#open.set(notice.connection, { broker, clientId, uses: noUses() });

@@ -159,7 +159,7 @@ export class RunningBrokers {
     return {
       syncs: all.flatMap(({ syncs }) => syncs),
       fetches: all.flatMap(({ fetches }) => fetches),
-      memberships: all.flatMap(({ memberships }) => memberships),
+      memberships: [...this.clientUses().disconnectedMembers, ...all.flatMap(({ memberships }) => memberships)],
       writes: all.flatMap(({ writes }) => writes),
       written: all.reduce((sum, { written }) => sum + written, 0),
     };
@@ -437,7 +437,7 @@ export class RunningBrokers {
       lost: () => this.#uses.loseBroker(id),
       found: (found) => {
         if (!('kind' in found)) this.#findings.add(found.rule, found.clientId, () => found.message);
-        else if ('connection' in found) this.#uses.learn(found);
+        else if ('connection' in found || found.kind === 'disconnection') this.#uses.learn(found);
         else if (found.kind === 'exemption') this.#findings.exempt(found.rule, found.clientId);
         else if (found.kind === 'reason') this.#reasons.add(found);
         else if (found.kind === 'firstClient') this.#hasHadClients = true;

@@ -158,6 +158,19 @@ withOrders(
   },
 );
 
+withOrders(
+  'a vanished member is removed although its broker has died since, and another client has its id',
+  async (cluster, open) => {
+    const vanished = await open();
+    await vanished.join('vanished', 'three');
+    await (await open('orders', 2)).fetch(0);
+    await disconnect(cluster, vanished);
+    await cluster.broker(1).kill();
+    await cluster.clear();
+    assert.equal(await cluster.store().groups.list(), []);
+  },
+);
+
 withOrders('faults end, and brokers, replicas, leaders and settings return', async (cluster, open) => {
   const store = cluster.store();
   const observe = async (): Promise<unknown> => {
