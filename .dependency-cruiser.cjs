@@ -56,7 +56,10 @@ const parts = {
     may: ['cluster', 'drill', 'etcd', 'offline', 'store', 'metadata'],
     types: ['broker', 'consensus', 'messages', 'metrics', 'runtime', 'registry'],
   },
-  service: { may: ['index', 'registry/files'], types: ['registry/formats', 'registry/host-messages'] },
+  service: {
+    may: ['cluster/faults/faults-in-force', 'index', 'registry/files'],
+    types: ['registry/formats', 'registry/host-messages'],
+  },
   page: { types: ['index', 'service', 'drill/trace'] },
   cli: { may: ['runtime/load-library', 'index', 'drill', 'service', 'kafka', 'metadata', 'registry/files'] },
   launchers: { may: ['service/api'], types: ['cli/launch'] },

@@ -43,12 +43,14 @@ import type {
   LogEnd,
   NamedPartition,
   NodePorts,
+  Written,
 } from '../src/broker/host-messages.js';
 import { flatten, unflatten, type FlatMessage } from '../src/broker/replication/flat-messages.js';
 import type { PeerMessage } from '../src/broker/replication/peer-messages.js';
 import { rulesInWords } from '../src/broker/security/access-rules.js';
 import { SaslUsers } from '../src/broker/security/sasl-users.js';
 import { findScramKeys } from '../src/broker/security/scram-credentials.js';
+import { logEndsOf, writtenSince, type LogEnds } from '../src/broker/written-since.js';
 import { lockKeeper } from '../src/consensus/storage/lock-file.js';
 import { createNodeDisk, spaceOfDisk } from '../src/consensus/storage/node-disk.js';
 import { createSharedDisk } from '../src/consensus/storage/shared-disk.js';
@@ -290,7 +292,7 @@ class BrokerActor implements BrokerControl {
 
   #resetCounters(): void {
     const { traffic, quotas, findings, sightings } = this.#broker;
-    for (const part of [traffic, quotas, findings, sightings, this.#watch]) part.reset();
+    for (const part of [traffic, quotas, findings, sightings, this.#watch, this.#consumers.starts]) part.reset();
   }
 
   problems(): readonly string[] {
@@ -370,6 +372,14 @@ class BrokerActor implements BrokerControl {
 
   endOffsets(partitions: readonly LogEnd[]): (number | null)[] {
     return partitions.map((partition) => findLogEnd(this.#broker, partition));
+  }
+
+  logEnds(): LogEnds {
+    return logEndsOf(this.#broker);
+  }
+
+  writtenSince(ends: LogEnds): Written[] {
+    return writtenSince(this.#broker, ends);
   }
 
   recordCopies(partition: NamedPartition): void {

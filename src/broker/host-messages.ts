@@ -250,8 +250,27 @@ export interface ConsumerActivity {
   }[];
   readonly memberships: readonly Membership[];
   readonly writes: readonly LastWrite[];
+  readonly lateStarts: readonly LateStart[];
   /** How many messages were written since the last reset. */
   readonly written: number;
+}
+
+/** A consumer has begun to read a partition at its end. */
+export interface LateStart extends NamedPartition {
+  readonly clientId: string;
+  readonly offset: number;
+  readonly at: number;
+}
+
+/** The messages that a partition has got since a moment. */
+export interface Written extends NamedPartition {
+  /** The first offset that counts. */
+  readonly from: number;
+  /** Those that consumers can read, or soon will. */
+  readonly messages: number;
+  readonly aborted: number;
+  /** Those of open transactions. */
+  readonly undecided: number;
 }
 
 export interface LastWrite {
@@ -316,6 +335,8 @@ export interface BrokerControl {
   metrics(): BrokerCounts;
   /** One end of each partition's log. Null for partitions that it does not lead. */
   endOffsets(partitions: readonly LogEnd[]): (number | null)[];
+  logEnds(): ReadonlyMap<string, number>;
+  writtenSince(ends: ReadonlyMap<string, number>): Written[];
   /** Begins to record when the replicas of a partition receive new messages. */
   recordCopies(partition: NamedPartition): void;
   /** Null: this broker does not lead the partition, or the record began too late. */

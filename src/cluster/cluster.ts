@@ -45,6 +45,11 @@ export interface ClearOptions extends IdleWait {
   idleTimeoutMs?: number;
 }
 
+export interface TestWatch {
+  /** At most 14 lines on what the brokers have seen since, with the likely causes of a failure first. */
+  report(): Promise<string[]>;
+}
+
 export interface Cleared {
   /** Who was still busy when `idleTimeoutMs` had passed, in sentences. */
   busy: string[];
@@ -204,6 +209,8 @@ export interface Cluster extends KafkaHelpers, AsyncDisposable {
    * written for `quietMs`. It needs no commit. No broker sees what a service still does with messages that it has fetched.
    */
   waitForIdle(options?: IdleWait): Promise<void>;
+  /** Marks the beginning of a test, and costs next to nothing. Ask the result for a report if the test fails. */
+  watchTest(): TestWatch;
   /**
    * Makes the present topics, schemas, users, ACLs, quotas and settings the state to which `reset()` returns. Messages,
    * groups and transactions are never part of it. With an earlier result it makes that the baseline again, and with

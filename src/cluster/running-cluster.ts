@@ -28,6 +28,7 @@ import type {
   MovedOffset,
   NodeHandle,
   OffsetReset,
+  TestWatch,
   TopicHandle,
 } from './cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
@@ -44,6 +45,7 @@ import { reachOwnCluster } from './helpers/own-cluster.js';
 import { registryOptions, type SchemaRegistryOptions } from './options/registry-options.js';
 import type { WatchedCluster } from './helpers/idle.js';
 import { onRevivedNodes, resetCluster, RETRY_TIMEOUT_MS } from './helpers/reset.js';
+import { TestReports } from './report/test-reports.js';
 import type { ClusterStatus } from './status.js';
 import { createTopic, withTrace } from './helpers/topic-handle.js';
 import type { GroupWait } from './helpers/topic-messages.js';
@@ -66,12 +68,16 @@ export class RunningCluster implements Cluster {
   #lastTurn: Promise<unknown> = Promise.resolve();
   #baseline: BaselineContent | null = null;
   #helperStore: MetadataStore | undefined;
+  readonly #reports = new TestReports(() => ({ ...this.#watched(), cluster: this }));
   readonly #stuckGroups = new Set<string>();
 
   constructor(host: ClusterHost) {
     this.#host = host;
     this.#proposer = createProposer(host.router);
-    this.#reached = reachOwnCluster(host, () => (this.#helperStore ??= this.store()).groups);
+    this.#reached = {
+      ...reachOwnCluster(host, () => (this.#helperStore ??= this.store()).groups),
+      explain: (awaited, waiting) => this.#reports.explain(awaited, waiting),
+    };
   }
 
   get nodeIds(): readonly number[] {
@@ -146,11 +152,12 @@ export class RunningCluster implements Cluster {
   async reset(...more: unknown[]): Promise<void> {
     const options = readOptions(optionsOfHook(more), ['rejoinTimeoutMs']);
     const rejoinTimeoutMs = integer(options['rejoinTimeoutMs'], 'rejoinTimeoutMs', 0, [0, MAX_DELAY_MS]);
-    const reset = (): Promise<void> => resetCluster(this, this.#host, this.#baseline);
+    const reset = (): Promise<void> =>
+      resetCluster(this, this.#host, this.#baseline).then(() => this.#reports.restart());
     await this.#inTurn(async () => {
       if (rejoinTimeoutMs === 0) return reset();
       const { resetAndRejoin } = await import('./helpers/rejoin.js');
-      return this.#watch((cluster) => resetAndRejoin(cluster, reset, rejoinTimeoutMs));
+      return resetAndRejoin(this.#watched(), reset, rejoinTimeoutMs);
     });
   }
 
@@ -168,9 +175,11 @@ export class RunningCluster implements Cluster {
       checkDeadline(deadline);
       brokers.clientUses().forgetAbsent();
       const state = { registry, baseline: this.#baseline, stuckGroups: this.#stuckGroups };
-      const clear = (cluster: WatchedCluster): Promise<string[]> =>
-        clearCluster({ ...cluster, ...state, idleTimeoutMs, quietMs, deadline });
-      return { busy: await onRevivedNodes(this, this.#host, deadline, () => this.#watch(clear)) };
+      const clear = (): Promise<string[]> =>
+        clearCluster({ ...this.#watched(), ...state, idleTimeoutMs, quietMs, deadline });
+      const busy = await onRevivedNodes(this, this.#host, deadline, clear);
+      this.#reports.restart();
+      return { busy };
     });
     // Its own errors say more, so they get a moment to arrive.
     return endsBy(cleared, { ...deadline, at: deadline.at + ERROR_GRACE_MS });
@@ -181,17 +190,21 @@ export class RunningCluster implements Cluster {
     const timeoutMs = Math.min(Math.max(IDLE_TIMEOUT_MS, this.#reached.timeoutMs) + quietMs, MAX_DELAY_MS);
     const deadline = callerDeadline(options, timeoutMs, 'idle cluster', ['quietMs']);
     const { waitForIdle } = await import('./helpers/idle.js');
-    return this.#watch((cluster) => waitForIdle(cluster, quietMs, deadline));
+    return waitForIdle(this.#watched(), quietMs, deadline);
   }
 
-  #watch<Result>(work: (cluster: WatchedCluster) => Promise<Result>): Promise<Result> {
+  watchTest(): TestWatch {
+    return this.#reports.watch();
+  }
+
+  #watched(): WatchedCluster {
     const { brokers, changes } = this.#host;
     const rest = (deadline: Deadline): Promise<void> => {
       this.#checkRuns();
       return changes.next(deadline);
     };
     this.#checkRuns();
-    return work({ store: (this.#helperStore ??= this.store()), brokers, rest });
+    return { store: (this.#helperStore ??= this.store()), brokers, rest };
   }
 
   setBaseline(earlier?: Baseline): Promise<Baseline>;

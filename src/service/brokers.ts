@@ -1,12 +1,5 @@
 /** The brokers that run in this process: whether there are any, and what they add to the record of a broker. */
-import {
-  ClusterError,
-  type BrokerCounts,
-  type BrokerInfo,
-  type BrokerLinkHandle,
-  type BrokerMetrics,
-  type Cluster,
-} from '../index.js';
+import { ClusterError, type BrokerCounts, type BrokerInfo, type BrokerMetrics, type Cluster } from '../index.js';
 
 export interface DescribedBroker extends BrokerInfo {
   /** `record`: the broker exists only in the metadata, so no Kafka client can connect to it. */
@@ -34,8 +27,4 @@ export function withBrokers(given: Cluster | null): Cluster {
   const cluster = ownCluster(given);
   if (cluster.brokerIds.length === 0) throw new ClusterError('BrokerNotFound', 'no broker runs here');
   return cluster;
-}
-
-export function linksOf(cluster: Cluster): BrokerLinkHandle[] {
-  return cluster.brokerIds.flatMap((a, at, ids) => ids.slice(at + 1).map((b) => cluster.brokerLink(a, b)));
 }

@@ -1,11 +1,13 @@
 /** The routes that keep tests apart: they empty the cluster, and set the baseline to which it returns. */
-import type { Cleared, ClearOptions, Cluster, ResetOptions } from '../index.js';
+import type { Cleared, ClearOptions, Cluster, ResetOptions, TestWatch } from '../index.js';
 import { baselinesOf } from './baselines.js';
 import { longWaitOf, readWhole } from './body.js';
 import { invalid, Refusal } from './error-response.js';
 import type { AroundReset, Parts } from './parts.js';
 import { TestNotes } from './test-notes.js';
 import type { App } from './web.js';
+
+type Body = Readonly<Record<string, unknown>>;
 
 /** Before a test, work in flight gets this long. A service that is never idle delays every test by as much. */
 const IDLE_TIMEOUT_MS = 3_000;
@@ -32,17 +34,28 @@ function addEmptyingRoutes(app: App, { served: { cluster }, options }: Parts): v
   app.post('/v1/clear', async (context) =>
     context.json(await clear(resettable(cluster), { ...context.var.body, ...longWaitOf(context) })),
   );
+  const prepare = async (
+    own: Cluster,
+    { betweenTests = 'reset', clearOption = 'betweenTests to clear' }: Body,
+  ): Promise<string[]> => {
+    if (typeof clearOption !== 'string') throw invalid('clearOption must be a text');
+    if (betweenTests === 'keep') return [];
+    if (betweenTests === 'clear')
+      return notes.afterClear((await clear(own, { idleTimeoutMs: IDLE_TIMEOUT_MS })).busy, IDLE_TIMEOUT_MS);
+    if (betweenTests !== 'reset') throw invalid("betweenTests must be 'reset', 'clear' or 'keep'");
+    await reset(own, { rejoinTimeoutMs: REJOIN_TIMEOUT_MS });
+    return notes.afterReset(own, clearOption);
+  };
+  let watch: TestWatch | null = null;
   app.post('/v1/tests', async (context) => {
     const own = resettable(cluster);
-    const { betweenTests = 'reset', clearOption = 'betweenTests to clear' } = context.var.body;
-    if (betweenTests !== 'reset' && betweenTests !== 'clear') throw invalid("betweenTests must be 'reset' or 'clear'");
-    if (typeof clearOption !== 'string') throw invalid('clearOption must be a text');
-    if (betweenTests === 'clear') {
-      const { busy } = await clear(own, { idleTimeoutMs: IDLE_TIMEOUT_MS });
-      return context.json({ notes: notes.afterClear(busy, IDLE_TIMEOUT_MS) });
-    }
-    await reset(own, { rejoinTimeoutMs: REJOIN_TIMEOUT_MS });
-    return context.json({ notes: await notes.afterReset(own, clearOption) });
+    const given = await prepare(own, context.var.body);
+    watch = own.watchTest();
+    return context.json({ notes: given });
+  });
+  app.get('/v1/tests/report', async (context) => {
+    if (watch === null) throw invalid('no test has begun; begin one with POST /v1/tests');
+    return context.json({ lines: await watch.report() });
   });
 }
 

@@ -210,6 +210,7 @@ const types = [
   'SubscribedTopic',
   'Subscriber',
   'SyncGroup',
+  'TestWatch',
   'ThreadUsage',
   'TopicConfig',
   'TopicDefaults',

@@ -2,7 +2,7 @@
  * The Fetch requests and the latest SyncGroup of each connection. A consumer that fetches a partition after it has received
  * its assignment has taken its position there, and the offset of its fetch shows how much it has taken.
  */
-import type { RequestOf } from '../../kafka/protocol/api.js';
+import type { RequestOf, ResponseOf } from '../../kafka/protocol/api.js';
 import { syncGroup } from '../../kafka/protocol/schemas/groups.js';
 import { fetch, listOffsets } from '../../kafka/protocol/schemas/records.js';
 import type { Request, RequestHeader } from '../../kafka/protocol/frames.js';
@@ -15,6 +15,7 @@ import type { FormerPositions } from '../former-topics.js';
 import type { ConsumerActivity, FetchPosition, NamedPartition } from '../host-messages.js';
 import { NAMES_RACK } from '../apis/shared/follower-reads.js';
 import { findLed, findTopic } from '../apis/shared/topics.js';
+import { ConsumerStarts } from './consumer-starts.js';
 import type { Connection, ConnectionObserver } from './observer.js';
 
 type FetchRequest = RequestOf<typeof fetch>;
@@ -37,6 +38,7 @@ interface Fetcher {
 }
 
 export class ConsumerRequests implements ConnectionObserver {
+  readonly starts = new ConsumerStarts();
   readonly #broker: Broker;
   readonly #fetchers = new Map<object, Fetcher>();
   readonly #syncs = new Map<object, ConsumerActivity['syncs'][number]>();
@@ -56,8 +58,9 @@ export class ConsumerRequests implements ConnectionObserver {
   #noteFetch(connection: object, header: RequestHeader, request: FetchRequest): void {
     const at = this.#broker.shell.unixMs();
     const asked = this.#fetchers.get(connection)?.asked ?? new Map<string, AskedOffsets>();
+    const clientId = header.clientId ?? '';
     this.#fetchers.set(connection, {
-      clientId: header.clientId ?? '',
+      clientId,
       version: header.version,
       request,
       at,
@@ -69,8 +72,11 @@ export class ConsumerRequests implements ConnectionObserver {
       if (info === undefined) continue;
       const offsets = asked.get(topicIdOf(info)) ?? new Map<number, AskedOffset>();
       asked.set(topicIdOf(info), offsets);
-      for (const { partition, fetchOffset } of partitions)
-        if (partition >= 0 && partition < info.numPartitions) offsets.set(partition, { offset: fetchOffset, at });
+      for (const { partition, fetchOffset: offset } of partitions) {
+        if (partition < 0 || partition >= info.numPartitions) continue;
+        if (!offsets.has(partition)) this.starts.began({ clientId, topic: info.name, partition, offset, at });
+        offsets.set(partition, { offset, at });
+      }
     }
     this.#noteForgotten(asked, request, at);
   }
@@ -87,7 +93,9 @@ export class ConsumerRequests implements ConnectionObserver {
     }
   }
 
-  responded({ api, message }: Request, _: object, connection: Connection): void {
+  responded(request: Request, response: object, connection: Connection): void {
+    const { api, message } = request;
+    if (api.key === listOffsets.key) this.starts.listed(request, response as ResponseOf<typeof listOffsets>);
     const fetcher = api.key === fetch.key ? this.#fetchers.get(connection) : undefined;
     if (fetcher !== undefined) fetcher.answeredAt = this.#broker.shell.unixMs();
     if (api.key !== syncGroup.key || connection.isClosed) return;
@@ -130,12 +138,12 @@ export class ConsumerRequests implements ConnectionObserver {
       for (const topicId of asked.keys()) if (this.#broker.findTopicById(topicId) === undefined) asked.delete(topicId);
   }
 
-  describe(): Pick<ConsumerActivity, 'syncs' | 'fetches'> {
+  describe(): Pick<ConsumerActivity, 'syncs' | 'fetches' | 'lateStarts'> {
     const fetches = Array.from(this.#fetchers.values(), (fetcher) => {
       const { clientId, at } = fetcher;
       return { clientId, at, partitions: this.#validPartitions(fetcher), positions: this.#positionsOf(fetcher) };
     });
-    return { syncs: [...this.#syncs.values()], fetches };
+    return { syncs: [...this.#syncs.values()], fetches, lateStarts: this.starts.list() };
   }
 
   #wantedBy({ request }: Fetcher): WantedPartition[] {

@@ -28,7 +28,7 @@ export async function waitForGroup(
   checkGroupId(groupId);
   const wanted = readTopics(readOptions(options, ['topics'])['topics']);
   const deadline = callerDeadline(options, cluster.timeoutMs, `group ${groupId} without unread messages`, ['topics']);
-  await waitWithClient(cluster, deadline, async (client) => {
+  const waiting = waitWithClient(cluster, deadline, async (client) => {
     const [missing] = await findMissing(client, wanted ?? []);
     if (missing !== undefined) throw topicNotFound(missing);
     const group = await cluster.describeGroup(client, groupId);
@@ -49,6 +49,7 @@ export async function waitForGroup(
     }
     return null;
   });
+  await (cluster.explain?.({ kind: 'commits', groupId }, waiting) ?? waiting);
 }
 
 /** Returns '' if the group has read all of the topic. */
@@ -89,7 +90,7 @@ export async function waitForConsumers(
   const deadline = callerDeadline(options, Math.max(CONSUMERS_TIMEOUT_MS, cluster.timeoutMs), what, names);
   const watchFor = watchByTopics(cluster, groupId);
   let checkSubscribed: ((group: GroupFacts | null) => void) | undefined;
-  await waitWithClient(cluster, deadline, async (client) => {
+  const waiting = waitWithClient(cluster, deadline, async (client) => {
     checkSubscribed ??= watchSubscription(groupId, members, await findMissing(client, topics ?? []));
     const group = await cluster.describeGroup(client, groupId);
     checkSubscribed(group);
@@ -103,6 +104,7 @@ export async function waitForConsumers(
     if (partitions.length === 0) return 'it has no topics yet';
     return (await watchFor(topicIds))(client, group, partitions);
   });
+  await (cluster.explain?.({ kind: 'consumers', groupId }, waiting) ?? waiting);
 }
 
 /** Other topic ids get a new watch, since a position in a deleted topic says nothing about a new one of that name. */

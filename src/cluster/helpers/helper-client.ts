@@ -13,6 +13,10 @@ import {
 import type { AskRegistry } from '../../registry/codec.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
 
+export type WaitedFor =
+  | { readonly kind: 'messages'; readonly topic: string; readonly atLeast: number }
+  | { readonly kind: 'commits' | 'consumers'; readonly groupId: string };
+
 export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
   /** For calls without the option. */
   readonly timeoutMs: number;
@@ -23,6 +27,8 @@ export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
   /** Null: there is no such group. */
   describeGroup(client: KafkaClient, groupId: string): Promise<GroupFacts | null>;
   readOffsets(client: KafkaClient, groupId: string): Promise<readonly (TopicPartition & { readonly offset: number })[]>;
+  /** Settles as `waiting` does, and adds the likely cause to a timeout. Only brokers of this process can tell one. */
+  explain?<Result>(awaited: WaitedFor, waiting: Promise<Result>): Promise<Result>;
   /** Returns what proves, for one call of `waitForConsumers`, that consumers have their positions. */
   watchPositions(groupId: string): Promise<PositionWatch>;
 }

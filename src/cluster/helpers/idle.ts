@@ -42,7 +42,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
     const lookedAtMs = performance.now();
     const consumers = await lookAtConsumers(cluster);
     const { written } = consumers.facts.activity;
-    const found = await findBusy(cluster, consumers, idleness);
+    const found = await findBusy(cluster, consumers, idleness.activeSince);
     if (found.length === 0 && quiet?.written === written) return lookedAtMs - quiet.sinceMs >= quietMs;
     if (found.length > 0) busy = found;
     else if (quiet !== null) busy = [await describeWriters(cluster, quietMs)];
@@ -85,7 +85,7 @@ export async function lookAtConsumers({ store, brokers }: WatchedCluster): Promi
   return new Consumers({ unixMs: Date.now(), groups, activity, hasClient: (clientId) => uses.hasClient(clientId) });
 }
 
-async function findBusy(cluster: WatchedCluster, consumers: Consumers, { activeSince }: Idleness): Promise<string[]> {
+export async function findBusy(cluster: WatchedCluster, consumers: Consumers, activeSince: number): Promise<string[]> {
   const { store } = cluster;
   const unsettled = consumers.findUnsettled();
   if (unsettled.size > 0) return [...unsettled.values()];

@@ -84,10 +84,13 @@ export async function read(
   const { cluster, topic, deadline } = call;
   const schemas = as === 'schema' ? await loadSchemas(call) : null;
   const wanted = contains === '' ? selection : { ...selection, isWanted: containing(contains.toLowerCase(), schemas) };
-  const found = await withClient(cluster, deadline, 'Timeout', (client) => {
+  const waiting = withClient(cluster, deadline, 'Timeout', (client) => {
     client.waitsForLeaders = !partial;
     return collectMessages(client, topic, wanted);
   });
+  const { atLeast } = selection;
+  const found = await ((atLeast > 0 ? cluster.explain?.({ kind: 'messages', topic, atLeast }, waiting) : null) ??
+    waiting);
   if (found === null) throw topicNotFound(topic);
   const messages =
     as === 'schema'

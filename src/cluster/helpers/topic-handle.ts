@@ -56,7 +56,10 @@ async function readPage<Value>(
 ): Promise<MessagePage<Value>> {
   const names = isPaged ? PAGING : SELECTION;
   const { selection, ...form } = readSelection(options, names);
-  const wanted = selection.atLeast === 0 ? 'answer about' : `${selection.atLeast} messages in`;
+  const wanted =
+    selection.atLeast === 0
+      ? 'answer about'
+      : `${selection.atLeast === 1 ? 'message' : `${selection.atLeast} messages`} in`;
   const deadline = callerDeadline(options, cluster.timeoutMs, `${wanted} topic ${topic}`, names);
   const reading = { ...form, selection: { ...selection, looksAhead: isPaged } };
   return (await (await import('./topic-calls.js')).read({ cluster, topic, deadline }, reading)) as MessagePage<Value>;

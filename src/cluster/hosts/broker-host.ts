@@ -13,6 +13,7 @@ import type { ClientInfo } from '../../broker/clients.js';
 import type { Exemption, Finding } from '../../broker/findings.js';
 import type { GivenReason } from '../../broker/given-reasons.js';
 import type { Sighting } from '../../broker/sightings.js';
+import type { LogEnds } from '../../broker/written-since.js';
 import { wipeLogs } from '../../broker/log/checkpoints.js';
 import type {
   Acl,
@@ -28,6 +29,7 @@ import type {
   FaultReply,
   Listener,
   NamedPartition,
+  Written,
 } from '../../broker/host-messages.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../../store/start-options.js';
@@ -338,7 +340,7 @@ export class BrokerHost {
     const activity = await this.#serving()
       ?.call('consumerActivity', [], timeoutMs)
       .catch(() => null);
-    return activity ?? { syncs: [], fetches: [], memberships: [], writes: [], written: 0 };
+    return activity ?? { syncs: [], fetches: [], memberships: [], writes: [], lateStarts: [], written: 0 };
   }
 
   async clients(timeoutMs: number): Promise<readonly ClientInfo[]> {
@@ -346,6 +348,20 @@ export class BrokerHost {
       ?.call('clients', [], timeoutMs)
       .catch(() => null);
     return clients ?? [];
+  }
+
+  async logEnds(timeoutMs: number): Promise<LogEnds> {
+    const ends = await this.#serving()
+      ?.call('logEnds', [], timeoutMs)
+      .catch(() => null);
+    return ends ?? new Map();
+  }
+
+  async writtenSince(ends: LogEnds, timeoutMs: number): Promise<readonly Written[]> {
+    const written = await this.#serving()
+      ?.call('writtenSince', [ends], timeoutMs)
+      .catch(() => null);
+    return written ?? [];
   }
 
   /** Those of any broker. */

@@ -11,12 +11,15 @@ import type {
   CopiedMessage,
   LogEnd,
   NamedPartition,
+  Written,
 } from '../../broker/host-messages.js';
+import type { LogEnds } from '../../broker/written-since.js';
 import type { HeldLock } from '../../consensus/storage/lock-file.js';
 import { createSharedMemory } from '../../consensus/storage/shared-disk.js';
 import { ClusterError, invalid } from '../../errors.js';
 import type { MetadataBaseline } from '../../metadata/baseline.js';
 import { MAX_BROKER_ID } from '../../metadata/limits.js';
+import { partitionId } from '../../metadata/model.js';
 import type { ActorSystem } from '../../runtime/actor-system.js';
 import type { MetadataStore } from '../../store/metadata-store.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
@@ -161,6 +164,7 @@ export class RunningBrokers {
       fetches: all.flatMap(({ fetches }) => fetches),
       memberships: [...this.clientUses().disconnectedMembers, ...all.flatMap(({ memberships }) => memberships)],
       writes: all.flatMap(({ writes }) => writes),
+      lateStarts: all.flatMap(({ lateStarts }) => lateStarts),
       written: all.reduce((sum, { written }) => sum + written, 0),
     };
   }
@@ -270,6 +274,22 @@ export class RunningBrokers {
       const [start = null, committed = null, written = null] = offsets.slice(3 * index, 3 * index + 3);
       return start === null || committed === null || written === null ? null : { start, committed, written };
     });
+  }
+
+  /** The highest end that any replica has. */
+  async logEnds(): Promise<LogEnds> {
+    const highest = new Map<string, number>();
+    for (const ends of await Promise.all(this.#each((host) => host.logEnds(ANSWER_TIMEOUT_MS))))
+      for (const [key, end] of ends) highest.set(key, Math.max(end, highest.get(key) ?? 0));
+    return highest;
+  }
+
+  /** For each partition, what the replica with the most messages has. */
+  async writtenSince(ends: LogEnds): Promise<Written[]> {
+    const all = (await Promise.all(this.#each((host) => host.writtenSince(ends, ANSWER_TIMEOUT_MS)))).flat();
+    const totalOf = ({ messages, aborted, undecided }: Written): number => messages + aborted + undecided;
+    all.sort((one, other) => totalOf(one) - totalOf(other) || other.undecided - one.undecided);
+    return [...new Map(all.map((each) => [partitionId(each.topic, each.partition), each])).values()];
   }
 
   /** The leader records when the replicas of the partition receive new messages. */

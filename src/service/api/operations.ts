@@ -152,10 +152,14 @@ const ofCluster: Record<string, Operation> = {
   'POST /v1/tests': {
     does: 'prepares the cluster for the next test, and returns the notes that the launcher should show',
     body: {
-      betweenTests: told(word('reset', 'clear'), 'Default: reset.'),
+      betweenTests: told(word('reset', 'clear', 'keep'), 'Default: reset. With keep, nothing changes.'),
       clearOption: told(text, 'How a user of the launcher chooses clear. Notes quote it.'),
     },
     gives: some('BegunTest', { notes: listOf(text) }),
+  },
+  'GET /v1/tests/report': {
+    does: 'says in a few lines what the brokers have seen since the last test began',
+    gives: some('TestReport', { lines: listOf(text) }),
   },
   'POST /v1/scopes': {
     does: 'remembers the baseline until the scope ends',

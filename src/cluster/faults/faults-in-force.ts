@@ -1,0 +1,122 @@
+/** Names every fault that is in force, for the page, the command and the report of a test. */
+import { faultText } from '../../link-fault-text.js';
+import type { BrokerLinkHandle, BrokerLinkStatus, Cluster } from '../cluster.js';
+import type { BrokerMetrics, ClusterMetrics, LinkMetrics } from '../metrics/metrics.js';
+import type { ClusterStatus, NodeStatus } from '../status.js';
+import type { DisturbedRequests, RequestFault } from './disturbed-requests.js';
+
+export interface FaultInForce {
+  /** One line for people. */
+  readonly text: string;
+  /** What has the fault, such as `/v1/brokers/2` or `/v1/disturbances/1`. */
+  readonly path: string;
+  /** `end` is a DELETE of the path. The others are a POST below it. */
+  readonly remedy: 'end' | 'heal' | 'restart' | 'resume';
+  /** For a fault of requests: how many it has hit. */
+  readonly hits?: number;
+}
+
+export function listFaults(cluster: Cluster, status: ClusterStatus, metrics: ClusterMetrics): FaultInForce[] {
+  return [
+    ...metrics.brokers.filter(({ broker }) => isMember(status, broker)).flatMap(ofBroker),
+    ...status.nodes.flatMap(ofNode),
+    ...faultsBesideHealth(cluster, status),
+    ...metrics.links.flatMap(ofLink),
+  ];
+}
+
+/** The faults of requests and of links between brokers, under which a cluster counts as healthy. */
+export function faultsBesideHealth(cluster: Cluster, status: ClusterStatus): FaultInForce[] {
+  const links = linksOf(cluster).map((link) => link.status());
+  return [
+    ...cluster.disturbances().map(ofRequests),
+    ...links.filter(({ ends }) => ends.every((id) => isMember(status, id))).flatMap(ofBrokerLink),
+  ];
+}
+
+export function linksOf(cluster: Cluster): BrokerLinkHandle[] {
+  return cluster.brokerIds.flatMap((a, at, ids) => ids.slice(at + 1).map((b) => cluster.brokerLink(a, b)));
+}
+
+/** A broker that has ended and was unregistered has left the cluster. */
+function isMember({ brokers }: ClusterStatus, id: number): boolean {
+  return brokers?.started.includes(id) ?? false;
+}
+
+function ofBroker({ broker: id, state }: BrokerMetrics): FaultInForce[] {
+  return state === 'running' ? [] : [ofMember('broker', id, state)];
+}
+
+function ofNode({ id, role, paused, stopReason = 'stopped' }: NodeStatus): FaultInForce[] {
+  if (role !== 'stopped') return paused ? [ofMember('node', id, 'paused')] : [];
+  return [ofMember('node', id, stopReason === 'stopped' || stopReason === 'killed' ? stopReason : 'failed')];
+}
+
+const ENDED = { paused: 'is paused', stopped: 'is stopped', killed: 'was killed', failed: 'has failed' } as const;
+
+function ofMember(noun: 'broker' | 'node', id: number, state: keyof typeof ENDED): FaultInForce {
+  const remedy = state === 'paused' ? 'resume' : 'restart';
+  return { text: `${noun} ${id} ${ENDED[state]}`, path: `/v1/${noun}s/${id}`, remedy };
+}
+
+function ofBrokerLink({ ends: [a, b], isCut, delayMs }: BrokerLinkStatus): FaultInForce[] {
+  if (!isCut && delayMs === 0) return [];
+  const text = `the link between brokers ${a} and ${b} is ${isCut ? 'cut' : `slowed by ${delayMs} ms`}`;
+  return [{ text, path: `/v1/broker-links/${a}/${b}`, remedy: 'heal' }];
+}
+
+function ofLink({ ends: [a, b], directions }: LinkMetrics): FaultInForce[] {
+  const faulty = directions.flatMap(({ from, to, cut, faults }) => {
+    const state = cut ? 'is cut' : faultText(faults) && `is faulty: ${faultText(faults)}`;
+    return state === '' ? [] : [{ from, to, state }];
+  });
+  const [one, other] = faulty;
+  if (one === undefined) return [];
+  const text =
+    one.state === other?.state
+      ? `the link between nodes ${a} and ${b} ${one.state}`
+      : faulty.map(({ from, to, state }) => `the link from node ${from} to node ${to} ${state}`).join('; ');
+  return [{ text, path: `/v1/links/${a}/${b}`, remedy: 'heal' }];
+}
+
+const SELECTORS = [
+  ['clientId', 'of client'],
+  ['broker', 'to broker'],
+  ['group', 'for group'],
+  ['transactionalId', 'for transactional id'],
+  ['topic', 'for topic'],
+  ['partition', 'in partition'],
+  ['offset', 'from offset'],
+] as const;
+/** Each picture repeats the text, so a name that a client chose must not make it long. */
+const MAX_NAME_LENGTH = 250;
+
+function ofRequests({ id, fault, left, hits }: DisturbedRequests): FaultInForce {
+  const { api = fault.endFetchAt === undefined ? 'all' : 'Fetch', durationMs, count } = fault;
+  const selectors = SELECTORS.flatMap(([name, words]) => {
+    const value = fault[name];
+    if (typeof value !== 'string') return value === undefined ? [] : `${words} ${value}`;
+    return `${words} "${value.slice(0, MAX_NAME_LENGTH)}${value.length > MAX_NAME_LENGTH ? '…' : ''}"`;
+  });
+  const requests = [[...new Set([api].flat())].join(', '), 'requests', ...selectors].join(' ');
+  const isCounted = count === undefined ? durationMs === undefined : count !== Infinity;
+  const limits = [
+    fault.when !== undefined && 'if a callback selects them',
+    isCounted && `${left} left`,
+    durationMs !== undefined && `for ${durationMs} ms from the first hit`,
+  ].filter(Boolean);
+  const text = `${requests} ${effectOf(fault)}${limits.length === 0 ? '' : ` (${limits.join(', ')})`}`;
+  return { text, path: `/v1/disturbances/${id}`, remedy: 'end', hits };
+}
+
+function effectOf({ hold, delayMs, error, disconnect, endFetchAt, afterEffect }: RequestFault): string {
+  const effects = [
+    afterEffect === true && 'take effect',
+    hold !== undefined && 'wait for a callback',
+    delayMs !== undefined && `wait ${delayMs} ms`,
+    error !== undefined && `get the error ${error}`,
+    disconnect === true && 'lose their connection',
+    endFetchAt !== undefined && `end before offset ${endFetchAt}`,
+  ];
+  return effects.filter(Boolean).join(', then ');
+}
