@@ -33,6 +33,9 @@ function addClusterRoutes(app: App, { served: { cluster } }: Parts): void {
     await withBrokers(cluster).topic(context.req.param('name')).compact(waitOf(context));
     return context.body(null, 204);
   });
+  app.post('/v1/message-counts', async (context) =>
+    context.json({ counts: await withBrokers(cluster).countMessages(context.var.body['topics'] as string[]) }),
+  );
   app.get('/v1/findings', (context) => context.json(ownCluster(cluster).findings()));
   app.get('/v1/clients', async (context) => context.json(await ownCluster(cluster).clients()));
   app.get('/v1/acls', async (context) => context.json(await withBrokers(cluster).acls()));

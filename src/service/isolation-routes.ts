@@ -1,4 +1,5 @@
 /** The routes that keep tests apart: they empty the cluster, and set the baseline to which it returns. */
+import { createHash } from 'node:crypto';
 import type { Cleared, ClearOptions, Cluster, ResetOptions, TestWatch } from '../index.js';
 import { baselinesOf } from './baselines.js';
 import { longWaitOf, readWhole } from './body.js';
@@ -13,13 +14,16 @@ type Body = Readonly<Record<string, unknown>>;
 const IDLE_TIMEOUT_MS = 3_000;
 /** Consumers notice a reset at their next heartbeat, which is due after 3 to 5 s by default. */
 const REJOIN_TIMEOUT_MS = 15_000;
+const MAX_NAME_LENGTH = 100;
 
 export function addIsolationRoutes(app: App, parts: Parts): void {
   addEmptyingRoutes(app, parts);
   addBaselineRoutes(app, parts);
 }
 
-function addEmptyingRoutes(app: App, { served: { cluster }, options }: Parts): void {
+function addEmptyingRoutes(app: App, parts: Parts): void {
+  const { cluster } = parts.served;
+  const { options } = parts;
   const aroundReset: AroundReset = options.aroundReset ?? ((work) => work());
   const notes = new TestNotes();
   const reset = (own: Cluster, given: ResetOptions): Promise<void> =>
@@ -46,17 +50,47 @@ function addEmptyingRoutes(app: App, { served: { cluster }, options }: Parts): v
     await reset(own, { rejoinTimeoutMs: REJOIN_TIMEOUT_MS });
     return notes.afterReset(own, clearOption);
   };
+  addTestRoutes(app, parts, prepare);
+}
+
+/** `prepare` resolves with the notes. */
+function addTestRoutes(
+  app: App,
+  { served: { cluster, begun }, options: { traceTest } }: Parts,
+  prepare: (own: Cluster, body: Body) => Promise<string[]>,
+): void {
   let watch: TestWatch | null = null;
+  const replaceTrace = async (trace: typeof begun.trace): Promise<void> => {
+    const former = begun.trace;
+    begun.trace = trace;
+    await former?.stop();
+  };
   app.post('/v1/tests', async (context) => {
     const own = resettable(cluster);
-    const given = await prepare(own, context.var.body);
+    const { keepsTrace = false } = context.var.body;
+    if (typeof keepsTrace !== 'boolean') throw invalid('keepsTrace must be true or false');
+    if (keepsTrace && traceTest === undefined) throw invalid('only conclave launch, run and drill keep traces');
+    const notes = await prepare(own, context.var.body);
     watch = own.watchTest();
-    return context.json({ notes: given });
+    await replaceTrace(keepsTrace && traceTest !== undefined ? await traceTest(own) : null);
+    return context.json({ notes });
+  });
+  app.get('/v1/tests/trace', async (context) => {
+    if (begun.trace === null) throw invalid('the test has no trace; begin it with POST /v1/tests and keepsTrace');
+    const name = context.req.query('name') ?? 'test';
+    return context.json({ file: fileNameOf(name), html: await begun.trace.page(name) });
   });
   app.get('/v1/tests/report', async (context) => {
     if (watch === null) throw invalid('no test has begun; begin one with POST /v1/tests');
     return context.json({ lines: await watch.report() });
   });
+}
+
+/** Any file system takes it. The digest keeps apart tests whose names differ only in what is left out. */
+function fileNameOf(test: string): string {
+  const words = test.replace(/\W+/g, '-').slice(-MAX_NAME_LENGTH);
+  const digest = createHash('sha256').update(test).digest('hex').slice(0, 8);
+  return `trace-${words}-${digest}.html`.replace(/-+/g, '-');
 }
 
 /** Unlike a reset, it leaves the service of `run` or `drill` running. */

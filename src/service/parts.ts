@@ -1,20 +1,22 @@
 /** What every file of routes receives. Types only. */
-import type { MetadataStore } from '../index.js';
+import type { Cluster, MetadataStore } from '../index.js';
 import type { EventStreams } from './event-streams.js';
 import type { ServiceLimits } from './limits.js';
 import type { LongAnswers } from './long-answers.js';
-import type { Served } from './served.js';
+import type { Served, TestTrace } from './served.js';
 
 type Lend = (wanted: Readonly<Record<string, unknown>>, returned: AbortSignal) => Promise<object>;
 
 export type AroundReset = (reset: () => Promise<void>) => Promise<void>;
 
-/** Only `run` and `drill` have these. */
+/** What the commands that serve launchers add. */
 export interface Lending {
-  /** Resolves with the addresses of a cluster that is the caller's until `returned`. */
-  lend: Lend;
+  /** Resolves with the addresses of a cluster that is the caller's until `returned`. Only `run` and `drill` lend. */
+  lend?: Lend;
   /** Gets each reset that a client asks for, and performs it. */
-  aroundReset: AroundReset;
+  aroundReset?: AroundReset;
+  /** The command knows the secrets that a trace must hide. */
+  traceTest: (cluster: Cluster) => Promise<TestTrace>;
 }
 
 export interface ServiceOptions extends Partial<Lending> {

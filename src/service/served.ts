@@ -30,8 +30,15 @@ export interface Served {
   close(): Promise<void>;
 }
 
+export interface TestTrace {
+  /** Resolves with the HTML of the requests so far. */
+  page(title: string): Promise<string>;
+  stop(): Promise<void>;
+}
+
 interface Begun {
   record: RequestRecord | null;
+  trace: TestTrace | null;
   /** By id. */
   readonly disturbances: Map<number, BegunDisturbance>;
 }
@@ -47,7 +54,7 @@ export type ServedStatus = ClusterStatus | EtcdStatus;
 export function servedOf(given: Cluster | ConnectedStore): Served {
   const isCluster = 'nodeIds' in given;
   const store = isCluster ? given.store() : given;
-  const begun: Begun = { record: null, disturbances: new Map() };
+  const begun: Begun = { record: null, trace: null, disturbances: new Map() };
   return {
     store,
     begun,
@@ -59,6 +66,7 @@ export function servedOf(given: Cluster | ConnectedStore): Served {
     async close() {
       for (const { requests } of begun.disturbances.values()) requests.end();
       await begun.record?.stop();
+      await begun.trace?.stop();
       if (isCluster) await store.close();
     },
   };

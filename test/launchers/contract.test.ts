@@ -8,6 +8,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { gunzipSync } from 'node:zlib';
+import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { parseCommandLine } from '../../src/cli/command-line.js';
@@ -76,6 +78,30 @@ test('CONCLAVE_URL alone is left alone; an own cluster outlives Ctrl-C, and ends
     assert.match(await refusalOf({ CONCLAVE_TEST_CLUSTER: own.url }), 'only conclave run and conclave drill lend');
     assert.is(await own.leave(), 0);
   }));
+
+test('the trace of a test has only its requests, and no secret', async () => {
+  const own = await launch({ SHOP_PASSWORD: 'open-sesame' }, { brokers: 1, traces: 'unused' });
+  const createAs = async (clientId: string): Promise<void> => {
+    const admin = new Kafka({ clientId, brokers: [own.bootstrapServers], logLevel: logLevel.NOTHING }).admin();
+    await admin.createTopics({ topics: [{ topic: 'orders' }] }).finally(() => admin.disconnect());
+  };
+  try {
+    for (const clientId of ['earlier', 'later open-sesame']) {
+      await ask(own, 'POST /v1/tests', { body: { keepsTrace: true } });
+      await createAs(clientId);
+    }
+    const { body } = await ask(own, `GET /v1/tests/trace?name=${encodeURIComponent('../a b::c')}`);
+    const { file, html } = body as { file: string; html: string };
+    assert.match(file, /^trace-a-b-c-[\da-f]{8}\.html$/);
+    const trace = String(gunzipSync(Buffer.from(/gzip">([^<]+)/.exec(html)?.[1] ?? '', 'base64')));
+    assert.match(trace, 'later [hidden]');
+    assert.not.match(trace, /earlier|open-sesame/);
+    await ask(own, 'POST /v1/tests');
+    assert.match((await ask(own, 'GET /v1/tests/trace')).text, 'the test has no trace');
+  } finally {
+    await own.leave();
+  }
+});
 
 test('the baseline of a given cluster is its state before the command, with the topics of the present launcher', () =>
   withGiven('--topic=before:2', null, async (given) => {

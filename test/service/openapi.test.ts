@@ -28,7 +28,12 @@ let service: Service;
 let document: { paths: Record<string, Record<string, Described>>; components: object };
 
 test.before(async () => {
-  cluster = await startCluster({ nodes: 1, proposalTimeoutMs: 60_000, brokers: { count: 2, advice: true } });
+  cluster = await startCluster({
+    nodes: 1,
+    proposalTimeoutMs: 60_000,
+    brokers: { count: 2, advice: true },
+    schemaRegistry: true,
+  });
   service = await startService(cluster, { host: '127.0.0.1', port: 0, token: null, readOnly: false, version: '1.2.3' });
   document = (await ask(service, 'GET /v1/openapi.json')).body as typeof document;
 });
@@ -86,12 +91,18 @@ test('every call of the launchers gets a response of the described form', async 
     ...['groups', 'groups/:id=g/rebalances', 'clients', 'findings', 'requests', 'acls'].map((of) => `GET /v1/${of}`),
     ...['topics', 'partitions', 'topics/:name=a/offsets', 'brokers/:id=1'].map((of) => `GET /v1/${of}`),
     ...['GET /v1/brokers/:id=1/configs', 'POST /v1/topics/:name=a/read', 'POST /v1/groups/:id=g/evict'],
+    ...['status', 'brokers', 'topics/:name=a', 'groups/:id=g'].map((of) => `GET /v1/${of}`),
     ...['DELETE /v1/disturbances/:id=1', 'DELETE /v1/requests'],
   ]) {
     await call(route);
   }
   await Promise.all([producer.disconnect(), consumer.disconnect()]);
   await call('POST /v1/groups/:id=other/reset-offsets', { to: 'earliest', topics: ['a'] });
+  await call('DELETE /v1/groups/:id=other');
+  await call('POST /v1/message-counts', { topics: ['a', 'missing'] });
+  await call('POST /v1/schemas/:subject=s', { schema: '"int"', schemaType: 'AVRO' });
+  await call('POST /v1/schemas/:subject=s/check', { schema: '"string"', schemaType: 'AVRO' });
+  await call('DELETE /v1/schemas/:subject=s');
   await call('POST /v1/age', { ms: 1 });
   await cluster.store().updateTopic('a', { config: { extra: { 'cleanup.policy': 'compact' } } });
   await call('POST /v1/topics/:name=a/compact');
@@ -99,7 +110,7 @@ test('every call of the launchers gets a response of the described form', async 
   await call('POST /v1/leaders', { topic: 'a', partition: 0 });
   await call('POST /v1/elections', { kind: 'preferred' });
   await call('POST /v1/broker-links/:a=1/:b=2/delay', { ms: 1 });
-  await cluster.addNode();
+  await call('POST /v1/nodes');
   await call('POST /v1/partition', { groups: [[1], [2]] });
   const deeds = ['pause', 'resume', 'stop', 'restart', 'kill', 'restart'];
   for (const route of [
@@ -112,6 +123,9 @@ test('every call of the launchers gets a response of the described form', async 
     await call(`POST /v1/${route}`);
   }
   await call('DELETE /v1/topics/:name=a');
+  await call('POST /v1/nodes/:id=1/snapshot');
+  await call('POST /v1/nodes/:id=1/transfer');
+  await call('DELETE /v1/nodes/:id=2');
   assert.equal([...open], []);
 });
 

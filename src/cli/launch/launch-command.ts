@@ -36,6 +36,8 @@ export interface LaunchOptions {
   arguments?: readonly string[];
   /** It does not change the cluster. The launcher sends it before each test. */
   betweenTests?: 'reset' | 'clear';
+  /** The folder into which the launcher writes the trace of a failed test. */
+  traces?: string;
 }
 
 /** Only what a test has asked for, and no default. */
@@ -148,6 +150,7 @@ const FORMS: Readonly<Record<keyof LaunchOptions, readonly [string, (value: unkn
   settings: ['a map from names to values', isObject],
   arguments: ['a list of texts', isTexts],
   betweenTests: ['reset or clear', (value) => value === 'reset' || value === 'clear'],
+  traces: ['the path of a folder', (value) => typeof value === 'string'],
 };
 
 function readLaunchOptions(json: string): LaunchOptions {

@@ -42,9 +42,9 @@ export async function launch(request: LaunchRequest, terminal: Terminal): Promis
 }
 
 async function startOwn({ cluster: options }: LaunchRequest, terminal: Terminal): Promise<void> {
-  const [{ startServed }, { launchedOf }] = await Promise.all([import('../up/up.js'), import('./lender.js')]);
+  const [{ startServed }, { launchedOf, tracing }] = await Promise.all([import('../up/up.js'), import('./lender.js')]);
   const { baselinesOf } = await import('../../service/baselines.js');
-  const served = await startServed(options, terminal, LAUNCH_DEFAULTS);
+  const served = await startServed(options, terminal, LAUNCH_DEFAULTS, tracing(options, terminal));
   try {
     await baselinesOf(served.cluster).take();
     terminal.stdout.write(`${printableJson(launchedOf(served, { cluster: options, variables: [] }, false))}\n`);

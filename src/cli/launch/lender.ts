@@ -9,7 +9,7 @@ import { invalid, messageOf } from '../../errors.js';
 import type { Baseline, Cluster, TopicInfo } from '../../index.js';
 import { isObject } from '../../objects.js';
 import { baselinesOf } from '../../service/baselines.js';
-import type { AroundReset } from '../../service/parts.js';
+import type { AroundReset, Lending } from '../../service/parts.js';
 import type { Terminal } from '../output/terminal.js';
 import { RUN_DEFAULTS, type TestCommand } from '../run/run-command.js';
 import { fillVariables } from '../run/address-templates.js';
@@ -71,6 +71,13 @@ export function launchedOf(served: ServedCluster, naming: Naming, isGiven: boole
   };
 }
 
+/** Most tests keep no trace, so its code is loaded late. */
+export function tracing(options: ClusterRequest, { environment }: Terminal): Lending {
+  return {
+    traceTest: async (cluster) => (await import('../run/run-trace.js')).traceTest(cluster, options, environment),
+  };
+}
+
 function variablesFor({ cluster, url }: ServedCluster, { variables, cluster: { token } }: Naming): NodeJS.ProcessEnv {
   return {
     CONCLAVE_URL: url,
@@ -111,6 +118,7 @@ class Lender {
   async start(terminal: Terminal, isLent: boolean): Promise<Stock> {
     const options = this.#naming.cluster;
     const served = await startServed(options, terminal, RUN_DEFAULTS, {
+      ...tracing(options, terminal),
       aroundReset: (reset) => this.aroundReset(reset),
       lend: (wanted, returned) => {
         const loan = this.#lend(wanted, returned);

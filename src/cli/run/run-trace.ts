@@ -1,11 +1,13 @@
-/** `conclave run --report`: records the requests at all clusters of the command, and keeps them as a trace. */
+/** Records requests for a trace: those at all clusters of `conclave run --report`, or those of a launcher's test. */
 import { mkdirSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
 import { traceOfCommand } from '../../drill/trace/trace.js';
 import type { Cluster, RequestRecord } from '../../index.js';
+import type { TestTrace } from '../../service/served.js';
 import { causeOf } from '../../system-errors.js';
 import { remark } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
+import type { ClusterRequest } from '../up/up-command.js';
 import { readClusterInput } from '../up/up-input.js';
 import type { ChildEnd } from './child.js';
 import { ReportFolder } from './report-folder.js';
@@ -29,8 +31,7 @@ export async function beginTrace(
   signal: AbortSignal,
 ): Promise<RunTrace> {
   if (path === null) return { watch: () => Promise.resolve(), end: () => Promise.resolve() };
-  const input = await readClusterInput(options, environment, RUN_DEFAULTS, () => undefined);
-  const hide = createHider(secretsOf(input, options.token, environment));
+  const hide = await hiderOf(options, environment);
   // The folder may have the reports of the user's own tests.
   const folder = new ReportFolder(path, /^trace\.html$/);
   const records: RequestRecord[] = [];
@@ -57,6 +58,33 @@ export async function beginTrace(
       }
     },
   };
+}
+
+/** `options`: those with which the cluster was started. */
+export async function traceTest(
+  cluster: Cluster,
+  options: ClusterRequest,
+  environment: NodeJS.ProcessEnv,
+): Promise<TestTrace> {
+  const record = await cluster.recordRequests();
+  const stopped = new AbortController();
+  collect(record, stopped.signal).catch(() => undefined);
+  return {
+    async page(title) {
+      const hide = await hiderOf(options, environment);
+      const recording = { requests: await record.requests(), isCut: record.isCut, endedAt: Date.now() };
+      return traceFile(traceOfCommand(hide(title), 'failed', [recording], hide));
+    },
+    stop() {
+      stopped.abort();
+      return record.stop();
+    },
+  };
+}
+
+async function hiderOf(options: ClusterRequest, environment: NodeJS.ProcessEnv): Promise<(text: string) => string> {
+  const input = await readClusterInput(options, environment, RUN_DEFAULTS, () => undefined);
+  return createHider(secretsOf(input, options.token, environment));
 }
 
 /** A broker keeps only its latest requests. Rejects once the signal is aborted. */

@@ -80,6 +80,7 @@ const CLUSTER_OPTIONS = record<LaunchOptions>('ClusterOptions', {
   settings: told(mapOf(any), "Of the brokers, under Kafka's names."),
   arguments: told(listOf(text), 'Further flags of conclave run.'),
   betweenTests: told(word('reset', 'clear'), 'With clear, a service can stay connected. Default: reset.'),
+  traces: told(text, 'A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.'),
 });
 
 export const NOTICE = 'Code generated from the table of the HTTP API by npm run generate. DO NOT EDIT.';

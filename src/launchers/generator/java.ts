@@ -135,6 +135,8 @@ function returned({ result, picks, opens }: Method, call: string): [type: string
     return opens.by === 'id' ? [type, `return ${handle(call)}`] : [type, call, `return new ${type}(client)`];
   }
   if (result === null) return ['void', call];
+  if (picks !== null && result.kind === 'list')
+    return [typeOf(result), `return Json.loadAll(${typeOf(result.of)}.class, ((Map<?, ?>) ${call}).get("${picks}"))`];
   if (picks !== null) return [typeOf(result), `return Json.pick(${typeOf(result, true)}.class, ${call}, "${picks}")`];
   const [load, shape] = result.kind === 'list' ? ['loadAll', result.of] : ['load', result];
   return [typeOf(result), `return Json.${load}(${typeOf(shape)}.class, ${call})`];

@@ -102,7 +102,7 @@ function methodLines(method: Method): string[] {
   const path = pathOf(method, (field) => `self.${field}`, snake);
   const [type, statement] = returned(method, `self._client.call("${route}", [${path}], {${body.join(', ')}})`);
   return [
-    ...(picks !== null && taken.length === 1 ? ['@property'] : []),
+    ...(picks !== null && taken.length === 1 && method.result?.kind !== 'record' ? ['@property'] : []),
     `def ${isWrapped ? '_' : ''}${snake(name)}(${taken.join(', ')}) -> ${type}:`,
     `    """${capital(does)}."""`,
     `    ${statement}`,
@@ -118,5 +118,7 @@ function returned({ result, picks, opens }: Method, call: string): [type: string
   }
   if (result === null) return ['None', call];
   const type = typeOf(result, false);
-  return [type, picks === null ? `return load(${type}, ${call})` : `return cast('${type}', ${call}["${picks}"])`];
+  if (picks === null) return [type, `return load(${type}, ${call})`];
+  const picked = `${call}["${picks}"]`;
+  return [type, result.kind === 'record' ? `return load(${type}, ${picked})` : `return cast('${type}', ${picked})`];
 }

@@ -2,6 +2,44 @@
 
 package conclavetest
 
+// NodeStatus is a result of a call.
+type NodeStatus struct {
+	ID            int    `json:"id"`
+	Role          string `json:"role"`
+	Voter         bool   `json:"voter"`
+	Paused        bool   `json:"paused"`
+	StopReason    string `json:"stopReason"`
+	Term          int64  `json:"term"`
+	Leader        *int   `json:"leader"`
+	CommitIndex   int64  `json:"commitIndex"`
+	AppliedIndex  int64  `json:"appliedIndex"`
+	FirstLogIndex int64  `json:"firstLogIndex"`
+	LastLogIndex  int64  `json:"lastLogIndex"`
+	SnapshotIndex int64  `json:"snapshotIndex"`
+}
+
+// LinkStatus is a result of a call.
+type LinkStatus struct {
+	Ends       []int  `json:"ends"`
+	State      string `json:"state"`
+	Delivered  int64  `json:"delivered"`
+	Dropped    int64  `json:"dropped"`
+	Reconnects int64  `json:"reconnects"`
+	LastError  string `json:"lastError"`
+}
+
+// ClusterStatus is a result of a call.
+type ClusterStatus struct {
+	Leader *int  `json:"leader"`
+	Term   int64 `json:"term"`
+	// Of the Raft nodes and their links.
+	Healthy        bool         `json:"healthy"`
+	Problems       []string     `json:"problems"`
+	BrokerProblems []string     `json:"brokerProblems"`
+	Nodes          []NodeStatus `json:"nodes"`
+	Links          []LinkStatus `json:"links"`
+}
+
 // Cleared is a result of a call.
 type Cleared struct {
 	// Who was still busy when the wait ran out.
@@ -58,6 +96,24 @@ type AccessControl struct {
 	ACLs                       []map[string]string `json:"acls"`
 }
 
+// RegisteredSchema is a result of a call.
+type RegisteredSchema struct {
+	Subject    string `json:"subject"`
+	Version    int    `json:"version"`
+	ID         int    `json:"id"`
+	SchemaType string `json:"schemaType"`
+	// False: the subject had this version already.
+	IsNew bool `json:"isNew"`
+}
+
+// CheckedSchema is a result of a call.
+type CheckedSchema struct {
+	Subject      string   `json:"subject"`
+	IsCompatible bool     `json:"isCompatible"`
+	Reasons      []string `json:"reasons"`
+	HasVersions  bool     `json:"hasVersions"`
+}
+
 // TopicInfo is a result of a call.
 type TopicInfo struct {
 	Name              string         `json:"name"`
@@ -103,6 +159,28 @@ type ConsumerGroup struct {
 	Waiting *int64 `json:"waiting"`
 }
 
+// GroupPartition is a result of a call.
+type GroupPartition struct {
+	Topic     string `json:"topic"`
+	Partition int    `json:"partition"`
+	// Null: the group has not committed one.
+	Offset    *int64 `json:"offset"`
+	EndOffset *int64 `json:"endOffset"`
+	// The messages after the committed offset, or all without one.
+	Unread *int64 `json:"unread"`
+	// The id of the member that reads it.
+	Member string `json:"member"`
+}
+
+// DescribedGroup is a result of a call.
+type DescribedGroup struct {
+	// With its state and members.
+	Group      map[string]any   `json:"group"`
+	Partitions []GroupPartition `json:"partitions"`
+	Lag        *int64           `json:"lag"`
+	Waiting    *int64           `json:"waiting"`
+}
+
 // RebalanceCause is a result of a call.
 type RebalanceCause struct {
 	Kind    string `json:"kind"`
@@ -133,6 +211,15 @@ type MovedOffset struct {
 	Partition int    `json:"partition"`
 	Previous  *int64 `json:"previous"`
 	Offset    int64  `json:"offset"`
+}
+
+// DescribedBroker is a result of a call.
+type DescribedBroker struct {
+	ID     int    `json:"id"`
+	Addr   string `json:"addr"`
+	Rack   string `json:"rack"`
+	Status string `json:"status"`
+	State  string `json:"state"`
 }
 
 // Written is a result of a call.
@@ -267,6 +354,8 @@ type ClusterOptions struct {
 	Arguments []string `json:"arguments,omitempty"`
 	// With clear, a service can stay connected. Default: reset.
 	BetweenTests string `json:"betweenTests,omitempty"`
+	// A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none.
+	Traces string `json:"traces,omitempty"`
 }
 
 // WaitForHealthyOptions holds the options of a call.
@@ -299,6 +388,24 @@ type ClearOptions struct {
 type WaitOptions struct {
 	// How long the call may wait.
 	TimeoutMs int `json:"timeoutMs,omitempty"`
+}
+
+// RegisterSchemaOptions holds the options of a call.
+type RegisterSchemaOptions struct {
+	// Default: what the text shows.
+	SchemaType string `json:"schemaType,omitempty"`
+	// Each has a name, a subject and a version. Default: the subjects with the names that it needs.
+	References []map[string]any `json:"references,omitempty"`
+	// Also if it is incompatible.
+	Force bool `json:"force,omitempty"`
+}
+
+// CheckSchemaOptions holds the options of a call.
+type CheckSchemaOptions struct {
+	// Default: what the text shows.
+	SchemaType string `json:"schemaType,omitempty"`
+	// Each has a name, a subject and a version. Default: the subjects with the names that it needs.
+	References []map[string]any `json:"references,omitempty"`
 }
 
 // CreateTopicOptions holds the options of a call.
@@ -605,6 +712,12 @@ func (h *Cluster) WaitForHealthy(options ...WaitForHealthyOptions) error {
 	return err
 }
 
+// Status describes the Raft nodes, their links and their health.
+func (h *Cluster) Status() (ClusterStatus, error) {
+	got, err := call[struct{ Status ClusterStatus }](h.client, request{"GET /v1/status", []any{}, members{}, nil})
+	return got.Status, err
+}
+
 // WaitForIdle waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes.
 func (h *Cluster) WaitForIdle(options ...WaitForIdleOptions) error {
 	_, err := call[any](h.client, request{"POST /v1/idle/wait", []any{}, members{}, options})
@@ -649,6 +762,22 @@ func (h *Cluster) ACLs() (AccessControl, error) {
 	return call[AccessControl](h.client, request{"GET /v1/acls", []any{}, members{}, nil})
 }
 
+// RegisterSchema registers a schema.
+func (h *Cluster) RegisterSchema(subject string, schema string, options ...RegisterSchemaOptions) (RegisteredSchema, error) {
+	return call[RegisteredSchema](h.client, request{"POST /v1/schemas/{}", []any{subject}, members{"schema": schema}, options})
+}
+
+// CheckSchema says whether a subject would take a schema, or why not.
+func (h *Cluster) CheckSchema(subject string, schema string, options ...CheckSchemaOptions) (CheckedSchema, error) {
+	return call[CheckedSchema](h.client, request{"POST /v1/schemas/{}/check", []any{subject}, members{"schema": schema}, options})
+}
+
+// DeleteSubject deletes a subject of the registry.
+func (h *Cluster) DeleteSubject(subject string) error {
+	_, err := call[any](h.client, request{"DELETE /v1/schemas/{}", []any{subject}, members{}, nil})
+	return err
+}
+
 // ListTopics lists the topics.
 func (h *Cluster) ListTopics(options ...WaitOptions) ([]TopicInfo, error) {
 	return call[[]TopicInfo](h.client, request{"GET /v1/topics", []any{}, members{}, options})
@@ -657,6 +786,12 @@ func (h *Cluster) ListTopics(options ...WaitOptions) ([]TopicInfo, error) {
 // CreateTopic creates a topic, by default with the brokers' numbers of partitions and replicas.
 func (h *Cluster) CreateTopic(name string, options ...CreateTopicOptions) (TopicInfo, error) {
 	return call[TopicInfo](h.client, request{"POST /v1/topics", []any{}, members{"name": name}, options})
+}
+
+// GetTopic describes a topic, or fails with TopicNotFound.
+func (h *Cluster) GetTopic(name string, options ...WaitOptions) (TopicInfo, error) {
+	got, err := call[struct{ Topic TopicInfo }](h.client, request{"GET /v1/topics/{}", []any{name}, members{}, options})
+	return got.Topic, err
 }
 
 // DeleteTopic deletes a topic.
@@ -686,9 +821,26 @@ func (h *Cluster) ElectLeaders(kind string, options ...ElectLeadersOptions) erro
 	return err
 }
 
+// CountMessages counts the offsets in each topic, which gives null if it does not exist or lacks a leader.
+func (h *Cluster) CountMessages(topics []string) ([]*int64, error) {
+	got, err := call[struct{ Counts []*int64 }](h.client, request{"POST /v1/message-counts", []any{}, members{"topics": topics}, nil})
+	return got.Counts, err
+}
+
 // ConsumerGroups lists the consumer groups with their lag.
 func (h *Cluster) ConsumerGroups(options ...WaitOptions) ([]ConsumerGroup, error) {
 	return call[[]ConsumerGroup](h.client, request{"GET /v1/groups", []any{}, members{}, options})
+}
+
+// DescribeGroup describes a group with its members, and its offset and lag in each partition.
+func (h *Cluster) DescribeGroup(groupID string, options ...WaitOptions) (DescribedGroup, error) {
+	return call[DescribedGroup](h.client, request{"GET /v1/groups/{}", []any{groupID}, members{}, options})
+}
+
+// DeleteGroup deletes a group.
+func (h *Cluster) DeleteGroup(groupID string, options ...WaitOptions) error {
+	_, err := call[any](h.client, request{"DELETE /v1/groups/{}", []any{groupID}, members{}, options})
+	return err
 }
 
 // Rebalances lists the last rebalances of a group with their causes, the newest first.
@@ -764,10 +916,33 @@ func (h *Cluster) RecordRequests() (RequestRecord, error) {
 	return RequestRecord{h.client}, err
 }
 
+// ListBrokers lists the brokers.
+func (h *Cluster) ListBrokers(options ...WaitOptions) ([]DescribedBroker, error) {
+	return call[[]DescribedBroker](h.client, request{"GET /v1/brokers", []any{}, members{}, options})
+}
+
 // AddBroker starts another broker.
 func (h *Cluster) AddBroker(options ...AddBrokerOptions) (Broker, error) {
 	got, err := call[struct{ ID int }](h.client, request{"POST /v1/brokers/add", []any{}, members{}, options})
 	return Broker{h.client, got.ID}, err
+}
+
+// AddNode adds a Raft node.
+func (h *Cluster) AddNode() (Node, error) {
+	got, err := call[struct{ ID int }](h.client, request{"POST /v1/nodes", []any{}, members{}, nil})
+	return Node{h.client, got.ID}, err
+}
+
+// RemoveNode removes a Raft node.
+func (h *Cluster) RemoveNode(id int) error {
+	_, err := call[any](h.client, request{"DELETE /v1/nodes/{}", []any{id}, members{}, nil})
+	return err
+}
+
+// TransferLeadership makes the node the leader.
+func (h *Cluster) TransferLeadership(id int) error {
+	_, err := call[any](h.client, request{"POST /v1/nodes/{}/transfer", []any{id}, members{}, nil})
+	return err
 }
 
 // Partition cuts every link between Raft nodes of different groups.
@@ -868,6 +1043,12 @@ func (h BrokerLink) Delay(ms int) (BrokerLinkStatus, error) {
 // Heal removes the cut and the delay.
 func (h BrokerLink) Heal() (BrokerLinkStatus, error) {
 	return call[BrokerLinkStatus](h.client, request{"POST /v1/broker-links/{}/{}/heal", []any{h.A, h.B}, members{}, nil})
+}
+
+// TakeSnapshot makes the node take a snapshot.
+func (h Node) TakeSnapshot() error {
+	_, err := call[any](h.client, request{"POST /v1/nodes/{}/snapshot", []any{h.ID}, members{}, nil})
+	return err
 }
 
 // Kill ends the node at once, like kill -9.

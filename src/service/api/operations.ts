@@ -12,6 +12,7 @@ import {
   long,
   mapOf,
   object,
+  orNull,
   orZero,
   record,
   text,
@@ -113,7 +114,11 @@ const ofCluster: Record<string, Operation> = {
     waits: true,
     calls: ['waitForHealthy'],
   },
-  'GET /v1/status': { does: 'describes the nodes, links, brokers, groups and faults', gives: object },
+  'GET /v1/status': {
+    does: 'describes the nodes, links, brokers, groups and faults',
+    gives: some('Overview', { status: is.STATUS }),
+    calls: [{ name: 'status', does: 'describes the Raft nodes, their links and their health', picks: 'status' }],
+  },
   'GET /v1/metadata': { does: 'returns the whole metadata', waits: true, gives: object },
   'GET /v1/balance': { does: 'says how evenly replicas and leaders are spread', waits: true, gives: object },
   'GET /v1/browse/:of': {
@@ -154,12 +159,18 @@ const ofCluster: Record<string, Operation> = {
     body: {
       betweenTests: told(word('reset', 'clear', 'keep'), 'Default: reset. With keep, nothing changes.'),
       clearOption: told(text, 'How a user of the launcher chooses clear. Notes quote it.'),
+      keepsTrace: told(flag, 'Records the requests of Kafka clients until the next test begins.'),
     },
     gives: some('BegunTest', { notes: listOf(text) }),
   },
   'GET /v1/tests/report': {
     does: 'says in a few lines what the brokers have seen since the last test began',
     gives: some('TestReport', { lines: listOf(text) }),
+  },
+  'GET /v1/tests/trace': {
+    does: 'returns the trace of a test that began with keepsTrace, as a page and a name for its file',
+    query: { name: told(text, 'The name of the test.') },
+    gives: some('TestTrace', { file: text, html: text }),
   },
   'POST /v1/scopes': {
     does: 'remembers the baseline until the scope ends',
@@ -207,18 +218,21 @@ const ofCluster: Record<string, Operation> = {
     does: 'registers a schema',
     body: { ...SCHEMA, force: told(flag, 'Also if it is incompatible.') },
     needs: ['schema'],
-    gives: object,
+    gives: is.REGISTERED_SCHEMA,
+    calls: ['registerSchema'],
   },
   'POST /v1/schemas/:subject/check': {
     does: 'says whether a subject would take a schema, or why not',
     body: SCHEMA,
     needs: ['schema'],
-    gives: object,
+    gives: is.CHECKED_SCHEMA,
+    calls: ['checkSchema'],
   },
   'DELETE /v1/schemas/:subject': {
     does: 'deletes a subject, or one of its versions',
     query: { version: whole, permanent: flag },
     gives: object,
+    calls: [{ name: 'deleteSubject', does: 'deletes a subject of the registry', omits: ['version', 'permanent'] }],
   },
 };
 
@@ -235,7 +249,12 @@ const ofTopics: Record<string, Operation> = {
     calls: ['createTopic'],
   },
   'GET /v1/topic-defaults': { does: 'returns what the brokers set for all topics', gives: object },
-  'GET /v1/topics/:name': { does: 'describes a topic with its partitions', waits: true, gives: object },
+  'GET /v1/topics/:name': {
+    does: 'describes a topic with its partitions',
+    waits: true,
+    gives: some('DescribedTopic', { topic: is.TOPIC, partitions: listOf(is.PARTITION) }),
+    calls: [{ name: 'getTopic', does: 'describes a topic, or fails with TopicNotFound', picks: 'topic' }],
+  },
   'DELETE /v1/topics/:name': { does: 'deletes a topic', waits: true, calls: ['deleteTopic'] },
   'GET /v1/topics/:name/configs': { does: 'lists the settings in force', waits: true, gives: list },
   'PATCH /v1/topics/:name/configs': {
@@ -326,6 +345,13 @@ const ofMessages: Record<string, Operation> = {
     gives: listOf(is.OFFSETS),
     calls: ['topic.offsets'],
   },
+  'POST /v1/message-counts': {
+    does: 'counts the offsets in each topic, which gives null if it does not exist or lacks a leader',
+    body: { topics: listOf(text) },
+    needs: ['topics'],
+    gives: some('MessageCounts', { counts: listOf(orNull(long)) }),
+    calls: [{ name: 'countMessages', picks: 'counts' }],
+  },
   'POST /v1/topics/:name/empty': {
     does: 'deletes all messages of the topic',
     body: {
@@ -345,8 +371,13 @@ const ofGroups: Record<string, Operation> = {
     gives: listOf(is.GROUP),
     calls: ['consumerGroups'],
   },
-  'GET /v1/groups/:id': { does: 'describes a group with its members and offsets', waits: true, gives: object },
-  'DELETE /v1/groups/:id': { does: 'deletes a group', waits: true },
+  'GET /v1/groups/:id': {
+    does: 'describes a group with its members, and its offset and lag in each partition',
+    waits: true,
+    gives: is.DESCRIBED_GROUP,
+    calls: ['describeGroup'],
+  },
+  'DELETE /v1/groups/:id': { does: 'deletes a group', waits: true, calls: ['deleteGroup'] },
   'GET /v1/groups/:id/rebalances': {
     does: 'lists the last rebalances of a group with their causes, the newest first',
     waits: true,
@@ -451,7 +482,7 @@ const ofRequests: Record<string, Operation> = {
 };
 
 const ofBrokers: Record<string, Operation> = {
-  'GET /v1/brokers': { does: 'lists the brokers', waits: true, gives: list },
+  'GET /v1/brokers': { does: 'lists the brokers', waits: true, gives: listOf(is.BROKER), calls: ['listBrokers'] },
   'POST /v1/brokers': {
     does: 'registers a broker that is only a record',
     body: NEW_BROKER,
@@ -470,7 +501,7 @@ const ofBrokers: Record<string, Operation> = {
   },
   'GET /v1/brokers/:id': {
     does: 'describes a broker',
-    gives: some('DescribedBroker', { id: whole, addr: text, rack: text, status: text, state: text }),
+    gives: is.BROKER,
     calls: [{ name: 'broker.address', does: 'returns its host and port, which a restart keeps', picks: 'addr' }],
   },
   'PATCH /v1/brokers/:id': {
@@ -511,15 +542,24 @@ const ofBrokers: Record<string, Operation> = {
 
 const ofNodes: Record<string, Operation> = {
   'GET /v1/nodes': { does: 'lists the Raft nodes', gives: list },
-  'POST /v1/nodes': { does: 'adds a Raft node', gives: object, status: 201 },
-  'DELETE /v1/nodes/:id': { does: 'removes a Raft node' },
+  'POST /v1/nodes': {
+    does: 'adds a Raft node',
+    gives: is.NODE,
+    status: 201,
+    calls: [{ name: 'addNode', opens: 'node' }],
+  },
+  'DELETE /v1/nodes/:id': { does: 'removes a Raft node', calls: ['removeNode'] },
   'GET /v1/nodes/:id/dump': {
     does: 'returns the state of a node with its hash',
     query: { state: flag },
     gives: object,
   },
-  'POST /v1/nodes/:id/snapshot': { does: 'makes the node take a snapshot', gives: object },
-  'POST /v1/nodes/:id/transfer': { does: 'makes the node the leader', gives: object },
+  'POST /v1/nodes/:id/snapshot': {
+    does: 'makes the node take a snapshot',
+    gives: object,
+    calls: ['node.takeSnapshot'],
+  },
+  'POST /v1/nodes/:id/transfer': { does: 'makes the node the leader', gives: object, calls: ['transferLeadership'] },
   ...deedsOf('node'),
   'GET /v1/log': { does: "returns the end of each node's log", query: { limit: whole, before: long }, gives: list },
   'GET /v1/links': { does: 'lists the links between nodes', gives: list },

@@ -137,6 +137,9 @@ export const PARTITION = record<Library.PartitionInfo>('PartitionInfo', {
   modifiedAt: time,
 });
 
+const broker = { id: whole, addr: text, rack: text, status: text, state: text };
+export const BROKER = record<typeof broker>('DescribedBroker', broker);
+
 export const SETTING = record<Library.BrokerSetting>('BrokerSetting', {
   key: text,
   value: textOrNull,
@@ -156,6 +159,54 @@ export const ACCESS = record<Library.AccessControl>('AccessControl', {
   allowsEveryoneIfNoAclFound: flag,
   acls: listOf(mapOf(text)),
 });
+
+// ------------------------------------------------------------ nodes and schemas
+
+export const NODE = record<Library.NodeStatus>('NodeStatus', {
+  id: whole,
+  role: text,
+  voter: flag,
+  paused: flag,
+  stopReason: optional(text),
+  term: long,
+  leader: orNull(whole),
+  commitIndex: long,
+  appliedIndex: long,
+  firstLogIndex: long,
+  lastLogIndex: long,
+  snapshotIndex: long,
+});
+
+const LINK = record<Library.LinkStatus>('LinkStatus', {
+  ends: listOf(whole),
+  state: text,
+  delivered: long,
+  dropped: long,
+  reconnects: long,
+  lastError: optional(text),
+});
+
+export const STATUS = record<Omit<Library.ClusterStatus, 'reasons' | 'metadata' | 'brokers'>>('ClusterStatus', {
+  leader: orNull(whole),
+  term: long,
+  healthy: told(flag, 'Of the Raft nodes and their links.'),
+  problems: texts,
+  brokerProblems: optional(texts),
+  nodes: listOf(NODE),
+  links: listOf(LINK),
+});
+
+const registered = {
+  subject: text,
+  version: whole,
+  id: whole,
+  schemaType: text,
+  isNew: told(flag, 'False: the subject had this version already.'),
+};
+export const REGISTERED_SCHEMA = record<typeof registered>('RegisteredSchema', registered);
+
+const checked = { subject: text, isCompatible: flag, reasons: texts, hasVersions: flag };
+export const CHECKED_SCHEMA = record<typeof checked>('CheckedSchema', checked);
 
 // ------------------------------------------------------------ groups and clients
 
@@ -186,6 +237,21 @@ export const GROUP = record<Omit<Library.ConsumerGroup, 'offsets' | 'partitions'
   lag: longOrNull,
   waiting: told(longOrNull, 'The messages in its partitions without a committed offset.'),
 });
+
+const groupPartition = {
+  ...topicPartition,
+  offset: told(longOrNull, 'Null: the group has not committed one.'),
+  endOffset: longOrNull,
+  unread: told(longOrNull, 'The messages after the committed offset, or all without one.'),
+  member: optional(told(text, 'The id of the member that reads it.')),
+};
+const describedGroup = {
+  group: told(object, 'With its state and members.'),
+  partitions: listOf(record<typeof groupPartition>('GroupPartition', groupPartition)),
+  lag: longOrNull,
+  waiting: longOrNull,
+};
+export const DESCRIBED_GROUP = record<typeof describedGroup>('DescribedGroup', describedGroup);
 
 const CAUSE = record<Inside<Library.Rebalance['causes']>>('RebalanceCause', {
   kind: text,

@@ -13,6 +13,44 @@ if TYPE_CHECKING:
 
 
 @dataclass(frozen=True)
+class NodeStatus:
+    id: int
+    role: str
+    voter: bool
+    paused: bool
+    stop_reason: str | None
+    term: int
+    leader: int | None
+    commit_index: int
+    applied_index: int
+    first_log_index: int
+    last_log_index: int
+    snapshot_index: int
+
+
+@dataclass(frozen=True)
+class LinkStatus:
+    ends: list[int]
+    state: str
+    delivered: int
+    dropped: int
+    reconnects: int
+    last_error: str | None
+
+
+@dataclass(frozen=True)
+class ClusterStatus:
+    leader: int | None
+    term: int
+    healthy: bool
+    """Of the Raft nodes and their links."""
+    problems: list[str]
+    broker_problems: list[str] | None
+    nodes: list[NodeStatus]
+    links: list[LinkStatus]
+
+
+@dataclass(frozen=True)
 class Cleared:
     busy: list[str]
     """Who was still busy when the wait ran out."""
@@ -69,6 +107,24 @@ class AccessControl:
 
 
 @dataclass(frozen=True)
+class RegisteredSchema:
+    subject: str
+    version: int
+    id: int
+    schema_type: str
+    is_new: bool
+    """False: the subject had this version already."""
+
+
+@dataclass(frozen=True)
+class CheckedSchema:
+    subject: str
+    is_compatible: bool
+    reasons: list[str]
+    has_versions: bool
+
+
+@dataclass(frozen=True)
 class TopicInfo:
     name: str
     id: str | None
@@ -114,6 +170,28 @@ class ConsumerGroup:
 
 
 @dataclass(frozen=True)
+class GroupPartition:
+    topic: str
+    partition: int
+    offset: int | None
+    """Null: the group has not committed one."""
+    end_offset: int | None
+    unread: int | None
+    """The messages after the committed offset, or all without one."""
+    member: str | None
+    """The id of the member that reads it."""
+
+
+@dataclass(frozen=True)
+class DescribedGroup:
+    group: dict[str, Any]
+    """With its state and members."""
+    partitions: list[GroupPartition]
+    lag: int | None
+    waiting: int | None
+
+
+@dataclass(frozen=True)
 class RebalanceCause:
     kind: str
     message: str
@@ -143,6 +221,15 @@ class MovedOffset:
     partition: int
     previous: int | None
     offset: int
+
+
+@dataclass(frozen=True)
+class DescribedBroker:
+    id: int
+    addr: str
+    rack: str
+    status: str
+    state: str
 
 
 @dataclass(frozen=True)
@@ -276,6 +363,8 @@ class ClusterOptions(TypedDict, total=False):
     """Further flags of conclave run."""
     between_tests: Literal["reset", "clear"]
     """With clear, a service can stay connected. Default: reset."""
+    traces: str
+    """A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none."""
 
 
 class WaitForHealthyOptions(TypedDict, total=False):
@@ -304,6 +393,22 @@ class ClearOptions(TypedDict, total=False):
 class WaitOptions(TypedDict, total=False):
     timeout_ms: int
     """How long the call may wait."""
+
+
+class RegisterSchemaOptions(TypedDict, total=False):
+    schema_type: Literal["AVRO", "PROTOBUF", "JSON"]
+    """Default: what the text shows."""
+    references: Sequence[Mapping[str, Any]]
+    """Each has a name, a subject and a version. Default: the subjects with the names that it needs."""
+    force: bool
+    """Also if it is incompatible."""
+
+
+class CheckSchemaOptions(TypedDict, total=False):
+    schema_type: Literal["AVRO", "PROTOBUF", "JSON"]
+    """Default: what the text shows."""
+    references: Sequence[Mapping[str, Any]]
+    """Each has a name, a subject and a version. Default: the subjects with the names that it needs."""
 
 
 class CreateTopicOptions(TypedDict, total=False):
@@ -541,6 +646,10 @@ class ClusterCalls:
         """Waits until the Raft nodes and their links are healthy."""
         self._client.call("POST /v1/health/wait", [], {**options})
 
+    def status(self) -> ClusterStatus:
+        """Describes the Raft nodes, their links and their health."""
+        return load(ClusterStatus, self._client.call("GET /v1/status", [], {})["status"])
+
     def wait_for_idle(self, **options: Unpack[WaitForIdleOptions]) -> None:
         """Waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes."""
         self._client.call("POST /v1/idle/wait", [], {**options})
@@ -573,6 +682,18 @@ class ClusterCalls:
         """Returns the access control lists."""
         return load(AccessControl, self._client.call("GET /v1/acls", [], {}))
 
+    def register_schema(self, subject: str, schema: str, **options: Unpack[RegisterSchemaOptions]) -> RegisteredSchema:
+        """Registers a schema."""
+        return load(RegisteredSchema, self._client.call("POST /v1/schemas/{}", [subject], {"schema": schema, **options}))
+
+    def check_schema(self, subject: str, schema: str, **options: Unpack[CheckSchemaOptions]) -> CheckedSchema:
+        """Says whether a subject would take a schema, or why not."""
+        return load(CheckedSchema, self._client.call("POST /v1/schemas/{}/check", [subject], {"schema": schema, **options}))
+
+    def delete_subject(self, subject: str) -> None:
+        """Deletes a subject of the registry."""
+        self._client.call("DELETE /v1/schemas/{}", [subject], {})
+
     def list_topics(self, **options: Unpack[WaitOptions]) -> list[TopicInfo]:
         """Lists the topics."""
         return load(list[TopicInfo], self._client.call("GET /v1/topics", [], {**options}))
@@ -580,6 +701,10 @@ class ClusterCalls:
     def create_topic(self, name: str, **options: Unpack[CreateTopicOptions]) -> TopicInfo:
         """Creates a topic, by default with the brokers' numbers of partitions and replicas."""
         return load(TopicInfo, self._client.call("POST /v1/topics", [], {"name": name, **options}))
+
+    def get_topic(self, name: str, **options: Unpack[WaitOptions]) -> TopicInfo:
+        """Describes a topic, or fails with TopicNotFound."""
+        return load(TopicInfo, self._client.call("GET /v1/topics/{}", [name], {**options})["topic"])
 
     def delete_topic(self, name: str, **options: Unpack[WaitOptions]) -> None:
         """Deletes a topic."""
@@ -601,9 +726,21 @@ class ClusterCalls:
         """Elects leaders of partitions."""
         self._client.call("POST /v1/elections", [], {"kind": kind, **options})
 
+    def count_messages(self, topics: Sequence[str]) -> list[int | None]:
+        """Counts the offsets in each topic, which gives null if it does not exist or lacks a leader."""
+        return cast('list[int | None]', self._client.call("POST /v1/message-counts", [], {"topics": topics})["counts"])
+
     def consumer_groups(self, **options: Unpack[WaitOptions]) -> list[ConsumerGroup]:
         """Lists the consumer groups with their lag."""
         return load(list[ConsumerGroup], self._client.call("GET /v1/groups", [], {**options}))
+
+    def describe_group(self, group_id: str, **options: Unpack[WaitOptions]) -> DescribedGroup:
+        """Describes a group with its members, and its offset and lag in each partition."""
+        return load(DescribedGroup, self._client.call("GET /v1/groups/{}", [group_id], {**options}))
+
+    def delete_group(self, group_id: str, **options: Unpack[WaitOptions]) -> None:
+        """Deletes a group."""
+        self._client.call("DELETE /v1/groups/{}", [group_id], {**options})
 
     def rebalances(self, group_id: str, **options: Unpack[WaitOptions]) -> list[Rebalance]:
         """Lists the last rebalances of a group with their causes, the newest first."""
@@ -654,9 +791,25 @@ class ClusterCalls:
         self._client.call("POST /v1/requests", [], {})
         return RequestRecord(self._client)
 
+    def list_brokers(self, **options: Unpack[WaitOptions]) -> list[DescribedBroker]:
+        """Lists the brokers."""
+        return load(list[DescribedBroker], self._client.call("GET /v1/brokers", [], {**options}))
+
     def add_broker(self, **options: Unpack[AddBrokerOptions]) -> Broker:
         """Starts another broker."""
         return Broker(self._client, self._client.call("POST /v1/brokers/add", [], {**options})["id"])
+
+    def add_node(self) -> Node:
+        """Adds a Raft node."""
+        return Node(self._client, self._client.call("POST /v1/nodes", [], {})["id"])
+
+    def remove_node(self, id: int) -> None:
+        """Removes a Raft node."""
+        self._client.call("DELETE /v1/nodes/{}", [id], {})
+
+    def transfer_leadership(self, id: int) -> None:
+        """Makes the node the leader."""
+        self._client.call("POST /v1/nodes/{}/transfer", [id], {})
 
     def partition(self, groups: Sequence[Sequence[int]]) -> None:
         """Cuts every link between Raft nodes of different groups."""
@@ -763,6 +916,10 @@ class Node:
     def __init__(self, client: Client, id: int) -> None:
         self._client = client
         self.id = id
+
+    def take_snapshot(self) -> None:
+        """Makes the node take a snapshot."""
+        self._client.call("POST /v1/nodes/{}/snapshot", [self.id], {})
 
     def kill(self) -> None:
         """Ends the node at once, like kill -9."""

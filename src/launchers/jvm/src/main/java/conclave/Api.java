@@ -10,6 +10,17 @@ import java.util.function.Consumer;
 public final class Api {
   private Api() {}
 
+  public record NodeStatus(int id, String role, boolean voter, boolean paused, String stopReason, long term, Integer leader, long commitIndex, long appliedIndex, long firstLogIndex, long lastLogIndex, long snapshotIndex) {}
+
+  public record LinkStatus(List<Integer> ends, String state, long delivered, long dropped, long reconnects, String lastError) {}
+
+  /**
+   * A result of a call.
+   *
+   * @param healthy Of the Raft nodes and their links.
+   */
+  public record ClusterStatus(Integer leader, long term, boolean healthy, List<String> problems, List<String> brokerProblems, List<NodeStatus> nodes, List<LinkStatus> links) {}
+
   /**
    * A result of a call.
    *
@@ -39,6 +50,15 @@ public final class Api {
   /**
    * A result of a call.
    *
+   * @param isNew False: the subject had this version already.
+   */
+  public record RegisteredSchema(String subject, int version, int id, String schemaType, boolean isNew) {}
+
+  public record CheckedSchema(String subject, boolean isCompatible, List<String> reasons, boolean hasVersions) {}
+
+  /**
+   * A result of a call.
+   *
    * @param createdAt Milliseconds since 1970.
    * @param modifiedAt Milliseconds since 1970.
    */
@@ -63,6 +83,22 @@ public final class Api {
   /**
    * A result of a call.
    *
+   * @param offset Null: the group has not committed one.
+   * @param unread The messages after the committed offset, or all without one.
+   * @param member The id of the member that reads it.
+   */
+  public record GroupPartition(String topic, int partition, Long offset, Long endOffset, Long unread, String member) {}
+
+  /**
+   * A result of a call.
+   *
+   * @param group With its state and members.
+   */
+  public record DescribedGroup(Map<String, Object> group, List<GroupPartition> partitions, Long lag, Long waiting) {}
+
+  /**
+   * A result of a call.
+   *
    * @param at Milliseconds since 1970.
    */
   public record RebalanceCause(String kind, String message, long at, String memberId, String instanceId, String clientId, String clientReason) {}
@@ -75,6 +111,8 @@ public final class Api {
   public record Rebalance(long at, Long durationMs, String protocol, int generation, int members, List<String> memberIds, List<RebalanceCause> causes) {}
 
   public record MovedOffset(String topic, int partition, Long previous, long offset) {}
+
+  public record DescribedBroker(int id, String addr, String rack, String status, String state) {}
 
   public record Written(int partition, long offset) {}
 
@@ -135,6 +173,8 @@ public final class Api {
     public ClusterOptions arguments(String... value) { set("arguments", List.of(value)); return this; }
     /** With clear, a service can stay connected. Default: reset. */
     public ClusterOptions betweenTests(String value) { set("betweenTests", value); return this; }
+    /** A folder that gets the trace of each failed test. Default: CONCLAVE_TRACES, or none. */
+    public ClusterOptions traces(String value) { set("traces", value); return this; }
   }
 
   public static final class WaitForHealthyOptions extends Options {
@@ -163,6 +203,22 @@ public final class Api {
   public static final class WaitOptions extends Options {
     /** How long the call may wait. */
     public WaitOptions timeoutMs(int value) { set("timeoutMs", value); return this; }
+  }
+
+  public static final class RegisterSchemaOptions extends Options {
+    /** Default: what the text shows. */
+    public RegisterSchemaOptions schemaType(String value) { set("schemaType", value); return this; }
+    /** Each has a name, a subject and a version. Default: the subjects with the names that it needs. */
+    public RegisterSchemaOptions references(List<Map<String, Object>> value) { set("references", value); return this; }
+    /** Also if it is incompatible. */
+    public RegisterSchemaOptions force(boolean value) { set("force", value); return this; }
+  }
+
+  public static final class CheckSchemaOptions extends Options {
+    /** Default: what the text shows. */
+    public CheckSchemaOptions schemaType(String value) { set("schemaType", value); return this; }
+    /** Each has a name, a subject and a version. Default: the subjects with the names that it needs. */
+    public CheckSchemaOptions references(List<Map<String, Object>> value) { set("references", value); return this; }
   }
 
   public static final class CreateTopicOptions extends Options {
@@ -418,6 +474,11 @@ public final class Api {
       client.call("POST /v1/health/wait", List.of(), Options.of(new WaitForHealthyOptions(), options, Map.of()));
     }
 
+    /** Describes the Raft nodes, their links and their health. */
+    public ClusterStatus status() {
+      return Json.pick(ClusterStatus.class, client.call("GET /v1/status", List.of(), Map.of()), "status");
+    }
+
     /** Waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes. */
     public void waitForIdle() {
       waitForIdle(options -> {});
@@ -473,6 +534,31 @@ public final class Api {
       return Json.load(AccessControl.class, client.call("GET /v1/acls", List.of(), Map.of()));
     }
 
+    /** Registers a schema. */
+    public RegisteredSchema registerSchema(String subject, String schema) {
+      return registerSchema(subject, schema, options -> {});
+    }
+
+    /** Registers a schema. */
+    public RegisteredSchema registerSchema(String subject, String schema, Consumer<RegisterSchemaOptions> options) {
+      return Json.load(RegisteredSchema.class, client.call("POST /v1/schemas/{}", List.of(subject), Options.of(new RegisterSchemaOptions(), options, Map.of("schema", schema))));
+    }
+
+    /** Says whether a subject would take a schema, or why not. */
+    public CheckedSchema checkSchema(String subject, String schema) {
+      return checkSchema(subject, schema, options -> {});
+    }
+
+    /** Says whether a subject would take a schema, or why not. */
+    public CheckedSchema checkSchema(String subject, String schema, Consumer<CheckSchemaOptions> options) {
+      return Json.load(CheckedSchema.class, client.call("POST /v1/schemas/{}/check", List.of(subject), Options.of(new CheckSchemaOptions(), options, Map.of("schema", schema))));
+    }
+
+    /** Deletes a subject of the registry. */
+    public void deleteSubject(String subject) {
+      client.call("DELETE /v1/schemas/{}", List.of(subject), Map.of());
+    }
+
     /** Lists the topics. */
     public List<TopicInfo> listTopics() {
       return listTopics(options -> {});
@@ -491,6 +577,16 @@ public final class Api {
     /** Creates a topic, by default with the brokers' numbers of partitions and replicas. */
     public TopicInfo createTopic(String name, Consumer<CreateTopicOptions> options) {
       return Json.load(TopicInfo.class, client.call("POST /v1/topics", List.of(), Options.of(new CreateTopicOptions(), options, Map.of("name", name))));
+    }
+
+    /** Describes a topic, or fails with TopicNotFound. */
+    public TopicInfo getTopic(String name) {
+      return getTopic(name, options -> {});
+    }
+
+    /** Describes a topic, or fails with TopicNotFound. */
+    public TopicInfo getTopic(String name, Consumer<WaitOptions> options) {
+      return Json.pick(TopicInfo.class, client.call("GET /v1/topics/{}", List.of(name), Options.of(new WaitOptions(), options, Map.of())), "topic");
     }
 
     /** Deletes a topic. */
@@ -543,6 +639,11 @@ public final class Api {
       client.call("POST /v1/elections", List.of(), Options.of(new ElectLeadersOptions(), options, Map.of("kind", kind)));
     }
 
+    /** Counts the offsets in each topic, which gives null if it does not exist or lacks a leader. */
+    public List<Long> countMessages(List<String> topics) {
+      return Json.loadAll(Long.class, ((Map<?, ?>) client.call("POST /v1/message-counts", List.of(), Map.of("topics", topics))).get("counts"));
+    }
+
     /** Lists the consumer groups with their lag. */
     public List<ConsumerGroup> consumerGroups() {
       return consumerGroups(options -> {});
@@ -551,6 +652,26 @@ public final class Api {
     /** Lists the consumer groups with their lag. */
     public List<ConsumerGroup> consumerGroups(Consumer<WaitOptions> options) {
       return Json.loadAll(ConsumerGroup.class, client.call("GET /v1/groups", List.of(), Options.of(new WaitOptions(), options, Map.of())));
+    }
+
+    /** Describes a group with its members, and its offset and lag in each partition. */
+    public DescribedGroup describeGroup(String groupId) {
+      return describeGroup(groupId, options -> {});
+    }
+
+    /** Describes a group with its members, and its offset and lag in each partition. */
+    public DescribedGroup describeGroup(String groupId, Consumer<WaitOptions> options) {
+      return Json.load(DescribedGroup.class, client.call("GET /v1/groups/{}", List.of(groupId), Options.of(new WaitOptions(), options, Map.of())));
+    }
+
+    /** Deletes a group. */
+    public void deleteGroup(String groupId) {
+      deleteGroup(groupId, options -> {});
+    }
+
+    /** Deletes a group. */
+    public void deleteGroup(String groupId, Consumer<WaitOptions> options) {
+      client.call("DELETE /v1/groups/{}", List.of(groupId), Options.of(new WaitOptions(), options, Map.of()));
     }
 
     /** Lists the last rebalances of a group with their causes, the newest first. */
@@ -659,6 +780,16 @@ public final class Api {
       return new RequestRecord(client);
     }
 
+    /** Lists the brokers. */
+    public List<DescribedBroker> listBrokers() {
+      return listBrokers(options -> {});
+    }
+
+    /** Lists the brokers. */
+    public List<DescribedBroker> listBrokers(Consumer<WaitOptions> options) {
+      return Json.loadAll(DescribedBroker.class, client.call("GET /v1/brokers", List.of(), Options.of(new WaitOptions(), options, Map.of())));
+    }
+
     /** Starts another broker. */
     public Broker addBroker() {
       return addBroker(options -> {});
@@ -667,6 +798,21 @@ public final class Api {
     /** Starts another broker. */
     public Broker addBroker(Consumer<AddBrokerOptions> options) {
       return new Broker(client, Json.pick(Integer.class, client.call("POST /v1/brokers/add", List.of(), Options.of(new AddBrokerOptions(), options, Map.of())), "id"));
+    }
+
+    /** Adds a Raft node. */
+    public Node addNode() {
+      return new Node(client, Json.pick(Integer.class, client.call("POST /v1/nodes", List.of(), Map.of()), "id"));
+    }
+
+    /** Removes a Raft node. */
+    public void removeNode(int id) {
+      client.call("DELETE /v1/nodes/{}", List.of(id), Map.of());
+    }
+
+    /** Makes the node the leader. */
+    public void transferLeadership(int id) {
+      client.call("POST /v1/nodes/{}/transfer", List.of(id), Map.of());
     }
 
     /** Cuts every link between Raft nodes of different groups. */
@@ -839,6 +985,11 @@ public final class Api {
     }
 
     public int id() { return id; }
+
+    /** Makes the node take a snapshot. */
+    public void takeSnapshot() {
+      client.call("POST /v1/nodes/{}/snapshot", List.of(id), Map.of());
+    }
 
     /** Ends the node at once, like kill -9. */
     public void kill() {
