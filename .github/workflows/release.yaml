@@ -12,7 +12,7 @@ jobs:
         runner: [ubuntu-24.04, ubuntu-24.04-arm, macos-15, macos-15-intel]
         include:
           - runner: ubuntu-24.04
-            portable: tarball wheel jar
+            portable: tarball wheel jar embedded-kafka-jar
     runs-on: ${{ matrix.runner }}
     timeout-minutes: 30
     steps:

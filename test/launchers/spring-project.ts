@@ -1,4 +1,4 @@
-/** Runs the Maven project in `jvm/spring` against the packed jar. */
+/** Runs the Maven projects in `jvm/spring` and `jvm/quarkus` against the packed jars. */
 import { cpSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -11,16 +11,21 @@ import { repositoryRoot } from '../support/repository.js';
 const TIMEOUT_MS = 12 * 60_000;
 
 /** Asserts that exactly this many tests run, and that they pass. `flags` are for Maven. */
-export async function passInSpring(count: number, ...flags: string[]): Promise<void> {
+export const passInSpring = (count: number, ...flags: string[]): Promise<void> => passIn('spring', count, flags);
+
+export const passInQuarkus = (count: number): Promise<void> => passIn('quarkus', count, []);
+
+async function passIn(project: string, count: number, flags: readonly string[]): Promise<void> {
   if (findProgram('mvn') === null) {
-    console.log('skipped: the launcher under Spring: there is no mvn on PATH (apt-get install maven)');
+    console.log(`skipped: the project jvm/${project}: there is no mvn on PATH (apt-get install maven)`);
     return;
   }
-  const folder = mkdtempSync(join(tmpdir(), 'conclave-spring-'));
+  const folder = mkdtempSync(join(tmpdir(), `conclave-${project}-`));
   try {
-    cpSync(fileURLToPath(new URL('test/launchers/jvm/spring', repositoryRoot)), folder, { recursive: true });
+    cpSync(fileURLToPath(new URL(`test/launchers/jvm/${project}`, repositoryRoot)), folder, { recursive: true });
     const variables = [`XDG_CACHE_HOME=${folder}/cache`, 'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'];
-    const maven = ['mvn', '--batch-mode', 'test', `-Djar=${await packed('jar')}`, ...flags];
+    const jars = [`-Djar=${await packed('jar')}`, `-Dembedded=${await packed('embedded-kafka-jar')}`];
+    const maven = ['mvn', '--batch-mode', 'test', ...jars, ...flags];
     const { stdout } = await runProgram(folder, 'env', [...variables, ...maven], TIMEOUT_MS);
     assert.match(stdout, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0$`, 'm'));
   } finally {

@@ -7,10 +7,17 @@ import { passInSpring } from './spring-project.js';
 
 const test = suite('the JVM launcher under Spring');
 
-test('clients live from test to test, a set-up ends with its class, and unused clusters end', () => passInSpring(26));
+test('clients live from test to test, set-up ends with its class, failures are explained, and drop-ins run', () =>
+  passInSpring(40));
 
 test('a context needs no library of Kafka', () => {
-  const absent = 'org.springframework.kafka:spring-kafka,org.apache.kafka:kafka-clients,org.apache.kafka:kafka-streams';
+  const absent = [
+    'org.springframework.kafka:spring-kafka',
+    'org.springframework.kafka:spring-kafka-test',
+    'org.apache.kafka:kafka-clients',
+    'org.apache.kafka:kafka-streams',
+    'org.testcontainers:testcontainers',
+  ].join();
   return passInSpring(2, '-Dtest=WithoutKafkaTest', `-Dmaven.test.dependency.excludes=${absent}`);
 });
 

@@ -74,6 +74,22 @@ export async function compileJava(): Promise<Files> {
   return readFolder(join(folder, 'target/classes'));
 }
 
+/** These replace classes of Spring, so only a project that asks for that may get them. */
+const isOfEmbeddedKafka = (path: string): boolean => /^(org|conclave\/embedded)\//.test(path);
+
+const classesWhere = (classes: Files, isWanted: (path: string) => boolean): Files =>
+  Object.fromEntries(Object.entries(classes).filter(([path]) => isWanted(path)));
+
+export async function embeddedKafkaJar(classes: Files): Promise<Package> {
+  const files = {
+    'META-INF/MANIFEST.MF': text('Manifest-Version: 1.0'),
+    'META-INF/LICENSE': read('LICENSE'),
+    ...readFolder(`${JVM}/embedded-kafka`),
+    ...classesWhere(classes, isOfEmbeddedKafka),
+  };
+  return { name: `conclave-embedded-kafka-${readManifest().version}.jar`, bytes: await zip(files) };
+}
+
 export async function jar(runtime: Files, classes: Files, suffix = ''): Promise<Package> {
   const { version } = readManifest();
   const bytes = await zip(runtime);
@@ -81,7 +97,7 @@ export async function jar(runtime: Files, classes: Files, suffix = ''): Promise<
     'META-INF/MANIFEST.MF': text('Manifest-Version: 1.0', 'Automatic-Module-Name: conclave'),
     'META-INF/LICENSE': read('LICENSE'),
     'META-INF/maven/test.conclave/conclave-junit/pom.xml': read(`${JVM}/pom.xml`),
-    ...classes,
+    ...classesWhere(classes, (path) => !isOfEmbeddedKafka(path)),
     'conclave/runtime.sha256': { bytes: Buffer.from(sha256(bytes, 'hex')) },
     'conclave/runtime.zip': { bytes, isCompressed: true },
   };

@@ -6,7 +6,7 @@ import { parseArgs } from 'node:util';
 import { oneLine } from '../../printable.js';
 import { platform, readNode } from './carried-node.js';
 import type { Files } from './files.js';
-import { archive, compileJava, jar, tarball, wheel, type Package } from './formats.js';
+import { archive, compileJava, embeddedKafkaJar, jar, tarball, wheel, type Package } from './formats.js';
 import { readRuntime } from './runtime.js';
 
 function once<Value>(make: () => Value): () => Value {
@@ -21,6 +21,7 @@ const PACKAGES = new Map<string, () => Promise<Package>>([
   ['tarball', tarball],
   ['wheel', () => wheel(runtime())],
   ['jar', async () => jar(runtime(), await classes())],
+  ['embedded-kafka-jar', async () => embeddedKafkaJar(await classes())],
   ['platform-wheel', async () => wheel(await withNode(), (await node()).wheelPlatform)],
   ['platform-jar', async () => jar(await withNode(), await classes(), `-${platform}`)],
   ['archive', async () => archive(await withNode())],

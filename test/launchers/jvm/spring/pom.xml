@@ -1,4 +1,4 @@
-<!-- Run with -Djar=PATH. The profile boot4 takes Spring Boot 4, with Spring for Kafka 4 and JUnit 6. -->
+<!-- Run with -Djar=PATH -Dembedded=PATH. The profile boot4 takes Spring Boot 4, Spring for Kafka 4, JUnit 6 and Testcontainers 2. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0">
   <modelVersion>4.0.0</modelVersion>
   <groupId>example</groupId>
@@ -6,6 +6,7 @@
   <version>1</version>
   <properties>
     <boot>3.5.16</boot>
+    <containers.junit>junit-jupiter</containers.junit>
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
   </properties>
@@ -44,6 +45,26 @@
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-testcontainers</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.testcontainers</groupId>
+      <artifactId>${containers.junit}</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.kafka</groupId>
+      <artifactId>spring-kafka-test</artifactId>
+    </dependency>
+    <!-- After Spring's jar, which is the harder order. -->
+    <dependency>
+      <groupId>test.conclave</groupId>
+      <artifactId>conclave-embedded-kafka</artifactId>
+      <version>0.1.0</version>
+      <scope>system</scope>
+      <systemPath>${embedded}</systemPath>
+    </dependency>
   </dependencies>
   <build>
     <plugins>
@@ -65,6 +86,7 @@
       <id>boot4</id>
       <properties>
         <boot>4.0.0</boot>
+        <containers.junit>testcontainers-junit-jupiter</containers.junit>
       </properties>
       <dependencies>
         <dependency>

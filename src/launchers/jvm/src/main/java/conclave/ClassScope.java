@@ -1,6 +1,9 @@
 package conclave;
 
+import java.lang.annotation.Annotation;
+import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.TestInstance.Lifecycle;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -10,6 +13,7 @@ import org.junit.platform.commons.support.AnnotationSupport;
 /** The use of a cluster by one test class. JUnit closes it after the class, which ends what the class has set up. */
 @SuppressWarnings("deprecation") // JUnit before 5.13 closes only a CloseableResource.
 final class ClassScope implements AutoCloseable, ExtensionContext.Store.CloseableResource {
+  private static final String SERVERS = "spring.kafka.bootstrap-servers";
   private static final String SPRING = "org.springframework.test.context.junit.jupiter.SpringExtension";
   private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(ClassScope.class);
 
@@ -52,7 +56,31 @@ final class ClassScope implements AutoCloseable, ExtensionContext.Store.Closeabl
     if (hasSetUp) held.keepSetUp();
   }
 
-  void beginTest() { hold().beginTest(); }
+  TestReport beginTest(String name) { return hold().beginTest(name); }
+
+  /** Code may read such a system property at any time, and we cannot tell when. */
+  boolean namesSystemProperty() {
+    return !usesSpring() && !annotation().bootstrapServersProperty().equals(SERVERS);
+  }
+
+  /** Also on an annotation of the class, or around it. By name, since its library may be absent. */
+  boolean hasAnnotation(String name) {
+    Class<?> test = context.getRequiredTestClass();
+    try {
+      var type = Class.forName(name, false, test.getClassLoader()).asSubclass(Annotation.class);
+      return AnnotationSupport.isAnnotated(test, type) || outer().map(scope -> scope.hasAnnotation(name)).orElse(false);
+    } catch (ClassNotFoundException absent) {
+      return false;
+    }
+  }
+
+  /** The properties that get the addresses. */
+  static Map<String, String> propertiesOf(ConclaveTest test, KafkaCluster cluster) {
+    return Stream.of(SERVERS, "spring.embedded.kafka.brokers", test.bootstrapServersProperty())
+        .filter(name -> !name.isEmpty())
+        .distinct()
+        .collect(Collectors.toMap(name -> name, name -> cluster.bootstrapServers()));
+  }
 
   @Override
   public synchronized void close() {
@@ -60,6 +88,7 @@ final class ClassScope implements AutoCloseable, ExtensionContext.Store.Closeabl
     try {
       held.leave(this, hasSetUp);
     } finally {
+      SystemProperties.restore(this);
       Clusters.release(held, this);
       held = null;
       hasSetUp = false;
@@ -71,6 +100,7 @@ final class ClassScope implements AutoCloseable, ExtensionContext.Store.Closeabl
     if (held != null && held.cluster.isRunning()) return held;
     close();
     held = usesSpring() ? Clusters.take(SpringSupport.clusterOf(context), this) : Clusters.take(annotation(), this);
+    if (!held.belongsToSpring()) SystemProperties.set(this, propertiesOf(held.test, held.cluster));
     held.enter(this);
     return held;
   }

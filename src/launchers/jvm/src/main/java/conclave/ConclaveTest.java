@@ -45,7 +45,13 @@ public @interface ConclaveTest {
    */
   String betweenTests() default "reset";
 
-  /** Gets the addresses too, beside spring.kafka.bootstrap-servers and spring.embedded.kafka.brokers. */
+  /** A folder that gets the trace of each failed test. Default: the variable CONCLAVE_TRACES, or else no trace. */
+  String traces() default "";
+
+  /**
+   * Gets the addresses too, beside spring.kafka.bootstrap-servers and spring.embedded.kafka.brokers. Without Spring,
+   * these are system properties.
+   */
   String bootstrapServersProperty() default "spring.kafka.bootstrap-servers";
 
   /** Further flags of conclave run. */

@@ -16,6 +16,8 @@ import java.util.stream.Stream;
 
 /** Writes JSON, and reads that of the service. A library would clash with the version that the tested code uses. */
 final class Json {
+  private static final int MAX_DEPTH = 200;
+
   private final String text;
   private int at;
 
@@ -56,7 +58,10 @@ final class Json {
     return read.toString();
   }
 
-  static String write(Object value) {
+  static String write(Object value) { return write(value, 0); }
+
+  private static String write(Object given, int depth) {
+    Object value = JsonValues.simplify(given);
     boolean isNumber = value instanceof Number && !value.toString().matches("NaN|-?Infinity");
     if (value == null || value instanceof Boolean || isNumber) return String.valueOf(value);
     if (value instanceof byte[] bytes) return '"' + Base64.getEncoder().encodeToString(bytes) + '"';
@@ -68,12 +73,16 @@ final class Json {
       }
       return quoted.append('"').toString();
     }
-    if (value instanceof Collection<?> list) return list.stream().map(Json::write).collect(joining(",", "[", "]"));
-    if (value instanceof Map<?, ?> map) {
-      var members = map.entrySet().stream().map(each -> write(each.getKey().toString()) + ":" + write(each.getValue()));
-      return members.collect(joining(",", "{", "}"));
+    if (depth > MAX_DEPTH) throw JsonValues.refusal(value, "contains itself, or is nested too deeply", null);
+    if (value instanceof Collection<?> list) {
+      return list.stream().map(each -> write(each, depth + 1)).collect(joining(",", "[", "]"));
     }
-    throw new ConclaveException("InvalidArgument", value + " has no JSON here: give a string, bytes or a map", null);
+    if (value instanceof Map<?, ?> map) {
+      return map.entrySet().stream()
+          .map(each -> write(each.getKey().toString()) + ":" + write(each.getValue(), depth + 1))
+          .collect(joining(",", "{", "}"));
+    }
+    return write(JsonValues.contentOf(value), depth);
   }
 
   static <T> T load(Class<T> type, Object data) { return type.cast(convert(type, data)); }

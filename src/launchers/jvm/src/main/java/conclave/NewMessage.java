@@ -6,7 +6,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A message to send. Strings and bytes are written as they are, and maps, lists and numbers as JSON. */
+/** A message to send. Strings and bytes are written as they are, UUIDs and times as text, and the rest as JSON. */
 public final class NewMessage extends Options {
   private final Map<String, List<byte[]>> headers = new LinkedHashMap<>();
 
@@ -35,7 +35,8 @@ public final class NewMessage extends Options {
     return this;
   }
 
-  private static byte[] bytes(Object value) {
+  private static byte[] bytes(Object given) {
+    Object value = JsonValues.simplify(given);
     if (value == null || value instanceof byte[]) return (byte[]) value;
     return (value instanceof CharSequence text ? text.toString() : Json.write(value)).getBytes(StandardCharsets.UTF_8);
   }

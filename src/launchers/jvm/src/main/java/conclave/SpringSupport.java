@@ -2,6 +2,7 @@ package conclave;
 
 import static org.springframework.test.annotation.DirtiesContext.HierarchyMode.CURRENT_LEVEL;
 
+import java.lang.reflect.Constructor;
 import java.lang.reflect.Parameter;
 import java.util.HashMap;
 import java.util.List;
@@ -19,10 +20,14 @@ import org.springframework.test.context.MergedContextConfiguration;
 import org.springframework.test.context.TestContextAnnotationUtils;
 import org.springframework.test.context.cache.DefaultCacheAwareContextLoaderDelegate;
 import org.springframework.test.context.junit.jupiter.SpringExtension;
+import org.springframework.test.context.support.PropertyProvider;
+import org.springframework.test.context.support.TestConstructorUtils;
+import org.springframework.util.ClassUtils;
 
 /** Starts the cluster of a Spring context before its beans. Only a test that uses Spring loads this class. */
 final class SpringSupport implements ContextCustomizerFactory {
-  private static final String SERVERS = "spring.kafka.bootstrap-servers";
+  static final String CLUSTER = "conclaveKafkaCluster";
+  private static final String BROKER = "org.springframework.kafka.test.EmbeddedKafkaBroker";
   private static final String TEST_CLUSTER = "conclaveTestCluster";
 
   @Override
@@ -35,11 +40,24 @@ final class SpringSupport implements ContextCustomizerFactory {
     return SpringExtension.getApplicationContext(context).getBean(TEST_CLUSTER, TestCluster.class);
   }
 
+  /** Whether Spring supplies all parameters of this constructor, whatever their annotations. */
+  static boolean autowires(Constructor<?> constructor, ExtensionContext context) {
+    PropertyProvider settings = name -> context.getConfigurationParameter(name).orElse(null);
+    return TestConstructorUtils.isAutowirableConstructor(constructor, context.getRequiredTestClass(), settings);
+  }
+
   /** Whether Spring supplies this parameter, for which it loads the context. */
   static boolean supplies(Parameter parameter) {
     int index = List.of(parameter.getDeclaringExecutable().getParameters()).indexOf(parameter);
     return ApplicationContext.class.isAssignableFrom(parameter.getType())
         || ParameterResolutionDelegate.isAutowirable(parameter, index);
+  }
+
+  /** Before Spring for Kafka 3.1, the broker was a class. */
+  private static boolean offersBroker() {
+    ClassLoader loader = SpringSupport.class.getClassLoader();
+    return ClassUtils.isPresent(BROKER, loader) && ClassUtils.resolveClassName(BROKER, loader).isInterface()
+        && ClassUtils.isPresent("org.apache.kafka.clients.admin.AdminClient", loader);
   }
 
   /** Spring shares a context between the classes whose customizers are equal. */
@@ -49,12 +67,12 @@ final class SpringSupport implements ContextCustomizerFactory {
       var environment = context.getEnvironment();
       var cluster = Clusters.start(test, environment::resolvePlaceholders);
       var beans = (DefaultSingletonBeanRegistry) context.getBeanFactory();
-      beans.registerSingleton("conclaveKafkaCluster", cluster);
-      beans.registerDisposableBean("conclaveKafkaCluster", cluster::close);
+      beans.registerSingleton(CLUSTER, cluster);
+      beans.registerDisposableBean(CLUSTER, cluster::close);
+      if (offersBroker()) context.addBeanFactoryPostProcessor(factory -> AnnotatedBroker.offer(factory, cluster));
       var properties = new HashMap<String, Object>(cluster.variables());
-      for (String name : List.of(SERVERS, "spring.embedded.kafka.brokers", test.bootstrapServersProperty())) {
-        properties.put(name, cluster.bootstrapServers());
-      }
+      properties.putAll(SpringAddresses.leadingTo(cluster.bootstrapServers(), environment));
+      properties.putAll(ClassScope.propertiesOf(test, cluster));
       properties.computeIfAbsent("spring.kafka.properties.schema.registry.url", name -> cluster.schemaRegistryUrl());
       environment.getPropertySources().addFirst(new MapPropertySource("conclave", properties));
       // This serves runners other than JUnit 5. Under that one, a later baseline covers the rest of the start.

@@ -1,7 +1,6 @@
 package conclave;
 
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 
 /** A cluster that test classes use in turn. It keeps their tests apart, and their set-up. */
@@ -46,7 +45,7 @@ final class TestCluster {
   }
 
   synchronized void beginSetUp() {
-    if (test.reset() && isUsed) empty();
+    if (test.reset() && isUsed) empty(new TestReport(cluster, "", "set-up"));
   }
 
   synchronized void keepSetUp() {
@@ -54,13 +53,15 @@ final class TestCluster {
     mayLackPositions = true;
   }
 
-  synchronized void beginTest() {
-    if (!test.reset()) return;
+  synchronized TestReport beginTest(String name) {
+    var report = new TestReport(cluster, test.traces(), name);
     // The first test of an application finds the cluster as the start has left it.
-    if (isUsed || !belongsToSpring()) empty();
-    if (belongsToSpring() && mayLackPositions) spring.awaitPositions();
+    if (test.reset() && (isUsed || !belongsToSpring())) empty(report);
+    else report.beginUnchanged();
+    if (test.reset() && belongsToSpring() && mayLackPositions) spring.awaitPositions();
     mayLackPositions = false;
     isUsed = true;
+    return report;
   }
 
   synchronized void leave(ClassScope owner, boolean hadSetUp) {
@@ -75,18 +76,14 @@ final class TestCluster {
     cluster.close();
   }
 
-  private void empty() {
-    if (!belongsToSpring()) askToEmpty();
+  private void empty(TestReport next) {
+    var members = Map.of("betweenTests", test.betweenTests(), "clearOption", CLEAR_OPTION);
+    Runnable emptying = () -> next.begin(members).forEach(System.err::println);
+    if (!belongsToSpring()) emptying.run();
     // A clear keeps the topics that connected clients use, also those that an earlier class has set up.
-    else if (test.betweenTests().equals("reset") || hasOutdatedSetUp) spring.restartAllAround(this::askToEmpty);
-    else spring.restartStatefulAround(this::askToEmpty);
+    else if (test.betweenTests().equals("reset") || hasOutdatedSetUp) spring.restartAllAround(emptying);
+    else spring.restartStatefulAround(emptying);
     isUsed = false;
     hasOutdatedSetUp = false;
-  }
-
-  private void askToEmpty() {
-    var members = Map.of("betweenTests", test.betweenTests(), "clearOption", CLEAR_OPTION);
-    List<?> notes = Json.pick(List.class, cluster.call("POST /v1/tests", members), "notes");
-    notes.forEach(System.err::println);
   }
 }

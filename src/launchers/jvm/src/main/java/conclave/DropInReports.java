@@ -1,0 +1,68 @@
+package conclave;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/** Reports on the drop-ins when a test fails. Their tests have no annotation of ours, so the runner tells us. */
+final class DropInReports {
+  private static final List<DropIn> RUNNING = new ArrayList<>();
+  /** Those that the present class has started, or that its Spring context uses. */
+  private static final Set<DropIn> OF_CLASS = new HashSet<>();
+  private static final Map<DropIn, TestReport> REPORTS = new LinkedHashMap<>();
+  /** Null between tests. */
+  private static String testName;
+
+  private DropInReports() {}
+
+  static synchronized void add(DropIn dropIn) {
+    RUNNING.add(dropIn);
+    OF_CLASS.add(dropIn);
+    if (testName != null) watch(dropIn);
+  }
+
+  /** A drop-in of a single test ends before the runner reveals whether the test has failed. */
+  static synchronized void remove(DropIn dropIn) {
+    RUNNING.remove(dropIn);
+    if (REPORTS.containsKey(dropIn)) REPORTS.get(dropIn).fetch();
+  }
+
+  static synchronized List<KafkaCluster> clusters() {
+    return RUNNING.stream().map(dropIn -> dropIn.cluster).toList();
+  }
+
+  static synchronized void markUsed(Predicate<KafkaCluster> isUsed) {
+    RUNNING.stream().filter(dropIn -> isUsed.test(dropIn.cluster)).forEach(OF_CLASS::add);
+  }
+
+  static synchronized void beginTest(String name) {
+    testName = name;
+    RUNNING.forEach(DropInReports::watch);
+  }
+
+  static synchronized void endTest(boolean hasFailed) {
+    if (REPORTS.keySet().stream().anyMatch(OF_CLASS::contains)) REPORTS.keySet().retainAll(OF_CLASS);
+    // One report is enough to read, and the cluster that started last is the likeliest to matter.
+    if (hasFailed) REPORTS.values().stream().reduce((earlier, later) -> later).ifPresent(TestReport::print);
+    REPORTS.clear();
+    testName = null;
+  }
+
+  static synchronized void endClass() {
+    OF_CLASS.clear();
+  }
+
+  private static void watch(DropIn dropIn) {
+    var report = new TestReport(dropIn.cluster, "", testName);
+    try {
+      report.beginUnchanged();
+      REPORTS.put(dropIn, report);
+    } catch (ConclaveException error) {
+      REPORTS.remove(dropIn); // A test has closed the cluster itself.
+    }
+  }
+}

@@ -1,0 +1,96 @@
+package conclave;
+
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
+
+/** A broker that starts a cluster with the defaults of Spring's. It is public for those in conclave-embedded-kafka. */
+public abstract class EmbeddedBroker extends ConclaveBroker {
+  private static final String TRANSACTION_REPLICAS = "transaction.state.log.replication.factor";
+
+  private final int count;
+  private final int partitions;
+  private final Map<String, String> settings = new HashMap<>();
+  private String property = "spring.kafka.bootstrap-servers";
+  private int[] ports;
+  private DropIn running;
+
+  protected EmbeddedBroker(int count, int partitions, String[] names) {
+    this.count = count;
+    this.partitions = partitions;
+    ports = new int[count];
+    if (names != null) topics.addAll(List.of(names));
+  }
+
+  /** Spring's broker for KRaft takes free ports, whichever a test names. */
+  protected abstract boolean usesNamedPorts();
+
+  @Override
+  protected synchronized KafkaCluster cluster() {
+    if (running == null) throw new IllegalStateException(BROKER_NEEDED);
+    return running.cluster;
+  }
+
+  @Override
+  public int getPartitionsPerTopic() { return partitions; }
+
+  @Override
+  public EmbeddedKafkaBroker kafkaPorts(int... named) {
+    if (named.length != count) throw new IllegalArgumentException("give " + count + " ports, with 0 for a free one");
+    ports = named.clone();
+    return this;
+  }
+
+  @Override
+  public EmbeddedKafkaBroker brokerProperties(Map<String, String> properties) {
+    ((Map<?, ?>) properties).forEach((name, value) -> brokerProperty(name.toString(), value));
+    return this;
+  }
+
+  public EmbeddedKafkaBroker brokerProperty(String name, Object value) {
+    settings.put(name, value.toString());
+    return this;
+  }
+
+  @Override
+  public EmbeddedKafkaBroker brokerListProperty(String name) {
+    property = name;
+    return this;
+  }
+
+  @Override
+  public synchronized void afterPropertiesSet() {
+    if (running != null) return;
+    // Spring adds this setting to those of the test, and Conclave has it anyway.
+    settings.remove(TRANSACTION_REPLICAS, String.valueOf(Math.min(3, count)));
+    var defaults = List.of("--brokers=" + count, "--first-broker-id=0", "--prefer=num.partitions=" + partitions,
+        "--prefer=default.replication.factor=1");
+    var flags = new ArrayList<>(portFlags());
+    if (count > 1) flags.add("--brokers=" + count);
+    topics.forEach(name -> flags.add("--topic=" + name + ":" + partitions + (count > 3 ? ":" + count : "")));
+    running = DropIn.start(flags, settings, defaults);
+    String named = property == null ? System.getProperty(BROKER_LIST_PROPERTY) : property;
+    if (named != null) System.setProperty(named, getBrokersAsString());
+    System.setProperty(SPRING_EMBEDDED_KAFKA_BROKERS, getBrokersAsString());
+  }
+
+  @Override
+  public synchronized void destroy() {
+    if (running != null) running.stop();
+    running = null;
+  }
+
+  private List<String> portFlags() {
+    boolean namesNone = Arrays.stream(ports).allMatch(port -> port == 0);
+    if (namesNone || !usesNamedPorts() || settings.containsKey("listeners")) return List.of();
+    for (int index = 0; index < count; index++) {
+      if (ports[index] == ports[0] + index) continue;
+      String problem = "Conclave's brokers need ports that follow each other, not " + Arrays.toString(ports);
+      throw new ConclaveException("InvalidArgument", problem, null);
+    }
+    return List.of("--port=" + ports[0]);
+  }
+}

@@ -1,0 +1,21 @@
+package conclave;
+
+import io.quarkus.test.junit.callback.QuarkusTestAfterEachCallback;
+import io.quarkus.test.junit.callback.QuarkusTestBeforeEachCallback;
+import io.quarkus.test.junit.callback.QuarkusTestMethodContext;
+
+/**
+ * Tells {@link DropInReports} about the tests of Quarkus, whose class loader has a copy of it that JUnit's listeners do
+ * not reach. It is public only because Quarkus loads it as a service.
+ */
+public final class QuarkusListener implements QuarkusTestBeforeEachCallback, QuarkusTestAfterEachCallback {
+  @Override
+  public void beforeEach(QuarkusTestMethodContext test) {
+    DropInReports.beginTest(test.getTestInstance().getClass().getName() + "." + test.getTestMethod().getName());
+  }
+
+  @Override
+  public void afterEach(QuarkusTestMethodContext test) {
+    DropInReports.endTest(test.getTestStatus().isTestFailed());
+  }
+}

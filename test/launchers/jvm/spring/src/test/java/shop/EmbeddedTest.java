@@ -1,0 +1,94 @@
+// Spring's embedded broker on Conclave, in each way that a suite gets one.
+package shop;
+
+import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertSame;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+
+import conclave.ConclaveBroker;
+import conclave.ConclaveTest;
+import conclave.KafkaCluster;
+import java.util.List;
+import org.apache.kafka.clients.consumer.KafkaConsumer;
+import org.apache.kafka.common.KafkaException;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.Test;
+import org.springframework.beans.factory.annotation.Autowired;
+import org.springframework.kafka.test.EmbeddedKafkaBroker;
+import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
+import org.springframework.kafka.test.condition.EmbeddedKafkaCondition;
+import org.springframework.kafka.test.context.EmbeddedKafka;
+import org.springframework.kafka.test.utils.KafkaTestUtils;
+import org.springframework.test.context.junit.jupiter.SpringJUnitConfig;
+
+class EmbeddedTest {
+  static KafkaCluster lastCluster;
+
+  @AfterAll
+  static void forgetAddresses() { System.clearProperty("spring.kafka.bootstrap-servers"); }
+
+  @EmbeddedKafka(topics = "orders", brokerProperties = {"auto.create.topics.enable=false", "no.such.setting=1"})
+  static class WithoutContext {
+    static int sent;
+
+    @RepeatedTest(2)
+    void keepsItsMessages() {
+      EmbeddedKafkaBroker broker = EmbeddedKafkaCondition.getBroker();
+      lastCluster = ConclaveBroker.clusterOf(broker);
+      lastCluster.topic("orders").send("tea");
+      assertEquals(++sent, lastCluster.topic("orders").messages().size());
+      assertEquals(2, lastCluster.topic("orders").offsets().size());
+      assertEquals(List.of(System.getProperty("spring.embedded.kafka.brokers")),
+          List.of(broker.getBrokersAsString().split(",")));
+    }
+  }
+
+  @Test
+  void theAnnotationHasSpringsDefaultsAndEndsWithItsClass() {
+    ClassesTest.assertPass(2, WithoutContext.class);
+    ClassesTest.assertEnded(lastCluster);
+  }
+
+  @Test
+  void aSuiteConstructsItsOwn() {
+    var broker = new EmbeddedKafkaKraftBroker(2, 3);
+    broker.afterPropertiesSet();
+    try {
+      broker.addTopics("bills");
+      var bills = ConclaveBroker.clusterOf(broker).listTopics().get(0);
+      assertEquals(List.of(3, 2), List.of(bills.numPartitions(), bills.replicationFactor()));
+      assertThrows(KafkaException.class, () -> broker.addTopics("bills"));
+    } finally {
+      broker.destroy();
+    }
+  }
+
+  @SpringJUnitConfig(Object.class)
+  @ConclaveTest(brokers = 1, topics = "orders")
+  static class Moved {
+    final KafkaCluster cluster;
+    final EmbeddedKafkaBroker broker;
+
+    @Autowired
+    Moved(KafkaCluster cluster, EmbeddedKafkaBroker broker) {
+      this.cluster = cluster;
+      this.broker = broker;
+    }
+
+    @Test
+    void readsFromTheEnd() {
+      assertSame(cluster, ConclaveBroker.clusterOf(broker));
+      cluster.topic("orders").send("earlier");
+      var settings = KafkaTestUtils.consumerProps("probe", "false", broker);
+      try (var consumer = new KafkaConsumer<Integer, String>(settings)) {
+        broker.consumeFromAnEmbeddedTopic(consumer, true, "orders");
+        cluster.topic("orders").send("tea");
+        assertEquals("tea", KafkaTestUtils.getSingleRecord(consumer, "orders").value());
+      }
+    }
+  }
+
+  @Test
+  void ourAnnotationGivesABrokerToAnAutowiredConstructor() { ClassesTest.assertPass(1, Moved.class); }
+}
