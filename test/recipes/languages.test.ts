@@ -72,7 +72,8 @@ function lacks(program: string, debianPackage: string): boolean {
 test('pytest: the last step of the CI job, the README, the launcher, and two workers under conclave run', async () => {
   if (lacks('python3', 'python3-pip')) return;
   const [folder, own, wheel] = [copyOf('pytest'), testsOf('python'), join(here().folder, 'wheel')];
-  const packages = await installWithPip(...read(folder, 'requirements.txt').trim().split('\n'), 'pytest-xdist==3.9.0');
+  const plugins = ['pytest-xdist==3.9.0', 'pytest-timeout==2.4.0'];
+  const packages = await installWithPip(...read(folder, 'requirements.txt').trim().split('\n'), ...plugins);
   await runProgram(folder, 'python3', ['-m', 'pip', 'install', '--no-index', '--target', wheel, await packed('wheel')]);
   const variables = [`PYTHONPATH=${wheel}:${packages}`, `PATH=${pathWith(join(wheel, 'bin'), join(packages, 'bin'))}`];
   const job = parse(read(copyOf('ci'), 'github-actions.yaml')) as { jobs: { test: { steps: { run?: string }[] } } };
@@ -80,7 +81,8 @@ test('pytest: the last step of the CI job, the README, the launcher, and two wor
   writeFileSync(join(folder, 'test_readme.py'), readme.find(({ language }) => language === 'python')?.code ?? '');
   for (const [place, line, count] of [
     [folder, must(job.jobs.test.steps.at(-1)?.run, 'the job ends with a command'), 6],
-    [own, 'pytest test_helpers.py test_isolation.py', 13],
+    [own, 'pytest test_helpers.py test_isolation.py test_event_loop.py test_container.py test_reports.py', 21],
+    [own, 'conclave run --nodes 1 --brokers 2 -- pytest test_borrowing.py', 1],
     [own, 'conclave run --nodes 1 --brokers 1 -- pytest -n 2 --dist each test_workers.py', 2],
   ] as const) {
     assert.match((await shell(place, line, ...variables)).stdout, ` ${count} passed in `);

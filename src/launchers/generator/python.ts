@@ -14,9 +14,12 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Literal, TypedDict, cast
 
 from .client import Client, load
+from .event_loop import awaitable
 
 if TYPE_CHECKING:
-    from typing_extensions import Unpack`;
+    from typing_extensions import Unpack
+
+__tracebackhide__ = True`;
   const classes = [
     ...listResults(handles).map(resultClass),
     ...listOptions(handles).map(optionsClass),
@@ -101,11 +104,13 @@ function methodLines(method: Method): string[] {
   ];
   const path = pathOf(method, (field) => `self.${field}`, snake);
   const [type, statement] = returned(method, `self._client.call("${route}", [${path}], {${body.join(', ')}})`);
+  const isProperty = picks !== null && taken.length === 1 && method.result?.kind !== 'record';
   return [
-    ...(picks !== null && taken.length === 1 && method.result?.kind !== 'record' ? ['@property'] : []),
+    ...(isProperty ? ['@property'] : []),
     `def ${isWrapped ? '_' : ''}${snake(name)}(${taken.join(', ')}) -> ${type}:`,
     `    """${capital(does)}."""`,
     `    ${statement}`,
+    ...(isProperty || isWrapped ? [] : [`${snake(name)}_async = awaitable(${snake(name)})`]),
   ];
 }
 

@@ -30,6 +30,9 @@ type Cluster struct {
 	client       *client
 	wanted       string
 	betweenTests string
+	traces       string
+	// The number of tests that have begun. The cluster can report only on the last one.
+	tests atomic.Int64
 	// A test has ended since the cluster was last emptied, so its state is not the set-up of a parent.
 	hasLeftovers atomic.Bool
 	stop         func()
@@ -57,6 +60,7 @@ func StartCluster(options ...ClusterOptions) (*Cluster, error) {
 	cluster.betweenTests = "reset"
 	for _, each := range options {
 		cluster.betweenTests = cmp.Or(each.BetweenTests, cluster.betweenTests)
+		cluster.traces = cmp.Or(each.Traces, cluster.traces)
 	}
 	return cluster, nil
 }

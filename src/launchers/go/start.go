@@ -8,7 +8,8 @@ import (
 )
 
 // Start returns an empty cluster that belongs to this test until it ends. Tests with the same options use one cluster
-// in turn, and those that run at the same time get one each. A baseline that the test sets ends with it.
+// in turn, and those that run at the same time get one each. A baseline that the test sets ends with it. If the test
+// fails, its log says what the brokers saw.
 func Start(t testing.TB, options ...ClusterOptions) *Cluster {
 	t.Helper()
 	wanted, err := jsonOf(options)
@@ -17,18 +18,31 @@ func Start(t testing.TB, options ...ClusterOptions) *Cluster {
 	}
 	cluster := takeIdle(wanted)
 	if cluster == nil {
-		cluster, err = StartCluster(options...)
-	} else if err = cluster.empty(); err != nil {
+		cluster, err = startForTest(options)
+	} else if err = cluster.begin(cluster.betweenTests); err != nil {
 		// An earlier test may have stopped it.
 		cluster.Stop()
-		cluster, err = StartCluster(options...)
+		cluster, err = startForTest(options)
 	}
 	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { putIdle(cluster) })
 	cluster.openScope(t)
+	cluster.reportFailure(t)
 	return cluster
+}
+
+func startForTest(options []ClusterOptions) (*Cluster, error) {
+	cluster, err := StartCluster(options...)
+	if err != nil {
+		return nil, err
+	}
+	if err := cluster.begin("keep"); err != nil {
+		cluster.Stop()
+		return nil, err
+	}
+	return cluster, nil
 }
 
 // BeginTest empties a cluster that several tests use in turn: the subtests of the test that has called Start, or all
@@ -41,14 +55,20 @@ func (h *Cluster) BeginTest(t testing.TB) {
 			t.Fatal(err)
 		}
 	}
-	if err := h.empty(); err != nil {
+	if err := h.begin(h.betweenTests); err != nil {
 		t.Fatal(err)
 	}
 	h.openScope(t)
+	h.reportFailure(t)
 }
 
-func (h *Cluster) empty() error {
-	body := members{"betweenTests": h.betweenTests, "clearOption": `BetweenTests: "clear" in ClusterOptions`}
+func (h *Cluster) begin(betweenTests string) error {
+	h.tests.Add(1)
+	body := members{
+		"betweenTests": betweenTests,
+		"clearOption":  `BetweenTests: "clear" in ClusterOptions`,
+		"keepsTrace":   h.traceFolder() != "",
+	}
 	begun, err := call[struct{ Notes []string }](h.client, request{"POST /v1/tests", nil, body, nil})
 	for _, note := range begun.Notes {
 		fmt.Fprintln(os.Stderr, note)

@@ -2,7 +2,16 @@
 
 from .api import ClusterOptions, Message
 from .client import ConclaveError
-from .cluster import KafkaCluster, start_cluster
+from .cluster import KafkaCluster, start_cluster, start_cluster_async
 from .topic import NewMessage, Topic
 
-__all__ = ["ClusterOptions", "ConclaveError", "KafkaCluster", "Message", "NewMessage", "Topic", "start_cluster"]
+__all__ = [
+    "ClusterOptions",
+    "ConclaveError",
+    "KafkaCluster",
+    "Message",
+    "NewMessage",
+    "Topic",
+    "start_cluster",
+    "start_cluster_async",
+]

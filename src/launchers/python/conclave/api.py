@@ -7,9 +7,12 @@ from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, Literal, TypedDict, cast
 
 from .client import Client, load
+from .event_loop import awaitable
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
+
+__tracebackhide__ = True
 
 
 @dataclass(frozen=True)
@@ -645,179 +648,223 @@ class ClusterCalls:
     def wait_for_healthy(self, **options: Unpack[WaitForHealthyOptions]) -> None:
         """Waits until the Raft nodes and their links are healthy."""
         self._client.call("POST /v1/health/wait", [], {**options})
+    wait_for_healthy_async = awaitable(wait_for_healthy)
 
     def status(self) -> ClusterStatus:
         """Describes the Raft nodes, their links and their health."""
         return load(ClusterStatus, self._client.call("GET /v1/status", [], {})["status"])
+    status_async = awaitable(status)
 
     def wait_for_idle(self, **options: Unpack[WaitForIdleOptions]) -> None:
         """Waits until consumers have taken all messages, no transaction or rebalance is open, and nobody writes."""
         self._client.call("POST /v1/idle/wait", [], {**options})
+    wait_for_idle_async = awaitable(wait_for_idle)
 
     def clear(self, **options: Unpack[ClearOptions]) -> Cleared:
         """Ends all faults, and empties the cluster down to its baseline, while connected clients go on."""
         return load(Cleared, self._client.call("POST /v1/clear", [], {**options}))
+    clear_async = awaitable(clear)
 
     def reset(self) -> None:
         """Ends all faults, and empties the cluster down to its baseline."""
         self._client.call("POST /v1/reset", [], {})
+    reset_async = awaitable(reset)
 
     def set_baseline(self) -> None:
         """Makes the present topics, schemas, users and ACLs the state to which clear and reset return."""
         self._client.call("POST /v1/baseline", [], {})
+    set_baseline_async = awaitable(set_baseline)
 
     def age(self, ms: int, **options: Unpack[WaitOptions]) -> None:
         """Makes messages, offsets, transactions and logins older, and cleans up."""
         self._client.call("POST /v1/age", [], {"ms": ms, **options})
+    age_async = awaitable(age)
 
     def findings(self) -> list[Finding]:
         """Lists what clients did that Apache Kafka would have refused."""
         return load(list[Finding], self._client.call("GET /v1/findings", [], {}))
+    findings_async = awaitable(findings)
 
     def clients(self) -> list[ClientInfo]:
         """Lists the Kafka clients with their errors."""
         return load(list[ClientInfo], self._client.call("GET /v1/clients", [], {}))
+    clients_async = awaitable(clients)
 
     def acls(self) -> AccessControl:
         """Returns the access control lists."""
         return load(AccessControl, self._client.call("GET /v1/acls", [], {}))
+    acls_async = awaitable(acls)
 
     def register_schema(self, subject: str, schema: str, **options: Unpack[RegisterSchemaOptions]) -> RegisteredSchema:
         """Registers a schema."""
         return load(RegisteredSchema, self._client.call("POST /v1/schemas/{}", [subject], {"schema": schema, **options}))
+    register_schema_async = awaitable(register_schema)
 
     def check_schema(self, subject: str, schema: str, **options: Unpack[CheckSchemaOptions]) -> CheckedSchema:
         """Says whether a subject would take a schema, or why not."""
         return load(CheckedSchema, self._client.call("POST /v1/schemas/{}/check", [subject], {"schema": schema, **options}))
+    check_schema_async = awaitable(check_schema)
 
     def delete_subject(self, subject: str) -> None:
         """Deletes a subject of the registry."""
         self._client.call("DELETE /v1/schemas/{}", [subject], {})
+    delete_subject_async = awaitable(delete_subject)
 
     def list_topics(self, **options: Unpack[WaitOptions]) -> list[TopicInfo]:
         """Lists the topics."""
         return load(list[TopicInfo], self._client.call("GET /v1/topics", [], {**options}))
+    list_topics_async = awaitable(list_topics)
 
     def create_topic(self, name: str, **options: Unpack[CreateTopicOptions]) -> TopicInfo:
         """Creates a topic, by default with the brokers' numbers of partitions and replicas."""
         return load(TopicInfo, self._client.call("POST /v1/topics", [], {"name": name, **options}))
+    create_topic_async = awaitable(create_topic)
 
     def get_topic(self, name: str, **options: Unpack[WaitOptions]) -> TopicInfo:
         """Describes a topic, or fails with TopicNotFound."""
         return load(TopicInfo, self._client.call("GET /v1/topics/{}", [name], {**options})["topic"])
+    get_topic_async = awaitable(get_topic)
 
     def delete_topic(self, name: str, **options: Unpack[WaitOptions]) -> None:
         """Deletes a topic."""
         self._client.call("DELETE /v1/topics/{}", [name], {**options})
+    delete_topic_async = awaitable(delete_topic)
 
     def alter_topic_configs(self, name: str, changes: Sequence[Mapping[str, Any]], **options: Unpack[AlterTopicConfigsOptions]) -> TopicInfo:
         """Changes settings under Kafka's names; each change has key, op and value."""
         return load(TopicInfo, self._client.call("PATCH /v1/topics/{}/configs", [name], {"changes": changes, **options}))
+    alter_topic_configs_async = awaitable(alter_topic_configs)
 
     def add_partitions(self, name: str, total: int, **options: Unpack[WaitOptions]) -> list[PartitionInfo]:
         """Adds partitions until the topic has this total."""
         return load(list[PartitionInfo], self._client.call("POST /v1/topics/{}/partitions", [name], {"total": total, **options}))
+    add_partitions_async = awaitable(add_partitions)
 
     def list_partitions(self, **options: Unpack[ListPartitionsOptions]) -> list[PartitionInfo]:
         """Lists the partitions with their leaders and replicas."""
         return load(list[PartitionInfo], self._client.call("GET /v1/partitions", [], {**options}))
+    list_partitions_async = awaitable(list_partitions)
 
     def elect_leaders(self, kind: Literal["preferred", "unclean"], **options: Unpack[ElectLeadersOptions]) -> None:
         """Elects leaders of partitions."""
         self._client.call("POST /v1/elections", [], {"kind": kind, **options})
+    elect_leaders_async = awaitable(elect_leaders)
 
     def count_messages(self, topics: Sequence[str]) -> list[int | None]:
         """Counts the offsets in each topic, which gives null if it does not exist or lacks a leader."""
         return cast('list[int | None]', self._client.call("POST /v1/message-counts", [], {"topics": topics})["counts"])
+    count_messages_async = awaitable(count_messages)
 
     def consumer_groups(self, **options: Unpack[WaitOptions]) -> list[ConsumerGroup]:
         """Lists the consumer groups with their lag."""
         return load(list[ConsumerGroup], self._client.call("GET /v1/groups", [], {**options}))
+    consumer_groups_async = awaitable(consumer_groups)
 
     def describe_group(self, group_id: str, **options: Unpack[WaitOptions]) -> DescribedGroup:
         """Describes a group with its members, and its offset and lag in each partition."""
         return load(DescribedGroup, self._client.call("GET /v1/groups/{}", [group_id], {**options}))
+    describe_group_async = awaitable(describe_group)
 
     def delete_group(self, group_id: str, **options: Unpack[WaitOptions]) -> None:
         """Deletes a group."""
         self._client.call("DELETE /v1/groups/{}", [group_id], {**options})
+    delete_group_async = awaitable(delete_group)
 
     def rebalances(self, group_id: str, **options: Unpack[WaitOptions]) -> list[Rebalance]:
         """Lists the last rebalances of a group with their causes, the newest first."""
         return load(list[Rebalance], self._client.call("GET /v1/groups/{}/rebalances", [group_id], {**options}))
+    rebalances_async = awaitable(rebalances)
 
     def wait_for_group(self, group_id: str, **options: Unpack[WaitForGroupOptions]) -> None:
         """Waits until the group has committed every message of its topics."""
         self._client.call("POST /v1/groups/{}/wait", [group_id], {**options})
+    wait_for_group_async = awaitable(wait_for_group)
 
     def wait_for_consumers(self, group_id: str, **options: Unpack[WaitForConsumersOptions]) -> None:
         """Waits until the consumers of the group get every message that is sent."""
         self._client.call("POST /v1/groups/{}/wait-for-consumers", [group_id], {**options})
+    wait_for_consumers_async = awaitable(wait_for_consumers)
 
     def reset_offsets(self, group_id: str, **options: Unpack[ResetOffsetsOptions]) -> list[MovedOffset]:
         """Moves the offsets of a group without members."""
         return load(list[MovedOffset], self._client.call("POST /v1/groups/{}/reset-offsets", [group_id], {**options}))
+    reset_offsets_async = awaitable(reset_offsets)
 
     def evict_member(self, group_id: str, **options: Unpack[EvictMemberOptions]) -> str:
         """Removes a member from its group, as the end of its session would, and returns its id."""
         return cast('str', self._client.call("POST /v1/groups/{}/evict", [group_id], {**options})["memberId"])
+    evict_member_async = awaitable(evict_member)
 
     def rebalance_group(self, group_id: str, **options: Unpack[WaitOptions]) -> None:
         """Makes the group rebalance, and waits until it is stable."""
         self._client.call("POST /v1/groups/{}/rebalance", [group_id], {**options})
+    rebalance_group_async = awaitable(rebalance_group)
 
     def expire_transaction(self, transactional_id: str) -> None:
         """Aborts the open transaction and fences its producer, as its timeout would."""
         self._client.call("POST /v1/transactions/{}/expire", [transactional_id], {})
+    expire_transaction_async = awaitable(expire_transaction)
 
     def move_coordinator(self, **options: Unpack[MoveCoordinatorOptions]) -> int:
         """Gives a group or a transactional id another coordinator, and returns its id."""
         return cast('int', self._client.call("POST /v1/coordinators", [], {**options})["broker"])
+    move_coordinator_async = awaitable(move_coordinator)
 
     def move_leader(self, topic: str, partition: int, **options: Unpack[MoveLeaderOptions]) -> int:
         """Makes another in-sync replica the leader of a partition, and returns its id."""
         return cast('int', self._client.call("POST /v1/leaders", [], {"topic": topic, "partition": partition, **options})["broker"])
+    move_leader_async = awaitable(move_leader)
 
     def disturb_requests(self, **options: Unpack[DisturbRequestsOptions]) -> DisturbedRequests:
         """Refuses or delays the next requests of Kafka clients, or closes their connections."""
         return DisturbedRequests(self._client, self._client.call("POST /v1/disturbances", [], {**options})["id"])
+    disturb_requests_async = awaitable(disturb_requests)
 
     def disturbances(self) -> list[DisturbedRequests]:
         """Lists the faults of requests that have not ended."""
         return [DisturbedRequests(self._client, each["id"]) for each in self._client.call("GET /v1/disturbances", [], {})]
+    disturbances_async = awaitable(disturbances)
 
     def record_requests(self) -> RequestRecord:
         """Begins a record of the requests of Kafka clients, in place of an earlier one."""
         self._client.call("POST /v1/requests", [], {})
         return RequestRecord(self._client)
+    record_requests_async = awaitable(record_requests)
 
     def list_brokers(self, **options: Unpack[WaitOptions]) -> list[DescribedBroker]:
         """Lists the brokers."""
         return load(list[DescribedBroker], self._client.call("GET /v1/brokers", [], {**options}))
+    list_brokers_async = awaitable(list_brokers)
 
     def add_broker(self, **options: Unpack[AddBrokerOptions]) -> Broker:
         """Starts another broker."""
         return Broker(self._client, self._client.call("POST /v1/brokers/add", [], {**options})["id"])
+    add_broker_async = awaitable(add_broker)
 
     def add_node(self) -> Node:
         """Adds a Raft node."""
         return Node(self._client, self._client.call("POST /v1/nodes", [], {})["id"])
+    add_node_async = awaitable(add_node)
 
     def remove_node(self, id: int) -> None:
         """Removes a Raft node."""
         self._client.call("DELETE /v1/nodes/{}", [id], {})
+    remove_node_async = awaitable(remove_node)
 
     def transfer_leadership(self, id: int) -> None:
         """Makes the node the leader."""
         self._client.call("POST /v1/nodes/{}/transfer", [id], {})
+    transfer_leadership_async = awaitable(transfer_leadership)
 
     def partition(self, groups: Sequence[Sequence[int]]) -> None:
         """Cuts every link between Raft nodes of different groups."""
         self._client.call("POST /v1/partition", [], {"groups": groups})
+    partition_async = awaitable(partition)
 
     def heal(self) -> None:
         """Restores every link of nodes and of brokers."""
         self._client.call("POST /v1/heal", [], {})
+    heal_async = awaitable(heal)
 
 
 class TopicCalls:
@@ -838,18 +885,22 @@ class TopicCalls:
     def messages(self, **options: Unpack[MessagesOptions]) -> list[Message]:
         """Returns the messages that consumers can read, uncut and sorted by partition and offset."""
         return load(list[Message], self._client.call("POST /v1/topics/{}/read", [self.name], {**options}))
+    messages_async = awaitable(messages)
 
     def offsets(self, **options: Unpack[OffsetsOptions]) -> list[PartitionOffsets]:
         """Says where the messages of each partition begin and end."""
         return load(list[PartitionOffsets], self._client.call("GET /v1/topics/{}/offsets", [self.name], {**options}))
+    offsets_async = awaitable(offsets)
 
     def empty(self, **options: Unpack[EmptyOptions]) -> None:
         """Deletes all messages of the topic."""
         self._client.call("POST /v1/topics/{}/empty", [self.name], {**options})
+    empty_async = awaitable(empty)
 
     def compact(self, **options: Unpack[WaitOptions]) -> None:
         """Compacts the topic at once."""
         self._client.call("POST /v1/topics/{}/compact", [self.name], {**options})
+    compact_async = awaitable(compact)
 
 
 class Broker:
@@ -867,26 +918,32 @@ class Broker:
     def settings(self) -> list[BrokerSetting]:
         """Lists the settings of the broker."""
         return load(list[BrokerSetting], self._client.call("GET /v1/brokers/{}/configs", [self.id], {}))
+    settings_async = awaitable(settings)
 
     def kill(self) -> None:
         """Ends the broker at once, like kill -9."""
         self._client.call("POST /v1/brokers/{}/kill", [self.id], {})
+    kill_async = awaitable(kill)
 
     def stop(self) -> None:
         """Ends the broker after it has handed over what it leads."""
         self._client.call("POST /v1/brokers/{}/stop", [self.id], {})
+    stop_async = awaitable(stop)
 
     def pause(self) -> None:
         """Makes the broker stand still, with its connections open."""
         self._client.call("POST /v1/brokers/{}/pause", [self.id], {})
+    pause_async = awaitable(pause)
 
     def resume(self) -> None:
         """Lets a paused broker go on."""
         self._client.call("POST /v1/brokers/{}/resume", [self.id], {})
+    resume_async = awaitable(resume)
 
     def restart(self, **options: Unpack[RestartOptions]) -> None:
         """Starts the broker again."""
         self._client.call("POST /v1/brokers/{}/restart", [self.id], {**options})
+    restart_async = awaitable(restart)
 
 
 class BrokerLink:
@@ -900,14 +957,17 @@ class BrokerLink:
     def cut(self) -> BrokerLinkStatus:
         """Keeps the two brokers from replicating."""
         return load(BrokerLinkStatus, self._client.call("POST /v1/broker-links/{}/{}/cut", [self.a, self.b], {}))
+    cut_async = awaitable(cut)
 
     def delay(self, ms: int) -> BrokerLinkStatus:
         """Delays the replication between the two brokers."""
         return load(BrokerLinkStatus, self._client.call("POST /v1/broker-links/{}/{}/delay", [self.a, self.b], {"ms": ms}))
+    delay_async = awaitable(delay)
 
     def heal(self) -> BrokerLinkStatus:
         """Removes the cut and the delay."""
         return load(BrokerLinkStatus, self._client.call("POST /v1/broker-links/{}/{}/heal", [self.a, self.b], {}))
+    heal_async = awaitable(heal)
 
 
 class Node:
@@ -920,26 +980,32 @@ class Node:
     def take_snapshot(self) -> None:
         """Makes the node take a snapshot."""
         self._client.call("POST /v1/nodes/{}/snapshot", [self.id], {})
+    take_snapshot_async = awaitable(take_snapshot)
 
     def kill(self) -> None:
         """Ends the node at once, like kill -9."""
         self._client.call("POST /v1/nodes/{}/kill", [self.id], {})
+    kill_async = awaitable(kill)
 
     def stop(self) -> None:
         """Ends the node after it has handed over what it leads."""
         self._client.call("POST /v1/nodes/{}/stop", [self.id], {})
+    stop_async = awaitable(stop)
 
     def pause(self) -> None:
         """Makes the node stand still, with its connections open."""
         self._client.call("POST /v1/nodes/{}/pause", [self.id], {})
+    pause_async = awaitable(pause)
 
     def resume(self) -> None:
         """Lets a paused node go on."""
         self._client.call("POST /v1/nodes/{}/resume", [self.id], {})
+    resume_async = awaitable(resume)
 
     def restart(self, **options: Unpack[RestartOptions]) -> None:
         """Starts the node again."""
         self._client.call("POST /v1/nodes/{}/restart", [self.id], {**options})
+    restart_async = awaitable(restart)
 
 
 class Link:
@@ -953,14 +1019,17 @@ class Link:
     def cut(self, **options: Unpack[CutOptions]) -> None:
         """Cuts the link."""
         self._client.call("POST /v1/links/{}/{}/cut", [self.a, self.b], {**options})
+    cut_async = awaitable(cut)
 
     def set_faults(self, **options: Unpack[SetFaultsOptions]) -> None:
         """Replaces the faults of the link."""
         self._client.call("POST /v1/links/{}/{}/faults", [self.a, self.b], {**options})
+    set_faults_async = awaitable(set_faults)
 
     def heal(self) -> None:
         """Removes the cuts and faults."""
         self._client.call("POST /v1/links/{}/{}/heal", [self.a, self.b], {})
+    heal_async = awaitable(heal)
 
 
 class DisturbedRequests:
@@ -983,14 +1052,17 @@ class DisturbedRequests:
     def fired(self, **options: Unpack[WaitOptions]) -> CaughtRequest:
         """Waits for the first request that the fault hits, and returns it."""
         return load(CaughtRequest, self._client.call("POST /v1/disturbances/{}/wait", [self.id], {"answered": False, **options}))
+    fired_async = awaitable(fired)
 
     def answered(self, **options: Unpack[WaitOptions]) -> CaughtRequest:
         """Also waits for the response."""
         return load(CaughtRequest, self._client.call("POST /v1/disturbances/{}/wait", [self.id], {"answered": True, **options}))
+    answered_async = awaitable(answered)
 
     def end(self) -> None:
         """Ends the fault."""
         self._client.call("DELETE /v1/disturbances/{}", [self.id], {})
+    end_async = awaitable(end)
 
 
 class RequestRecord:
@@ -1002,7 +1074,9 @@ class RequestRecord:
     def requests(self, **options: Unpack[RequestsOptions]) -> list[ClientRequest]:
         """Lists the recorded requests, in the order of their arrival."""
         return load(list[ClientRequest], self._client.call("GET /v1/requests", [], {**options}))
+    requests_async = awaitable(requests)
 
     def stop(self) -> None:
         """Ends the record."""
         self._client.call("DELETE /v1/requests", [], {})
+    stop_async = awaitable(stop)

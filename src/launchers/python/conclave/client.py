@@ -7,12 +7,19 @@ import dataclasses
 import functools
 import http.client
 import json
+import os
 import re
+import sys
 import time
 from collections.abc import Callable, Mapping, Sequence
 from types import UnionType
 from typing import Any, TypeVar, cast, get_args, get_origin, get_type_hints
 from urllib.parse import quote, urlencode, urlsplit
+
+from .event_loop import blocking_advice
+
+# pytest leaves the frames of a module with this name out of its tracebacks.
+__tracebackhide__ = True
 
 Result = TypeVar("Result")
 
@@ -31,6 +38,11 @@ class Client:
     def __init__(self, url: str, token: str | None) -> None:
         self._address = urlsplit(url).netloc
         self._headers = {"Content-Type": "application/json"} | ({"Authorization": f"Bearer {token}"} if token else {})
+        self._interrupted: list[http.client.HTTPConnection] = []
+
+    def end_interrupted_calls(self) -> None:
+        while self._interrupted:
+            self._interrupted.pop().close()
 
     def call(self, route: str, gaps: Sequence[object], members: Mapping[str, Any]) -> Any:
         method, path = route.split(" ", 1)
@@ -41,26 +53,39 @@ class Client:
         body = None if method == "GET" else to_json(given)
         if method == "GET" and given:
             path += "?" + urlencode({_camel(k): json.dumps(v) if isinstance(v, bool) else v for k, v in given.items()})
+        caller = sys._getframe(1).f_code.co_name.lstrip("_")
         while True:
-            status, text = self._exchange(method, path, body, self._headers | wait)
+            status, text = self._exchange(method, path, body, self._headers | wait, caller)
             if status != http.client.TOO_MANY_REQUESTS:
                 break
             time.sleep(0.1)
         if status < http.client.BAD_REQUEST:
             return json.loads(text or "null")
         error = json.loads(text)["error"]
-        raise ConclaveError(error["message"], error["code"])
+        advice = blocking_advice(caller) if error["code"] == "Timeout" else None
+        raise ConclaveError(f"{error['message']}\n{advice}" if advice else error["message"], error["code"])
 
-    def _exchange(self, method: str, path: str, body: str | None, headers: dict[str, str]) -> tuple[int, bytes]:
+    def _exchange(
+        self, method: str, path: str, body: str | None, headers: dict[str, str], caller: str
+    ) -> tuple[int, bytes]:
         connection = http.client.HTTPConnection(self._address)
         try:
             connection.request(method, path, body, headers)
             response = connection.getresponse()
-            return response.status, response.read()
+            answer = response.status, response.read()
         except (OSError, http.client.HTTPException) as error:
-            raise ConclaveError(f"the cluster does not respond: {error}") from error
-        finally:
             connection.close()
+            raise ConclaveError(f"the cluster does not respond: {error}") from error.with_traceback(None)
+        except BaseException as interruption:
+            # The runner's timeout has struck. The report names the wait only while its connection is open.
+            self._interrupted.append(connection)
+            if advice := blocking_advice(caller):
+                vars(interruption).setdefault("__notes__", []).append(advice)
+            # This drops the frames of the socket.
+            interruption.with_traceback(None)
+            raise
+        connection.close()
+        return answer
 
 
 def to_json(members: Mapping[str, Any]) -> str:
@@ -75,6 +100,8 @@ def _camel(name: str) -> str:
 def _plain(value: object) -> object:
     if isinstance(value, bytes | bytearray | memoryview):
         return base64.b64encode(value).decode()
+    if isinstance(value, os.PathLike):
+        return os.fspath(value)
     if isinstance(value, Mapping):
         return dict(value)
     if isinstance(value, Sequence):

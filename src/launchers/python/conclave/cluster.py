@@ -3,30 +3,52 @@
 from __future__ import annotations
 
 import json
+import os
 import subprocess
 import sys
 import threading
 from collections.abc import Mapping
-from typing import IO, TYPE_CHECKING, Any, cast
+from pathlib import Path
+from typing import IO, TYPE_CHECKING, Any, Protocol, cast
 
 from .api import ClusterCalls, ClusterOptions
 from .client import Client, ConclaveError, to_json
+from .event_loop import awaitable
+from .report import Report
 from .runtime import command
 from .topic import Topic
 
 if TYPE_CHECKING:
     from typing_extensions import Self, Unpack
 
+__tracebackhide__ = True
+
+
+class Observer(Protocol):
+    def started(self, cluster: KafkaCluster) -> None: ...
+    def began_test(self, cluster: KafkaCluster) -> None: ...
+    def stopping(self, cluster: KafkaCluster) -> None: ...
+
+
+# Through these, the pytest plugin finds the clusters that no fixture of its own has started.
+running: list[KafkaCluster] = []
+observers: list[Observer] = []
+
 
 class KafkaCluster(ClusterCalls):
     """A running cluster, from start_cluster(). As a context manager, it stops at the end of the block."""
 
     def __init__(
-        self, process: subprocess.Popen[str], launched: Mapping[str, Any], between_tests: str = "reset"
+        self,
+        process: subprocess.Popen[str],
+        launched: Mapping[str, Any],
+        between_tests: str = "reset",
+        traces: str | None = None,
     ) -> None:
         super().__init__(Client(launched["url"], launched["token"]))
         self._process = process
         self._between_tests = between_tests
+        self._traces = Path(traces).absolute() if traces else None
         self.bootstrap_servers: str = launched["bootstrapServers"]
         """The addresses for a Kafka client, separated by commas."""
         self.schema_registry_url: str | None = launched["schemaRegistryUrl"]
@@ -42,9 +64,11 @@ class KafkaCluster(ClusterCalls):
 
     def begin_test(self) -> list[str]:
         """Empties the cluster as the option between_tests says, and returns notes for the user."""
-        option = '"between_tests": "clear" in the fixture kafka_options'
-        begun = self.call("POST /v1/tests", between_tests=self._between_tests, clear_option=option)
-        return cast("list[str]", begun["notes"])
+        return self._begin(self._between_tests)
+
+    def report_test(self, name: str = "test") -> list[str]:
+        """Says what the brokers have seen since begin_test(), and writes the trace if the option traces asks for it."""
+        return self._report(name).publish()
 
     def call(self, route: str, **members: Any) -> Any:
         """Calls any route of the HTTP service, such as "GET /v1/status", and returns its JSON."""
@@ -52,13 +76,36 @@ class KafkaCluster(ClusterCalls):
 
     def stop(self) -> None:
         """Ends the cluster, or returns it to conclave run or drill."""
-        _end(self._process)
+        try:
+            if self in running:
+                running.remove(self)
+                for observer in observers:
+                    observer.stopping(self)
+        finally:
+            self._client.end_interrupted_calls()
+            _end(self._process)
+
+    begin_test_async = awaitable(begin_test)
+    call_async = awaitable(call)
+    stop_async = awaitable(stop)
 
     def __enter__(self) -> Self:
         return self
 
     def __exit__(self, *_: object) -> None:
         self.stop()
+
+    def _begin(self, between_tests: str) -> list[str]:
+        self._client.end_interrupted_calls()
+        option = '"between_tests": "clear" in the fixture kafka_options'
+        keeps_trace = self._traces is not None
+        begun = self.call("POST /v1/tests", between_tests=between_tests, clear_option=option, keeps_trace=keeps_trace)
+        for observer in observers:
+            observer.began_test(self)
+        return cast("list[str]", begun["notes"])
+
+    def _report(self, test: str) -> Report:
+        return Report(self._client, test, self._traces)
 
 
 def start_cluster(**options: Unpack[ClusterOptions]) -> KafkaCluster:
@@ -79,7 +126,15 @@ def start_cluster(**options: Unpack[ClusterOptions]) -> KafkaCluster:
         raise
     sys.stderr.writelines(said)
     threading.Thread(target=_relay, args=[output], daemon=True).start()
-    return KafkaCluster(process, json.loads(line), options.get("between_tests") or "reset")
+    traces = options.get("traces") or os.environ.get("CONCLAVE_TRACES")
+    cluster = KafkaCluster(process, json.loads(line), options.get("between_tests") or "reset", traces)
+    running.append(cluster)
+    for observer in observers:
+        observer.started(cluster)
+    return cluster
+
+
+start_cluster_async = awaitable(start_cluster)
 
 
 def _relay(output: IO[str]) -> None:

@@ -12,6 +12,8 @@ import pytest
 from .client import ConclaveError
 from .cluster import KafkaCluster
 
+__tracebackhide__ = True
+
 SESSION_FIXTURE = "kafka_session_cluster"
 TEST_FIXTURE = "kafka_cluster"
 

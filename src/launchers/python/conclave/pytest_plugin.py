@@ -8,6 +8,9 @@ import pytest
 from .api import ClusterOptions
 from .cluster import KafkaCluster, start_cluster
 from .isolation import Isolation
+from .reporting import Reporting
+
+__tracebackhide__ = True
 
 _ISOLATION = "conclave-isolation"
 
@@ -20,6 +23,7 @@ def _isolation_of(config: pytest.Config) -> Isolation:
     """Also serves a conftest.py that imports the fixtures, with or without the hook above."""
     if not config.pluginmanager.has_plugin(_ISOLATION):
         config.pluginmanager.register(Isolation(), _ISOLATION)
+        config.pluginmanager.register(Reporting(), "conclave-reporting")
     return cast("Isolation", config.pluginmanager.get_plugin(_ISOLATION))
 
 

@@ -8,6 +8,8 @@ from pathlib import Path
 
 from .client import ConclaveError
 
+__tracebackhide__ = True
+
 FILES = Path(__file__).parent / "runtime_files"
 
 

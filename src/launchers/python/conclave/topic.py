@@ -9,9 +9,12 @@ from typing import TYPE_CHECKING, Any, TypedDict
 
 from .api import Message, MessagesOptions, SendOptions, TopicCalls, TracedMessage, TraceOptions, Written
 from .client import ConclaveError
+from .event_loop import awaitable
 
 if TYPE_CHECKING:
     from typing_extensions import Unpack
+
+__tracebackhide__ = True
 
 # A request may have 8 MiB, and Base64 adds a third.
 PART_BYTES = 2 * 1024 * 1024
@@ -58,6 +61,10 @@ class Topic(TopicCalls):
         form = options.get("as_") or "text"
         found = super().messages(**options)
         return found if form == "text" else [replace(each, value=self._value(each, form)) for each in found]
+
+    send_async = awaitable(send)
+    trace_async = awaitable(trace)
+    messages_async = awaitable(messages)  # type: ignore[arg-type]  # It overrides, with a narrower self.
 
     def _value(self, message: Message, form: str) -> Any:
         if message.value is None or form == "bytes" or message.undecodable is not None:

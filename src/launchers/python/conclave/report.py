@@ -1,0 +1,34 @@
+"""What the brokers saw during a test, and its trace if that is kept."""
+
+from __future__ import annotations
+
+from pathlib import Path
+
+from .client import Client, ConclaveError
+
+
+class Report:
+    """Asks the cluster at once, so it outlasts the cluster. It raises nothing, since that would hide a test's error."""
+
+    def __init__(self, client: Client, test: str, traces: Path | None) -> None:
+        self._lines = ["Conclave"]
+        self._traces = traces
+        self._trace: dict[str, str] | None = None
+        try:
+            self._lines = client.call("GET /v1/tests/report", [], {})["lines"]
+            if traces is not None:
+                self._trace = client.call("GET /v1/tests/trace", [], {"name": test})
+        except ConclaveError as error:
+            self._lines.append(f"  The report on this test is incomplete: {error}")
+
+    def publish(self) -> list[str]:
+        """Writes the trace, and returns the lines to show. The first is a heading."""
+        if self._traces is None or self._trace is None:
+            return self._lines
+        file = self._traces / self._trace["file"]
+        try:
+            self._traces.mkdir(parents=True, exist_ok=True)
+            file.write_text(self._trace["html"], encoding="utf-8")
+        except OSError as error:
+            return [*self._lines, f"  Trace    could not be written: {error}"]
+        return [*self._lines, f"  Trace    {file}"]

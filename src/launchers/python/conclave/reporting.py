@@ -1,0 +1,117 @@
+"""Adds to each failure under pytest the reports of the clusters that the test uses."""
+
+from __future__ import annotations
+
+import contextlib
+import sys
+import threading
+from collections.abc import Generator
+from typing import Any
+
+import pytest
+
+from .client import ConclaveError
+from .cluster import KafkaCluster, observers, running
+from .isolation import SESSION_FIXTURE, TEST_FIXTURE
+from .report import Report
+
+LAST_MOMENT_S = 1.0
+
+
+class Reporting:
+    """A plugin that follows all clusters of this process: those of its own fixtures, of a container, or of the user."""
+
+    def __init__(self) -> None:
+        self._fixtures: list[str] = []
+        """Those that are being set up, the innermost last."""
+        self._owners: dict[KafkaCluster, str] = {}
+        """The fixture that has started a cluster. Any test may use a cluster without one."""
+        self._test: pytest.Item | None = None
+        """None once the test has run, or has failed to set up."""
+        self._watched: dict[KafkaCluster, Report | None] = {}
+        """The clusters that know of the present test, each with its report if it has stopped since."""
+        self._timer: threading.Timer | None = None
+        observers.append(self)
+
+    def pytest_unconfigure(self) -> None:
+        observers.remove(self)
+
+    def started(self, cluster: KafkaCluster) -> None:
+        if self._fixtures:
+            self._owners[cluster] = self._fixtures[-1]
+        if self._test is not None:
+            _watch(cluster)
+
+    def began_test(self, cluster: KafkaCluster) -> None:
+        self._watched[cluster] = None
+
+    def stopping(self, cluster: KafkaCluster) -> None:
+        self._owners.pop(cluster, None)
+        if self._test is not None and cluster in self._watched:
+            self._watched[cluster] = cluster._report(self._test.nodeid)
+        else:
+            self._watched.pop(cluster, None)
+
+    @pytest.hookimpl(hookwrapper=True)
+    def pytest_fixture_setup(self, fixturedef: pytest.FixtureDef[Any]) -> Generator[None, Any, None]:
+        self._fixtures.append(fixturedef.argname)
+        yield
+        self._fixtures.pop()
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_runtest_setup(self, item: pytest.Item) -> None:
+        self._test = item
+        self._watched = {}
+        fixtures = getattr(item, "fixturenames", ())
+        for cluster in list(running):
+            owner = self._owners.get(cluster)
+            will_be_emptied = owner == SESSION_FIXTURE and TEST_FIXTURE in fixtures
+            if (owner is None or owner in fixtures) and not will_be_emptied:
+                _watch(cluster)
+
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_runtest_teardown(self) -> None:
+        self._test = None
+
+    @pytest.hookimpl(hookwrapper=True, tryfirst=True)
+    def pytest_runtest_makereport(self, item: pytest.Item) -> Generator[None, Any, None]:
+        outcome = yield
+        result: pytest.TestReport | None = None if outcome.excinfo else outcome.get_result()
+        if result is None or not result.failed:
+            return
+        for heading, *lines in self._publish(item):
+            # Unlike the result's own sections, those of a traceback are also in JUnit's XML and with --show-capture=no.
+            if add_section := getattr(result.longrepr, "addsection", None):
+                add_section(heading, "\n".join(lines))
+            else:
+                result.sections.append((heading, "\n".join(lines)))
+
+    @pytest.hookimpl(hookwrapper=True, optionalhook=True)
+    def pytest_timeout_set_timer(self, item: pytest.Item, settings: Any) -> Generator[None, Any, None]:
+        """With its method "thread", pytest-timeout shows the captured output and ends the process without a result."""
+        if settings.method == "thread":
+            delay = max(settings.timeout - LAST_MOMENT_S, settings.timeout / 2)
+            self._timer = threading.Timer(delay, self._print, [item])
+            self._timer.daemon = True
+            self._timer.start()
+        yield
+
+    @pytest.hookimpl(hookwrapper=True, optionalhook=True)
+    def pytest_timeout_cancel_timer(self) -> Generator[None, Any, None]:
+        if self._timer is not None:
+            self._timer.cancel()
+        yield
+
+    def _print(self, test: pytest.Item) -> None:
+        for lines in self._publish(test):
+            print(*lines, sep="\n", file=sys.stderr, flush=True)
+
+    def _publish(self, test: pytest.Item) -> list[list[str]]:
+        watched = list(self._watched.items())
+        return [(report or cluster._report(test.nodeid)).publish() for cluster, report in watched]
+
+
+def _watch(cluster: KafkaCluster) -> None:
+    # If the cluster is broken, the test's own calls report that.
+    with contextlib.suppress(ConclaveError):
+        cluster._begin("keep")
