@@ -16,7 +16,7 @@ import * as assert from 'uvu/assert';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { must } from '../../src/assert.js';
 import { oldestLinux, oldestMacOs } from '../../src/build/package/carried-node.js';
-import { packages, runProgram, type Output } from '../support/installed-package.js';
+import { packages, packed, runProgram, type Output } from '../support/installed-package.js';
 import { readProjectFile, repositoryRoot } from '../support/repository.js';
 
 const RUNTIME = 'conclave/runtime_files/';
@@ -63,6 +63,16 @@ test('the pom in the jar has the version of the runtime', () => {
   const { version } = JSON.parse(textIn(runtime, 'package.json')) as { version: string };
   const pom = textIn(jar, 'META-INF/maven/test.conclave/conclave-junit/pom.xml').replace(/\s/g, '');
   assert.match(pom, `<artifactId>conclave-junit</artifactId><version>${version}</version>`);
+});
+
+test("only the jar for the embedded broker replaces Spring's classes, and it needs the main jar of its version", async () => {
+  const { version } = JSON.parse(textIn(runtime, 'package.json')) as { version: string };
+  const embedded = unzipSync(readFileSync(await packed('embedded-kafka-jar')));
+  const replacing = (files: Unzipped): string[] => Object.keys(files).filter((path) => /^org\/.*class$/.test(path));
+  assert.equal([replacing(jar).length, replacing(embedded).length], [0, 2]);
+  const pom = textIn(embedded, 'META-INF/maven/test.conclave/conclave-embedded-kafka/pom.xml').replace(/\s/g, '');
+  for (const name of ['conclave-embedded-kafka', 'conclave-junit'])
+    assert.match(pom, `<artifactId>${name}</artifactId><version>${version}</version>`);
 });
 
 test('the runtime has no types, maps, documents, native modules or tools of development', () => {
