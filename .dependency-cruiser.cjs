@@ -62,7 +62,8 @@ const parts = {
   },
   page: { types: ['index', 'service', 'drill/trace'] },
   cli: { may: ['runtime/load-library', 'index', 'drill', 'service', 'kafka', 'metadata', 'registry/files'] },
-  launchers: { may: ['service/api'], types: ['cli/launch'] },
+  'launchers/generator': { may: ['service/api'], types: ['cli/launch'] },
+  'launchers/node': { may: ['cli', 'index', 'cluster/helpers'], types: ['cluster/cluster'] },
   build: {},
 };
 
@@ -239,8 +240,9 @@ const packages = [
   },
   {
     name: 'no-development-package-in-product',
-    comment: 'A user installs without them. The types of Node are needed by the compiler only.',
-    from: { path: '^(src|actors)/', pathNot: '^src/(page|build)/' },
+    comment:
+      'A user installs without them. The types of Node are needed by the compiler only, and Vitest by its users.',
+    from: { path: '^(src|actors)/', pathNot: '^src/(page/|build/|launchers/node/vitest\\.ts$)' },
     to: { dependencyTypes: ['npm-dev', 'npm-no-pkg', 'npm-unknown'], pathNot: '^node_modules/@types/node/' },
   },
   {
@@ -277,7 +279,7 @@ const shape = [
       "An import that leads nowhere fails at run time. The package's own name leads to what is yet to be built; " +
       'one client runs in a folder of its own, with what it needs.',
     from: {},
-    to: { couldNotResolve: true, pathNot: '^(conclave(/testing)?|@platformatic/kafka)$' },
+    to: { couldNotResolve: true, pathNot: '^(conclave(/[\\w-]+)?|@platformatic/kafka)$' },
   },
 ];
 

@@ -5,8 +5,8 @@
  */
 import { once } from 'node:events';
 import type { ServerResponse } from 'node:http';
-import { setImmediate as nextTurn } from 'node:timers/promises';
 import { RESPONSE_ALREADY_SENT } from '@hono/node-server/utils/response';
+import { setImmediate } from '../real-time.js';
 import type { ServiceLimits } from './limits.js';
 import type { Context } from './web.js';
 
@@ -46,7 +46,7 @@ export class LongAnswers {
     for (const text of jsonPieces(answer)) {
       if (outgoing.destroyed) return;
       if (outgoing.write(text)) {
-        await nextTurn();
+        await new Promise((resolve) => setImmediate(resolve));
         continue;
       }
       try {

@@ -15,6 +15,8 @@ export interface Lending {
   lend?: Lend;
   /** Gets each reset that a client asks for, and performs it. */
   aroundReset?: AroundReset;
+  /** The service does not keep its process alive. */
+  isUnrefed?: boolean;
   /** The command knows the secrets that a trace must hide. */
   traceTest: (cluster: Cluster) => Promise<TestTrace>;
 }

@@ -25,6 +25,7 @@ import {
   type TopicInfo,
   type Wait,
 } from '../index.js';
+import { performance } from '../real-time.js';
 import { openApiDocument } from './api/openapi.js';
 import { readFlag, readWhole, waitOf } from './body.js';
 import { describeBroker } from './brokers.js';

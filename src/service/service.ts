@@ -5,11 +5,11 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
-import { setTimeout as delay } from 'node:timers/promises';
 import { getRequestListener, RequestError } from '@hono/node-server';
 import { Hono } from 'hono';
 import { methodNotAllowed } from 'hono/method-not-allowed';
 import type { Cluster, ConnectedStore } from '../index.js';
+import { clearTimeout, performance, setTimeout } from '../real-time.js';
 import { errorBody, errorResponse, invalid, Refusal } from './error-response.js';
 import { EventStreams } from './event-streams.js';
 import { addGuards, bracketed } from './guards.js';
@@ -44,6 +44,7 @@ export async function startService(
   const server = createHttpServer(app, options.version, limits);
   server.listen(options.port, options.host);
   await once(server, 'listening');
+  if (options.isUnrefed === true) server.unref();
   const { port } = server.address() as AddressInfo;
   let closed: Promise<void> | undefined;
   return {
@@ -107,9 +108,7 @@ async function closeAll(server: Server, streams: EventStreams, { closeMs }: Serv
   const gone = once(server, 'close');
   server.close();
   await streams.close();
-  const inTime = new AbortController();
-  await Promise.race([gone, delay(closeMs, undefined, { signal: inTime.signal }).catch(() => undefined)]);
-  inTime.abort();
-  server.closeAllConnections();
+  const patience = setTimeout(() => server.closeAllConnections(), closeMs);
   await gone;
+  clearTimeout(patience);
 }

@@ -1,15 +1,16 @@
 /** The committed calls of the launchers are those of the present table. */
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { generatedFiles, GO_FILE } from '../../src/launchers/generator/files.js';
+import { generatedFiles, GO_FILE, NODE_FILE } from '../../src/launchers/generator/files.js';
 import { readProjectFile } from '../support/repository.js';
 
 const test = suite('generated calls');
 
 for (const [path, text] of Object.entries(generatedFiles())) {
   test(`${path} is current`, () => {
-    // gofmt has changed the layout.
-    const compared = (code = ''): string => (path === GO_FILE ? code.replace(/\s/g, '') : code);
+    // A formatter has changed the layout.
+    const isFormatted = path === GO_FILE || path === NODE_FILE;
+    const compared = (code = ''): string => (isFormatted ? code.replace(/\s/g, '').replace(/,(?=[)}])/g, '') : code);
     assert.ok(compared(readProjectFile(path)) === compared(text), 'write it again: npm run generate');
   });
 }

@@ -23,7 +23,7 @@ const isManual = (path: string): boolean =>
 /** Files that are neither documents nor programs, nor types of a program. */
 function surplusIn(files: readonly string[]): string[] {
   const isBuilt = (path: string): boolean =>
-    /^dist\/(?!test\/|actors\/|packages\/|src\/(build|launchers)\/)/.test(path);
+    /^dist\/(?!test\/|actors\/|packages\/|src\/(build|launchers\/generator)\/)/.test(path);
   const isKept = (path: string): boolean => !/\.(map|tsbuildinfo)$|(^|\/)\./.test(path);
   const isTyped = (path: string): boolean =>
     !/\.[cm]?ts$/.test(path) || /^dist\/(commonjs\/)?src\/.*\.d\.ts$/.test(path);
@@ -149,12 +149,15 @@ installed('publint finds nothing', async () => {
 });
 
 installed('its types are found as its modules are, from either kind of module and by bundlers', async () => {
-  const rules = ['--profile', 'node16'];
+  // Vitest itself can only be imported.
+  const rules = ['--profile', 'node16', '--exclude-entrypoints', 'vitest'];
   await tool('@arethetypeswrong/cli/dist/index.js', here().tarball, ...rules);
 });
 
 const consumer = `
 import { ClusterError, startCluster, type Cluster, type TopicInfo } from 'conclave';
+import { testCluster } from 'conclave/jest';
+import { KafkaContainer, type StartedKafkaContainer } from 'conclave/testcontainers';
 import { simulate, type SimulateReport } from 'conclave/testing';
 
 const cluster: Cluster = await startCluster({ nodes: 3 });
@@ -168,6 +171,8 @@ export const report: SimulateReport = simulate({
   stateMachine: () => ({ apply: (entry: Uint8Array) => entry.length, snapshot: () => new Uint8Array(), restore() {} }),
   operations: (random) => new Uint8Array([random.integer(0, 3)]),
 });
+export const container: Promise<StartedKafkaContainer> = new KafkaContainer('kafka').withKraft().start();
+export const servers: string[] = testCluster({ topics: ['orders'], betweenTests: 'keep' }).bootstrapServers;
 export const isRefusal = (error: unknown): boolean => error instanceof ClusterError && error.code === 'TopicExists';
 `;
 const kinds = [

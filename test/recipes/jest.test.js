@@ -1,13 +1,7 @@
 /** One cluster for all tests of a file, in Jest. `NODE_OPTIONS=--experimental-vm-modules npx jest` runs it. */
-import { startCluster } from 'conclave';
+import { testCluster } from 'conclave/jest';
 
-let cluster;
-
-beforeAll(async () => {
-  cluster = await startCluster({ brokers: { count: 1, strict: true, eager: true } });
-}, 60_000);
-afterEach(() => cluster.clear());
-afterAll(() => cluster.stop());
+const cluster = testCluster({ brokers: 1 });
 
 test('an order is written and read back', async () => {
   await cluster.topic('orders').send({ key: 'a', value: { total: 5 } });

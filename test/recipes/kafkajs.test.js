@@ -1,23 +1,21 @@
 /** Tests code that uses kafkajs on real brokers, one of which is killed meanwhile. `node --test` runs it. */
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { startCluster } from 'conclave';
+import { testCluster } from 'conclave/node-test';
 import { Kafka, logLevel } from 'kafkajs';
 
+const cluster = await testCluster();
+
 test('orders are neither lost nor repeated when the leading broker is killed', async (context) => {
-  const cluster = await startCluster({ brokers: { count: 3, strict: true, eager: true } });
   const kafka = new Kafka({ brokers: cluster.bootstrapServers, logLevel: logLevel.NOTHING });
   const producer = kafka.producer({ idempotent: true });
   const consumer = kafka.consumer({ groupId: 'billing', maxWaitTimeInMs: 100 }); // otherwise its end takes seconds
-  context.after(async () => {
-    await Promise.all([producer.disconnect(), consumer.disconnect()]);
-    await cluster.stop();
-  });
+  context.after(() => Promise.all([producer.disconnect(), consumer.disconnect()]));
 
   await producer.connect();
   await producer.send({ topic: 'orders', messages: [{ value: 'first' }] });
 
-  const { leader } = await cluster.store().getPartition('orders', 0);
+  const [{ leader }] = await cluster.listPartitions({ topic: 'orders' });
   await cluster.broker(leader).kill();
   await producer.send({ topic: 'orders', messages: [{ value: 'second' }] });
 

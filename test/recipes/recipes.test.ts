@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
+import { checkScenarios } from '../launchers/node/expected-output.js';
 import { runProgram, type Output } from '../support/installed-package.js';
 import { repositoryRoot } from '../support/repository.js';
 
@@ -44,7 +45,7 @@ recipes('kafkajs in Vitest, on one cluster for all tests', async () => {
 });
 
 /** Jest brings some 270 packages, so only this test installs it. */
-recipes('Jest', async () => {
+recipes('Jest, with the scenarios of its launcher', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-jest-'));
   try {
     writeFileSync(join(folder, 'package.json'), '{ "private": true }');
@@ -54,6 +55,8 @@ recipes('Jest', async () => {
     const words = ['--rootDir', 'test/recipes', '--testMatch', '**/jest.test.js', '--transform', '{}'];
     const { stderr } = await node('--experimental-vm-modules', jest, ...words);
     assert.match(stderr, /^Tests: +2 passed, 2 total$/m);
+    const scenarios = ['--rootDir', 'test/launchers/node', '--testMatch', '**/in-jest.cjs', '--transform', '{}'];
+    await checkScenarios([jest, ...scenarios], /^Tests: +2 failed, 3 passed, 5 total$/m);
   } finally {
     rmSync(folder, { recursive: true });
   }

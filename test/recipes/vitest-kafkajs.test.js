@@ -1,9 +1,9 @@
 /** A service in kafkajs that starts once, and stays connected through all tests. `npx vitest run` runs it. */
-import { startCluster } from 'conclave';
+import { testCluster } from 'conclave/vitest';
 import { Kafka, logLevel } from 'kafkajs';
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
+import { afterAll, beforeAll, expect, test } from 'vitest';
 
-let cluster;
+const cluster = testCluster({ topics: ['orders', 'bills'] });
 let stopBilling;
 
 /** Stands for the code under test. It bills every order but water. */
@@ -23,18 +23,10 @@ async function startBilling(brokers) {
 }
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: { count: 2, strict: true, eager: true } });
-  for (const topic of ['orders', 'bills'])
-    await cluster.store().createTopic(topic, { partitions: 1, replicationFactor: 2 });
-  await cluster.setBaseline();
   stopBilling = await startBilling(cluster.bootstrapServers);
   await cluster.waitForConsumers('billing');
 }, 60_000);
-beforeEach(() => cluster.clear({ idleTimeoutMs: 3_000 }));
-afterAll(async () => {
-  await stopBilling();
-  await cluster.stop();
-}, 60_000);
+afterAll(() => stopBilling(), 60_000);
 
 test.each(['tea', 'milk'])('%s is billed', async (order) => {
   await cluster.topic('orders').send(order);

@@ -1,7 +1,8 @@
 /** `conclave launch`: its options and its help. Turns words into a request. */
 
 import { resolve } from 'node:path';
-import { Command } from 'commander';
+import { Command, CommanderError } from 'commander';
+import { must } from '../../assert.js';
 import { unknownName } from '../../known-names.js';
 import { isObject } from '../../objects.js';
 import { usageError } from '../errors.js';
@@ -116,6 +117,19 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
       ownFlags: typed.filter((name) => !FOR_ANY.includes(name)).map((name) => `--${name}`),
     });
   });
+}
+
+/** For a launcher that runs no command. Throws a usage `CommandError`. */
+export function requestFor(options: LaunchOptions): LaunchRequest {
+  let request: LaunchRequest | undefined;
+  const command = launchCommand((parsed) => (request = parsed));
+  command.exitOverride().configureOutput({ writeErr: () => undefined });
+  try {
+    command.parse(['--options', JSON.stringify(options)], { from: 'user' });
+  } catch (error) {
+    throw error instanceof CommanderError ? usageError(error.message.replace(/^error: /, '')) : error;
+  }
+  return must(request, 'the options were read');
 }
 
 function flagsOf(json: string): string[] {

@@ -60,7 +60,7 @@ const RETURN_MS = 2_000;
 /** A launcher's own cluster ignores these settings too. */
 const FOLDERS = ['log.dir', 'log.dirs'];
 const ONE_AT_A_TIME =
-  'run one test process at a time (pytest without -n, go test -p 1 without t.Parallel, Maven with forkCount=1)';
+  'run one test process at a time (pytest without -n, go test -p 1 without t.Parallel, Maven with forkCount=1, node --test-concurrency=1, jest -i, vitest --no-file-parallelism)';
 
 export function launchedOf(served: ServedCluster, naming: Naming, isGiven: boolean): Launched {
   const { bootstrapServers, schemaRegistryUrl = null, caCertificate = null, topicDefaults } = served.cluster;

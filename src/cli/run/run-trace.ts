@@ -1,8 +1,8 @@
 /** Records requests for a trace: those at all clusters of `conclave run --report`, or those of a launcher's test. */
 import { mkdirSync } from 'node:fs';
-import { setTimeout as delay } from 'node:timers/promises';
 import { traceOfCommand } from '../../drill/trace/trace.js';
 import type { Cluster, RequestRecord } from '../../index.js';
+import { Date, setTimeout } from '../../real-time.js';
 import type { TestTrace } from '../../service/served.js';
 import { causeOf } from '../../system-errors.js';
 import { remark } from '../errors.js';
@@ -87,10 +87,11 @@ async function hiderOf(options: ClusterRequest, environment: NodeJS.ProcessEnv):
   return createHider(secretsOf(input, options.token, environment));
 }
 
-/** A broker keeps only its latest requests. Rejects once the signal is aborted. */
-async function collect(record: RequestRecord, signal: AbortSignal): Promise<never> {
+/** A broker keeps only its latest requests. This goes on until the signal is aborted, and keeps no process alive. */
+async function collect(record: RequestRecord, signal: AbortSignal): Promise<void> {
   for (;;) {
-    await delay(COLLECT_EVERY_MS, undefined, { signal });
+    await new Promise((resolve) => setTimeout(resolve, COLLECT_EVERY_MS).unref());
+    if (signal.aborted) return;
     await record.requests();
   }
 }

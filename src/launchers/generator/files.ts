@@ -2,9 +2,11 @@
 import { listHandles } from './calls.js';
 import { goCalls } from './go.js';
 import { javaCalls } from './java.js';
+import { nodeCalls } from './node.js';
 import { pythonCalls } from './python.js';
 
 export const GO_FILE = 'src/launchers/go/api.go';
+export const NODE_FILE = 'src/launchers/node/api.ts';
 
 /** By path. */
 export function generatedFiles(): Record<string, string> {
@@ -12,6 +14,7 @@ export function generatedFiles(): Record<string, string> {
   return {
     'src/launchers/python/conclave/api.py': pythonCalls(handles),
     'src/launchers/jvm/src/main/java/conclave/Api.java': javaCalls(handles),
+    [NODE_FILE]: nodeCalls(handles),
     [GO_FILE]: goCalls(handles),
   };
 }

@@ -2,17 +2,15 @@
 import type { INestMicroservice } from '@nestjs/common';
 import { Transport } from '@nestjs/microservices';
 import { Test } from '@nestjs/testing';
-import { startCluster, type Cluster } from 'conclave';
+import { testCluster } from 'conclave/jest';
 import { OrdersController } from './orders.controller';
 
 jest.setTimeout(60_000);
 
-let cluster: Cluster;
+const cluster = testCluster({ brokers: 1, topics: ['orders'] });
 let app: INestMicroservice;
 
 beforeAll(async () => {
-  cluster = await startCluster({ brokers: { count: 1, strict: true, eager: true } });
-  await cluster.store().createTopic('orders', { partitions: 1, replicationFactor: 1 });
   const module = await Test.createTestingModule({ controllers: [OrdersController] }).compile();
   app = module.createNestMicroservice({
     transport: Transport.KAFKA,
@@ -25,12 +23,7 @@ beforeAll(async () => {
   await cluster.waitForConsumers('billing-server'); // NestJS appends "-server" to the group
 });
 
-afterAll(async () => {
-  await app.close();
-  await cluster.stop();
-});
-
-beforeEach(() => cluster.clear({ idleTimeoutMs: 3_000 })); // the microservice stays connected
+afterAll(() => app.close());
 
 test.each([5, 7])('an order of %d is billed', async (total) => {
   await cluster.topic('orders').send({ value: { total } });

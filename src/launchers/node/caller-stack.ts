@@ -1,0 +1,39 @@
+/** Makes errors point at the line of the test that has called us, and not into Conclave. */
+import { types } from 'node:util';
+
+type Callable = (...given: never[]) => unknown;
+
+/** Call it while `entry` runs. The result gives an error the stack of the caller of `entry`, and throws it. */
+export function blameCallerOf(entry: Callable): (error: unknown) => never {
+  const site = new Error('');
+  Error.captureStackTrace(site, entry);
+  return (error) => {
+    if (types.isNativeError(error)) {
+      const frames = (site.stack ?? '').split('\n').slice(1);
+      error.stack = [`${error.name}: ${error.message}`, ...frames].join('\n');
+    }
+    throw error;
+  };
+}
+
+/** Does that for each method and getter of the class. */
+export function hideOwnFrames({ prototype }: { prototype: object }): void {
+  const members: Record<string, { value?: Callable; get?: Callable }> = Object.getOwnPropertyDescriptors(prototype);
+  for (const [name, { value, get }] of Object.entries(members)) {
+    if (get !== undefined) Object.defineProperty(prototype, name, { get: blaming(get) });
+    if (value !== undefined && name !== 'constructor')
+      Object.defineProperty(prototype, name, { value: blaming(value) });
+  }
+}
+
+function blaming(method: Callable): () => unknown {
+  return function entry(this: unknown, ...given: never[]): unknown {
+    const blame = blameCallerOf(entry);
+    try {
+      const result = method.apply(this, given);
+      return types.isPromise(result) ? result.catch(blame) : result;
+    } catch (error) {
+      return blame(error);
+    }
+  };
+}

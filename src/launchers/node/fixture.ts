@@ -1,0 +1,161 @@
+/**
+ * The life of a cluster among the tests of a file, whichever runner calls the hooks. The cluster is emptied after each
+ * test, so whatever is new when a suite begins comes from a `beforeAll`, and joins the baseline.
+ */
+import { mkdir, writeFile } from 'node:fs/promises';
+import { resolve } from 'node:path';
+import type { Acquired } from '../../cli/launch/acquire.js';
+import { ClusterError, invalid, messageOf } from '../../errors.js';
+import { blameCallerOf } from './caller-stack.js';
+import { Client } from './client.js';
+import { launchHere } from './launch.js';
+import { TestCluster, type StartingCluster, type TestClusterOptions } from './test-cluster.js';
+
+/** For each of our hooks. The default of Jest is too short for a start on a busy machine. */
+export const HOOK_TIMEOUT_MS = 60_000;
+/** A wait leaves this much of its test's time for the steps before it, and for finding the cause. */
+const SPARE_SHARE = 0.2;
+const NOT_STARTED =
+  'the cluster has not started yet: read its addresses in a test or a hook, or write: const cluster = await testCluster()';
+
+export class Fixture {
+  readonly cluster: StartingCluster;
+  readonly #options: TestClusterOptions;
+  readonly #traces: string;
+  readonly #client = new Client(async () => (await this.#acquire()).launched);
+  readonly #blame: (error: unknown) => never;
+  #acquiring: Promise<Acquired> | null = null;
+  #acquired: Acquired | null = null;
+  #formerVariables: NodeJS.ProcessEnv = {};
+  /** More than one: subtests, or concurrent tests. They share what is in the cluster. */
+  readonly #running = new Set<object>();
+  /** The last step between tests. */
+  #step: Promise<void> = Promise.resolve();
+  #suite: unknown = null;
+  #isEmpty = false;
+
+  /** `entry`: the function that the test file has called. */
+  constructor(options: TestClusterOptions, entry: () => unknown) {
+    this.#options = options;
+    this.#traces = options.traces ?? process.env['CONCLAVE_TRACES'] ?? '';
+    this.#blame = blameCallerOf(entry);
+    const running = (): Acquired => {
+      if (this.#acquired === null) throw invalid(NOT_STARTED);
+      return this.#acquired;
+    };
+    // A promise cannot resolve with an object that has `then`, so there are two.
+    const started = new TestCluster(this.#client, running);
+    const then: StartingCluster['then'] = (use, fail) =>
+      this.start()
+        .then(() => started)
+        .then(use, fail);
+    this.cluster = Object.assign(new TestCluster(this.#client, running), { then });
+  }
+
+  async start(): Promise<void> {
+    await this.#acquire();
+  }
+
+  /** `suite`: anything that is the same for the tests of one `describe`. */
+  beginTest(test: object, suite: unknown, timeoutMs: number): Promise<void> {
+    this.#client.longestWaitMs = timeoutMs > 0 ? timeoutMs * (1 - SPARE_SHARE) : Infinity;
+    if (this.#running.size === 0) this.#step = this.#step.catch(() => undefined).then(() => this.#prepare(suite));
+    this.#running.add(test);
+    return this.#step;
+  }
+
+  /** The lines to show with a failed test. It never rejects, since that would hide the test's own error. */
+  async explain(name: string): Promise<string[]> {
+    if (this.#acquired === null) return [];
+    const lines = await this.cluster.call<{ lines: string[] }>('GET /v1/tests/report').then(
+      (report) => report.lines,
+      (error: unknown) => [`Conclave: there is no report, since ${messageOf(error)}`],
+    );
+    if (this.#traces === '') return lines;
+    const place = await this.#keepTrace(name).catch((error: unknown) => `was not written: ${messageOf(error)}`);
+    return [...lines, `  Trace    ${place}`];
+  }
+
+  /** Call it after the test's own teardown. */
+  async endTest(test: object): Promise<void> {
+    this.forgetTest(test);
+    if (this.#running.size > 0 || this.#acquired === null || this.#isEmpty) return;
+    // If it fails, the next test tries again, and fails with the reason.
+    this.#step = this.#empty().catch(() => undefined);
+    await this.#step;
+  }
+
+  /** For a test whose hooks may be skipped. */
+  forgetTest(test: object): void {
+    this.#running.delete(test);
+    if (this.#running.size === 0) this.#client.longestWaitMs = Infinity;
+  }
+
+  async stop(): Promise<void> {
+    const acquired = await this.#acquiring?.catch(() => null);
+    this.#acquiring = Promise.reject(new ClusterError('Stopped', 'the cluster has ended with its tests'));
+    this.#acquiring.catch(() => undefined);
+    setVariables(this.#formerVariables);
+    this.#formerVariables = {};
+    await acquired?.release();
+  }
+
+  #acquire(): Promise<Acquired> {
+    this.#acquiring ??= this.#launch().catch(this.#blame);
+    return this.#acquiring;
+  }
+
+  async #launch(): Promise<Acquired> {
+    const { betweenTests = 'clear', ...options } = this.#options;
+    if (!['clear', 'reset', 'keep'].includes(betweenTests))
+      throw invalid('the option betweenTests must be clear, reset or keep');
+    const acquired = await launchHere(options);
+    this.#formerVariables = setVariables(acquired.launched.variables);
+    this.#acquired = acquired;
+    // A failed `beforeAll` gets a report too.
+    await this.#mark('keep', new Client(() => Promise.resolve(acquired.launched)));
+    return acquired;
+  }
+
+  async #prepare(suite: unknown): Promise<void> {
+    if (suite !== this.#suite && this.#options.betweenTests !== 'keep') {
+      this.#isEmpty = false;
+      await this.cluster.setBaseline();
+    }
+    this.#suite = suite;
+    const isEmpty = this.#isEmpty;
+    this.#isEmpty = false;
+    await this.#mark(isEmpty ? 'keep' : (this.#options.betweenTests ?? 'clear'));
+  }
+
+  async #empty(): Promise<void> {
+    await this.#mark(this.#options.betweenTests ?? 'clear');
+    this.#isEmpty = true;
+  }
+
+  /** The report and the trace begin here. */
+  async #mark(betweenTests: string, client = this.#client): Promise<void> {
+    const members = { betweenTests, clearOption: "betweenTests to 'clear'", keepsTrace: this.#traces !== '' };
+    const { notes } = await client.call<{ notes: string[] }>('POST /v1/tests', [], members);
+    for (const note of notes) process.stderr.write(`${note}\n`);
+  }
+
+  async #keepTrace(name: string): Promise<string> {
+    const { file, html } = await this.cluster.call<{ file: string; html: string }>('GET /v1/tests/trace', { name });
+    const path = resolve(this.#traces, file);
+    await mkdir(this.#traces, { recursive: true });
+    await writeFile(path, html);
+    return path;
+  }
+}
+
+/** Returns the values that they had. */
+function setVariables(variables: NodeJS.ProcessEnv): NodeJS.ProcessEnv {
+  const former: NodeJS.ProcessEnv = {};
+  for (const [name, value] of Object.entries(variables)) {
+    former[name] = process.env[name];
+    if (value === undefined) Reflect.deleteProperty(process.env, name);
+    else process.env[name] = value;
+  }
+  return former;
+}

@@ -1,0 +1,82 @@
+/** What a test gets. Its calls go through the HTTP service, so they also reach a cluster of `conclave run` or `drill`. */
+import type { Cluster } from '../../cluster/cluster.js';
+import { invalid } from '../../errors.js';
+import { ClusterCalls, type ClusterOptions } from './api.js';
+import { hideOwnFrames } from './caller-stack.js';
+import type { Client } from './client.js';
+import { Topic } from './topic.js';
+
+export interface TestClusterOptions extends Omit<ClusterOptions, 'betweenTests' | 'settings'> {
+  /** Of the brokers, under Kafka's names. */
+  settings?: Readonly<Record<string, string | number | boolean>>;
+  /** With reset, offsets begin at 0 in each test. With keep, messages and faults stay. Default: clear. */
+  betweenTests?: 'clear' | 'reset' | 'keep';
+}
+
+/** It starts before the first test. If you need its addresses earlier, await it. */
+export type StartingCluster = TestCluster & PromiseLike<TestCluster>;
+
+interface Running {
+  readonly launched: {
+    readonly url: string;
+    readonly bootstrapServers: string;
+    readonly schemaRegistryUrl: string | null;
+    readonly caCertificate: string | null;
+    readonly variables: NodeJS.ProcessEnv;
+  };
+  readonly cluster: Cluster | null;
+}
+
+export class TestCluster extends ClusterCalls {
+  static {
+    hideOwnFrames(this);
+  }
+
+  readonly #running: () => Running;
+
+  /** `running` throws until the cluster has started. */
+  constructor(client: Client, running: () => Running) {
+    super(client);
+    this.#running = running;
+  }
+
+  /** The addresses for a Kafka client. */
+  get bootstrapServers(): string[] {
+    return this.#running().launched.bootstrapServers.split(',');
+  }
+
+  get schemaRegistryUrl(): string | undefined {
+    return this.#running().launched.schemaRegistryUrl ?? undefined;
+  }
+
+  get caCertificate(): string | undefined {
+    return this.#running().launched.caCertificate ?? undefined;
+  }
+
+  /** Of the HTTP service and the console. */
+  get url(): string {
+    return this.#running().launched.url;
+  }
+
+  /** The environment that leads a program to this cluster, such as KAFKA_BOOTSTRAP_SERVERS. */
+  get variables(): NodeJS.ProcessEnv {
+    return this.#running().launched.variables;
+  }
+
+  /** The library's own object, with its store and the callbacks of faults. Throws under `conclave run` and `drill`. */
+  get inProcess(): Cluster {
+    const { cluster } = this.#running();
+    if (cluster !== null) return cluster;
+    throw invalid('the cluster of conclave run or drill is in another process: use the other helpers, not inProcess');
+  }
+
+  /** The messages of a topic. */
+  topic(name: string): Topic {
+    return new Topic(this.client, name);
+  }
+
+  /** Calls any route of the HTTP service, such as 'GET /v1/metadata', and resolves with its JSON. */
+  call<Result = unknown>(route: string, members: object = {}): Promise<Result> {
+    return this.client.call(route, [], members);
+  }
+}

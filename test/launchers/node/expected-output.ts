@@ -1,0 +1,32 @@
+/** What each runner must print for `scenarios.cjs`. */
+import { mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import * as assert from 'uvu/assert';
+import { runProgram } from '../../support/installed-package.js';
+import { readProjectFile, repositoryRoot } from '../../support/repository.js';
+
+const source = readProjectFile('test/launchers/node/scenarios.cjs') ?? '';
+const waitLine = source.split('\n').findIndex((line) => line.endsWith('// the line of the wait')) + 1;
+
+/** `words`: for Node. `summary`: how the runner counts two failed tests, and the others as passed. */
+export async function checkScenarios(words: readonly string[], summary: RegExp): Promise<void> {
+  const traces = mkdtempSync(join(tmpdir(), 'conclave-traces-'));
+  try {
+    const command = [`CONCLAVE_TRACES=${traces}`, 'NO_COLOR=1', process.execPath, ...words];
+    const output = await runProgram(fileURLToPath(repositoryRoot), 'env', command).then(() => 'it passed', String);
+    const shows = (pattern: RegExp): void => assert.match(output, pattern, `${String(pattern)} is not in:\n${output}`);
+    shows(summary);
+    shows(/the teardown had its cluster/);
+    shows(/ClusterError]?: no message in topic bills .*Likely cause: .*bils/);
+    shows(new RegExp(`scenarios\\.cjs:${waitLine}:`));
+    shows(/what the brokers saw during this test\n.*Waiting +for 1 message in topic invoices/);
+    shows(/Written +bils: 1 message/);
+    assert.not.match(output, /dist\/(commonjs|library)|src\/launchers/);
+    assert.is(readdirSync(traces).length, 2);
+    for (const file of readdirSync(traces)) shows(new RegExp(`Trace +.*${file}`));
+  } finally {
+    rmSync(traces, { recursive: true });
+  }
+}
