@@ -21,7 +21,7 @@ test.before(async () => {
     .withEnvironment({ KAFKA_MESSAGE_MAX_BYTES: '4000000', KAFKA_HEAP_OPTS: '-Xmx1g', KAFKA_BROKER_ID: '7' })
     .start();
 });
-test.after(async () => void (await container.stop()));
+test.after(() => container[Symbol.asyncDispose]());
 
 test('one broker creates topics with one partition, and keeps its messages through a restart', async () => {
   const producer = new Kafka({ brokers: [addressOf(container)], logLevel: logLevel.NOTHING }).producer();

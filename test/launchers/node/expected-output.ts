@@ -21,7 +21,7 @@ export async function checkScenarios(words: readonly string[], summary: RegExp):
     shows(/the teardown had its cluster/);
     shows(/ClusterError]?: no message in topic bills .*Likely cause: .*bils/);
     shows(new RegExp(`scenarios\\.cjs:${waitLine}:`));
-    shows(/what the brokers saw during this test\n.*Waiting +for 1 message in topic invoices/);
+    shows(/what the brokers saw during this test\n+.*Waiting +for 1 message in topic invoices/);
     shows(/Written +bils: 1 message/);
     assert.not.match(output, /dist\/(commonjs|library)|src\/launchers/);
     assert.is(readdirSync(traces).length, 2);

@@ -1,4 +1,5 @@
 /** The scenarios in Jest, as CommonJS. */
+/* oxlint-disable typescript/no-require-imports -- Jest loads it as CommonJS */
 const { testCluster } = require('conclave/jest');
 const { defineScenarios, options } = require('./scenarios.cjs');
 

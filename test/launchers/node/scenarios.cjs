@@ -1,4 +1,5 @@
 /** The same tests for each runner. Those whose names begin with "fails" must fail, and the others pass. */
+/* oxlint-disable typescript/no-require-imports -- Jest loads it as CommonJS */
 const assert = require('node:assert/strict');
 
 const options = { topics: ['orders:2'] };
