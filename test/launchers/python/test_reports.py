@@ -23,7 +23,7 @@ def container():
 """
 
 FAILING = """
-import pytest
+import unittest
 from conclave.testcontainers import KafkaContainer
 
 def test_wait(kafka_cluster):
@@ -44,7 +44,14 @@ def test_container(container):
 def test_stopped():
     with KafkaContainer() as container:
         container.cluster.topic("stopped").send("tea")
-    assert False
+        assert False
+
+class Old(unittest.TestCase):
+    def test_unittest(self):
+        container = KafkaContainer().start()
+        self.addCleanup(container.stop)
+        container.cluster.topic("cleaned").send("tea")
+        self.fail()
 
 def test_unit():
     assert False
@@ -81,7 +88,7 @@ def run_suite(folder, options, text, *flags, **variables):
 
 
 def failures_in(output):
-    _, *parts = re.split(r"^_+ (test_\w+) _+$", output, flags=re.MULTILINE)
+    _, *parts = re.split(r"^_+ (?:Old\.)?(test_\w+) _+$", output, flags=re.MULTILINE)
     return dict(zip(parts[::2], parts[1::2], strict=True))
 
 
@@ -98,6 +105,7 @@ def test_each_failure_has_the_report_of_its_own_clusters(tmp_path):
         "test_session": ["session"],
         "test_container": ["later"],
         "test_stopped": ["stopped"],
+        "test_unittest": ["cleaned"],
         "test_unit": [],
         "test_broken": [],
     }

@@ -47,7 +47,7 @@ class Reporting:
 
     def stopping(self, cluster: KafkaCluster) -> None:
         self._owners.pop(cluster, None)
-        if self._test is not None and cluster in self._watched:
+        if self._test is not None and cluster in self._watched and _is_failing(self._test):
             self._watched[cluster] = cluster._report(self._test.nodeid)
         else:
             self._watched.pop(cluster, None)
@@ -73,25 +73,23 @@ class Reporting:
     def pytest_runtest_teardown(self) -> None:
         self._test = None
 
-    @pytest.hookimpl(hookwrapper=True, tryfirst=True)
-    def pytest_runtest_makereport(self, item: pytest.Item) -> Generator[None, Any, None]:
-        outcome = yield
-        result: pytest.TestReport | None = None if outcome.excinfo else outcome.get_result()
-        if result is None or not result.failed:
+    @pytest.hookimpl(tryfirst=True)
+    def pytest_runtest_logreport(self, report: pytest.TestReport) -> None:
+        if not report.failed:
             return
-        for heading, *lines in self._publish(item):
-            # Unlike the result's own sections, those of a traceback are also in JUnit's XML and with --show-capture=no.
-            if add_section := getattr(result.longrepr, "addsection", None):
+        for heading, *lines in self._publish(report.nodeid):
+            # Unlike the report's own sections, those of a traceback are also in JUnit's XML and with --show-capture=no.
+            if add_section := getattr(report.longrepr, "addsection", None):
                 add_section(heading, "\n".join(lines))
             else:
-                result.sections.append((heading, "\n".join(lines)))
+                report.sections.append((heading, "\n".join(lines)))
 
     @pytest.hookimpl(hookwrapper=True, optionalhook=True)
     def pytest_timeout_set_timer(self, item: pytest.Item, settings: Any) -> Generator[None, Any, None]:
         """With its method "thread", pytest-timeout shows the captured output and ends the process without a result."""
         if settings.method == "thread":
             delay = max(settings.timeout - LAST_MOMENT_S, settings.timeout / 2)
-            self._timer = threading.Timer(delay, self._print, [item])
+            self._timer = threading.Timer(delay, self._print, [item.nodeid])
             self._timer.daemon = True
             self._timer.start()
         yield
@@ -102,13 +100,18 @@ class Reporting:
             self._timer.cancel()
         yield
 
-    def _print(self, test: pytest.Item) -> None:
+    def _print(self, test: str) -> None:
         for lines in self._publish(test):
             print(*lines, sep="\n", file=sys.stderr, flush=True)
 
-    def _publish(self, test: pytest.Item) -> list[list[str]]:
+    def _publish(self, test: str) -> list[list[str]]:
         watched = list(self._watched.items())
-        return [(report or cluster._report(test.nodeid)).publish() for cluster, report in watched]
+        return [(report or cluster._report(test)).publish() for cluster, report in watched]
+
+
+def _is_failing(test: pytest.Item) -> bool:
+    """There is no result yet, and a first report is too slow to fetch for every test. unittest catches errors early."""
+    return sys.exc_info()[1] is not None or bool(getattr(test, "_excinfo", None))
 
 
 def _watch(cluster: KafkaCluster) -> None:
