@@ -9,8 +9,7 @@ import type { ErrorBody } from '../../service/error-response.js';
 import { causeOf } from '../../system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
-import type { ClusterDefaults } from '../up/up-command.js';
-import { GIVEN_VARIABLE, type LaunchRequest } from './launch-command.js';
+import { GIVEN_VARIABLE, LAUNCH_DEFAULTS, type LaunchRequest } from './launch-command.js';
 import type { Launched } from './lender.js';
 
 export interface Acquired {
@@ -23,19 +22,18 @@ export interface Acquired {
 }
 
 /** The cluster does not keep the process alive. */
-export function acquire(request: LaunchRequest, terminal: Terminal, defaults: ClusterDefaults): Promise<Acquired> {
+export function acquire(request: LaunchRequest, terminal: Terminal): Promise<Acquired> {
   const given = terminal.environment[GIVEN_VARIABLE] ?? '';
-  return given === '' ? startOwn(request, terminal, defaults) : borrow(given, request, terminal);
+  return given === '' ? startOwn(request, terminal) : borrow(given, request, terminal);
 }
 
-async function startOwn(
-  { cluster: options }: LaunchRequest,
-  terminal: Terminal,
-  defaults: ClusterDefaults,
-): Promise<Acquired> {
+async function startOwn({ cluster: options }: LaunchRequest, terminal: Terminal): Promise<Acquired> {
   const [{ startServed }, { launchedOf, tracing }] = await Promise.all([import('../up/up.js'), import('./lender.js')]);
   const { baselinesOf } = await import('../../service/baselines.js');
-  const served = await startServed(options, terminal, defaults, { ...tracing(options, terminal), isUnrefed: true });
+  const served = await startServed(options, terminal, LAUNCH_DEFAULTS, {
+    ...tracing(options, terminal),
+    isUnrefed: true,
+  });
   try {
     await baselinesOf(served.cluster).take();
   } catch (error) {

@@ -8,7 +8,7 @@ import { printableJson } from '../../printable.js';
 import { ExitCode } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
 import { acquire } from './acquire.js';
-import { LAUNCH_DEFAULTS, type LaunchRequest } from './launch-command.js';
+import type { LaunchRequest } from './launch-command.js';
 
 const PARENT_CHECK_MS = 500;
 
@@ -25,7 +25,7 @@ export async function launch(request: LaunchRequest, terminal: Terminal): Promis
   }, PARENT_CHECK_MS);
   const interrupt = AbortSignal.any([terminal.interrupt, left.signal]);
   try {
-    const acquired = await acquire(request, { ...terminal, interrupt }, LAUNCH_DEFAULTS);
+    const acquired = await acquire(request, { ...terminal, interrupt });
     terminal.stdout.write(`${printableJson(acquired.launched)}\n`);
     if (!interrupt.aborted) await Promise.race([once(interrupt, 'abort'), acquired.lost]);
     await acquired.release();

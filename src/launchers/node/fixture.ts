@@ -118,14 +118,14 @@ export class Fixture {
   }
 
   async #prepare(suite: unknown): Promise<void> {
-    if (suite !== this.#suite && this.#options.betweenTests !== 'keep') {
-      this.#isEmpty = false;
-      await this.cluster.setBaseline();
-    }
-    this.#suite = suite;
-    const isEmpty = this.#isEmpty;
+    const { betweenTests = 'clear' } = this.#options;
+    const isNewSuite = suite !== this.#suite;
+    const isReady = this.#isEmpty && !isNewSuite;
     this.#isEmpty = false;
-    await this.#mark(isEmpty ? 'keep' : (this.#options.betweenTests ?? 'clear'));
+    if (isReady) return;
+    if (isNewSuite && betweenTests !== 'keep') await this.cluster.setBaseline();
+    this.#suite = suite;
+    await this.#mark(betweenTests);
   }
 
   async #empty(): Promise<void> {

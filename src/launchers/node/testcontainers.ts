@@ -25,11 +25,10 @@ export class KafkaContainer {
 
   #environment: Readonly<Record<string, string>> = {};
   #port: number | null = null;
+  #hasZooKeeper: boolean;
   readonly #ignored = (..._given: unknown[]): this => this;
 
   // These do not change what a client sees.
-  readonly withKraft = this.#ignored;
-  readonly withZooKeeper = this.#ignored;
   readonly withName = this.#ignored;
   readonly withHostname = this.#ignored;
   readonly withNetworkAliases = this.#ignored;
@@ -69,11 +68,19 @@ export class KafkaContainer {
   readonly withCopyToContainerOptions = refused('withCopyToContainerOptions', FILES);
   readonly withSaslSslListener = refused('withSaslSslListener', SECURITY);
 
-  /** It is not used. */
-  readonly image: string | undefined;
-
+  /** Confluent's images before 8 run with ZooKeeper, and so did the default image of older Testcontainers. */
   constructor(image?: string) {
-    this.image = image;
+    this.#hasZooKeeper = image === undefined || /:[0-7]\.[^/]*$/.test(image);
+  }
+
+  withKraft(): this {
+    this.#hasZooKeeper = false;
+    return this;
+  }
+
+  withZooKeeper(_host: string, _port: number): this {
+    this.#hasZooKeeper = true;
+    return this;
   }
 
   /** `KAFKA_*` variables become settings of the broker. */
@@ -89,7 +96,9 @@ export class KafkaContainer {
   }
 
   async start(): Promise<StartedKafkaContainer> {
-    const acquired = await launchHere(optionsOfContainer(this.#environment, this.#port), 1);
+    // Strict brokers are like Kafka 4. With ZooKeeper, kafkajs can still subscribe to a topic that does not exist yet.
+    const preferred = { brokers: 1, strict: !this.#hasZooKeeper };
+    const acquired = await launchHere(optionsOfContainer(this.#environment, this.#port), preferred);
     const cluster = new TestCluster(new Client(() => Promise.resolve(acquired.launched)), () => acquired);
     return new StartedKafkaContainer(cluster, () => acquired.release());
   }

@@ -68,6 +68,18 @@ test('messages have the forms of the library, also if they need several requests
   assert.match(await refusalOf(cluster.disturbRequests(withCallback)), /when cannot be sent/);
 });
 
+test('kafkajs subscribes to a missing topic where the container would have ZooKeeper, and fails with KRaft', async () => {
+  const subscribeAt = (started: StartedKafkaContainer): Promise<void> => {
+    const consumer = new Kafka({ brokers: [addressOf(started)], logLevel: logLevel.NOTHING }).consumer({
+      groupId: 'g',
+    });
+    return consumer.subscribe({ topic: 'new' }).finally(() => consumer.disconnect());
+  };
+  assert.match(await refusalOf(subscribeAt(container)), /does not host this topic/);
+  const older = await new KafkaContainer('confluentinc/cp-kafka:7.6.1').start();
+  await subscribeAt(older).finally(() => older.stop());
+});
+
 test('a fixed port and SASL', async () => {
   const [host = 0] = await findFreePorts(1);
   const secured = await new KafkaContainer()
