@@ -3,14 +3,16 @@
  * @proof A service runs 200 tests, and Maven downloads Quarkus and a second release of Spring.
  */
 import { suite } from 'uvu';
-import { passInQuarkus, passInSpring } from './spring-project.js';
+import { passInQuarkus, passInSpring, passUnderRun } from './spring-project.js';
 
 const test = suite('the JVM launcher under Spring, in full');
 
 test('a service with transactions lives through 200 tests', () =>
   passInSpring(200, '-Dtest=LivingServiceTest', '-Dturns=200'));
 
-test('the launcher works with Spring Boot 4, JUnit 6 and Testcontainers 2', () => passInSpring(40, '-Pboot4'));
+test('the launcher works with Spring Boot 4, JUnit 6 and Testcontainers 2', () => passInSpring(41, '-Pboot4'));
+
+test('the drop-ins borrow the cluster of conclave run', () => passUnderRun(1, '-Dtest=Borrowing'));
 
 test('the channels of a Quarkus application are led to the cluster', () => passInQuarkus(1));
 

@@ -13,9 +13,20 @@ const TIMEOUT_MS = 12 * 60_000;
 /** Asserts that exactly this many tests run, and that they pass. `flags` are for Maven. */
 export const passInSpring = (count: number, ...flags: string[]): Promise<void> => passIn('spring', count, flags);
 
+export function passUnderRun(count: number, ...flags: string[]): Promise<void> {
+  const conclave = fileURLToPath(new URL('dist/src/cli/main.js', repositoryRoot));
+  return passIn('spring', count, flags, [process.execPath, conclave, 'run', '--brokers=3', '--']);
+}
+
 export const passInQuarkus = (count: number): Promise<void> => passIn('quarkus', count, []);
 
-async function passIn(project: string, count: number, flags: readonly string[]): Promise<void> {
+/** `wrapper` is a command that runs Maven. */
+async function passIn(
+  project: string,
+  count: number,
+  flags: readonly string[],
+  wrapper: readonly string[] = [],
+): Promise<void> {
   if (findProgram('mvn') === null) {
     console.log(`skipped: the project jvm/${project}: there is no mvn on PATH (apt-get install maven)`);
     return;
@@ -26,7 +37,7 @@ async function passIn(project: string, count: number, flags: readonly string[]):
     const variables = [`XDG_CACHE_HOME=${folder}/cache`, 'JAVA_TOOL_OPTIONS=-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'];
     const jars = [`-Djar=${await packed('jar')}`, `-Dembedded=${await packed('embedded-kafka-jar')}`];
     const maven = ['mvn', '--batch-mode', 'test', ...jars, ...flags];
-    const { stdout } = await runProgram(folder, 'env', [...variables, ...maven], TIMEOUT_MS);
+    const { stdout } = await runProgram(folder, 'env', [...variables, ...wrapper, ...maven], TIMEOUT_MS);
     assert.match(stdout, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0$`, 'm'));
   } finally {
     rmSync(folder, { recursive: true });

@@ -103,7 +103,7 @@ final class ConclaveExtension implements BeforeAllCallback, BeforeEachCallback, 
     TestReport report = context.getStore(NAMESPACE).remove(TestReport.class, TestReport.class);
     if (report == null) return;
     report.print();
-    DropInReports.endTest(false);
+    DropInReports.endTest(false); // A drop-in of an earlier class may still run, but one report is enough.
   }
 
   private static boolean canReachCluster(ReflectiveInvocationContext<Method> method, ClassScope scope) {

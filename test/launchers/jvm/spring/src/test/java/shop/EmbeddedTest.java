@@ -8,6 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import conclave.ConclaveBroker;
 import conclave.ConclaveTest;
 import conclave.KafkaCluster;
+import java.net.ConnectException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
 import java.util.List;
 import org.apache.kafka.clients.consumer.KafkaConsumer;
 import org.apache.kafka.common.KafkaException;
@@ -17,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.kafka.test.EmbeddedKafkaBroker;
 import org.springframework.kafka.test.EmbeddedKafkaKraftBroker;
+import org.springframework.kafka.test.EmbeddedKafkaZKBroker;
 import org.springframework.kafka.test.condition.EmbeddedKafkaCondition;
 import org.springframework.kafka.test.context.EmbeddedKafka;
 import org.springframework.kafka.test.utils.KafkaTestUtils;
@@ -59,6 +64,26 @@ class EmbeddedTest {
       var bills = ConclaveBroker.clusterOf(broker).listTopics().get(0);
       assertEquals(List.of(3, 2), List.of(bills.numPartitions(), bills.replicationFactor()));
       assertThrows(KafkaException.class, () -> broker.addTopics("bills"));
+    } finally {
+      broker.destroy();
+    }
+  }
+
+  @Test
+  void aBrokerForZooKeeperTakesItsPortAndRestarts() throws Exception {
+    int port;
+    try (var free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      port = free.getLocalPort();
+    }
+    var broker = new EmbeddedKafkaZKBroker(1).kafkaPorts(port);
+    broker.afterPropertiesSet();
+    try {
+      assertEquals(port, broker.getBrokerAddress(0).getPort());
+      broker.bounce(broker.getBrokerAddress(0));
+      assertThrows(ConnectException.class, () -> new Socket("127.0.0.1", port).close());
+      broker.restart(0);
+      var nodes = broker.doWithAdminFunction(admin -> admin.describeCluster().nodes()).get();
+      assertEquals(List.of(0), nodes.stream().map(node -> node.id()).toList());
     } finally {
       broker.destroy();
     }
