@@ -30,7 +30,7 @@ export class Heartbeats {
 /** Sends all heartbeats together, so that they share one wait: a signal allows only ten listeners. */
 async function beatOn(signal: AbortSignal, store: BeatingStore, brokers: readonly BeatingBroker[]): Promise<void> {
   let own = brokers;
-  while (!signal.aborted) {
+  while (own.length > 0 && !signal.aborted) {
     const nextAtMs = performance.now() + INTERVAL_MS;
     const stillOwn = await Promise.all(own.map((broker) => beat(signal, store, broker)));
     own = own.filter((_, index) => stillOwn[index]);

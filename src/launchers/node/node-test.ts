@@ -30,6 +30,5 @@ export function testCluster(options: TestClusterOptions = {}): StartingCluster {
     const file = relative('.', process.argv[1] ?? '.');
     for (const line of await fixture.explain(`${file} ${test.fullName}`)) test.diagnostic(line);
   });
-  after(() => (hasBegun ? undefined : fixture.stop()));
   return fixture.cluster;
 }
