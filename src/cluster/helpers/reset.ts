@@ -36,7 +36,7 @@ export async function onRevivedNodes<Result>(
         if (refusal?.code === 'CorruptLog') await cluster.node(id).restart({ wipe: true });
       }
       const result = await work();
-      await cluster.waitForHealthy();
+      if (!(await host.status(false)).healthy) await cluster.waitForHealthy();
       return result;
     } catch (error) {
       if (host.stopped || !mayPass(error) || remainingMs(deadline) === 0) throw error;

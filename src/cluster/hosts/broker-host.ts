@@ -2,6 +2,7 @@
  * One broker as the host sees it: its thread, and the memory in which its logs outlive that thread. The broker is
  * registered with its address, and fenced once its thread has ended.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { MessageChannel, receiveMessageOnPort, type MessagePort } from 'node:worker_threads';
 import { must } from '../../assert.js';
 import { addressText, advertisedText, type BrokerListener, type Endpoint } from '../../broker/endpoints.js';
@@ -36,6 +37,7 @@ import { MAX_DELAY_MS } from '../../store/start-options.js';
 import { patiently } from '../../store/waiting.js';
 import { ClusterError } from '../../errors.js';
 import { NO_RESOURCES } from '../../metadata/broker-operations.js';
+import type { BrokerInfo } from '../../metadata/model.js';
 import { nextLife, type Actor, type ActorSystem } from '../../runtime/actor-system.js';
 import { endError } from '../../runtime/end-error.js';
 import type { ActorEnd } from '../../runtime/task.js';
@@ -105,6 +107,8 @@ export class BrokerHost {
   /** 0: the registration of this life has not succeeded yet. */
   #brokerEpoch = 0;
   #isLaunching = false;
+  /** Since its registration was last restored. */
+  #wasPaused = false;
   /** It knows the metadata, and responds to clients. */
   #hasJoined = false;
   /** What it last reported, or why it has ended. */
@@ -254,9 +258,12 @@ export class BrokerHost {
   }
 
   /** Undoes what was done to its record in the metadata. Returns false if the broker needs a new life for that. */
-  async restoreRegistration(): Promise<boolean> {
+  async restoreRegistration(record: BrokerInfo | undefined): Promise<boolean> {
     if (!this.isServing) return false;
     const { store, rack } = this.#options;
+    const wasPaused = this.#wasPaused;
+    this.#wasPaused = false;
+    if (!wasPaused && record !== undefined && this.#isRegisteredAs(record)) return true;
     try {
       await Promise.all([
         // After a pause its session may be about to end.
@@ -268,6 +275,13 @@ export class BrokerHost {
       if (error instanceof ClusterError && ['BrokerNotFound', 'StaleEpoch'].includes(error.code)) return false;
       throw error;
     }
+  }
+
+  #isRegisteredAs({ status, brokerEpoch, addr, rack, resources }: BrokerInfo): boolean {
+    const isAlive = status === 'alive' && brokerEpoch === this.#brokerEpoch;
+    return (
+      isAlive && addr === this.address && rack === this.#options.rack && isDeepStrictEqual(resources, NO_RESOURCES)
+    );
   }
 
   async prepareReset(deletesTopics: boolean): Promise<void> {
@@ -425,6 +439,7 @@ export class BrokerHost {
   async pause(): Promise<void> {
     const actor = this.#running();
     this.#state = 'paused';
+    this.#wasPaused = true;
     // Another broker may be able to respond.
     for (const reject of this.#exchanges) reject(new ClusterError('Timeout', `broker ${this.id} is paused`));
     await actor.pause(this.#options.callTimeoutMs);

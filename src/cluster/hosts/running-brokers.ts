@@ -382,7 +382,8 @@ export class RunningBrokers {
     for (const host of this.#hosts.values()) host.resume();
     await Promise.allSettled(this.#transitions);
     const hosts = [...this.#hosts.values()];
-    const restored = await Promise.all(hosts.map((host) => host.restoreRegistration()));
+    const records = new Map((await this.#options.store.listBrokers()).map((record) => [record.id, record]));
+    const restored = await Promise.all(hosts.map((host) => host.restoreRegistration(records.get(host.id))));
     return hosts.filter((_, index) => restored[index] !== true);
   }
 
