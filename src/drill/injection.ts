@@ -129,15 +129,18 @@ export class Injection implements Scene {
     const { hold } = trap;
     let done: (held: Promise<unknown>) => void = () => undefined;
     const held = new Promise((resolve) => (done = resolve));
+    // The news of a hit takes a moment. Until then the request waits, or the test could fail before the fault counts.
+    let onMarked: () => void = () => undefined;
+    const marked = new Promise<void>((resolve) => (onMarked = resolve));
     const sprung = await this.watch({
       ...trap,
       ...(hold !== undefined && {
         hold(request) {
           done(hold(request));
-          return held;
+          return Promise.all([held, marked]);
         },
       }),
-    });
+    }).finally(onMarked);
     this.mark(sprung, this.#assignment.step.fault.site.subject === 'group' ? sprung.request.subject : null);
     if (hold !== undefined) await held;
     return sprung;

@@ -87,7 +87,7 @@ test('a topic with one replica gets followers, so that acks=1 loses its message 
   assert.equal(await outcomeWith(-1), ['leader-lost:shop-*:orders passed']);
 });
 
-test('a tombstone comes before the messages of a helper, and an uncaught error of the service fails the run', async () => {
+test('a tombstone comes with the first messages, and an uncaught error of the service fails each run', async () => {
   const drilled: DrilledTest = async (cluster, { signal }) => {
     const config = { extra: { 'cleanup.policy': 'compact' } };
     await cluster.store().createTopic('prices', { partitions: 1, replicationFactor: 3, config });
@@ -101,9 +101,10 @@ test('a tombstone comes before the messages of a helper, and an uncaught error o
     await consumer.subscribe({ topic: 'prices', fromBeginning: true });
     await new Promise<void>((resolve) => {
       void consumer.run({
-        async eachMessage({ message: { key, value } }) {
-          if (value === null) void Promise.reject(new Error(`no price for ${String(key)}`));
-          else resolve();
+        async eachBatch({ batch }) {
+          const deleted = batch.messages.find(({ value }) => value === null);
+          if (deleted === undefined) resolve();
+          else void Promise.reject(new Error(`no price for ${String(deleted.key)}`));
         },
       });
     });
@@ -111,6 +112,7 @@ test('a tombstone comes before the messages of a helper, and an uncaught error o
   };
   const report = await drill(drilled, { ...PATIENT, only: 'tombstone:shop:prices' });
   assert.equal(outcomesOf(report), ['tombstone:shop:prices failed']);
+  assert.is(report.results[0]?.failures, report.results[0]?.runs);
   assert.match(report.results[0]?.output ?? '', 'no price for item-9');
 });
 
