@@ -17,6 +17,7 @@ test('a context needs no library of Kafka', () => {
     'org.apache.kafka:kafka-clients',
     'org.apache.kafka:kafka-streams',
     'org.testcontainers:testcontainers',
+    'org.springframework.boot:spring-boot-testcontainers',
   ].join();
   return passInSpring(2, '-Dtest=WithoutKafkaTest', `-Dmaven.test.dependency.excludes=${absent}`);
 });

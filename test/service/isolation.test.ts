@@ -101,7 +101,7 @@ test('with clear, a producer that stays busy is named once', async () => {
 test('an unknown way between tests is refused', async () => {
   const { status, text } = await ask(service, 'POST /v1/tests', { body: { betweenTests: 'clean' } });
   assert.is(status, 400);
-  assert.match(text, "betweenTests must be 'reset' or 'clear'");
+  assert.match(text, "betweenTests must be 'reset', 'clear' or 'keep'");
 });
 
 test.run();
