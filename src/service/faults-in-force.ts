@@ -3,8 +3,6 @@ import { listFaults, type FaultInForce } from '../cluster/faults/faults-in-force
 import type { ClusterMetrics } from '../index.js';
 import { isEtcd, type Served, type ServedStatus } from './served.js';
 
-export { faultsBesideHealth, linksOf, type FaultInForce } from '../cluster/faults/faults-in-force.js';
-
 export function faultsInForce({ cluster }: Served, status: ServedStatus, metrics: ClusterMetrics): FaultInForce[] {
   return cluster === null || isEtcd(status) ? [] : listFaults(cluster, status, metrics);
 }

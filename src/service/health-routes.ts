@@ -1,7 +1,7 @@
 /** The health checks. Unlike `healthy` in the library, they also fail if brokers were started and none serves. */
 import { whyBrokersLack, whyNoBrokerServes } from '../broker-health.js';
 import { invalid } from './error-response.js';
-import { faultsBesideHealth } from './faults-in-force.js';
+import { faultsBesideHealth } from '../cluster/faults/faults-in-force.js';
 import type { Parts } from './parts.js';
 import { isEtcd, type ServedStatus } from './served.js';
 import type { App } from './web.js';

@@ -1,7 +1,7 @@
 /** The routes of the test helpers, besides those for messages. Each is a call of the library with the same options. */
 import type { BrokerLinkHandle } from '../index.js';
 import { longWaitOf, readWhole, waitOf } from './body.js';
-import { linksOf } from './faults-in-force.js';
+import { linksOf } from '../cluster/faults/faults-in-force.js';
 import { ownCluster, withBrokers } from './brokers.js';
 import { invalid } from './error-response.js';
 import { addFaultRoutes } from './fault-routes.js';

@@ -5,7 +5,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Cluster, MetadataStore } from '../../index.js';
-import { faultsBesideHealth } from '../../service/faults-in-force.js';
+import { faultsBesideHealth } from '../../cluster/faults/faults-in-force.js';
 import { clusterLine } from '../output/event-lines.js';
 import { followEvents, writeEvents, type ShownEvent } from './live-events.js';
 import { screenLines, type LiveEvent, type LiveState } from './live-screen.js';

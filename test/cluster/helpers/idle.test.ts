@@ -96,7 +96,7 @@ withClient(
     const write = () => client.produce(kafka.batchOf(['a']));
     const refusing = await cluster.disturbRequests({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS', count: Infinity });
     await expectBusy(cluster, 'may repeat a write that was refused with NOT_ENOUGH_REPLICAS', write);
-    await refusing.end();
+    refusing.end();
     const delaying = await cluster.disturbRequests({ api: 'Produce', delayMs: 600_000 });
     const waiting = write();
     await eventually(() => delaying.left === 0, 'the write has arrived');

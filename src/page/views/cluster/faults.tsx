@@ -1,6 +1,6 @@
 /** All faults that are in force, each with the button that ends it. */
 import type { JSX } from 'preact';
-import type { FaultInForce } from '../../../service/faults-in-force.js';
+import type { FaultInForce } from '../../../cluster/faults/faults-in-force.js';
 import type { Picture } from '../../../service/picture.js';
 import { post, remove } from '../../api.js';
 import { DeedButton } from '../../components/deed-button.js';
