@@ -38,7 +38,7 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
   const { quietMs } = idleness;
   let busy = [`the ${quietMs} ms of quietMs have not passed`];
   let quiet: { readonly sinceMs: number; readonly written: number } | null = null;
-  await repeatUntil(cluster, deadline, async () => {
+  const isIdle = await repeatUntil(cluster, deadline, async () => {
     const lookedAtMs = performance.now();
     const consumers = await lookAtConsumers(cluster);
     const { written } = consumers.facts.activity;
@@ -48,9 +48,8 @@ export async function findBusyAt(cluster: WatchedCluster, idleness: Idleness, de
     else if (quiet !== null) busy = [await describeWriters(cluster, quietMs)];
     quiet = found.length === 0 ? { sinceMs: performance.now(), written } : null;
     return false;
-  }).then((isIdle) => {
-    if (isIdle) busy = [];
   });
+  if (isIdle) return [];
   return busy.length > MAX_NAMED ? [...busy.slice(0, MAX_NAMED), `and ${busy.length - MAX_NAMED} more`] : busy;
 }
 
