@@ -1,7 +1,7 @@
 /** Which folder may import which. Imports point one way, from the shells to the pure core. */
 
-/** The small files at the top of `src`, such as `errors.ts`. Every folder may import them. */
-const leaves = '^src/(?!index|messages)[^/]+$';
+/** The small files at the top of `src`, such as `errors.ts`, and `src/platform`. Every folder may import them. */
+const leaves = '^src/((?!index|messages)[^/]+$|platform/)';
 
 /**
  * The parts of `src`, from the bottom up. `may` lists what a part imports, and `types` what it takes only types from.

@@ -1,0 +1,8 @@
+/**
+ * Which operating system this is. Only `src/platform` asks: the other folders call its functions, which do the same
+ * job on every system.
+ */
+
+export const onWindows: boolean = process.platform === 'win32';
+
+export const onLinux: boolean = process.platform === 'linux';
