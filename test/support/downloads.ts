@@ -11,39 +11,45 @@ import { runProgram } from './installed-package.js';
 
 const CACHE = dirname(kafkaJarsFolder());
 const ATTEMPT_MS = 600_000;
-const DEBIAN_PACKAGES = {
-  mvn: 'maven',
-  go: 'golang-go',
-  python3: 'python3-pip',
-  npm: 'npm',
-  javac: 'default-jdk-headless',
+const SOURCES = {
+  mvn: 'apt-get install maven',
+  go: 'apt-get install golang-go',
+  python3: 'apt-get install python3-pip',
+  npm: 'apt-get install npm',
+  javac: 'apt-get install default-jdk-headless',
+  micromamba: 'the Mamba project publishes it',
 };
 /** The latest version of each supported line except the oldest, on which everything else runs. */
 export const NODE_VERSIONS: Readonly<Record<string, string>> = { 22: '22.23.3', 24: '24.21.0' };
 
-/** Returns the folder `name` of the cache. If it is missing, the command fills it, starting from `files`. */
-export async function download(
-  name: string,
-  [program, ...words]: readonly [keyof typeof DEBIAN_PACKAGES, ...string[]],
-  files: Readonly<Record<string, string>> = {},
-): Promise<string> {
+/** Returns the folder `name` of the cache. If it is missing, `fill` gets an empty folder, which then takes that name. */
+export async function makeOnce(name: string, fill: (folder: string) => Promise<void>): Promise<string> {
   const folder = join(CACHE, name);
   if (existsSync(folder)) return folder;
-  if (findProgram(program) === null) {
-    throw new Error(`there is no ${program} on PATH (apt-get install ${DEBIAN_PACKAGES[program]})`);
-  }
   mkdirSync(CACHE, { recursive: true });
   const made = mkdtempSync(`${folder}-`);
   try {
-    for (const [file, text] of Object.entries(files)) writeFileSync(join(made, file), text);
-    const attempt = (): Promise<unknown> => runProgram(made, program, words, ATTEMPT_MS);
-    await attempt().catch(attempt).catch(attempt);
+    await fill(made);
     // The folder appears complete or not at all, even for processes that look at the same time.
     if (!existsSync(folder)) renameSync(made, folder);
     return folder;
   } finally {
     rmSync(made, { recursive: true, force: true });
   }
+}
+
+/** Returns the folder `name` of the cache. If it is missing, the command fills it, starting from `files`. */
+export function download(
+  name: string,
+  [program, ...words]: readonly [keyof typeof SOURCES, ...string[]],
+  files: Readonly<Record<string, string>> = {},
+): Promise<string> {
+  return makeOnce(name, async (folder) => {
+    if (findProgram(program) === null) throw new Error(`there is no ${program} on PATH (${SOURCES[program]})`);
+    for (const [file, text] of Object.entries(files)) writeFileSync(join(folder, file), text);
+    const attempt = (): Promise<unknown> => runProgram(folder, program, words, ATTEMPT_MS);
+    await attempt().catch(attempt).catch(attempt);
+  });
 }
 
 /** Returns the folder that contains `node_modules`. */
