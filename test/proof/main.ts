@@ -36,6 +36,7 @@ const GATES: readonly GatePlan[] = [
   { name: 'drills', minutes: 45 },
   { name: 'kafka-tests', minutes: 45 },
   { name: 'platforms', minutes: 32 },
+  { name: 'windows', minutes: 8 },
 ];
 
 interface Settings {

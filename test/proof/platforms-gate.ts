@@ -1,30 +1,23 @@
 /** The tests that take too long for CI: a current etcd, Node 22, clients on eager brokers, and each file that is marked for the proof. */
-import { spawnSync } from 'node:child_process';
 import { delimiter, dirname } from 'node:path';
-import { fileURLToPath } from 'node:url';
 import { EAGER } from '../support/clusters.js';
 import { buildWithGo } from '../support/downloads.js';
 import { findTestFiles } from '../test-files.js';
 import type { Gate, GateRow } from './gate.js';
+import { runTests } from './run-tests.js';
 
 /** Debian's etcd is past its end of life. Supported releases differ in their permissions, alarms and responses. */
 const ETCD = { module: 'go.etcd.io/etcd/server/v3', version: 'v3.6.17' };
 
-export const gate: Gate = async ({ progress, tell }) => {
-  progress('etcd is being built');
+export const gate: Gate = async (options) => {
+  options.progress('etcd is being built');
   const etcd = await buildWithGo('etcd', ETCD);
-  const env = { ...process.env, CI: 'true', PATH: [dirname(etcd), process.env['PATH']].join(delimiter) };
-  const run = (goal: string, runner: string, words: readonly string[], variables = {}): GateRow => {
-    progress(goal);
-    const script = fileURLToPath(new URL(runner, import.meta.url));
-    const { status, stdout, stderr } = spawnSync(process.execPath, [script, ...words], {
-      env: { ...env, ...variables },
-      encoding: 'utf8',
-    });
-    if (status !== 0) tell(stdout + stderr);
-    return { gate: 'G18', goal, reached: stdout.trim().split('\n').at(-1) ?? '', anchor: '', passed: status === 0 };
-  };
-  const marked = findTestFiles().flatMap(({ path, isProof }) => (isProof ? [path] : []));
+  const PATH = [dirname(etcd), process.env['PATH']].join(delimiter);
+  const run = (goal: string, runner: string, words: readonly string[], variables = {}): GateRow =>
+    runTests({ gate: 'G18', goal, runner, words, variables: { PATH, ...variables } }, options);
+  const marked = findTestFiles().flatMap(({ path, isProof }) =>
+    isProof && !path.startsWith('windows/') ? [path] : [],
+  );
   // The living services always have eager brokers.
   const ofClients = marked.filter((path) => path.startsWith('clients/') && !path.startsWith('clients/living/'));
   const clients = ['test/clients/', ...ofClients];
