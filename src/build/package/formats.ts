@@ -108,7 +108,7 @@ export async function archive(runtime: Files): Promise<Package> {
   const name = `conclave-${readManifest().version}-${platform}`;
   const command =
     process.platform === 'win32'
-      ? { 'bin/conclave.cmd': text('@"%~dp0node.exe" "%~dp0..\\dist\\src\\cli\\main.js" %*') }
+      ? { 'bin/conclave.cmd': read('src/build/package/conclave.cmd') }
       : { 'bin/conclave': { ...read('src/build/package/conclave.sh'), isExecutable: true } };
   const go = below('src/launchers/go', readFolder('src/launchers/go'));
   return { name: `${name}.zip`, bytes: await zip(below(name, { ...runtime, ...command, ...go })) };

@@ -1,7 +1,7 @@
 /** Gets a launcher its cluster: one in this process, or a loan of the one that `run` or `drill` gives. */
 
 import { once } from 'node:events';
-import { request as httpRequest, type IncomingMessage } from 'node:http';
+import type { IncomingMessage } from 'node:http';
 import { createInterface } from 'node:readline';
 import { text } from 'node:stream/consumers';
 import type { Cluster } from '../../index.js';
@@ -9,6 +9,7 @@ import type { ErrorBody } from '../../service/error-response.js';
 import { causeOf } from '../../system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
+import { directRequest } from './direct-request.js';
 import { GIVEN_VARIABLE, LAUNCH_DEFAULTS, type LaunchRequest } from './launch-command.js';
 import type { Launched } from './lender.js';
 
@@ -85,7 +86,7 @@ async function askForLoan(
       'Content-Type': 'application/json',
       ...(cluster.token !== null && { Authorization: `Bearer ${cluster.token}` }),
     };
-    const asking = httpRequest(`${url}/v1/loans`, { method: 'POST', headers, agent: false, signal });
+    const asking = directRequest(`${url}/v1/loans`, { method: 'POST', headers, signal });
     asking.on('error', () => undefined).end(JSON.stringify(wanted));
     const [response] = (await once(asking, 'response')) as [IncomingMessage];
     return response;

@@ -24,6 +24,8 @@ export interface LaunchRequest {
   wanted: Wanted;
   /** The flags that only a cluster of its own can follow. */
   ownFlags: string[];
+  /** The options are still to be read, and replace the other members. */
+  isFromStdin: boolean;
 }
 
 /** What a launcher passes on from its user, as JSON. */
@@ -55,6 +57,7 @@ export interface Wanted {
 
 interface ParsedLaunchOptions extends ParsedClusterOptions {
   options?: string;
+  fromStdin?: boolean;
   prefer?: (readonly [name: string, value: string])[];
 }
 
@@ -73,12 +76,16 @@ const FOR_ANY = [
 const LAUNCH_HELP = `
 The launchers for Python, the JVM and Go run this command. It prints the addresses as one
 line of JSON, and ends the cluster when stdin closes. The brokers are strict and eager by default.
-Under conclave run or drill, it borrows the cluster that they give.`;
+Under conclave run or drill, it borrows the cluster that they give.
+
+With --from-stdin, it reads one line: {"options": {…}, "port": PORT, "secret": "TEXT"}. It then
+sends the secret and the addresses to that port of 127.0.0.1, instead of printing them.`;
 
 export function launchCommand(ask: (request: LaunchRequest) => void): Command {
   const command = addClusterOptions(new Command('launch'), LAUNCH_DEFAULTS)
     .description('start a cluster for the tests of the parent process, and end it with them')
     .option('--options <json>', "a launcher's options, instead of flags")
+    .option('--from-stdin', "read a launcher's options from stdin, and answer on its port")
     .option('--no-strict', 'only report what Apache Kafka refuses')
     .option('--no-eager', 'let clients wait as long as Apache Kafka does')
     .option('--prefer <name=value>', 'a setting that a given cluster need not have', repeatable(parseSetting))
@@ -98,6 +105,8 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
       command.parse(flagsOf(options.options), { from: 'user' });
       return;
     }
+    const isFromStdin = options.fromStdin === true;
+    if (isFromStdin && typed.length > 1) throw usageError('--from-stdin takes the place of all other flags');
     const refused = typed.find((name) => REFUSED.includes(name));
     if (refused !== undefined) throw usageError(`a launcher empties its cluster for each test: remove --${refused}`);
     const { brokers, strict, schemaRegistry, schemas, set = [], prefer = [] } = options;
@@ -115,6 +124,7 @@ export function launchCommand(ask: (request: LaunchRequest) => void): Command {
         settings,
       },
       ownFlags: typed.filter((name) => !FOR_ANY.includes(name)).map((name) => `--${name}`),
+      isFromStdin,
     });
   });
 }

@@ -5,12 +5,15 @@
 
 import { once } from 'node:events';
 import { printableJson } from '../../printable.js';
-import { ExitCode } from '../errors.js';
+import { parseCommandLine } from '../command-line.js';
+import { ExitCode, usageError } from '../errors.js';
 import type { Terminal } from '../output/terminal.js';
 import { acquire } from './acquire.js';
+import { answer, readOrder, type Order } from './channel.js';
 import type { LaunchRequest } from './launch-command.js';
 
 const PARENT_CHECK_MS = 500;
+const LAST_OUTPUT_MS = 500;
 
 export async function launch(request: LaunchRequest, terminal: Terminal): Promise<number> {
   // Ctrl-C reaches the whole process group, but the tests still need the cluster to clean up, or in a debugger.
@@ -25,15 +28,34 @@ export async function launch(request: LaunchRequest, terminal: Terminal): Promis
   }, PARENT_CHECK_MS);
   const interrupt = AbortSignal.any([terminal.interrupt, left.signal]);
   try {
-    const acquired = await acquire(request, { ...terminal, interrupt });
-    terminal.stdout.write(`${printableJson(acquired.launched)}\n`);
-    if (!interrupt.aborted) await Promise.race([once(interrupt, 'abort'), acquired.lost]);
-    await acquired.release();
+    const order = request.isFromStdin ? await readOrder(process.stdin, interrupt) : null;
+    await serve(order === null ? request : requestOf(order), order, { ...terminal, interrupt });
   } catch (error) {
     if (!left.signal.aborted) throw error;
   } finally {
     clearInterval(timer);
     process.stdin.destroy();
+    // The timers of a preloaded agent would keep the process alive, and its launcher waiting.
+    setTimeout(() => process.exit(), LAST_OUTPUT_MS).unref();
   }
   return ExitCode.ok;
+}
+
+function requestOf({ options }: Order): LaunchRequest {
+  const words = ['launch', '--options', JSON.stringify(options)];
+  const request = parseCommandLine(words, { stdout: () => undefined, columns: 80 });
+  if (request?.command !== 'launch') throw usageError("a launcher's arguments must be flags of a cluster");
+  return request;
+}
+
+async function serve(request: LaunchRequest, order: Order | null, terminal: Terminal): Promise<void> {
+  const { stdout, interrupt } = terminal;
+  const acquired = await acquire(request, terminal);
+  try {
+    if (order === null) stdout.write(`${printableJson(acquired.launched)}\n`);
+    else await answer(order, acquired.launched, interrupt);
+    if (!interrupt.aborted) await Promise.race([once(interrupt, 'abort'), acquired.lost]);
+  } finally {
+    await acquired.release();
+  }
 }

@@ -8,6 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { spawn as spawnCommand } from 'cross-spawn';
 import { causeOf } from '../../system-errors.js';
 import { CommandError, ExitCode } from '../errors.js';
+import { withKeptVariables } from '../launch/kept-variables.js';
 import { endDescendants, MARKS_VARIABLE, send } from './descendants.js';
 
 interface ChildOptions {
@@ -44,7 +45,8 @@ const LAST_OUTPUT_MS = 200;
 
 /** A command that cannot be started causes a `CommandError`, here or in `ended`. */
 export function startChild([program, ...words]: readonly [string, ...string[]], options: ChildOptions): Child {
-  const { environment, stdio, hasOwnGroup } = options;
+  const { stdio, hasOwnGroup } = options;
+  const environment = withKeptVariables(options.environment);
   const mark = randomUUID();
   const marks = `${environment[MARKS_VARIABLE] ?? ''} ${mark}`.trim();
   const env = hasOwnGroup ? { ...environment, [MARKS_VARIABLE]: marks } : environment;

@@ -1,15 +1,9 @@
 package conclavetest
 
 import (
-	"bufio"
 	"cmp"
 	"encoding/json"
-	"fmt"
-	"io"
-	"os"
-	"os/exec"
 	"strings"
-	"sync"
 	"sync/atomic"
 )
 
@@ -66,43 +60,16 @@ func StartCluster(options ...ClusterOptions) (*Cluster, error) {
 }
 
 func launch(wanted string) (*Cluster, error) {
-	command := exec.Command("conclave", "launch", "--options", wanted)
-	input, err := command.StdinPipe()
+	answer, stop, err := runLaunch(wanted)
 	if err != nil {
 		return nil, err
 	}
-	pipe, err := command.StdoutPipe()
-	if err != nil {
-		return nil, err
-	}
-	command.Stderr = command.Stdout
-	if err := command.Start(); err != nil {
-		return nil, &Error{"DependencyMissing", fmt.Sprintf("%v: install Conclave, and put its command on PATH", err)}
-	}
-	stop := sync.OnceFunc(func() {
-		_ = input.Close()
-		_ = command.Wait()
-	})
-	output := bufio.NewReader(pipe)
-	said, line := "", ""
-	for !strings.HasPrefix(line, "{") {
-		said += line
-		if line, err = output.ReadString('\n'); err != nil {
-			stop()
-			return nil, &Error{"Stopped", fmt.Sprintf("%s (%v)", strings.TrimSpace(said+line), command.ProcessState)}
-		}
-	}
-	go func() {
-		// This also keeps the input from the garbage collector, which would close it and end the cluster.
-		defer stop()
-		_, _ = io.Copy(os.Stderr, io.MultiReader(strings.NewReader(said), output))
-	}()
 	cluster := &Cluster{wanted: wanted, stop: stop}
 	launched := struct {
 		*Cluster
 		Token, BootstrapServers string
 	}{Cluster: cluster}
-	if err := json.Unmarshal([]byte(line), &launched); err != nil {
+	if err := json.Unmarshal(answer, &launched); err != nil {
 		stop()
 		return nil, err
 	}

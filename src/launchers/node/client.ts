@@ -1,8 +1,9 @@
 /** Sends the calls to the HTTP service, and turns its responses into results and errors. */
 import { once } from 'node:events';
-import { request, type IncomingMessage, type OutgoingHttpHeaders } from 'node:http';
+import type { IncomingMessage, OutgoingHttpHeaders } from 'node:http';
 import { text } from 'node:stream/consumers';
 import { types } from 'node:util';
+import { directRequest } from '../../cli/launch/direct-request.js';
 import { ClusterError, invalid, messageOf, type ErrorValue } from '../../errors.js';
 import { setTimeout } from '../../real-time.js';
 
@@ -86,7 +87,7 @@ async function exchange({ url, token }: Address, sent: Sent): Promise<{ status: 
     ...(token !== null && { Authorization: `Bearer ${token}` }),
   };
   try {
-    const asking = request(url + sent.path, { method: sent.method, headers, agent: false });
+    const asking = directRequest(url + sent.path, { method: sent.method, headers });
     asking.on('error', () => undefined).end(sent.body);
     const [response] = (await once(asking, 'response')) as [IncomingMessage];
     const body = await text(response);

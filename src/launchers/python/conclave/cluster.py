@@ -2,20 +2,17 @@
 
 from __future__ import annotations
 
-import json
 import os
 import subprocess
-import sys
-import threading
 from collections.abc import Mapping
 from pathlib import Path
-from typing import IO, TYPE_CHECKING, Any, Protocol, cast
+from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from .api import ClusterCalls, ClusterOptions
-from .client import Client, ConclaveError, to_json
+from .client import Client, to_json
 from .event_loop import awaitable
+from .launch import end, launch
 from .report import Report
-from .runtime import command
 from .topic import Topic
 
 if TYPE_CHECKING:
@@ -83,7 +80,7 @@ class KafkaCluster(ClusterCalls):
                     observer.stopping(self)
         finally:
             self._client.end_interrupted_calls()
-            _end(self._process)
+            end(self._process)
 
     begin_test_async = awaitable(begin_test)
     call_async = awaitable(call)
@@ -110,24 +107,9 @@ class KafkaCluster(ClusterCalls):
 
 def start_cluster(**options: Unpack[ClusterOptions]) -> KafkaCluster:
     """Starts a cluster, or borrows that of conclave run or drill, and returns once clients can use it."""
-    words = [*command(), "launch", "--options", to_json(options)]
-    pipe = subprocess.PIPE
-    process = subprocess.Popen(words, stdin=pipe, stdout=pipe, stderr=subprocess.STDOUT, encoding="utf-8")
-    output = cast("IO[str]", process.stdout)
-    said: list[str] = []
-    try:
-        while (line := output.readline()) and not line.startswith("{"):
-            said.append(line)
-        if not line:
-            raise ConclaveError("".join(said).strip() or f"Conclave has ended with the code {process.wait()}")
-    except BaseException:
-        _end(process)
-        output.close()
-        raise
-    sys.stderr.writelines(said)
-    threading.Thread(target=_relay, args=[output], daemon=True).start()
+    process, launched = launch(to_json(options))
     traces = options.get("traces") or os.environ.get("CONCLAVE_TRACES")
-    cluster = KafkaCluster(process, json.loads(line), options.get("between_tests") or "reset", traces)
+    cluster = KafkaCluster(process, launched, options.get("between_tests") or "reset", traces)
     running.append(cluster)
     for observer in observers:
         observer.started(cluster)
@@ -135,16 +117,3 @@ def start_cluster(**options: Unpack[ClusterOptions]) -> KafkaCluster:
 
 
 start_cluster_async = awaitable(start_cluster)
-
-
-def _relay(output: IO[str]) -> None:
-    with output:
-        for line in output:
-            sys.stderr.write(line)
-
-
-def _end(process: subprocess.Popen[str]) -> None:
-    cast("IO[str]", process.stdin).close()
-    # A process that this one has forked would keep the pipe open.
-    process.terminate()
-    process.wait()

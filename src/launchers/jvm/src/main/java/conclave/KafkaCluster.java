@@ -1,9 +1,5 @@
 package conclave;
 
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
@@ -26,26 +22,9 @@ public final class KafkaCluster extends Api.ClusterCalls implements AutoCloseabl
 
   /** Starts a cluster, or borrows that of conclave run or drill, and returns once clients can use it. */
   public static KafkaCluster start(Consumer<Api.ClusterOptions> options) {
-    try {
-      var words = new ArrayList<>(RuntimeFiles.command());
-      words.addAll(List.of("launch", "--options", Json.write(Options.of(new Api.ClusterOptions(), options, Map.of()))));
-      Process process = new ProcessBuilder(words).redirectErrorStream(true).start();
-      Client.prepare();
-      BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
-      var said = new ArrayList<String>();
-      for (String line; (line = output.readLine()) != null; said.add(line)) {
-        if (!line.startsWith("{")) continue;
-        said.forEach(System.err::println);
-        var relay = new Thread(() -> output.lines().forEach(System.err::println), "conclave output");
-        relay.setDaemon(true);
-        relay.start();
-        return new KafkaCluster(process, Json.load(Launched.class, Json.parse(line)));
-      }
-      throw new ConclaveException("Stopped", said.isEmpty() ? "Conclave has ended" : String.join("\n", said), null);
-    } catch (IOException error) {
-      String advice = "Conclave needs Node.js: in CONCLAVE_NODE, on PATH, or in the jar for this platform";
-      throw new ConclaveException("DependencyMissing", error + "; " + advice, error);
-    }
+    Map<String, Object> chosen = Options.of(new Api.ClusterOptions(), options, Map.of());
+    var launch = new Launch();
+    return new KafkaCluster(launch.process(), Json.load(Launched.class, Json.parse(launch.order(chosen))));
   }
 
   /** The addresses for a Kafka client, separated by commas. */

@@ -1,54 +1,74 @@
 package conclave;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.util.Comparator;
-import java.util.List;
+import java.util.UUID;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
 
-/** Unpacks the Conclave in this jar once, into a folder of the user's cache that is named by its content. */
+/** Unpacks the Conclave in this jar into a folder that is named by its content, and again if files go missing. */
 final class RuntimeFiles {
+  /** It has a line with the size and the path of each file, and is written last. */
+  private static final String LIST = "files.txt";
+
   private RuntimeFiles() {}
 
-  /** Runs Conclave with the Node in CONCLAVE_NODE, or else that of the jar, or else that on PATH. */
-  static List<String> command() throws IOException {
-    Path cache = Path.of(variable("XDG_CACHE_HOME", System.getProperty("user.home") + "/.cache"), "conclave");
-    Path folder;
+  static synchronized Path unpackInto(Path cache) throws IOException {
     try (var digest = RuntimeFiles.class.getResourceAsStream("runtime.sha256")) {
-      folder = cache.resolve("runtime-" + new String(digest.readNBytes(16)));
-      if (!Files.isDirectory(folder)) unpack(folder);
-    } catch (IOException error) {
-      throw new ConclaveException("StorageFailed", error + "; XDG_CACHE_HOME names where Conclave unpacks", error);
+      Path folder = cache.resolve("runtime-" + new String(digest.readNBytes(16), UTF_8));
+      if (!isWhole(folder)) unpack(folder);
+      return folder;
     }
-    Path own = folder.resolve(System.getProperty("os.name").startsWith("Windows") ? "bin/node.exe" : "bin/node");
-    String node = variable("CONCLAVE_NODE", Files.exists(own) ? own.toString() : "node");
-    return List.of(node, folder.resolve("dist/src/cli/main.js").toString());
   }
 
-  private static String variable(String name, String otherwise) {
-    return System.getenv().getOrDefault(name, "").isEmpty() ? otherwise : System.getenv(name);
+  /** Cleaners delete single files, such as those that nobody has read for some days. */
+  private static boolean isWhole(Path folder) {
+    try {
+      var lines = Files.readAllLines(folder.resolve(LIST));
+      for (String line : lines) {
+        String[] parts = line.split(" ", 2);
+        if (parts.length < 2 || !parts[0].equals(Long.toString(Files.size(folder.resolve(parts[1]))))) return false;
+      }
+      return !lines.isEmpty();
+    } catch (IOException error) {
+      return false;
+    }
   }
 
-  /** The folder appears whole or not at all, also when several JVMs start at once. */
   private static void unpack(Path folder) throws IOException {
-    Path draft = Files.createTempDirectory(Files.createDirectories(folder.getParent()), "unpacking-");
+    var list = new StringBuilder();
     try (var zip = new ZipInputStream(RuntimeFiles.class.getResourceAsStream("runtime.zip"))) {
       for (ZipEntry entry; (entry = zip.getNextEntry()) != null; ) {
         if (entry.isDirectory()) continue;
-        Path file = draft.resolve(entry.getName());
-        Files.createDirectories(file.getParent());
-        Files.copy(zip, file);
-        if (entry.getName().startsWith("bin/")) file.toFile().setExecutable(true);
+        long size = place(zip, folder.resolve(entry.getName()), entry.getName().startsWith("bin/"));
+        list.append(size).append(' ').append(entry.getName()).append('\n');
       }
-      Files.move(draft, folder, StandardCopyOption.ATOMIC_MOVE);
-    } catch (IOException error) {
-      try (var files = Files.walk(draft)) {
-        files.sorted(Comparator.reverseOrder()).forEach(file -> file.toFile().delete());
+    }
+    place(new ByteArrayInputStream(list.toString().getBytes(UTF_8)), folder.resolve(LIST), false);
+  }
+
+  /** The file appears whole or not at all, also when several JVMs unpack at once. Returns its size. */
+  private static long place(InputStream content, Path file, boolean isProgram) throws IOException {
+    if (!Files.isDirectory(file.getParent())) Files.createDirectories(file.getParent());
+    Path draft = file.resolveSibling("unpacking-" + UUID.randomUUID());
+    try {
+      long size = Files.copy(content, draft);
+      if (isProgram) draft.toFile().setExecutable(true);
+      try {
+        Files.move(draft, file, StandardCopyOption.ATOMIC_MOVE);
+      } catch (IOException error) {
+        // Windows does not replace a file that is in use.
+        if (!Files.isRegularFile(file) || Files.size(file) != size) throw error;
       }
-      if (!Files.isDirectory(folder)) throw error;
+      return size;
+    } finally {
+      draft.toFile().delete();
     }
   }
 }

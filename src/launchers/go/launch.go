@@ -1,0 +1,168 @@
+package conclavetest
+
+import (
+	"bufio"
+	"bytes"
+	"crypto/rand"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net"
+	"os"
+	"os/exec"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+)
+
+// process is a running conclave launch.
+type process struct {
+	input io.WriteCloser
+	// Gets the JSON with the addresses.
+	answers chan []byte
+	// Closed when the output has ended.
+	ended chan struct{}
+	stop  func()
+
+	command *exec.Cmd
+	mutex   sync.Mutex
+	// The output is held back during the start, since it is the message if that fails.
+	held   bytes.Buffer
+	output io.Writer
+}
+
+// These describe the network, which is the same for every Node.
+var forEveryNode = regexp.MustCompile(`^NODE_(EXTRA_CA_CERTS|TLS_|USE_)`)
+
+// runLaunch returns the JSON with the addresses of a cluster, and the function that ends it. The command gets its options
+// on stdin and answers on a port, since others may write to its output.
+func runLaunch(options string) ([]byte, func(), error) {
+	random := make([]byte, 16)
+	if _, err := rand.Read(random); err != nil {
+		return nil, nil, err
+	}
+	secret := hex.EncodeToString(random)
+	listener, err := net.ListenTCP("tcp4", &net.TCPAddr{IP: net.IPv4(127, 0, 0, 1)})
+	if err != nil {
+		return nil, nil, err
+	}
+	defer listener.Close()
+	started, err := startProcess(func([]byte) bool { return false }, "--from-stdin")
+	if err != nil {
+		return nil, nil, err
+	}
+	go started.listen(listener, secret)
+	port := listener.Addr().(*net.TCPAddr).Port
+	// If the process has ended, its output says why.
+	_, _ = fmt.Fprintf(started.input, `{"options":%s,"port":%d,"secret":%q}`+"\n", options, port, secret)
+	answer, err := started.waitForAnswer()
+	if err != nil && strings.Contains(err.Error(), "unknown option '--from-stdin'") {
+		return runOlderLaunch(options)
+	}
+	return answer, started.stop, err
+}
+
+// runOlderLaunch is for a command on PATH that is older than this module. That one answers in its output.
+func runOlderLaunch(options string) ([]byte, func(), error) {
+	started, err := startProcess(func(line []byte) bool {
+		var launched struct{ URL, BootstrapServers string }
+		return json.Unmarshal(line, &launched) == nil && launched.URL != "" && launched.BootstrapServers != ""
+	}, "--options", options)
+	if err != nil {
+		return nil, nil, err
+	}
+	answer, err := started.waitForAnswer()
+	return answer, started.stop, err
+}
+
+func startProcess(isAnswer func(line []byte) bool, flags ...string) (*process, error) {
+	command := exec.Command("conclave", append([]string{"launch"}, flags...)...)
+	command.Env = environment()
+	input, err := command.StdinPipe()
+	if err != nil {
+		return nil, err
+	}
+	pipe, err := command.StdoutPipe()
+	if err != nil {
+		return nil, err
+	}
+	command.Stderr = command.Stdout
+	if err := command.Start(); err != nil {
+		return nil, &Error{"DependencyMissing", fmt.Sprintf("%v: install Conclave, and put its command on PATH", err)}
+	}
+	p := &process{input: input, answers: make(chan []byte, 1), ended: make(chan struct{}), command: command}
+	p.output = &p.held
+	p.stop = sync.OnceFunc(func() {
+		_ = input.Close()
+		_ = command.Wait()
+	})
+	go p.read(bufio.NewReader(pipe), isAnswer)
+	return p, nil
+}
+
+// environment leaves out NODE_OPTIONS and its like, which are meant for another Node.
+func environment() []string {
+	others := slices.DeleteFunc(os.Environ(), func(variable string) bool {
+		return strings.HasPrefix(variable, "NODE_") && !forEveryNode.MatchString(variable)
+	})
+	return append(others, "NODE_OPTIONS="+os.Getenv("CONCLAVE_NODE_OPTIONS"))
+}
+
+// read also keeps the input from the garbage collector, which would close it and end the cluster.
+func (p *process) read(output *bufio.Reader, isAnswer func(line []byte) bool) {
+	defer close(p.ended)
+	defer p.stop()
+	for {
+		line, err := output.ReadBytes('\n')
+		if isAnswer(line) {
+			p.offer(line)
+			continue
+		}
+		p.mutex.Lock()
+		_, _ = p.output.Write(line)
+		p.mutex.Unlock()
+		if err != nil {
+			return
+		}
+	}
+}
+
+// listen reads all connections side by side, since any program can connect, and may then stay silent.
+func (p *process) listen(listener net.Listener, secret string) {
+	for {
+		connection, err := listener.Accept()
+		if err != nil {
+			return
+		}
+		defer connection.Close()
+		go func() {
+			start := make([]byte, len(secret))
+			if _, err := io.ReadFull(connection, start); err == nil && string(start) == secret {
+				answer, _ := io.ReadAll(connection)
+				p.offer(answer)
+			}
+		}()
+	}
+}
+
+func (p *process) offer(answer []byte) {
+	select {
+	case p.answers <- answer:
+	default:
+	}
+}
+
+func (p *process) waitForAnswer() ([]byte, error) {
+	select {
+	case answer := <-p.answers:
+		p.mutex.Lock()
+		defer p.mutex.Unlock()
+		p.output = os.Stderr
+		_, _ = p.held.WriteTo(p.output)
+		return answer, nil
+	case <-p.ended:
+		return nil, &Error{"Stopped", fmt.Sprintf("%s (%v)", strings.TrimSpace(p.held.String()), p.command.ProcessState)}
+	}
+}
