@@ -186,8 +186,10 @@ class BrokerActor implements BrokerControl {
   async listen(): Promise<void> {
     const { options, listeners } = this.#context.config;
     const endpoints: Endpoint[] = [];
+    // Kafka lets a listener of IPv4 and one of IPv6 have the same port.
+    const isExact = listeners.some(({ bound }) => bound.host.includes(':'));
     for (const { tls, sasl, ...endpoint } of listeners) {
-      const server = this.#createServer({ tls, sasl, ...endpoint });
+      const server = this.#createServer({ tls, sasl, ...endpoint }, isExact);
       this.#servers.push(server);
       try {
         await server.listen();
@@ -200,7 +202,7 @@ class BrokerActor implements BrokerControl {
     this.#broker.endpoints.set(options.id, endpoints);
   }
 
-  #createServer({ name, bound, tls, sasl }: Listener): SocketServer {
+  #createServer({ name, bound, tls, sasl }: Listener, isExact: boolean): SocketServer {
     const sources = {
       randomBytes: () => randomBytes(SALT_BYTES),
       unixMs: () => Date.now(),
@@ -209,15 +211,16 @@ class BrokerActor implements BrokerControl {
     };
     const users = sasl === null ? null : new SaslUsers(sasl, sources);
     const refused = (socket: Socket, reason: string): void => {
-      this.#watch.turnedAway(hostOf(socket.remoteAddress), name, reason);
+      this.#watch.turnedAway(hostOf(socket.remoteAddress, bound), name, reason);
       this.#logClosed(socket, reason);
     };
     return new SocketServer({
       ...bound,
+      isExact,
       tls,
       serve: (socket) => {
         socket.on('error', () => undefined); // the close event follows
-        const transport = this.#transportOf(socket, name);
+        const transport = this.#transportOf(socket, name, bound);
         const serve = (): void => {
           if (socket.destroyed) return;
           const connection = new ServedConnection(this.#serving, transport, users);
@@ -435,10 +438,10 @@ class BrokerActor implements BrokerControl {
 
   // ------------------------------------------------------------ clients
 
-  #transportOf(socket: Socket, listener: string): Transport {
+  #transportOf(socket: Socket, listener: string, bound: Endpoint['bound']): Transport {
     return {
-      host: hostOf(socket.remoteAddress),
-      entrance: { listener, localHost: hostOf(socket.localAddress) },
+      host: hostOf(socket.remoteAddress, bound),
+      entrance: { listener, localHost: hostOf(socket.localAddress, bound) },
       certificate: certificateOf(socket),
       isClosed: () => !socket.writable,
       send: (chunks, taken) => writeChunks(socket, chunks, taken),
@@ -509,9 +512,12 @@ class BrokerActor implements BrokerControl {
   }
 }
 
-/** A socket for IPv6 shows an IPv4 address in a form of its own. */
-function hostOf(address = ''): string {
-  return address.replace(/^::ffff:/, '');
+/**
+ * A socket for IPv6 shows an IPv4 address in a form of its own. A listener on 127.0.0.1 also takes clients at ::1, and
+ * ACLs and limits for 127.0.0.1 apply to them.
+ */
+function hostOf(address: string | undefined, bound: Endpoint['bound']): string {
+  return address === '::1' && bound.host === '127.0.0.1' ? bound.host : (address?.replace(/^::ffff:/, '') ?? '');
 }
 
 /** They belong to the message alone, since a log reads into new memory each time. */

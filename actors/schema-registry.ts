@@ -1,9 +1,8 @@
 /** The thread of the schema registry: its HTTP server, and its ports to the brokers. `src/registry` contains the logic. */
-import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { setTimeout } from 'node:timers/promises';
 import type { MessagePort } from 'node:worker_threads';
+import { listen, type Listening } from '../src/platform/listen.js';
 import { RegistryError } from '../src/registry/errors.js';
 import type { RegistryConfig, RegistryControl } from '../src/registry/host-messages.js';
 import { serveRequest, type HttpOptions } from '../src/registry/http.js';
@@ -25,6 +24,7 @@ class RegistryActor implements RegistryControl {
   readonly #brokers = new ExchangePorts();
   readonly #registry: Registry;
   readonly #server: Server;
+  #listening: Listening | null = null;
 
   constructor(context: ActorContext<RegistryConfig>) {
     const { config, log } = context;
@@ -67,8 +67,8 @@ class RegistryActor implements RegistryControl {
 
   async listen(): Promise<number | string> {
     try {
-      await once(this.#server.listen(this.#config.port, this.#config.host), 'listening');
-      return (this.#server.address() as AddressInfo).port;
+      this.#listening = await listen(this.#server, this.#config);
+      return this.#listening.port;
     } catch (error) {
       return (error as NodeJS.ErrnoException).code ?? String(error);
     }
@@ -89,7 +89,8 @@ class RegistryActor implements RegistryControl {
   }
 
   stop(): void {
-    this.#server.close().closeAllConnections();
+    void this.#listening?.close();
+    this.#server.closeAllConnections();
     this.#brokers.close();
   }
 }

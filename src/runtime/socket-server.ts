@@ -1,7 +1,7 @@
 /** The sockets on which a thread serves clients, with or without TLS. */
-import { once } from 'node:events';
-import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
+import { createServer, type Server, type Socket } from 'node:net';
 import type { TlsOptions, TLSSocket } from 'node:tls';
+import { listen, type Listening } from '../platform/listen.js';
 import { freeMemory } from './free-memory.js';
 
 /** A client that has not finished its TLS handshake by then is disconnected. */
@@ -13,6 +13,8 @@ export interface SocketServerOptions {
   readonly host: string;
   /** 0: any free one. */
   readonly port: number;
+  /** Leaves IPv6 to other listeners. */
+  readonly isExact: boolean;
   /** Null: without TLS. */
   readonly tls: TlsOptions | null;
   readonly serve: (socket: Socket) => void;
@@ -25,32 +27,31 @@ export interface SocketServerOptions {
 export class SocketServer {
   readonly #options: SocketServerOptions;
   readonly #sockets = new Set<Socket>();
-  #server: Server | null = null;
+  #listening: Listening | null = null;
 
   constructor(options: SocketServerOptions) {
     this.#options = options;
   }
 
   get port(): number {
-    return (this.#server?.address() as AddressInfo | null | undefined)?.port ?? 0;
+    return this.#listening?.port ?? 0;
   }
 
   /** Resolves once clients can connect. Rejects with the system's error. */
   async listen(): Promise<void> {
-    const { host, port, tls, serve } = this.#options;
-    this.#server = tls === null ? createServer({ noDelay: true }, serve) : await this.#createWithTls(tls);
-    this.#server.on('connection', (socket) => {
+    const { tls, serve } = this.#options;
+    const server = tls === null ? createServer({ noDelay: true }, serve) : await this.#createWithTls(tls);
+    server.on('connection', (socket) => {
       this.#sockets.add(socket);
       socket.on('close', () => this.#sockets.delete(socket));
     });
-    this.#server.listen(port, host);
-    await once(this.#server, 'listening');
-    this.#server.on('error', this.#options.acceptFailed);
+    this.#listening = await listen(server, this.#options);
+    server.on('error', this.#options.acceptFailed);
   }
 
   /** Disconnects all clients. */
   close(): void {
-    this.#server?.close();
+    void this.#listening?.close();
     for (const socket of this.#sockets) socket.destroy();
   }
 

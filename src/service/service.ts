@@ -2,13 +2,12 @@
  * The HTTP service of a running cluster or of a store in etcd: starts and stops it, and puts the guards before the
  * routes. `routes.ts` contains the routes.
  */
-import { once } from 'node:events';
 import { createServer, type Server } from 'node:http';
-import type { AddressInfo } from 'node:net';
 import { getRequestListener, RequestError } from '@hono/node-server';
 import { Hono } from 'hono';
 import { methodNotAllowed } from 'hono/method-not-allowed';
 import type { Cluster, ConnectedStore } from '../index.js';
+import { listen, type Listening } from '../platform/listen.js';
 import { clearTimeout, performance, setTimeout } from '../real-time.js';
 import { errorBody, errorResponse, invalid, Refusal } from './error-response.js';
 import { EventStreams } from './event-streams.js';
@@ -42,15 +41,13 @@ export async function startService(
   const longAnswers = new LongAnswers(limits);
   const app = createApp({ served, store, options, limits, streams, longAnswers, startedAtMs });
   const server = createHttpServer(app, options.version, limits);
-  server.listen(options.port, options.host);
-  await once(server, 'listening');
-  if (options.isUnrefed === true) server.unref();
-  const { port } = server.address() as AddressInfo;
+  const listening = await listen(server, options);
+  if (options.isUnrefed === true) listening.unref();
   let closed: Promise<void> | undefined;
   return {
-    url: `http://${bracketed(options.host)}:${port}`,
+    url: `http://${bracketed(options.host)}:${listening.port}`,
     close() {
-      closed ??= closeAll(server, streams, limits).then(() => served.close());
+      closed ??= closeAll(server, listening, streams, limits).then(() => served.close());
       return closed;
     },
   };
@@ -104,9 +101,13 @@ function createHttpServer(app: App, version: string, limits: ServiceLimits): Ser
   return server;
 }
 
-async function closeAll(server: Server, streams: EventStreams, { closeMs }: ServiceLimits): Promise<void> {
-  const gone = once(server, 'close');
-  server.close();
+async function closeAll(
+  server: Server,
+  listening: Listening,
+  streams: EventStreams,
+  { closeMs }: ServiceLimits,
+): Promise<void> {
+  const gone = listening.close();
   await streams.close();
   const patience = setTimeout(() => server.closeAllConnections(), closeMs);
   await gone;

@@ -1,5 +1,6 @@
 /** Runs the brokers that `up` offers to Kafka clients. */
 import { ClusterError, type BrokerInfo, type Cluster } from '../../index.js';
+import { isPortTaken } from '../../platform/listen.js';
 import { usageError } from '../errors.js';
 import { FIRST_PORT, isOwn, MAX_ID_WITH_PORT } from './provision.js';
 
@@ -74,5 +75,5 @@ function mayMove(ports: Ports, index: number): boolean {
 }
 
 export function isPortInUse(error: unknown): boolean {
-  return error instanceof ClusterError && error.details['reason'] === 'EADDRINUSE';
+  return error instanceof ClusterError && isPortTaken(error.details['reason']);
 }

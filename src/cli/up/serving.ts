@@ -1,8 +1,8 @@
 /** Starts the HTTP service for `up`: its address, its access rules, and the messages about it. */
-import { once } from 'node:events';
 import { createServer, isIP } from 'node:net';
 import { ClusterError } from '../../errors.js';
 import type { Cluster, ConnectedStore } from '../../index.js';
+import { isPortTaken, listen as listenAt } from '../../platform/listen.js';
 import type { Lending } from '../../service/parts.js';
 import type { Service } from '../../service/service.js';
 import { causeOf, codeOf } from '../../system-errors.js';
@@ -45,14 +45,10 @@ function isLoopback(host: string): boolean {
 /** Checks the address before the cluster starts, and throws the same error as `serve`. */
 export async function checkAddress(listen: ListenAddress | null): Promise<void> {
   if (listen === null) return;
-  const server = createServer().listen(listen.port, listen.host);
-  try {
-    await once(server, 'listening');
-  } catch (error) {
+  const listening = await listenAt(createServer(), listen).catch((error: unknown) => {
     throw cannotServe(listen, error);
-  }
-  server.close();
-  await once(server, 'close');
+  });
+  await listening.close();
 }
 
 /** Starts the service and prints its address. */
@@ -67,7 +63,7 @@ export async function serve(served: Cluster | ConnectedStore, serving: Serving, 
     stderr.write(`Serving ${service.url}\n`);
     return service;
   } catch (error) {
-    if (listen !== null || codeOf(error) !== 'EADDRINUSE') throw cannotServe(address, error);
+    if (listen !== null || !isPortTaken(codeOf(error))) throw cannotServe(address, error);
     const service = await startService(served, { ...options, port: 0 });
     stderr.write(`Serving ${service.url} (${address.host}:${address.port} is in use)\n`);
     return service;
@@ -76,6 +72,6 @@ export async function serve(served: Cluster | ConnectedStore, serving: Serving, 
 
 function cannotServe({ host, port }: ListenAddress, error: unknown): unknown {
   if (error instanceof ClusterError || codeOf(error) === undefined) return error;
-  const reason = `${causeOf(error)}${codeOf(error) === 'EADDRINUSE' ? '; --listen 127.0.0.1:0 selects a free one' : ''}`;
+  const reason = `${causeOf(error)}${isPortTaken(codeOf(error)) ? '; --listen 127.0.0.1:0 selects a free one' : ''}`;
   return new CommandError(`cannot listen on ${host}:${port}: ${reason}`, ExitCode.failure);
 }
