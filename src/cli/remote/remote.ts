@@ -4,9 +4,10 @@
  * the answer to a change is lost, the line says that the change may have been made.
  */
 
-import type { IncomingHttpHeaders, IncomingMessage, RequestOptions } from 'node:http';
+import type { IncomingHttpHeaders, IncomingMessage } from 'node:http';
 import { text as readText } from 'node:stream/consumers';
 import { setTimeout as delay } from 'node:timers/promises';
+import { sendRequest } from '../../platform/http-client.js';
 import { causeOf, codeOf } from '../../system-errors.js';
 import { CommandError, ExitCode, usageError } from '../errors.js';
 import { formatDuration } from '../output/tables.js';
@@ -125,7 +126,7 @@ class Client implements Remote {
       ...(endless ? {} : this.#patience()),
     };
     const signal = limit === null ? interrupt : AbortSignal.any([interrupt, limit]);
-    const response = await explained(sendRequest(`${url}/v1${path}`, { method, headers, signal }, text));
+    const response = await explained(sendRequest(`${url}/v1${path}`, { method, headers, signal, body: text }));
     this.#hasAnswered = true;
     this.#checkVersion(response);
     return { response, explained };
@@ -187,19 +188,6 @@ interface Answered {
   response: IncomingMessage;
   /** Turns network errors into errors of one line. */
   explained: <T>(promise: Promise<T>) => Promise<T>;
-}
-
-/** Node's `fetch` compiles its parser in each process, which takes longer than all the rest of a command. */
-async function sendRequest(url: string, options: RequestOptions, body?: string): Promise<IncomingMessage> {
-  const { protocol, port } = new URL(url);
-  const { request } = await (protocol === 'https:' ? import('node:https') : import('node:http'));
-  return new Promise((resolve, reject) => {
-    // Node would take port 0 of a URL for no port, and connect to port 80.
-    request(url, { ...options, port }, resolve)
-      .on('error', reject)
-      .on('close', () => reject(Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' })))
-      .end(body);
-  });
 }
 
 function isOk({ statusCode = 0 }: IncomingMessage): boolean {

@@ -1,5 +1,6 @@
 /** A schema registry outside this process, as `connectKafka()` reaches it. */
 import { ClusterError, invalid } from '../../errors.js';
+import { fetchJson } from '../../platform/http-client.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import { remainingMs, type Deadline } from '../../store/waiting.js';
 
@@ -18,12 +19,12 @@ export function askOtherRegistry(url: URL | null, deadline: Deadline): AskRegist
   const headers = url.username === '' ? {} : { Authorization: `Basic ${login}` };
   return async (path) => {
     const signal = AbortSignal.timeout(Math.ceil(remainingMs(deadline)) + 1);
-    const response = await fetch(`${base}${path}`, { headers, signal }).catch((cause: unknown) => {
+    const { status, body } = await fetchJson(`${base}${path}`, { headers, signal }).catch((cause: unknown) => {
       throw new ClusterError('Timeout', `the schema registry at ${base} does not respond`, {}, { cause });
     });
-    const body = (await response.json().catch(() => null)) as Readonly<Record<string, unknown>> | null;
-    if (response.ok && typeof body === 'object' && body !== null) return body;
-    if (response.status === 404 && typeof body?.['message'] === 'string') return body['message'];
-    throw invalid(`the schema registry at ${base} responds with the status ${response.status}, and no schema`);
+    const answer = typeof body === 'object' ? (body as Readonly<Record<string, unknown>> | null) : null;
+    if (status >= 200 && status < 300 && answer !== null) return answer;
+    if (status === 404 && typeof answer?.['message'] === 'string') return answer['message'];
+    throw invalid(`the schema registry at ${base} responds with the status ${status}, and no schema`);
   };
 }

@@ -1,0 +1,64 @@
+/**
+ * Sends HTTP requests. Node 24 can take a proxy from the environment, and then uses it even for 127.0.0.1. But a proxy
+ * cannot reach this machine's loopback, and must not read a token.
+ */
+import type { Agent, IncomingMessage, RequestOptions } from 'node:http';
+import { isIP } from 'node:net';
+import { text } from 'node:stream/consumers';
+
+interface Request {
+  readonly method?: string;
+  readonly headers?: Readonly<Record<string, string | number>>;
+  readonly signal?: AbortSignal;
+  readonly body?: string | undefined;
+}
+
+/** As those of Node's global agent. An agent of our own has no proxy. */
+const AGENT_OPTIONS = { keepAlive: true, timeout: 5_000 };
+const directAgents = new Map<string, Agent>();
+
+/** Node's `fetch` compiles its parser in each process, which takes longer than all the rest of a command. */
+export async function sendRequest(url: string, { body, ...request }: Request): Promise<IncomingMessage> {
+  const { protocol, port } = new URL(url);
+  const module = await (protocol === 'https:' ? import('node:https') : import('node:http'));
+  const agent = directAgents.get(protocol) ?? new module.Agent(AGENT_OPTIONS);
+  directAgents.set(protocol, agent);
+  // Node would take port 0 of a URL for no port, and connect to port 80.
+  const options: RequestOptions = { ...request, port, ...(isDirect(url, request) && { agent }) };
+  return new Promise((resolve, reject) => {
+    module
+      .request(url, options, resolve)
+      .on('error', reject)
+      .on('close', () => reject(Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' })))
+      .end(body);
+  });
+}
+
+/** The body is null unless it is JSON. A request to another machine follows redirects. */
+export async function fetchJson(url: string, request: Request): Promise<{ status: number; body: unknown }> {
+  if (!isLocal(url)) {
+    const response = await fetch(url, request as RequestInit);
+    return { status: response.status, body: parsed(await response.text()) };
+  }
+  const length = request.body !== undefined && { 'content-length': Buffer.byteLength(request.body) };
+  const response = await sendRequest(url, { ...request, headers: { ...request.headers, ...length } });
+  return { status: response.statusCode ?? 0, body: parsed(await text(response)) };
+}
+
+function parsed(json: string): unknown {
+  try {
+    return JSON.parse(json) as unknown;
+  } catch {
+    return null;
+  }
+}
+
+function isDirect(url: string, { headers = {} }: Request): boolean {
+  return isLocal(url) || (new URL(url).protocol === 'http:' && 'authorization' in headers);
+}
+
+function isLocal(url: string): boolean {
+  const { hostname } = new URL(url);
+  if (isIP(hostname) === 4) return hostname.startsWith('127.') || hostname === '0.0.0.0';
+  return /^(\[::1?\]|(.+\.)?localhost\.?)$/.test(hostname);
+}
