@@ -6,3 +6,6 @@
 export const onWindows: boolean = process.platform === 'win32';
 
 export const onLinux: boolean = process.platform === 'linux';
+
+/** Windows can only end a process at once. And its console gives a Ctrl-C to all its processes by itself. */
+export const hasSignals: boolean = !onWindows;

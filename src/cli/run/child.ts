@@ -1,15 +1,15 @@
 /** Runs a command of the user as a child process, and leaves nothing of it behind. It knows nothing of clusters. */
 
 import { spawn, type ChildProcess, type StdioOptions } from 'node:child_process';
-import { randomUUID } from 'node:crypto';
 import { once } from 'node:events';
 import { constants } from 'node:os';
 import { setTimeout as delay } from 'node:timers/promises';
 import { spawn as spawnCommand } from 'cross-spawn';
+import { startGuard } from '../../platform/command-guard.js';
+import { SHELL_EXAMPLE } from '../../platform/shell.js';
 import { causeOf } from '../../system-errors.js';
 import { CommandError, ExitCode } from '../errors.js';
 import { withKeptVariables } from '../launch/kept-variables.js';
-import { endDescendants, MARKS_VARIABLE, send } from './descendants.js';
 
 interface ChildOptions {
   environment: NodeJS.ProcessEnv;
@@ -43,47 +43,42 @@ export const GRACE_MS = 2_000;
 /** A process that has left the command's group may keep its output open. */
 const LAST_OUTPUT_MS = 200;
 
-/** A command that cannot be started causes a `CommandError`, here or in `ended`. */
-export function startChild([program, ...words]: readonly [string, ...string[]], options: ChildOptions): Child {
+/** A text is a line for the system's shell. A command that cannot be started causes a `CommandError`, here or in `ended`. */
+export function startChild(command: string | readonly [string, ...string[]], options: ChildOptions): Child {
   const { stdio, hasOwnGroup } = options;
   const environment = withKeptVariables(options.environment);
-  const mark = randomUUID();
-  const marks = `${environment[MARKS_VARIABLE] ?? ''} ${mark}`.trim();
-  const env = hasOwnGroup ? { ...environment, [MARKS_VARIABLE]: marks } : environment;
-  const guard = startGuard(mark);
+  const shell = typeof command === 'string';
+  const [program, ...words] = shell ? [command] : command;
+  const guard = startGuard({ environment, hasOwnGroup, sharesOutput: stdio === 'inherit' });
   let child: ChildProcess;
   try {
     // On Windows, Node itself neither finds nor starts .cmd and .bat files, such as npm and mvn.
-    child = spawnCommand(program, words, { env, stdio, detached: hasOwnGroup });
+    child = (shell ? spawn : spawnCommand)(program, words, { ...guard.spawnOptions, stdio, shell });
   } catch (error) {
-    guard.kill('SIGKILL');
+    guard.dismiss();
     throw cannotRun(program, error as NodeJS.ErrnoException);
   }
-  const target = child.pid === undefined ? null : child.pid * (hasOwnGroup ? -1 : 1);
-  if (target !== null) guard.stdin?.write(`${target}\n`);
+  guard.watch(child);
   let hasEnded = false;
-  let ending: Promise<void> | undefined;
-  const endAll = (graceMs: number): Promise<void> | undefined =>
-    hasOwnGroup && target !== null ? (ending ??= endDescendants(-target, mark, graceMs)) : undefined;
   const waitForEnd = async (): Promise<ChildEnd> => {
     try {
       const [code, signal] = (await once(child, 'exit')) as [number | null, NodeJS.Signals | null];
-      await endAll(GRACE_MS);
+      await guard.endAll(GRACE_MS);
       return { exitCode: code ?? 128 + (signal === null ? 0 : constants.signals[signal]), signal };
     } catch (error) {
       throw cannotRun(program, error as NodeJS.ErrnoException);
     } finally {
       hasEnded = true;
-      guard.kill('SIGKILL');
+      guard.dismiss();
     }
   };
   return {
     process: child,
     ended: waitForEnd(),
     kill(signal) {
-      if (target !== null && !hasEnded) send(target, signal);
+      if (!hasEnded) guard.signal(signal);
     },
-    endAll: (graceMs) => void endAll(graceMs),
+    endAll: (graceMs) => void guard.endAll(graceMs),
   };
 }
 
@@ -106,28 +101,11 @@ export async function followOutput({ process, ended }: Child, createSink: () => 
   }
 }
 
-/**
- * The guard reads what to kill, and kills it when its input ends because this process was killed. It starts before the
- * command, which would otherwise run unguarded for a moment. Without a shell there is no guard.
- */
-function startGuard(mark: string): ChildProcess {
-  const script =
-    'read target && ! read more && case $target in -*) "$@" "${target#-}";; *) kill -s KILL "$target";; esac';
-  const ending = '(await import(process.argv[1])).endDescendants(+process.argv[3], process.argv[2], 0)';
-  const node = [process.execPath, '--input-type=module', '-e', ending, new URL('descendants.js', import.meta.url).href];
-  const guard = spawn('/bin/sh', ['-c', script, 'guard', ...node, mark], {
-    stdio: ['pipe', 'ignore', 'ignore'],
-    detached: true,
-  });
-  guard.stdin.on('error', () => undefined);
-  return guard.on('error', () => undefined);
-}
-
 function cannotRun(program: string, { code }: NodeJS.ErrnoException): CommandError {
   if (code !== 'ENOENT' && code !== 'ENOTDIR') {
     const reason = code === 'EACCES' ? 'it is not executable' : causeOf(code);
     return new CommandError(`cannot run ${program}: ${reason}`, ExitCode.notExecutable);
   }
-  const advice = /[\s=]/.test(program) ? "; for the syntax of a shell, write: -- sh -c 'COMMAND'" : '';
+  const advice = /[\s=]/.test(program) ? `; for the syntax of a shell, write: -- ${SHELL_EXAMPLE}` : '';
   return new CommandError(`command not found: ${program}${advice}`, ExitCode.notFound);
 }

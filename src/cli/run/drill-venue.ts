@@ -6,6 +6,7 @@ import type { Run, TestEnd } from '../../drill/rehearsals.js';
 import type { Venue } from '../../drill/run-drill.js';
 import { SERVICE_LISTENER, type Owns } from '../../drill/service.js';
 import { invalid } from '../../errors.js';
+import { commandLine } from '../../platform/shell.js';
 import { startGiven, type GivenCluster } from '../launch/lender.js';
 import type { Terminal } from '../output/terminal.js';
 import { followOutput, GRACE_MS, startChild, type TextSink } from './child.js';
@@ -58,17 +59,11 @@ export function venueOf(request: DrillRequest, terminal: Terminal, keeping: Keep
     replayOf(id) {
       const program = terminal.environment['npm_command'] === 'exec' ? ['npx', 'conclave'] : ['conclave'];
       const flags = hiddenIn(request.kept, keeping.hide).map((word) => (PIPE.test(word) ? 'FILE' : word));
-      return [...program, 'drill', ...flags, '--only', id, '--', ...hiddenIn(request.words, keeping.hide)]
-        .map(quoted)
-        .join(' ');
+      return commandLine([...program, 'drill', ...flags, '--only', id, '--', ...hiddenIn(request.words, keeping.hide)]);
     },
     addressAdvice: ADDRESS_ADVICE,
     onePartition: isDefault ? '--set num.partitions=1' : null,
   };
-}
-
-function quoted(word: string): string {
-  return /^[\w%+,./:@-][\w%+,./:=@-]*$/.test(word) ? word : `'${word.replaceAll("'", `'\\''`)}'`;
 }
 
 function ownerOf({ options: { client = '*' } }: DrillRequest, { hasFixedAddress }: Keeping): Owns {
@@ -144,7 +139,7 @@ async function runCommand(
   const child = startChild(words, {
     environment,
     stdio: ['ignore', 'pipe', 'pipe'],
-    hasOwnGroup: process.platform !== 'win32',
+    hasOwnGroup: true,
   });
   child.process.on('exit', () => (at ||= Date.now()));
   let timer: NodeJS.Timeout | undefined;

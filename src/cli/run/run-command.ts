@@ -98,8 +98,6 @@ export function testCommandOf(name: string, [program = '', ...rest]: string[], o
   }
   const { service = null } = options;
   if (service?.trim() === '') throw usageError("--service needs a command, as in: --service 'python billing.py'");
-  if (service !== null && process.platform === 'win32')
-    throw usageError('--service needs signals, which Windows lacks');
   return {
     cluster: { ...cluster, ...(service !== null && { hasService: true }) },
     words: [program, ...rest],

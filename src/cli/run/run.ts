@@ -22,7 +22,7 @@ const NO_CLIENT = `no Kafka client connected; if the command has one, ${ADDRESS_
 /** Returns the exit code of the command. An interrupt during the start rejects with the error of the interrupted call. */
 export async function run(request: RunRequest, terminal: Terminal, interrupts: Interrupts): Promise<number> {
   // A command can use the terminal only from this process group.
-  const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor)) || process.platform === 'win32';
+  const hasTerminal = [0, 1, 2].some((descriptor) => isatty(descriptor));
   const finished = new AbortController();
   const trace = await beginTrace(request, terminal, finished.signal);
   const { served, environment, service } = await startBeside({ ...request, onStart: trace.watch }, terminal);

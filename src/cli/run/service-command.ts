@@ -62,7 +62,7 @@ function startProcess(
   environment: NodeJS.ProcessEnv,
   write: (lines: readonly string[]) => void,
 ): ServiceProcess {
-  const child = startChild(['/bin/sh', '-c', command], {
+  const child = startChild(command, {
     environment,
     stdio: ['ignore', 'pipe', 'pipe'],
     hasOwnGroup: true,
@@ -91,5 +91,5 @@ function startProcess(
 
 /** A stack trace or the version of Node often follows the line that says why a program has ended. */
 function namesError(line: string): boolean {
-  return /^\S.*(?:error|exception|in use)|^(?:error|exception)/i.test(line);
+  return /^\S.*(?:error|exception|in use|only one usage)|^(?:error|exception)/i.test(line);
 }

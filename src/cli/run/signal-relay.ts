@@ -1,10 +1,11 @@
 /**
  * Passes the signals of this process on to a child, each exactly once. Test runners take a second Ctrl-C as the order
- * to skip their clean-up.
+ * to skip their clean-up. On Windows, the console itself gives a Ctrl-C to the child, and passing it on would kill it.
  */
 
 import { spawn } from 'node:child_process';
 import { setTimeout as delay } from 'node:timers/promises';
+import { hasSignals } from '../../platform/system.js';
 import type { Child, ChildEnd } from './child.js';
 import { SAME_PRESS_MS } from '../interrupts.js';
 
@@ -17,14 +18,14 @@ const NOTICE_MS = 100;
  * a terminal sends to the group. Later signals are ignored, so that the caller can clean up.
  */
 export async function relaySignals(start: () => Child, sharesGroup: boolean): Promise<ChildEnd> {
-  const witness = sharesGroup ? new GroupWitness() : null;
+  const witness = sharesGroup && hasSignals ? new GroupWitness() : null;
   const receivedAtMs = new Map<NodeJS.Signals, number>();
   let child: Child | undefined;
   const relay = async (signal: NodeJS.Signals): Promise<void> => {
     const nowMs = performance.now();
     if (nowMs - (receivedAtMs.get(signal) ?? -Infinity) < SAME_PRESS_MS) return;
     receivedAtMs.set(signal, nowMs);
-    if ((await witness?.hasSeen(signal)) !== true) child?.kill(signal);
+    if (hasSignals && (await witness?.hasSeen(signal)) !== true) child?.kill(signal);
   };
   for (const signal of RELAYED) process.on(signal, () => void relay(signal));
   try {

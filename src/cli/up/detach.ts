@@ -13,7 +13,7 @@ import { buffer } from 'node:stream/consumers';
 import { deserialize, serialize } from 'node:v8';
 import { must } from '../../assert.js';
 import type { Cluster } from '../../index.js';
-import { MARKS_VARIABLE } from '../run/descendants.js';
+import { MARKS_VARIABLE } from '../../platform/descendants.js';
 import { keptFiles } from '../../kept-files.js';
 import type { DetachRequest } from './detach-command.js';
 import { describe, listDetached, newFiles, onlyRunning, removeFiles, type DetachedFiles } from './detached-files.js';

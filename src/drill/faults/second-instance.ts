@@ -10,7 +10,7 @@ import { expectMember } from './at-work.js';
 /** A second instance may take this long to ask to join, and twice what the first one took. */
 const JOINING_MS = 5_000;
 /** Some services open their port only after they have joined. */
-const PORT_IN_USE = /already in use|EADDRINUSE/i;
+const PORT_IN_USE = /already in use|EADDRINUSE|only one usage of each socket address/i;
 
 export interface Arrival {
   /** The requests that may come before its first one to the group, and that `admit` must see too. */

@@ -1,4 +1,5 @@
 /** The service stands still until a second instance has its partitions, and then goes on. It exposes missing fences. */
+import { hasSignals } from '../../platform/system.js';
 import { Date } from '../../real-time.js';
 import type { Fault, Scene } from '../fault.js';
 import { hasWorkedOn } from '../recovery.js';
@@ -17,6 +18,7 @@ export const serviceFrozen: Fault = {
   site: GROUP_READS,
   needsService: true,
   takesMs: 4_000,
+  obstacle: () => (hasSignals ? null : 'Windows has no SIGSTOP'),
   moments: momentsOfWork,
   describe: ({ client, subject }) =>
     `The service stood still while ${client} was at work on ${subject}, until a second instance had its partitions. Then it went on.`,

@@ -1,4 +1,5 @@
 /** The service gets SIGTERM while it is at work, and is restarted. It exposes a shutdown that commits unfinished work. */
+import { hasSignals } from '../../platform/system.js';
 import type { Fault } from '../fault.js';
 import { hasWorkedOn } from '../recovery.js';
 import { GROUP_READS } from '../sites.js';
@@ -12,6 +13,7 @@ export const serviceStopped: Fault = {
   site: GROUP_READS,
   needsService: true,
   takesMs: 2_000,
+  obstacle: () => (hasSignals ? null : 'Windows has no SIGTERM'),
   moments: momentsOfWork,
   describe: ({ client, subject }) =>
     `The service got SIGTERM while ${client} was at work on messages of ${subject}, and was restarted.`,

@@ -1,10 +1,11 @@
 /**
- * Finds and ends the processes that a command has started, also those in a process group or session of their own. An
- * orphan is recognised by its session, or by a mark that it has inherited in its environment.
+ * Finds and ends the processes that a command has started on Linux or macOS, also those in a process group or session of
+ * their own. An orphan is recognised by its session, or by a mark that it has inherited in its environment.
  */
 import { spawnSync } from 'node:child_process';
 import { readdirSync, readFileSync } from 'node:fs';
 import { setTimeout as delay } from 'node:timers/promises';
+import { onLinux } from './system.js';
 
 /** Has a mark for each `run` or `drill` above a process. A process that must outlive them starts without it. */
 export const MARKS_VARIABLE = 'CONCLAVE_STARTED_BY';
@@ -47,7 +48,7 @@ export function send(target: number, signal: NodeJS.Signals): void {
 
 /** `known`: earlier results, which may have lost their parents since. */
 function findDescendants(leader: number, mark: string, known: ReadonlySet<number>): number[] {
-  const all = process.platform === 'linux' ? readProc() : askPs();
+  const all = onLinux ? readProc() : askPs();
   const found = all.filter(({ pid, session, environment }) => {
     return known.has(pid) || session === leader || environment.includes(mark);
   });

@@ -1,0 +1,135 @@
+/**
+ * Signals a command, and ends all that it has started. A guard process does that also if this process is killed. It
+ * starts before the command, which would otherwise run unguarded for a moment.
+ */
+import { spawn, type ChildProcess, type SpawnOptions } from 'node:child_process';
+import { randomUUID } from 'node:crypto';
+import { setTimeout as delay } from 'node:timers/promises';
+import { endDescendants, MARKS_VARIABLE, send } from './descendants.js';
+import { onWindows } from './system.js';
+import { endFamily, followFamily, founderOf, listProcesses, type Relative } from './windows-descendants.js';
+
+interface GuardOptions {
+  readonly environment: NodeJS.ProcessEnv;
+  /** See `Guard.endAll`. */
+  readonly hasOwnGroup: boolean;
+  /** The command writes where this process does. */
+  readonly sharesOutput: boolean;
+}
+
+export interface Guard {
+  /** The command must be started with these. */
+  readonly spawnOptions: SpawnOptions;
+  watch(command: ChildProcess): void;
+  /** Windows has no signals, so there each one ends all processes at once. */
+  signal(signal: NodeJS.Signals): void;
+  /** SIGTERM, and SIGKILL after this time. On Linux and macOS, only for a command in a process group of its own. */
+  endAll(graceMs: number): Promise<void>;
+  dismiss(): void;
+}
+
+/** A process whose parent has ended is found only if a listing has seen that parent. Each takes up to a second. */
+const LISTING_INTERVAL_MS = { first: 500, longest: 15_000 };
+
+export function startGuard(options: GuardOptions): Guard {
+  return onWindows ? guardFamily(options) : guardGroup(options);
+}
+
+/** The guard reads what to kill, and kills it when its input ends. Without a shell there is no guard. */
+function guardGroup({ environment, hasOwnGroup }: GuardOptions): Guard {
+  const mark = randomUUID();
+  const marks = `${environment[MARKS_VARIABLE] ?? ''} ${mark}`.trim();
+  const script =
+    'read target && ! read more && case $target in -*) "$@" "${target#-}";; *) kill -s KILL "$target";; esac';
+  const ending = '(await import(process.argv[1])).endDescendants(+process.argv[3], process.argv[2], 0)';
+  const guard = startProcess('/bin/sh', [
+    '-c',
+    script,
+    'guard',
+    process.execPath,
+    ...inNode(ending, 'descendants.js'),
+    mark,
+  ]);
+  let target: number | null = null;
+  let ended: Promise<void> | undefined;
+  return {
+    spawnOptions: {
+      env: hasOwnGroup ? { ...environment, [MARKS_VARIABLE]: marks } : environment,
+      detached: hasOwnGroup,
+    },
+    watch({ pid }) {
+      if (pid === undefined) return;
+      target = hasOwnGroup ? -pid : pid;
+      guard.stdin?.write(`${target}\n`);
+    },
+    signal(signal) {
+      if (target !== null) send(target, signal);
+    },
+    async endAll(graceMs) {
+      if (hasOwnGroup && target !== null) await (ended ??= endDescendants(-target, mark, graceMs));
+    },
+    dismiss: () => void guard.kill('SIGKILL'),
+  };
+}
+
+/** The guard reads the family after each listing, and ends the last one when its input ends. */
+function guardFamily({ environment, sharesOutput }: GuardOptions): Guard {
+  const ending = [
+    "let family = '[]'",
+    "for await (family of (await import('node:readline')).createInterface(process.stdin));",
+    '(await import(process.argv[1])).endFamily(JSON.parse(family))',
+  ].join('\n');
+  const guard = startProcess(process.execPath, inNode(ending, 'windows-descendants.js'));
+  const startedAt = Date.now();
+  const over = new AbortController();
+  let family: readonly Relative[] = [];
+  const note = (next: readonly Relative[]): void => {
+    family = next;
+    guard.stdin?.write(`${JSON.stringify(family)}\n`);
+  };
+  const follow = async (): Promise<void> => {
+    for (let ms = LISTING_INTERVAL_MS.first; ; ms = Math.min(2 * ms, LISTING_INTERVAL_MS.longest)) {
+      await delay(ms, undefined, { signal: over.signal });
+      const all = await listProcesses();
+      if (all.length > 0) note(followFamily(family, all, Date.now()));
+    }
+  };
+  const end = (): void => {
+    if (!over.signal.aborted && family.length > 0) endFamily(family);
+    over.abort();
+  };
+  return {
+    // A command with a hidden console of its own does not get the Ctrl-C of the terminal.
+    spawnOptions: { env: environment, windowsHide: !sharesOutput },
+    watch(command) {
+      if (command.pid === undefined) return;
+      note([founderOf(command.pid, startedAt)]);
+      // Its id is free for another process from then on.
+      command.on('exit', () =>
+        note(family.map((member, index) => (index === 0 ? { ...member, goneAt: Date.now() } : member))),
+      );
+      // It rejects when the command has ended.
+      follow().catch(() => undefined);
+    },
+    signal: end,
+    endAll() {
+      end();
+      return Promise.resolve();
+    },
+    dismiss() {
+      over.abort();
+      guard.kill('SIGKILL');
+    },
+  };
+}
+
+function inNode(source: string, module: string): string[] {
+  return ['--input-type=module', '-e', source, new URL(module, import.meta.url).href];
+}
+
+function startProcess(program: string, words: readonly string[]): ChildProcess {
+  const env = { ...process.env, NODE_OPTIONS: undefined };
+  const guard = spawn(program, words, { env, stdio: ['pipe', 'ignore', 'ignore'], detached: true, windowsHide: true });
+  guard.stdin.on('error', () => undefined);
+  return guard.on('error', () => undefined);
+}
