@@ -10,6 +10,7 @@
  * `@proof` more than CI has: such a file runs only by its whole name, and in `npm run proof`.
  */
 import { basename } from 'node:path';
+import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 import { runSideBySide } from './support/side-by-side.js';
 import { killTestProcesses, runTestFiles, summarizeFailure } from './support/test-process.js';
@@ -41,7 +42,7 @@ function groupByProcess(files: readonly TestFile[]): Map<string, string[]> {
 }
 
 async function runGroup(path: string, members: readonly string[]): Promise<void> {
-  const compiled = members.map((member) => new URL(member.replace(/\.ts$/, '.js'), compiledTests).pathname);
+  const compiled = members.map((member) => fileURLToPath(new URL(member.replace(/\.ts$/, '.js'), compiledTests)));
   const report = await runTestFiles(compiled, timeoutMs);
   reports.set(path, report);
   const summary = `test/${path}  ${report.passed} passed, ${report.elapsedMs} ms, CPU ${report.cpuMs} ms`;

@@ -1,5 +1,6 @@
 /** Finds the test files, and reads from their opening comments in which runs they belong. */
 import { readdirSync, readFileSync } from 'node:fs';
+import { sep } from 'node:path';
 
 const sources = new URL('../../test/', import.meta.url);
 
@@ -12,8 +13,11 @@ export interface TestFile {
 
 export function findTestFiles(): TestFile[] {
   const paths = readdirSync(sources, { recursive: true, encoding: 'utf8' }).filter((path) => path.endsWith('.test.ts'));
-  return paths.sort().map((path) => {
-    const [opening = ''] = readFileSync(new URL(path, sources), 'utf8').split('*/', 1);
-    return { path, isProof: / @proof\b/.test(opening), isLong: / @long\b/.test(opening) };
-  });
+  return paths
+    .map((path) => path.replaceAll(sep, '/'))
+    .sort()
+    .map((path) => {
+      const [opening = ''] = readFileSync(new URL(path, sources), 'utf8').split('*/', 1);
+      return { path, isProof: / @proof\b/.test(opening), isLong: / @long\b/.test(opening) };
+    });
 }

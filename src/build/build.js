@@ -9,7 +9,7 @@ import { createHash } from 'node:crypto';
 import fs from 'node:fs';
 import { constants } from 'node:os';
 import { dirname, join, relative } from 'node:path';
-import { bundleLibrary, bundleThreads } from './bundles.js';
+import { bundleLibrary, bundleThreads, withSlashes } from './bundles.js';
 
 /** A change of these changes every part. */
 const commonSources = () => [
@@ -24,7 +24,7 @@ function filesBelow(...folders) {
     .filter((folder) => fs.existsSync(folder))
     .flatMap((folder) => fs.readdirSync(folder, { recursive: true, withFileTypes: true }))
     .filter((entry) => entry.isFile())
-    .map(({ parentPath, name }) => join(parentPath, name));
+    .map(({ parentPath, name }) => withSlashes(join(parentPath, name)));
 }
 
 /** `make` resolves to the sources where only the tool knows them, and otherwise to nothing. */
@@ -110,7 +110,7 @@ function copyTypes(entries, folder) {
   for (const path of reached) {
     const text = fs.readFileSync(path, 'utf8');
     for (const [, target] of text.matchAll(/(?:from |import\(|import )['"](\.[^'"]+\.js)['"]/g)) {
-      reached.add(typesOf(join(dirname(path), target)));
+      reached.add(typesOf(withSlashes(join(dirname(path), target))));
     }
     fs.cpSync(path, join(folder, relative('dist', path)));
   }
@@ -152,7 +152,7 @@ async function build(part) {
   fs.rmSync(recordOf(part), { force: true });
   try {
     // An absolute path would still name the original in a copy of the checkout.
-    sources = (await part.make(isIntact))?.map((path) => relative('.', path));
+    sources = (await part.make(isIntact))?.map((path) => withSlashes(relative('.', path)));
     if (sources !== undefined) digest = digestOf(sources);
   } catch (error) {
     digest = 'failed';

@@ -3,7 +3,7 @@
  * and module of Node that it loads, in time and in memory.
  */
 import fs from 'node:fs';
-import { basename, relative, resolve } from 'node:path';
+import { basename, relative, resolve, sep } from 'node:path';
 
 const ACTORS = ['raft-node', 'metadata-store', 'transport-link', 'etcd-log', 'broker', 'schema-registry'];
 /** The packages that become part of the bundles, each with its file. Those that end in `.js` are CommonJS. */
@@ -38,6 +38,9 @@ const COMMONJS = {
   entryFileNames: '[name].cjs',
   chunkFileNames: '[name].cjs',
 };
+
+/** The build compares and records paths in this form, also on Windows. */
+export const withSlashes = (path) => path.replaceAll(sep, '/');
 
 /** Writes one file for each kind of thread, with only the code that it uses. Resolves to the bundled files. */
 export async function bundleThreads() {
@@ -96,7 +99,7 @@ async function bundle(input, output, parsed = []) {
     },
     // Modules find other files relative to their own place, which is not that of the bundle.
     resolveImportMeta(property, { moduleId }) {
-      const path = JSON.stringify(relative(output.dir, moduleId));
+      const path = JSON.stringify(withSlashes(relative(output.dir, moduleId)));
       return property === 'url' ? `new URL(${path}, require('node:url').pathToFileURL(__filename)).href` : null;
     },
     // A user's state machine is named by a URL, which `require` does not take. See `code-cache.ts` for `module.import`.
@@ -114,7 +117,7 @@ async function bundle(input, output, parsed = []) {
   return { modules: bundled.cache.modules, files: written.output };
 }
 
-const standInOf = (path) => STAND_INS[relative('.', path).replaceAll('\\', '/')];
+const standInOf = (path) => STAND_INS[withSlashes(relative('.', path))];
 
 const orStandIn = (path, importer) => (standInOf(path)?.importer === basename(importer) ? path + STAND_IN : path);
 
