@@ -2,15 +2,12 @@
  * A time limit that runs down only while this process can run. A laptop's sleep, a paused container and the wait for a
  * core on a starved machine do not count, since no progress was possible then.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { meterCoreTimes } from './platform/core-times.js';
 import { clearTimeout, performance, setTimeout } from './real-time.js';
 
 const TICK_MS = 500;
 /** If a tick comes later than this, the process stood still. */
 const LONGEST_TICK_MS = 2 * TICK_MS;
-
-/** How long a thread has run, and how long it has waited for a core. */
-type ThreadTimes = readonly [ranMs: number, waitedMs: number];
 
 export class Allowance {
   readonly #used = new AbortController();
@@ -18,8 +15,8 @@ export class Allowance {
   readonly signal: AbortSignal = this.#used.signal;
   #remainingMs: number;
   #countedAt = performance.now();
-  /** Empty until the first tick, so that a quick start reads no files. */
-  #threads: ReadonlyMap<string, ThreadTimes> = new Map();
+  /** First called at the first tick, so that a quick start reads no files. */
+  readonly #coreTimes = meterCoreTimes();
   #timer: NodeJS.Timeout | undefined;
 
   /** Call `end()` afterwards. */
@@ -54,35 +51,11 @@ export class Allowance {
   }
 
   #count(): void {
-    const [before, now] = [this.#threads, performance.now()];
+    const now = performance.now();
     const passedMs = Math.min(now - this.#countedAt, LONGEST_TICK_MS);
     this.#countedAt = now;
-    this.#threads = readThreadTimes();
-    let [ranMs, waitedMs] = [0, 0];
-    for (const [id, [ran, waited]] of before.size === 0 ? [] : this.#threads) {
-      ranMs += ran - (before.get(id)?.[0] ?? 0);
-      waitedMs += waited - (before.get(id)?.[1] ?? 0);
-    }
+    const { ranMs, waitedMs } = this.#coreTimes();
     // Time on a core always counts, so that an endless loop uses up the allowance too.
     this.#remainingMs -= Math.min(passedMs, Math.max(ranMs, passedMs - waitedMs));
-  }
-}
-
-/** Only Linux reports them. Elsewhere a starved process is recognised by its late ticks alone. */
-function readThreadTimes(): Map<string, ThreadTimes> {
-  const threads = new Map<string, ThreadTimes>();
-  for (const id of attempt(() => readdirSync('/proc/self/task')) ?? []) {
-    const [ranNs, waitedNs] = attempt(() => readFileSync(`/proc/self/task/${id}/schedstat`, 'latin1').split(' ')) ?? [];
-    if (waitedNs !== undefined) threads.set(id, [Number(ranNs) / 1e6, Number(waitedNs) / 1e6]);
-  }
-  return threads;
-}
-
-/** A thread may end while its file is read. */
-function attempt<T>(read: () => T): T | undefined {
-  try {
-    return read();
-  } catch {
-    return undefined;
   }
 }
