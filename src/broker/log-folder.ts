@@ -33,6 +33,8 @@ export class LogFolder {
   readonly #checkpoints: Checkpoints;
   readonly #damages = new Map<PartitionKey, string>();
   readonly #losses = new Map<PartitionKey, string>();
+  /** The paths that the folder had at the start, by their form in lower case. */
+  readonly #found = new Map<string, string>();
   #failure: Failure | null = null;
   /** The size of all logs, counted again at each check of retention. */
   #bytes = 0;
@@ -43,9 +45,11 @@ export class LogFolder {
     this.#options = options;
     this.#shell = shell;
     this.#disk = limitOpenFiles(disk);
-    this.#checkpoints = new Checkpoints(disk, options.folder, (id = options.incarnationId) =>
-      nameLogs(disk, options.folder, id),
-    );
+    this.#checkpoints = new Checkpoints(disk, options.folder, (id = options.incarnationId) => {
+      const names = disk.list(options.folder);
+      for (const path of names.map((name) => `${options.folder}/${name}`)) this.#found.set(path.toLowerCase(), path);
+      return nameLogs(disk, options.folder, names, id);
+    });
   }
 
   /** Distinguishes these logs from earlier ones of the same broker. */
@@ -121,6 +125,7 @@ export class LogFolder {
   // ------------------------------------------------------------ logs
 
   open(state: PartitionState, willShrink: () => void): { readonly log: PartitionLog; readonly checkpoint: Checkpoint } {
+    this.#removeNamesake(this.#pathOf(state));
     const checkpoint = this.#checkpoints.get(state.key);
     const options = { expected: checkpoint.bounds, isCompacted: state.compaction !== null, willShrink };
     const open = (verifiesAll: boolean): PartitionLog =>
@@ -166,6 +171,16 @@ export class LogFolder {
 
   close(): void {
     this.#checkpoints.close();
+  }
+
+  /**
+   * The id of a deleted topic may differ from that of its successor only in case. Windows and macOS would then open
+   * the old log.
+   */
+  #removeNamesake(path: string): void {
+    const found = this.#found.get(path.toLowerCase());
+    if (found !== undefined && found !== path) this.#disk.remove(found);
+    this.#found.delete(path.toLowerCase());
   }
 
   /** The name contains the topic's id, so a later topic of the same name gets a new log. */
@@ -216,8 +231,8 @@ export class LogFolder {
 }
 
 /** The logs are named by an empty file in their folder, which exists completely or not at all. */
-function nameLogs(disk: Disk, folder: string, id: string): string {
-  for (const name of disk.list(folder)) {
+function nameLogs(disk: Disk, folder: string, names: readonly string[], id: string): string {
+  for (const name of names) {
     const [, known] = LOGS_NAME.exec(name) ?? [];
     if (known !== undefined) return known;
   }

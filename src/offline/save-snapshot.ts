@@ -5,6 +5,7 @@ import { presentFolder } from '../consensus/storage/data-folder.js';
 import type { Disk } from '../consensus/storage/disk.js';
 import { newestSnapshot, verifySnapshot, type FoundSnapshot } from '../consensus/storage/snapshot-files.js';
 import { ClusterError, invalid } from '../errors.js';
+import { removeFile, renamePath } from '../platform/files.js';
 import { causeOf, codeOf } from '../system-errors.js';
 import { absolutePath } from './absolute-path.js';
 import { readStoredCluster, type StoredCluster } from './stored-cluster.js';
@@ -41,10 +42,10 @@ function save(cluster: StoredCluster, target: string): SaveReport {
   try {
     fs.copyFileSync(found.path, temporary);
     syncFile(disk, temporary);
-    fs.renameSync(temporary, target);
+    renamePath(temporary, target);
     disk.syncFolder(dirname(target));
   } catch (error) {
-    fs.rmSync(temporary, { force: true });
+    removeFile(temporary);
     const cause = codeOf(error) ?? String(error);
     throw new ClusterError('StorageFailed', `could not write ${target}: ${causeOf(error)}`, { file: target, cause });
   }

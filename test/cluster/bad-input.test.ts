@@ -6,7 +6,6 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { must } from '../../src/assert.js';
 import { startCluster, type Cluster, type ClusterOptions, type MetadataStore } from '../../src/index.js';
 import { codeOf, registerBrokers, withCluster } from '../support/clusters.js';
 import { withDataDir } from '../support/data-dirs.js';
@@ -167,19 +166,6 @@ test('a dataDir that is a file is refused with a code', () =>
     writeFileSync(dataDir, '');
     assert.is(await codeOf(startCluster({ dataDir })), 'StorageFailed');
   }));
-
-test('on Windows a data folder is refused in one sentence', async () => {
-  const platform = must(Object.getOwnPropertyDescriptor(process, 'platform'), 'a platform');
-  Object.defineProperty(process, 'platform', { ...platform, value: 'win32' });
-  try {
-    await startCluster({ dataDir: 'data' });
-    assert.unreachable();
-  } catch (error) {
-    assert.match((error as Error).message, /on Windows run Conclave in WSL$/);
-  } finally {
-    Object.defineProperty(process, 'platform', platform);
-  }
-});
 
 test('a short election time-out needs no heartbeat interval', () =>
   withCluster('short', { nodes: 1, electionTimeoutMs: 60 }, async (cluster) => {

@@ -1,7 +1,7 @@
 /**
  * A disk that keeps only the most recently opened files open, and opens the others again when they are needed. All
  * threads share the descriptors of one process, and a broker may have thousands of segments. A file must not be used
- * after it was renamed or removed.
+ * after it was renamed or removed. One that is replaced or removed is closed first, as Windows demands.
  */
 import type { Disk, DiskFile } from '../../consensus/storage/disk.js';
 
@@ -10,6 +10,9 @@ const MAX_OPEN_FILES = 16;
 
 export function limitOpenFiles(disk: Disk): Disk {
   const opened = new Map<ReopenedFile, DiskFile>();
+  const closeAt = (path: string): void => {
+    for (const file of opened.keys()) if (file.path === path || file.path.startsWith(`${path}/`)) file.close();
+  };
   return {
     bootId: disk.bootId,
     open(path, mode) {
@@ -19,8 +22,14 @@ export function limitOpenFiles(disk: Disk): Disk {
     },
     list: (folder) => disk.list(folder),
     makeFolder: (path) => disk.makeFolder(path),
-    rename: (from, to) => disk.rename(from, to),
-    remove: (path) => disk.remove(path),
+    rename(from, to) {
+      closeAt(to);
+      disk.rename(from, to);
+    },
+    remove(path) {
+      closeAt(path);
+      disk.remove(path);
+    },
     syncFolder: (path) => disk.syncFolder(path),
     folderId: (path) => disk.folderId(path),
   };

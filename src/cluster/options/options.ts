@@ -177,8 +177,6 @@ function fileOptions(dataDir: unknown, durability: unknown): FileOptions | null 
   if (durability !== undefined && durability !== 'os' && durability !== 'fsync') {
     throw invalid("durability: with a dataDir 'fsync' or 'os'");
   }
-  // Folders cannot be synced on Windows, so a new file could be lost in a crash.
-  if (process.platform === 'win32') throw invalid('dataDir needs Linux or macOS: on Windows run Conclave in WSL');
   return { dataDir: resolve(dataDir), durability: durability ?? 'fsync' };
 }
 

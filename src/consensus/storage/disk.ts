@@ -28,7 +28,7 @@ export interface Disk {
   list(folder: string): readonly string[];
   /** Creates the folder and all its parents. Does nothing if it exists. */
   makeFolder(path: string): void;
-  /** Atomic. Replaces an existing file of that name. */
+  /** Atomic. Replaces an existing file of that name, which must be closed for the sake of Windows. */
   rename(from: string, to: string): void;
   /** Removes a file, or a folder with its contents. Does nothing if it does not exist. */
   remove(path: string): void;

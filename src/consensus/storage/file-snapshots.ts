@@ -67,7 +67,7 @@ function createShelf(
       } finally {
         if (!whole) writer.abandon();
       }
-      writer.finish();
+      writer.finish(sending?.path === newest?.path ? undefined : sending?.path);
       newest = { path: snapshotPath(folder, description), identity, description };
     },
     read({ index, offset, length }: SnapshotRead): SnapshotPart {

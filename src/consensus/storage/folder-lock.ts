@@ -9,8 +9,8 @@
  */
 import { randomUUID } from 'node:crypto';
 import fs from 'node:fs';
-import { dirname } from 'node:path';
 import { ClusterError } from '../../errors.js';
+import { makeSyncedFolder, openFile, removeFile, renamePath } from '../../platform/files.js';
 import { causeOf, codeOf } from '../../system-errors.js';
 import { keepLock, ownerName, ownerRuns, readText, writeLockFile, type HeldLock } from './lock-file.js';
 
@@ -36,12 +36,12 @@ export async function lockFolder(folder: string, checkWait: () => void = () => u
   const held = { path: lockPath(folder), token: randomUUID() };
   const written = `${held.path}.${held.token}.tmp`;
   return orFailed(folder, 'lock', async () => {
-    makeFolder(folder);
+    makeSyncedFolder(folder);
     try {
       writeLockFile(written, held.token);
       while (!tryLock(held.path, written, await vacancy(folder, checkWait))) await waitForTurn(held.path, checkWait);
     } finally {
-      fs.rmSync(written, { force: true });
+      removeFile(written);
     }
     return keep(held);
   });
@@ -113,17 +113,17 @@ function filesIn(folder: string): string[] {
 function tryLock(path: string, written: string, vacant: string | null): boolean {
   const turn = turnPath(path);
   try {
-    fs.closeSync(fs.openSync(turn, 'wx'));
+    fs.closeSync(openFile(turn, 'wx'));
   } catch (error) {
     if (codeOf(error) === 'EEXIST') return false;
     throw error;
   }
   try {
     if (readText(path) !== vacant) return false;
-    fs.renameSync(written, path);
+    renamePath(written, path);
     return true;
   } finally {
-    fs.rmSync(turn, { force: true });
+    removeFile(turn);
   }
 }
 
@@ -131,7 +131,7 @@ function tryLock(path: string, written: string, vacant: string | null): boolean 
 async function waitForTurn(path: string, checkWait: () => void): Promise<void> {
   const turn = turnPath(path);
   const read = (): number | null => fs.statSync(turn, { throwIfNoEntry: false })?.ctimeMs ?? null;
-  if (read() !== null && (await staysSame(read, checkWait))) fs.rmSync(turn, { force: true });
+  if (read() !== null && (await staysSame(read, checkWait))) removeFile(turn);
 }
 
 /** Renews the lock from the thread that took it, with a timer that does not keep the process alive. */
@@ -155,7 +155,7 @@ function keep(held: HeldLock): FolderLock {
     release() {
       clearInterval(timer);
       try {
-        if (readText(held.path)?.includes(held.token) === true) fs.rmSync(held.path, { force: true });
+        if (readText(held.path)?.includes(held.token) === true) removeFile(held.path);
       } catch {
         // The disk refuses to delete the file, for instance because it became read-only. The end of this process
         // releases the lock anyway.
@@ -172,22 +172,6 @@ function lockPath(folder: string): string {
 
 function turnPath(path: string): string {
   return `${path}.turn`;
-}
-
-function makeFolder(folder: string): void {
-  const first = fs.mkdirSync(folder, { recursive: true });
-  if (first === undefined) return;
-  // Each new name is an entry of the folder above it, which must be synced.
-  for (let made = folder; made.length >= first.length; made = dirname(made)) syncFolder(dirname(made));
-}
-
-function syncFolder(folder: string): void {
-  const descriptor = fs.openSync(folder, 'r');
-  try {
-    fs.fsyncSync(descriptor);
-  } finally {
-    fs.closeSync(descriptor);
-  }
 }
 
 // ------------------------------------------------------------ errors

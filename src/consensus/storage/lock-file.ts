@@ -7,8 +7,9 @@ import fs from 'node:fs';
 import { hostname } from 'node:os';
 import { dirname } from 'node:path';
 import { ClusterError } from '../../errors.js';
+import { openFile, whenNotInUse } from '../../platform/files.js';
+import { isNearby, isRunning, ownIdentity, type ProcessIdentity } from '../../platform/process-lookup.js';
 import { causeOf, codeOf } from '../../system-errors.js';
-import { isRunning, ownIdentity, type ProcessIdentity } from './process-lookup.js';
 
 /** Plain data, since it is posted to the threads that write. */
 export interface HeldLock {
@@ -53,7 +54,7 @@ export function writeLockFile(path: string, token: string): void {
 /** Null: the file does not exist. */
 export function readText(path: string): string | null {
   try {
-    return fs.readFileSync(path, 'utf8');
+    return whenNotInUse(() => fs.readFileSync(path, 'utf8'));
   } catch (error) {
     if (codeOf(error) === 'ENOENT') return null;
     throw error;
@@ -74,7 +75,7 @@ export function ownerName(text: string): string {
   const owner = parse(text);
   if (owner === null) return 'another process';
   const { pid, host } = owner;
-  if (isRunning(owner) !== null) return `process ${pid}`;
+  if (isNearby(owner)) return `process ${pid}`;
   return `process ${pid} of another container or machine${host === null ? '' : `, ${host}`}`;
 }
 
@@ -85,7 +86,7 @@ export function ownerName(text: string): string {
 export function keepLock({ path, token }: HeldLock): string {
   try {
     // A lock that another process wrote is a different file, so this beat cannot end up in it.
-    const file = fs.openSync(path, 'r+');
+    const file = openFile(path, 'r+');
     try {
       const text = fs.readFileSync(file, 'utf8');
       if (!text.includes(token)) throw lost(path, `${ownerName(text)} has taken it over`);

@@ -3,8 +3,9 @@
  * written.
  */
 import fs from 'node:fs';
+import { BOOT_ID } from '../../platform/boot-id.js';
+import { openFile, removeAll, renamePath, syncFolder } from '../../platform/files.js';
 import { codeOf } from '../../system-errors.js';
-import { BOOT_ID } from './boot-id.js';
 import { diskFailure, type Disk, type DiskFile } from './disk.js';
 import { lockKeeper, type HeldLock } from './lock-file.js';
 
@@ -26,7 +27,7 @@ export function createNodeDisk({ lock, synced }: NodeDiskOptions = {}): Disk {
   const attempt = lock === undefined ? attemptFreely : attemptWith(lock);
   return {
     open(path, mode) {
-      const descriptor = attempt('open', path, () => fs.openSync(path, OPEN_FLAGS[mode]));
+      const descriptor = attempt('open', path, () => openFile(path, OPEN_FLAGS[mode]));
       return new NodeDiskFile({ path, descriptor, attempt, synced });
     },
     list: (folder) => attempt('list', folder, () => (fs.existsSync(folder) ? fs.readdirSync(folder).sort() : [])),
@@ -34,20 +35,13 @@ export function createNodeDisk({ lock, synced }: NodeDiskOptions = {}): Disk {
       attempt('make', path, () => fs.mkdirSync(path, { recursive: true }));
     },
     rename(from, to) {
-      attempt('rename', from, () => fs.renameSync(from, to));
+      attempt('rename', from, () => renamePath(from, to));
     },
     remove(path) {
-      attempt('remove', path, () => fs.rmSync(path, { recursive: true, force: true }));
+      attempt('remove', path, () => removeAll(path));
     },
     syncFolder(path) {
-      attempt('sync', path, () => {
-        const descriptor = fs.openSync(path, 'r');
-        try {
-          fs.fsyncSync(descriptor);
-        } finally {
-          fs.closeSync(descriptor);
-        }
-      });
+      attempt('sync', path, () => syncFolder(path));
     },
     folderId: (path) => attempt('look at', path, () => String(fs.statSync(path, { bigint: true }).ino)),
     bootId: BOOT_ID,

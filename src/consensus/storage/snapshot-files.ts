@@ -32,8 +32,11 @@ export interface SnapshotHeader {
 
 export interface SnapshotWriter {
   write(bytes: Uint8Array): void;
-  /** When this returns, the snapshot is on the disk under its name, and older ones are deleted. */
-  finish(): void;
+  /**
+   * When this returns, the snapshot is on the disk under its name, and older ones are deleted. `deleted`: the path of
+   * one that was deleted before but is still open. Windows may list it until it is closed, and refuses a second deletion.
+   */
+  finish(deleted?: string): void;
   /** Removes everything written so far. */
   abandon(): void;
 }
@@ -113,13 +116,14 @@ export function createSnapshotWriter(disk: Disk, folder: string, header: Snapsho
         taken += part.length;
       }
     },
-    finish() {
+    finish(deleted) {
       flush(true);
       file.sync();
       file.close();
       disk.rename(temporary, path);
       disk.syncFolder(folder);
       for (const name of snapshotNames(disk, folder)) {
+        if (`${folder}/${name}` === deleted) continue;
         if (`${folder}/${name}` < path) disk.remove(`${folder}/${name}`);
       }
     },

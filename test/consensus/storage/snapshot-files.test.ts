@@ -211,6 +211,22 @@ test('abandoning a snapshot leaves the previous one', () => {
   assert.equal(must(openFileSnapshots(disk, 'n', identity).newest, 'newest').content, bytes(3000));
 });
 
+test('a snapshot that is still being sent is deleted only once, since Windows may list it until it is closed', () => {
+  const disk = createMemoryDisk();
+  const removed: string[] = [];
+  disk.makeFolder('n');
+  disk.remove = (path) => void removed.push(path);
+  const { shelf } = openFileSnapshots(disk, 'n', identity);
+  keep(shelf, newSnapshot(5, bytes(3000)));
+  shelf.read({ to, index: 5, offset: 0, length: 1000 });
+  keep(shelf, newSnapshot(6, bytes(100)));
+  keep(shelf, newSnapshot(7, bytes(100)));
+  assert.equal(
+    removed.map((path) => /snapshot-0*(\d)/.exec(path)?.[1]),
+    ['5', '6'],
+  );
+});
+
 test('in memory, only requested snapshots are made', () => {
   const shelf = createVolatileSnapshots(newSnapshot(0, bytes(0)));
   const made = { slices: 0 };

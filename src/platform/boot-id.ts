@@ -1,6 +1,7 @@
 /** Identifies the current boot of the machine. */
 import { readFileSync } from 'node:fs';
 import { uptime } from 'node:os';
+import { onLinux } from './system.js';
 
 const SECONDS_APART = 60;
 
@@ -11,6 +12,7 @@ const SECONDS_APART = 60;
 export const BOOT_ID: string = readBootId() ?? `${Math.round((Date.now() / 1_000 - uptime()) / SECONDS_APART)}`;
 
 export function readBootId(): string | null {
+  if (!onLinux) return null;
   try {
     return readFileSync('/proc/sys/kernel/random/boot_id', 'utf8').trim();
   } catch {

@@ -5,6 +5,7 @@
 import fs from 'node:fs';
 import { hostname } from 'node:os';
 import { readBootId } from './boot-id.js';
+import { onLinux } from './system.js';
 
 export interface ProcessIdentity {
   readonly pid: number;
@@ -19,8 +20,6 @@ export interface ProcessIdentity {
   readonly pidNamespace: string | null;
 }
 
-const onLinux = process.platform === 'linux';
-
 export function ownIdentity(): ProcessIdentity {
   return { pid: process.pid, startTime: stateOf('self')?.startTime ?? null, ...place() };
 }
@@ -33,6 +32,11 @@ export function isRunning(other: ProcessIdentity): boolean | null {
   if (other.pidNamespace === here.pidNamespace) return running;
   // The id may belong to another namespace, and name a different process here.
   return other.pidNamespace === null && running === true ? true : null;
+}
+
+/** Whether its process id is one that the user of this process can look up. */
+export function isNearby(other: ProcessIdentity): boolean {
+  return onLinux ? isRunning(other) !== null : other.boot === place().boot;
 }
 
 function runsHere({ pid, startTime }: ProcessIdentity): boolean | null {
@@ -66,7 +70,7 @@ interface ProcessState {
 
 /** From fields 3 and 22 of `/proc/<pid>/stat` (proc(5)); the second field may hold spaces and parentheses. */
 function stateOf(pid: number | 'self'): ProcessState | null {
-  const text = attempt(() => fs.readFileSync(`/proc/${pid}/stat`, 'utf8'));
+  const text = onLinux ? attempt(() => fs.readFileSync(`/proc/${pid}/stat`, 'utf8')) : null;
   if (text === null) return null;
   const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
   return { startTime: fields[19] ?? '', running: !['Z', 'X', 'x'].includes(fields[0] ?? '') };

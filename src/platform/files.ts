@@ -1,0 +1,86 @@
+/**
+ * Changes to files and folders that Windows treats differently. There a virus scanner, an indexer or a backup opens
+ * new files for a moment, and meanwhile nobody can rename, replace or delete them.
+ */
+import fs from 'node:fs';
+import { dirname, join, toNamespacedPath } from 'node:path';
+import { codeOf } from '../system-errors.js';
+import { onWindows } from './system.js';
+
+/** Windows reports a file in use like one that is forbidden, so a real refusal takes all these pauses too. */
+const IN_USE = ['EBUSY', 'EPERM', 'EACCES', 'ENOTEMPTY'];
+const PAUSES_MS = [1, 2, 5, 10, 20, 50, 100, 200, 300, 500, 800, 1_000];
+/** How Windows and its file systems refuse to open or to sync a folder. */
+const CANNOT_SYNC = ['EPERM', 'EACCES', 'EBUSY', 'EISDIR', 'EINVAL', 'ENOTSUP'];
+
+/** Returns the result of the call. On Windows it blocks for up to three seconds while the file is in use. */
+export function whenNotInUse<T>(call: () => T): T {
+  for (const pauseMs of onWindows ? PAUSES_MS : []) {
+    try {
+      return call();
+    } catch (error) {
+      if (!IN_USE.includes(codeOf(error) ?? '')) throw error;
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, pauseMs);
+    }
+  }
+  return call();
+}
+
+export function openFile(path: string, flags: string): number {
+  return whenNotInUse(() => fs.openSync(path, flags));
+}
+
+/** Replaces a file of the new name. The caller must have closed that one, or Windows refuses. */
+export function renamePath(from: string, to: string): void {
+  whenNotInUse(() => fs.renameSync(from, to));
+}
+
+/** Does nothing if the file does not exist. */
+export function removeFile(path: string): void {
+  if (onWindows) removeWith(fs.unlinkSync, path);
+  else fs.rmSync(path, { force: true });
+}
+
+/** Removes a file, or a folder with its contents. Does nothing if it does not exist. */
+export function removeAll(path: string): void {
+  if (!onWindows) return fs.rmSync(path, { recursive: true, force: true });
+  // Each entry may be in use, and gets its own time.
+  const isFolder = whenNotInUse(() => fs.lstatSync(path, { throwIfNoEntry: false }))?.isDirectory();
+  if (isFolder !== true) return removeFile(path);
+  for (const name of fs.readdirSync(path)) removeAll(join(path, name));
+  removeWith(fs.rmdirSync, path);
+}
+
+function removeWith(remove: (path: string) => void, path: string): void {
+  try {
+    whenNotInUse(() => remove(path));
+  } catch (error) {
+    if (codeOf(error) !== 'ENOENT') throw error;
+  }
+}
+
+/**
+ * Puts the names in a folder on the disk. Windows syncs only what is open for writing, and does not promise to do that
+ * for a folder. Where it refuses, the names are left to the journal of the file system.
+ */
+export function syncFolder(path: string): void {
+  try {
+    const descriptor = fs.openSync(path, onWindows ? 'r+' : 'r');
+    try {
+      fs.fsyncSync(descriptor);
+    } finally {
+      fs.closeSync(descriptor);
+    }
+  } catch (error) {
+    if (!onWindows || !CANNOT_SYNC.includes(codeOf(error) ?? '')) throw error;
+  }
+}
+
+/** Creates the folder and its parents, and puts their names on the disk. */
+export function makeSyncedFolder(folder: string): void {
+  const first = fs.mkdirSync(folder, { recursive: true });
+  if (first === undefined) return;
+  // On Windows, Node may return the long form of the path.
+  const isNew = (path: string): boolean => toNamespacedPath(path).length >= toNamespacedPath(first).length;
+  for (let made = folder; isNew(made); made = dirname(made)) syncFolder(dirname(made));
+}

@@ -1,0 +1,24 @@
+/**
+ * Data folders on Windows, which refuses to replace open files and ignores the case of names.
+ * @long Wine starts for each test.
+ */
+import { fileURLToPath } from 'node:url';
+import { succeeded } from '../support/windows/commands.js';
+import type { Scene } from '../support/windows/storage-program.js';
+import { runNode, toWindowsPath, windowsSuite } from '../support/wine.js';
+
+const PROGRAM = toWindowsPath(fileURLToPath(new URL('../support/windows/storage-program.js', import.meta.url)));
+const SCENES: Readonly<Record<Scene, string>> = {
+  oddNames: 'topics with names that Windows reserves or confuses outlast a restart, in a folder with one owner',
+  compaction: 'compaction replaces a segment that is open',
+  namesake: 'the log of a deleted topic is not taken for that of its successor',
+  scanner: 'a file that another program holds for a moment is opened, replaced and removed',
+};
+
+const { test, run } = windowsSuite('data folders on Windows');
+
+for (const [scene, name] of Object.entries(SCENES)) {
+  test(name, async (cwd) => void (await succeeded(runNode([PROGRAM, scene], { cwd }))));
+}
+
+run();
