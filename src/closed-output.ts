@@ -11,7 +11,8 @@ const READER_GONE = 141;
 /** Applies to all further output. `program`: the beginning of an error line. */
 export function endWithReader(program: string): void {
   process.stdout.on('error', (error: NodeJS.ErrnoException) => {
-    if (error.code === 'EPIPE') process.exit(READER_GONE);
+    // Older versions of Node report EOF on Windows.
+    if (error.code === 'EPIPE' || error.code === 'EOF') process.exit(READER_GONE);
     process.stderr.write(`${program}: cannot write: ${oneLine(causeOf(error))}\n`);
     process.exit(1);
   });

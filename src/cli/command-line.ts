@@ -20,6 +20,7 @@ import { linkCommands } from './remote/link-commands.js';
 import { migrateCommand } from './data/migrate-command.js';
 import { nodeCommands } from './remote/node-commands.js';
 import { expandHome } from './options.js';
+import { repeatable } from './remote/verbs.js';
 import { partitionCommands } from './remote/partition-commands.js';
 import { runCommand, type RunRequest } from './run/run-command.js';
 import { schemaCommands } from './remote/schema-commands.js';
@@ -114,6 +115,11 @@ function explain({ message }: CommanderError, program: Command, words: readonly 
 
 function configure(command: Command, output: Output): void {
   for (const option of command.options) if (/<(?:file|folder)>$/.test(option.flags)) option.argParser(expandHome);
+  // The shells of Windows leave every tilde to the program.
+  for (const argument of command.registeredArguments.filter((each) => /^(?:file|folder)$/.test(each.name()))) {
+    if (argument.variadic) argument.argParser(repeatable(expandHome));
+    else argument.argParser(expandHome);
+  }
   command.exitOverride().configureOutput({
     writeOut: output.stdout,
     writeErr: () => undefined, // the caller prints the thrown error

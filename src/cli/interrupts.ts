@@ -1,4 +1,5 @@
 /** Handles signals. The first one ends the work cleanly, and a deliberate second one ends the process at once. */
+import { endBySignal } from '../platform/own-signals.js';
 
 /**
  * npm forwards a Ctrl-C that the terminal has already sent to this process. Only a later signal counts as a second one.
@@ -44,8 +45,4 @@ export function createInterrupts(nowMs: () => number, endAtOnce: (first: Interru
   };
 }
 
-/** Service managers treat the end by a requested signal as clean. Shells show 128 plus the signal's number. */
-export function endBy(name: Interruption): void {
-  process.removeAllListeners(name);
-  process.kill(process.pid, name);
-}
+export const endBy: (name: Interruption) => void = endBySignal;

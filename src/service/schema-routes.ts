@@ -1,7 +1,7 @@
 /** The subjects of the schema registry, for the page and the command: a browser cannot ask the registry itself. */
 import type { UsedSchema } from '../index.js';
 import { isObject } from '../objects.js';
-import { recognize } from '../registry/files/outline.js';
+import { isAvroPrimitive, recognize } from '../registry/files/outline.js';
 import { bodyOf, findConflicts, register, subjectPath, withReferences } from '../registry/files/requests.js';
 import type { Reference, SchemaText } from '../registry/formats/parse-schema.js';
 import type { SendToRegistry } from '../registry/host-messages.js';
@@ -132,7 +132,7 @@ function readSchema(context: Context): SchemaText {
   if (typeof given !== 'string') throw invalid('schema must be the text of a schema');
   if (!Array.isArray(references) || !references.every(isObject)) throw invalid('references must be a list of objects');
   const schema = withoutMark(given);
-  const type = schemaType ?? recognize(schema);
+  const type = schemaType ?? (isAvroPrimitive(schema) ? 'AVRO' : recognize(schema));
   if (type !== 'AVRO' && type !== 'PROTOBUF' && type !== 'JSON')
     throw invalid('the text is not clearly a schema in Avro, Protobuf or JSON Schema: correct it, or name its format');
   return {

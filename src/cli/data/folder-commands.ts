@@ -64,7 +64,7 @@ Examples:
   $ conclave import ./cluster topics.yaml                to the folder of a stopped cluster
   $ kcat -b broker:9092 -L -J > kafka.json; conclave import ./cluster kafka.json
   $ conclave import moves.json --dry-run                 a file for kafka-reassign-partitions
-  $ conclave export ./cluster --format kcat | conclave up --topics /dev/stdin
+  $ conclave export ./cluster --format kcat | conclave up --topics -
 
 Existing brokers and topics are not changed. A reassignment is started, and is complete
 once its new replicas are in sync. The whole file is checked first: if anything is refused,

@@ -1,7 +1,8 @@
-/** Reads the files and pipes that options and settings name, each of them only once. */
+/** Reads the files and pipes that options and settings name, each of them only once. `-` is stdin. */
 import { createReadStream } from 'node:fs';
 import { stat } from 'node:fs/promises';
 import { keptFiles } from '../../kept-files.js';
+import { standsForStdin } from '../../platform/stdin.js';
 import { causeOf } from '../../system-errors.js';
 import { decodeText } from '../../text-input.js';
 import { usageError } from '../errors.js';
@@ -24,22 +25,28 @@ export async function readBytes(path: string): Promise<Buffer> {
 }
 
 async function readNew(path: string): Promise<Buffer> {
+  if (standsForStdin(path)) return readPipe('stdin', () => process.stdin);
   const found = await stat(path, { bigint: true });
-  if (found.isFile()) return readToEnd(path);
-  const identity = `${found.dev}:${found.ino}`;
+  if (found.isFile()) return readToEnd(createReadStream(path));
   // Node gives its children sockets instead of pipes, and Linux cannot open those by name.
   const descriptor = /^\/(?:dev|proc\/self)\/fd\/(\d+)$/.exec(path.replace('/stdin', '/fd/0'))?.[1];
-  const reading = pipes.get(identity) ?? readToEnd(path, found.isSocket() ? descriptor : undefined);
+  const options = found.isSocket() && descriptor !== undefined ? { fd: Number(descriptor), autoClose: false } : {};
+  return readPipe(`${found.dev}:${found.ino}`, () => createReadStream(path, options));
+}
+
+function readPipe(identity: string, open: () => AsyncIterable<Buffer>): Promise<Buffer> {
+  const reading = pipes.get(identity) ?? readToEnd(open());
   pipes.set(identity, reading);
   return reading;
 }
 
-async function readToEnd(path: string, descriptor?: string): Promise<Buffer> {
-  const stream = createReadStream(path, descriptor === undefined ? {} : { fd: Number(descriptor), autoClose: false });
+async function readToEnd(stream: AsyncIterable<Buffer>): Promise<Buffer> {
   const chunks: Buffer[] = [];
+  let bytes = 0;
   for await (const chunk of stream) {
-    chunks.push(chunk as Buffer);
-    if (stream.bytesRead > MAX_MIB * 2 ** 20) throw new Error(`it has more than ${MAX_MIB} MiB`);
+    chunks.push(chunk);
+    bytes += chunk.length;
+    if (bytes > MAX_MIB * 2 ** 20) throw new Error(`it has more than ${MAX_MIB} MiB`);
   }
   return Buffer.concat(chunks);
 }

@@ -6,6 +6,7 @@ import { ClusterError } from '../../errors.js';
 import { readReassignment } from '../../metadata/formats/reassignment.js';
 import { partitionId } from '../../metadata/model.js';
 import type { PartitionInfo } from '../../index.js';
+import { standsForStdin } from '../../platform/stdin.js';
 import { causeOf } from '../../system-errors.js';
 import { decodeText } from '../../text-input.js';
 import { done, rowsOf, type Answer } from './answer.js';
@@ -141,7 +142,7 @@ function movesOf(name: PartitionName | undefined, replicas: number[] | undefined
 
 function readMoves(file: string): Move[] {
   try {
-    return readReassignment(decodeText(readFileSync(file === '/dev/stdin' ? 0 : file)));
+    return readReassignment(decodeText(readFileSync(file === '/dev/stdin' || standsForStdin(file) ? 0 : file)));
   } catch (error) {
     if (error instanceof ClusterError) throw usageError(`${file}: ${error.message}`);
     throw usageError(`${file}: cannot be read: ${causeOf(error)}`);

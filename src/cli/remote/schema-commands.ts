@@ -157,7 +157,7 @@ function verdict(checked: CheckedSchema, file: string): Answer {
 
 async function bodyOf(file: string, options: FileOptions): Promise<object> {
   const { format = FORMATS[extname(file).toLowerCase()], reference: references, force } = options;
-  const schema = await readTextFile(file === '-' ? '/dev/stdin' : expandHome(file));
+  const schema = await readTextFile(expandHome(file));
   return { schema, schemaType: format?.toUpperCase(), references, force };
 }
 

@@ -8,6 +8,7 @@ import { spawn, type ChildProcess } from 'node:child_process';
 import { once } from 'node:events';
 import { closeSync, openSync, readFileSync } from 'node:fs';
 import { createServer } from 'node:net';
+import { relative } from 'node:path';
 import { createInterface } from 'node:readline';
 import { buffer } from 'node:stream/consumers';
 import { deserialize, serialize } from 'node:v8';
@@ -15,6 +16,7 @@ import { must } from '../../assert.js';
 import type { Cluster } from '../../index.js';
 import { MARKS_VARIABLE } from '../../platform/descendants.js';
 import { keptFiles } from '../../kept-files.js';
+import { askSelfToStop } from '../../platform/own-signals.js';
 import type { DetachRequest } from './detach-command.js';
 import { describe, listDetached, newFiles, onlyRunning, removeFiles, type DetachedFiles } from './detached-files.js';
 import { CommandError, ExitCode } from '../errors.js';
@@ -56,7 +58,7 @@ export async function detach(
 async function listenForDown(files: DetachedFiles): Promise<void> {
   const server = createServer((socket) => {
     socket.unref().on('error', () => undefined);
-    socket.once('data', () => process.kill(process.pid, 'SIGTERM'));
+    socket.once('data', askSelfToStop);
   });
   await once(server.listen(files.socket).unref(), 'listening');
 }
@@ -100,7 +102,7 @@ async function startInBackground(up: DetachRequest['up'], terminal: Terminal): P
   child.unref();
   const { url, bootstrapServers = [], schemaRegistryUrl } = JSON.parse(line) as { url: string } & Partial<Cluster>;
   const folder = process.cwd();
-  const others = await onlyRunning(listDetached().filter((other) => other.folder === folder));
+  const others = await onlyRunning(listDetached().filter((other) => relative(other.folder, folder) === ''));
   describe(files, { url, folder, pid: must(child.pid, 'it has printed a line') });
   if (up.output === 'json') stdout.write(`${line}\n`);
   else if (bootstrapServers.length > 0) stdout.write(clientSettings({ bootstrapServers, schemaRegistryUrl }));

@@ -5,11 +5,12 @@
  */
 
 import { randomBytes } from 'node:crypto';
-import { lstatSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { connect, type Socket } from 'node:net';
-import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { CommandError, ExitCode, usageError } from '../errors.js';
+import { removeFile } from '../../platform/files.js';
+import { removeSocket, socketAt, userFolder } from '../../platform/user-folder.js';
+import { CommandError, ExitCode } from '../errors.js';
 
 export interface DetachedFiles {
   readonly description: string;
@@ -28,21 +29,14 @@ export interface Detached extends Description {
   readonly files: DetachedFiles;
 }
 
-/** The path of a socket has at most about 100 bytes. */
-const MAX_TEMPORARY_FOLDER_BYTES = 60;
-
 function ownFolder(): string {
-  const user = process.getuid?.();
-  if (user === undefined) throw usageError('up --detach and down need Linux or macOS; use conclave run instead');
-  const folder = join(Buffer.byteLength(tmpdir()) > MAX_TEMPORARY_FOLDER_BYTES ? '/tmp' : tmpdir(), `conclave-${user}`);
-  mkdirSync(folder, { recursive: true, mode: 0o700 });
-  const found = lstatSync(folder);
-  if (found.isDirectory() && found.uid === user && (found.mode & 0o022) === 0) return folder;
+  const { folder, isPrivate } = userFolder();
+  if (isPrivate) return folder;
   throw new CommandError(`other users can write to ${folder}; remove it, or set TMPDIR`, ExitCode.failure);
 }
 
 function filesAt(path: string): DetachedFiles {
-  return { description: `${path}.json`, log: `${path}.log`, socket: `${path}.sock` };
+  return { description: `${path}.json`, log: `${path}.log`, socket: socketAt(path) };
 }
 
 export function newFiles(): DetachedFiles {
@@ -54,7 +48,9 @@ export function describe(files: DetachedFiles, description: Description): void {
 }
 
 export function removeFiles({ description, log, socket }: DetachedFiles): void {
-  for (const path of [description, log, socket]) rmSync(path, { force: true });
+  removeFile(description);
+  removeFile(log);
+  removeSocket(socket);
 }
 
 /** Includes clusters that were killed or have failed. */

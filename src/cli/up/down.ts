@@ -1,7 +1,8 @@
 /** `conclave down`: finds a cluster that `up --detach` has started, stops it, and waits until its process has ended. */
 
 import { readFile } from 'node:fs/promises';
-import { sep } from 'node:path';
+import { isAbsolute, relative, sep } from 'node:path';
+import { killCommand } from '../../platform/own-signals.js';
 import { printable } from '../../printable.js';
 import type { DownRequest } from './detach-command.js';
 import { listDetached, onlyRunning, reach, removeFiles, type Detached } from './detached-files.js';
@@ -34,11 +35,16 @@ export async function down(request: DownRequest, terminal: Terminal): Promise<nu
 
 function meantBy({ all, url, isUrlGiven }: DownRequest, known: readonly Detached[]): readonly Detached[] {
   if (all) return known;
-  const here = `${process.cwd()}${sep}`;
-  const above = isUrlGiven ? [] : known.filter(({ folder }) => here.startsWith(folder.replace(/\/?$/, sep)));
+  const above = isUrlGiven ? [] : known.filter(({ folder }) => contains(folder, process.cwd()));
   const nearest = Math.max(...above.map(({ folder }) => folder.length));
   if (above.length > 0) return above.filter(({ folder }) => folder.length === nearest);
   return known.filter((cluster) => addressOf(cluster.url) === addressOf(url));
+}
+
+/** On Windows, `relative` ignores case, and returns an absolute path for another drive. */
+function contains(folder: string, path: string): boolean {
+  const way = relative(folder, path);
+  return way.split(sep)[0] !== '..' && !isAbsolute(way);
 }
 
 /** The usual names of this machine count as one. */
@@ -60,7 +66,7 @@ async function stop(cluster: Detached, timeoutMs: number, { stdout, interrupt }:
     });
     socket.destroy();
     if (!hasEnded) {
-      const what = `the cluster at ${cluster.url} has not stopped; kill -9 ${cluster.pid} ends it`;
+      const what = `the cluster at ${cluster.url} has not stopped; ${killCommand(cluster.pid)} ends it`;
       throw new CommandError(`timed out after ${formatDuration(timeoutMs)}: ${what}`, ExitCode.timeout);
     }
   }
