@@ -16,7 +16,7 @@ import * as assert from 'uvu/assert';
 import { findFreePorts } from '../../bench/peers/free-ports.js';
 import { must } from '../../src/assert.js';
 import { oldestLinux, oldestMacOs } from '../../src/build/package/carried-node.js';
-import { packages, packed, runProgram, type Output } from '../support/installed-package.js';
+import { listFiles, packages, packed, runProgram, type Output } from '../support/installed-package.js';
 import { readProjectFile, repositoryRoot } from '../support/repository.js';
 
 const RUNTIME = 'conclave/runtime_files/';
@@ -148,6 +148,15 @@ test('the command and the health check of the Containerfile, twice on one volume
       await exited;
     }
   }
+});
+
+test('the step of the Containerfile that fills the code cache', async () => {
+  const step = /^RUN conclave (.*)/m.exec(must(readProjectFile('src/build/Containerfile'), 'it is there'))?.[1];
+  const line = `"$0" "$1" ${must(step, 'it runs the command').replaceAll('/tmp/', './')}`;
+  const cache = join(folder, 'dist/code-cache');
+  rmSync(cache, { recursive: true, force: true });
+  await runProgram(folder, 'env', ['CONCLAVE_CODE_CACHE=', 'sh', '-c', line, process.execPath, main]);
+  assert.match(listFiles(cache).join(), 'broker');
 });
 
 test('a wheel asks for the newest system that its Node names', () => {

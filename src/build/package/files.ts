@@ -1,6 +1,7 @@
 /** Files in memory, and zip files of them. A file is deflated once, however many packages hold it. */
-import { readdirSync, readFileSync } from 'node:fs';
-import { join, relative, sep } from 'node:path';
+import { createHash } from 'node:crypto';
+import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { dirname, join, relative, sep } from 'node:path';
 import { promisify } from 'node:util';
 import { crc32, deflateRaw } from 'node:zlib';
 import { Zip, type ZipInputFile } from 'fflate';
@@ -15,6 +16,11 @@ export interface Content {
 /** The keys are relative paths with forward slashes. */
 export type Files = Readonly<Record<string, Content>>;
 
+export interface Package {
+  readonly name: string;
+  readonly bytes: Buffer;
+}
+
 const [DEFLATE, UNIX] = [8, 3];
 /** With one date for all files, the same sources give the same bytes. */
 const MODIFIED = new Date(2000, 0, 1);
@@ -22,6 +28,10 @@ const deflated = new WeakMap<Content, Promise<Buffer>>();
 
 export const text = (...lines: string[]): Content => ({ bytes: Buffer.from(`${lines.join('\n')}\n`) });
 export const read = (path: string): Content => ({ bytes: readFileSync(path) });
+/** A clone on Windows may end its lines with CRLF. */
+export const readText = (path: string): string => readFileSync(path, 'utf8').replaceAll('\r\n', '\n');
+export const digest = (algorithm: string, bytes: Buffer, encoding: 'hex' | 'base64url' = 'hex'): string =>
+  createHash(algorithm).update(bytes).digest(encoding);
 
 /** The files below a folder, by their paths in it. */
 export function readFolder(folder: string, isWanted: (path: string) => boolean = () => true): Files {
@@ -34,6 +44,17 @@ export function readFolder(folder: string, isWanted: (path: string) => boolean =
       .sort()
       .map((path) => [path, read(join(folder, path))]),
   );
+}
+
+export function writeFolder(folder: string, files: Files): void {
+  for (const [path, { bytes }] of Object.entries(files)) {
+    mkdirSync(dirname(join(folder, path)), { recursive: true });
+    writeFileSync(join(folder, path), bytes);
+  }
+}
+
+export function only(files: Files, isWanted: (path: string) => boolean): Files {
+  return Object.fromEntries(Object.entries(files).filter(([path]) => isWanted(path)));
 }
 
 export function below(folder: string, files: Files): Files {

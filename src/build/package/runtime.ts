@@ -1,13 +1,7 @@
 /** The runtime: the built program with the packages that it loads. It is the same in each wheel, jar and archive. */
 import { readFileSync } from 'node:fs';
 import { below, read, readFolder, text, type Files } from './files.js';
-
-interface Manifest {
-  readonly version: string;
-  readonly description: string;
-  readonly license: string;
-  readonly files: readonly string[];
-}
+import { readManifest } from './manifest.js';
 
 interface Lock {
   readonly packages: Readonly<Record<string, { dev?: boolean; optional?: boolean }>>;
@@ -17,13 +11,6 @@ const SOURCES = ['LICENSE', 'src/cli/sample-topics.yaml', 'bench/kafka/Loads.jav
 const PROGRAM = /\.([cm]?js|json)$/;
 const LICENCE = /(^|\/)(licen[cs]e|notice|copying)[^/]*$/i;
 const NOT_LOADED = /(^|\/)(node_modules|tests?|docs|examples?|benchmarks?|\.[^/]+)\//;
-
-/** The package.json that users get. Without scripts, no package manager has anything to run or to ask about. */
-export function readManifest(): Manifest {
-  const all = JSON.parse(readFileSync('package.json', 'utf8')) as Manifest & Record<string, unknown>;
-  const { scripts: _scripts, devDependencies: _tools, overrides: _overrides, ...manifest } = all;
-  return manifest;
-}
 
 export function readRuntime(): Files {
   const manifest = readManifest();

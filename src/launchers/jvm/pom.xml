@@ -3,6 +3,7 @@
   <groupId>test.conclave</groupId>
   <artifactId>conclave-junit</artifactId>
   <version>0.1.0</version>
+  <name>Conclave for JUnit</name>
   <description>A Kafka cluster for JUnit 5 and Spring Boot, without Docker.</description>
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
@@ -156,6 +157,10 @@
             <arg>-Xlint:all</arg>
           </compilerArgs>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <version>3.8.1</version>
       </plugin>
       <plugin>
         <artifactId>maven-checkstyle-plugin</artifactId>

@@ -4,6 +4,7 @@
   <groupId>test.conclave</groupId>
   <artifactId>conclave-embedded-kafka</artifactId>
   <version>0.1.0</version>
+  <name>Conclave for Spring's embedded Kafka</name>
   <description>Runs the embedded broker of Spring for Apache Kafka on Conclave.</description>
   <dependencies>
     <dependency>

@@ -1,0 +1,38 @@
+/** All packages by their names. What several of them hold is made only once. */
+import { platform, readNode } from './carried-node.js';
+import type { Files, Package } from './files.js';
+import { archive, tarball, wheel } from './formats.js';
+import { compileJava, embeddedKafkaJar, findClassPath, jar, javadocJar, sourcesJar } from './jars.js';
+import { labelledContainerfile } from './metadata.js';
+import { readRuntime } from './runtime.js';
+
+function once<Value>(make: () => Value): () => Value {
+  let value: Value | undefined;
+  return () => (value ??= make());
+}
+
+export const runtime = once(readRuntime);
+export const java = once(compileJava);
+const classPath = once(async () => findClassPath(await java()));
+const node = once(readNode);
+const withNode = async (): Promise<Files> => ({ ...runtime(), ...(await node()).files });
+
+/** These are the same on every system. */
+export const PORTABLE = {
+  tarball: once(tarball),
+  wheel: once(() => wheel(runtime())),
+  jar: once(async () => jar(runtime(), await java())),
+  'embedded-kafka-jar': once(async () => embeddedKafkaJar(await java())),
+  sources: once(() => sourcesJar('conclave-junit')),
+  javadoc: once(async () => javadocJar('conclave-junit', await classPath())),
+  'embedded-kafka-sources': once(() => sourcesJar('conclave-embedded-kafka')),
+  'embedded-kafka-javadoc': once(async () => javadocJar('conclave-embedded-kafka', await classPath())),
+  containerfile: () => Promise.resolve({ name: 'Containerfile', bytes: labelledContainerfile().bytes }),
+};
+
+export const PACKAGES = new Map<string, () => Promise<Package>>([
+  ...Object.entries(PORTABLE),
+  ['platform-wheel', async () => wheel(await withNode(), (await node()).wheelPlatform)],
+  ['platform-jar', async () => jar(await withNode(), await java(), { suffix: `-${platform}` })],
+  ['archive', async () => archive(await withNode())],
+]);

@@ -1,0 +1,66 @@
+/** The release on npm. The name `conclave` may belong to a stranger there, so the package has another. */
+import { join } from 'node:path';
+import { readText, text, writeFolder } from '../files.js';
+import { tarball } from '../formats.js';
+import { readManifest, readSettings } from '../manifest.js';
+import { runTool, temporaryFolder } from '../tools.js';
+import type { Target } from './target.js';
+
+interface Known {
+  readonly versions: string | readonly string[];
+  /** Each as "name <mail>". */
+  readonly maintainers: string | readonly string[];
+}
+
+/** The alias keeps every `import ... from 'conclave'` of the manual right. */
+function readmeFor(name: string): string {
+  const command = `npm install --save-dev ${name === 'conclave' ? name : `conclave@npm:${name}`}`;
+  const section = `## Install\n\n\`\`\`sh\n${command}\n\`\`\`\n\n`;
+  return readText('README.md').replace(/^## Install\n[^]*?(?=^## )/m, section);
+}
+
+/** Returns a function that runs npm with the token, which npm itself reads from the environment. */
+async function logIn(): Promise<(...words: string[]) => Promise<string>> {
+  const cwd = temporaryFolder();
+  const registry = (await runTool('npm', ['config', 'get', 'registry'], { cwd })).trim().replace(/\/?$/, '/');
+  const login = `${registry.replace(/^https?:/, '')}:_authToken=\${NPM_TOKEN}`;
+  writeFolder(cwd, { 'package.json': text('{}'), '.npmrc': text(login) });
+  // `npm run --silent` would pass its level on, and hide the reason of a failure.
+  return (...words) => runTool('npm', [...words, '--loglevel=error'], { cwd });
+}
+
+async function isNew(name: string, version: string): Promise<boolean> {
+  const run = await logIn();
+  const user = (await run('whoami')).trim();
+  const answer = await run('view', name, 'versions', 'maintainers', '--json').catch((error: unknown) => {
+    if ((error as Error).message.includes('E404')) return null;
+    throw error;
+  });
+  if (answer === null) return true;
+  const { versions, maintainers } = JSON.parse(answer) as Partial<Known>;
+  if (![maintainers ?? []].flat().some((maintainer) => maintainer.split(' ')[0] === user)) {
+    throw new Error(
+      `The name ${name} belongs to somebody else on npm. Set "publishedAs.npm" in package.json to a free one, ` +
+        `such as @${user}/conclave.`,
+    );
+  }
+  return ![versions].flat().includes(version);
+}
+
+export const npm: Target = {
+  variables: { NPM_TOKEN: 'an access token of npm that may publish' },
+  programs: [],
+  async prepare({ version }, folder) {
+    const name = readSettings().publishedAs.npm;
+    const packed = await tarball({ ...readManifest(), name }, { 'README.md': text(readmeFor(name).trimEnd()) });
+    writeFolder(folder, { [packed.name]: packed });
+    return {
+      summary: `publish ${name}@${version} on npm`,
+      check: () => isNew(name, version),
+      async publish() {
+        const run = await logIn();
+        await run('publish', join(folder, packed.name), '--access', 'public');
+      },
+    };
+  },
+};
