@@ -14,8 +14,9 @@ const NOT_LOADED = /(^|\/)(node_modules|tests?|docs|examples?|benchmarks?|\.[^/]
 
 export function readRuntime(): Files {
   const manifest = readManifest();
+  const excluded = manifest.files.map((pattern) => pattern.replace('/**/*.js', ''));
   const isLeftOut = (path: string): boolean =>
-    /\.(d\.ts|map)$/.test(path) || manifest.files.some((pattern) => `!${path}`.startsWith(`${pattern}/`));
+    /\.(d\.ts|map)$/.test(path) || excluded.some((pattern) => `!${path}`.startsWith(`${pattern}/`));
   const built = manifest.files
     .filter((pattern) => pattern.startsWith('dist/'))
     .map((folder) =>
