@@ -43,12 +43,15 @@ export function removeFile(path: string): void {
 
 /** Removes a file, or a folder with its contents. Does nothing if it does not exist. */
 export function removeAll(path: string): void {
-  if (!onWindows) return fs.rmSync(path, { recursive: true, force: true });
-  // Each entry may be in use, and gets its own time.
-  const isFolder = whenNotInUse(() => fs.lstatSync(path, { throwIfNoEntry: false }))?.isDirectory();
-  if (isFolder !== true) return removeFile(path);
-  for (const name of fs.readdirSync(path)) removeAll(join(path, name));
-  removeWith(fs.rmdirSync, path);
+  if (onWindows) removeOneByOne(path);
+  else fs.rmSync(path, { recursive: true, force: true });
+}
+
+/** Each entry may be in use, and gets its own time. */
+function removeOneByOne(path: string): void {
+  const isFolder = whenNotInUse(() => fs.lstatSync(path, { throwIfNoEntry: false }))?.isDirectory() === true;
+  if (isFolder) for (const name of fs.readdirSync(path)) removeOneByOne(join(path, name));
+  removeWith(isFolder ? fs.rmdirSync : fs.unlinkSync, path);
 }
 
 function removeWith(remove: (path: string) => void, path: string): void {

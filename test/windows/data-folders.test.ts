@@ -12,13 +12,16 @@ const SCENES: Readonly<Record<Scene, string>> = {
   oddNames: 'topics with names that Windows reserves or confuses outlast a restart, in a folder with one owner',
   compaction: 'compaction replaces a segment that is open',
   namesake: 'the log of a deleted topic is not taken for that of its successor',
+  lostSegment: 'a broker finds its checkpoints, and so reports a segment that has lost its messages',
   scanner: 'a file that another program holds for a moment is opened, replaced and removed',
 };
 
 const { test, run } = windowsSuite('data folders on Windows');
 
 for (const [scene, name] of Object.entries(SCENES)) {
-  test(name, async (cwd) => void (await succeeded(runNode([PROGRAM, scene], { cwd }))));
+  test(name, async (cwd) => {
+    await succeeded(runNode([PROGRAM, scene], { cwd }));
+  });
 }
 
 run();

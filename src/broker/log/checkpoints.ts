@@ -5,6 +5,7 @@
  */
 import { crc32 } from 'node:zlib';
 import { closingOnFailure, type Disk, type DiskFile } from '../../consensus/storage/disk.js';
+import { splitPath } from '../../platform/paths.js';
 import type { LogBounds } from './log-recovery.js';
 import type { PartitionKey } from './partition-state.js';
 
@@ -120,8 +121,8 @@ function lineOf(value: unknown): Uint8Array {
 
 /** Leaves out damaged lines. */
 function readLines(disk: Disk, path: string): unknown[] {
-  const slash = path.lastIndexOf('/');
-  if (!disk.list(path.slice(0, Math.max(0, slash))).includes(path.slice(slash + 1))) return [];
+  const { folder, name } = splitPath(path);
+  if (!disk.list(folder).includes(name)) return [];
   const file = disk.open(path, 'read');
   const text = closingOnFailure(file, () => Buffer.from(file.read(0, file.size())).toString());
   file.close();

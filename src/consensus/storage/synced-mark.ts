@@ -8,6 +8,7 @@
  * valid only in the data folder where it was written: in a copy of the whole data folder, it may be newer than the
  * copied logs.
  */
+import { splitPath } from '../../platform/paths.js';
 import type { LogPosition } from '../raft/log.js';
 import { checksum } from './checksum.js';
 import { closingOnFailure, type Disk } from './disk.js';
@@ -122,11 +123,11 @@ function seedsBeside(disk: Disk, folder: string, seed: number): { readonly synce
 }
 
 function parentOf(path: string): string {
-  return path.slice(0, Math.max(path.lastIndexOf('/'), 0));
+  return splitPath(path).folder;
 }
 
 function nameOf(path: string): string {
-  return path.slice(path.lastIndexOf('/') + 1);
+  return splitPath(path).name;
 }
 
 function exists(disk: Disk, path: string): boolean {

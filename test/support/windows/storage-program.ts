@@ -17,7 +17,7 @@ const file = fs.openSync(workerData, ${EXCLUSIVE});
 parentPort.postMessage('open');
 setTimeout(() => fs.closeSync(file), 200);`;
 
-async function withCluster(body: (cluster: Cluster) => Promise<void>): Promise<void> {
+async function withCluster(body: (cluster: Cluster) => Promise<unknown>): Promise<void> {
   const cluster = await startCluster({ nodes: 1, brokers: 1, dataDir });
   try {
     await body(cluster);
@@ -61,7 +61,7 @@ async function compaction(): Promise<void> {
 
 /** The log gets the name that it would have if it belonged to a deleted topic with almost the same id. */
 async function namesake(): Promise<void> {
-  await withCluster(async (cluster) => void (await cluster.topic('orders').send('old')));
+  await withCluster((cluster) => cluster.topic('orders').send('old'));
   const folder = `${dataDir}/broker-1`;
   const name = must(
     fs.readdirSync(folder).find((each) => each.startsWith('orders-0.')),
@@ -72,6 +72,21 @@ async function namesake(): Promise<void> {
   await withCluster(async (cluster) => {
     await cluster.topic('orders').send('new');
     assert.deepEqual(await valuesOf(cluster, 'orders'), ['new']);
+  });
+}
+
+async function lostSegment(): Promise<void> {
+  await withCluster((cluster) => cluster.topic('orders').send('tea'));
+  const files = fs.readdirSync(dataDir, { recursive: true, encoding: 'utf8' });
+  fs.truncateSync(
+    `${dataDir}/${must(
+      files.find((path) => /orders-0.*\.log$/.test(path)),
+      'the segment',
+    )}`,
+  );
+  await withCluster(async (cluster) => {
+    const isReported = async (): Promise<boolean> => /damaged|lost/.test(JSON.stringify(await cluster.status()));
+    await eventually(isReported, 'the loss is reported', 30_000);
   });
 }
 
@@ -92,6 +107,6 @@ async function scanner(): Promise<void> {
   assert.equal(fs.existsSync('logs'), false);
 }
 
-const scenes = { oddNames, compaction, namesake, scanner };
+const scenes = { oddNames, compaction, namesake, lostSegment, scanner };
 export type Scene = keyof typeof scenes;
 await scenes[process.argv[2] as Scene]();

@@ -1,0 +1,8 @@
+/** Paths of storage, which joins names with slashes. On Windows the path that it starts from has backslashes. */
+import { onWindows } from './system.js';
+
+/** `folder` is empty for a bare name. */
+export function splitPath(path: string): { readonly folder: string; readonly name: string } {
+  const cut = Math.max(path.lastIndexOf('/'), onWindows ? path.lastIndexOf('\\') : -1);
+  return { folder: path.slice(0, Math.max(cut, 0)), name: path.slice(cut + 1) };
+}
