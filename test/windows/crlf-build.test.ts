@@ -26,9 +26,7 @@ test('a clone with CRLF builds once, and passes its check', async (cwd) => {
   await succeeded(runInWine('cmd.exe', ['/c', 'npm', 'run', 'build'], { cwd, timeoutMs: 600_000 }));
   assert.match(readFileSync(join(cwd, 'dist/src/cli/main.js'), 'utf8'), /^#!\/usr\/bin\/env node\n/);
   assert.is((await runNode(['src/build/build.js', '--tests'], { cwd })).stderr, '', 'nothing is built again');
-  await succeeded(
-    runInWine('cmd.exe', ['/c', 'npm', 'start', '--', '--check', '--port', '0', '--listen', '0'], { cwd }),
-  );
+  await succeeded(runInWine('cmd.exe', ['/c', 'npm', 'start', '--', '--check'], { cwd }));
 });
 
 run();

@@ -1,0 +1,37 @@
+/**
+ * The tools for data folders on Windows, with paths as its users write them.
+ * @proof Wine starts for each command.
+ */
+import { join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { damageLog } from '../support/data-dirs.js';
+import { conclaveIn, succeeded } from '../support/windows/commands.js';
+import { runNode, windowsSuite, WITHOUT_KEEP_ALIVE } from '../support/wine.js';
+import { fileURLToPath } from 'node:url';
+import { repositoryRoot } from '../support/repository.js';
+
+const TOPICS = 'kind: KafkaTopic\nmetadata:\n  name: orders\nspec:\n  partitions: 1\n  replicas: 1\n';
+
+const { test, run } = windowsSuite('the tools for data folders on Windows');
+
+test('a folder is filled, saved, restored, repaired and recovered', async (folder) => {
+  const conclave = conclaveIn(folder);
+  await conclave('up --check --brokers 3 --data .\\a\\data\\');
+  await conclave('import a\\data -', { input: TOPICS });
+  assert.match(await conclave('log dump a\\data\\node-1'), 'orders');
+  damageLog(join(folder, 'a/data'), 2);
+  assert.match(await conclave('repair a\\data'), '1 node repaired');
+  await conclave('snapshot save ~\\saved --data a\\data');
+  await conclave('snapshot save saved --data a\\data');
+  assert.match(await conclave('snapshot inspect .\\saved'), 'orders');
+  await conclave('snapshot restore saved --data b\\data');
+  await conclave('recover --data b\\data --from-node 1 --accept-data-loss');
+  assert.match(await conclave('export B\\DATA --format kcat'), 'orders');
+});
+
+test('the tests of the tools and of upgrades pass', async () => {
+  const words = ['dist/test/run.js', 'test/offline/', 'upgrade/old-logs', 'upgrade/broker-folder'];
+  await succeeded(runNode(words, { cwd: fileURLToPath(repositoryRoot), env: WITHOUT_KEEP_ALIVE }));
+});
+
+run();

@@ -1,0 +1,45 @@
+/**
+ * The examples of the README on Windows, with the packages that a user installs.
+ * @proof It packs Conclave, and needs Python for Windows.
+ */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import * as assert from 'uvu/assert';
+import { must } from '../../src/assert.js';
+import { installWithPip } from '../support/downloads.js';
+import { packed, runProgram } from '../support/installed-package.js';
+import { readCodeBlocks } from '../support/pages.js';
+import { readProjectFile } from '../support/repository.js';
+import { conclaveIn, succeeded } from '../support/windows/commands.js';
+import { runInWine, runNode, toWindowsPath, windowsPython, windowsSuite } from '../support/wine.js';
+
+const blocks = readCodeBlocks(must(readProjectFile('README.md'), 'the README'));
+const examplesIn = (wanted: string): string[] =>
+  blocks.flatMap(({ language, code }) => (language === wanted ? code : []));
+
+const { test, run } = windowsSuite('the examples of the README on Windows');
+
+test('the test for Node passes', async (cwd) => {
+  writeFileSync(join(cwd, 'package.json'), '{ "type": "module" }');
+  writeFileSync(join(cwd, 'orders.test.js'), must(examplesIn('js')[0], 'the example'));
+  await runProgram(cwd, 'npm', ['install', '--prefer-offline', '--no-audit', '--no-fund', await packed('tarball')]);
+  assert.match(await succeeded(runNode(['--test', '--test-reporter=tap'], { cwd })), '# pass 1');
+});
+
+test('the test for pytest passes, with its conftest.py', async (cwd) => {
+  const [example, conftest] = examplesIn('python');
+  writeFileSync(join(cwd, 'test_orders.py'), must(example, 'the example'));
+  writeFileSync(join(cwd, 'conftest.py'), must(conftest, 'the options'));
+  await runProgram(cwd, 'python3', ['-m', 'pip', 'install', '--no-deps', '--target', 'site', await packed('wheel')]);
+  const folders = [join(cwd, 'site'), await installWithPip('pytest==9.2.0', 'colorama==0.4.6')];
+  const env = { PYTHONPATH: folders.map(toWindowsPath).join(';') };
+  const words = ['-m', 'pytest', 'test_orders.py'];
+  assert.match(await succeeded(runInWine(await windowsPython(), words, { cwd, env, input: '' })), '1 passed');
+});
+
+test('a suite finds three brokers under conclave run', async (cwd) => {
+  const printed = await conclaveIn(cwd)('run -- node -p process.env.KAFKA_BOOTSTRAP_SERVERS');
+  assert.is(printed.split(',').length, 3);
+});
+
+run();
