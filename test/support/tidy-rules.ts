@@ -39,7 +39,7 @@ export const tidyRules: readonly TidyRule[] = [
     find: (text) => {
       const suites = text.matchAll(/^const (\w+) = suite\b/gm);
       const idle = [...suites].map((match) => match[1] ?? '').filter((name) => !text.includes(`\n${name}.run();`));
-      const none = /\.run\(\);/.test(text) ? [] : ['line 1: no suite is run'];
+      const none = /(\.|^)run\(\);/m.test(text) ? [] : ['line 1: no suite is run'];
       return [...none, ...idle.map((name) => `line 1: the suite "${name}" is never run`)];
     },
   },
