@@ -14,7 +14,7 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { findProgram } from '../../bench/peers/availability.js';
 import { must } from '../../src/assert.js';
-import { installWithPip } from '../support/downloads.js';
+import { download, installWithPip } from '../support/downloads.js';
 import { listFiles, runProgram } from '../support/installed-package.js';
 import { MockRegistries } from '../support/mock-registries.js';
 import { listTrackedFiles, readProjectFile, repositoryRoot } from '../support/repository.js';
@@ -231,6 +231,12 @@ test('a second run leaves out what is published', async () => {
   registries.npmOwner = 'owner';
   registries.npmVersion = version;
   assert.is((await release('--publish', 'npm', 'go')).match(/^Done before: /gm)?.length, 2);
+});
+
+test('actionlint finds nothing in the workflows', async () => {
+  const requirement = 'actionlint=1.7.12';
+  const words = ['create', '--yes', '--prefix', './env', '--channel', 'conda-forge', requirement];
+  await runProgram(root, join(await download(requirement, ['micromamba', ...words]), 'env/bin/actionlint'), []);
 });
 
 test.run();
