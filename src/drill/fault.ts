@@ -30,8 +30,6 @@ export interface Fault {
   obstacle?(spot: Spot): string | null;
   /** One sentence. The words come with their nouns, as in "client billing" and "topic bills". */
   describe(words: { client: string; subject: string; outage: string }): string;
-  /** For harm that only this fault causes. The evidence decides whether it is shown, and has the general ones. */
-  readonly remedy?: string;
   /** Runs beside the test, which starts once the first trap is set. Resolves when the fault is over. */
   inject(scene: Scene): Promise<void>;
   /** Whether the test lasted long enough to show how the client goes on. */

@@ -18,11 +18,15 @@ export function isUnproven(result: DrillResult): boolean {
 /** `results`: after all runs of each place. */
 export function gated(results: readonly DrillResult[], { failOn, known }: Rules): DrillResult[] {
   const keys = new Set(known.map(keyOf));
-  return results.map((result) => {
+  return results.map((judged) => {
+    const isUnnoticed = failOn === 'harm' && judged.hasLoss && !isBroken(judged);
+    const result: DrillResult = isUnnoticed ? { ...judged, outcome: 'failed' } : judged;
     if (isUnproven(result) && result.runs > 1) return { ...result, outcome: 'flaky', remedy: null };
     if (!isBroken(result)) return result;
     if (keys.has(keyOf(result.id))) return { ...result, excused: 'known' };
-    return failOn === 'harm' && result.permitted !== null ? { ...result, excused: 'permitted' } : result;
+    return failOn === 'harm' && result.permitted !== null && !result.hasLoss
+      ? { ...result, excused: 'permitted' }
+      : result;
   });
 }
 

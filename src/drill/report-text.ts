@@ -19,8 +19,10 @@ const OUTCOMES: readonly DrillOutcome[] = [
 const PERMITTED = {
   duplicates:
     'At-least-once delivery permits these duplicates. Make the service idempotent, or let the test accept them if they do no harm.',
-  delay: 'At-least-once delivery permits this delay. The brokers saw no loss, so let the test wait longer.',
+  delay:
+    'At-least-once delivery permits this delay. Nothing is missing but what was still under way, so let the test wait longer.',
 } as const;
+const UNNOTICED = 'It passed, but a lost message fails --fail-on harm. Let the test check that all messages arrive.';
 const LABEL_WIDTH = 13;
 
 const EXCUSES = { known: 'a known failure', permitted: 'does not fail the drill' } as const;
@@ -106,11 +108,11 @@ export function failureLines(result: DrillResult, paint = PLAIN): string[] {
     ...entry('Fault', [result.description]),
     ...entry(
       'Brokers saw',
-      evidence.length > 0 ? evidence : ['No loss, repetition or delay. See the output of the test.'],
+      evidence.length > 0 ? evidence : ['Nothing is missing, doubled or late. See the output of the test.'],
     ),
     ...entry('Permitted', permitted === null ? [] : [PERMITTED[permitted]]),
     ...entry('Remedy', result.remedy === null ? [] : [result.remedy]),
-    ...entry('Test', [`It broke in ${failures} of ${counted(runs, 'run')}${how}.`]),
+    ...entry('Test', [failures === 0 ? UNNOTICED : `It broke in ${failures} of ${counted(runs, 'run')}${how}.`]),
     ...entry('Output', output === '' ? ['(none)'] : output.split('\n').map((line) => `| ${line}`)),
     ...entry('All output', result.outputFile === null ? [] : [result.outputFile]),
     ...entry('Trace', result.traceFile === null ? [] : [result.traceFile]),

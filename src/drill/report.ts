@@ -23,7 +23,7 @@ export interface CommonDrillOptions {
   jobs?: number;
   /** Such as '2/4': only the second of four parts of the plan. */
   shard?: string;
-  /** With 'harm', permitted duplicates and delays do not fail the drill. Default: 'any'. */
+  /** With 'harm', permitted duplicates and delays do not fail the drill, and a lost message always does. Default: 'any'. */
   failOn?: 'any' | 'harm';
   /** Ids of failures that do not fail the drill. */
   known?: readonly string[];
@@ -65,7 +65,9 @@ export interface DrillResult {
   readonly evidence: readonly string[];
   /** Some of it is harm, duplicates or a delay, and not a mere remark. */
   readonly hasEvidence: boolean;
-  /** The test broke, but the brokers saw only what at-least-once delivery permits. Null: that is not so. */
+  /** A broker took a message and lost it. With `failOn: 'harm'`, that fails the drill even if the test passed. */
+  readonly hasLoss: boolean;
+  /** The test broke, but nothing is missing, and the brokers saw only what at-least-once delivery permits. Null: that is not so. */
   readonly permitted: 'duplicates' | 'delay' | null;
   /** Why a failure does not fail the drill. */
   readonly excused: 'known' | 'permitted' | null;

@@ -3,7 +3,7 @@ import type { Finding } from '../broker/findings.js';
 import { ClusterError } from '../errors.js';
 import { WakingClock } from './clock.js';
 import { Account } from './evidence/account.js';
-import { earlyCommits } from './evidence/sources.js';
+import { earlyCommits } from './evidence/early-commits.js';
 import { FAULTS } from './faults/list.js';
 import { fails, gated, goneOf, hasStruck, isUnproven } from './gate.js';
 import { QUIET_TIMEOUT_MS, readOptions, type Options } from './options.js';
@@ -12,7 +12,7 @@ import { problemOf, type Advice } from './quiet-runs.js';
 import { Rehearsals, type Limits, type Rehearsed, type Rig } from './rehearsals.js';
 import type { CommonDrillOptions, DrillReport, DrillResult } from './report.js';
 import { estimateOf, idOfStep, inRounds, shardOf } from './schedule.js';
-import { SERVICE_LISTENER, type Owns } from './service.js';
+import type { Owns } from './service.js';
 import { sleep } from './sleep.js';
 import { notTried } from './not-tried.js';
 import { descriptionOf, isBroken, judge, resultOfGap, withRun, type Background, type Trial } from './verdict.js';
@@ -117,7 +117,7 @@ class Course {
     this.#quietMs = Math.max(...[first, second].map(({ traffic }) => traffic.endedAt - traffic.startedAt));
     const { namings } = this.#plan;
     const accounts = [new Account(first.traffic, namings), new Account(second.traffic, namings)] as const;
-    this.#findings = [...second.findings, ...earlyCommits(accounts, SERVICE_LISTENER)];
+    this.#findings = [...second.findings, ...earlyCommits(accounts)];
     this.#background = {
       quiet: second.traffic,
       earlier: first.traffic,

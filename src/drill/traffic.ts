@@ -92,6 +92,10 @@ export function isSignOfLife(request: ClientRequest): boolean {
   );
 }
 
+export function isJoin({ api, request }: ClientRequest): boolean {
+  return api === 'JoinGroup' || (EPOCH_HEARTBEATS.includes(api) && request['memberEpoch'] === 0);
+}
+
 export function isLeave({ api, request }: ClientRequest): boolean {
   return api === 'LeaveGroup' || (api.endsWith('GroupHeartbeat') && Number(request['memberEpoch']) < 0);
 }

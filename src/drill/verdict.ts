@@ -42,20 +42,20 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
   const id = idOf(fault.name, place);
   const outcome = outcomeOf(step, trial);
   const hasBroken = isBroken({ outcome });
-  const seen = hit === null || outcome === 'not-reached' ? [] : evidenceOf(step, { ...trial, hit }, background);
-  // Harm is worth knowing even if the test does not check for it.
-  const accepted = seen.filter(({ kind }) => outcome === 'passed' && ['harm', 'duplicates'].includes(kind));
-  const shown = hasBroken ? seen : accepted;
+  const seen = hit === null || outcome === 'not-reached' ? [] : evidenceOf({ ...trial, hit }, background);
+  const losses = seen.filter(({ kind }) => kind === 'lost');
+  const shown = hasBroken ? seen : acceptedIn(seen, outcome);
   return {
     fault: fault.name,
     id,
     outcome,
     description: outcome === 'not-reached' ? whyNotReached(trial) : descriptionOf(step, background.outageMs),
     evidence: shown.map(({ text }) => text),
-    hasEvidence: shown.slice(0, 1).some(({ kind }) => kind !== 'miss' && kind !== 'note'),
+    hasEvidence: shown.slice(0, 1).some(({ kind }) => kind !== 'short' && kind !== 'note'),
+    hasLoss: losses.length > 0,
     excused: null,
     permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen, outcome) : null,
-    remedy: hasBroken ? remedyIn(seen) : null,
+    remedy: remedyIn(hasBroken ? seen : losses),
     output: trial.end === 'passed' ? '' : trial.output,
     outputFile: trial.outputFile ?? null,
     traceFile: null,
@@ -81,6 +81,12 @@ function outcomeOf({ fault }: Step, { end, hit, trouble, traffic }: Trial): Dril
   return fault.hasRecovered({ ...traffic, hit }) ? 'passed' : 'ended-before-recovery';
 }
 
+/** Harm is worth knowing even if the test does not check for it. */
+function acceptedIn(seen: readonly Evidence[], outcome: DrillOutcome): Evidence[] {
+  const kinds = outcome === 'passed' ? ['lost', 'harm', 'duplicates'] : ['lost'];
+  return seen.filter(({ kind }) => kinds.includes(kind));
+}
+
 /** That of the weightiest evidence. A remedy for duplicates would mislead where messages may be lost. */
 function remedyIn(evidence: readonly Evidence[]): string | null {
   return evidence.find(({ kind, remedy }) => kind === evidence[0]?.kind && remedy !== undefined)?.remedy ?? null;
@@ -92,34 +98,45 @@ function whyNotReached({ end, trouble }: Trial): string {
   return `The test ${end === 'failed' ? 'failed' : 'timed out'} before the fault: it is flaky, or an earlier run has left something behind.`;
 }
 
-function evidenceOf({ fault }: Step, { traffic, hit, end }: Trial & { hit: Hit }, background: Background): Evidence[] {
+function evidenceOf({ traffic, hit, end }: Trial & { hit: Hit }, background: Background): Evidence[] {
   const accountOf = (each: Traffic & { hit?: Hit }): Account => new Account(each, background.namings);
-  const [quiet, earlier] = accounts.get(background) ?? [accountOf(background.quiet), accountOf(background.earlier)];
-  accounts.set(background, [quiet, earlier]);
+  const quiet = accounts.get(background) ?? [accountOf(background.quiet), accountOf(background.earlier)];
+  accounts.set(background, quiet);
   const activeAt = Math.max(lastProgressAt(traffic.requests), hit.overAt ?? traffic.endedAt);
   const hasHung = end === 'timed-out' && traffic.endedAt - activeAt > SILENCE_MS;
-  return evidenceIn({ run: accountOf({ ...traffic, hit }), quiet, earlier, hit, hasHung, remedy: fault.remedy });
+  return evidenceIn({ run: accountOf({ ...traffic, hit }), quiet, hit, hasHung });
 }
 
-/** Duplicates do not explain a test that hangs. */
+/** Nothing is permitted while anything is missing. Duplicates do not explain a test that hangs. */
 function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): DrillResult['permitted'] {
   const kinds = new Set(evidence.map(({ kind }) => kind));
-  if (kinds.has('harm') || kinds.has('doubt') || kinds.has('miss')) return null;
+  if ((['lost', 'harm', 'unfinished', 'short'] as const).some((kind) => kinds.has(kind))) return null;
   if (kinds.has('duplicates')) return outcome === 'failed' ? 'duplicates' : null;
   return kinds.has('delay') ? 'delay' : null;
 }
 
 export function resultOfGap({ fault, reason }: Gap): DrillResult {
   const ran = { outcome: 'not-reached', runs: 0, failures: 0, durationMs: 0 } as const;
-  const seen = { evidence: [], hasEvidence: false, permitted: null, excused: null, remedy: null };
+  const seen = { evidence: [], hasEvidence: false, hasLoss: false, permitted: null, excused: null, remedy: null };
   const left = { output: '', outputFile: null, traceFile: null, replay: null };
   return { fault, id: fault, description: reason, ...ran, ...seen, ...left };
 }
 
-/** Adds a later run. The first that broke the test is described, and otherwise the one that shows most. */
+/** Adds a later run. The one that shows most is described, so that a permitted failure never stands for another. */
 export function withRun(earlier: DrillResult, later: DrillResult): DrillResult {
-  const rank = (result: DrillResult): number =>
-    isBroken(result) ? 3 : ['not-reached', 'ended-before-recovery', 'passed'].indexOf(result.outcome);
+  const rank = (result: DrillResult): number => {
+    if (isBroken(result))
+      return 4 + Number(result.permitted === null) + Number(result.permitted === null && result.hasEvidence);
+    return result.hasLoss ? 3 : ['not-reached', 'ended-before-recovery', 'passed'].indexOf(result.outcome);
+  };
   const described = rank(later) > rank(earlier) ? later : earlier;
-  return { ...described, runs: earlier.runs + later.runs, failures: earlier.failures + later.failures };
+  const traceFile = described.traceFile ?? earlier.traceFile;
+  const hasLoss = earlier.hasLoss || later.hasLoss;
+  return {
+    ...described,
+    traceFile,
+    hasLoss,
+    runs: earlier.runs + later.runs,
+    failures: earlier.failures + later.failures,
+  };
 }

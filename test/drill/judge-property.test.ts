@@ -1,5 +1,5 @@
 /**
- * The judge never reports a loss of a correct service, however the test behaves, and it names a loss that was planted.
+ * The judge never reports a loss of a correct service, however the test behaves, and never excuses one that was planted.
  * @long It tries many generated cases.
  */
 import fc from 'fast-check';
@@ -66,14 +66,23 @@ function feederOf(world: World, run: Run): ClientRequest[] {
   return [...writes, request(200, 'EndTxn', own)];
 }
 
-/** The requests of a service that waits for each write before it goes on, or that `drops` one after its last attempt. */
-function serviceOf(world: World, run: Run, drops: boolean): ClientRequest[] {
+/**
+ * A bug: the service `drops` the refused message after its last attempt. Or at another message it `omits` the output,
+ * `replaces` it by that of the first, `skips` the input, or `stops` working but stays in its group.
+ */
+type Bug = { kind: 'drops' | 'omits' | 'replaces' | 'skips' | 'stops'; at: number } | null;
+
+/** The requests of a service that waits for each write before it goes on. */
+function serviceOf(world: World, run: Run, bug: Bug): ClientRequest[] {
   const { messages, isRelay, commitsEach, workMs } = world;
   const fault = run === 'fault' ? world.fault : null;
   const after = (number: number): number => offsetOf(world, run, number) + 1;
-  const requests = isRelay
-    ? [request(START_MS, 'JoinGroup'), fetch(START_MS + 1, world.start, after(messages - 1))]
-    : [];
+  const fetchFrom = (at: number, from: number): ClientRequest[] => {
+    const end = after(messages - 1);
+    if (bug?.kind !== 'skips') return [fetch(at, from, end)];
+    return [fetch(at, from, after(bug.at) - 1), fetch(at, after(bug.at), end)];
+  };
+  const requests = isRelay ? [request(START_MS, 'JoinGroup'), ...fetchFrom(START_MS + 1, world.start)] : [];
   let [now, offset] = [START_MS + 1, 0];
   const send = (number: number, batch: object, more: object = {}): void => {
     const digests = [`${number}${world.varies ? run : ''}`];
@@ -92,19 +101,25 @@ function serviceOf(world: World, run: Run, drops: boolean): ClientRequest[] {
     const done = number - (fault === null && isLast ? world.lag : 0);
     if (isRelay && (commitsEach || isLast)) requests.push(commit((now += 1), after(done)));
   };
-  for (let number = 0; number < messages; number += 1) {
-    now += workMs;
-    const struck = number === world.struck % (messages - 1) ? fault : null;
+  const handle = (number: number, struck: typeof fault): void => {
+    const planted = number === bug?.at ? bug.kind : null;
     if (struck === 'ack-lost') send(number, { offset: offset++ }, { fault: 1, closed: true });
     const isRefused = struck === 'outage' || struck === 'write-refused';
     if (isRefused) refuse(number);
-    if (!(isRefused && drops)) send(number, { offset: offset++ });
+    const isLeftOut = planted === 'omits' || planted === 'skips' || (isRefused && bug?.kind === 'drops');
+    if (!isLeftOut) send(planted === 'replaces' ? 0 : number, { offset: offset++ });
+  };
+  for (let number = 0; number < messages; number += 1) {
+    now += workMs;
+    if (bug?.kind === 'stops' && number === bug.at) return [...requests, request(now + 2_000, 'Heartbeat')];
+    const struck = number === world.struck % (messages - 1) ? fault : null;
+    handle(number, struck);
     if (struck === 'evicted') {
       requests.push(
         commit((now += 1), after(number), 'UNKNOWN_MEMBER_ID'),
         request((now += world.pauseMs), 'JoinGroup'),
       );
-      requests.push(fetch((now += 1), after(number) - 1, after(messages - 1)));
+      requests.push(...fetchFrom((now += 1), after(number) - 1));
       send(number, { offset: offset++ });
     }
     finish(number);
@@ -126,8 +141,8 @@ function bystandersOf({ bystanders }: World): ClientRequest[] {
   });
 }
 
-function verdictOn(world: World, drops: boolean): DrillResult {
-  const recordOf = (run: Run, own = serviceOf(world, run, false)): Traffic => {
+function verdictOn(world: World, bug: Bug): DrillResult {
+  const recordOf = (run: Run, own = serviceOf(world, run, null)): Traffic => {
     const all = [...feederOf(world, run), ...own, ...bystandersOf(world)].sort((one, other) => one.at - other.at);
     const endedAt = must(own.at(-1), 'a request').at + world.exitMs;
     return traffic(
@@ -136,7 +151,7 @@ function verdictOn(world: World, drops: boolean): DrillResult {
     );
   };
   const [earlier, quiet] = [recordOf('first'), recordOf('second')];
-  const whole = serviceOf(world, 'fault', drops);
+  const whole = serviceOf(world, 'fault', bug);
   const { at, listener } = must(
     whole.find(({ fault }) => fault === 1),
     'the hit',
@@ -161,7 +176,7 @@ function verdictOn(world: World, drops: boolean): DrillResult {
     ...{
       group: world.fault === 'evicted' ? 'g' : null,
       tombstones: new Map(),
-      overAt: at + (world.fault === 'outage' ? OUTAGE_MS : 0),
+      overAt: world.fault !== 'outage' ? at : world.waitMs < OUTAGE_MS ? null : at + OUTAGE_MS,
     },
   };
   const trial = {
@@ -179,7 +194,7 @@ const test = suite('the judge, on generated services');
 test('it never reports a loss of a correct one, whatever other groups do and whenever the test gives up or exits', () => {
   fc.assert(
     fc.property(worlds, (world) => {
-      const { evidence, remedy } = verdictOn({ ...world, isRelay: world.isRelay || world.fault === 'evicted' }, false);
+      const { evidence, remedy } = verdictOn({ ...world, isRelay: world.isRelay || world.fault === 'evicted' }, null);
       assert.not.match(evidence.join(' '), LOSS);
       for (const [, count] of evidence.join(' ').matchAll(/(\d+) messages? uncommitted/g))
         assert.ok(Number(count) <= 6);
@@ -193,8 +208,10 @@ test('a correct one whose test waits for it gets only what at-least-once deliver
   fc.assert(
     fc.property(worlds, (world) => {
       fc.pre(world.fault !== 'write-refused');
-      const { permitted } = verdictOn({ ...world, isRelay: true, waitMs: Infinity }, false);
-      assert.is(permitted, world.fault === 'outage' ? 'delay' : 'duplicates');
+      const { permitted } = verdictOn({ ...world, isRelay: true, waitMs: Infinity }, null);
+      // Messages that differ in each run can be counted only if all that were delivered again were written again.
+      const isBlind = world.varies && world.fault === 'evicted';
+      assert.is(permitted, isBlind ? null : world.fault === 'outage' ? 'delay' : 'duplicates');
     }),
     { numRuns: 100 },
   );
@@ -203,11 +220,31 @@ test('a correct one whose test waits for it gets only what at-least-once deliver
 test('it names a message that the service has dropped, with its client and topic', () => {
   fc.assert(
     fc.property(worlds, fc.constantFrom('outage', 'write-refused'), (world, fault) => {
-      const { evidence, permitted, remedy } = verdictOn({ ...world, fault, waitMs: Infinity }, true);
-      assert.match(evidence[0] ?? '', 'client billing to topic bills: 1 message was refused and never sent again');
+      const { evidence, permitted, remedy } = verdictOn(
+        { ...world, fault, waitMs: Infinity },
+        { kind: 'drops', at: -1 },
+      );
+      assert.match(
+        evidence[0] ?? '',
+        'client billing to topic bills: 1 message was refused with NOT_ENOUGH_REPLICAS and never sent again',
+      );
       assert.equal([permitted, remedy?.startsWith('Check the result of every write')], [null, true]);
     }),
     { numRuns: 150 },
+  );
+});
+
+test('no planted loss is ever excused, also beside duplicates or delays, and whenever the test gives up', () => {
+  const kinds = fc.constantFrom('drops', 'omits', 'replaces', 'skips', 'stops');
+  fc.assert(
+    fc.property(worlds, kinds, fc.nat(4), (world, kind, distance) => {
+      fc.pre(kind !== 'drops' || world.fault === 'outage' || world.fault === 'write-refused');
+      const struck = world.struck % (world.messages - 1);
+      const at = struck + 1 + (distance % (world.messages - 1 - struck));
+      const { permitted } = verdictOn({ ...world, isRelay: world.isRelay || world.fault === 'evicted' }, { kind, at });
+      assert.is(permitted, null);
+    }),
+    { numRuns: 600 },
   );
 });
 

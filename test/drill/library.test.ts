@@ -229,7 +229,7 @@ test('a share consumer gets its message again, and one that gives up is told to 
   );
   assert.match(repeating.text, /1 message was delivered again from jobs[^]*A share group can deliver/);
   const ending = await drill((cluster) => workOnQueue(cluster, true), { ...options, only: 'lock-expired' });
-  assert.match(ending.text, /Share group workers fetched nothing more, with 1 message not[^]*keep\s+polling/);
+  assert.match(ending.text, /Share group workers left 1 message not[^]*fetched nothing after[^]*keep\s+polling/);
 });
 
 test.run();

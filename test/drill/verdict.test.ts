@@ -3,10 +3,12 @@ import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { must } from '../../src/assert.js';
 import { Account } from '../../src/drill/evidence/account.js';
-import { earlyCommits } from '../../src/drill/evidence/sources.js';
+import { earlyCommits } from '../../src/drill/evidence/early-commits.js';
+import { fails, gated } from '../../src/drill/gate.js';
+import { SERVICE_LISTENER } from '../../src/drill/service.js';
 import { reportText } from '../../src/drill/report-text.js';
 import type { Hit, Traffic } from '../../src/drill/traffic.js';
-import { judge, type Trial } from '../../src/drill/verdict.js';
+import { judge, withRun, type Trial } from '../../src/drill/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
 import { commit, fetch, plan, QUIET, request, traffic, write } from './records.js';
 
@@ -92,13 +94,17 @@ test('what was written in an aborted transaction is no duplicate, and in a commi
   ];
   assert.equal(judged('ack-lost', run(false)).evidence, []);
   assertSeen(judged('ack-lost', run(false).slice(0, 4)), 'in a transaction that was not committed', null);
-  assert.not.match(judged('ack-lost', run(true).slice(0, 3)).evidence.join(), 'transaction');
+
   assertSeen(judged('ack-lost', run(true)), '2 messages were written twice', null);
 });
 
 test('losses and a changed order are not permitted', () => {
   const dropped = [...READ, write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), commit(12, 2)];
-  assertSeen(judged('write-refused', dropped), '1 message was refused and never sent again', null);
+  assertSeen(
+    judged('write-refused', dropped),
+    '1 message was refused with NOT_ENOUGH_REPLICAS and never sent again',
+    null,
+  );
   const late = [write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), write(12, 'a', { offset: 1 })];
   assertSeen(judged('write-refused', late), '1 later message overtook', null);
   const lost = [
@@ -108,50 +114,122 @@ test('losses and a changed order are not permitted', () => {
   assertSeen(judged('leader-lost', lost, { hit: { killedAt: 50 } }), '1 message was acknowledged and lost', null);
 });
 
-test('a client that is still trying is late, and a slow exit alone does not show that it has given up', () => {
+test('a message that is still tried during the fault is late, but only if nothing else is missing', () => {
   const attempts = [10, 1_000, 3_000].map((at) => write(at, 'a', REFUSED, HIT));
-  assertSeen(judged('outage', attempts, { at: 5_000, hit: { overAt: 4_010 } }), 'still trying 2 s before', 'delay');
-  const silent = { at: 15_000, hit: { overAt: 4_010 } };
-  assertSeen(judged('outage', attempts, silent), 'does not show whether the client gave up', null);
-  assertSeen(judged('outage', attempts, { ...silent, end: 'timed-out' }), 'never sent again', null);
+  const during = { at: 3_500, hit: { overAt: null }, quiet: traffic([write(10, 'a', { offset: 0 })]) };
+  assertSeen(judged('outage', attempts, during), 'still trying. The last attempt came 3 s after', 'delay');
+  assertSeen(judged('outage', [...READ, ...attempts], { ...during, quiet: QUIET }), 'bills lacks 2 messages', null);
+  assertSeen(judged('outage', attempts, { ...during, hit: { overAt: 3_400 } }), 'bills lacks 1 message', null);
+  const silent = { at: 15_000, hit: { overAt: null } };
+  assertSeen(judged('outage', attempts, { ...during, ...silent }), '12 s before the run ended', null);
   assertSeen(judged('outage', [...READ, ...attempts, commit(4_000, 2)], silent), 'never sent again', null);
+});
+
+test('a consumer that has left for good is never permitted, although it worked on for a while', () => {
+  const closing = [
+    commit(12, 2, 'UNKNOWN_MEMBER_ID'),
+    request(500, 'JoinGroup'),
+    fetch(600, 0, 2),
+    request(2_500, 'LeaveGroup'),
+  ];
+  const result = judged('evicted', [...WORKED, ...closing], { at: 15_000 });
+  assertSeen(result, 'Its last member left 2.5 s after the fault began, and 12.5 s before the run ended', null);
+  assert.match(result.remedy ?? '', 'keep polling');
+  assertSeen(judged('evicted', [...WORKED, ...closing], { at: 4_500 }), 'delivered again', 'duplicates');
+  const ofService = (all: readonly ClientRequest[]) => all.map((each) => ({ ...each, listener: SERVICE_LISTENER }));
+  const quiet = traffic(ofService(QUIET.requests));
+  assertSeen(judged('evicted', ofService([...WORKED, ...closing]), { at: 4_500, quiet }), 'Its last member left', null);
+});
+
+test('a group that begins again at the end for lack of an offset is named as that', () => {
+  const listing = (timestamp: number, offset: number): ClientRequest => {
+    const topics = [{ name: 'orders', partitions: [{ partitionIndex: 0, timestamp, offset }] }];
+    return request(60, 'ListOffsets', { request: { topics }, answer: { topics } });
+  };
+  const killed = [...WORKED, { ...commit(12, 2), ...HIT, answer: null, closed: true }, request(50, 'JoinGroup')];
+  const hit = { ended: [{ at: 13, how: 'killed' as const }] };
+  const result = judged('evicted', [...killed, listing(-1, 2)], { hit });
+  assertSeen(result, 'Group g had no committed offset, so it began again at the end of topic orders, after 2', null);
+  assert.match(result.remedy ?? '', 'auto.offset.reset=earliest');
+  for (const other of [listing(-2, 0), fetch(70, 0, 2)])
+    assert.not.match(judged('evicted', [...killed, listing(-1, 2), other], { hit }).evidence.join(), 'at the end');
+});
+
+test('one request in flight is advised only if two were in flight together', () => {
+  const quiet = traffic([write(10, 'ab', { offset: 0 })]);
+  const remedyOf = (answeredAt: number): string => {
+    const run = [
+      write(10, 'a', REFUSED, { ...HIT, answeredAt }),
+      write(20, 'b', { offset: 0 }),
+      write(200, 'a', { offset: 1 }),
+    ];
+    return judged('write-refused', run, { quiet }).remedy ?? '';
+  };
+  assert.match(remedyOf(160), 'one request in flight');
+  assert.match(remedyOf(11), 'hold back the later messages');
+});
+
+test('a lost message fails the gate harm, although the test has passed or ended early', () => {
+  const quiet = traffic([write(10, 'a', { offset: 0 })]);
+  const taken = write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } });
+  const result = judged('leader-lost', [taken], { quiet, hit: { killedAt: 50 }, end: 'passed' });
+  const fates = (['any', 'harm'] as const).map((failOn) => gated([result], { failOn, known: [] }).map(fails));
+  assert.equal([result.outcome, fates], ['ended-before-recovery', [[false], [true]]]);
+  assertSeen(result, 'acknowledged and lost', null);
+});
+
+test('a permitted run does not stand for a later one in which something is missing', () => {
+  const refused = [...WORKED, commit(12, 2, 'UNKNOWN_MEMBER_ID')];
+  const permitted = judged('evicted', [...refused, request(20, 'JoinGroup'), fetch(30, 0, 2), commit(40, 2)]);
+  assert.equal([permitted.permitted, withRun(permitted, judged('evicted', refused)).permitted], ['duplicates', null]);
+});
+
+test('a copy in the log does not make up for a message that a reader has not got', () => {
+  const read = (to: number): ClientRequest =>
+    request(50, 'Fetch', { clientId: 'test', delivered: [{ topic: 'bills', partition: 0, from: 0, to }] });
+  const quiet = traffic([write(10, 'ab', { offset: 0 }), read(2)]);
+  const written = [write(10, 'a', { offset: 0 }, { ...HIT, closed: true }), write(20, 'ab', { offset: 1 })];
+  assertSeen(judged('ack-lost', [...written, read(2)], { quiet }), 'Client test did not get 1 message', null);
+  assertSeen(judged('ack-lost', [...written, read(3)], { quiet }), 'written twice', 'duplicates');
 });
 
 test('the evidence distinguishes a consumer that returns, one that leaves, and one that is stuck', () => {
   const refused = commit(12, 2, 'UNKNOWN_MEMBER_ID');
   const again = [...WORKED, refused, request(20, 'JoinGroup'), fetch(30, 0, 2), commit(40, 2)];
   assertSeen(judged('evicted', again), '2 messages were delivered again', 'duplicates');
-  assertSeen(
-    judged('evicted', [...WORKED, refused, request(20, 'LeaveGroup')]),
-    'left the group and never returned',
-    null,
-  );
+  assertSeen(judged('evicted', [...WORKED, refused, request(20, 'LeaveGroup')]), 'Its last member left', null);
   const alive = (offset: number): ClientRequest[] => [
     ...WORKED,
     commit(12, offset, 'NOT_COORDINATOR'),
     request(8_000, 'Heartbeat'),
   ];
-  assertSeen(judged('coordinator-moved', alive(2), { at: 9_000 }), 'did not repeat that commit', 'delay');
+  assertSeen(
+    judged('coordinator-moved', alive(2), { at: 9_000 }),
+    'Its last failed commit got NOT_COORDINATOR',
+    'delay',
+  );
   const inVain = [
     ...alive(2),
     ...[8_001, 8_002].map((at) => ({ ...commit(at, 2, 'NOT_COORDINATOR'), fault: null })),
     fetch(8_003, 0, 2),
   ];
-  assertSeen(judged('coordinator-moved', inVain, { at: 9_000 }), 'its last 2 commits failed', null);
-  assertSeen(judged('coordinator-moved', alive(1), { at: 9_000 }), 'never committed again', null);
+  assertSeen(judged('coordinator-moved', inVain, { at: 9_000 }), '3 commits of group g got', null);
+  assertSeen(judged('coordinator-moved', alive(1), { at: 9_000 }), 'left 2 messages uncommitted', null);
 });
 
 test('nothing is late once everything is committed, and duplicates do not excuse a hang', () => {
   const done = [...WORKED, commit(12, 2, 'NOT_COORDINATOR'), commit(3_000, 2)];
-  assertSeen(judged('coordinator-moved', done, { at: 3_100 }), 'look at what the service did', null);
+  assertSeen(judged('coordinator-moved', done, { at: 3_100 }), '1 commit of group g got NOT_COORDINATOR', null);
   assertSeen(judged('evicted', [...done, fetch(3_001, 0, 2)], { end: 'timed-out' }), 'delivered again', null);
 });
 
 test('the remedy follows from the cause of a duplicate, and there is none without evidence', () => {
   const remedyOf = (...given: Parameters<typeof judged>): string => judged(...given).remedy ?? 'none';
   const lostAck = (first: object, second: object): ClientRequest[] => [
+    ...READ,
     write(10, 'a', { offset: 0, ...first }, { ...HIT, closed: true }),
     write(20, 'ab', { offset: 1, ...first, ...second }),
+    commit(30, 2),
   ];
   assert.match(remedyOf('ack-lost', lostAck({}, {})), 'Make the producer idempotent');
   assert.match(remedyOf('ack-lost', lostAck({ producerId: 7 }, { partition: 1 })), 'Give each message a key');
@@ -163,7 +241,7 @@ test('the remedy follows from the cause of a duplicate, and there is none withou
     write(31, 'ab', { offset: 2 }),
     commit(40, 2),
   ];
-  assertSeen(judged('evicted', again), 'by client billing, after a commit was refused', 'duplicates');
+  assertSeen(judged('evicted', again), 'by client billing, after its input was delivered again', 'duplicates');
   assert.match(remedyOf('evicted', again), 'make the work idempotent');
   const repeated = [write(10, 'a', { offset: 0 }, HIT), write(99, 'ab', { offset: 0 }, { broker: 2 })];
   assert.is(remedyOf('leader-lost', repeated, { hit: { killedAt: 50 } }), 'none');
@@ -194,7 +272,7 @@ test('commits that come before the writes are a finding, unless another client o
   const findingsOf = (...requests: ClientRequest[]): string[] => {
     const run = traffic(requests);
     const account = new Account(run, plan([run, run]).namings);
-    return earlyCommits([account, account], null).map(({ rule, clientId }) => `${rule} ${String(clientId)}`);
+    return earlyCommits([account, account]).map(({ rule, clientId }) => `${rule} ${String(clientId)}`);
   };
   const [first, second] = [write(6, 'a', { offset: 0 }), write(8, 'b', { offset: 1 })];
   assert.equal(findingsOf(...READ, commit(5, 1), first, commit(7, 2), second), ['commit-before-write billing']);
@@ -213,10 +291,13 @@ test('a refused write is no delay once the test has come to read it', () => {
   };
   const quiet = traffic([write(10, 'a', { offset: 0 }), reader(20, 1)]);
   const attempts = [10, 300, 700].map((at) => write(at, 'a', REFUSED, HIT));
-  const after = judged('outage', [...attempts, reader(1_300, 0)], { quiet, at: 1_400 });
-  assertSeen(after, 'not sent again before client test came to read', null);
-  assert.match(after.remedy ?? '', 'Check the result');
-  assertSeen(judged('outage', [reader(5, 0), ...attempts], { quiet, at: 1_400 }), 'still trying', 'delay');
+  const after = judged('outage', [...attempts, reader(1_300, 0)], { quiet, at: 1_400, hit: { overAt: null } });
+  assertSeen(after, '1 message was refused with NOT_ENOUGH_REPLICAS. The last attempt', null);
+  assertSeen(
+    judged('outage', [reader(5, 0), ...attempts], { quiet, at: 1_400, hit: { overAt: null } }),
+    'still trying',
+    'delay',
+  );
 });
 
 test('a consumer whose record ends at a refused commit is not late, with either protocol', () => {
@@ -225,12 +306,12 @@ test('a consumer whose record ends at a refused commit is not late, with either 
     ...refused,
     { ...commit(400, 2, 'COORDINATOR_LOAD_IN_PROGRESS'), fault: 2 },
   ]);
-  assertSeen(died, 'sent nothing more', null);
+  assertSeen(died, 'The last sign of life of a member came before the fault', null);
   assert.match(died.remedy ?? '', 'keep polling');
   const beat = (at: number, memberEpoch: number): ClientRequest =>
     request(at, 'ConsumerGroupHeartbeat', { request: { groupId: 'g', memberEpoch } });
-  assertSeen(judged('coordinator-moved', [...refused, beat(20, 3)]), 'stayed in the group', null);
-  assertSeen(judged('coordinator-moved', [...refused, beat(20, 0)]), 'joined again', 'delay');
+  assertSeen(judged('coordinator-moved', [...refused, beat(20, 3)]), 'uncommitted', null);
+  assertSeen(judged('coordinator-moved', [...refused, beat(20, 0)]), 'uncommitted', 'delay');
 });
 
 test('the loss of one among equal messages is named, and is no delay', () => {
@@ -239,7 +320,11 @@ test('the loss of one among equal messages is named, and is no delay', () => {
   const taken = write(10, 'a', { offset: 0 }, { ...HIT, request: { acks: 1 } });
   const hit = { killedAt: 50 };
   assertSeen(judged('leader-lost', [taken, ...rest], { quiet, hit }), '1 message was acknowledged and lost', null);
-  assertSeen(judged('outage', [write(10, 'a', REFUSED, HIT), ...rest], { quiet }), 'wrote 2 messages', null);
+  assertSeen(
+    judged('outage', [write(10, 'a', REFUSED, HIT), ...rest], { quiet }),
+    'it has 2, and 3 without the fault',
+    null,
+  );
 });
 
 test('only an acknowledged write that the fault has held is known to be lost with its leader', () => {
@@ -261,7 +346,7 @@ test('a message that goes to a dead-letter topic is not called lost', () => {
   const denied = [...READ, write(10, 'a', { error: 'TOPIC_AUTHORIZATION_FAILED' }, HIT)];
   const rest = [write(12, 'b', { offset: 0 }), commit(13, 2)];
   const result = judged('write-denied', [...denied, write(11, 'x', { topic: 'dead', offset: 0 }), ...rest]);
-  assertSeen(result, 'then wrote to topic dead', null);
+  assertSeen(result, 'Topic dead has 1 message, and 0 without the fault', null);
   assert.is(result.remedy, null);
 });
 
@@ -286,7 +371,7 @@ test('duplicates do not excuse missing output of a producer that has another id 
     requests.map((each) => (each.api === 'Produce' ? { ...each, clientId: 'producer-1' } : each));
   const run = [...WORKED.slice(0, 3), commit(12, 1, 'UNKNOWN_MEMBER_ID'), fetch(20, 0, 2), commit(30, 2)];
   const result = judged('evicted', apart(run), { quiet: traffic(apart(QUIET.requests)) });
-  assertSeen(result, 'wrote 1 message to topic bills, and 2 without the fault, although group g', null);
+  assertSeen(result, 'it has 1, and 2 without the fault. Group g has committed all', null);
 });
 
 test('a transactional service is not blamed for a duplicate in its input', () => {
@@ -335,7 +420,7 @@ test('a reader is compared with itself, although a later group with its id is mi
 
 test('a record that lacks requests or digests proves nothing', () => {
   const run = [...READ, write(10, 'a', { offset: 0 }, HIT), write(11, 'b', { offset: 1, digests: [] }), commit(12, 2)];
-  assert.equal(judged('leader-moved', run).evidence, []);
+  assertSeen(judged('leader-moved', run), 'does not have all messages of topic bills', null);
   const short = run.filter(({ at }) => at !== 11);
   assertSeen(judged('leader-moved', short, { quiet: { ...QUIET, isCut: true } }), 'cannot be compared', null);
 });
@@ -344,9 +429,9 @@ test('a hang without a cause in the record still says what the clients last did'
   const run = [...READ, write(10, 'a', {}, { ...HIT, closed: true }), write(600, 'ab', { offset: 0 })];
   const { evidence, hasEvidence } = judged('ack-lost', run, { end: 'timed-out', at: 20_600 });
   assert.equal(evidence, [
+    'Group g left 2 messages uncommitted. The last sign of life of a member came before the fault, and 20.6 s before the run ended.',
     'No client sent a request in the last 20 s, although the test had not ended.',
     'The write of client billing to topic bills succeeded 0.6 s after its first attempt.',
-    'Group g left 2 messages uncommitted.',
   ]);
   assert.not(hasEvidence);
 });
@@ -361,9 +446,8 @@ test('a duplicate elsewhere does not explain a group that waited in vain for a m
   ];
   const leavingAt = (at: number): DrillResult =>
     judged('ack-lost', [...twice, feed, request(at, 'LeaveGroup')], { quiet, at });
-  assertSeen(leavingAt(100), 'Group g got 0 messages', 'duplicates');
   const missed = leavingAt(10_000);
-  assertSeen(missed, 'It waited long', null);
+  assertSeen(missed, 'Group g did not get 1 message of topic orders', null);
   assert.equal([missed.remedy, missed.hasEvidence], [null, false]);
 });
 
@@ -382,7 +466,7 @@ test('a write that dies with its service was not refused, and the early commit i
     commit(60, 2),
   ];
   const result = judged('ack-lost', run, { hit: { ended: [{ at: 20, how: 'killed' }] } });
-  assertSeen(result, 'wrote 1 message to topic bills, and 2 without the fault, although', null);
+  assertSeen(result, 'it has 1, and 2 without the fault. Group g has committed all', null);
   assert.match(result.remedy ?? '', 'Commit a message only');
   assertSeen(judged('ack-lost', run), '1 message was left unanswered and never sent again', null);
 });

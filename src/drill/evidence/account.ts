@@ -1,15 +1,17 @@
 /**
- * The record of one run, sorted by who did what: the writes of each client to each topic, the reads, and the groups. Names
- * are labels, so a key means the same in every run.
+ * The record of one run, sorted by topic and group: what was written, delivered and committed. Names are labels, so
+ * they mean the same in every run.
  */
-import type { ClientRequest } from '../../broker/host-messages.js';
+import type { ClientRequest, DeliveredRange } from '../../broker/host-messages.js';
 import { createLabeller, labelOf } from '../names.js';
 import { labellerFor, type Namings } from '../plan.js';
+import { SERVICE_LISTENER } from '../service.js';
 import { WRITES } from '../sites.js';
 import {
   committedRequests,
   deliveredBy,
   EPOCH_HEARTBEATS,
+  isCompacted,
   isLeave,
   isSignOfLife,
   lastingWrites,
@@ -25,21 +27,24 @@ export interface Party {
   readonly listener: string;
 }
 
-/** What one client has written to one topic. */
-export interface Output extends Party {
-  readonly topic: string;
-  readonly attempts: Write[];
-  /** Those that consumers get. */
-  readonly lasting: Write[];
+/** A message that consumers get. */
+export interface Stored {
+  readonly digest: string;
+  readonly write: Write;
+  readonly log: number;
+  readonly position: number;
 }
 
 /** `from` and `to` are positions, not offsets. */
-export interface Delivery extends Party {
-  readonly at: number;
-  readonly topic: string;
+export interface Range {
   readonly log: number;
   readonly from: number;
   readonly to: number;
+}
+
+export interface Delivery extends Party, Range {
+  readonly at: number;
+  readonly topic: string;
 }
 
 export interface Group {
@@ -48,11 +53,13 @@ export interface Group {
   readonly requests: ClientRequest[];
   /** The keys of the parties that have joined it or committed for it. */
   readonly parties: Set<string>;
-  /** By topic: how many messages it has committed, and the same with the refused commits. */
-  readonly committed: Map<string, number>;
-  readonly attempted: Map<string, number>;
+  /** By topic: the messages that it has committed, and the same with the refused commits. */
+  readonly committed: Map<string, Range[]>;
+  readonly attempted: Map<string, Range[]>;
   /** By topic for which it commits: the deliveries to its members. */
   readonly input: Map<string, Delivery[]>;
+  /** Whether the client is part of the same program: it has the id of a member, or both belong to the service. */
+  includes(party: Party): boolean;
 }
 
 const MEMBER_APIS = ['JoinGroup', 'SyncGroup', 'Heartbeat', 'LeaveGroup', ...EPOCH_HEARTBEATS];
@@ -63,103 +70,105 @@ export function keyOf({ client, listener }: Party): string {
 
 export class Account {
   readonly traffic: Traffic;
-  readonly outputs = new Map<string, Output>();
-  /** By topic: the deliveries, how many messages were written, and when the last was. */
+  /** These three are by topic, and in the order of the requests. */
+  readonly attempts = new Map<string, Write[]>();
+  readonly stored = new Map<string, Stored[]>();
   readonly deliveries = new Map<string, Delivery[]>();
-  readonly sizes = new Map<string, number>();
-  readonly writtenAt = new Map<string, number>();
   readonly groups = new Map<string, Group>();
+  readonly compacted: ReadonlySet<string>;
   readonly topicLabel: (name: string) => string;
   readonly groupLabel: (name: string) => string;
-  /** The requests that got an error, or no response. */
-  readonly failures: ClientRequest[];
   /** The first Fetch of each connection. */
   readonly firstFetches: ClientRequest[];
-  readonly isCommitted: (request: ClientRequest) => boolean;
   readonly locate: Locate;
   readonly #namings: Namings;
 
   constructor(traffic: Traffic & { readonly hit?: Hit }, namings: Namings) {
+    const { requests } = traffic;
+    const lasting = lastingWrites(traffic);
     this.traffic = traffic;
     this.#namings = namings;
     this.topicLabel = labellerFor(WRITES, namings, traffic);
     this.groupLabel = createLabeller(namings.group);
-    const [{ requests }, lasting] = [traffic, lastingWrites(traffic)];
-    this.isCommitted = committedRequests(requests);
-    this.failures = requests.filter(({ error, closed }) => error !== null || closed);
+    this.compacted = new Set(traffic.topics.filter(isCompacted).map(({ name }) => this.topicLabel(name)));
     const fetches = requests.filter(({ api }) => api === 'Fetch').reverse();
     this.firstFetches = [...new Map(fetches.map((fetch) => [fetch.connection, fetch])).values()];
     this.locate = createLocator(requests, lasting);
-    for (const write of writesOf(traffic)) this.#outputOf(write).attempts.push(write);
-    for (const write of lasting) this.#outputOf(write).lasting.push(write);
-    for (const { topic, count } of lasting) add(this.sizes, this.topicLabel(topic), count);
-    for (const { topic, request } of lasting) this.writtenAt.set(this.topicLabel(topic), request.at);
+    for (const write of writesOf(traffic)) append(this.attempts, this.topicLabel(write.topic), write);
+    for (const write of lasting) {
+      const { log, position } = this.locate(write, Number(write.offset), write.request.at);
+      for (const [index, digest] of write.digests.entries())
+        append(this.stored, this.topicLabel(write.topic), { digest, write, log, position: position + index });
+    }
     for (const request of requests) {
       for (const range of deliveredBy(request)) {
-        const [at, topic] = [request.answeredAt, this.topicLabel(range.topic)];
-        const [{ log, position }, end] = [this.locate(range, range.from, at), this.locate(range, range.to, at)];
-        append(this.deliveries, topic, { at, topic, log, from: position, to: end.position, ...this.partyOf(request) });
+        const { answeredAt: at } = request;
+        const topic = this.topicLabel(range.topic);
+        append(this.deliveries, topic, { at, topic, ...this.rangeOf(range, at), ...this.partyOf(request) });
       }
     }
     const byGroup = new Map<string, ClientRequest[]>();
     for (const request of requests.filter(({ commits, api }) => commits.length > 0 || MEMBER_APIS.includes(api)))
       append(byGroup, this.groupLabel(textIn(request, 'groupId')), request);
-    for (const [name, own] of byGroup) this.groups.set(name, this.#groupOf(name, own));
+    const isCommitted = committedRequests(requests);
+    for (const [name, own] of byGroup) this.groups.set(name, this.#groupOf(name, own, isCommitted));
   }
 
   partyOf({ clientId, listener }: Pick<ClientRequest, 'clientId' | 'listener'>): Party {
     return { client: labelOf(this.#namings.client, clientId ?? ''), listener };
   }
 
-  #outputOf({ request, topic: name }: Write): Output {
-    const [party, topic] = [this.partyOf(request), this.topicLabel(name)];
-    const key = `${topic} ${keyOf(party)}`;
-    const output = this.outputs.get(key) ?? { ...party, topic, attempts: [], lasting: [] };
-    this.outputs.set(key, output);
-    return output;
+  rangeOf(range: DeliveredRange, at: number): Range {
+    const { log, position } = this.locate(range, range.from, at);
+    return { log, from: position, to: this.locate(range, range.to, at).position };
   }
 
-  #groupOf(name: string, requests: ClientRequest[]): Group {
+  #groupOf(name: string, requests: ClientRequest[], isCommitted: (request: ClientRequest) => boolean): Group {
     const members = requests.filter((request) => request.commits.length > 0 || isSignOfLife(request));
     const parties = new Set(members.map((request) => keyOf(this.partyOf(request))));
-    const done = requests.filter((request) => request.answer !== null && this.isCommitted(request));
-    const [committed, attempted] = [this.#counts(done, false), this.#counts(requests, true)];
+    const done = requests.filter((request) => request.answer !== null && isCommitted(request));
+    const committed = this.#rangesOf(done, false);
+    // The offsets of a transaction that is not committed are as void as its messages.
+    const attempted = this.#rangesOf(requests.filter(isCommitted), true);
     // Another group may use the same client id before or after this one.
-    const [first, last] = [requests[0], requests.at(-1)] as [ClientRequest, ClientRequest];
-    const [from, to] = [first.commits.length > 0 ? 0 : first.at, isLeave(last) ? last.at : Infinity];
-    const isOwn = (each: Delivery): boolean => each.at >= from && each.at <= to && parties.has(keyOf(each));
-    const input = new Map([...attempted].map(([topic]) => [topic, this.deliveries.get(topic)?.filter(isOwn) ?? []]));
-    return { name, requests, parties, committed, attempted, input };
+    const first = requests[0] as ClientRequest;
+    const last = requests.at(-1) as ClientRequest;
+    const beganAt = first.commits.length > 0 ? 0 : first.at;
+    const endedAt = isLeave(last) ? last.at : Infinity;
+    const isOwn = (each: Delivery): boolean => each.at >= beganAt && each.at <= endedAt && parties.has(keyOf(each));
+    const topics = new Set(requests.flatMap(({ commits }) => commits.map(({ topic }) => this.topicLabel(topic))));
+    const input = new Map([...topics].map((topic) => [topic, this.deliveries.get(topic)?.filter(isOwn) ?? []]));
+    const isOfService = members.some(({ listener }) => listener === SERVICE_LISTENER);
+    const includes = (party: Party): boolean =>
+      parties.has(keyOf(party)) || (isOfService && party.listener === SERVICE_LISTENER);
+    return { name, requests, parties, committed, attempted, input, includes };
   }
 
   /** The last commit for each log counts. */
-  #counts(requests: readonly ClientRequest[], withRefused: boolean): Map<string, number> {
-    const [last, byTopic] = [new Map<number, number>(), new Map<string, number>()];
+  #rangesOf(requests: readonly ClientRequest[], withRefused: boolean): Map<string, Range[]> {
+    const last = new Map<number, { topic: string; to: number }>();
     for (const { commits, at } of requests) {
       for (const commit of commits.filter(({ error }) => withRefused || error === null)) {
         const { log, position } = this.locate(commit, commit.offset, at);
-        add(byTopic, this.topicLabel(commit.topic), position - (last.get(log) ?? 0));
-        last.set(log, position);
+        last.set(log, { topic: this.topicLabel(commit.topic), to: position });
       }
     }
+    const byTopic = new Map<string, Range[]>();
+    for (const [log, { topic, to }] of last) append(byTopic, topic, { log, from: 0, to });
     return byTopic;
   }
 }
 
-export function digestsOf(writes: readonly Write[] = []): string[] {
-  return writes.flatMap(({ digests }) => digests);
-}
-
 /** How often each message was written. */
-export function tallyOf(writes: readonly Write[] | undefined): Map<string, number> {
+export function tallyOf(messages: readonly Stored[]): Map<string, number> {
   const tally = new Map<string, number>();
-  for (const digest of digestsOf(writes)) add(tally, digest, 1);
+  for (const { digest } of messages) add(tally, digest, 1);
   return tally;
 }
 
-/** How many messages were delivered at least once, at least twice, and so on. */
-export function depthsOf(deliveries: readonly Delivery[] = []): number[] {
-  const edges = deliveries.flatMap(({ log, from, to }) => [[log, from, 1] as const, [log, to, -1] as const]);
+/** How many messages the ranges have at least once, at least twice, and so on. */
+export function depthsOf(ranges: readonly Range[] = []): number[] {
+  const edges = ranges.flatMap(({ log, from, to }) => [[log, from, 1] as const, [log, to, -1] as const]);
   const depths: number[] = [];
   let depth = 0;
   // Each depth begins where an edge rises to it, and ends where one falls from it.

@@ -1,34 +1,49 @@
 /** A run with a fault beside the quiet runs, and what a piece of evidence is. */
+import type { ClientRequest } from '../../broker/host-messages.js';
 import type { Hit } from '../traffic.js';
+import { seconds } from '../words.js';
 import { keyOf, type Account } from './account.js';
 
+/**
+ * The weightiest comes first. The first four say that something is missing, so none of them is ever permitted.
+ *
+ * - `lost`: a broker took a message, and no longer has it.
+ * - `harm`: a client went on without a message, or changed the order.
+ * - `unfinished`: a client began something, and the run ended without it.
+ * - `short`: less happened than without the fault, as also in a test that fails by itself.
+ */
+export const KINDS = ['lost', 'harm', 'unfinished', 'short', 'duplicates', 'delay', 'note'] as const;
+
 export interface Evidence {
-  /**
-   * `harm` is proven. At-least-once delivery permits `duplicates` and a `delay`. With a `doubt` the record fits both harm
-   * and an impatient test, and a `note` speaks neither for nor against the service. A `miss` can break a test
-   * without any fault, so nothing lighter explains the failure.
-   */
-  readonly kind: 'harm' | 'duplicates' | 'delay' | 'doubt' | 'miss' | 'note';
+  readonly kind: (typeof KINDS)[number];
   readonly text: string;
-  /** Only if this evidence shows that the client lacks it. */
+  /** Only if the record shows that the client lacks it. */
   readonly remedy?: string | undefined;
 }
 
 export interface Comparison {
   readonly run: Account;
-  readonly quiet: Account;
-  /** Where the two quiet runs differ, the test is not steady enough to compare. */
-  readonly earlier: Account;
+  /** Only what both have is expected of the run. */
+  readonly quiet: readonly [Account, Account];
   readonly hit: Hit;
   /** The drill had to end the test, after it had waited long for progress. */
   readonly hasHung: boolean;
-  /** That of the fault, for what only it can cause. */
-  readonly remedy: string | undefined;
 }
 
-/** A client that does nothing for this long has stopped. The usual pauses, such as between commits, are 5 s. */
+/** The usual pauses of a client, such as between commits, are 5 s. */
 export const SILENCE_MS = 6_000;
 export const NOTICEABLE_MS = 1_000;
+
+/** What both quiet runs have reached. */
+export function usualOf({ quiet }: Pick<Comparison, 'quiet'>, count: (account: Account) => number): number {
+  return Math.min(...quiet.map(count));
+}
+
+/** Such as "2 s after the fault began, and 12 s before the run ended". */
+export function timeOf({ run, hit }: Comparison, at: number): string {
+  const since = at < hit.at ? 'before the fault' : `${seconds(at - hit.at)} after the fault began`;
+  return `${since}, and ${seconds(Math.max(0, run.traffic.endedAt - at))} before the run ended`;
+}
 
 export function nameOf(client: string): string {
   return client === '' ? 'a client without an id' : `client ${client}`;
@@ -38,12 +53,14 @@ export function capital(text: string): string {
   return `${text.charAt(0).toUpperCase()}${text.slice(1)}`;
 }
 
-/** The last request of another client that got an unusual error. A real fault reaches those of the test too, which are seldom built for it. */
-export function errorOfBystander({ run, quiet, hit }: Comparison): Account['failures'][number] | undefined {
-  const errorOf = (account: Account, request: Account['failures'][number]): string =>
+/** The last request of another client that got an unusual error. A real fault reaches those of the test too. */
+export function errorOfBystander({ run, quiet, hit }: Comparison): ClientRequest | undefined {
+  const errorOf = (account: Account, request: ClientRequest): string =>
     `${keyOf(account.partyOf(request))} ${request.api} ${String(request.error)}`;
-  const usual = new Set(quiet.failures.map((request) => errorOf(quiet, request)));
+  const failuresOf = ({ traffic }: Account): ClientRequest[] => traffic.requests.filter(({ error }) => error !== null);
+  const usual = new Set(quiet.flatMap((account) => failuresOf(account).map((request) => errorOf(account, request))));
   const struck = keyOf(run.partyOf(hit));
-  const others = run.failures.filter((each) => each.at >= hit.at && keyOf(run.partyOf(each)) !== struck);
-  return others.findLast((each) => each.error !== null && !usual.has(errorOf(run, each)));
+  return failuresOf(run).findLast(
+    (each) => each.at >= hit.at && keyOf(run.partyOf(each)) !== struck && !usual.has(errorOf(run, each)),
+  );
 }

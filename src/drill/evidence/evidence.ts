@@ -1,27 +1,34 @@
 /**
- * What the brokers saw in a run with a fault, compared with the same clients and groups in the quiet runs. A real bug and a
- * harmless delay often end a test with the same message, and only the requests tell them apart. The moment at which the
- * test's process ends proves no harm: a test may give up early, and a build tool may take long to exit.
+ * The judge keeps accounts. For each topic and group it sets what was written, delivered and committed in a run with a
+ * fault against the two quiet runs, and states the differences with their times. It does not guess what a client meant.
  */
 import { seconds } from '../words.js';
-import { errorOfBystander, nameOf, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
-import { ofQueue } from './queues.js';
-import { ofReads } from './reads.js';
-import { ofDeliveries, writtenTwice } from './repetitions.js';
-import { ofWrites } from './writes.js';
+import { balancesOf } from './balance.js';
+import { finishedGroups, ofCommits, ofShareGroups } from './committed.js';
+import { errorOfBystander, KINDS, nameOf, SILENCE_MS, type Comparison, type Evidence } from './comparison.js';
+import { ofDeliveries } from './delivered.js';
+import { ofStuckConsumers } from './stuck.js';
+import { ofWrites } from './written.js';
 
-const ORDER: readonly Evidence['kind'][] = ['harm', 'doubt', 'miss', 'duplicates', 'delay', 'note'];
 /** A test may have hundreds of topics. */
 const MAX_OF_KIND = 5;
 
 /** The weightiest comes first. */
 export function evidenceIn(comparison: Comparison): Evidence[] {
-  if ([comparison.run, comparison.quiet, comparison.earlier].some(({ traffic }) => traffic.isCut))
-    return [{ kind: 'note', text: 'A run made more requests than the record keeps, so the runs cannot be compared.' }];
-  const all = [silence, ofWrites, writtenTwice, ofDeliveries, ofReads, ofQueue, bystanders].flatMap((find) =>
-    find(comparison),
-  );
-  return ORDER.flatMap((kind) => all.filter((each) => each.kind === kind).slice(0, MAX_OF_KIND));
+  if ([comparison.run, ...comparison.quiet].some(({ traffic }) => traffic.isCut))
+    return [{ kind: 'short', text: 'A run made more requests than the record keeps, so the runs cannot be compared.' }];
+  const balances = balancesOf(comparison);
+  const { evidence: delivered, repeated } = ofDeliveries(comparison, balances);
+  const all = [
+    ...silence(comparison),
+    ...ofStuckConsumers(comparison),
+    ...ofWrites(comparison, balances, { repeated, finished: finishedGroups(comparison, balances) }),
+    ...delivered,
+    ...ofCommits(comparison, balances),
+    ...ofShareGroups(comparison),
+    ...bystanders(comparison),
+  ];
+  return KINDS.flatMap((kind) => all.filter((each) => each.kind === kind).slice(0, MAX_OF_KIND));
 }
 
 function silence({ run: { traffic }, hasHung }: Comparison): Evidence[] {

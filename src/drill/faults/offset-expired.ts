@@ -19,7 +19,6 @@ export const offsetExpired: Fault = {
   obstacle: (spot) => evicted.obstacle?.(spot) ?? (topicsOf(spot).length > 0 ? null : NO_TOPIC),
   describe: ({ client, subject }) =>
     `Retention deleted the message at the committed offset of ${subject}, and ${client} had to start from that offset.`,
-  remedy: 'Set auto.offset.reset=earliest, or handle OFFSET_OUT_OF_RANGE by going on from the oldest message.',
   async inject(scene) {
     const { cluster, store, spot } = scene;
     const others = new Set(readByOthers(spot));

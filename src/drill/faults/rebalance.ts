@@ -14,8 +14,6 @@ export const rebalance: Fault = {
       ? null
       : 'no partition has two messages, between which the group could rebalance',
   describe: ({ client, subject }) => `The group of ${client} rebalanced between two messages of ${subject}.`,
-  remedy:
-    'When partitions are revoked, finish or discard what is buffered for them, and commit exactly what is finished. When they are assigned, go on from the committed offset.',
   inject: (scene) =>
     whilePaused(scene, (groups) => Promise.all(groups.map((id) => scene.cluster.rebalanceGroup(id, scene.wait)))),
   hasRecovered: hasReadOn,

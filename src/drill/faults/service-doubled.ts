@@ -22,8 +22,6 @@ export const serviceDoubled: Fault = {
   moments: momentsOfPause,
   describe: ({ client, subject }) =>
     `A second instance of the service joined the group of ${client} during the work on ${subject}.`,
-  remedy:
-    'When partitions are revoked, finish what is buffered for them before you commit. Keep the state of a partition where the next instance finds it, and not only in memory.',
   async inject(scene) {
     await whilePaused(scene, async ([group = '']) => {
       const known = new Set((await scene.supervisor.requests()).flatMap(identitiesOf));

@@ -22,8 +22,6 @@ export const serviceFrozen: Fault = {
   moments: momentsOfWork,
   describe: ({ client, subject }) =>
     `The service stood still while ${client} was at work on ${subject}, until a second instance had its partitions. Then it went on.`,
-  remedy:
-    "Commit a message only when its output is acknowledged. An instance that has lost its partitions must not finish its work: fence it with a transaction that includes the consumer's group metadata, or make the work idempotent.",
   async inject(scene) {
     const { supervisor } = scene;
     const { zombie, group } = await atWork(scene, {}, async (work) => ({

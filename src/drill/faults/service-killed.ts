@@ -8,8 +8,6 @@ import { atWork, markWork, momentsOfWork, restart } from './at-work.js';
 const KILLED = {
   needsService: true,
   takesMs: 2_000,
-  remedy:
-    'Commit a message only when its output is acknowledged, and note it as handled only then. With automatic commits, store its offset only then (enable.auto.offset.store=false).',
   hasRecovered: hasWorkedOn,
 } as const;
 
@@ -76,7 +74,6 @@ export const killedBeforeAcceptance: Fault = {
   ...KILLED,
   name: 'service-killed-before-acceptance',
   site: ACCEPTANCES,
-  remedy: 'Accept a message only when its output is acknowledged.',
   describe: ({ client, subject }) =>
     `The service was killed just before ${client} accepted messages for ${subject}, and was restarted.`,
   inject: (scene) => killAt(scene, (hold) => scene.watch({ hold, disconnect: true })),

@@ -17,8 +17,6 @@ export const serviceStopped: Fault = {
   moments: momentsOfWork,
   describe: ({ client, subject }) =>
     `The service got SIGTERM while ${client} was at work on messages of ${subject}, and was restarted.`,
-  remedy:
-    'At a shutdown, finish the work and flush the producer before the consumer closes, or commit only what is finished. Closing a consumer with automatic commits commits all that it has handed out.',
   async inject(scene) {
     const { group, ended } = await atWork(scene, {}, async (work) => {
       const stopping = { ended: scene.supervisor.terminate(), group: await markWork(scene, work) };

@@ -10,7 +10,6 @@ export const tombstone: Fault = {
   permitsNothing: true,
   obstacle: ({ topic }) => (topic !== undefined && isCompacted(topic) ? null : 'no client reads a compacted topic'),
   describe: ({ client, subject }) => `The compacted ${subject}, which ${client} reads, got a new key without a value.`,
-  remedy: 'Treat a message whose value is null as the deletion of its key, also of a key that you have never seen.',
   async inject(scene) {
     const { cluster, spot, tombstones, wait } = scene;
     const keys = unusedKeys(spot.keys);
