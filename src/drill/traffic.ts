@@ -5,6 +5,15 @@ import type { TopicInfo } from '../metadata/model.js';
 /** By these a member of a group with epochs joins, stays and leaves. */
 export const EPOCH_HEARTBEATS: readonly string[] = ['ConsumerGroupHeartbeat', 'StreamsGroupHeartbeat'];
 
+/** A test as its launcher has marked it. */
+export interface TestSpan {
+  /** Printable, and no other test of the run has it. */
+  readonly name: string;
+  readonly startedAt: number;
+  /** For a test that was still running, the end of the run. */
+  readonly endedAt: number;
+}
+
 export interface Traffic {
   /** In the order of their arrival. */
   readonly requests: readonly ClientRequest[];
@@ -14,6 +23,8 @@ export interface Traffic {
   readonly topics: readonly TopicInfo[];
   /** Some keys of each compacted topic that is left at the end, as Latin-1 text. Only quiet runs have them. */
   readonly keys: ReadonlyMap<string, readonly string[]>;
+  /** In the order of their start. Absent or empty: no launcher has marked any. */
+  readonly tests?: readonly TestSpan[];
   /** Milliseconds since 1970, like all times here. */
   readonly startedAt: number;
   readonly endedAt: number;
