@@ -43,7 +43,7 @@ export function junitXml(
 
 function caseOf(result: DrillResult): Case {
   const { id: name, durationMs: ms, outcome, description, evidence } = result;
-  if (result.failures > 0) {
+  if (result.failures > 0 || outcome === 'failed') {
     const message = [description, ...evidence].join(' ');
     return { name, ms, kind: fails(result) ? 'failure' : 'system-out', message, lines: failureLines(result) };
   }

@@ -29,9 +29,15 @@ const EXCUSES = { known: 'a known failure', permitted: 'does not fail the drill'
 
 export function reportText(report: DrillReport, paint = PLAIN): string {
   const { results, findings, gone, isComplete } = report;
+  const shown = results.filter((each) => fails(each) || each.outcome === 'flaky');
   const placed = results.filter(({ runs }) => runs > 0);
   return paragraphs([
-    ...results.filter((each) => fails(each) || each.outcome === 'flaky').map((each) => failureLines(each, paint)),
+    ...shown
+      .filter(({ sameCauseAs }) => sameCauseAs === null)
+      .map((first) => [
+        ...failureLines(first, paint),
+        ...entry('Same cause', shown.filter(({ sameCauseAs }) => sameCauseAs === first.id).flatMap(relatedLines)),
+      ]),
     [...placed.flatMap((result) => [resultLine(result, paint), ...remarks(result)]), ...gapLines(results, paint)],
     section(
       'Findings without a fault',
@@ -98,10 +104,17 @@ function remarks({ outcome, description, evidence }: DrillResult): string[] {
   return texts.map((text) => `${' '.repeat(25)}${printable(text)}`);
 }
 
+function entry(label: string, lines: readonly string[]): string[] {
+  return lines.map((line, at) => `  ${(at === 0 ? label : '').padEnd(LABEL_WIDTH)}${printable(line)}`.trimEnd());
+}
+
+/** The JSON and the files of `--report` have the rest of it. */
+function relatedLines({ id, evidence, traceFile, replay }: DrillResult): string[] {
+  return [id, ...[evidence[0], traceFile, replay].flatMap((line) => (line ? `  ${line}` : []))];
+}
+
 export function failureLines(result: DrillResult, paint = PLAIN): string[] {
   const { id, outcome, evidence, permitted, output, runs, failures } = result;
-  const entry = (label: string, lines: readonly string[]): string[] =>
-    lines.map((line, at) => `  ${(at === 0 ? label : '').padEnd(LABEL_WIDTH)}${printable(line)}`.trimEnd());
   const how = outcome === 'timed-out' ? `, and was ended after ${seconds(result.durationMs)}` : '';
   return [
     `${paint.red(paint.bold(inWords(outcome).toUpperCase()))} ${paint.bold(printable(id))}`,

@@ -25,7 +25,7 @@ export interface CommonDrillOptions {
   shard?: string;
   /** With 'harm', permitted duplicates and delays do not fail the drill, and a lost message always does. Default: 'any'. */
   failOn?: 'any' | 'harm';
-  /** Ids of failures that do not fail the drill. */
+  /** Ids of failures that do not fail the drill. They may have `*`, and a remark after ` #`. */
   known?: readonly string[];
   /** Ends the drill, which then rejects with `Aborted`. */
   signal?: AbortSignal;
@@ -71,6 +71,8 @@ export interface DrillResult {
   readonly permitted: 'duplicates' | 'delay' | null;
   /** Why a failure does not fail the drill. */
   readonly excused: 'known' | 'permitted' | null;
+  /** The id of an earlier failure with the same cause. Null: there is none. */
+  readonly sameCauseAs: string | null;
   /** Null unless the fault broke the test, and the evidence points to one. */
   readonly remedy: string | null;
   /** The end of the output of a test that broke, or the error that it threw. Otherwise empty. */

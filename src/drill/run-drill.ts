@@ -1,11 +1,13 @@
 /** The course of a drill: two quiet runs, one run for each fault and place, and the repetitions of failures. */
+import { hostname } from 'node:os';
 import type { Finding } from '../broker/findings.js';
 import { ClusterError } from '../errors.js';
 import { WakingClock } from './clock.js';
 import { Account } from './evidence/account.js';
 import { earlyCommits } from './evidence/early-commits.js';
 import { FAULTS } from './faults/list.js';
-import { fails, gated, goneOf, hasStruck, isUnproven } from './gate.js';
+import { fails, gated, hasStruck, isUnproven } from './gate.js';
+import { KnownFailures } from './known.js';
 import { QUIET_TIMEOUT_MS, readOptions, type Options } from './options.js';
 import { planDrill, type Plan, type Step } from './plan.js';
 import { problemOf, type Advice } from './quiet-runs.js';
@@ -102,6 +104,7 @@ class Course {
   readonly #whole: Plan;
   readonly #plan: Plan;
   readonly #findings: readonly Finding[];
+  readonly #rules: { readonly failOn: Options['failOn']; readonly known: KnownFailures };
   readonly #quietMs: number;
   readonly #background: Background;
   readonly #results = new Map<Step, DrillResult>();
@@ -113,6 +116,7 @@ class Course {
   constructor(setting: Setting, [first, second]: readonly [QuietTrial, QuietTrial]) {
     const { venue, options, jobs } = (this.#setting = setting);
     this.#whole = planDrill(FAULTS, [first.traffic, second.traffic], options.selection, jobs[0]?.brokers ?? 0);
+    this.#rules = { failOn: options.failOn, known: new KnownFailures(options.known, this.#whole.places, hostname()) };
     this.#plan = shardOf(this.#whole, options.shard);
     this.#quietMs = Math.max(...[first, second].map(({ traffic }) => traffic.endedAt - traffic.startedAt));
     const { namings } = this.#plan;
@@ -153,7 +157,7 @@ class Course {
     const { options, clock } = this.#setting;
     const { steps, gaps } = this.#plan;
     const tried = steps.flatMap((step) => this.#results.get(step) ?? []);
-    const results = gated([...tried, ...gaps.map(resultOfGap)], options);
+    const results = gated([...tried, ...gaps.map(resultOfGap)], this.#rules);
     const isIdle = options.isPlan || (steps.length === 0 && this.#whole.steps.length > 0);
     const open = options.isPlan ? [] : steps.filter((step) => !this.#results.has(step)).map(idOfStep);
     const plan = steps.map((step) => ({
@@ -166,7 +170,7 @@ class Course {
       estimateMs: Math.round(
         plan.reduce((total, each) => total + each.estimateMs, 0) / Math.min(options.jobs, plan.length || 1),
       ),
-      gone: goneOf(options.known, results, this.#whole.places),
+      gone: this.#rules.known.goneAfter(results),
       leftOut: open,
       notTried: notTried(this.#whole, steps.length, options),
     };
@@ -210,7 +214,7 @@ class Course {
     }
     while (step.isReplay && !isBroken(result) && result.runs < REPLAYS) result = await this.#attempt(step, job);
     for (let left = REPEATS; left > 0 && isUnproven(result); left -= 1) result = await this.#attempt(step, job);
-    this.#tell(step, gated([result], this.#setting.options)[0] ?? null);
+    this.#tell(step, gated([result], this.#rules)[0] ?? null);
   }
 
   #tell(step: Step, result: DrillResult | null): void {

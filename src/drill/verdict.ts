@@ -54,6 +54,7 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
     hasEvidence: shown.slice(0, 1).some(({ kind }) => kind !== 'short' && kind !== 'note'),
     hasLoss: losses.length > 0,
     excused: null,
+    sameCauseAs: null,
     permitted: hasBroken && fault.permitsNothing !== true ? permittedBy(seen, outcome) : null,
     remedy: remedyIn(hasBroken ? seen : losses),
     output: trial.end === 'passed' ? '' : trial.output,
@@ -118,7 +119,7 @@ function permittedBy(evidence: readonly Evidence[], outcome: DrillOutcome): Dril
 export function resultOfGap({ fault, reason }: Gap): DrillResult {
   const ran = { outcome: 'not-reached', runs: 0, failures: 0, durationMs: 0 } as const;
   const seen = { evidence: [], hasEvidence: false, hasLoss: false, permitted: null, excused: null, remedy: null };
-  const left = { output: '', outputFile: null, traceFile: null, replay: null };
+  const left = { output: '', outputFile: null, traceFile: null, replay: null, sameCauseAs: null };
   return { fault, id: fault, description: reason, ...ran, ...seen, ...left };
 }
 

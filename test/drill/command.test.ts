@@ -73,6 +73,35 @@ test('known failures pass once they are written, a report lasts without password
   rmSync(folder, { recursive: true });
 });
 
+test('the reports outlast a command that deletes their folder in each run', async () => {
+  const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));
+  const reports = join(folder, 'target', 'drill');
+  const cleaning = [
+    'sh',
+    '-c',
+    'rm -r "$0"; echo cleaned; exec "$@"',
+    join(folder, 'target'),
+    ...shop('return send()'),
+  ];
+  const { exitCode, stderr } = await runCommand([
+    ...DRILL,
+    '--brokers',
+    '1',
+    '--only',
+    'write-denied',
+    '--report',
+    reports,
+    '--',
+    ...cleaning,
+  ]);
+  assert.is(exitCode, 1, stderr);
+  const [result] = (JSON.parse(readFileSync(join(reports, 'report.json'), 'utf8')) as DrillReport).results;
+  assert.match(readFileSync(result?.outputFile ?? '', 'utf8'), /^cleaned/);
+  assert.match(readFileSync(result?.traceFile ?? '', 'utf8'), '<html');
+  assert.ok(readdirSync(reports).includes('run-001-quiet.log'));
+  rmSync(folder, { recursive: true });
+});
+
 test('after SIGTERM the results so far are printed and kept', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));
   const flags = ['--brokers', '1', '--only', 'outage', '--outage', '9m', '--report', folder, '-o', 'json'];

@@ -2,7 +2,9 @@
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
 import { createHider, hiddenIn, secretsOf } from '../../src/cli/run/secrets.js';
-import { fails, gated, goneOf } from '../../src/drill/gate.js';
+import { fails, gated } from '../../src/drill/gate.js';
+import { KnownFailures } from '../../src/drill/known.js';
+import { reportText } from '../../src/drill/report-text.js';
 import { junitXml } from '../../src/drill/junit.js';
 import { inRounds, shardOf } from '../../src/drill/schedule.js';
 import { resultOfGap } from '../../src/drill/verdict.js';
@@ -26,7 +28,7 @@ test('only a failure that neither repeats nor has evidence is flaky', () => {
   const results = [{ failures: 1 }, { failures: 2 }, { failures: 1, hasEvidence: true }, { failures: 1, runs: 1 }];
   const judged = gated(
     results.map((more) => result('a', more)),
-    { failOn: 'any', known: [] },
+    { failOn: 'any', known: new Set() },
   );
   assert.equal(
     judged.map((each) => [each.outcome, fails(each)]),
@@ -40,9 +42,14 @@ test('only a failure that neither repeats nor has evidence is flaky', () => {
 });
 
 test('known failures pass in any partition, and permitted ones only with harm', () => {
-  const results = [result('a:b:c/2', {}), result('a:b:c@last', {}), result('d:b:c', { permitted: 'delay' })];
+  const results = [
+    result('outage:b:c/2', {}),
+    result('outage:b:c@last', {}),
+    result('evicted:b:c', { permitted: 'delay' }),
+  ];
+  const known = new KnownFailures(['outage:b:c/0'], ['outage:b:c', 'evicted:b:c'], 'laptop');
   const excuses = (failOn: 'any' | 'harm'): unknown[] =>
-    gated(results, { failOn, known: ['a:b:c/0'] }).map(({ excused }) => excused);
+    gated(results, { failOn, known }).map(({ excused }) => excused);
   assert.equal(
     [excuses('any'), excuses('harm')],
     [
@@ -53,9 +60,55 @@ test('known failures pass in any partition, and permitted ones only with harm', 
 });
 
 test('a known failure is gone if it passes or has no place, but not if it was not tried or not reached', () => {
-  const results = [result('a:b:c/1', { outcome: 'passed' }), result('d:b:c', { outcome: 'not-reached' })];
-  const known = ['a:b:c', 'a:b:c@last', 'd:b:c', 'e:b:c', 'a:b:renamed'];
-  assert.equal(goneOf(known, results, ['a:b:c', 'd:b:c', 'e:b:c']), ['a:b:c', 'a:b:renamed']);
+  const results = [result('outage:b:c/1', { outcome: 'passed' }), result('evicted:b:c', { outcome: 'not-reached' })];
+  const gone = ['outage:b:c # mended', 'outage:b:renamed', 'outage:*:c'];
+  const lines = [...gone, 'outage:b:c@last', 'evicted:b:c', 'ack-lost:b:c', '*:b:c'];
+  assert.equal(new KnownFailures(lines, ['outage:b:c', 'evicted:b:c', 'ack-lost:b:c'], '').goneAfter(results), gone);
+});
+
+test('a known failure fits on another host and with another version, with a remark or a pattern', () => {
+  const clients = [
+    'shop-runner17',
+    'app@runner17.ci.example (kafka-go)',
+    'aiokafka-0.12.0',
+    'shop-*',
+    'shop-eu',
+    'team #2',
+  ];
+  const places = clients.map((client) => `outage:${client.replace('@', '%40')}:orders`);
+  const meantBy = (line: string): string[] => {
+    const known = new KnownFailures([line], places, 'runner17.ci.example');
+    return clients.filter((_, at) => known.has(`${places[at]}/1`));
+  };
+  assert.equal(meantBy('outage:shop-laptop:orders'), ['shop-runner17']);
+  assert.equal(meantBy('outage:app%40Laptop.local (kafka-go):orders'), [clients[1]]);
+  assert.equal(meantBy('outage:aiokafka-0.10.0b1:orders  # until 2.0: see the log'), ['aiokafka-0.12.0']);
+  assert.equal(meantBy('outage:*:orders'), clients);
+  assert.equal(meantBy('outage:shop-laptop:bills'), []);
+  // These two are lines of a released version, and mean what they did.
+  assert.equal(meantBy('outage:shop-*:orders'), ['shop-*']);
+  assert.equal(meantBy('outage:team #2:orders'), ['team #2']);
+});
+
+test('failures with one cause are shown together', () => {
+  const twice = (id: string, count: string, remedy: string | null): DrillResult =>
+    result(id, { hasEvidence: true, evidence: [`Topic bills lacks ${count}. At 2 s.`], remedy, replay: `again ${id}` });
+  const all = [
+    twice('outage:a:x', '1 message', 'Check.'),
+    twice('evicted:a:g', '1 message', null),
+    twice('ack-lost:a:y', '3 messages', 'Check.'),
+    twice('ack-lost:b:y', '3 messages', 'Check.'),
+    twice('rebalance:a:x', '12 messages', null),
+  ];
+  const results = gated(all, { failOn: 'any', known: new Set() });
+  assert.equal(
+    results.map(({ sameCauseAs }) => sameCauseAs),
+    [null, null, 'outage:a:x', null, 'evicted:a:g'],
+  );
+  const rest = { findings: [], plan: [], gone: [], leftOut: [], notTried: [], estimateMs: 0, durationMs: 0 };
+  const text = reportText({ ...rest, ok: false, isComplete: true, results });
+  assert.is(text.match(/^FAILED/gm)?.length, 3);
+  assert.match(text, /again outage:a:x\n {2}Same cause +ack-lost:a:y\n.*3 messages.*\n +again ack-lost:a:y/);
 });
 
 test('the shards cover the plan exactly and evenly, and agree although one machine has seen a further client', () => {
@@ -140,21 +193,63 @@ test('passwords are hidden in output and in commands, and ordinary words stay', 
   const settings = [{ 'sasl.jaas.config': 'Module required user_shop="from-jaas";', 'ssl.key.password': 'of(key' }];
   const input = {
     config: { settings, ids: [], namesPorts: false, folder: null, topics: [] },
-    security: { sasl: { users: { a: 'test' } } },
+    security: { sasl: { users: { a: 'tea' } } },
   };
   const hide = createHider(
     secretsOf(input, 'the-token', { DB_PASSWORD: 'from-env', TOKEN_COUNT: '100', HOME: 'home' }),
   );
-  assert.is(hide('from-jaas of(key the-token from-env test'), Array(5).fill('[hidden]').join(' '));
-  assert.is(hide('100 tests at home, user_id="5"'), '100 tests at home, user_id="5"');
+  assert.is(hide('from-jaas of(key the-token from-env tea'), Array(5).fill('[hidden]').join(' '));
+  assert.is(hide('100 teas at home, user_id="5"'), '100 teas at home, user_id="5"');
   assert.is(hide('PlainLoginModule required user_a="b";'), 'PlainLoginModule required user_a="[hidden]";');
   assert.is(
     hide('{"password": "x y"} amqp://me:x@host sasl.password=x -X sasl.password=$WORD'),
     '{"password": "[hidden]"} amqp://me:[hidden]@host sasl.password=[hidden] -X sasl.password=$WORD',
   );
-  assert.equal(hiddenIn(['npm', 'test', '--db-password', 'x', '-p', 'test', 'a=from-env'], hide), [
-    ...['npm', 'test', '--db-password', '[hidden]', '-p', '[hidden]', 'a=[hidden]'],
+  assert.equal(hiddenIn(['npm', 'tea', '--db-password', 'x', '-p', 'tea', 'a=from-env'], hide), [
+    ...['npm', 'tea', '--db-password', '[hidden]', '-p', '[hidden]', 'a=[hidden]'],
   ]);
+});
+
+test('a password is hidden in the spellings of runners and languages', () => {
+  const hide = createHider([]);
+  for (const line of [
+    "E   settings = {'sasl.username': 'shop', 'sasl.password': 'opensesame'}",
+    "user = 'shop', password = 'open sesame'",
+    "sasl_plain_password=b'opensesame', other=SecretStr('x')",
+    "Settings(password=SecretStr('opensesame'))",
+    "[('sasl.password', 'opensesame')]",
+    "conf['sasl.password'] = 'opensesame'",
+    "{ sasl: { username: 'shop', password: \x1b[32m'opensesame'\x1b[39m } }",
+    '    -   "password": "open\\"sesame",',
+    '{\\"password\\":\\"opensesame\\"}',
+    '{User:shop Password:opensesame}',
+    'plain.Auth{Zid:"", User:"shop", Pass:"opensesame"}',
+    'map[sasl.password:opensesame sasl.username:shop]',
+    '  password: open sesame',
+    '\tssl.truststore.password = opensesame',
+    '{basic.auth.user.info=shop:opensesame, acks=all}',
+    '<password>opensesame</password>',
+    "headers: { Authorization: 'Bearer opensesame' }",
+  ])
+    assert.not.match(hide(`first\n${line}\nlast`), 'sesame');
+  assert.is(hide('{User:shop Password:x} next'), '{User:shop Password:[hidden]} next');
+});
+
+test('paths, tests and ordinary words stay, so that a replay can be run', () => {
+  const hide = createHider(['test', 'verify', 'orders']);
+  for (const line of [
+    'tests/test_token.py:12: AssertionError',
+    'FAILED tests/test_token.py::test_secret - assert 1 == 2',
+    '--- PASS: TestToken (0.00s)',
+    '\tssl.key.password = null',
+    '== test session starts ==',
+    'ack-lost:token:bills',
+    'def login(password: str):',
+  ])
+    assert.is(hide(line), line);
+  const words = ['mvn', '-q', 'verify', '--topic', 'orders:1', 'orders/a.js', 'test-orders', '--token-file', 'a.txt'];
+  assert.equal(hiddenIn(words, hide), words);
+  assert.is(hide('POSTGRES_PASSWORD=test, orders'), 'POSTGRES_PASSWORD=[hidden], [hidden]');
 });
 
 test.run();

@@ -78,6 +78,7 @@ export async function drill(request: DrillRequest, terminal: Terminal): Promise<
 /** `problem`: why this is not the report of a whole drill. */
 function keep(folder: ReportFolder, report: DrillReport, problem: string | null): void {
   if (!folder.isKept) return;
+  folder.restore();
   folder.write('report.json', `${printableJson(report)}\n`);
   folder.write('junit.xml', junitXml(report, problem));
 }

@@ -1,8 +1,7 @@
-/** The file of a drill's known failures: an id on each line, and comments on lines that begin with `#`. */
+/** The file of a drill's known failures: an id on each line, and remarks after `#`. */
 import { existsSync, writeFileSync } from 'node:fs';
-import { FAULTS } from '../../drill/faults/list.js';
 import { fails } from '../../drill/gate.js';
-import { readChoice } from '../../drill/places.js';
+import { checkKnown } from '../../drill/known.js';
 import type { DrillReport } from '../../drill/report.js';
 import { counted } from '../../drill/words.js';
 import { messageOf } from '../../errors.js';
@@ -12,23 +11,24 @@ import type { DrillRequest } from './drill-command.js';
 
 const HEADING = '# Failures that conclave drill --known lets pass. Mend them, and then remove their lines.';
 
-export interface KnownFailures {
+export interface KnownFile {
   readonly ids: string[];
   /** Adds the new failures and removes those that are gone. Comments stay. Returns a line that says so. */
   update(report: DrillReport): string;
 }
 
 /** Rejects with a usage `CommandError`. */
-export async function readKnownFailures(file: DrillRequest['known']): Promise<KnownFailures> {
+export async function readKnownFailures(file: DrillRequest['known']): Promise<KnownFile> {
   if (file === null) return { ids: [], update: () => '' };
   const { path, isUpdated } = file;
   if (!isUpdated && !existsSync(path)) throw usageError(`there is no file ${path}; --update-known writes it`);
   const text = existsSync(path) ? await readTextFile(path) : HEADING;
   const lines = text.trimEnd().split(/\r\n?|\n/);
-  const names = FAULTS.map(({ name }) => name);
   const ids = lines.flatMap((line, at) => {
     try {
-      return /^\s*(#|$)/.test(line) ? [] : [readChoice(line.trim(), names).text];
+      if (/^\s*(#|$)/.test(line)) return [];
+      checkKnown(line.trim());
+      return [line.trim()];
     } catch (error) {
       throw usageError(`${path}:${at + 1}: ${messageOf(error)}`);
     }

@@ -1,7 +1,17 @@
 /** The files that outlast a drill: the whole output of each run, and with `--report` the report and the traces. */
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  renameSync,
+  rmSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { causeOf } from '../../system-errors.js';
 import { usageError } from '../errors.js';
 
@@ -22,6 +32,8 @@ export class ReportFolder {
   readonly isKept: boolean;
   readonly path: string;
   readonly #counts = { run: 0, trace: 0 };
+  /** Has a copy of each file of a named folder, which a command such as `mvn clean test` deletes in every run. */
+  #spare: string | null = null;
 
   /** Deletes the files with the `own` names. Throws a usage `CommandError`. */
   constructor(named: string | null, own = OWN_FILE) {
@@ -45,15 +57,34 @@ export class ReportFolder {
 
   /** The file is whole at every moment, also if the process is killed. Returns its path. */
   write(name: string, text: string): string {
-    const path = join(this.path, name);
-    writeFileSync(`${path}.new`, text);
-    renameSync(`${path}.new`, path);
-    return path;
+    if (this.isKept) this.#spare ??= mkdtempSync(join(tmpdir(), 'conclave-report-'));
+    for (const path of this.#pathsOf(name)) {
+      mkdirSync(dirname(path), { recursive: true });
+      writeFileSync(`${path}.new`, text);
+      renameSync(`${path}.new`, path);
+    }
+    return join(this.path, name);
+  }
+
+  /** Brings back what the test's command has deleted. */
+  restore(): void {
+    if (this.#spare === null) return;
+    mkdirSync(this.path, { recursive: true });
+    const sizeOf = (path: string): number | undefined => statSync(path, { throwIfNoEntry: false })?.size;
+    for (const name of readdirSync(this.#spare)) {
+      const spare = join(this.#spare, name);
+      if (sizeOf(join(this.path, name)) !== sizeOf(spare)) copyFileSync(spare, join(this.path, name));
+    }
+  }
+
+  #pathsOf(name: string): string[] {
+    return [this.#spare ?? [], this.path].flat().map((folder) => join(folder, name));
   }
 
   /** `onText` gets what is written. */
   openLog(id: string, hide: (text: string) => string, onText: (text: string) => void): RunLog {
-    const path = this.write(this.nameFor('run', id), '');
+    const name = this.nameFor('run', id);
+    const path = this.write(name, '');
     const stream = (): ((text: string | null) => void) => {
       let rest = '';
       return (text) => {
@@ -64,9 +95,9 @@ export class ReportFolder {
         const hidden = hide(all.slice(0, end));
         onText(hidden);
         try {
-          appendFileSync(path, hidden);
+          for (const each of this.#pathsOf(name)) appendFileSync(each, hidden);
         } catch {
-          // A full disk must not end the drill, whose report still has the end of the output.
+          // A full disk or a deleted folder must not end the drill, whose report still has the end of the output.
         }
       };
     };
@@ -75,6 +106,8 @@ export class ReportFolder {
 
   /** `needed`: the paths that the report names. */
   close(needed: readonly unknown[]): void {
+    this.restore();
+    if (this.#spare !== null) rmSync(this.#spare, { recursive: true, force: true });
     if (this.isKept) return;
     this.#remove((name) => !needed.includes(join(this.path, name)));
     if (readdirSync(this.path).length === 0) rmSync(this.path, { recursive: true });

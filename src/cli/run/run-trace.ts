@@ -1,5 +1,4 @@
 /** Records requests for a trace: those at all clusters of `conclave run --report`, or those of a launcher's test. */
-import { mkdirSync } from 'node:fs';
 import { traceOfCommand } from '../../drill/trace/trace.js';
 import type { Cluster, RequestRecord } from '../../index.js';
 import { Date, setTimeout } from '../../real-time.js';
@@ -50,9 +49,8 @@ export async function beginTrace(
       const outcome = endedBy === null ? `exit code ${exitCode}` : `ended by ${endedBy}`;
       try {
         const trace = traceOfCommand(hiddenIn(words, hide).join(' '), outcome, recordings, hide);
-        // A command such as `mvn clean test` may have deleted it.
-        mkdirSync(folder.path, { recursive: true });
         remark(stderr, `the trace of the command's requests is in ${folder.write('trace.html', traceFile(trace))}`);
+        folder.close([]);
       } catch (error) {
         remark(stderr, `cannot write the trace to ${path}: ${causeOf(error)}`);
       }

@@ -4,17 +4,48 @@ import type { Security } from '../up/broker-security.js';
 
 const HIDDEN = '[hidden]';
 
-const SECRET_WORD = String.raw`[\w.-]{0,99}(?:passw(?:or)?d|passphrase|secret|token|api[_.-]?key)[\w.-]{0,30}`;
+const SECRET = String.raw`passw(?:or)?d|passphrase|secret|token|api[_.-]?key|user\.info`;
+/** Such a name only says where a secret is, or describes it. */
+const DESCRIBING = String.raw`file|path|dir|location|url|uri|endpoint|name|count|ms|timeout`;
+const SECRET_WORD = String.raw`[\w.-]{0,99}(?:${SECRET})[\w.-]{0,30}(?<![_.-](?:${DESCRIBING}))`;
 const SECRET_NAME = new RegExp(`^(?:${SECRET_WORD}|.*\\.key)$`, 'i');
-/** `password=x`, `"password": "x"` and `--password x`. A value such as `$WORD` only names a variable. */
-const ASSIGNED = new RegExp(
-  String.raw`((?<![\w.-])(?:--${SECRET_WORD} +|${SECRET_WORD}(?:=|\\?": *)))(?:(\\?["'])(?!\$).{0,999}?\2|(?![$"'\\-])[^\s,;&"']+)`,
-  'gi',
-);
+/** A colon also follows files and tests, as in `test_token.py:12`. So there the name must end with the word. */
+const SECRET_FIELD = String.raw`[\w.-]{0,99}(?:${SECRET}|(?:secret|access)[_.-]?key)`;
+/** Runners colour names and values. */
+const COLOUR = String.raw`(?:\x1b\[[\d;]{0,20}m){0,4}`;
+const QUOTE = String.raw`\\?["'${'`'}]`;
+/** What a language puts between a name and its value. */
+const SIGN = String.raw`${COLOUR} {0,40}${COLOUR}(?:=>|:=|=(?!=)|:(?!:))${COLOUR} {0,40}${COLOUR}`;
+/** A value such as `$WORD` only names a variable. */
+const QUOTED = String.raw`((?:\w{1,20}\(|[bru])?)(${QUOTE})(?!\$)(?:\\.|[^\\\n]){0,999}?\3`;
+const PLAIN = String.raw`(?![$"'\\{[(<|>-]|(?:null|nil|None|undefined|true|false|str|\d{1,4})(?![\w-]))[^\s,;&"'\x1b})]+`;
+const BEGINS = String.raw`(?<![\w.-])`;
+
+/** Each has what precedes the value as its first group, and then the prefix and the quote of a quoted value. */
+const ASSIGNMENTS: readonly RegExp[] = [
+  // YAML, whose values may have blanks.
+  String.raw`(^[\s-]{0,80}${SECRET_FIELD}: +)()()(?=${PLAIN})(?!\w+\(|[bru]["'])[^\r\n,]+$`,
+  // `--password x` and `password=x`.
+  String.raw`(${BEGINS}(?:--${SECRET_WORD} +|${SECRET_WORD}=))(?:${QUOTED}|(?![$"'\\-])[^\s,;&"']+)`,
+  // `'password': 'x'`, `password = 'x'` and `('password', 'x')`.
+  String.raw`(${BEGINS}(?:${SECRET_WORD}(?:${QUOTE})?\]?${SIGN}|${SECRET_FIELD}${QUOTE}, ?))${QUOTED}`,
+  // `{Password:x}`, `"password": x` and `password = x`.
+  String.raw`((?<![\w.:/-])${SECRET_FIELD}(?:${QUOTE})?${SIGN})()()(?!\w+\(|[bru]["'])${PLAIN}`,
+  String.raw`(<${SECRET_FIELD}>)()()[^<]{1,999}`,
+  String.raw`(authorization\W{1,6}(?:Bearer|Basic) )()()[\w+/.=~-]+`,
+].map((source) => new RegExp(source, 'gim'));
+/** Spares most lines the patterns above. */
+const MENTIONS = new RegExp(`${SECRET}|key|pass:|authorization`, 'i');
+/** The field of franz-go. Go's tests print `PASS: `. */
+const IN_GO = /(\bPass:)()("?)[^\s"},]+\3/g;
 const IN_JAAS = /(\buser_[\w.-]{1,99}=)(\\?")[^"]{0,999}?\2/g;
 const IN_URL = /(:\/\/[^\s/:@]*:)[^\s/@]+@/g;
 /** Shorter ones would hide ordinary words and numbers. */
 const MIN_LENGTH = 3;
+/** Passwords of throw-away databases. To hide each such word would give it away, so only a text's own word `password` does. */
+const ORDINARY =
+  /^(?:tests?|testing|password|secret|postgres|mysql|redis|kafka|admin|root|guest|user|example|local|dev)$/i;
+const LETTERS = /^[a-z]+$/i;
 
 /** The passwords of the brokers, and the values of variables that are named like one. */
 export function secretsOf(
@@ -39,20 +70,27 @@ export function secretsOf(
 
 /** The returned function hides these secrets where they stand as a word, and whatever a text itself calls a password. */
 export function createHider(secrets: readonly string[]): (text: string) => string {
-  const patterns = secrets.toSorted((a, b) => b.length - a.length).map((each) => each.replace(/[^\w\s]/g, '\\$&'));
+  const patterns = secrets
+    .filter((secret) => !ORDINARY.test(secret))
+    .toSorted((a, b) => b.length - a.length)
+    // A plain word is no password where it is part of a path or of a longer name.
+    .map((each) =>
+      LETTERS.test(each) ? String.raw`(?<![/\\._-])${each}(?![/\\_-]|\.\w|:\d)` : each.replace(/[^\w\s]/g, '\\$&'),
+    );
   const known = patterns.length === 0 ? null : new RegExp(`(?<![a-z\\d])(?:${patterns.join('|')})(?![a-z\\d])`, 'g');
   return (text) => {
     const named = text.includes('LoginModule') ? text.replace(IN_JAAS, `$1$2${HIDDEN}$2`) : text;
-    const rest = known === null ? named : named.replace(known, HIDDEN);
-    return rest.replace(IN_URL, `$1${HIDDEN}@`).replace(ASSIGNED, `$1$2${HIDDEN}$2`);
+    const rest = (known === null ? named : named.replace(known, HIDDEN)).replace(IN_URL, `$1${HIDDEN}@`);
+    if (!MENTIONS.test(rest)) return rest;
+    return [...ASSIGNMENTS, IN_GO].reduce((all, pattern) => all.replace(pattern, `$1$2$3${HIDDEN}$3`), rest);
   };
 }
 
-/** The words of a command. The password `test` must not change `npm test`, so one that stands alone needs a flag before it. */
+/** The words of a command. A password that is a plain word must not change `mvn -q verify`, so it needs its flag. */
 export function hiddenIn(words: readonly string[], hide: (text: string) => string): string[] {
   return words.map((word, at) => {
     const before = words[at - 1] ?? '';
     if (before.startsWith('--') && SECRET_NAME.test(before) && !word.startsWith('-')) return HIDDEN;
-    return before.startsWith('-') || /[=:\s]/.test(word) ? hide(word) : word;
+    return LETTERS.test(word) && !/^-p$/i.test(before) ? word : hide(word);
   });
 }
