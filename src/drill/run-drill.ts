@@ -23,7 +23,8 @@ import { descriptionOf, isBroken, judge, resultOfGap, withRun, type Background, 
 export interface Venue extends Advice {
   /** `job` counts from 1. */
   start(job: number): Promise<Rig>;
-  replayOf(id: string): string;
+  /** A loss that the test has not noticed fails only the gate `harm`. */
+  replayOf(id: string, isUnnoticedLoss: boolean): string;
   /** Absent: the rigs have no service. */
   readonly owns?: Owns | undefined;
   /** Gets the report so far: once the plan is made, and after each run. */
@@ -127,7 +128,7 @@ class Course {
       earlier: first.traffic,
       namings,
       outageMs: options.outageMs,
-      replayOf: (id) => venue.replayOf(id),
+      replayOf: (id, isUnnoticedLoss) => venue.replayOf(id, isUnnoticedLoss),
     };
   }
 

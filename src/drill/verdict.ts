@@ -25,7 +25,7 @@ export interface Background {
   readonly earlier: Traffic;
   readonly namings: Namings;
   readonly outageMs: number;
-  readonly replayOf: (id: string) => string;
+  readonly replayOf: (id: string, isUnnoticedLoss: boolean) => string;
 }
 
 /** The quiet runs are sorted once for a whole drill. */
@@ -60,7 +60,7 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
     output: trial.end === 'passed' ? '' : trial.output,
     outputFile: trial.outputFile ?? null,
     traceFile: null,
-    replay: background.replayOf(id),
+    replay: background.replayOf(id, losses.length > 0 && !hasBroken),
     runs: 1,
     failures: hasBroken ? 1 : 0,
     durationMs: Math.round(traffic.endedAt - traffic.startedAt),

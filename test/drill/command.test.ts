@@ -73,16 +73,25 @@ test('known failures pass once they are written, a report lasts without password
   rmSync(folder, { recursive: true });
 });
 
+test('an acknowledged and lost message fails --fail-on harm and its replay, although the test passes', async () => {
+  const careless = shop('').map((word) => word.replace(/process\.exit\(.*?\)\);/s, 'process.exit(0));'));
+  const { exitCode, stdout } = await runCommand([
+    ...DRILL,
+    '--only',
+    'leader-lost',
+    '--fail-on',
+    'harm',
+    '--',
+    ...careless,
+  ]);
+  assert.match(stdout, /acknowledged and lost[^]*It passed, but a lost message[^]*Replay .*--fail-on harm/);
+  assert.is(exitCode, 1);
+});
+
 test('the reports outlast a command that deletes their folder in each run', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));
   const reports = join(folder, 'target', 'drill');
-  const cleaning = [
-    'sh',
-    '-c',
-    'rm -r "$0"; echo cleaned; exec "$@"',
-    join(folder, 'target'),
-    ...shop('return send()'),
-  ];
+  const cleaning = ['sh', '-c', 'rm -r "$0"; echo cleaned; exec "$@"', join(folder, 'target'), ...shop('')];
   const { exitCode, stderr } = await runCommand([
     ...DRILL,
     '--brokers',

@@ -224,10 +224,7 @@ test('it names a message that the service has dropped, with its client and topic
         { ...world, fault, waitMs: Infinity },
         { kind: 'drops', at: -1 },
       );
-      assert.match(
-        evidence[0] ?? '',
-        'client billing to topic bills: 1 message was refused with NOT_ENOUGH_REPLICAS and never sent again',
-      );
+      assert.match(evidence[0] ?? '', 'client billing to topic bills: 1 message was refused and never sent again');
       assert.equal([permitted, remedy?.startsWith('Check the result of every write')], [null, true]);
     }),
     { numRuns: 150 },

@@ -100,11 +100,7 @@ test('what was written in an aborted transaction is no duplicate, and in a commi
 
 test('losses and a changed order are not permitted', () => {
   const dropped = [...READ, write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), commit(12, 2)];
-  assertSeen(
-    judged('write-refused', dropped),
-    '1 message was refused with NOT_ENOUGH_REPLICAS and never sent again',
-    null,
-  );
+  assertSeen(judged('write-refused', dropped), '1 message was refused and never sent again', null);
   const late = [write(10, 'a', REFUSED, HIT), write(11, 'b', { offset: 0 }), write(12, 'a', { offset: 1 })];
   assertSeen(judged('write-refused', late), '1 later message overtook', null);
   const lost = [
@@ -117,7 +113,11 @@ test('losses and a changed order are not permitted', () => {
 test('a message that is still tried during the fault is late, but only if nothing else is missing', () => {
   const attempts = [10, 1_000, 3_000].map((at) => write(at, 'a', REFUSED, HIT));
   const during = { at: 3_500, hit: { overAt: null }, quiet: traffic([write(10, 'a', { offset: 0 })]) };
-  assertSeen(judged('outage', attempts, during), 'still trying. The last attempt came 3 s after', 'delay');
+  assertSeen(
+    judged('outage', attempts, during),
+    'still trying. The last attempt got NOT_ENOUGH_REPLICAS, 3 s after',
+    'delay',
+  );
   assertSeen(judged('outage', [...READ, ...attempts], { ...during, quiet: QUIET }), 'bills lacks 2 messages', null);
   assertSeen(judged('outage', attempts, { ...during, hit: { overAt: 3_400 } }), 'bills lacks 1 message', null);
   const silent = { at: 15_000, hit: { overAt: null } };
@@ -292,7 +292,7 @@ test('a refused write is no delay once the test has come to read it', () => {
   const quiet = traffic([write(10, 'a', { offset: 0 }), reader(20, 1)]);
   const attempts = [10, 300, 700].map((at) => write(at, 'a', REFUSED, HIT));
   const after = judged('outage', [...attempts, reader(1_300, 0)], { quiet, at: 1_400, hit: { overAt: null } });
-  assertSeen(after, '1 message was refused with NOT_ENOUGH_REPLICAS. The last attempt', null);
+  assertSeen(after, '1 message was refused and not sent again. The last attempt', null);
   assertSeen(
     judged('outage', [reader(5, 0), ...attempts], { quiet, at: 1_400, hit: { overAt: null } }),
     'still trying',

@@ -56,9 +56,10 @@ export function venueOf(request: DrillRequest, terminal: Terminal, keeping: Keep
       const environment = { ...terminal.environment, ...served.variables, CONCLAVE_JOB: String(job) };
       return { ...served, prepare: (id) => runOf(request, served, { ...keeping, environment, owns, id }) };
     },
-    replayOf(id) {
+    replayOf(id, isUnnoticedLoss) {
       const program = terminal.environment['npm_command'] === 'exec' ? ['npx', 'conclave'] : ['conclave'];
       const flags = hiddenIn(request.kept, keeping.hide).map((word) => (PIPE.test(word) ? 'FILE' : word));
+      if (isUnnoticedLoss) flags.push('--fail-on', 'harm');
       return commandLine([...program, 'drill', ...flags, '--only', id, '--', ...hiddenIn(request.words, keeping.hide)]);
     },
     addressAdvice: ADDRESS_ADVICE,

@@ -94,7 +94,7 @@ function afterFailure(own: Case, failed: readonly Write[], fact: string): Eviden
   const last = failed.at(-1) as Write;
   const absent = new Set(failed.flatMap(({ digests }) => digests).filter((digest) => !own.tally.has(digest)));
   const writes = `Writes of ${writerOf(own, last)} to topic ${own.topic}: ${counted(absent.size, 'message', 'was')} ${fateOf(last)}`;
-  const when = `The last attempt came ${timeOf(own.comparison, last.request.at)}.`;
+  const when = `The last attempt ${last.error === null ? 'came' : `got ${last.error},`} ${timeOf(own.comparison, last.request.at)}.`;
   if (isStillTried(own, failed, absent)) {
     const trying: Evidence = { kind: 'delay', text: `${writes}, and the client was still trying. ${when}` };
     return own.missing > absent.size ? [{ kind: 'short', text: fact }, trying] : [trying];
@@ -108,9 +108,10 @@ function afterFailure(own: Case, failed: readonly Write[], fact: string): Eviden
       },
     ];
   const proof = proofOfMovingOn(own, failed, absent);
-  if (proof === null || hasDetour(own)) return [{ kind: 'unfinished', text: `${writes}. ${when} ${fact}` }];
+  if (proof === null || hasDetour(own))
+    return [{ kind: 'unfinished', text: `${writes} and not sent again. ${when} ${fact}` }];
   const remedy = isTransactional(last) ? REMEDIES.rewind : REMEDIES.checkWrites;
-  return [{ kind: 'harm', text: `${writes} and never sent again, although ${proof}. ${fact}`, remedy }];
+  return [{ kind: 'harm', text: `${writes} and never sent again, although ${proof}. ${when} ${fact}`, remedy }];
 }
 
 /** A service may rightly put a message aside, as in a topic for dead letters. */
@@ -119,7 +120,7 @@ function hasDetour({ balances }: Case): boolean {
 }
 
 function fateOf(write: Write): string {
-  if (write.error !== null) return `refused with ${write.error}`;
+  if (write.error !== null) return 'refused';
   if (write.offset !== null && isTransactional(write)) return 'in a transaction that was not committed';
   return acksOf(write) === 0 ? 'refused' : 'left unanswered';
 }
