@@ -16,10 +16,12 @@ import type { ClusterStorage } from './hosts/cluster-storage.js';
 import type { Cluster } from './cluster.js';
 import type { NodeHost } from './hosts/node-host.js';
 import { DEFAULT_NODES, resolveOptions, type ClusterOptions, type ResolvedOptions } from './options/options.js';
+import { noteStart } from './own-cluster-note.js';
 import { RunningCluster } from './running-cluster.js';
 
 /** Resolves once a leader has committed an entry of its own term, so that the cluster is ready for use. */
 export async function startCluster(options?: ClusterOptions): Promise<Cluster> {
+  noteStart();
   return new RunningCluster(await startHost(options));
 }
 

@@ -9,14 +9,19 @@ import type { MetadataStore } from '../store/metadata-store.js';
 import { MAX_DELAY_MS } from '../store/start-options.js';
 import type { Caught, Scene, Sprung, Stage, Trap } from './fault.js';
 import { createMeter, thresholdOf, type Moment } from './moments.js';
-import { labelOf } from './names.js';
-import { labellerFor, type Namings, type Step } from './plan.js';
+import { createLabeller, labelOf } from './names.js';
+import { labellerFor, labellerInTest, type Namings, type Step } from './plan.js';
 import type { Owns, Service } from './service.js';
 import type { Spot, Visit } from './sites.js';
 import { sleep } from './sleep.js';
 import { Supervisor } from './supervisor.js';
+import type { TestMarks } from './test-marks.js';
+import { timeOfWork } from './test-spans.js';
 import type { TopicWatch } from './topic-watch.js';
 import type { Hit } from './traffic.js';
+
+/** A Fetch that already waits at a broker passes a new trap by. Clients let it wait for 500 ms by default. */
+const WAITING_FETCH_MS = 600;
 
 export interface Assignment {
   readonly step: Step;
@@ -48,6 +53,9 @@ export class Injection implements Scene {
   readonly #handles: Sprung['handle'][] = [];
   #onNewTopic: (name: string, partitions: number) => void = () => undefined;
   #onArmed: () => void = () => undefined;
+  /** These two limit a place to its test. */
+  #isInTest: () => boolean = () => true;
+  #since = 0;
 
   constructor({ cluster, store, record }: Stage, topics: TopicWatch, assignment: Assignment, service: Service | null) {
     this.#supervisor = service && new Supervisor(cluster, record, service);
@@ -61,10 +69,17 @@ export class Injection implements Scene {
     this.wait = { signal: this.#ended.signal, timeoutMs: MAX_DELAY_MS };
     this.#assignment = assignment;
     this.#topics = topics;
-    this.#label = labellerFor(assignment.step.fault.site, assignment.namings, topics);
+    const { fault, place } = assignment.step;
+    const inTest = labellerInTest(fault.site, assignment.namings);
+    this.#label =
+      place.test === undefined
+        ? labellerFor(fault.site, assignment.namings, topics)
+        : (name) => inTest(place.client, name);
+    // In a test, a topic with a random name is recognized only by the requests for it.
+    const isTopic = (name: string): boolean =>
+      place.test === undefined ? this.#isSubject(name) : name === place.subject && this.#isInTest();
     topics.onTopic = ({ name, numPartitions }) => {
-      if (assignment.step.fault.site.subject === 'topic' && this.#isSubject(name))
-        this.#onNewTopic(name, numPartitions);
+      if (fault.site.subject === 'topic' && isTopic(name)) this.#onNewTopic(name, numPartitions);
     };
   }
 
@@ -79,8 +94,21 @@ export class Injection implements Scene {
     return { hit, trouble: this.unmet ?? this.trouble, remarks: [...remarks] };
   }
 
-  /** Resolves once the test may start. */
-  async begin(): Promise<void> {
+  /** Resolves once the command may start. The traps of a place in one test are set when that begins, and it waits for them. */
+  async begin(tests?: TestMarks): Promise<void> {
+    if (this.spot.test === undefined || tests === undefined) return this.#arm();
+    const { namings, step } = this.#assignment;
+    const label = createLabeller(namings.test);
+    tests.onBegin = async (name) => {
+      if (label(name) !== this.spot.test || this.wait.signal.aborted) return;
+      this.#isInTest = () => tests.running.includes(name);
+      this.#since = Date.now();
+      await this.#arm();
+      if (step.fault.site.api.includes('Fetch')) await this.#track(this.sleep(WAITING_FETCH_MS));
+    };
+  }
+
+  async #arm(): Promise<void> {
     const armed = new Promise<void>((resolve) => (this.#onArmed = resolve));
     const injected = this.#assignment.step.fault.inject(this).then(() => {
       if (!this.wait.signal.aborted) this.markOver(Date.now());
@@ -102,13 +130,19 @@ export class Injection implements Scene {
   }
 
   intercept({ when, ...rest }: RequestFault): ReturnType<Scene['intercept']> {
-    return this.#set(() => ({ ...rest, when: (each) => this.supervisor.owns(each) && (when?.(each) ?? true) }));
+    return this.#set(() => ({
+      ...rest,
+      when: (each) => this.#isInTest() && this.supervisor.owns(each) && (when?.(each) ?? true),
+    }));
   }
 
   async visits(): Promise<Visit[]> {
     const { fault, spot } = this.#assignment.step;
     const visits = fault.site.visits({ ...spot.traffic, requests: await this.supervisor.requests() });
-    return visits.filter(({ request, subject }) => this.#isClient(request) && this.#isSubject(subject));
+    return visits.filter(
+      ({ request, subject }) =>
+        timeOfWork(request) >= this.#since && this.#isInTest() && this.#isClient(request) && this.#isSubject(subject),
+    );
   }
 
   async #set(faultOf: () => RequestFault): ReturnType<Scene['intercept']> {
@@ -164,7 +198,11 @@ export class Injection implements Scene {
   }
 
   onTopic(act: (name: string, partitions: number) => Promise<void>): void {
-    this.#onNewTopic = (name, partitions) => void this.#track(act(name, partitions));
+    const actIfThere = async (name: string, partitions: number): Promise<void> => {
+      // The watch also has the topics that earlier tests have deleted.
+      if (this.spot.test === undefined || (await this.store.getTopic(name)) !== undefined) await act(name, partitions);
+    };
+    this.#onNewTopic = (name, partitions) => void this.#track(actIfThere(name, partitions));
     for (const topic of this.#topics.topics) this.#topics.onTopic(topic);
   }
 
@@ -205,6 +243,7 @@ export class Injection implements Scene {
   /** Null: the request is not at the place. */
   #caught(request: CaughtRequest): Caught | null {
     if (this.owns?.(request) === false) return null;
+    if (this.spot.test !== undefined && !(this.#isInTest() && this.#isClient(request))) return null;
     const subject = this.#assignment.step.fault.site.subjectsOf(request).find((name) => this.#isSubject(name));
     return subject !== undefined && this.#isClient(request) ? { ...request, subject } : null;
   }

@@ -42,13 +42,17 @@ export function junitXml(
 }
 
 function caseOf(result: DrillResult): Case {
-  const { id: name, durationMs: ms, outcome, description, evidence } = result;
+  const { id: name, durationMs: ms, outcome, evidence, test } = result;
+  const description = test === null ? result.description : `${result.description} That was in the test ${test}.`;
   if (result.failures > 0 || outcome === 'failed') {
     const message = [description, ...evidence].join(' ');
     return { name, ms, kind: fails(result) ? 'failure' : 'system-out', message, lines: failureLines(result) };
   }
   if (outcome === 'passed') return { name, ms, kind: 'system-out', message: '', lines: [description, ...evidence] };
-  const message = outcome === 'not-reached' ? description : 'The test ended before the client had recovered.';
+  const message =
+    outcome === 'not-reached'
+      ? description
+      : `The test ${test === null ? '' : `${test} `}ended before the client had recovered.`;
   return { name, ms, kind: 'skipped', message, lines: [] };
 }
 

@@ -34,7 +34,9 @@ export class KnownFailures {
         isExactly(choice, place.fault, place) && choice.offset === place.offset;
       // A `*` is also part of the labels of random names. So a line that names a place in full means only that one.
       if (this.#places.some((place) => isExactly({ ...choice, moment: 'first' }, place.fault, place))) return isNamed;
-      const isPattern = [choice.fault, choice.client, choice.subject].some((name) => name.includes('*'));
+      const isPattern = [choice.fault, choice.client, choice.subject, choice.test ?? ''].some((name) =>
+        name.includes('*'),
+      );
       return (place) => {
         const portable = portableClient(place.client, host);
         const client = portable !== place.client && fits(portable, choice.client) ? choice.client : place.client;
@@ -64,7 +66,12 @@ export class KnownFailures {
       const meant = this.#places.map((place) => ({ ...place, moment, offset })).filter(means);
       const own = tried.filter(({ place }) => means(place));
       const isTried = (place: Choice): boolean => own.some((each) => isExactly(place, each.place.fault, each.place));
-      return meant.every(isTried) && own.every(({ outcome }) => outcome === 'passed') ? line : [];
+      // A drill tries either the places of single tests or the others.
+      const isOfTest = ({ test }: Choice): boolean => test !== undefined;
+      const due = meant.filter(
+        (place) => own.length === 0 || own.some((each) => isOfTest(each.place) === isOfTest(place)),
+      );
+      return due.every(isTried) && own.every(({ outcome }) => outcome === 'passed') ? line : [];
     });
   }
 }

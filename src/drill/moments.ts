@@ -1,4 +1,5 @@
 /** The moments at which a fault can strike: the first message of its place, a middle one, or the last. */
+import type { ClientRequest } from '../broker/host-messages.js';
 import type { Site, Spot } from './sites.js';
 import { sum } from './traffic.js';
 
@@ -42,8 +43,19 @@ function courseOf(site: Site, { visits }: Spot): number[] {
 
 /** A fault strikes the first request with which the client has come this far. */
 export function thresholdOf(site: Site, spot: Spot, moment: Moment): number {
-  const end = moment === 'first' ? 0 : (courseOf(site, spot).at(-1) ?? 0);
-  return moment === 'middle' ? Math.floor(end / 2) + 1 : end;
+  const course = moment === 'first' ? [] : courseOf(site, spot);
+  const end = course.at(-1) ?? 0;
+  // Offsets may go on from the test before.
+  const start = spot.test !== undefined && site.progress === 'offsets' ? (course[0] ?? 0) : 0;
+  return moment === 'middle' ? Math.floor((start + end) / 2) + 1 : end;
+}
+
+/** The request of the quiet run that a fault at this moment would have struck. */
+export function requestAt(site: Site, spot: Spot, moment: Moment): ClientRequest | undefined {
+  if (moment === 'first') return spot.visits[0]?.request;
+  const threshold = thresholdOf(site, spot, moment);
+  const requests = [...new Set(spot.visits.map(({ request }) => request))];
+  return requests[courseOf(site, spot).findIndex((reached) => reached >= threshold)];
 }
 
 /** Those that fall on a request of their own. With all messages in one batch there is none. */

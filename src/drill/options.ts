@@ -31,8 +31,13 @@ export const QUIET_TIMEOUT_MS = 600_000;
 const OUTAGE_MS = 4_000;
 const MAX_JOBS = 32;
 
+/** The library drills one function, so only the command has tests to tell apart. */
+export interface GivenOptions extends CommonDrillOptions {
+  eachTest?: boolean;
+}
+
 /** Throws `InvalidArgument`. */
-export function readOptions(given: CommonDrillOptions, owns?: Selection['owns']): Options {
+export function readOptions(given: GivenOptions, owns?: Selection['owns']): Options {
   const { onProgress = () => undefined, failOn = 'any' } = given;
   if (typeof onProgress !== 'function') throw invalid('onProgress must be a function');
   if (!['any', 'harm'].includes(failOn)) throw invalid("failOn must be 'any' or 'harm'");
@@ -50,7 +55,14 @@ export function readOptions(given: CommonDrillOptions, owns?: Selection['owns'])
       `${ofService.text} needs the command that starts the service, as in conclave drill --service COMMAND`,
     );
   return {
-    selection: { clients, only: choices('only'), skip: choices('skip'), isAll, owns },
+    selection: {
+      clients,
+      only: choices('only'),
+      skip: choices('skip'),
+      isAll,
+      isEachTest: given.eachTest === true,
+      owns,
+    },
     timeoutMs: time('timeoutMs'),
     outageMs: integer(given.outageMs, 'outageMs', OUTAGE_MS, [1, QUIET_TIMEOUT_MS]),
     isPlan: readFlag(given, 'plan'),

@@ -1,4 +1,4 @@
-/** Where a fault strikes, and the text that names it: `FAULT[:CLIENT[:SUBJECT[/PARTITION][@OFFSET]]]`. `@middle` and `@last` are moments. */
+/** Where a fault strikes, and the text that names it: `FAULT[:CLIENT[:SUBJECT[:TEST][/PARTITION][@OFFSET]]]`. `@middle` and `@last` are moments. */
 import { invalid } from '../errors.js';
 import { unknownName } from '../known-names.js';
 import { LATER_MOMENTS, type Moment } from './moments.js';
@@ -9,6 +9,8 @@ export interface Place {
   readonly client: string;
   /** A topic, a group or a transactional id. */
   readonly subject: string;
+  /** The key of the only test that is struck. Absent: the first that has the place. */
+  readonly test?: string;
   /** Null: whichever comes first. */
   readonly partition: number | null;
   /** Null: the first message. */
@@ -16,18 +18,18 @@ export interface Place {
   readonly moment: Moment;
 }
 
-/** A value of `only` or `skip`. Its three names may contain `*`. */
+/** A value of `only` or `skip`. Its names may contain `*`. */
 export interface Choice extends Place {
   readonly fault: string;
   readonly text: string;
 }
 
-const FORM = /^([^:]+)(?::([^:]*)(?::([^:/@]*)(?:\/(\d{1,9}))?(?:@(?:(\d{1,15})|(middle|last)))?)?)?$/;
+const FORM = /^([^:]+)(?::([^:]*)(?::([^:/@]*)(?::([^:/@]+))?(?:\/(\d{1,9}))?(?:@(?:(\d{1,15})|(middle|last)))?)?)?$/;
 
-export function idOf(fault: string, { client, subject, partition, offset, moment }: Place): string {
+export function idOf(fault: string, { client, subject, test, partition, offset, moment }: Place): string {
   const at = moment === 'first' ? offset : moment;
   const position = `${partition === null ? '' : `/${partition}`}${at === null ? '' : `@${at}`}`;
-  return `${fault}:${escaped(client)}:${escaped(subject)}${position}`;
+  return `${fault}:${escaped(client)}:${escaped(subject)}${test === undefined ? '' : `:${test}`}${position}`;
 }
 
 function escaped(name: string): string {
@@ -36,10 +38,10 @@ function escaped(name: string): string {
 
 /** Throws `InvalidArgument`. `known`: the names of all faults. */
 export function readChoice(text: string, known: readonly string[]): Choice {
-  const [, named, client = '*', subject = '*', partition, offset, later] = FORM.exec(text) ?? [];
+  const [, named, client = '*', subject = '*', test, partition, offset, later] = FORM.exec(text) ?? [];
   const wrongForm = (): Error =>
     invalid(
-      `${JSON.stringify(text)} must be FAULT[:CLIENT[:TOPIC[/PARTITION[@OFFSET]]]], as in ack-lost:billing:bills`,
+      `${JSON.stringify(text)} must be FAULT[:CLIENT[:TOPIC[:TEST][/PARTITION[@OFFSET]]]], as in ack-lost:billing:bills`,
     );
   if (named === undefined) throw wrongForm();
   // The fault has several moments, each with a name of its own.
@@ -49,7 +51,14 @@ export function readChoice(text: string, known: readonly string[]): Choice {
   const moment = LATER_MOMENTS.find((each) => each === later) ?? 'first';
   try {
     const names = { fault, client: decodeURIComponent(client), subject: decodeURIComponent(subject) };
-    return { ...names, partition: number(partition), offset: number(offset), moment, text };
+    return {
+      ...names,
+      ...(test !== undefined && { test }),
+      partition: number(partition),
+      offset: number(offset),
+      moment,
+      text,
+    };
   } catch {
     throw wrongForm();
   }
@@ -61,12 +70,14 @@ export function isExactly(choice: Choice, fault: string, place: Place): boolean 
     choice.fault === fault &&
     choice.client === place.client &&
     choice.subject === place.subject &&
+    choice.test === place.test &&
     choice.moment === place.moment
   );
 }
 
-/** A choice without a moment covers all. */
+/** A choice without a moment covers all moments, and one without a test all tests. */
 export function covers(choice: Choice, fault: string, place: Place): boolean {
   if (choice.moment !== 'first' && choice.moment !== place.moment) return false;
+  if (choice.test !== undefined && (place.test === undefined || !fits(choice.test, place.test))) return false;
   return fits(choice.fault, fault) && fits(choice.client, place.client) && fits(choice.subject, place.subject);
 }

@@ -1,15 +1,16 @@
 /** Finds the places of all faults in the records of the quiet runs, and keeps those that the user has chosen. */
 import { invalid } from '../errors.js';
 import type { Fault } from './fault.js';
-import { laterMomentsAt } from './moments.js';
+import { laterMomentsAt, requestAt } from './moments.js';
 import { createLabeller, fits, labelOf, learnNaming, type Naming } from './names.js';
 import { covers, idOf, isExactly, type Choice, type Place } from './places.js';
 import type { Owns } from './service.js';
 import type { Site, Spot, Visit } from './sites.js';
+import { byTest, keysOfTests, testNameAt, timeOfWork } from './test-spans.js';
 import { textIn, type Traffic } from './traffic.js';
 
 export type QuietRuns = readonly [Traffic, Traffic];
-export type Namings = Readonly<Record<'client' | Site['subject'], Naming>>;
+export type Namings = Readonly<Record<'client' | 'test' | Site['subject'], Naming>>;
 
 export interface Selection {
   readonly clients: readonly string[];
@@ -17,6 +18,8 @@ export interface Selection {
   readonly skip: readonly Choice[];
   /** Also optional faults, and later moments. */
   readonly isAll: boolean;
+  /** Each test has places of its own. */
+  readonly isEachTest?: boolean;
   /** Only its requests are places. Absent: the drill has no service. */
   readonly owns?: Owns | undefined;
 }
@@ -59,6 +62,8 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   const faults = all.filter(({ needsService }) => needsService !== true || owns !== undefined);
   const namings = namingsOf(quiet);
   const isDrilled = clientFilter(quiet, namings.client, selection.clients);
+  if (selection.isEachTest === true && quiet.every(({ tests = [] }) => tests.length === 0))
+    throw invalid("--each-test needs tests that get their cluster from one of Conclave's launchers, which marks them");
   const found = new Map<Site, Found[]>();
   for (const { site } of faults) {
     if (!found.has(site)) found.set(site, findPlaces(site, quiet, namings, owns));
@@ -67,8 +72,12 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
     const who = selection.clients.length > 0 ? 'the chosen clients' : `the ${owns ? 'service' : 'test'}'s clients`;
     throw invalid(`${who} connect, but neither write nor read a message, so there is nothing to drill`);
   }
-  const everywhere = faults.flatMap((fault) => placeFault(fault, found.get(fault.site) ?? [], brokers).steps);
-  const parts = faults.map((fault) => placeFault(fault, found.get(fault.site)?.filter(isDrilled) ?? [], brokers));
+  const everywhere = faults.flatMap(
+    (fault) => placeFault(fault, found.get(fault.site) ?? [], brokers, selection).steps,
+  );
+  const parts = faults.map((fault) =>
+    placeFault(fault, found.get(fault.site)?.filter(isDrilled) ?? [], brokers, selection),
+  );
   const steps = chosen(
     parts.flatMap((part) => part.steps),
     selection,
@@ -80,8 +89,16 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   const openId = ({ fault, place }: Step): string =>
     idOf(fault.name, { ...place, partition: null, offset: null, moment: 'first' });
   const tried = new Set(steps.map(openId));
-  const unchosen = everywhere.filter((step) => step.place.moment === 'first' && !tried.has(openId(step)));
+  const unchosen = everywhere.filter(
+    (step) => step.place.moment === 'first' && isInScope(step, selection) && !tried.has(openId(step)),
+  );
   return { namings, steps, gaps, unchosen, places: everywhere.map(openId) };
+}
+
+/** The name of the test that the step would have struck in a quiet run. Null: none, or no launcher has marked it. */
+export function testOfStep({ fault, place, spot }: Step): string | null {
+  const request = requestAt(fault.site, spot, fault.moments === undefined ? place.moment : 'first');
+  return request === undefined ? null : testNameAt(spot.traffic, timeOfWork(request));
 }
 
 function namingsOf([first, second]: QuietRuns): Namings {
@@ -89,6 +106,7 @@ function namingsOf([first, second]: QuietRuns): Namings {
   const field = (name: string): Naming => learn(({ requests }) => requests.map((request) => textIn(request, name)));
   return {
     client: learn(({ requests }) => requests.map(({ clientId }) => clientId ?? '')),
+    test: learn(({ tests = [] }) => tests.map(({ name }) => name)),
     topic: learn(({ topics }) => topics.map(({ name }) => name)),
     group: field('groupId'),
     transactionalId: field('transactionalId'),
@@ -120,22 +138,56 @@ export function labellerFor(
 
 function findPlaces(site: Site, quiet: QuietRuns, namings: Namings, owns: Owns = () => true): Found[] {
   const found = new Map<string, Found>();
+  const add = (place: Place, spot: Spot): void => {
+    const key = idOf('', place);
+    found.set(key, { place, spots: [spot, ...(found.get(key)?.spots ?? [])] });
+  };
   for (const traffic of quiet) {
     const label = labellerFor(site, namings, traffic);
-    const own = new Map<string, { place: Place; visits: Visit[] }>();
     const requests = traffic.requests.filter(owns);
-    for (const visit of site.visits({ ...traffic, requests })) {
-      const client = labelOf(namings.client, visit.request.clientId ?? '');
-      const place = { client, subject: label(visit.subject), partition: null, offset: null, moment: 'first' } as const;
-      const entry = own.get(idOf('', place)) ?? { place, visits: [] };
-      own.set(idOf('', place), entry);
-      entry.visits.push(visit);
-    }
-    for (const [key, { place, visits }] of own) {
-      found.set(key, { place, spots: [spotOf(site, visits, traffic, requests), ...(found.get(key)?.spots ?? [])] });
+    const all = site.visits({ ...traffic, requests });
+    for (const { place, visits } of byPlace(all, namings, (_, subject) => label(subject)))
+      add(place, spotOf(site, visits, traffic, requests));
+    const labelOfTest = createLabeller(namings.test);
+    const keys = keysOfTests((traffic.tests ?? []).map(({ name }) => labelOfTest(name)));
+    const requestsByTest = byTest(requests, traffic, (request) => request);
+    for (const [name, inTest] of byTest(all, traffic, ({ request }) => request)) {
+      const test = labelOfTest(name);
+      for (const { place, visits } of byPlace(inTest, namings, labellerInTest(site, namings)))
+        add(
+          { ...place, test: keys.get(test) ?? '' },
+          { ...spotOf(site, visits, traffic, requestsByTest.get(name) ?? []), test },
+        );
     }
   }
   return [...found.values()];
+}
+
+/** In a test, each client numbers its subjects by their first request, so that the order of the tests does not matter. */
+export function labellerInTest(site: Site, namings: Namings): (client: string, subject: string) => string {
+  const labellers = new Map<string, (name: string) => string>();
+  return (client, subject) => {
+    const label = labellers.get(client) ?? createLabeller(namings[site.subject]);
+    labellers.set(client, label);
+    return label(subject);
+  };
+}
+
+function byPlace(
+  visits: readonly Visit[],
+  namings: Namings,
+  label: (client: string, subject: string) => string,
+): Iterable<{ place: Place; visits: Visit[] }> {
+  const entries = new Map<string, { place: Place; visits: Visit[] }>();
+  for (const visit of visits) {
+    const client = labelOf(namings.client, visit.request.clientId ?? '');
+    const subject = label(client, visit.subject);
+    const place = { client, subject, partition: null, offset: null, moment: 'first' } as const;
+    const entry = entries.get(idOf('', place)) ?? { place, visits: [] as Visit[] };
+    entries.set(idOf('', place), entry);
+    entry.visits.push(visit);
+  }
+  return entries.values();
 }
 
 function spotOf(site: Site, visits: readonly Visit[], traffic: Traffic, own: Spot['own']): Spot {
@@ -150,6 +202,7 @@ function placeFault(
   fault: Fault,
   found: readonly Found[],
   brokers: number,
+  selection: Selection,
 ): { fault: Fault; steps: Step[]; reason: string | null } {
   const obstacleAt = ({ spots: [spot] }: Found): string | null =>
     fault.needsBrokers === true && brokers < 2 ? 'the cluster has only one broker' : (fault.obstacle?.(spot) ?? null);
@@ -161,9 +214,9 @@ function placeFault(
       const later = (fault.moments?.(spot) ?? laterMomentsAt(fault.site, spot)).map((moment) => ({ ...place, moment }));
       return [{ ...place, partition }, ...later].map((each) => ({ fault, place: each, spot, isReplay: false }));
     });
-  const [first] = found;
+  const first = found.find(({ place }) => (place.test !== undefined) === (selection.isEachTest === true)) ?? found[0];
   const reason = first === undefined ? fault.site.absence : obstacleAt(first);
-  return { fault, steps, reason: steps.length === 0 ? reason : null };
+  return { fault, steps, reason: steps.some((step) => isInScope(step, selection)) ? null : reason };
 }
 
 /** Null: there is only one, or the messages go elsewhere in each run. */
@@ -173,19 +226,29 @@ function busiestPartition([one, other]: Found['spots']): number | null {
   return isStable && counts.length > 1 ? (counts[0]?.[0] ?? null) : null;
 }
 
-function chosen(all: readonly Step[], { only, skip, isAll }: Selection): Step[] {
+function chosen(all: readonly Step[], selection: Selection): Step[] {
+  const { only, skip, isAll } = selection;
   const named = only.flatMap((choice) => {
-    const exact = all.filter(({ fault, place }) => isExactly(choice, fault.name, place));
-    const meant = exact.length > 0 ? exact : all.filter((step) => isChosen(choice, step, isAll));
-    if (meant.length === 0 && !isGeneral(choice)) throw noSuchPlace(choice, all);
+    const namesTest = choice.test !== undefined;
+    const open = all.filter((step) => (namesTest ? step.place.test !== undefined : isInScope(step, selection)));
+    const isForEachTest = selection.isEachTest === true && !namesTest;
+    const exact = isForEachTest ? [] : open.filter(({ fault, place }) => isExactly(choice, fault.name, place));
+    const meant = exact.length > 0 ? exact : open.filter((step) => isChosen(choice, step, isAll));
+    if (meant.length === 0 && !isGeneral(choice)) throw noSuchPlace(choice, open);
     return meant.map((step) => movedTo(choice, { ...step, isReplay: exact.length > 0 }));
   });
   const isUsual = ({ fault, place }: Step): boolean => fault.isOptional !== true && place.moment === 'first';
-  const wanted = only.length > 0 ? named : all.filter((step) => isAll || isUsual(step));
+  const wanted = only.length > 0 ? named : all.filter((step) => isInScope(step, selection) && (isAll || isUsual(step)));
   const kept = wanted.filter(({ fault, place }) => !skip.some((choice) => covers(choice, fault.name, place)));
   // The later moments come after all first ones.
   const ordered = kept.toSorted((a, b) => Number(a.place.moment !== 'first') - Number(b.place.moment !== 'first'));
   return [...new Map(ordered.map((step) => [idOf(step.fault.name, step.place), step])).values()];
+}
+
+/** Where each test has its own places, one without a test remains only if it strikes between the tests, as in a set-up. */
+function isInScope(step: Step, { isEachTest = false }: Selection): boolean {
+  if (step.place.test !== undefined) return isEachTest;
+  return !isEachTest || testOfStep(step) === null;
 }
 
 function isChosen(choice: Choice, { fault, place }: Step, isAll: boolean): boolean {
@@ -201,8 +264,8 @@ function movedTo({ partition, offset, text }: Choice, step: Step): Step {
   throw invalid(`${text}: only the faults of writes take a partition or an offset`);
 }
 
-function isGeneral({ client, subject }: Choice): boolean {
-  return client === '*' && subject === '*';
+function isGeneral({ client, subject, test }: Choice): boolean {
+  return client === '*' && subject === '*' && test === undefined;
 }
 
 function isWanted({ name, isOptional, site }: Fault, { only, skip, isAll }: Selection): boolean {

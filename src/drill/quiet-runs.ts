@@ -12,14 +12,17 @@ export interface Advice {
 }
 
 const DRILL_PARTITIONS = 3;
+const OWN_CLUSTER =
+  'the test started a cluster of its own with startCluster(), and no client connected to the brokers of the drill; take the cluster from testCluster() of conclave/vitest, conclave/jest or conclave/node-test, which borrows that of the drill, or give the test to drill() of the library';
 
 /** Null: it can be drilled. `step`: 1 or 2. */
 export function problemOf(
-  { end, traffic }: Trial,
+  { end, traffic, hasOwnCluster = false }: Trial,
   step: number,
   { onePartition, addressAdvice }: Advice,
 ): string | null {
   const { requests, startedAt, endedAt } = traffic;
+  if (hasOwnCluster && requests.length === 0) return OWN_CLUSTER;
   const unconnected = `no Kafka client connected to the brokers of the drill; if the test has one, ${addressAdvice}`;
   if (end === 'passed') {
     return requests.length > 0

@@ -10,6 +10,7 @@ import { Injection, type Assignment } from './injection.js';
 import { idOfStep } from './schedule.js';
 import type { Service } from './service.js';
 import { sleep } from './sleep.js';
+import type { TestMarks } from './test-marks.js';
 import { TopicWatch } from './topic-watch.js';
 import { hasOpenTransaction, isCompacted, lastProgressAt, type Traffic } from './traffic.js';
 import type { Trial } from './verdict.js';
@@ -17,6 +18,8 @@ import type { Trial } from './verdict.js';
 /** A running cluster, and the test that uses it. */
 export interface Rig {
   readonly cluster: Cluster;
+  /** Absent: no launcher can reach the cluster. */
+  readonly tests?: TestMarks;
   /** `id`: that of the place, or `quiet`. */
   prepare(id: string): Run;
   stop(): Promise<void>;
@@ -40,6 +43,7 @@ export interface TestEnd {
   readonly output: string;
   /** Has all of the output. */
   readonly outputFile?: string | undefined;
+  readonly hasOwnCluster?: boolean;
   /** When the test itself ended, before the clean-up after it. */
   readonly at: number;
 }
@@ -85,18 +89,19 @@ export class Rehearsals {
   async #runOnce(limits: Limits, assignment: Assignment | null): Promise<Rehearsed> {
     this.#checkGoesOn();
     const rig = await this.#prepare();
-    const { cluster } = rig;
+    const { cluster, tests } = rig;
+    tests?.clear();
     const stage = { cluster, store: cluster.store(), record: await cluster.recordRequests() };
     const watch = new TopicWatch(stage.store, this.#topics);
     const run = rig.prepare(assignment === null ? 'quiet' : idOfStep(assignment.step));
     const injection = assignment && new Injection(stage, watch, assignment, run.service);
     const finish = (): Promise<unknown> => Promise.all([injection?.end(), run.service?.stop()]);
     try {
-      await injection?.begin();
+      await injection?.begin(tests);
       this.#checkGoesOn();
       const overdue = (ended: AbortSignal): Promise<void> =>
         untilOverdue(stage, injection, { ...limits, clock: this.#clock }, ended);
-      const { end, output, outputFile, ...times } = await this.#test(run, overdue);
+      const { end, output, outputFile, hasOwnCluster, ...times } = await this.#test(run, overdue);
       // The fault's last steps may still be under way, but they have come too late.
       const outcome = injection?.outcome() ?? { hit: null, trouble: null, remarks: [] };
       const findings = cluster.findings();
@@ -105,10 +110,17 @@ export class Rehearsals {
       if (injection === null) run.service?.check((problem) => invalid(problem, { output, outputFile }));
       const requests = await this.#requestsUntil(times.endedAt, stage);
       const keys = await keysIn(cluster, assignment === null ? watch.topics.filter(isCompacted) : []);
-      const traffic = { requests, isCut: stage.record.isCut, topics: watch.topics, keys, ...times };
+      const traffic = {
+        requests,
+        isCut: stage.record.isCut,
+        topics: watch.topics,
+        keys,
+        ...times,
+        ...(tests !== undefined && { tests: tests.until(times.endedAt) }),
+      };
       // A test that breaks may leave clients behind. They do not find the next cluster.
       this.#isReusable = end === 'passed';
-      return { end, output, outputFile, traffic, findings, ...outcome };
+      return { end, output, outputFile, hasOwnCluster, traffic, findings, ...outcome };
     } finally {
       await finish();
       await Promise.allSettled([stage.record.stop(), stage.store.close()]);
@@ -118,16 +130,16 @@ export class Rehearsals {
   async #test(
     run: Run,
     overdue: (ended: AbortSignal) => Promise<void>,
-  ): Promise<Pick<Trial, 'end' | 'output' | 'outputFile'> & Pick<Traffic, 'startedAt' | 'endedAt'>> {
+  ): Promise<Pick<Trial, 'end' | 'output' | 'outputFile' | 'hasOwnCluster'> & Pick<Traffic, 'startedAt' | 'endedAt'>> {
     const ended = new AbortController();
     const abort = (): void => ended.abort();
     this.#signal.addEventListener('abort', abort);
     overdue(ended.signal).then(abort, () => undefined);
     try {
       const startedAt = Date.now();
-      const { hasPassed, output, outputFile, at } = await run.test(ended.signal);
+      const { hasPassed, output, outputFile, hasOwnCluster, at } = await run.test(ended.signal);
       const end = ended.signal.aborted ? 'timed-out' : hasPassed ? 'passed' : 'failed';
-      return { end, output, outputFile, startedAt, endedAt: at };
+      return { end, output, outputFile, hasOwnCluster, startedAt, endedAt: at };
     } finally {
       abort();
       this.#signal.removeEventListener('abort', abort);

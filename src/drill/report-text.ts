@@ -109,8 +109,11 @@ function entry(label: string, lines: readonly string[]): string[] {
 }
 
 /** The JSON and the files of `--report` have the rest of it. */
-function relatedLines({ id, evidence, traceFile, replay }: DrillResult): string[] {
-  return [id, ...[evidence[0], traceFile, replay].flatMap((line) => (line ? `  ${line}` : []))];
+function relatedLines({ id, test, evidence, traceFile, replay }: DrillResult): string[] {
+  return [
+    id,
+    ...[test && `In the test ${test}.`, evidence[0], traceFile, replay].flatMap((line) => (line ? `  ${line}` : [])),
+  ];
 }
 
 export function failureLines(result: DrillResult, paint = PLAIN): string[] {
@@ -119,6 +122,7 @@ export function failureLines(result: DrillResult, paint = PLAIN): string[] {
   return [
     `${paint.red(paint.bold(inWords(outcome).toUpperCase()))} ${paint.bold(printable(id))}`,
     ...entry('Fault', [result.description]),
+    ...entry('In test', result.test === null ? [] : [result.test]),
     ...entry(
       'Brokers saw',
       evidence.length > 0 ? evidence : ['Nothing is missing, doubled or late. See the output of the test.'],

@@ -61,6 +61,8 @@ export interface DrillResult {
   readonly outcome: DrillOutcome;
   /** The fault in one sentence, or why it was not injected. */
   readonly description: string;
+  /** The name of the test in which the fault struck. Null: it struck in none, or no launcher has marked the tests. */
+  readonly test: string | null;
   /** What the brokers saw, one sentence each. */
   readonly evidence: readonly string[];
   /** Some of it is harm, duplicates or a delay, and not a mere remark. */
@@ -100,7 +102,13 @@ export interface DrillReport {
   readonly findings: readonly Finding[];
   readonly durationMs: number;
   /** The places of this drill or shard. Estimates are for runs that pass. */
-  readonly plan: readonly { readonly id: string; readonly description: string; readonly estimateMs: number }[];
+  readonly plan: readonly {
+    readonly id: string;
+    readonly description: string;
+    /** The test that has the place in a run without a fault. */
+    readonly test: string | null;
+    readonly estimateMs: number;
+  }[];
   readonly estimateMs: number;
   /** The known failures that have passed, or whose place the test no longer has. */
   readonly gone: readonly string[];

@@ -8,11 +8,11 @@ import { earlyCommits } from './evidence/early-commits.js';
 import { FAULTS } from './faults/list.js';
 import { fails, gated, hasStruck, isUnproven } from './gate.js';
 import { KnownFailures } from './known.js';
-import { QUIET_TIMEOUT_MS, readOptions, type Options } from './options.js';
-import { planDrill, type Plan, type Step } from './plan.js';
+import { QUIET_TIMEOUT_MS, readOptions, type GivenOptions, type Options } from './options.js';
+import { planDrill, testOfStep, type Plan, type Step } from './plan.js';
 import { problemOf, type Advice } from './quiet-runs.js';
 import { Rehearsals, type Limits, type Rehearsed, type Rig } from './rehearsals.js';
-import type { CommonDrillOptions, DrillReport, DrillResult } from './report.js';
+import type { DrillReport, DrillResult } from './report.js';
 import { estimateOf, idOfStep, inRounds, shardOf } from './schedule.js';
 import type { Owns } from './service.js';
 import { sleep } from './sleep.js';
@@ -45,7 +45,7 @@ const REPLAYS = 5;
 const BUDGET_CHECK_MS = 100;
 
 /** Rejects with `InvalidArgument` if the test cannot be drilled. After a quiet run that failed, `details` has its `output`. */
-export async function runDrill(venue: Venue, given: CommonDrillOptions): Promise<DrillReport> {
+export async function runDrill(venue: Venue, given: GivenOptions): Promise<DrillReport> {
   const options = readOptions(given, venue.owns);
   const [clock, ended] = [new WakingClock(), new AbortController()];
   const signal = AbortSignal.any([options.signal, ended.signal]);
@@ -162,7 +162,9 @@ class Course {
     const isIdle = options.isPlan || (steps.length === 0 && this.#whole.steps.length > 0);
     const open = options.isPlan ? [] : steps.filter((step) => !this.#results.has(step)).map(idOfStep);
     const plan = steps.map((step) => ({
-      ...{ id: idOfStep(step), description: descriptionOf(step, options.outageMs) },
+      id: idOfStep(step),
+      description: descriptionOf(step, options.outageMs),
+      test: testOfStep(step),
       estimateMs: this.#estimateOf(step),
     }));
     return {

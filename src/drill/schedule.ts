@@ -19,9 +19,12 @@ export function shardOf(plan: Plan, { index, count }: Options['shard']): Plan {
   const hashOf = (text: string): number => Buffer.from(text).reduce((hash, byte) => (hash * 31 + byte) % 1_000_003, 0);
   return {
     ...plan,
-    steps: steps.filter(({ fault, place: { client, subject, moment } }) =>
+    steps: steps.filter(({ fault, place: { client, subject, test, moment } }) =>
       isOwn(
-        hashOf(`${client}:${subject}`) + FAULTS.indexOf(fault) + LATER_MOMENTS.findIndex((each) => each === moment) + 1,
+        hashOf(`${client}:${subject}${test ?? ''}`) +
+          FAULTS.indexOf(fault) +
+          LATER_MOMENTS.findIndex((each) => each === moment) +
+          1,
       ),
     ),
     gaps: gaps.filter(({ fault }) => isOwn(turnOf(fault))),

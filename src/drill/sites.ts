@@ -25,6 +25,8 @@ export interface Visit {
 /** All visits of one client to one subject in a quiet run. */
 export interface Spot {
   readonly visits: readonly Visit[];
+  /** The label of the test to which the visits and `own` are limited. Absent: they are those of all tests. */
+  readonly test?: string;
   /** Of that whole run. */
   readonly traffic: Traffic;
   /** Its requests of the service, or all of them if the drill has no service. */

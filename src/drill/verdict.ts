@@ -5,13 +5,16 @@ import { evidenceIn } from './evidence/evidence.js';
 import { idOf } from './places.js';
 import type { Namings, Gap, Step } from './plan.js';
 import type { DrillOutcome, DrillResult } from './report.js';
+import { testNameAt, withoutUnbegun } from './test-spans.js';
 import { lastProgressAt, type Hit, type Traffic } from './traffic.js';
-import { seconds } from './words.js';
+import { counted, seconds } from './words.js';
 
 export interface Trial {
   readonly end: 'passed' | 'failed' | 'timed-out';
   readonly output: string;
   readonly outputFile?: string | undefined;
+  /** The test has called `startCluster`. Only known of a quiet run. */
+  readonly hasOwnCluster?: boolean | undefined;
   readonly traffic: Traffic;
   /** Null: the fault did not strike. */
   readonly hit: Hit | null;
@@ -50,6 +53,7 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
     id,
     outcome,
     description: outcome === 'not-reached' ? whyNotReached(trial) : descriptionOf(step, background.outageMs),
+    test: struckTest(trial, outcome),
     evidence: shown.map(({ text }) => text),
     hasEvidence: shown.slice(0, 1).some(({ kind }) => kind !== 'short' && kind !== 'note'),
     hasLoss: losses.length > 0,
@@ -65,6 +69,10 @@ export function judge(step: Step, trial: Trial, background: Background): DrillRe
     failures: hasBroken ? 1 : 0,
     durationMs: Math.round(traffic.endedAt - traffic.startedAt),
   };
+}
+
+function struckTest({ traffic, hit }: Trial, outcome: DrillOutcome): string | null {
+  return hit === null || outcome === 'not-reached' ? null : testNameAt(traffic, hit.at);
 }
 
 export function descriptionOf({ fault, place }: Step, outageMs: number): string {
@@ -101,11 +109,27 @@ function whyNotReached({ end, trouble }: Trial): string {
 
 function evidenceOf({ traffic, hit, end }: Trial & { hit: Hit }, background: Background): Evidence[] {
   const accountOf = (each: Traffic & { hit?: Hit }): Account => new Account(each, background.namings);
-  const quiet = accounts.get(background) ?? [accountOf(background.quiet), accountOf(background.earlier)];
-  accounts.set(background, quiet);
+  // A runner may stop at the first failure, and the later tests then miss nothing.
+  const comparable = (whole: Traffic): Traffic =>
+    end === 'passed' ? whole : withoutUnbegun(whole, traffic, background.namings.test);
+  const second = comparable(background.quiet);
+  const first = comparable(background.earlier);
+  const isWhole = second === background.quiet && first === background.earlier;
+  const quiet = (isWhole ? accounts.get(background) : undefined) ?? [accountOf(second), accountOf(first)];
+  if (isWhole) accounts.set(background, quiet);
   const activeAt = Math.max(lastProgressAt(traffic.requests), hit.overAt ?? traffic.endedAt);
   const hasHung = end === 'timed-out' && traffic.endedAt - activeAt > SILENCE_MS;
-  return evidenceIn({ run: accountOf({ ...traffic, hit }), quiet, hit, hasHung });
+  const evidence = evidenceIn({ run: accountOf({ ...traffic, hit }), quiet, hit, hasHung });
+  const unbegun = countTests(background.quiet) - countTests(second);
+  if (unbegun === 0 || evidence.length === 0) return evidence;
+  return [
+    ...evidence,
+    { kind: 'note', text: `The accounts leave out ${counted(unbegun, 'test')} that did not begin.` },
+  ];
+}
+
+function countTests({ tests = [] }: Traffic): number {
+  return tests.length;
 }
 
 /** Nothing is permitted while anything is missing. Duplicates do not explain a test that hangs. */
@@ -120,7 +144,7 @@ export function resultOfGap({ fault, reason }: Gap): DrillResult {
   const ran = { outcome: 'not-reached', runs: 0, failures: 0, durationMs: 0 } as const;
   const seen = { evidence: [], hasEvidence: false, hasLoss: false, permitted: null, excused: null, remedy: null };
   const left = { output: '', outputFile: null, traceFile: null, replay: null, sameCauseAs: null };
-  return { fault, id: fault, description: reason, ...ran, ...seen, ...left };
+  return { fault, id: fault, description: reason, test: null, ...ran, ...seen, ...left };
 }
 
 /** Adds a later run. The one that shows most is described, so that a permitted failure never stands for another. */

@@ -44,6 +44,10 @@ class Baselines {
     this.#store = cluster.store();
   }
 
+  get baseline(): Baseline | null {
+    return this.#present.baseline;
+  }
+
   /** Makes the present state of the cluster its baseline. */
   async take(): Promise<void> {
     const baseline = await this.#cluster.setBaseline();

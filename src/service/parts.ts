@@ -5,7 +5,11 @@ import type { ServiceLimits } from './limits.js';
 import type { LongAnswers } from './long-answers.js';
 import type { Served, TestTrace } from './served.js';
 
-type Lend = (wanted: Readonly<Record<string, unknown>>, returned: AbortSignal) => Promise<object>;
+type Lend = (
+  wanted: Readonly<Record<string, unknown>>,
+  returned: AbortSignal,
+  borrower: string | null,
+) => Promise<object>;
 
 export type AroundReset = (reset: () => Promise<void>) => Promise<void>;
 
@@ -13,6 +17,8 @@ export type AroundReset = (reset: () => Promise<void>) => Promise<void>;
 export interface Lending {
   /** Resolves with the addresses of a cluster that is the caller's until `returned`. Only `run` and `drill` lend. */
   lend?: Lend;
+  /** Gets the beginning and the end of each test. Only `run` and `drill` keep them. */
+  markTest?: (name: string, hasEnded: boolean) => Promise<void>;
   /** Gets each reset that a client asks for, and performs it. */
   aroundReset?: AroundReset;
   /** The service does not keep its process alive. */

@@ -55,13 +55,25 @@ export const QUIET = traffic([
 
 export function plan(
   quiet: QuietRuns,
-  given: { clients?: string[]; only?: string[]; skip?: string[]; isAll?: boolean; owns?: Owns } = {},
+  given: {
+    clients?: string[];
+    only?: string[];
+    skip?: string[];
+    isAll?: boolean;
+    isEachTest?: boolean;
+    owns?: Owns;
+  } = {},
   brokers = 3,
 ): Plan {
-  const { clients = [], only = [], skip = [], isAll = false, owns } = given;
+  const { clients = [], only = [], skip = [], isAll = false, isEachTest = false, owns } = given;
   const names = FAULTS.map(({ name }) => name);
   const choices = (texts: string[]): ReturnType<typeof readChoice>[] => texts.map((text) => readChoice(text, names));
-  return planDrill(FAULTS, quiet, { clients, only: choices(only), skip: choices(skip), isAll, owns }, brokers);
+  return planDrill(
+    FAULTS,
+    quiet,
+    { clients, only: choices(only), skip: choices(skip), isAll, isEachTest, owns },
+    brokers,
+  );
 }
 
 export function idsOf({ steps }: Plan): string[] {

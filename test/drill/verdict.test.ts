@@ -513,7 +513,7 @@ test('the text explains a failure, keeps escapes out of the terminal, and claims
       results: [result],
       findings: [],
       isComplete: true,
-      plan: [{ id: '', description: '', estimateMs: 0 }],
+      plan: [{ id: '', description: '', test: null, estimateMs: 0 }],
       estimateMs: 0,
       gone: [],
       leftOut: [],

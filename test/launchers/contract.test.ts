@@ -164,6 +164,23 @@ test('where there can be no second cluster, a second worker is refused and empti
     await first.leave();
   }));
 
+test('a process borrows the only cluster again once its tests have ended, and the first loan gets its topics back', () =>
+  withGiven('--topic=a', 'a drill watches only one', async (given) => {
+    const mark = (name: string, hasEnded: boolean): Promise<unknown> =>
+      ask(given, 'POST /v1/tests/marks', { body: { name, hasEnded } });
+    const first = await launch(given.variables, { topics: ['first:1'] });
+    await mark('one', false);
+    assert.match(await refusalOf(given.variables), 'another test is using the cluster');
+    await mark('one', true);
+    const stranger = await ask(given, 'POST /v1/loans', { body: {}, headers: { 'Conclave-Borrower': 'another' } });
+    assert.match(stranger.text, 'another test is using the cluster');
+    const second = await launch(given.variables, { topics: ['second:1'] });
+    assert.equal(await topicsAt(second), ['a:1', 'second:1']);
+    await second.leave();
+    await eventually(async () => (await topicsAt(first)).join() === 'a:1,first:1', 'the topics of the first loan');
+    await first.leave();
+  }));
+
 test('a given cluster with a data folder is never emptied', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-given-'));
   await withGiven(`--data=${folder} --durability=os`, null, async (given) => {

@@ -3,7 +3,8 @@
  * @proof A service runs 200 tests, and Maven downloads Quarkus and a second release of Spring.
  */
 import { suite } from 'uvu';
-import { passInQuarkus, passInSpring, passUnderRun } from './spring-project.js';
+import * as assert from 'uvu/assert';
+import { passInQuarkus, passInSpring, passUnderRun, planInSpring } from './spring-project.js';
 
 const test = suite('the JVM launcher under Spring, in full');
 
@@ -13,6 +14,12 @@ test('a service with transactions lives through 200 tests', () =>
 test('the launcher works with Spring Boot 4, JUnit 6 and Testcontainers 2', () => passInSpring(41, '-Pboot4'));
 
 test('the drop-ins borrow the cluster of conclave run', () => passUnderRun(1, '-Dtest=Borrowing'));
+
+test('cached contexts take the cluster of a drill in turn, and each test has its place', async () => {
+  const plan = await planInSpring('-Dtest=Drilled*');
+  for (const name of plan === null ? [] : ['Annotated', 'Embedded', 'OtherEmbedded', 'Contained'])
+    assert.match(plan ?? '', `:orders:shop.Drilled-${name}.hearsItsOrder`);
+});
 
 test('the channels of a Quarkus application are led to the cluster', () => passInQuarkus(1));
 

@@ -18,6 +18,20 @@ export function passUnderRun(count: number, ...flags: string[]): Promise<void> {
   return passIn('spring', count, flags, [process.execPath, conclave, 'run', '--brokers=3', '--']);
 }
 
+/** Resolves with the plan of a drill for one fault in each test. */
+export async function planInSpring(...flags: string[]): Promise<string | null> {
+  const conclave = fileURLToPath(new URL('dist/src/cli/main.js', repositoryRoot));
+  return runIn('spring', flags, [
+    process.execPath,
+    conclave,
+    'drill',
+    '--plan',
+    '--each-test',
+    '--only=ack-lost',
+    '--',
+  ]);
+}
+
 export const passInQuarkus = (count: number): Promise<void> => passIn('quarkus', count, []);
 
 /** `wrapper` is a command that runs Maven. */
@@ -27,9 +41,16 @@ async function passIn(
   flags: readonly string[],
   wrapper: readonly string[] = [],
 ): Promise<void> {
+  const output = await runIn(project, flags, wrapper);
+  if (output !== null)
+    assert.match(output, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0$`, 'm'));
+}
+
+/** Null: there is no Maven. */
+async function runIn(project: string, flags: readonly string[], wrapper: readonly string[]): Promise<string | null> {
   if (findProgram('mvn') === null) {
     console.log(`skipped: the project jvm/${project}: there is no mvn on PATH (apt-get install maven)`);
-    return;
+    return null;
   }
   const folder = mkdtempSync(join(tmpdir(), `conclave-${project}-`));
   try {
@@ -38,7 +59,7 @@ async function passIn(
     const jars = [`-Djar=${await packed('jar')}`, `-Dembedded=${await packed('embedded-kafka-jar')}`];
     const maven = ['mvn', '--batch-mode', 'test', ...jars, ...flags];
     const { stdout } = await runProgram(folder, 'env', [...variables, ...wrapper, ...maven], TIMEOUT_MS);
-    assert.match(stdout, new RegExp(`Tests run: ${count}, Failures: 0, Errors: 0, Skipped: 0$`, 'm'));
+    return stdout;
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -22,10 +22,10 @@ export interface Acquired {
   release(): Promise<void>;
 }
 
-/** The cluster does not keep the process alive. */
-export function acquire(request: LaunchRequest, terminal: Terminal): Promise<Acquired> {
+/** The cluster does not keep the process alive. `borrower` names the process, or the thread, that runs the tests. */
+export function acquire(request: LaunchRequest, terminal: Terminal, borrower: string): Promise<Acquired> {
   const given = terminal.environment[GIVEN_VARIABLE] ?? '';
-  return given === '' ? startOwn(request, terminal) : borrow(given, request, terminal);
+  return given === '' ? startOwn(request, terminal) : borrow(given, request, terminal, borrower);
 }
 
 async function startOwn({ cluster: options }: LaunchRequest, terminal: Terminal): Promise<Acquired> {
@@ -51,13 +51,13 @@ async function startOwn({ cluster: options }: LaunchRequest, terminal: Terminal)
 }
 
 /** The loan lasts as long as its response. `fetch` would give up on that after five minutes. */
-async function borrow(url: string, request: LaunchRequest, terminal: Terminal): Promise<Acquired> {
+async function borrow(url: string, request: LaunchRequest, terminal: Terminal, borrower: string): Promise<Acquired> {
   if (request.ownFlags.length > 0) {
     throw usageError(
       `conclave run or drill has started the cluster: give ${request.ownFlags.join(', ')} to that command instead`,
     );
   }
-  const response = await askForLoan(url, request, terminal.interrupt);
+  const response = await askForLoan(url, request, borrower, terminal.interrupt);
   if (response.statusCode !== 200) throw usageError((JSON.parse(await text(response)) as ErrorBody).error.message);
   const lost = new Promise<null>((resolve) => response.on('close', () => resolve(null)));
   const lines = createInterface(response).on('error', () => undefined);
@@ -79,11 +79,13 @@ async function borrow(url: string, request: LaunchRequest, terminal: Terminal): 
 async function askForLoan(
   url: string,
   { wanted, cluster }: LaunchRequest,
+  borrower: string,
   signal: AbortSignal,
 ): Promise<IncomingMessage> {
   try {
     const headers = {
       'Content-Type': 'application/json',
+      'Conclave-Borrower': borrower,
       ...(cluster.token !== null && { Authorization: `Bearer ${cluster.token}` }),
     };
     const asking = directRequest(`${url}/v1/loans`, { method: 'POST', headers, signal });

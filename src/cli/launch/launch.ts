@@ -50,7 +50,7 @@ function requestOf({ options }: Order): LaunchRequest {
 
 async function serve(request: LaunchRequest, order: Order | null, terminal: Terminal): Promise<void> {
   const { stdout, interrupt } = terminal;
-  const acquired = await acquire(request, terminal);
+  const acquired = await acquire(request, terminal, String(process.ppid));
   try {
     if (order === null) stdout.write(`${printableJson(acquired.launched)}\n`);
     else await answer(order, acquired.launched, interrupt);

@@ -1,10 +1,11 @@
 /**
  * The clusters that `run` and `drill` give to their command. A launcher borrows one for itself, so that parallel workers
- * never empty each other's.
+ * never empty each other's. A drill has only one, which a process may borrow again between its tests.
  */
 
 import { EventEmitter, once } from 'node:events';
 import { resolve } from 'node:path';
+import { TestMarks } from '../../drill/test-marks.js';
 import { invalid, messageOf } from '../../errors.js';
 import type { Baseline, Cluster, TopicInfo } from '../../index.js';
 import { isObject } from '../../objects.js';
@@ -37,6 +38,7 @@ export interface Launched {
 export interface GivenCluster extends ServedCluster {
   /** For the command. */
   variables: NodeJS.ProcessEnv;
+  tests: TestMarks;
   /** This one, and those that were started for parallel workers. */
   all: () => Cluster[];
   /** Replaces the function that performs the resets which the command asks for. */
@@ -45,14 +47,29 @@ export interface GivenCluster extends ServedCluster {
 
 type Naming = Pick<TestCommand, 'cluster' | 'variables'> & {
   /** Gets each cluster before the command does. */
-  readonly onStart?: (cluster: Cluster) => Promise<void>;
+  readonly onStart?: (cluster: Cluster, tests: TestMarks) => Promise<void>;
+  /** Replaces the passwords in the name of a test. */
+  readonly hide?: (text: string) => string;
 };
+
+interface Loan {
+  /** Null: an older launcher does not say. */
+  readonly borrower: string | null;
+  /** How many tests had begun on the cluster before. */
+  testsBefore: number;
+  /** Its baseline, while a later loan has the cluster. */
+  baseline: Baseline | null;
+}
 
 interface Stock {
   readonly served: ServedCluster;
   /** The state before the command began, or why a launcher cannot use the cluster. */
   readonly before: Baseline | string;
-  isLent: boolean;
+  readonly tests: TestMarks;
+  /** All are of one borrower. The last has the cluster. */
+  readonly loans: Loan[];
+  /** Resolves once the cluster is as the last loan needs it. */
+  returning: Promise<unknown>;
 }
 
 /** The launcher of a worker that has just ended may still be returning its cluster. */
@@ -90,9 +107,10 @@ function variablesFor({ cluster, url }: ServedCluster, { variables, cluster: { t
 /** `whyAlone`: why parallel workers cannot get clusters of their own. Null: they can. */
 export async function startGiven(naming: Naming, terminal: Terminal, whyAlone: string | null): Promise<GivenCluster> {
   const lender = new Lender(naming, terminal, whyAlone);
-  const { served } = await lender.start(terminal, false);
+  const { served, tests } = await lender.start(terminal, []);
   return {
     ...served,
+    tests,
     variables: { ...variablesFor(served, naming), [GIVEN_VARIABLE]: served.url },
     all: () => lender.stocks.map((stock) => stock.served.cluster),
     wrapResets: (around) => (lender.aroundReset = around),
@@ -115,13 +133,19 @@ class Lender {
     this.#whyAlone = whyAlone;
   }
 
-  async start(terminal: Terminal, isLent: boolean): Promise<Stock> {
+  async start(terminal: Terminal, loans: Loan[]): Promise<Stock> {
     const options = this.#naming.cluster;
+    const tests = new TestMarks(this.#naming.hide);
     const served = await startServed(options, terminal, RUN_DEFAULTS, {
       ...tracing(options, terminal),
       aroundReset: (reset) => this.aroundReset(reset),
-      lend: (wanted, returned) => {
-        const loan = this.#lend(wanted, returned);
+      markTest: async (name, hasEnded) => {
+        await this.stocks.find((each) => each.tests === tests)?.returning;
+        if (hasEnded) tests.end(name);
+        else await tests.begin(name);
+      },
+      lend: (wanted, returned, borrower) => {
+        const loan = this.#lend(wanted, returned, { borrower, testsBefore: Infinity, baseline: null });
         this.#loans.add(loan);
         return loan.finally(() => this.#loans.delete(loan));
       },
@@ -130,9 +154,9 @@ class Lender {
       options.data === null
         ? await stateOf(served.cluster).catch(messageOf)
         : 'a launcher empties its cluster for each test, so it does not use one with --data';
-    const stock = { served, before, isLent };
+    const stock = { served, before, tests, loans, returning: Promise.resolve() };
     this.stocks.push(stock);
-    await this.#naming.onStart?.(served.cluster);
+    await this.#naming.onStart?.(served.cluster, tests);
     return stock;
   }
 
@@ -143,15 +167,15 @@ class Lender {
     } while (this.stocks.length > 0);
   }
 
-  async #lend(wanted: Wanted, returned: AbortSignal): Promise<Launched> {
+  async #lend(wanted: Wanted, returned: AbortSignal, loan: Loan): Promise<Launched> {
     const topics = topicsOf(wanted);
-    const stock = await this.#take();
+    const stock = await this.#take(loan);
     const { cluster } = stock.served;
     const baselines = baselinesOf(cluster);
     const giveBack = async (): Promise<void> => {
       // The cluster may have stopped.
-      await baselines.replace(null).catch(() => undefined);
-      stock.isLent = false;
+      stock.returning = stock.returning.then(() => this.#endLoan(stock, loan)).catch(() => undefined);
+      await stock.returning;
       this.#returns.emit('return');
     };
     try {
@@ -170,33 +194,64 @@ class Lender {
       await giveBack();
       throw error;
     }
+    loan.testsBefore = stock.tests.count;
     returned.addEventListener('abort', () => void giveBack());
     return launchedOf(stock.served, this.#naming, true);
   }
 
-  async #take(): Promise<Stock> {
-    const takeFree = (): Stock | undefined => {
-      const stock = this.stocks.find(({ isLent }) => !isLent);
-      return stock && Object.assign(stock, { isLent: true });
+  /** An earlier loan of the same borrower gets its set-up back. */
+  async #endLoan({ served: { cluster }, loans }: Stock, loan: Loan): Promise<void> {
+    try {
+      if (loans.at(-1) !== loan) return;
+      const earlier = loans.at(-2);
+      await baselinesOf(cluster).replace(earlier?.baseline ?? null);
+      if (earlier !== undefined) await this.aroundReset(() => cluster.reset());
+    } finally {
+      loans.splice(loans.indexOf(loan), 1);
+    }
+  }
+
+  async #take(loan: Loan): Promise<Stock> {
+    const isFree = ({ loans }: Stock): boolean => loans.length === 0;
+    const take = (isFit: (stock: Stock) => boolean): Stock | undefined => {
+      const stock = this.stocks.find(isFit);
+      const earlier = stock?.loans.at(-1);
+      if (stock !== undefined && earlier !== undefined) earlier.baseline = baselinesOf(stock.served.cluster).baseline;
+      stock?.loans.push(loan);
+      return stock;
     };
     try {
-      return takeFree() ?? (await this.#another());
+      return take(isFree) ?? (await this.#another(loan));
     } catch (error) {
-      if (this.stocks.every(({ isLent }) => isLent))
+      const begun = this.stocks.map(({ tests }) => tests.count).join();
+      if (!this.stocks.some(isFree))
         await once(this.#returns, 'return', { signal: AbortSignal.timeout(RETURN_MS) }).catch(() => undefined);
-      const stock = takeFree();
+      await Promise.all(this.stocks.map(({ returning }) => returning));
+      // Parallel tests of one process go on meanwhile.
+      const isQuiet = begun === this.stocks.map(({ tests }) => tests.count).join();
+      const stock = take(isFree) ?? take((each) => isQuiet && isLeftBy(each, loan.borrower));
       if (stock !== undefined) return stock;
-      throw invalid(`another test is using the cluster, and ${messageOf(error)}; ${ONE_AT_A_TIME}`);
+      throw invalid(
+        `another test is using the cluster, and ${messageOf(error)}; ${ONE_AT_A_TIME}, with one cluster for each test`,
+      );
     }
   }
 
   /** The command has the terminal now, and the first start has shown the warnings. */
-  async #another(): Promise<Stock> {
+  async #another(loan: Loan): Promise<Stock> {
     if (this.#whyAlone !== null) throw new Error(this.#whyAlone);
-    return this.start({ ...this.#terminal, stderr: { write: () => true } }, true).catch((error: unknown) => {
+    return this.start({ ...this.#terminal, stderr: { write: () => true } }, [loan]).catch((error: unknown) => {
       throw new Error(`a second one did not start: ${messageOf(error)}`);
     });
   }
+}
+
+/** The borrower still holds the cluster, but the tests that used it have ended. */
+function isLeftBy({ loans, tests }: Stock, borrower: string | null): boolean {
+  const last = loans.at(-1);
+  return (
+    borrower !== null && last?.borrower === borrower && tests.count > last.testsBefore && tests.running.length === 0
+  );
 }
 
 /** Until a launcher asks, a reset goes on deleting all topics. */

@@ -1,7 +1,7 @@
 /** `conclave drill`: its options and its help. Turns words into a request. */
 
 import { Option, type Command } from 'commander';
-import type { CommonDrillOptions } from '../../drill/report.js';
+import type { GivenOptions } from '../../drill/options.js';
 import { usageError } from '../errors.js';
 import { countUpTo, outputOption, parseDuration, type OutputFormat } from '../options.js';
 import { commandWithCluster, testCommandOf, type ParsedRunOptions, type TestCommand } from './run-command.js';
@@ -9,7 +9,7 @@ import { repeatable } from '../remote/verbs.js';
 
 export interface DrillRequest extends TestCommand {
   command: 'drill';
-  options: Omit<CommonDrillOptions, 'signal' | 'onProgress' | 'known'>;
+  options: Omit<GivenOptions, 'signal' | 'onProgress' | 'known'>;
   /** The file of known failures. */
   known: { path: string; isUpdated: boolean } | null;
   /** The folder for the results. */
@@ -22,7 +22,7 @@ export interface DrillRequest extends TestCommand {
 interface ParsedDrillOptions
   extends
     ParsedRunOptions,
-    Pick<CommonDrillOptions, 'client' | 'only' | 'skip' | 'all' | 'plan' | 'jobs' | 'shard' | 'failOn'> {
+    Pick<GivenOptions, 'client' | 'only' | 'skip' | 'all' | 'eachTest' | 'plan' | 'jobs' | 'shard' | 'failOn'> {
   outage?: number;
   budget?: number;
   known?: string;
@@ -33,7 +33,7 @@ interface ParsedDrillOptions
 
 /** A replay names its place itself and shows its failure, and a report must not contain the token. */
 const NOT_KEPT = [
-  ...['client', 'only', 'skip', 'all', 'plan', 'budget', 'jobs', 'shard'],
+  ...['client', 'only', 'skip', 'all', 'each-test', 'plan', 'budget', 'jobs', 'shard'],
   ...['fail-on', 'known', 'update-known', 'report', 'output', 'token'],
 ];
 /** A drill empties its cluster for each run. */
@@ -89,6 +89,7 @@ function ownOptions(): Option[] {
     new Option('--only <fault>', 'inject only this fault, or an id from a report; may be repeated').argParser(repeated),
     new Option('--skip <fault>', 'leave out this fault, or an id from a report; may be repeated').argParser(repeated),
     new Option('--all', 'also the optional faults, and each fault at a middle and at the last message'),
+    new Option('--each-test', 'place each fault in each test that a launcher marks, and not only in the first'),
     new Option('--outage <duration>', 'how long writes fail in the fault outage (default: 4s)').argParser(
       parseDuration,
     ),
@@ -146,7 +147,7 @@ export function drillCommand(ask: (request: DrillRequest) => void): Command {
 }
 
 function drillOptionsOf(options: ParsedDrillOptions): DrillRequest['options'] {
-  const { client, only, skip, all, plan, jobs, shard, failOn, outage: outageMs, budget: budgetMs } = options;
+  const { client, only, skip, all, eachTest, plan, jobs, shard, failOn, outage: outageMs, budget: budgetMs } = options;
   const ports = [
     options.port,
     options.listen?.port,
@@ -154,7 +155,7 @@ function drillOptionsOf(options: ParsedDrillOptions): DrillRequest['options'] {
   ];
   if ((jobs ?? 1) > 1 && ports.some(Boolean))
     throw usageError('the clusters of --jobs cannot share a port: remove one of the two');
-  const given = Object.entries({ client, only, skip, all, plan, jobs, shard, failOn, outageMs, budgetMs });
+  const given = Object.entries({ client, only, skip, all, eachTest, plan, jobs, shard, failOn, outageMs, budgetMs });
   return Object.fromEntries(given.filter(([, value]) => value !== undefined));
 }
 

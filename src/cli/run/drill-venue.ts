@@ -1,5 +1,10 @@
 /** Where `conclave drill` runs the user's command: its clusters, its processes, and the command that repeats a run. */
 
+import { randomUUID } from 'node:crypto';
+import { existsSync, rmSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { NOTE_VARIABLE } from '../../cluster/own-cluster-note.js';
 import { excerptOf, isWhole } from '../../drill/excerpt.js';
 import { fits } from '../../drill/names.js';
 import type { Run, TestEnd } from '../../drill/rehearsals.js';
@@ -49,7 +54,7 @@ export function venueOf(request: DrillRequest, terminal: Terminal, keeping: Keep
     owns: request.service === null ? undefined : owns,
     async start(job) {
       const served = await startGiven(
-        { ...request, cluster: options },
+        { ...request, cluster: options, hide: keeping.hide },
         { ...terminal, stderr },
         'a drill watches only one',
       );
@@ -92,9 +97,11 @@ function runOf(
   const connectTimeoutMs = request.cluster.timeoutMs;
   const service = serviceOf(request, served, { ...setting, hide, connectTimeoutMs, write: sinkOf('service') });
   const isUnclear = id === 'quiet' && setting.hasFixedAddress && request.options.client === undefined;
+  const note = join(tmpdir(), `conclave-start-${randomUUID()}`);
+  const environment = { ...setting.environment, [NOTE_VARIABLE]: id === 'quiet' ? note : '' };
   const runTest = async (given: AbortSignal): ReturnType<typeof runCommand> => {
     const run = (signal: AbortSignal): ReturnType<typeof runCommand> =>
-      runCommand(request.words, setting.environment, signal, () => sinkOf('test'));
+      runCommand(request.words, environment, signal, () => sinkOf('test'));
     if (service === null) return run(given);
     const signal = AbortSignal.any([given, service.failure]);
     if (await service.begin(given)) return isUnclear ? withoutOtherClients(served, () => run(signal)) : run(signal);
@@ -107,10 +114,12 @@ function runOf(
     service,
     async test(signal) {
       const end = await runTest(signal);
+      const hasOwnCluster = existsSync(note);
+      rmSync(note, { force: true });
       const parts = [texts.service, texts.test];
       const isNeeded = folder.isKept || (!end.hasPassed && !parts.every(isWhole));
       const excerpts = parts.map((text) => excerptOf(text, 'end')).filter((text) => text !== '');
-      return { ...end, output: excerpts.join('\n'), outputFile: isNeeded ? log.path : undefined };
+      return { ...end, hasOwnCluster, output: excerpts.join('\n'), outputFile: isNeeded ? log.path : undefined };
     },
   };
 }

@@ -1,4 +1,5 @@
 /** Records requests for a trace: those at all clusters of `conclave run --report`, or those of a launcher's test. */
+import type { TestMarks } from '../../drill/test-marks.js';
 import { traceOfCommand } from '../../drill/trace/trace.js';
 import type { Cluster, RequestRecord } from '../../index.js';
 import { Date, setTimeout } from '../../real-time.js';
@@ -18,7 +19,7 @@ const COLLECT_EVERY_MS = 500;
 
 export interface RunTrace {
   /** Begins to record the requests at a cluster. */
-  readonly watch: (cluster: Cluster) => Promise<void>;
+  readonly watch: (cluster: Cluster, tests: TestMarks) => Promise<void>;
   /** After a failure it writes the trace, and says where it is or why there is none. */
   end(end: ChildEnd, hasClusterDied: boolean): Promise<void>;
 }
@@ -33,18 +34,23 @@ export async function beginTrace(
   const hide = await hiderOf(options, environment);
   // The folder may have the reports of the user's own tests.
   const folder = new ReportFolder(path, /^trace\.html$/);
-  const records: RequestRecord[] = [];
+  const records: { record: RequestRecord; tests: TestMarks }[] = [];
   return {
-    async watch(cluster) {
+    async watch(cluster, tests) {
       const record = await cluster.recordRequests();
-      records.push(record);
+      records.push({ record, tests });
       collect(record, signal).catch(() => undefined);
     },
     async end({ exitCode, signal: endedBy }, hasClusterDied) {
       if (exitCode === 0 && !hasClusterDied) return;
       const endedAt = Date.now();
       const recordings = await Promise.all(
-        records.map(async (record) => ({ requests: await record.requests(), isCut: record.isCut, endedAt })),
+        records.map(async ({ record, tests }) => ({
+          requests: await record.requests(),
+          isCut: record.isCut,
+          tests: tests.until(endedAt),
+          endedAt,
+        })),
       );
       const outcome = endedBy === null ? `exit code ${exitCode}` : `ended by ${endedBy}`;
       try {

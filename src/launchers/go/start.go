@@ -29,6 +29,7 @@ func Start(t testing.TB, options ...ClusterOptions) *Cluster {
 	}
 	t.Cleanup(func() { putIdle(cluster) })
 	cluster.openScope(t)
+	cluster.mark(t)
 	cluster.reportFailure(t)
 	return cluster
 }
@@ -59,6 +60,7 @@ func (h *Cluster) BeginTest(t testing.TB) {
 		t.Fatal(err)
 	}
 	h.openScope(t)
+	h.mark(t)
 	h.reportFailure(t)
 }
 
@@ -74,6 +76,18 @@ func (h *Cluster) begin(betweenTests string) error {
 		fmt.Fprintln(os.Stderr, note)
 	}
 	return err
+}
+
+// mark tells conclave run or drill when the test begins and ends. An older command lacks the route.
+func (h *Cluster) mark(t testing.TB) {
+	if !h.IsGiven {
+		return
+	}
+	tell := func(hasEnded bool) {
+		_, _ = h.Call("POST /v1/tests/marks", members{"name": t.Name(), "hasEnded": hasEnded})
+	}
+	tell(false)
+	t.Cleanup(func() { tell(true) })
 }
 
 // openScope brings the present baseline back when the test ends.

@@ -29,6 +29,8 @@ export class Fixture {
   #formerVariables: NodeJS.ProcessEnv = {};
   /** More than one: subtests, or concurrent tests. They share what is in the cluster. */
   readonly #running = new Set<object>();
+  /** The names of those that `conclave run` or `drill` knows to be running. */
+  readonly #announced = new Map<object, string>();
   /** The last step between tests. */
   #step: Promise<void> = Promise.resolve();
   #suite: unknown = null;
@@ -57,11 +59,14 @@ export class Fixture {
   }
 
   /** `suite`: anything that is the same for the tests of one `describe`. */
-  beginTest(test: object, suite: unknown, timeoutMs: number): Promise<void> {
+  async beginTest(test: object, name: string, suite: unknown, timeoutMs: number): Promise<void> {
     this.#client.longestWaitMs = timeoutMs > 0 ? timeoutMs * (1 - SPARE_SHARE) : Infinity;
     if (this.#running.size === 0) this.#step = this.#step.catch(() => undefined).then(() => this.#prepare(suite));
     this.#running.add(test);
-    return this.#step;
+    await this.#step;
+    if (this.#acquired?.launched.isGiven !== true || !this.#running.has(test)) return;
+    this.#announced.set(test, name);
+    await this.#announce({ name });
   }
 
   /** The lines to show with a failed test. It never rejects, since that would hide the test's own error. */
@@ -78,17 +83,20 @@ export class Fixture {
 
   /** Call it after the test's own teardown. */
   async endTest(test: object): Promise<void> {
-    this.forgetTest(test);
-    if (this.#running.size > 0 || this.#acquired === null || this.#isEmpty) return;
+    const forgotten = this.forgetTest(test);
+    if (this.#running.size > 0 || this.#acquired === null || this.#isEmpty) return forgotten;
     // If it fails, the next test tries again, and fails with the reason.
-    this.#step = this.#empty().catch(() => undefined);
+    this.#step = forgotten.then(() => this.#empty()).catch(() => undefined);
     await this.#step;
   }
 
   /** For a test whose hooks may be skipped. */
-  forgetTest(test: object): void {
+  async forgetTest(test: object): Promise<void> {
     this.#running.delete(test);
     if (this.#running.size === 0) this.#client.longestWaitMs = Infinity;
+    const name = this.#announced.get(test);
+    this.#announced.delete(test);
+    if (name !== undefined) await this.#announce({ name, hasEnded: true });
   }
 
   async stop(): Promise<void> {
@@ -138,6 +146,11 @@ export class Fixture {
     const members = { betweenTests, clearOption: "betweenTests to 'clear'", keepsTrace: this.#traces !== '' };
     const { notes } = await client.call<{ notes: string[] }>('POST /v1/tests', [], members);
     for (const note of notes) process.stderr.write(`${note}\n`);
+  }
+
+  /** An older command lacks the route, and the test's own calls report a cluster that is broken. */
+  async #announce(mark: { name: string; hasEnded?: boolean }): Promise<void> {
+    await this.cluster.call('POST /v1/tests/marks', mark).catch(() => undefined);
   }
 
   async #keepTrace(name: string): Promise<string> {

@@ -29,17 +29,20 @@ export function testCluster(options: TestClusterOptions = {}): StartingCluster {
   const fixture = new Fixture(options, testCluster);
   // The hooks of concurrent tests cannot tell them apart, so they only count them.
   const running: object[] = [];
+  const nameOfTest = (): string => {
+    const { testPath = '', currentTestName = '' } = jest.expect.getState();
+    return `${relative('.', testPath)} ${currentTestName}`;
+  };
   const begin: Work = () => {
     const test = state.currentlyRunningTest;
     const token = {};
     running.push(token);
-    return fixture.beginTest(token, test?.parent, test?.timeout ?? state.testTimeout);
+    return fixture.beginTest(token, nameOfTest(), test?.parent, test?.timeout ?? state.testTimeout);
   };
   const explain: Work = async () => {
     const test = state.currentlyRunningTest;
     if (test === null || test.errors.length === 0) return;
-    const { testPath = '', currentTestName = '' } = jest.expect.getState();
-    const report = (await fixture.explain(`${relative('.', testPath)} ${currentTestName}`)).join('\n');
+    const report = (await fixture.explain(nameOfTest())).join('\n');
     if (report !== '') test.errors.push({ message: report, stack: report });
   };
   const end: Work = () => fixture.endTest(running.pop() ?? {});

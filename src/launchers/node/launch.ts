@@ -1,4 +1,5 @@
 /** Does in the process of the test what `conclave launch` does for the other launchers. */
+import { threadId } from 'node:worker_threads';
 import { CommandError, ExitCode } from '../../cli/errors.js';
 import { acquire, type Acquired } from '../../cli/launch/acquire.js';
 import { requestFor, type LaunchOptions } from '../../cli/launch/launch-command.js';
@@ -14,7 +15,11 @@ export async function launchHere(
   const terminal = { stdout: screen, stderr: screen, environment: { ...process.env }, interrupt };
   try {
     const request = requestFor(options);
-    return await acquire({ ...request, cluster: { ...request.cluster, ...preferred } }, terminal);
+    return await acquire(
+      { ...request, cluster: { ...request.cluster, ...preferred } },
+      terminal,
+      `${process.pid}.${threadId}`,
+    );
   } catch (error) {
     if (!(error instanceof CommandError)) throw error;
     throw new ClusterError(error.exitCode === ExitCode.usage ? 'InvalidArgument' : 'Stopped', error.message);

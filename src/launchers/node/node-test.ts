@@ -20,15 +20,18 @@ export function testCluster(options: TestClusterOptions = {}): StartingCluster {
     const test = context as Test;
     if (!hasBegun) addStop();
     hasBegun = true;
-    test.signal.addEventListener('abort', () => fixture.forgetTest(test));
-    return fixture.beginTest(test, test.fullName.slice(0, -test.name.length), Infinity);
+    test.signal.addEventListener('abort', () => void fixture.forgetTest(test));
+    return fixture.beginTest(test, nameOf(test), test.fullName.slice(0, -test.name.length), Infinity);
   });
   afterEach(async (context) => {
     const test = context as Test;
     test.after(() => fixture.endTest(test));
     if (test.passed) return;
-    const file = relative('.', process.argv[1] ?? '.');
-    for (const line of await fixture.explain(`${file} ${test.fullName}`)) test.diagnostic(line);
+    for (const line of await fixture.explain(nameOf(test))) test.diagnostic(line);
   });
   return fixture.cluster;
+}
+
+function nameOf(test: Test): string {
+  return `${relative('.', process.argv[1] ?? '.')} ${test.fullName}`;
 }

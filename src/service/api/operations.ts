@@ -163,6 +163,11 @@ const ofCluster: Record<string, Operation> = {
     },
     gives: some('BegunTest', { notes: listOf(text) }),
   },
+  'POST /v1/tests/marks': {
+    does: 'tells conclave run or drill that a test begins, or has ended',
+    body: { name: told(text, 'The name of the test.'), hasEnded: flag },
+    needs: ['name'],
+  },
   'GET /v1/tests/report': {
     does: 'says in a few lines what the brokers have seen since the last test began',
     gives: some('TestReport', { lines: listOf(text) }),

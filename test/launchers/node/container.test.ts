@@ -118,7 +118,7 @@ test('with keep, messages stay; with reset, offsets begin again; the variables e
     const fixture = new Fixture({ brokers: 1, topics: ['a'], betweenTests }, () => undefined);
     try {
       for (const each of [{}, {}]) {
-        await fixture.beginTest(each, 'suite', Infinity);
+        await fixture.beginTest(each, 'a test', 'suite', Infinity);
         await fixture.cluster.topic('a').send('tea');
         offsets.push((await fixture.cluster.topic('a').messages()).map(({ offset }) => offset));
         await fixture.endTest(each);

@@ -5,9 +5,11 @@
 import { fileURLToPath } from 'node:url';
 import { suite } from 'uvu';
 import * as assert from 'uvu/assert';
-import { mainFile } from '../../support/cli/command.js';
+import type { DrillReport } from '../../../src/index.js';
+import { mainFile, runCommand } from '../../support/cli/command.js';
 import { runProgram } from '../../support/installed-package.js';
 import { repositoryRoot } from '../../support/repository.js';
+import { inRepository } from '../programs.js';
 import { checkScenarios } from './expected-output.js';
 
 const test = suite("Node's launcher");
@@ -27,6 +29,44 @@ test('a drill breaks a test, whose helpers read the cluster of the drill', async
   const command = [...words, process.execPath, '--test', `${FOLDER}/drilled.js`];
   const output = await runProgram(fileURLToPath(repositoryRoot), process.execPath, command).then(() => '', String);
   assert.match(output, /FAILED ack-lost:shop:orders\/0\n(.*\n)*.*written twice to orders/, output);
+});
+
+test('with --each-test each test is struck and named, and a replay strikes the same one', async () => {
+  const drill = async (...flags: string[]): Promise<DrillReport> => {
+    const words = [
+      'drill',
+      '--brokers=1',
+      '-o',
+      'json',
+      ...flags,
+      '--',
+      process.execPath,
+      inRepository(`${FOLDER}/each-drilled.js`),
+    ];
+    return JSON.parse((await runCommand(words)).stdout) as DrillReport;
+  };
+  const struck = ({ results }: DrillReport): unknown[] =>
+    results.map(({ test: name, outcome }) => [name?.replace(/^.*\.js /, ''), outcome]);
+  const each = await drill('--only=write-denied', '--each-test');
+  const careless = ['logs in with password=[hidden] and gives up', 'failed'];
+  assert.equal(struck(each), [['sends again', 'passed'], careless]);
+  assert.equal(struck(await drill(`--only=${each.results[1]?.id ?? ''}`)), [careless]);
+});
+
+test('a drill says that a test has started a cluster of its own', async () => {
+  const script = `const { startCluster } = await import('${new URL('dist/src/index.js', repositoryRoot).href}');
+    await (await startCluster({ nodes: 1 })).stop();`;
+  const { exitCode, stderr } = await runCommand([
+    'drill',
+    '--brokers=1',
+    '--',
+    process.execPath,
+    '--input-type=module',
+    '-e',
+    script,
+  ]);
+  assert.is(exitCode, 3);
+  assert.match(stderr, /started a cluster of its own.*testCluster\(\)/);
 });
 
 test.run();

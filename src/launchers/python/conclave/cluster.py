@@ -2,6 +2,7 @@
 
 from __future__ import annotations
 
+import contextlib
 import os
 import subprocess
 from collections.abc import Mapping
@@ -9,7 +10,7 @@ from pathlib import Path
 from typing import TYPE_CHECKING, Any, Protocol, cast
 
 from .api import ClusterCalls, ClusterOptions
-from .client import Client, to_json
+from .client import Client, ConclaveError, to_json
 from .event_loop import awaitable
 from .launch import end, launch
 from .report import Report
@@ -44,6 +45,7 @@ class KafkaCluster(ClusterCalls):
     ) -> None:
         super().__init__(Client(launched["url"], launched["token"]))
         self._process = process
+        self._is_given: bool = launched["isGiven"]
         self._between_tests = between_tests
         self._traces = Path(traces).absolute() if traces else None
         self.bootstrap_servers: str = launched["bootstrapServers"]
@@ -100,6 +102,12 @@ class KafkaCluster(ClusterCalls):
         for observer in observers:
             observer.began_test(self)
         return cast("list[str]", begun["notes"])
+
+    def _mark(self, test: str, *, has_ended: bool) -> None:
+        """Tells conclave run or drill of a test. An older command lacks the route."""
+        if self._is_given:
+            with contextlib.suppress(ConclaveError):
+                self.call("POST /v1/tests/marks", name=test, has_ended=has_ended)
 
     def _report(self, test: str) -> Report:
         return Report(self._client, test, self._traces)

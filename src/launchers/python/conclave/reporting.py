@@ -1,4 +1,4 @@
-"""Adds to each failure under pytest the reports of the clusters that the test uses."""
+"""Adds to each failure under pytest the reports of the clusters that the test uses, and marks the test there."""
 
 from __future__ import annotations
 
@@ -24,12 +24,16 @@ class Reporting:
     def __init__(self) -> None:
         self._fixtures: list[str] = []
         """Those that are being set up, the innermost last."""
+        self._has_begun = False
+        """The fixtures of wider scopes are ready. What they do is no part of whichever test comes first."""
         self._owners: dict[KafkaCluster, str] = {}
         """The fixture that has started a cluster. Any test may use a cluster without one."""
         self._test: pytest.Item | None = None
         """None once the test has run, or has failed to set up."""
         self._watched: dict[KafkaCluster, Report | None] = {}
         """The clusters that know of the present test, each with its report if it has stopped since."""
+        self._marked: set[KafkaCluster] = set()
+        """Those that know the name of the present test."""
         self._timer: threading.Timer | None = None
         observers.append(self)
 
@@ -44,6 +48,8 @@ class Reporting:
 
     def began_test(self, cluster: KafkaCluster) -> None:
         self._watched[cluster] = None
+        if self._has_begun:
+            self._mark(cluster)
 
     def stopping(self, cluster: KafkaCluster) -> None:
         self._owners.pop(cluster, None)
@@ -54,19 +60,29 @@ class Reporting:
 
     @pytest.hookimpl(hookwrapper=True)
     def pytest_fixture_setup(self, fixturedef: pytest.FixtureDef[Any]) -> Generator[None, Any, None]:
+        if fixturedef.scope == "function":
+            self._begin()
         self._fixtures.append(fixturedef.argname)
         yield
         self._fixtures.pop()
 
     @pytest.hookimpl(tryfirst=True)
+    def pytest_runtest_call(self) -> None:
+        self._begin()
+
+    def pytest_runtest_logfinish(self, nodeid: str) -> None:
+        while self._marked:
+            self._marked.pop()._mark(nodeid, has_ended=True)
+
+    @pytest.hookimpl(tryfirst=True)
     def pytest_runtest_setup(self, item: pytest.Item) -> None:
         self._test = item
         self._watched = {}
+        self._has_begun = False
         fixtures = getattr(item, "fixturenames", ())
         for cluster in list(running):
             owner = self._owners.get(cluster)
-            will_be_emptied = owner == SESSION_FIXTURE and TEST_FIXTURE in fixtures
-            if (owner is None or owner in fixtures) and not will_be_emptied:
+            if (owner is None or owner in fixtures) and not self._will_be_emptied(cluster):
                 _watch(cluster)
 
     @pytest.hookimpl(tryfirst=True)
@@ -99,6 +115,20 @@ class Reporting:
         if self._timer is not None:
             self._timer.cancel()
         yield
+
+    def _begin(self) -> None:
+        self._has_begun = True
+        for cluster in list(self._watched):
+            if not self._will_be_emptied(cluster):
+                self._mark(cluster)
+
+    def _will_be_emptied(self, cluster: KafkaCluster) -> bool:
+        return self._owners.get(cluster) == SESSION_FIXTURE and TEST_FIXTURE in getattr(self._test, "fixturenames", ())
+
+    def _mark(self, cluster: KafkaCluster) -> None:
+        if self._test is not None and cluster not in self._marked:
+            self._marked.add(cluster)
+            cluster._mark(self._test.nodeid, has_ended=False)
 
     def _print(self, test: str) -> None:
         for lines in self._publish(test):

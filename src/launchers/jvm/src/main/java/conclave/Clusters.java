@@ -53,6 +53,7 @@ final class Clusters {
 
   static synchronized void release(TestCluster cluster, ClassScope user) {
     if (USERS.containsKey(cluster)) USERS.get(cluster).remove(user);
+    if (cluster.cluster.isGiven()) IdleContexts.add(cluster, () -> end(known -> known == cluster && isUnused(known)));
   }
 
   static KafkaCluster start(ConclaveTest test, UnaryOperator<String> resolve) {

@@ -23,6 +23,7 @@ import org.opentest4j.TestAbortedException;
 final class ConclaveExtension implements BeforeAllCallback, BeforeEachCallback, AfterTestExecutionCallback,
     AfterEachCallback, InvocationInterceptor, ParameterResolver {
   private static final ExtensionContext.Namespace NAMESPACE = ExtensionContext.Namespace.create(TestReport.class);
+  private static final String MARKED = "marked";
   private static final String BROKER = "org.springframework.kafka.test.EmbeddedKafkaBroker";
   private static final String QUARKUS_WARNING = "conclave: WARNING: @ConclaveTest does not set kafka.bootstrap.servers "
       + "for Quarkus, so the application can reach another Kafka. Use @QuarkusTestResource(QuarkusCluster.class).";
@@ -83,7 +84,9 @@ final class ConclaveExtension implements BeforeAllCallback, BeforeEachCallback, 
     String name = context.getRequiredTestClass().getName() + "." + context.getRequiredTestMethod().getName();
     // The repetitions of a method differ only in their display names.
     if (!context.getDisplayName().endsWith(")")) name += " " + context.getDisplayName();
-    context.getStore(NAMESPACE).put(TestReport.class, ClassScope.of(context).beginTest(name));
+    TestReport report = ClassScope.of(context).beginTest(name);
+    context.getStore(NAMESPACE).put(TestReport.class, report);
+    context.getStore(NAMESPACE).put(MARKED, report);
   }
 
   /** This comes before the AfterEach methods, which may close the clients. */
@@ -96,6 +99,8 @@ final class ConclaveExtension implements BeforeAllCallback, BeforeEachCallback, 
   @Override
   public void afterEach(ExtensionContext context) {
     reportFailure(context);
+    TestReport marked = context.getStore(NAMESPACE).remove(MARKED, TestReport.class);
+    if (marked != null) marked.mark(true);
   }
 
   private static void reportFailure(ExtensionContext context) {

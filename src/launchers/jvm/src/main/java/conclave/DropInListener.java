@@ -10,14 +10,18 @@ import org.junit.platform.launcher.TestIdentifier;
 public final class DropInListener implements TestExecutionListener {
   @Override
   public void executionStarted(TestIdentifier started) {
-    if (!started.isTest()) return;
-    String owner = started.getSource().orElse(null) instanceof MethodSource method ? method.getClassName() + "." : "";
-    DropInReports.beginTest(owner + started.getLegacyReportingName());
+    if (started.isTest()) DropInReports.beginTest(nameOf(started));
   }
 
   @Override
   public void executionFinished(TestIdentifier finished, TestExecutionResult result) {
+    if (finished.isTest()) DropInReports.markEnd(nameOf(finished));
     if (finished.isTest()) DropInReports.endTest(result.getStatus() == TestExecutionResult.Status.FAILED);
     else if (finished.getSource().orElse(null) instanceof ClassSource) DropInReports.endClass();
+  }
+
+  private static String nameOf(TestIdentifier test) {
+    String owner = test.getSource().orElse(null) instanceof MethodSource method ? method.getClassName() + "." : "";
+    return owner + test.getLegacyReportingName();
   }
 }

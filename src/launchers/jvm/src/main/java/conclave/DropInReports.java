@@ -1,6 +1,7 @@
 package conclave;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -14,6 +15,8 @@ final class DropInReports {
   /** Those that the present class has started, or that its Spring context uses. */
   private static final Set<DropIn> OF_CLASS = new HashSet<>();
   private static final Map<DropIn, TestReport> REPORTS = new LinkedHashMap<>();
+  /** By the name of each test that has not ended, since JUnit may run several. */
+  private static final Map<String, List<TestReport>> MARKED = new HashMap<>();
   /** Null between tests. */
   private static String testName;
 
@@ -52,6 +55,11 @@ final class DropInReports {
     testName = null;
   }
 
+  static synchronized void markEnd(String name) {
+    MARKED.getOrDefault(name, List.of()).forEach(report -> report.mark(true));
+    MARKED.remove(name);
+  }
+
   static synchronized void endClass() {
     OF_CLASS.clear();
   }
@@ -61,6 +69,8 @@ final class DropInReports {
     try {
       report.beginUnchanged();
       REPORTS.put(dropIn, report);
+      report.mark(false);
+      MARKED.computeIfAbsent(testName, first -> new ArrayList<>()).add(report);
     } catch (ConclaveException error) {
       REPORTS.remove(dropIn); // A test has closed the cluster itself.
     }

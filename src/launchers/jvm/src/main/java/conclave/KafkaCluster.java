@@ -23,6 +23,7 @@ public final class KafkaCluster extends Api.ClusterCalls implements AutoCloseabl
   /** Starts a cluster, or borrows that of conclave run or drill, and returns once clients can use it. */
   public static KafkaCluster start(Consumer<Api.ClusterOptions> options) {
     Map<String, Object> chosen = Options.of(new Api.ClusterOptions(), options, Map.of());
+    IdleContexts.endAll();
     var launch = new Launch();
     return new KafkaCluster(launch.process(), Json.load(Launched.class, Json.parse(launch.order(chosen))));
   }

@@ -11,11 +11,16 @@ import io.quarkus.test.junit.callback.QuarkusTestMethodContext;
 public final class QuarkusListener implements QuarkusTestBeforeEachCallback, QuarkusTestAfterEachCallback {
   @Override
   public void beforeEach(QuarkusTestMethodContext test) {
-    DropInReports.beginTest(test.getTestInstance().getClass().getName() + "." + test.getTestMethod().getName());
+    DropInReports.beginTest(nameOf(test));
   }
 
   @Override
   public void afterEach(QuarkusTestMethodContext test) {
+    DropInReports.markEnd(nameOf(test));
     DropInReports.endTest(test.getTestStatus().isTestFailed());
+  }
+
+  private static String nameOf(QuarkusTestMethodContext test) {
+    return test.getTestInstance().getClass().getName() + "." + test.getTestMethod().getName();
   }
 }

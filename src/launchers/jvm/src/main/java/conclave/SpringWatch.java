@@ -1,5 +1,7 @@
 package conclave;
 
+import static org.springframework.test.annotation.DirtiesContext.HierarchyMode.CURRENT_LEVEL;
+
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -24,9 +26,26 @@ final class SpringWatch implements TestExecutionListener {
   private static final Map<Object, Map<String, String>> SEEN = Collections.synchronizedMap(new WeakHashMap<>());
 
   @Override
+  public void beforeTestClass(TestContext test) {
+    if (IdleContexts.IS_DRILL && test.hasApplicationContext()) IdleContexts.remove(test.getApplicationContext());
+  }
+
+  /** {@link Clusters} ends the contexts that have a cluster of their own. */
+  @Override
+  public void afterTestClass(TestContext test) {
+    if (!IdleContexts.IS_DRILL || !test.hasApplicationContext()) return;
+    if (!(test.getApplicationContext() instanceof ConfigurableApplicationContext context)) return;
+    if (!SEEN.containsKey(context) || context.containsBean(SpringSupport.CLUSTER)) return;
+    IdleContexts.add(context, () -> {
+      if (context.isActive()) test.markApplicationContextDirty(CURRENT_LEVEL);
+    });
+  }
+
+  @Override
   public void beforeTestMethod(TestContext test) {
     if (!test.hasApplicationContext()) return;
     if (!(test.getApplicationContext() instanceof ConfigurableApplicationContext context)) return;
+    IdleContexts.remove(context);
     var clusters = new ArrayList<>(DropInReports.clusters());
     if (context.containsBean(SpringSupport.CLUSTER)) {
       clusters.add(context.getBean(SpringSupport.CLUSTER, KafkaCluster.class));

@@ -61,6 +61,7 @@ final class TestCluster {
     if (test.reset() && belongsToSpring() && mayLackPositions) spring.awaitPositions();
     mayLackPositions = false;
     isUsed = true;
+    report.mark(false);
     return report;
   }
 

@@ -35,6 +35,19 @@ final class TestReport {
     begin(Map.of("betweenTests", "keep"));
   }
 
+  /** Tells conclave run or drill that the test begins, or has ended. */
+  void mark(boolean hasEnded) {
+    if (!cluster.isGiven()) return;
+    boolean wasInterrupted = Thread.interrupted();
+    try {
+      cluster.call("POST /v1/tests/marks", Map.of("name", testName, "hasEnded", hasEnded));
+    } catch (ConclaveException error) {
+      // An older command lacks the route, and the test's own calls report a cluster that is broken.
+    } finally {
+      if (wasInterrupted) Thread.currentThread().interrupt();
+    }
+  }
+
   /** Only the first call asks the cluster. It never throws, since that would hide the error of the test. */
   synchronized void fetch() {
     if (lines != null) return;
