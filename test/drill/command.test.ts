@@ -38,7 +38,7 @@ test('a broken test gives 1 and a command that breaks it again, and a mended one
 
   const script = `conclave() { "${process.execPath}" "${mainFile}" "$@"; }; ${result?.replay?.replace(/^npx /, '') ?? ''}; echo "exit $?"`;
   const { stdout } = await promisify(execFile)('sh', ['-c', script]);
-  assert.match(stdout, /FAILED write-denied:shop:orders[^]*refused and never sent again[^]*exit 1\n$/);
+  assert.match(stdout, /FAILED write-denied:shop:orders[^]*refused and not sent again[^]*exit 1\n$/);
 
   const mended = await runCommand([...DRILL, '--', ...shop('return send()')]);
   assert.is(mended.exitCode, 0, mended.stderr);
@@ -74,11 +74,9 @@ test('known failures pass once they are written, a report lasts without password
 });
 
 test('an acknowledged and lost message fails --fail-on harm and its replay, although the test passes', async () => {
-  const careless = shop('').map((word) => word.replace(/process\.exit\(.*?\)\);/s, 'process.exit(0));'));
+  const careless = shop('').map((word) => word.replace('messages:', 'acks: 1, messages:'));
   const { exitCode, stdout } = await runCommand([
-    ...DRILL,
-    '--only',
-    'leader-lost',
+    ...DRILL.slice(0, -1), 'leader-lost',
     '--fail-on',
     'harm',
     '--',
@@ -91,7 +89,7 @@ test('an acknowledged and lost message fails --fail-on harm and its replay, alth
 test('the reports outlast a command that deletes their folder in each run', async () => {
   const folder = mkdtempSync(join(tmpdir(), 'conclave-reports-'));
   const reports = join(folder, 'target', 'drill');
-  const cleaning = ['sh', '-c', 'rm -r "$0"; echo cleaned; exec "$@"', join(folder, 'target'), ...shop('')];
+  const cleaning = ['sh', '-c', 'rm -r "$0"; echo cleaned; exec "$@"', join(folder, 'target'), ...shop('throw error')];
   const { exitCode, stderr } = await runCommand([
     ...DRILL,
     '--brokers',
