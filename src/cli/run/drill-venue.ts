@@ -18,7 +18,7 @@ import { serviceOf } from './service-command.js';
 
 const KEPT_CHARACTERS = 64 * 1024;
 /** What the drill has read from a pipe is gone, so a replay can only say that a file belongs there. */
-const PIPE = /^\/(?:dev\/(?:stdin|fd\/\d+)|proc\/self\/fd\/\d+)$/;
+const PIPE = /^(?:-|\/dev\/(?:stdin|fd\/\d+)|\/proc\/self\/fd\/\d+)$/;
 
 export interface Keeping {
   readonly folder: ReportFolder;
