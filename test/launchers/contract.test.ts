@@ -8,6 +8,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline';
+import { text } from 'node:stream/consumers';
 import { gunzipSync } from 'node:zlib';
 import { Kafka, logLevel } from 'kafkajs';
 import { suite } from 'uvu';
@@ -78,6 +79,20 @@ test('CONCLAVE_URL alone is left alone; an own cluster outlives Ctrl-C, and ends
     assert.match(await refusalOf({ CONCLAVE_TEST_CLUSTER: own.url }), 'only conclave run and conclave drill lend');
     assert.is(await own.leave(), 0);
   }));
+
+test('the timers of a preloaded agent do not keep the command alive', async () => {
+  const agent = encodeURIComponent('setInterval(() => undefined, 1000)');
+  const { child } = await launch({ NODE_OPTIONS: `--import=data:text/javascript,${agent}` }, { brokers: 1 });
+  child.stdin.end();
+  await eventually(() => child.exitCode === 0, 'it has ended').finally(() => child.kill('SIGKILL'));
+});
+
+test('--from-stdin refuses other flags, and a line that lacks a member', async () => {
+  assert.throws(() => parse('launch', '--from-stdin', '--brokers=1'), /takes the place of all other flags/);
+  const child = spawn(process.execPath, [mainFile, 'launch', '--from-stdin']);
+  child.stdin.write('{"options":{},"secret":"a"}\n');
+  assert.match(await text(child.stderr), 'needs a line of JSON with options, port and secret');
+});
 
 test('the trace of a test has only its requests, and no secret', async () => {
   const own = await launch({ SHOP_PASSWORD: 'open-sesame' }, { brokers: 1, traces: 'unused' });

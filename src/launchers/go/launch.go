@@ -80,10 +80,15 @@ func runOlderLaunch(options string) ([]byte, func(), error) {
 func startProcess(isAnswer func(line []byte) bool, flags ...string) (*process, error) {
 	command := exec.Command("conclave", append([]string{"launch"}, flags...)...)
 	command.Env = environment()
-	input, err := command.StdinPipe()
+	stdin, input, err := os.Pipe()
 	if err != nil {
 		return nil, err
 	}
+	defer stdin.Close()
+	if err := keepFromChildren(input); err != nil {
+		return nil, err
+	}
+	command.Stdin = stdin
 	pipe, err := command.StdoutPipe()
 	if err != nil {
 		return nil, err

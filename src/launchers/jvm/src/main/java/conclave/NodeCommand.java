@@ -29,10 +29,7 @@ record NodeCommand(String node, Path folder, List<String> tried) {
       }
       if (!chosen.isEmpty()) return new NodeCommand(chosen, folder, tried);
       Path own = folder.resolve(Files.exists(folder.resolve("bin/node.exe")) ? "bin/node.exe" : "bin/node");
-      if (!Files.exists(own)) {
-        tried.add("This jar has no Node of its own.");
-        return new NodeCommand("node", folder, tried);
-      }
+      if (!Files.exists(own)) return new NodeCommand("node", folder, tried);
       if (Files.isExecutable(own) || own.toFile().setExecutable(true) && Files.isExecutable(own)) {
         return new NodeCommand(runs(own, tried) ? own.toString() : "node", folder, tried);
       }
