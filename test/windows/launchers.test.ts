@@ -19,7 +19,7 @@ import {
   type WineResult,
 } from '../support/wine.js';
 
-const FOREIGN = { NODE_OPTIONS: '--require "./no & agent!.cjs" --no-such-flag' };
+const FOREIGN = { NODE_OPTIONS: '--require "./no & agent.cjs" --no-such-flag' };
 const PRINT_OPTIONS = ['run', '--brokers=1', '--', 'cmd.exe', '/c', 'set', 'NODE_OPTIONS'];
 const WHEELS = ['pytest==9.2.0', 'colorama==0.4.6'];
 const JUNIT = 'junit-platform-console-standalone';
