@@ -64,6 +64,7 @@ const parts = {
   cli: {
     may: [
       'cluster/faults/faults-in-force',
+      'cluster/helpers/baseline',
       'runtime/load-library',
       'index',
       'drill',
@@ -96,7 +97,7 @@ function rulesOf([part, { may = [], types = [] }], place) {
 /** The part of the command that works with a cluster, or with the files of one. */
 const withCluster = [
   '^src/cli/up/(up|up-config|up-etcd|up-filling|up-input|detach|live-status|live-events|check|heartbeats|message-check)\\.ts$',
-  '^src/cli/(up/provision|up/run-brokers|run/run|run/run-trace|run/drill|run/drill-venue|run/known-failures|launch/lender|input/import-file)\\.ts$',
+  '^src/cli/(up/provision|up/run-brokers|run/run|run/run-trace|run/drill|run/drill-venue|run/known-failures|run/service-command|run/fresh-start|launch/lender|input/import-file)\\.ts$',
   '^src/cli/data/(export|import|location|kafka-source|migrate|migrate-to-kafka|offline|upgrade)\\.ts$',
 ];
 

@@ -1,4 +1,4 @@
-/** The instances of the user's service on one cluster: starts them, waits for the first to connect, and ends them. */
+/** The instances of the user's service on one cluster: starts them, waits until the first is ready, and ends them. */
 import type { ArrivedRequest } from '../broker/host-messages.js';
 import type { Cluster } from '../cluster/cluster.js';
 import { Date } from '../real-time.js';
@@ -11,6 +11,9 @@ const POLL_INTERVAL_MS = 25;
 const SETTLING_MS = { fetching: 100, other: 1_000 };
 /** Between SIGTERM and SIGKILL, when the service is no longer needed. */
 const LAST_GRACE_MS = 2_000;
+/** The port of an instance that has ended may stay open for a moment, as that of a container does. */
+const CLOSING_MS = 2_000;
+const ASKING_INTERVAL_MS = 100;
 
 /** Whether a request is one of the service. */
 export type Owns = (sender: Pick<ArrivedRequest, 'listener' | 'clientId'>) => boolean;
@@ -35,12 +38,30 @@ export interface Instance {
   state: 'needed' | 'spare' | 'frozen' | 'dismissed';
 }
 
+/** A port or URL of the service. */
+export interface ReadyCheck {
+  readonly name: string;
+  /** Resolves with words such as "it answered with 503", or with null if it is ready. Rejects if it is aborted. */
+  ask(signal: AbortSignal): Promise<string | null>;
+}
+
+/** Watches the cluster from each start of the service. Its promises never reject. */
+export interface Freshness {
+  noteStart(): Promise<void>;
+  noteReady(): Promise<void>;
+  /** Whether a reset and another start would lead to the present state. */
+  isUntouched(): Promise<boolean>;
+}
+
 export interface ServiceSetting {
   readonly cluster: Cluster;
   readonly launch: (number: number) => ServiceProcess;
   readonly owns: Owns;
   /** False: it shares the listener with the test. */
   readonly hasListener: boolean;
+  /** Null: it is ready once it has connected. */
+  readonly readyCheck: ReadyCheck | null;
+  readonly freshness: Freshness;
   readonly connectTimeoutMs: number;
   /** How to lead a client to the brokers. */
   readonly addressAdvice: string;
@@ -53,7 +74,7 @@ export class Service {
   onExit: (instance: Instance, how: string, isNeeded: boolean) => void = (_, how) =>
     this.#fail(
       this.connectMs === null
-        ? `the service ${how} before it had connected; it must stay in the foreground, and run until it is stopped`
+        ? `the service ${how} before it ${this.#setting.readyCheck === null ? 'had connected' : 'was ready'}; it must stay in the foreground, and run until it is stopped`
         : `the service ${how} while the test ran; it must run until it is stopped`,
     );
   /** How long it took to be ready. Null: it is not yet. */
@@ -61,6 +82,8 @@ export class Service {
   readonly #setting: ServiceSetting;
   readonly #failure = new AbortController();
   readonly #stopped = new AbortController();
+  /** The instance that the last `begin()` has started. */
+  #begun: Instance | null = null;
   #lastTurn: Promise<unknown> = Promise.resolve();
 
   constructor(setting: ServiceSetting) {
@@ -83,15 +106,26 @@ export class Service {
 
   /** Starts the first instance. Resolves with whether it has become ready. */
   async begin(given?: AbortSignal): Promise<boolean> {
-    const { connectTimeoutMs, addressAdvice } = this.#setting;
+    const { connectTimeoutMs, freshness } = this.#setting;
     const signal = AbortSignal.any([this.failure, this.#stopped.signal, ...(given === undefined ? [] : [given])]);
-    const { startedAt } = this.start(1);
     this.connectMs = null;
-    const isReady = await this.#untilReady(startedAt + connectTimeoutMs, signal).catch(() => false);
+    await Promise.all([this.#checkVacancy(signal).catch(() => undefined), freshness.noteStart()]);
+    if (this.failure.aborted || this.#stopped.signal.aborted) return false;
+    this.#begun = this.start(1);
+    const { startedAt } = this.#begun;
+    const deadline = startedAt + connectTimeoutMs;
+    const refusal = await this.#untilAnswering(deadline, signal);
+    const isReady = refusal === null && (await this.#untilSettled(deadline, signal).catch(() => false));
     const tookMs = Date.now() - startedAt;
     if (isReady) this.connectMs = tookMs;
-    else this.#fail(`the service did not connect to the brokers within ${seconds(tookMs)}; ${addressAdvice}`);
+    else this.#fail(this.#whyNotReady(tookMs, refusal));
+    if (isReady) await freshness.noteReady();
     return isReady;
+  }
+
+  /** Whether it has a readiness check, and passes it. */
+  async answers(signal: AbortSignal): Promise<boolean> {
+    return (await this.#setting.readyCheck?.ask(signal)) === null;
   }
 
   /** Returns the instance with this number, which it starts unless one runs. Throws after `stop()`. */
@@ -114,12 +148,17 @@ export class Service {
     return instance;
   }
 
-  /** A reset takes the topics, offsets and members from under a running service. So it starts afresh after one. */
-  around<Result>(reset: () => Promise<Result>): Promise<Result> {
+  /**
+   * A reset takes the topics, offsets and members from under a running service. So it starts afresh after one. If nothing
+   * has happened since its start, both are left out, unless the reset `addsParts`.
+   */
+  around(reset: () => Promise<void>, addsParts = false): Promise<void> {
     const done = this.#lastTurn.then(async () => {
+      const isAlone = this.#begun?.state === 'needed' && this.instances.at(-1) === this.#begun;
+      if (!addsParts && isAlone && (await this.#setting.freshness.isUntouched())) return;
       await this.#endAll();
       try {
-        return await reset();
+        await reset();
       } finally {
         if (!this.#stopped.signal.aborted) await this.begin();
       }
@@ -146,9 +185,49 @@ export class Service {
     if (!this.#stopped.signal.aborted) this.#failure.abort(problem);
   }
 
-  /** A consumer that begins at the end would miss what is written before it fetches. But one without a topic never fetches. */
-  async #untilReady(deadline: number, signal: AbortSignal): Promise<boolean> {
-    const { cluster, hasListener } = this.#setting;
+  #whyNotReady(tookMs: number, refusal: string | null): string {
+    const { readyCheck, addressAdvice } = this.#setting;
+    const within = `within ${seconds(tookMs)}`;
+    if (readyCheck === null)
+      return `the service did not connect to the brokers ${within}; ${addressAdvice}; if it connects only on demand, name its own port with --ready`;
+    if (refusal === null) return `the service answered at ${readyCheck.name}, but had not settled ${within}`;
+    return `the service was not ready at ${readyCheck.name} ${within}: ${refusal}; check --ready, or raise --timeout`;
+  }
+
+  /** The test would otherwise talk to another program, such as an instance that the user has left running. */
+  async #checkVacancy(signal: AbortSignal): Promise<void> {
+    const deadline = Date.now() + CLOSING_MS;
+    while (this.instances.every(({ state }) => state === 'dismissed') && (await this.answers(signal))) {
+      if (Date.now() >= deadline) {
+        this.#fail(
+          `something answers at ${this.#setting.readyCheck?.name} before the service has started; stop it, or give the service and --ready another port`,
+        );
+        return;
+      }
+      await sleep(ASKING_INTERVAL_MS, signal);
+    }
+  }
+
+  /** Resolves with the last refusal, or with null once there is none. */
+  async #untilAnswering(deadline: number, signal: AbortSignal): Promise<string | null> {
+    const { readyCheck } = this.#setting;
+    if (readyCheck === null) return null;
+    let refusal = 'it did not answer';
+    while (!signal.aborted && Date.now() < deadline) {
+      const answer = await readyCheck.ask(signal).catch(() => refusal);
+      if (answer === null) return null;
+      refusal = answer;
+      await sleep(ASKING_INTERVAL_MS, signal).catch(() => undefined);
+    }
+    return refusal;
+  }
+
+  /**
+   * A consumer that begins at the end would miss what is written before it fetches. But one without a topic never fetches.
+   * A service that has passed its readiness check gets the same time to connect, and need not do so.
+   */
+  async #untilSettled(deadline: number, signal: AbortSignal): Promise<boolean> {
+    const { cluster, hasListener, readyCheck } = this.#setting;
     const store = cluster.store();
     const seen = new Set<string>();
     try {
@@ -164,7 +243,8 @@ export class Service {
         if (seen.size > before || groups.some(({ state }) => state !== 'Stable' && state !== 'Empty'))
           activeAt = Date.now();
         const readyAt = Math.min(deadline, activeAt + SETTLING_MS[hasFetched ? 'fetching' : 'other']);
-        if (Date.now() >= (clients.length > 0 ? readyAt : deadline)) return clients.length > 0;
+        const isThere = clients.length > 0 || readyCheck !== null;
+        if (Date.now() >= (isThere ? readyAt : deadline)) return isThere;
         await sleep(POLL_INTERVAL_MS, signal);
       }
     } finally {

@@ -26,7 +26,8 @@ export class Supervisor {
     this.#cluster = cluster;
     this.#record = record;
     this.owns = service.owns;
-    service.failure.addEventListener('abort', () => this.remarks.push('The service did not connect to the brokers.'));
+    const { failure } = service;
+    failure.addEventListener('abort', () => this.remarks.push(`The test could not go on: ${String(failure.reason)}.`));
     service.onExit = (instance, how, isNeeded) => {
       const isRestarted = isNeeded && (this.#crashes += 1) <= MAX_RESTARTS;
       const then = isRestarted ? 'was restarted' : `stayed down, after ${MAX_RESTARTS} restarts`;

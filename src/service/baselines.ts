@@ -55,9 +55,21 @@ class Baselines {
   }
 
   /** For the next user of the cluster, who inherits no scope. */
-  async replace(baseline: Baseline | null): Promise<void> {
+  async replace(baseline: Baseline | null, parts: Inventory = NONE.parts): Promise<void> {
     this.#scopes = [];
-    await this.#use({ ...NONE, baseline });
+    await this.#use({ ...NONE, baseline, parts });
+  }
+
+  /** A baseline of the present state, which is not put in force. */
+  async snapshot(): Promise<Baseline> {
+    const state = await this.#cluster.setBaseline();
+    await this.#cluster.setBaseline(this.#present.baseline);
+    return state;
+  }
+
+  /** The state after the next reset. Null: an empty cluster. Undefined: parts of the baseline are still to be removed. */
+  get next(): Baseline | null | undefined {
+    return this.#present.ended.length === 0 ? this.#present.baseline : undefined;
   }
 
   open(): number {

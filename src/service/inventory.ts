@@ -4,7 +4,7 @@ import { subjectPath } from '../registry/files/requests.js';
 import { registryOf } from './registry-requests.js';
 
 /** It belongs to the registry, and to no scope. */
-const SCHEMAS_TOPIC = '_schemas';
+export const SCHEMAS_TOPIC = '_schemas';
 
 /** It does nothing if the part is gone already. */
 export type Removal = () => Promise<void>;
@@ -30,11 +30,15 @@ export async function takeInventory(cluster: Cluster, store: MetadataStore): Pro
   return new Map([...topicsIn(stored, store), ...settingsIn(stored, store), ...(await listSchemas(cluster))]);
 }
 
+export function keyOfTopic(name: string): string {
+  return JSON.stringify(['topic', name]);
+}
+
 function topicsIn({ topics }: Stored, store: MetadataStore): Entry[] {
   return topics
     .filter(({ name }) => name !== SCHEMAS_TOPIC)
     .map(({ name }) => [
-      JSON.stringify(['topic', name]),
+      keyOfTopic(name),
       async () => {
         if ((await store.getTopic(name)) !== undefined) await store.deleteTopic(name);
       },

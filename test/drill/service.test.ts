@@ -49,11 +49,20 @@ test.after(() => rmSync(folder, { recursive: true }));
 
 const CLUSTER = ['--brokers', '1', '--topic', 'in:1', '--topic', 'out:1', '--timeout', '2m'];
 const TEST = ['--', process.execPath, script, 'test'];
-/** It prints its address, and begins with a reset, as a launcher does. */
-const AFTER_RESET = [
-  ...['--', 'sh', '-c', 'echo $KAFKA_BOOTSTRAP_SERVERS; ("$0" "$1" baseline && "$0" "$1" reset) >&2 && "$0" "$2" test'],
+/** A test of these steps, in which `conclave` is the command, and `work` sends a message and waits for its commit. */
+const steps = (text: string): string[] => [
+  ...[
+    '--',
+    'sh',
+    '-ec',
+    `main=$1 script=$2; conclave() { "$0" "$main" "$@" >&2; }; work() { "$0" "$script" test; }; ${text}`,
+  ],
   ...[process.execPath, mainFile, script],
 ];
+/** It prints its address, and begins with a reset that has something to undo. */
+const AFTER_RESET = steps(
+  'echo $KAFKA_BOOTSTRAP_SERVERS; conclave baseline; conclave topic create stray; conclave reset; work',
+);
 /** `second`: code with which a second instance begins. */
 const service = (second = ''): string[] => ['--service', `"${process.execPath}" "${script}" service '${second}'`];
 
@@ -76,8 +85,44 @@ test('run gives it a listener with the same login, starts it afresh after a rese
   assert.equal(await instances(), []);
 });
 
+test('a reset restarts it only if there is something to undo', async () => {
+  const body = `JSON.stringify({ api: 'Produce', error: 'NOT_ENOUGH_REPLICAS' })`;
+  const fault = `fetch(process.env.CONCLAVE_URL + '/v1/disturbances', { method: 'POST', headers: { 'content-type': 'application/json' }, body: ${body} })`;
+  const story = [
+    ['conclave baseline; conclave reset', 0],
+    ['work; conclave reset', 1],
+    ['conclave reset', 0],
+    [`"$0" -e "${fault}"; conclave reset`, 1],
+    ['conclave topic create kept; conclave baseline; conclave topic delete kept; conclave reset', 1],
+  ] as const;
+  const text = story.map(([step]) => `echo STEP >&2; ${step}`).join('; ');
+  const { exitCode, stderr } = await runCommand(['run', ...CLUSTER, ...service(), ...steps(text)]);
+  assert.is(exitCode, 0, stderr);
+  assert.equal(
+    stderr.split('STEP').map((part) => part.match(/^\[service[^\]]*\] at/gm)?.length ?? 0),
+    [1, ...story.map(([, starts]) => starts)],
+  );
+});
+
+test('a launcher restarts it for its first test only if it adds a topic', async () => {
+  const launcher = JSON.stringify(createRequire(import.meta.url).resolve('conclave/node-test'));
+  const file = join(folder, 'single.mjs');
+  writeFileSync(
+    file,
+    `import { test } from 'node:test';
+    import { testCluster } from ${launcher};
+    const cluster = testCluster({ topics: [process.env.TOPIC] });
+    test('it has its topic', () => cluster.topic(process.env.TOPIC).offsets());`,
+  );
+  for (const [TOPIC, starts] of Object.entries({ in: 1, added: 2 })) {
+    const words = ['run', ...CLUSTER, '--schema-registry', ...service(), '--', process.execPath, file];
+    const { exitCode, stdout, stderr } = await runCommand(words, { TOPIC });
+    assert.equal([exitCode, stderr.match(/^\[service[^\]]*\] at/gm)?.length], [0, starts], stdout + stderr);
+  }
+});
+
 test('a clear leaves it running, and a drill still sets its fault', async () => {
-  const afterClear = AFTER_RESET.map((word) => word.replace(' reset)', ' clear)'));
+  const afterClear = AFTER_RESET.map((word) => word.replace(' reset;', ' clear;'));
   const run = await runCommand(['run', ...CLUSTER, ...service(), ...afterClear]);
   assert.is(run.exitCode, 0, run.stderr);
   assert.equal(run.stderr.match(/^\[service[^\]]*\] at/gm), ['[service] at']);

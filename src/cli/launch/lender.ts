@@ -10,6 +10,7 @@ import { invalid, messageOf } from '../../errors.js';
 import type { Baseline, Cluster, TopicInfo } from '../../index.js';
 import { isObject } from '../../objects.js';
 import { baselinesOf } from '../../service/baselines.js';
+import { keyOfTopic, takeInventory, type Inventory } from '../../service/inventory.js';
 import type { AroundReset, Lending } from '../../service/parts.js';
 import type { Terminal } from '../output/terminal.js';
 import { RUN_DEFAULTS, type TestCommand } from '../run/run-command.js';
@@ -52,6 +53,11 @@ type Naming = Pick<TestCommand, 'cluster' | 'variables'> & {
   readonly hide?: (text: string) => string;
 };
 
+interface FirstState {
+  readonly baseline: Baseline;
+  readonly parts: Inventory;
+}
+
 interface Loan {
   /** Null: an older launcher does not say. */
   readonly borrower: string | null;
@@ -64,7 +70,7 @@ interface Loan {
 interface Stock {
   readonly served: ServedCluster;
   /** The state before the command began, or why a launcher cannot use the cluster. */
-  readonly before: Baseline | string;
+  readonly before: FirstState | string;
   readonly tests: TestMarks;
   /** All are of one borrower. The last has the cluster. */
   readonly loans: Loan[];
@@ -171,7 +177,6 @@ class Lender {
     const topics = topicsOf(wanted);
     const stock = await this.#take(loan);
     const { cluster } = stock.served;
-    const baselines = baselinesOf(cluster);
     const giveBack = async (): Promise<void> => {
       // The cluster may have stopped.
       stock.returning = stock.returning.then(() => this.#endLoan(stock, loan)).catch(() => undefined);
@@ -180,15 +185,7 @@ class Lender {
     };
     try {
       if (typeof stock.before === 'string') throw invalid(stock.before);
-      await baselines.replace(stock.before);
-      await this.aroundReset(async () => {
-        await cluster.reset();
-        await checkOptions(cluster, wanted, this.#naming.cluster);
-        if (wanted.schemaRegistry === true && cluster.schemaRegistryUrl === undefined)
-          await cluster.startSchemaRegistry();
-        await provide(cluster, topics);
-        await baselines.take();
-      });
+      await this.#prepare(cluster, stock.before, wanted, topics);
       returned.throwIfAborted();
     } catch (error) {
       await giveBack();
@@ -197,6 +194,27 @@ class Lender {
     loan.testsBefore = stock.tests.count;
     returned.addEventListener('abort', () => void giveBack());
     return launchedOf(stock.served, this.#naming, true);
+  }
+
+  async #prepare(cluster: Cluster, first: FirstState, wanted: Wanted, topics: readonly NamedTopic[]): Promise<void> {
+    const baselines = baselinesOf(cluster);
+    const lacksRegistry = wanted.schemaRegistry === true && cluster.schemaRegistryUrl === undefined;
+    const meetOptions = async (): Promise<void> => {
+      await checkOptions(cluster, wanted, this.#naming.cluster);
+      if (lacksRegistry) await cluster.startSchemaRegistry();
+      await provide(cluster, topics);
+    };
+    await baselines.replace(first.baseline, first.parts);
+    if (!lacksRegistry && topics.every(({ name }) => first.parts.has(keyOfTopic(name)))) {
+      // There is nothing to add, so a service that has just started can go on.
+      await this.aroundReset(() => cluster.reset());
+      return meetOptions();
+    }
+    await this.aroundReset(async () => {
+      await cluster.reset();
+      await meetOptions();
+      await baselines.take();
+    }, true);
   }
 
   /** An earlier loan of the same borrower gets its set-up back. */
@@ -255,10 +273,11 @@ function isLeftBy({ loans, tests }: Stock, borrower: string | null): boolean {
 }
 
 /** Until a launcher asks, a reset goes on deleting all topics. */
-async function stateOf(cluster: Cluster): Promise<Baseline> {
-  const state = await cluster.setBaseline();
+async function stateOf(cluster: Cluster): Promise<FirstState> {
+  const baseline = await cluster.setBaseline();
   await cluster.setBaseline(null);
-  return state;
+  const store = cluster.store();
+  return { baseline, parts: await takeInventory(cluster, store).finally(() => store.close()) };
 }
 
 function topicsOf({ topics = [] }: Wanted): NamedTopic[] {

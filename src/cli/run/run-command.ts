@@ -3,6 +3,7 @@
 import { Command, Option } from 'commander';
 import { parseVariables } from './address-templates.js';
 import { usageError } from '../errors.js';
+import { JOB_PLACEHOLDER, parseReady } from './ready-check.js';
 import {
   addClusterOptions,
   clusterRequest,
@@ -20,6 +21,9 @@ export interface RunRequest extends TestCommand {
 export interface ParsedRunOptions extends ParsedClusterOptions {
   env?: string[];
   service?: string;
+  ready?: string;
+  /** Only a drill has them. */
+  jobs?: number;
 }
 
 /** The user's command, and the cluster that it gets. */
@@ -31,6 +35,8 @@ export interface TestCommand {
   variables: readonly string[];
   /** For a shell. Null: the test starts what it needs. */
   service: string | null;
+  /** The port or URL of the service. Null: it is ready once it has connected. */
+  ready: string | null;
 }
 
 export const RUN_DEFAULTS: ClusterDefaults = { brokers: 3, hasSample: false, hasFreePorts: true, hasAdvice: true };
@@ -45,6 +51,7 @@ Examples:
   $ conclave run --env 'BROKER_URL=kafka://{address}' -- pytest
   $ conclave run --port 9092 -- npm test
   $ conclave run --service 'python billing.py' -- pytest
+  $ conclave run --service 'npm start' --ready http://localhost:8080/health -- npm test
   $ conclave run --report reports -- npm test
   $ conclave run -- sh -c 'kcat -L -b $KAFKA_BOOTSTRAP_SERVERS'
 
@@ -61,7 +68,7 @@ Placeholders of --env NAME=TEMPLATE:
 Exit codes:
   that of the command, or 128 plus the number of the signal that ended it
   1, 2, 124  the cluster did not start, as with up
-  1          the service did not connect, or ended before the command
+  1          the service did not become ready, or ended before the command
   126, 127   the command cannot be run, or is not found`;
 
 export function runCommand(ask: (request: RunRequest) => void): Command {
@@ -85,7 +92,9 @@ export function commandWithCluster(name: string, own: readonly Option[]): Comman
     "another variable for the brokers, also as 'NAME=kafka://{address}'; may be repeated",
   );
   const service = new Option('--service <command>', 'start this with a shell first, and wait until it has connected');
-  for (const option of [...own, service, env.argParser(parseVariables)]) command.addOption(option);
+  const ready = new Option('--ready <port|url>', 'wait until the service answers here, even if it has not connected');
+  for (const option of [...own, service, ready.argParser(parseReady), env.argParser(parseVariables)])
+    command.addOption(option);
   return addClusterOptions(command, RUN_DEFAULTS);
 }
 
@@ -96,12 +105,24 @@ export function testCommandOf(name: string, [program = '', ...rest]: string[], o
   if (!cluster.schemaRegistry && variables.some((entry) => entry.includes('{registry}'))) {
     throw usageError('{registry} in --env needs --schema-registry');
   }
-  const { service = null } = options;
+  const { service = null, ready = null } = options;
+  checkReady(options);
   if (service?.trim() === '') throw usageError("--service needs a command, as in: --service 'python billing.py'");
   return {
     cluster: { ...cluster, ...(service !== null && { hasService: true }) },
     words: [program, ...rest],
     variables,
     service,
+    ready,
   };
+}
+
+function checkReady({ ready, service, jobs = 1 }: ParsedRunOptions): void {
+  if (ready === undefined) return;
+  if (service === undefined) throw usageError("--ready needs the command to wait for, as in: --service 'npm start'");
+  if (jobs > 1 && !ready.includes(JOB_PLACEHOLDER)) {
+    throw usageError(
+      `the services of --jobs cannot share a port: let each listen at 808$CONCLAVE_JOB, and write --ready '808${JOB_PLACEHOLDER}'`,
+    );
+  }
 }

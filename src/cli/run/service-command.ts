@@ -6,6 +6,8 @@ import { messageOf } from '../../errors.js';
 import type { GivenCluster } from '../launch/lender.js';
 import { fillVariables } from './address-templates.js';
 import { followOutput, startChild, type TextSink } from './child.js';
+import { FreshStart } from './fresh-start.js';
+import { readyCheckOf } from './ready-check.js';
 import { ADDRESS_ADVICE, type TestCommand } from './run-command.js';
 
 /** A longer line is passed on in parts. */
@@ -22,9 +24,10 @@ interface Surroundings {
   readonly write: (lines: string) => void;
 }
 
-/** Null: the user has named none. It is started afresh after each reset of the cluster. */
+/** Null: the user has named none. It is started afresh after each reset that has something to undo. */
 export function serviceOf(request: TestCommand, given: GivenCluster, surroundings: Surroundings): Service | null {
-  const [{ service: command, variables }, { cluster }] = [request, given];
+  const { service: command, variables, ready } = request;
+  const { cluster } = given;
   if (command === null) return null;
   const own = cluster.brokerIds.flatMap((id) =>
     cluster.broker(id).listeners.flatMap(({ name, address }) => (name === SERVICE_LISTENER ? [address] : [])),
@@ -50,10 +53,12 @@ export function serviceOf(request: TestCommand, given: GivenCluster, surrounding
     launch,
     owns,
     hasListener: own.length > 0,
+    readyCheck: ready === null ? null : readyCheckOf(ready, surroundings.environment['CONCLAVE_JOB'] ?? '1'),
+    freshness: new FreshStart(cluster),
     connectTimeoutMs,
     addressAdvice: ADDRESS_ADVICE,
   });
-  given.wrapResets((reset) => service.around(reset));
+  given.wrapResets((reset, addsParts) => service.around(reset, addsParts));
   return service;
 }
 
