@@ -78,10 +78,12 @@ export function planDrill(all: readonly Fault[], quiet: QuietRuns, selection: Se
   const parts = faults.map((fault) =>
     placeFault(fault, found.get(fault.site)?.filter(isDrilled) ?? [], brokers, selection),
   );
-  const steps = chosen(
-    parts.flatMap((part) => part.steps),
-    selection,
-  );
+  const offered = parts.flatMap((part) => part.steps);
+  const usual = chosen(offered, selection);
+  // `service-killed` also reaches a service that has places only for the optional kills.
+  const ofService = offered.filter(({ fault, place }) => fault.needsService === true && place.moment === 'first');
+  const isVain = usual.length === 0 && selection.only.length > 0 && selection.only.every(isGeneral);
+  const steps = isVain ? chosen(ofService, { ...selection, isAll: true }) : usual;
   const gaps = parts.flatMap(({ fault, reason }) =>
     reason !== null && isWanted(fault, selection) ? [{ fault: fault.name, reason }] : [],
   );

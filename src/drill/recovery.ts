@@ -1,12 +1,27 @@
 /** Whether a client has got over a fault while the test still ran. A test that ends earlier has checked nothing. */
 import { finishedBy, isCommit, succeeded, textIn, writesOf, type Aftermath } from './traffic.js';
 
+/** In this time after its start, a successor would have taken up what was left. */
+const IDLE_MS = 1_000;
+
 /** The client has written to the topic again. With `acks=0` it gets no response, so the broker's word counts. */
 export function hasWrittenAgain({ requests, hit }: Aftermath): boolean {
   return writesOf({ requests }).some(
     ({ request, topic, offset }) =>
       request.at >= hit.at && request.fault !== hit.faultId && topic === hit.subject && offset !== null,
   );
+}
+
+/** Like `hasWrittenAgain`, but what the instance had sent before its end does not count. */
+export function hasWrittenSinceEnd(aftermath: Aftermath): boolean {
+  const { hit } = aftermath;
+  const [end] = hit.ended;
+  return end !== undefined && hasWrittenAgain({ ...aftermath, hit: { ...hit, at: end.at + 1 } });
+}
+
+/** The write has taken effect, so a successor may have nothing to write. It has had the time to. */
+export function hasSuccessorIdled({ hit, endedAt }: Aftermath): boolean {
+  return hit.overAt !== null && endedAt - hit.overAt >= IDLE_MS;
 }
 
 /** The group has committed since the fault. If it never commits, its member has got further messages. */

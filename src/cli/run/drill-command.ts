@@ -69,10 +69,14 @@ Faults of the --service, which the drill starts for each run. Only its clients a
   service-killed-after-delivery  kill -9 and a restart, after messages have arrived
   service-killed-before-commit   the same between a write and the commit
   service-killed-after-commit    the same just after a commit
-  service-killed-before-acceptance  the same in a share group; service-killed names all four
+  service-killed-before-acceptance  the same in a share group
   service-stopped                SIGTERM in the middle of a batch, and a restart
   service-doubled                a second instance joins during the work
   service-frozen                 it stands still until another has its partitions, and goes on
+  service-killed-before-write    kill -9 at a write, which is lost; needs no group (with --all)
+  service-killed-after-write     the same between a write and its response (with --all)
+  service-stopped-at-write       SIGTERM during a write, and a restart (with --all)
+The name service-killed stands for all kills.
 
 The command must pass without faults. It finds the brokers as with conclave run, and runs
 once for each place, which --plan lists. Only Kafka is reset between runs.
@@ -94,9 +98,10 @@ function ownOptions(): Option[] {
       parseDuration,
     ),
     new Option('--plan', 'only list the places, with an estimate of their time'),
-    new Option('--budget <duration>', 'end after this time; each kind of fault comes once before any twice').argParser(
-      parseDuration,
-    ),
+    new Option(
+      '--budget <duration>',
+      'end after this time; crashes come first, then each kind of fault once',
+    ).argParser(parseDuration),
     new Option('--jobs <count>', 'places to try side by side, each on its own cluster (default: 1)').argParser(
       countUpTo(32),
     ),

@@ -9,7 +9,9 @@ import { memberOf } from '../supervisor.js';
 import { COMMIT_APIS, sum, textIn } from '../traffic.js';
 import { groupsOf } from './delivery.js';
 
-const POLL_INTERVAL_MS = 20;
+export const POLL_INTERVAL_MS = 20;
+/** In this time the service notices SIGTERM. Then the request that was held goes on. */
+export const NOTICE_MS = 100;
 
 export interface Work {
   /** The Fetch with which the work began, or with which it reached the moment. */

@@ -2,6 +2,7 @@
 import type { Fault } from '../fault.js';
 import { acceptanceLost, lockExpired } from './acceptances.js';
 import { ackLost } from './ack-lost.js';
+import { killedAfterWrite, killedBeforeWrite, stoppedAtWrite } from './at-write.js';
 import { coordinatorMoved } from './coordinator-moved.js';
 import { endTxnLost } from './end-txn-lost.js';
 import { evicted } from './evicted.js';
@@ -47,4 +48,7 @@ export const FAULTS: readonly Fault[] = [
   serviceStopped,
   serviceDoubled,
   serviceFrozen,
+  killedBeforeWrite,
+  killedAfterWrite,
+  stoppedAtWrite,
 ];

@@ -3,10 +3,7 @@ import { hasSignals } from '../../platform/system.js';
 import type { Fault } from '../fault.js';
 import { hasWorkedOn } from '../recovery.js';
 import { GROUP_READS } from '../sites.js';
-import { atWork, markWork, momentsOfWork, restart } from './at-work.js';
-
-/** In this time the service notices the signal. Then the request that was held goes on. */
-const NOTICE_MS = 100;
+import { atWork, markWork, momentsOfWork, NOTICE_MS, restart } from './at-work.js';
 
 export const serviceStopped: Fault = {
   name: 'service-stopped',
