@@ -13,7 +13,7 @@ import { planDrill, testOfStep, type Plan, type Step } from './plan.js';
 import { problemOf, type Advice } from './quiet-runs.js';
 import { Rehearsals, type Limits, type Rehearsed, type Rig } from './rehearsals.js';
 import type { DrillReport, DrillResult } from './report.js';
-import { estimateOf, idOfStep, inRounds, shardOf } from './schedule.js';
+import { estimateOf, idOfStep, inRounds, neededFor, shardOf } from './schedule.js';
 import type { Owns } from './service.js';
 import { sleep } from './sleep.js';
 import { notTried } from './not-tried.js';
@@ -106,7 +106,9 @@ class Course {
   readonly #plan: Plan;
   readonly #findings: readonly Finding[];
   readonly #rules: { readonly failOn: Options['failOn']; readonly known: KnownFailures };
+  /** The longer of the quiet runs sets the limits. The shorter gives the estimates, since the first may fill caches. */
   readonly #quietMs: number;
+  readonly #usualMs: number;
   readonly #background: Background;
   readonly #results = new Map<Step, DrillResult>();
   /** In the order of their first run, from 1. */
@@ -119,7 +121,9 @@ class Course {
     this.#whole = planDrill(FAULTS, [first.traffic, second.traffic], options.selection, jobs[0]?.brokers ?? 0);
     this.#rules = { failOn: options.failOn, known: new KnownFailures(options.known, this.#whole.places, hostname()) };
     this.#plan = shardOf(this.#whole, options.shard);
-    this.#quietMs = Math.max(...[first, second].map(({ traffic }) => traffic.endedAt - traffic.startedAt));
+    const durations = [first, second].map(({ traffic }) => traffic.endedAt - traffic.startedAt);
+    this.#quietMs = Math.max(...durations);
+    this.#usualMs = Math.min(...durations);
     const { namings } = this.#plan;
     const accounts = [new Account(first.traffic, namings), new Account(second.traffic, namings)] as const;
     this.#findings = [...second.findings, ...earlyCommits(accounts)];
@@ -165,7 +169,7 @@ class Course {
       id: idOfStep(step),
       description: descriptionOf(step, options.outageMs),
       test: testOfStep(step),
-      estimateMs: this.#estimateOf(step),
+      estimateMs: estimateOf(step, this.#usualMs, options.outageMs),
     }));
     return {
       ok: isComplete && !results.some(fails) && (isIdle || hasStruck({ results })),
@@ -177,10 +181,6 @@ class Course {
       leftOut: open,
       notTried: notTried(this.#whole, steps.length, options),
     };
-  }
-
-  #estimateOf(step: Step): number {
-    return estimateOf(step, this.#quietMs, this.#setting.options.outageMs);
   }
 
   /** The first error ends all jobs. */
@@ -200,7 +200,8 @@ class Course {
   /** A run that the budget would cut is not begun, but a shorter one may be. The first is begun in any case. */
   async #begin(step: Step, job: Rehearsals): Promise<void> {
     const { options, clock } = this.#setting;
-    if (this.#numbers.size > 0 && clock.elapsedMs + this.#estimateOf(step) > (options.budgetMs ?? Infinity)) return;
+    const neededMs = neededFor(step, this.#usualMs, options.outageMs);
+    if (this.#numbers.size > 0 && clock.elapsedMs + neededMs > (options.budgetMs ?? Infinity)) return;
     this.#numbers.set(step, this.#numbers.size + 1);
     this.#tell(step, null);
     await this.#attempt(step, job);

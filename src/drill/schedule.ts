@@ -33,7 +33,8 @@ export function shardOf(plan: Plan, { index, count }: Options['shard']): Plan {
 
 /**
  * The first round has one place of each kind of fault, and the rest also takes the kinds in turn. Each kind begins at another
- * place, so that a short budget is not spent on the first client alone.
+ * place, so that a short budget is not spent on the first client alone. The faults of the service lead each round, and all
+ * their first moments belong to the first, so that neither Kafka's faults nor their repetitions use up their time.
  */
 export function inRounds(steps: readonly Step[]): [first: Step[], rest: Step[]] {
   const kinds = [...new Set(steps.map(({ fault }) => fault))];
@@ -48,8 +49,18 @@ export function inRounds(steps: readonly Step[]): [first: Step[], rest: Step[]] 
     ];
     return inTurn.map((step, round) => ({ step, round }));
   });
-  const ordered = ranked.sort((one, other) => one.round - other.round).map(({ step }) => step);
-  return [ordered.slice(0, kinds.length), ordered.slice(kinds.length)];
+  const rank = ({ fault }: Step): number => (fault.needsService === true ? 0 : 1);
+  const ordered = ranked
+    .sort((one, other) => one.round - other.round || rank(one.step) - rank(other.step))
+    .map(({ step }) => step);
+  const isFirst = ({ fault, place }: Step, at: number): boolean =>
+    at < kinds.length || (fault.needsService === true && place.moment === 'first');
+  return [ordered.filter(isFirst), ordered.filter((step, at) => !isFirst(step, at))];
+}
+
+/** What must be left of a budget for a run to begin. A guess at the time of a restart must not keep a crash out. */
+export function neededFor(step: Step, quietMs: number, outageMs: number): number {
+  return step.fault.needsService === true ? quietMs : estimateOf(step, quietMs, outageMs);
 }
 
 /** For a run that passes. */

@@ -6,7 +6,7 @@ import { fails, gated } from '../../src/drill/gate.js';
 import { KnownFailures } from '../../src/drill/known.js';
 import { reportText } from '../../src/drill/report-text.js';
 import { junitXml } from '../../src/drill/junit.js';
-import { inRounds, shardOf } from '../../src/drill/schedule.js';
+import { inRounds, neededFor, shardOf } from '../../src/drill/schedule.js';
 import { resultOfGap } from '../../src/drill/verdict.js';
 import type { ClientRequest, DrillResult } from '../../src/index.js';
 import { commit, fetch, idsOf, plan, QUIET, request, traffic, write } from './records.js';
@@ -139,6 +139,19 @@ test('under a budget each kind comes once before any comes twice, and begins wit
       ['ack-lost a', 'outage b'],
       ['ack-lost b', 'outage c', 'ack-lost c', 'outage a'],
     ],
+  );
+});
+
+test('under a budget the crashes come first, and neither repetitions nor estimates keep one out', () => {
+  const { steps } = planOf(writers('a', 'b'), { only: ['outage', 'service-killed-after-write'], owns: () => true });
+  const [first, rest] = inRounds(steps);
+  assert.equal(
+    [first, rest].map((round) => round.map(({ fault }) => fault.name)),
+    [['service-killed-after-write', 'outage', 'service-killed-after-write'], ['outage']],
+  );
+  assert.equal(
+    first.map((step) => neededFor(step, 1_000, 4_000)),
+    [1_000, 5_500, 1_000],
   );
 });
 
