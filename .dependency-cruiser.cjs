@@ -64,6 +64,7 @@ const parts = {
   cli: {
     may: [
       'cluster/faults/faults-in-force',
+      'cluster/own-cluster-note',
       'cluster/helpers/baseline',
       'runtime/load-library',
       'index',

@@ -14,7 +14,7 @@ export function innermostOf<Test extends { readonly name: string }>(running: rea
 }
 
 /** Several only if they ran side by side. */
-export function testsAt({ tests = [] }: Pick<Traffic, 'tests'>, at: number): TestSpan[] {
+function testsAt({ tests = [] }: Pick<Traffic, 'tests'>, at: number): TestSpan[] {
   return innermostOf(tests.filter(({ startedAt, endedAt }) => startedAt <= at && at <= endedAt));
 }
 
