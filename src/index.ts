@@ -51,6 +51,7 @@ export {
 } from './cluster/helpers/effective-settings.js';
 export type { SchemaRegistryOptions } from './cluster/options/registry-options.js';
 export type { UsedSchema } from './registry/codec.js';
+export type { HelperCall } from './cluster/helpers/call-log.js';
 export type { DisturbedRequests, RequestFault, RequestRecord } from './cluster/faults/disturbed-requests.js';
 export type { ClusterEvent } from './cluster/events.js';
 export type { LinkFaults } from './cluster/faults/link-faults.js';

@@ -218,6 +218,8 @@ export interface RecordedBatch extends NamedPartition {
   readonly count: number;
   /** One for the key and value of each message. Empty if they cannot be read, or the record has too many. */
   readonly digests: readonly string[];
+  /** Those of its first messages, as text. */
+  readonly keys?: readonly (string | null)[];
   /** Where the leader has written it, even if the client has not learned that. Null: nowhere, or it is not known. */
   readonly offset: number | null;
   /** The error that the client has received for it. */

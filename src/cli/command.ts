@@ -7,6 +7,8 @@ import { createInterrupts, endBy, type Interrupts } from './interrupts.js';
 import { screenOf } from './output/screen.js';
 import type { Terminal } from './output/terminal.js';
 
+const LAST_WORK_MS = 500;
+
 export async function main(): Promise<number> {
   const interrupts = createInterrupts(() => performance.now(), endBy);
   for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) {
@@ -32,7 +34,16 @@ export async function main(): Promise<number> {
     return exitCodeOf(error);
   } finally {
     if (interrupts.received !== undefined) endBy(interrupts.received);
+    void exitAfterOutput();
   }
+}
+
+/** The timers of an agent that NODE_OPTIONS has loaded would keep the process alive. */
+async function exitAfterOutput(): Promise<void> {
+  for (const stream of [process.stdout, process.stderr]) {
+    if (stream.writableLength > 0) await new Promise((resolve) => stream.write('', resolve));
+  }
+  setTimeout(() => process.exit(), LAST_WORK_MS).unref();
 }
 
 /**

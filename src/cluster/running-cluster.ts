@@ -33,6 +33,7 @@ import type {
 } from './cluster.js';
 import type { DisturbedRequests, RequestFault, RequestRecord } from './faults/disturbed-requests.js';
 import type { ClusterEvent } from './events.js';
+import { CallLog, type HelperCall } from './helpers/call-log.js';
 import { gatherMetrics } from './metrics/gather.js';
 import { createLinkHandle, createNodeHandle } from './handles.js';
 import { contentOf, takeBaseline, type BaselineContent } from './helpers/baseline.js';
@@ -69,6 +70,7 @@ export class RunningCluster implements Cluster {
   #baseline: BaselineContent | null = null;
   #helperStore: MetadataStore | undefined;
   readonly #reports = new TestReports(() => ({ ...this.#watched(), cluster: this }));
+  readonly #calls = new CallLog();
   readonly #stuckGroups = new Set<string>();
 
   constructor(host: ClusterHost) {
@@ -76,6 +78,7 @@ export class RunningCluster implements Cluster {
     this.#proposer = createProposer(host.router);
     this.#reached = {
       ...reachOwnCluster(host, () => (this.#helperStore ??= this.store()).groups),
+      note: this.#calls.note,
       explain: (awaited, waiting) => this.#reports.explain(awaited, waiting),
     };
   }
@@ -154,11 +157,12 @@ export class RunningCluster implements Cluster {
     const rejoinTimeoutMs = integer(options['rejoinTimeoutMs'], 'rejoinTimeoutMs', 0, [0, MAX_DELAY_MS]);
     const reset = (): Promise<void> =>
       resetCluster(this, this.#host, this.#baseline).then(() => this.#reports.restart());
-    await this.#inTurn(async () => {
+    const done = this.#inTurn(async () => {
       if (rejoinTimeoutMs === 0) return reset();
       const { resetAndRejoin } = await import('./helpers/rejoin.js');
       return resetAndRejoin(this.#watched(), reset, rejoinTimeoutMs);
     });
+    await this.#calls.note({ name: 'reset', subject: '' }, done);
   }
 
   async clear(...more: unknown[]): Promise<Cleared> {
@@ -182,7 +186,8 @@ export class RunningCluster implements Cluster {
       return { busy };
     });
     // Its own errors say more, so they get a moment to arrive.
-    return endsBy(cleared, { ...deadline, at: deadline.at + ERROR_GRACE_MS });
+    const ended = endsBy(cleared, { ...deadline, at: deadline.at + ERROR_GRACE_MS });
+    return this.#calls.note({ name: 'clear', subject: '' }, ended);
   }
 
   async waitForIdle(options?: IdleWait): Promise<void> {
@@ -190,7 +195,7 @@ export class RunningCluster implements Cluster {
     const timeoutMs = Math.min(Math.max(IDLE_TIMEOUT_MS, this.#reached.timeoutMs) + quietMs, MAX_DELAY_MS);
     const deadline = callerDeadline(options, timeoutMs, 'idle cluster', ['quietMs']);
     const { waitForIdle } = await import('./helpers/idle.js');
-    return waitForIdle(this.#watched(), quietMs, deadline);
+    return this.#calls.note({ name: 'waitForIdle', subject: '' }, waitForIdle(this.#watched(), quietMs, deadline));
   }
 
   watchTest(): TestWatch {
@@ -287,11 +292,16 @@ export class RunningCluster implements Cluster {
   }
 
   async waitForGroup(groupId: string, options?: GroupWait): Promise<void> {
-    return (await import('./helpers/group-waits.js')).waitForGroup(this.#reached, groupId, options);
+    const { waitForGroup } = await import('./helpers/group-waits.js');
+    return this.#calls.note({ name: 'waitForGroup', subject: groupId }, waitForGroup(this.#reached, groupId, options));
   }
 
   async waitForConsumers(groupId: string, options?: ConsumersWait): Promise<void> {
-    return (await import('./helpers/group-waits.js')).waitForConsumers(this.#reached, groupId, options);
+    const { waitForConsumers } = await import('./helpers/group-waits.js');
+    return this.#calls.note(
+      { name: 'waitForConsumers', subject: groupId },
+      waitForConsumers(this.#reached, groupId, options),
+    );
   }
 
   async resetOffsets(groupId: string, options: OffsetReset): Promise<MovedOffset[]> {
@@ -367,7 +377,20 @@ export class RunningCluster implements Cluster {
   async recordRequests(options?: unknown): Promise<RequestRecord> {
     readOptions(options);
     this.#checkRuns();
-    return this.#host.brokers.disturbances.record();
+    const record = await this.#host.brokers.disturbances.record();
+    const calls: HelperCall[] = [];
+    this.#calls.lists.add(calls);
+    return {
+      get isCut() {
+        return record.isCut;
+      },
+      requests: (api) => record.requests(api),
+      calls: () => calls.map((call) => ({ ...call })),
+      stop: () => {
+        this.#calls.lists.delete(calls);
+        return record.stop();
+      },
+    };
   }
 
   async consumerGroups(options?: GroupOptions): Promise<ConsumerGroup[]> {

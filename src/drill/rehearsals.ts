@@ -105,6 +105,7 @@ export class Rehearsals {
       // The fault's last steps may still be under way, but they have come too late.
       const outcome = injection?.outcome() ?? { hit: null, trouble: null, remarks: [] };
       const findings = cluster.findings();
+      const calls = stage.record.calls();
       await finish();
       this.#checkGoesOn();
       if (injection === null) run.service?.check((problem) => invalid(problem, { output, outputFile }));
@@ -113,6 +114,8 @@ export class Rehearsals {
       const traffic = {
         requests,
         isCut: stage.record.isCut,
+        calls,
+        serviceStarts: run.service?.starts,
         topics: watch.topics,
         keys,
         ...times,

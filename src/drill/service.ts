@@ -90,6 +90,10 @@ export class Service {
     this.#setting = setting;
   }
 
+  get starts(): { at: number; number: number }[] {
+    return this.instances.map(({ startedAt, number }) => ({ at: startedAt, number }));
+  }
+
   get owns(): Owns {
     return this.#setting.owns;
   }

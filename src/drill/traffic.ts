@@ -1,5 +1,6 @@
 /** What the clients did in one run of the test, and the questions that the drill asks about it. */
 import type { ClientRequest, DeliveredRange } from '../broker/host-messages.js';
+import type { HelperCall } from '../cluster/helpers/call-log.js';
 import type { TopicInfo } from '../metadata/model.js';
 
 /** By these a member of a group with epochs joins, stays and leaves. */
@@ -19,6 +20,9 @@ export interface Traffic {
   readonly requests: readonly ClientRequest[];
   /** The record has lost older requests. */
   readonly isCut?: boolean;
+  /** Those of the test's helpers. */
+  readonly calls?: readonly HelperCall[];
+  readonly serviceStarts?: readonly { readonly at: number; readonly number: number }[] | undefined;
   /** In the order of their creation, including those that the test has deleted. */
   readonly topics: readonly TopicInfo[];
   /** Some keys of each compacted topic that is left at the end, as Latin-1 text. Only quiet runs have them. */

@@ -5,6 +5,7 @@
 import type { Agent, IncomingMessage, RequestOptions } from 'node:http';
 import { isIP } from 'node:net';
 import { text } from 'node:stream/consumers';
+import { urlToHttpOptions } from 'node:url';
 
 interface Request {
   readonly method?: string;
@@ -21,13 +22,17 @@ const directAgents = new Map<string, Agent>();
 export async function sendRequest(url: string, { body, ...request }: Request): Promise<IncomingMessage> {
   const { protocol, port } = new URL(url);
   const module = await (protocol === 'https:' ? import('node:https') : import('node:http'));
+  const { ClientRequest } = await import('node:http');
   const agent = directAgents.get(protocol) ?? new module.Agent(AGENT_OPTIONS);
   directAgents.set(protocol, agent);
   // Node would take port 0 of a URL for no port, and connect to port 80.
-  const options: RequestOptions = { ...request, port, ...(isDirect(url, request) && { agent }) };
+  const options: RequestOptions = { ...request, port };
   return new Promise((resolve, reject) => {
-    module
-      .request(url, options, resolve)
+    // Libraries for proxies replace `request`.
+    (isDirect(url, request)
+      ? new ClientRequest({ ...urlToHttpOptions(new URL(url)), ...options, agent }, resolve)
+      : module.request(url, options, resolve)
+    )
       .on('error', reject)
       .on('close', () => reject(Object.assign(new Error('the connection was closed'), { code: 'ECONNRESET' })))
       .end(body);

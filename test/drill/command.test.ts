@@ -76,7 +76,8 @@ test('known failures pass once they are written, a report lasts without password
 test('an acknowledged and lost message fails --fail-on harm and its replay, although the test passes', async () => {
   const careless = shop('').map((word) => word.replace('messages:', 'acks: 1, messages:'));
   const { exitCode, stdout } = await runCommand([
-    ...DRILL.slice(0, -1), 'leader-lost',
+    ...DRILL.slice(0, -1),
+    'leader-lost',
     '--fail-on',
     'harm',
     '--',

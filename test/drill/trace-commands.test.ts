@@ -55,6 +55,47 @@ test('run keeps the requests from before a reset and after it if a signal ends t
   assert.equal([passed.exitCode, readdirSync(folder)], [0, ['junit.xml']]);
 });
 
+test('a trace has keys, the sends and waits of the test, resets, and the starts of the service', async () => {
+  const service =
+    shop(`const consumer = new Kafka({ brokers: [process.env.KAFKA_BOOTSTRAP_SERVERS], logLevel: 0 }).consumer({ groupId: 'billing' });
+    await consumer.subscribe({ topic: 'orders', fromBeginning: true });
+    await consumer.run({ eachMessage: async () => {} });`);
+  writeFileSync(join(folder, 'service.cjs'), service.at(-1) ?? '');
+  const calls = `const call = (path, body, ms = 60000) =>
+      fetch(process.env.CONCLAVE_URL + '/v1' + path, { method: 'POST', body: JSON.stringify(body), headers: { 'Content-Type': 'application/json', 'Conclave-Timeout-Ms': ms } });
+    await call('/topics/orders/messages', { messages: [{ key: 'anna', value: 'the value' }] });
+    await call('/groups/billing/wait', {});
+    await call('/topics/bills/read', { atLeast: 1 }, 300);
+    await call('/reset', {});
+    process.exit(1);`;
+  const flags = [
+    '--brokers',
+    '1',
+    '--topic',
+    'orders:1',
+    '--service',
+    `"${process.execPath}" "${join(folder, 'service.cjs')}"`,
+  ];
+  const { stderr } = await runCommand(['run', ...flags, '--report', folder, ...shop(calls)]);
+  const { lanes, events } = traceIn(readFileSync(join(folder, 'trace.html'), 'utf8'));
+  const own = events.filter(({ lane }) => lanes[lane]?.client === 'The test');
+  assert.equal(
+    own.map(({ kind, api }) => `${kind} ${api}`),
+    [
+      'test Service starts',
+      'test send()',
+      'test waitForGroup()',
+      'error messages()',
+      'test reset()',
+      'test Service starts again',
+    ],
+    stderr,
+  );
+  assert.is(own[1]?.text, 'orders · 1 message (key anna)');
+  assert.is(events.find(({ kind }) => kind === 'delivery')?.text, 'orders:0 at 0 (key anna)');
+  assert.not.match(JSON.stringify(events), 'the value');
+});
+
 test('run records the clusters of parallel workers from their first request', async () => {
   const work = `const asking = { method: 'POST', headers: { 'Content-Type': 'application/json' }, body: '{}' };
     const loans = [];

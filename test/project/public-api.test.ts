@@ -193,6 +193,7 @@ const types = [
   'RepairedNode',
   'RequestFault',
   'RequestRecord',
+  'HelperCall',
   'RequestedTopic',
   'ResetOptions',
   'RestoreOptions',

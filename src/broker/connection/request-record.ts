@@ -8,6 +8,7 @@ import { wantsResponse } from '../apis/produce.js';
 import type { Broker } from '../broker.js';
 import { MAX_UNTAKEN_REQUESTS } from '../clients.js';
 import type { ArrivedRequest, ClientRequest, DeliveredRange, RecordedBatch } from '../host-messages.js';
+import { keyText, MAX_RECORDED_KEYS } from '../recorded-keys.js';
 import type { Values } from './dispatch.js';
 import { recordsOf } from './fetch-ends.js';
 import type { Connection, ConnectionObserver } from './observer.js';
@@ -117,9 +118,14 @@ export class RequestLog implements ConnectionObserver<Call> {
     const records = recordsOf(entry);
     const { producerId = -1, producerEpoch = -1, baseSequence = -1, count = 0 } = readHeader(records) ?? {};
     const scan = count <= this.#digestsLeft && problemOf(records) === null ? openValidRecords(records) : null;
-    const digests = Array.from(scan?.() ?? [], digestOf);
+    const digests: string[] = [];
+    const keys: (string | null)[] = [];
+    for (const record of scan?.() ?? []) {
+      digests.push(digestOf(record));
+      if (keys.length < MAX_RECORDED_KEYS) keys.push(keyText(record.key));
+    }
     this.#digestsLeft -= digests.length;
-    return { id, topic, partition, producerId, producerEpoch, sequence: baseSequence, count, digests };
+    return { id, topic, partition, producerId, producerEpoch, sequence: baseSequence, count, digests, keys };
   }
 }
 

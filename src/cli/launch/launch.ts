@@ -13,7 +13,6 @@ import { answer, readOrder, type Order } from './channel.js';
 import type { LaunchRequest } from './launch-command.js';
 
 const PARENT_CHECK_MS = 500;
-const LAST_OUTPUT_MS = 500;
 
 export async function launch(request: LaunchRequest, terminal: Terminal): Promise<number> {
   // Ctrl-C reaches the whole process group, but the tests still need the cluster to clean up, or in a debugger.
@@ -35,8 +34,6 @@ export async function launch(request: LaunchRequest, terminal: Terminal): Promis
   } finally {
     clearInterval(timer);
     process.stdin.destroy();
-    // The timers of a preloaded agent would keep the process alive, and its launcher waiting.
-    setTimeout(() => process.exit(), LAST_OUTPUT_MS).unref();
   }
   return ExitCode.ok;
 }

@@ -1,4 +1,5 @@
 /** Records requests for a trace: those at all clusters of `conclave run --report`, or those of a launcher's test. */
+import type { Service } from '../../drill/service.js';
 import type { TestMarks } from '../../drill/test-marks.js';
 import { traceOfCommand } from '../../drill/trace/trace.js';
 import type { Cluster, RequestRecord } from '../../index.js';
@@ -21,7 +22,7 @@ export interface RunTrace {
   /** Begins to record the requests at a cluster. */
   readonly watch: (cluster: Cluster, tests: TestMarks) => Promise<void>;
   /** After a failure it writes the trace, and says where it is or why there is none. */
-  end(end: ChildEnd, hasClusterDied: boolean): Promise<void>;
+  end(end: ChildEnd, hasClusterDied: boolean, service: Service | null): Promise<void>;
 }
 
 /** Throws a usage `CommandError` if the folder cannot be written. */
@@ -41,7 +42,7 @@ export async function beginTrace(
       records.push({ record, tests });
       collect(record, signal).catch(() => undefined);
     },
-    async end({ exitCode, signal: endedBy }, hasClusterDied) {
+    async end({ exitCode, signal: endedBy }, hasClusterDied, service) {
       if (exitCode === 0 && !hasClusterDied) return;
       const endedAt = Date.now();
       const recordings = await Promise.all(
@@ -49,6 +50,8 @@ export async function beginTrace(
           requests: await record.requests(),
           isCut: record.isCut,
           tests: tests.until(endedAt),
+          calls: record.calls(),
+          serviceStarts: service?.starts ?? [],
           endedAt,
         })),
       );
@@ -76,7 +79,12 @@ export async function traceTest(
   return {
     async page(title) {
       const hide = await hiderOf(options, environment);
-      const recording = { requests: await record.requests(), isCut: record.isCut, endedAt: Date.now() };
+      const recording = {
+        requests: await record.requests(),
+        isCut: record.isCut,
+        calls: record.calls(),
+        endedAt: Date.now(),
+      };
       return traceFile(traceOfCommand(hide(title), 'failed', [recording], hide));
     },
     stop() {

@@ -47,7 +47,7 @@ export async function run(request: RunRequest, terminal: Terminal, interrupts: I
     if (hasDied) remark(terminal.stderr, `the cluster died while the command ran: ${causes.join('; ')}`);
     else if (end.signal === null && !served.all().some((cluster) => cluster.hasHadClients()))
       remark(terminal.stderr, NO_CLIENT);
-    await trace.end(end, hasDied);
+    await trace.end(end, hasDied, service);
     if (!hasDied) checkService(service);
   } finally {
     finished.abort();

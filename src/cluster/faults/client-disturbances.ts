@@ -57,7 +57,7 @@ export class ClientDisturbances {
     for (const fault of this.#faults) fault.loseBroker(id);
   }
 
-  async record(): Promise<RequestRecord> {
+  async record(): Promise<Omit<RequestRecord, 'calls'>> {
     const own: ClientRequest[] = [];
     // What the brokers have recorded so far belongs to earlier records only.
     await Promise.all(this.#brokers().map((broker) => this.collect(broker, false)));

@@ -1,4 +1,5 @@
 /** The public types of `disturbRequests` and `recordRequests`. `client-disturbances.ts` implements both. */
+import type { HelperCall } from '../helpers/call-log.js';
 import type { CaughtRequest, ClientRequest } from '../../broker/host-messages.js';
 import type { Wait } from '../../store/options.js';
 
@@ -61,6 +62,8 @@ export interface DisturbedRequests {
 export interface RequestRecord {
   /** The requests that were answered or lost their connection since the recording began, in the order of their arrival. */
   requests(api?: string): Promise<ClientRequest[]>;
+  /** The calls of the helpers since then: sends, reads, waits, resets and clears. */
+  calls(): HelperCall[];
   /** True once `requests()` has found the record at its limit, so that it lacks older requests. */
   readonly isCut: boolean;
   stop(): Promise<void>;

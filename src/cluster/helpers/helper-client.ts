@@ -12,6 +12,7 @@ import {
 } from '../../kafka/client/client.js';
 import type { AskRegistry } from '../../registry/codec.js';
 import { checkDeadline, endsBy, type Deadline } from '../../store/waiting.js';
+import type { NoteCall } from './call-log.js';
 
 export type WaitedFor =
   | { readonly kind: 'messages'; readonly topic: string; readonly atLeast: number }
@@ -29,6 +30,8 @@ export interface ReachedCluster extends Pick<Transport, 'exchange' | 'learn'> {
   readOffsets(client: KafkaClient, groupId: string): Promise<readonly (TopicPartition & { readonly offset: number })[]>;
   /** Settles as `waiting` does, and adds the likely cause to a timeout. Only brokers of this process can tell one. */
   explain?<Result>(awaited: WaitedFor, waiting: Promise<Result>): Promise<Result>;
+  /** Only a cluster of this process keeps a record. */
+  readonly note?: NoteCall;
   /** Returns what proves, for one call of `waitForConsumers`, that consumers have their positions. */
   watchPositions(groupId: string): Promise<PositionWatch>;
 }

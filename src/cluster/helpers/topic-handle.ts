@@ -2,6 +2,8 @@
  * The object with which users write and read the messages of a topic. Arguments are read before anything is awaited,
  * since the caller may change them afterwards.
  */
+import { keyText, MAX_RECORDED_KEYS } from '../../broker/recorded-keys.js';
+import type { NoteCall } from './call-log.js';
 import { invalid } from '../../errors.js';
 import { readFlag, readOptions, type Wait } from '../../store/options.js';
 import { integer, textOption } from '../../store/start-options.js';
@@ -36,7 +38,15 @@ export function createTopic(cluster: ReachedCluster, name: string, more: readonl
     async send(messages: unknown, options?: SendOptions) {
       const callOptions = call(options, 'acknowledgement', SENDING);
       const sending = readSending(messages, options);
-      return sending.messages.length === 0 ? [] : (await import('./topic-calls.js')).send(callOptions, sending);
+      if (sending.messages.length === 0) return [];
+      const writing = import('./topic-calls.js').then(({ send }) => send(callOptions, sending));
+      return noteOf(cluster)({ name: 'send', subject: name }, writing, (places) => ({
+        count: places.length,
+        sent: places.slice(0, MAX_RECORDED_KEYS).map((place, at) => {
+          const key = sending.messages[at]?.key;
+          return { ...place, key: key instanceof Uint8Array ? keyText(key) : null };
+        }),
+      }));
     },
     async messages<Value>(options?: MessageOptions): Promise<TopicMessage<Value>[]> {
       return (await readPage<Value>(cluster, name, options, false)).messages;
@@ -62,7 +72,14 @@ async function readPage<Value>(
       : `${selection.atLeast === 1 ? 'message' : `${selection.atLeast} messages`} in`;
   const deadline = callerDeadline(options, cluster.timeoutMs, `${wanted} topic ${topic}`, names);
   const reading = { ...form, selection: { ...selection, looksAhead: isPaged } };
-  return (await (await import('./topic-calls.js')).read({ cluster, topic, deadline }, reading)) as MessagePage<Value>;
+  const page = import('./topic-calls.js').then(
+    ({ read }) => read({ cluster, topic, deadline }, reading) as Promise<MessagePage<Value>>,
+  );
+  return noteOf(cluster)({ name: 'messages', subject: topic }, page, ({ messages }) => ({ count: messages.length }));
+}
+
+function noteOf({ note = (_, work) => work }: ReachedCluster): NoteCall {
+  return note;
 }
 
 /** Adds what only brokers in this process can tell. */

@@ -1,6 +1,7 @@
 /** Says what one request is for a trace: its kind, its line of text, and whether its bodies may be shown. */
-import type { ClientRequest } from '../../broker/host-messages.js';
-import { isLeave, textIn } from '../traffic.js';
+import type { ClientRequest, DeliveredRange } from '../../broker/host-messages.js';
+import { append } from '../evidence/account.js';
+import { isLeave, textIn, writesOf, type Traffic } from '../traffic.js';
 import { counted } from '../words.js';
 import type { EventKind, TraceEvent } from './model.js';
 
@@ -13,6 +14,7 @@ const GROUP_API = /^(?:(?:Join|Sync|Leave)Group|\w*Heartbeat)$/;
 const HARMLESS_API =
   /^(?:Produce|Fetch|ShareFetch|ShareAcknowledge|Metadata|ListOffsets|FindCoordinator|InitProducerId|\w*Offset(?:Commit|Fetch)|\w+Txn|\w+Group|\w*Heartbeat)$/;
 const MAX_PARTS = 6;
+const MAX_KEYS = 4;
 
 export function errorOf({ error, closed }: ClientRequest): string | null {
   if (closed) return 'no response';
@@ -43,15 +45,48 @@ export function kindOf(request: ClientRequest): EventKind {
   return GROUP_API.test(request.api) ? 'rebalance' : 'other';
 }
 
-function partsOf(request: ClientRequest, hide: Hide): string[] {
+/** Finds the keys that the record has of some messages of a partition. `at`: when they were delivered. */
+export type FindKeys = (range: DeliveredRange, at: number) => (string | null)[];
+
+/** Such as ", keys a, b". `count`: how many messages there are, with or without a recorded key. */
+export function keysText(keys: readonly (string | null)[], count: number, hide: Hide): string {
+  const distinct = [...new Set(keys.filter((key) => key !== null))];
+  const shown = distinct.slice(0, MAX_KEYS).map(hide);
+  const more = distinct.length > MAX_KEYS || count > keys.length ? ' …' : '';
+  return distinct.length === 0
+    ? ''
+    : ` (${distinct.length === 1 && more === '' ? 'key' : 'keys'} ${shown.join(', ')}${more})`;
+}
+
+/** A reset lets later messages have the same offsets. */
+export function createKeyFinder({ requests, calls = [] }: Pick<Traffic, 'requests' | 'calls'>): FindKeys {
+  const written = new Map<string, { at: number; key: string | null }[]>();
+  for (const { topic, partition, offset, keys = [], request } of writesOf({ requests })) {
+    if (offset === null) continue;
+    for (const [index, key] of keys.entries())
+      append(written, `${topic} ${partition} ${offset + index}`, { at: request.at, key });
+  }
+  for (const { subject, at, sent = [] } of calls) {
+    for (const { partition, offset, key } of sent) append(written, `${subject} ${partition} ${offset}`, { at, key });
+  }
+  for (const list of written.values()) list.sort((one, other) => one.at - other.at);
+  return ({ topic, partition, from, to }, at) =>
+    Array.from({ length: Math.min(to - from, MAX_PARTS) }, (_, index) => {
+      return written.get(`${topic} ${partition} ${from + index}`)?.findLast((each) => each.at <= at);
+    }).flatMap((found) => (found === undefined ? [] : [found.key]));
+}
+
+function partsOf(request: ClientRequest, hide: Hide, findKeys: FindKeys): string[] {
+  const keysOf = (each: DeliveredRange): string =>
+    keysText(findKeys(each, request.answeredAt), each.to - each.from, hide);
   const range = (from: number, count: number): string => (count === 1 ? `${from}` : `${from}–${from + count - 1}`);
   return [
-    ...request.batches.map(({ topic, partition, offset, count }) => {
+    ...request.batches.map(({ topic, partition, offset, count, keys = [] }) => {
       const written = offset === null ? `(${counted(count, 'message')})` : `at ${range(offset, count)}`;
-      return `${hide(topic)}:${partition} ${written}`;
+      return `${hide(topic)}:${partition} ${written}${keysText(keys, count, hide)}`;
     }),
     ...request.delivered.map(
-      ({ topic, partition, from, to }) => `${hide(topic)}:${partition} at ${range(from, to - from)}`,
+      (each) => `${hide(each.topic)}:${each.partition} at ${range(each.from, each.to - each.from)}${keysOf(each)}`,
     ),
     ...(request.shared ?? []).map(({ topic, partition, from, to, deeds, deliveryCount }) => {
       const deed = deeds.length > 0 ? deeds.join(' and ') : `delivery ${deliveryCount}`;
@@ -61,8 +96,8 @@ function partsOf(request: ClientRequest, hide: Hide): string[] {
   ];
 }
 
-export function textOf(request: ClientRequest, hide: Hide): string {
-  const parts = partsOf(request, hide);
+export function textOf(request: ClientRequest, hide: Hide, findKeys: FindKeys): string {
+  const parts = partsOf(request, hide, findKeys);
   const more = parts.length > MAX_PARTS ? [`and ${parts.length - MAX_PARTS} more`] : [];
   const [group, transaction] = [textIn(request, 'groupId'), textIn(request, 'transactionalId')];
   const generation = Number(request.answer?.['generationId'] ?? request.answer?.['memberEpoch'] ?? -1);

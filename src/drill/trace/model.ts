@@ -1,8 +1,8 @@
 /** What a trace file has for its viewer. Types only. Times are milliseconds since the first request of their run. */
 
-export type EventKind = 'delivery' | 'write' | 'commit' | 'rebalance' | 'error' | 'other';
+export type EventKind = 'delivery' | 'write' | 'commit' | 'rebalance' | 'test' | 'error' | 'other';
 
-/** One request. */
+/** One request, or something that the test itself did. */
 export interface TraceEvent {
   /** Its arrival. For a delivery it is the response, since a fetch waits for messages. */
   readonly at: number;
@@ -12,8 +12,9 @@ export interface TraceEvent {
   readonly lane: number;
   readonly kind: EventKind;
   readonly api: string;
-  readonly broker: number;
-  readonly connection: string;
+  /** Only a request has these two. */
+  readonly broker?: number;
+  readonly connection?: string;
   readonly text: string;
   /** A fault has disturbed it. */
   readonly isHit?: true;
@@ -21,7 +22,7 @@ export interface TraceEvent {
   readonly bodies?: readonly [string, string];
 }
 
-/** One client in one run. */
+/** One client in one run, or the test itself. */
 export interface Lane {
   readonly client: string;
   /** Its listener and its cluster, where the trace has several. The listener of `--service` is `service`. */

@@ -6,14 +6,15 @@ import { SERVICE_LISTENER } from '../service.js';
 import type { Hit, Traffic } from '../traffic.js';
 import type { Background, Trial } from '../verdict.js';
 import { firstDifference } from './difference.js';
-import { bodiesOf, isIdle, kindOf, momentOf, textOf, type Hide } from './events.js';
+import { bodiesOf, createKeyFinder, isIdle, kindOf, momentOf, textOf, type FindKeys, type Hide } from './events.js';
+import { testEventsOf } from './test-events.js';
 import type { Heading, Lane, Mark, Trace, TraceEvent } from './model.js';
 
 /** The requests of one run at one cluster. */
-export type Recording = Pick<Traffic, 'requests' | 'endedAt' | 'isCut'>;
+export type Recording = Pick<Traffic, 'requests' | 'endedAt' | 'isCut' | 'tests' | 'calls' | 'serviceStarts'>;
 
 interface Source extends Recording {
-  /** The first request of its run. Programs take different times to start, which would shift two runs apart. */
+  /** The first request or call of its run. Programs take different times to start, which would shift two runs apart. */
   readonly startedAt: number;
   readonly isQuiet: boolean;
   /** Empty if there is only one. */
@@ -79,8 +80,8 @@ function isCut(recordings: readonly Recording[]): boolean {
   return recordings.some((recording) => recording.isCut === true);
 }
 
-function startOf({ requests, endedAt }: Recording): number {
-  return requests[0]?.at ?? endedAt;
+function startOf({ requests, calls = [], tests = [], endedAt }: Recording): number {
+  return Math.min(requests[0]?.at ?? endedAt, calls[0]?.at ?? endedAt, tests[0]?.startedAt ?? endedAt);
 }
 
 /** The replay command comes without passwords, and hiding again would change words such as `test`. */
@@ -127,13 +128,14 @@ function layOut(sources: readonly Source[], focus: number, hideAny: Hide): Layou
       idle: requests.filter(isIdle).length,
     };
   });
-  const shown = groups
-    .flatMap(({ source, requests }, lane) =>
-      requests
-        .filter((request) => !isIdle(request))
-        .map((request) => ({ request, event: eventFor(request, lane, source.startedAt, hide) })),
-    )
-    .sort((one, other) => one.event.at - other.event.at);
+  const finders = new Map(sources.map((source) => [source, createKeyFinder(source)]));
+  const shown: Shown[] = groups.flatMap(({ source, requests }, lane) => {
+    const words = { hide, findKeys: finders.get(source) as FindKeys };
+    const active = requests.filter((request) => !isIdle(request));
+    return active.map((request) => ({ request, event: eventFor(request, lane, source.startedAt, words) }));
+  });
+  for (const source of sources) addLaneOfTest(source, { lanes, shown }, hide);
+  shown.sort((one, other) => one.event.at - other.event.at);
   const durationMs = rounded(Math.max(...sources.map(({ startedAt, endedAt }) => endedAt - startedAt)));
   addBodies(shown, Math.min(focus, durationMs), hide);
   return {
@@ -148,8 +150,26 @@ function layOut(sources: readonly Source[], focus: number, hideAny: Hide): Layou
       const lane = groups.findIndex(({ key }) => key === keyOf(source, sender));
       return lane === -1 ? null : lane;
     },
-    eventOf: (wanted) => shown.findIndex(({ request }) => request === wanted),
+    eventOf: (wanted) => shown.findIndex(({ request }) => request !== null && request === wanted),
   };
+}
+
+interface Shown {
+  /** Null: the test itself did it. */
+  readonly request: ClientRequest | null;
+  event: TraceEvent;
+}
+
+/** Adds none if the test has used no helper, launcher or service. */
+function addLaneOfTest(source: Source, { lanes, shown }: { lanes: Lane[]; shown: Shown[] }, hide: Hide): void {
+  const { startedAt, endedAt, isQuiet, cluster } = source;
+  const events = testEventsOf(source, hide);
+  if (events.length === 0) return;
+  const lane = lanes.length;
+  lanes.push({ client: 'The test', place: cluster, isQuiet, from: 0, to: rounded(endedAt - startedAt), idle: 0 });
+  // The first start of a service precedes all else.
+  for (const event of events)
+    shown.push({ request: null, event: { ...event, at: rounded(Math.max(0, event.at - startedAt)), lane } });
 }
 
 interface Group {
@@ -176,18 +196,23 @@ function groupByClient(sources: readonly Source[]): Group[] {
   return [...groups.values()].flat();
 }
 
-function eventFor(request: ClientRequest, lane: number, startedAt: number, hide: Hide): TraceEvent {
+function eventFor(
+  request: ClientRequest,
+  lane: number,
+  startedAt: number,
+  { hide, findKeys }: { hide: Hide; findKeys: FindKeys },
+): TraceEvent {
   const { api, broker, connection, at, answeredAt, fault } = request;
-  const [kind, text, ms] = [kindOf(request), textOf(request, hide), rounded(answeredAt - at)];
+  const [kind, text, ms] = [kindOf(request), textOf(request, hide, findKeys), rounded(answeredAt - at)];
   const event = { at: rounded(momentOf(request) - startedAt), ms, lane, kind, api, broker, connection, text };
   return fault === null ? event : { ...event, isHit: true };
 }
 
-function addBodies(shown: { request: ClientRequest; event: TraceEvent }[], focus: number, hide: Hide): void {
+function addBodies(shown: Shown[], focus: number, hide: Hide): void {
   const distance = ({ at, kind }: TraceEvent): number => Math.abs(at - focus) / (kind === 'error' ? 1_000 : 1);
   let left = MAX_BODY_CHARACTERS;
   for (const each of shown.toSorted((one, other) => distance(one.event) - distance(other.event))) {
-    const bodies = bodiesOf(each.request, hide);
+    const bodies = each.request === null ? undefined : bodiesOf(each.request, hide);
     if (bodies === undefined) continue;
     left -= bodies[0].length + bodies[1].length;
     if (left < 0) return;

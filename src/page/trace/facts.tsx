@@ -77,11 +77,11 @@ export function Details({
     Client: `${nameOf(lane)}${lane.isQuiet ? ', in the quiet run' : ''}`,
     Content: event.text,
     Time: `${inSeconds(event.at)}, ${/^(Share)?Fetch$/.test(event.api) ? 'after a wait of' : 'for'} ${duration(event.ms)}`,
-    Broker: `${event.broker}, connection ${event.connection}`,
+    Broker: event.broker !== undefined && `${event.broker}, connection ${event.connection ?? ''}`,
   };
   return (
     <Panel
-      title="Request"
+      title={event.broker === undefined ? 'Test' : 'Request'}
       aside={
         <span>
           {event.isHit && <span class="badge warn">hit by a fault</span>} {event.api}
@@ -90,7 +90,7 @@ export function Details({
     >
       <Terms terms={terms} />
       {request === undefined ? (
-        <p class="note">
+        <p class="note" hidden={event.broker === undefined}>
           The trace has no fields of this request. It has those of writes, reads, groups and transactions, and if it is
           large, only near the failure.
         </p>
@@ -113,5 +113,5 @@ export function Details({
 export function countsOf({ lanes, events }: Trace, isQuiet: boolean, listed: number): string {
   const idle = lanes.reduce((total, lane) => total + (lane.isQuiet === isQuiet ? lane.idle : 0), 0);
   const all = events.filter(({ lane }) => lanes[lane]?.isQuiet === isQuiet).length;
-  return `${whole(listed)} of ${plural(all, 'request')}. Empty fetches and heartbeats are only counted: ${whole(idle)}.`;
+  return `${whole(listed)} of ${plural(all, 'event')}. Empty fetches and heartbeats are only counted: ${whole(idle)}.`;
 }

@@ -12,12 +12,13 @@ export const KINDS: Record<EventKind, { readonly name: string; readonly top: num
   write: { name: 'Writes', top: 13, height: 8 },
   commit: { name: 'Commits', top: 22, height: 8 },
   rebalance: { name: 'Rebalances', top: 31, height: 6 },
+  test: { name: 'Test', top: 15, height: 16 },
   error: { name: 'Errors', top: 2, height: 41 },
   other: { name: 'Other', top: 39, height: 4 },
 };
 
 /** Errors come last, on top of the rest. */
-const PAINTED = ['other', 'rebalance', 'commit', 'write', 'delivery', 'error'] as const;
+const PAINTED = ['other', 'rebalance', 'commit', 'write', 'delivery', 'test', 'error'] as const;
 const MARK_WIDTH = 3;
 const REACH = 12;
 

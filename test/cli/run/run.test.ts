@@ -47,6 +47,11 @@ test('the words after the program are its own, and mistakes are refused', () => 
   assert.throws(() => parse('run --strcit -- go'), /Did you mean --strict/);
 });
 
+test('the timers of a preloaded agent do not keep it alive', async () => {
+  const NODE_OPTIONS = `--import=data:text/javascript,${encodeURIComponent('setInterval(() => undefined, 1000)')}`;
+  assert.is((await runCommand([...SMALL, 'false'], { NODE_OPTIONS })).exitCode, 1);
+});
+
 test('only a drill has eager brokers by default, and its replays keep the choice', () => {
   const lines = ['run -- go', 'drill -- go', 'drill --eager -- go', 'drill --no-eager -- go'];
   assert.equal(
