@@ -74,7 +74,13 @@ test('known failures pass once they are written, a report lasts without password
 });
 
 test('an acknowledged and lost message fails --fail-on harm and its replay, although the test passes', async () => {
-  const careless = shop('').map((word) => word.replace('messages:', 'acks: 1, messages:'));
+  // It passes a second after a broker has died, or after four without a fault.
+  const untilDeath = `for (const address of process.env.BROKERS.split(','))
+    require('net').connect(address.split(':')[1]).on('error', () => {}).on('close', () => setTimeout(process.exit, 1000));
+    setTimeout(process.exit, 4000);`;
+  const careless = shop('').map((word) =>
+    word.replace('messages:', 'acks: 1, messages:').replace('process.exit()', `{ ${untilDeath} }`),
+  );
   const { exitCode, stdout } = await runCommand([
     ...DRILL.slice(0, -1),
     'leader-lost',

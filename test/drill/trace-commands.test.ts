@@ -109,7 +109,7 @@ test('run records the clusters of parallel workers from their first request', as
   const { events, lanes } = traceIn(readFileSync(join(folder, 'trace.html'), 'utf8'));
   assert.equal(
     lanes.map(({ client, place }) => `${client}, ${place}`),
-    ['one, cluster 1', 'two, cluster 2'],
+    ['one, cluster 1', 'two, cluster 2', 'The test, cluster 1', 'The test, cluster 2'],
   );
   assert.is(events.find(({ lane }) => lane === 1)?.api, 'ApiVersions');
 });

@@ -62,7 +62,7 @@ async function use(page: Page): Promise<void> {
   await page.getByText('2.1 s', { exact: true }).waitFor();
 
   await page.getByRole('searchbox').fill('bills:0');
-  await page.getByText('2 of 2,006 requests').waitFor();
+  await page.getByText('2 of 2,006 events').waitFor();
   await press(page, 'Show the quiet run');
   await page.getByRole('heading', { name: 'Events of the quiet run' }).waitFor();
   await selected('bills:0 at 1');

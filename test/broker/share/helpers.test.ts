@@ -79,7 +79,7 @@ test('the waits, the lag and faults by partition follow what a member fetches an
     const shown = (await record.requests()).filter((each) => each.api.startsWith('Share') && !isIdle(each));
     await record.stop();
     assert.equal(
-      shown.slice(1).map((each) => `${kindOf(each)}: ${textOf(each, String)}`),
+      shown.slice(1).map((each) => `${kindOf(each)}: ${textOf(each, String, () => [])}`),
       [
         'delivery: jobs:0 at 0–2 (delivery 1) · group workers',
         'error: KAFKA_STORAGE_ERROR · jobs:0 at 1 (accepted) · group workers',
