@@ -87,7 +87,7 @@ test('a trace has keys, the sends and waits of the test, resets, and the starts 
       'test waitForGroup()',
       'error messages()',
       'test reset()',
-      'test Service starts again',
+      'test Service restarts',
     ],
     stderr,
   );

@@ -17,7 +17,7 @@ export function testEventsOf(
   return [
     ...tests.map(({ name, startedAt }) => moment(startedAt, 'Test begins', hide(name))),
     ...serviceStarts.map(({ at, number }, index) =>
-      moment(at, index === 0 ? 'Service starts' : 'Service starts again', `instance ${number}`),
+      moment(at, index === 0 ? 'Service starts' : 'Service restarts', `instance ${number}`),
     ),
     ...calls.map((call): TestEvent => {
       const ms = Math.min(call.endedAt ?? endedAt, endedAt) - call.at;
